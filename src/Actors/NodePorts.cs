@@ -23,6 +23,9 @@ public sealed record NodePorts
 
     public required IBlobStore Blobs { get; init; }
 
+    /// <summary>Null: shards keep all atoms in memory.</summary>
+    public IShelfStore? Shelves { get; init; }
+
     /// <summary>Who may run which shard; its leases guard the journal's writes.</summary>
     public required IShardPlacement Leases { get; init; }
 

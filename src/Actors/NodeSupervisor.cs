@@ -95,5 +95,6 @@ public static class NodeSupervisor
         {
             Net = net,
             Chain = consensus,
+            Shelves = ports.Shelves,
         };
 }

@@ -30,6 +30,7 @@ using QuilActors.Protocols.Transport;
 using QuilActors.Storage.Blobs;
 using QuilActors.Storage.Journal;
 using QuilActors.Storage.Placement;
+using QuilActors.Storage.Shelves;
 
 namespace QuilActors.Host;
 
@@ -133,6 +134,8 @@ public sealed class Node : IAsyncDisposable
             Genesis = genesis,
             Transport = transport,
             Blobs = cluster?.Disks.Blobs ?? disk,
+            // Shards that move between machines would find shelves of long ago.
+            Shelves = cluster is null ? new ShelfFolder(Path.Combine(settings.Node.Data, "index", "shelves")) : null,
             Leases = leases,
             ClusterKey = SecretFile.ReadKey(settings.Node.ClusterKeyFile),
             GarbageGrace = settings.Files.Gc.Grace,

@@ -85,7 +85,7 @@ sealed class LookupsActor : ReceiveActor, IWithTimers
             return;
         }
         if (!_isSubscribed)
-            _shards.Tell(new SubscribeAtoms(Self));
+            _shards.Tell(new SubscribeAtoms(Self, WithStatements: true));
         _isSubscribed = true;
         _waiting.Enqueue((question, Sender));
         Timers.StartSingleTimer("idle", new IdleDue(), IdleMax);

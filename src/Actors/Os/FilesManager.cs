@@ -76,6 +76,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         system.Events().Register(new BatchCodec());
         system.Events().Register(new PlainBatchCodec());
         system.Events().Register(new ShardPastCodec());
+        system.Events().Register(new PastPartCodec());
         system.Events().Register(new UploadEventCodec());
         system.Events().Register(new UploadsSnapshotCodec());
     }

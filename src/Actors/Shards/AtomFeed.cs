@@ -11,24 +11,33 @@ sealed class AtomFeed(uint shard, ShardState state, ShardPlacement placement, IS
     /// <summary>Facts in one message.</summary>
     public const int FactsMax = 512;
 
-    readonly List<IActorRef> _subscribers = [];
+    readonly List<SubscribeAtoms> _subscribers = [];
     readonly SortedDictionary<AtomKey, SortedSet<uint>> _watchers = [];
 
-    /// <summary>Tells a new subscriber everything. It reads each fact when it comes to it: all at once in its mailbox
-    /// would take several times the memory of the shard.</summary>
-    public void Subscribe(IActorRef subscriber)
+    /// <summary>Tells a subscriber everything. It reads each fact when it comes to it: all at once in its mailbox would
+    /// take several times the memory of the shard.</summary>
+    public static void TellAll(SubscribeAtoms to, uint shard, AtomMap atoms, ISchemaRules rules)
     {
-        Forget(subscriber);
-        _subscribers.Add(subscriber);
-        var parts = state.Atoms.Parts(FactsMax).ToList();
-        foreach (var part in parts)
+        var parts = atoms.Parts(FactsMax, to.WithStatements ? AtomFilter.All : AtomFilter.NoStatements).ToList();
+        foreach (var (number, part) in parts.Index())
         {
-            subscriber.Tell(new AtomsChanged(shard, part.Select(atom => AtomFact.Of(shard, atom, rules))
-                .OfType<AtomFact>(), ReferenceEquals(part, parts[^1]) ? state.Atoms : null));
+            to.Subscriber.Tell(new AtomsChanged(shard, part.Select(atom => AtomFact.Of(shard, atom, rules))
+                .OfType<AtomFact>(), number == parts.Count - 1 ? atoms : null));
         }
     }
 
-    public void Forget(IActorRef subscriber) => _subscribers.Remove(subscriber);
+    public void Subscribe(SubscribeAtoms subscriber)
+    {
+        Forget(subscriber.Subscriber);
+        _subscribers.Add(subscriber);
+        state.AreStatementsHeard |= subscriber.WithStatements;
+        TellAll(subscriber, shard, state.Atoms, rules);
+    }
+
+    public void Forget(IActorRef subscriber) => _subscribers.RemoveAll(known => known.Subscriber.Equals(subscriber));
+
+    /// <summary>The same atoms are in another form: who keeps the old one keeps its memory and its files.</summary>
+    public void TellAnew() => Tell([]);
 
     /// <summary>Another shard wants to know whether an atom of this one is visible.</summary>
     public AtomVisibility Watch(WatchAtom message)
@@ -69,8 +78,10 @@ sealed class AtomFeed(uint shard, ShardState state, ShardPlacement placement, IS
     }
 
     /// <summary>Tells of atoms that were known before and are not any more, before the rest is told.</summary>
-    public void TellGone(IEnumerable<Op> records)
+    public void TellGone(AtomMap before)
     {
+        var records = before.All(state.AreStatementsHeard ? AtomFilter.All : AtomFilter.NoStatements)
+            .Select(static atom => atom.Record).OfType<Op>();
         foreach (var page in records.Where(record => state.CurrentRecord(record.Key) is null)
             .Select(record => new AtomFact(shard, ((AddAtom)record.Body).Content, Alive: false, Register: null)
             { Author = record.Author }).Chunk(FactsMax))
@@ -84,6 +95,8 @@ sealed class AtomFeed(uint shard, ShardState state, ShardPlacement placement, IS
         var (page, gone) = (new List<AtomFact>(), new List<AtomKey>());
         foreach (var key in keys)
         {
+            if (!state.AreStatementsHeard && state.Atoms.IsStatement(key))
+                continue;
             var atom = state.Find(key);
             if (atom is null)
                 gone.Add(key);
@@ -102,6 +115,6 @@ sealed class AtomFeed(uint shard, ShardState state, ShardPlacement placement, IS
     void Tell(AtomsChanged message)
     {
         foreach (var subscriber in _subscribers)
-            subscriber.Tell(message);
+            subscriber.Subscriber.Tell(message);
     }
 }

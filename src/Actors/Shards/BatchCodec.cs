@@ -40,6 +40,25 @@ sealed class ShardPastCodec : IEventCodec
             : throw new InvalidDataException("these bytes are no past of a shard");
 }
 
+/// <summary>Some ops of a past that is too large for one event. They count with the <see cref="ShardPast"/> of the same
+/// cut that follows them.</summary>
+sealed record PastPart(ShardPast Page);
+
+sealed class PastPartCodec : IEventCodec
+{
+    readonly ShardPastCodec _page = new();
+
+    public int Identifier => 1001;
+
+    public string Manifest => "hg.past.part";
+
+    public bool Handles(object payload) => payload is PastPart;
+
+    public byte[] Encode(object payload) => _page.Encode(((PastPart)payload).Page);
+
+    public object Decode(ReadOnlySpan<byte> bytes) => new PastPart((ShardPast)_page.Decode(bytes));
+}
+
 /// <summary>Batches that are not packed: journals of the first release.</summary>
 sealed class PlainBatchCodec : IEventCodec
 {

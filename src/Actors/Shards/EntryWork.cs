@@ -34,7 +34,7 @@ sealed class EntryWork(
     public void OnHead(ulong frame)
     {
         var own = replica.Versions;
-        if (!Desk.OnHead(frame, own, _trees.BlobCount) || settings.Chain is null)
+        if (!Desk.OnHead(frame, own, _trees.BlobCount + replica.State.Atoms.StatementCount) || settings.Chain is null)
             return;
         Desk.OnSeen(own, frame);
         WithTree(own, tree =>

@@ -27,11 +27,8 @@ public sealed record FarLease(ShardId Shard, long Epoch, string Owner, Cancellat
 /// memory.</summary>
 sealed class FarShard : ReceiveActor, IInspectable
 {
-    /// <summary>Facts in one message.</summary>
-    const int FactsMax = 512;
-
     readonly AtomMirror _mirror = new();
-    readonly List<IActorRef> _subscribers = [];
+    readonly List<SubscribeAtoms> _subscribers = [];
     readonly ShardSettings _settings;
     readonly IActorRef _blobs;
     readonly FarLease _lease;
@@ -52,10 +49,10 @@ sealed class FarShard : ReceiveActor, IInspectable
         Receive<LineEnded>(_ => Context.Stop(Self));
         Receive<SubscribeAtoms>(message =>
         {
-            _subscribers.Remove(message.Subscriber);
-            _subscribers.Add(message.Subscriber);
+            _subscribers.Remove(message);
+            _subscribers.Add(message);
             if (_isWhole)
-                TellAll(message.Subscriber);
+                TellAll(message);
         });
         Receive<GetAtomMap>(_ => Sender.Tell(_isWhole
             ? _mirror.Atoms
@@ -131,7 +128,7 @@ sealed class FarShard : ReceiveActor, IInspectable
                     : null)
                 .Concat(changed.Select(key => Fact(_mirror.Atoms.Find(key))));
             foreach (var subscriber in _subscribers)
-                Tell(subscriber, facts);
+                Tell(subscriber.Subscriber, facts);
         }
         else if (seen.IsWhole)
         {
@@ -141,15 +138,15 @@ sealed class FarShard : ReceiveActor, IInspectable
         }
     }
 
-    void TellAll(IActorRef subscriber)
+    void TellAll(SubscribeAtoms to)
     {
-        Tell(subscriber, _mirror.Atoms.All().Select(Fact));
-        Context.Parent.Tell(new AtomsTold(_shard, subscriber));
+        AtomFeed.TellAll(to, _shard, _mirror.Atoms, _settings.Rules);
+        Context.Parent.Tell(new AtomsTold(_shard, to.Subscriber));
     }
 
     void Tell(IActorRef subscriber, IEnumerable<AtomFact?> facts)
     {
-        var pages = facts.OfType<AtomFact>().Chunk(FactsMax).ToList();
+        var pages = facts.OfType<AtomFact>().Chunk(AtomFeed.FactsMax).ToList();
         foreach (var page in pages.SkipLast(1))
             subscriber.Tell(new AtomsChanged(_shard, page, null));
         subscriber.Tell(new AtomsChanged(_shard, pages.LastOrDefault() ?? [], _mirror.Atoms));

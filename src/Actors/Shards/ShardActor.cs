@@ -28,6 +28,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     readonly AtomFeed _feed;
     readonly EntryWork _entries;
     readonly PastKeeper _past;
+    readonly PastTeller _teller;
     readonly AppendLinks _links = new();
     readonly PullPlan _plan = new();
     readonly ShardAskers _askers;
@@ -39,7 +40,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     IReadOnlyList<Bytes32> _members = [];
 
     ShardActor(ShardSettings settings, uint shard, Lease lease, IActorRef blobs)
-        : base(ReplicaOf(settings, shard))
+        : base(ReplicaOf(settings, shard), settings)
     {
         _settings = settings;
         _lease = lease;
@@ -48,6 +49,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         _replica = Replica;
         _replica.State.IsHeard = false;
         _past = new PastKeeper(_replica);
+        _teller = new PastTeller(_replica);
         _holds = Holds();
         _askers = new ShardAskers(shard);
         _writes = new WriteGroup(settings, _replica);
@@ -95,8 +97,11 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
 
     BlobHolds Holds() => new(_replica.State, _settings.Rules, isCommitted: _settings.Chain is not null);
 
+    protected override void OnShelved() => _feed.TellAnew();
+
     void Recovered()
     {
+        RequireFoundEvent();
         _links.OnJournalled(_replica.Versions[Own]);
         _holds.OnRecovered(_replica.Versions);
         TellReleased();
@@ -212,7 +217,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
                     Answer(Sender, new HgRefused(HgRefusal.Past, "these batches are not kept any more"));
                     break;
                 case GetPast get:
-                    Answer(Sender, ShardViews.PastOf(_replica, get));
+                    Answer(Sender, _teller.Answer(message.From, get));
                     break;
                 case GetBatches get:
                     var bytes = (int)Math.Min(get.BytesMax, ReplicationLimits.PageBytesMax);
@@ -332,7 +337,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     {
         if (message.Reply is HgRefused { Code: HgRefusal.Past } && _past.Newest is { } entry)
         {
-            _errands.CopyPast(message.Pull, entry);
+            _errands.CopyPast(message.Pull, entry, Gatherer(entry.Cut));
             return;
         }
         var batches = new List<Batch>();
@@ -349,8 +354,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     // Taken only if it is what the members signed for the chain.
     void OnCopied(PastCopied message)
     {
-        if (message.Past is not { } past || !past.Versions.Covers(_replica.Past)
-            || !message.IsOf(_name, _settings.Rules))
+        if (message is not { Past: { } past, Gathered: { } gathered } || !past.Versions.Covers(_replica.Past))
         {
             if (message.Past is not null)
                 ShardLog.PastRefused(Context, _name, message.Pull.Peer);
@@ -358,10 +362,9 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             Pump();
             return;
         }
-        Persist(past, journalled =>
+        var before = _replica.State.Atoms;
+        PersistPast(past, gathered, () =>
         {
-            var before = _replica.State.Keys().Select(key => _replica.State.CurrentRecord(key)!).ToList();
-            Begin(journalled);
             _holds = Holds();
             _holds.OnRecovered(_replica.Versions);
             _feed.TellGone(before);
@@ -443,6 +446,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             _holds.OnHead(message.Frame);
             TellReleased();
             _entries.OnHead(message.Frame);
+            _teller.OnFrame();
             LetGo(message.Frame);
         });
         Command<EntryCommitted>(message =>
@@ -466,7 +470,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         foreach (var content in forgotten)
             _holds.Forget(content, head);
         _feed.Flush(Context.Parent);
-        Tidy();
+        Tidy(forgotten.Count);
     }
 
     // Another replica asks for a signature: catch up to its cut if need be, then compute and compare.
@@ -492,7 +496,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         Command<SubscribeAtoms>(message =>
         {
             Context.Watch(message.Subscriber);
-            _feed.Subscribe(message.Subscriber);
+            _feed.Subscribe(message);
             Context.Parent.Tell(new AtomsTold(_name.Number, message.Subscriber));
         });
         Command<Terminated>(message => _feed.Forget(message.ActorRef));

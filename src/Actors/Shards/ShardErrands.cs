@@ -20,18 +20,9 @@ sealed record PullReady(Pull Pull, IReadOnlyList<Batch> Batches, bool HasBlobs);
 
 /// <summary>A replica gave its past, or not.</summary>
 /// <param name="Pull">What failed for lack of it.</param>
-/// <param name="Entry">The chain's, whose cut was asked for.</param>
-/// <param name="Past">Its blobs are here too; null when it could not be had.</param>
-sealed record PastCopied(Pull Pull, EntryProposal Entry, ShardPast? Past)
-{
-    /// <summary>Whether it has the atoms that the entry is about.</summary>
-    public bool IsOf(ShardName shard, ISchemaRules rules)
-    {
-        var replica = new ShardReplica(shard, rules, static _ => false);
-        replica.Begin(Past!);
-        return EntryDesk.IsOf(Entry, shard, replica.RootAt(Entry.Cut));
-    }
-}
+/// <param name="Past">Where its logs end, without ops; null when it could not be had.</param>
+/// <param name="Gathered">Its atoms, whose blobs are here too; null when they are not those of the entry.</param>
+sealed record PastCopied(Pull Pull, ShardPast? Past, PastGatherer? Gathered);
 
 /// <summary>What a shard asks of other replicas and of the keeper of blobs. Each answer comes to the shard's actor as a
 /// message.</summary>
@@ -77,18 +68,17 @@ sealed class ShardErrands(
 
     /// <summary>Gets the shard as the chain's newest entry has it, with its blobs; answer: <see cref="PastCopied"/>.
     /// </summary>
-    public void CopyPast(Pull pull, EntryProposal entry)
-        => _ = CopyAsync(pull.Peer, entry.Cut).PipeTo(
-            shard, success: past => new PastCopied(pull, entry, past), failure: _ => new PastCopied(pull, entry, null));
+    public void CopyPast(Pull pull, EntryProposal entry, PastGatherer gatherer)
+        => _ = CopyAsync(pull, entry, gatherer).PipeTo(shard, failure: _ => new PastCopied(pull, null, null));
 
-    async Task<ShardPast?> CopyAsync(Bytes32 peer, VersionVector cut)
+    async Task<PastCopied> CopyAsync(Pull pull, EntryProposal entry, PastGatherer gatherer)
     {
-        var (parts, count) = (new List<OpSequence>(), 0);
+        var (peer, cut, count) = (pull.Peer, entry.Cut, 0);
+        var failed = new PastCopied(pull, null, null);
         while (await client.AskAsync(peer, new GetPast(replica.Shard.Number, cut, (uint)count)) is PastReply reply
             && ShardPast.TryRead(reply.Page, out var page) && page!.Versions.Equals(cut)
             && (page.Ops.Count > 0 || count == reply.Total))
         {
-            parts.Add(page.Ops);
             count += page.Ops.Count;
             var named = page.Ops.Select(op => op.Body).OfType<AddAtom>()
                 .Select(add => settings.Rules.BlobOf(add.Content)).OfType<BlobRef>().Select(blob => blob.Hash);
@@ -96,12 +86,18 @@ sealed class ShardErrands(
             {
                 if (await blobs.Ask<object>(new FetchBlobs(hashes, peer), TransferDeadline)
                     is not BlobsFetched { All: true })
-                    return null;
+                    return failed;
             }
-            if (count >= reply.Total)
-                return page with { Ops = OpSequence.Join(parts) };
+            var isLast = count >= reply.Total;
+            var isSigned = await gatherer.RunAsync(() =>
+            {
+                gatherer.Add(page);
+                return isLast && EntryDesk.IsOf(entry, replica.Shard, gatherer.Atoms.Root(settings.Rules));
+            });
+            if (isLast)
+                return new PastCopied(pull, page with { Ops = OpSequence.Of([]) }, isSigned ? gatherer : null);
         }
-        return null;
+        return failed;
     }
 
     /// <summary>Gets the blobs of pulled batches; answer: <see cref="PullReady"/>.</summary>

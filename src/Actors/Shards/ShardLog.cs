@@ -17,6 +17,9 @@ static class ShardLog
         => context.GetLogger().Warning("shard {0}: what {1} gave as its past is not what the members signed",
             shard.Number, peer.ToShortString());
 
+    public static void NotShelved(IActorContext context, ShardName shard, Exception fault)
+        => context.GetLogger().Warning("shard {0}: its atoms stay in memory for now: {1}", shard.Number, fault.Message);
+
     public static void Stopped(IActorContext context, uint shard)
         => context.GetLogger().Error("shard {0} failed three times in a minute and stays stopped", shard);
 

@@ -47,7 +47,9 @@ sealed record SyncShards;
 sealed record ShardsSynced;
 
 /// <summary>To /user/shards: tell all atoms, then every change, as <see cref="AtomsChanged"/>.</summary>
-sealed record SubscribeAtoms(IActorRef Subscriber);
+/// <param name="Subscriber">Who.</param>
+/// <param name="WithStatements">Whether it wants facts of statements too, of which there may be millions.</param>
+sealed record SubscribeAtoms(IActorRef Subscriber, bool WithStatements = false);
 
 /// <summary>A shard's word to its region: the subscriber has been told all it holds.</summary>
 sealed record AtomsTold(uint Shard, IActorRef Subscriber);

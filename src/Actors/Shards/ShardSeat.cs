@@ -68,7 +68,7 @@ sealed class ShardSeat : ReceiveActor, IDisposable
         if (_host.On(notice) is not { } started)
             return;
         Context.WatchWith(started, new ActorEnded());
-        started.Tell(new SubscribeAtoms(Self));
+        started.Tell(new SubscribeAtoms(Self, WithStatements: true));
         _line.Tell(new ShardTaken(((LeaseTaken)notice).Lease.Epoch));
     }
 

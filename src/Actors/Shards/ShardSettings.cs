@@ -15,6 +15,16 @@ public sealed record ShardSettings
 
     public required IBlobStore Blobs { get; init; }
 
+    /// <summary>Null: all atoms stay in memory.</summary>
+    public IShelfStore? Shelves { get; init; }
+
+    /// <summary>Bytes of ops that all shards together take in before they go to the shelves. As objects they take about
+    /// three times as much.</summary>
+    public long LooseBytes { get; init; } = 12 << 20;
+
+    /// <summary>Of one event with a past that came from another replica.</summary>
+    public int PastEventBytes { get; init; } = 1 << 20;
+
     /// <summary>Who may run which shard.</summary>
     public required IShardPlacement Leases { get; init; }
 
@@ -66,6 +76,9 @@ public sealed record ShardSettings
     };
 
     internal FreshTrees Fresh { get; } = new();
+
+    /// <summary>The share of one shard.</summary>
+    internal long LooseBytesMax => LooseBytes >> Math.Min(ShardBits, 6);
 
     internal ShardPlacement Placement() => new(App, ShardBits);
 }

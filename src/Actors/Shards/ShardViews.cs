@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
@@ -9,6 +10,9 @@ namespace QuilActors.Actors.Shards;
 /// <summary>What people see of a shard.</summary>
 static class ShardViews
 {
+    /// <summary>A list of a shard with more atoms has some of them, not the first by their keys.</summary>
+    const int SortedMax = 20_000;
+
     /// <summary>A shard that does not run at this node now.</summary>
     public static ShardInfo NotHere(ShardName name)
         => new(name.Number, name.Address, 0, 0, 0, 0, default, default, 0, [], [], 0);
@@ -51,16 +55,6 @@ static class ShardViews
             writer.B32(end.Hash);
     }
 
-    /// <summary>A page of the shard at a cut, for a replica that has no past.</summary>
-    public static HgReply PastOf(ShardReplica replica, GetPast get)
-    {
-        if (!replica.Has(get.Cut))
-            return new HgRefused(HgRefusal.Unavailable, "this cut cannot be told here");
-        var past = replica.PastAt(get.Cut);
-        return new PastReply((uint)past.Ops.Count,
-            past.Page((int)Math.Min(get.From, (uint)past.Ops.Count), ReplicationLimits.PageBytesMax).ToArray());
-    }
-
     /// <summary>Members known to hold an atom's current record.</summary>
     public static IReadOnlyList<Bytes32> HoldersOf(
         ShardReplica replica, PullPlan plan, AppendLinks links, IReadOnlyList<Bytes32> members, Bytes32 self,
@@ -78,20 +72,15 @@ static class ShardViews
 
     public static AtomList AtomsOf(ShardReplica replica, GetAtoms query)
     {
-        var items = new List<AtomInfo>();
-        foreach (var key in replica.State.Keys())
-        {
-            var content = ((AddAtom)replica.State.CurrentRecord(key)!.Body).Content;
-            if (!content.TypeIri.StartsWith(query.TypePrefix, StringComparison.Ordinal)
-                || !replica.State.IsAlive(key))
-                continue;
-            if (items.Count >= query.Limit)
-                return new AtomList(items, true);
-            items.Add(new AtomInfo(replica.Shard.Number,
-                key.Kind == AtomKind.Vertex ? "vertex" : "hyperedge", key.Id.Data, content.TypeIri,
-                content.Incarnation, replica.State.IsVisible(key), content.Members.Count,
-                OsSchema.Describe(content, property => replica.State.Get(key, property))));
-        }
-        return new AtomList(items, false);
+        var filter = Statements.Type.StartsWith(query.TypePrefix, StringComparison.Ordinal)
+            ? AtomFilter.All
+            : AtomFilter.NoStatements;
+        var found = replica.State.Atoms.All(filter).Where(atom => atom.IsAlive
+                && atom.Content!.TypeIri.StartsWith(query.TypePrefix, StringComparison.Ordinal))
+            .Take(Math.Max(query.Limit + 1, SortedMax)).OrderBy(static atom => atom.Key).ToList();
+        return new AtomList([.. found.Take(query.Limit).Select(atom => new AtomInfo(replica.Shard.Number,
+            atom.Key.Kind == AtomKind.Vertex ? "vertex" : "hyperedge", atom.Key.Id.Data, atom.Content!.TypeIri,
+            atom.Content.Incarnation, replica.State.IsVisible(atom.Key), atom.Content.Members.Count,
+            OsSchema.Describe(atom.Content, atom.Get)))], found.Count > query.Limit);
     }
 }

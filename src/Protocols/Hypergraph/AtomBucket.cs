@@ -1,147 +1,98 @@
-using QuilActors.Protocols.Commitments;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>What is known of an atom without reading its ops.</summary>
-[Flags]
-enum AtomTraits : byte
+/// <summary>Some atoms side by side in one piece of memory, by their keys: objects for each of thousands would take
+/// more room than what they say. Those that are forgotten are entries too, but are not counted.</summary>
+sealed class AtomBucket(byte[] bytes, int entries, AtomCounts counts) : AtomNode(counts)
 {
-    None = 0,
+    /// <summary>Entries of a bucket in a trie.</summary>
+    public const int Max = 24;
 
-    /// <summary>There are ops by which atoms end.</summary>
-    MayBeGone = 1,
+    public static AtomBucket Empty { get; } = new([], 0, default);
 
-    /// <summary>It has one record, the first of its ops, and that was not removed.</summary>
-    IsOneRecord = 2,
-}
+    public int Entries => entries;
 
-/// <summary>An atom as bytes.</summary>
-/// <param name="Key">Which.</param>
-/// <param name="Traits">Of its ops.</param>
-/// <param name="Ops">As <see cref="PackedOps"/> writes them.</param>
-readonly record struct PackedAtom(AtomKey Key, AtomTraits Traits, ReadOnlyMemory<byte> Ops)
-{
-    public AtomHistory Read(AtomWords words) => new(PackedOps.Read(Ops.Span, Key, words));
-}
+    public int Bytes => bytes.Length;
 
-/// <summary>Some atoms side by side in one piece of memory, by their keys: objects for each of millions would take more
-/// room than what they say. An entry is its key, its traits, u32 length, the ops. Immutable.</summary>
-sealed class AtomBucket(byte[] bytes, int count) : AtomNode(count)
-{
-    public static AtomBucket Empty { get; } = new([], 0);
+    /// <summary>With any number of atoms.</summary>
+    public static AtomBucket Of(IEnumerable<PackedAtom> atoms)
+    {
+        PackedAtom[] sorted = [.. atoms.OrderBy(static atom => atom.Key)];
+        var (all, at, counts) = (new byte[sorted.Sum(static atom => atom.Entry.Length)], 0, default(AtomCounts));
+        foreach (var atom in sorted)
+        {
+            atom.Entry.CopyTo(all.AsMemory(at));
+            at += atom.Entry.Length;
+            counts += AtomCounts.Of(atom.Traits);
+        }
+        return sorted.Length == 0 ? Empty : new AtomBucket(all, sorted.Length, counts);
+    }
 
-    public PackedAtom? Find(AtomKey key, AtomWords words)
+    public override PackedAtom? Find(Bytes32 place, AtomKey key, AtomWords words) => Seek(key, words).Atom;
+
+    public override IEnumerable<PackedAtom> Atoms(AtomWords words, AtomFilter filter = AtomFilter.All)
     {
         for (var at = 0; at < bytes.Length;)
         {
-            if (Read(ref at, words) is var atom && atom.Key == key)
-                return atom;
+            var atom = PackedAtom.At(bytes.AsMemory(at), words);
+            at += atom.Entry.Length;
+            if (filter == AtomFilter.All || AtomCounts.Of(atom.Traits)[filter] > 0)
+                yield return atom;
         }
-        return null;
     }
 
-    /// <summary>With an atom as it is now; without it where nothing is to be known of it.</summary>
-    public AtomBucket With(AtomKey key, AtomHistory? history, AtomWords words)
+    public override AtomNode With(ReadOnlySpan<AtomEdit> edits, int bit, AtomWords words)
     {
-        var (from, to, at) = (bytes.Length, bytes.Length, 0);
-        while (at < bytes.Length)
-        {
-            var start = at;
-            var order = Read(ref at, words).Key.CompareTo(key);
-            if (order < 0)
-                continue;
-            (from, to) = (start, order == 0 ? at : start);
-            break;
-        }
-        if (history is null && from == to)
-            return this;
-        return new AtomBucket(
-            [.. bytes.AsSpan(0, from), .. history is null ? [] : Write(key, history, words), .. bytes.AsSpan(to)],
-            Count - (from == to ? 0 : 1) + (history is null ? 0 : 1));
+        if (edits.Length > Max)
+            return Split(bit, words).With(edits, bit, words);
+        var bucket = this;
+        foreach (var edit in edits)
+            bucket = bucket.With(edit, words);
+        return bucket.Shape(bit, words);
     }
-
-    /// <summary>The same for some atoms at once.</summary>
-    public AtomBucket With(Dictionary<AtomKey, AtomHistory?> atoms, AtomWords words)
-        => Of(Entries(words).Where(entry => !atoms.ContainsKey(entry.Key))
-            .Concat(atoms.Where(static atom => atom.Value is not null).Select(
-                atom => (atom.Key, (ReadOnlyMemory<byte>)Write(atom.Key, atom.Value!, words)))));
 
     /// <summary>The atoms by a bit of their places in the trie.</summary>
-    public (AtomBucket Low, AtomBucket High) Split(int bit, AtomWords words)
+    public AtomBranch Split(int bit, AtomWords words)
     {
-        var sides = Entries(words).ToLookup(entry => AtomMap.PlaceOf(entry.Key).Bit(bit));
-        return (Of(sides[false]), Of(sides[true]));
+        var sides = Atoms(words).ToLookup(atom => AtomMap.PlaceOf(atom.Key).Bit(bit));
+        return new AtomBranch(Of(sides[false]), Of(sides[true]), bit);
     }
 
     /// <summary>The atoms of both.</summary>
     public AtomBucket Join(AtomBucket other, AtomWords words)
-        => Count == 0 ? other : other.Count == 0 ? this : Of(Entries(words).Concat(other.Entries(words)));
+        => entries == 0 ? other : other.Entries == 0 ? this : Of(Atoms(words).Concat(other.Atoms(words)));
 
-    public IEnumerable<PackedAtom> Atoms(AtomWords words)
+    AtomNode Shape(int bit, AtomWords words)
     {
-        for (var at = 0; at < bytes.Length;)
-            yield return Read(ref at, words);
+        if (entries <= Max)
+            return this;
+        var sides = Split(bit, words);
+        return new AtomBranch(
+            ((AtomBucket)sides.Low).Shape(bit + 1, words), ((AtomBucket)sides.High).Shape(bit + 1, words), bit);
     }
 
-    public bool HasBytesOf(AtomBucket other) => Bytes.SequenceEqual(other.Bytes);
-
-    protected override Bytes32 Compute(AtomWords words, ISchemaRules rules)
+    AtomBucket With(AtomEdit edit, AtomWords words)
     {
-        var leaves = new List<(Bytes32 Key, Bytes32 ValueHash)>(Count);
-        for (var at = 0; at < bytes.Length;)
-        {
-            var atom = Read(ref at, words);
-            if (atom.Read(words).ViewHash(rules) is { } hash)
-                leaves.Add((AtomMap.PlaceOf(atom.Key), hash));
-        }
-        return MerkleCommitment.Fastest.MapRoot(leaves);
+        var (at, old) = Seek(edit.Key, words);
+        if (old is null && edit.Atom is null)
+            return this;
+        var entry = edit.Atom?.Entry ?? default;
+        return new AtomBucket([.. bytes.AsSpan(0, at), .. entry.Span, .. bytes.AsSpan(at + (old?.Entry.Length ?? 0))],
+            entries - (old is null ? 0 : 1) + (edit.Atom is null ? 0 : 1),
+            Counts - AtomCounts.Of(old?.Traits) + AtomCounts.Of(edit.Atom?.Traits));
     }
 
-    ReadOnlySpan<byte> Bytes => bytes;
-
-    static AtomBucket Of(IEnumerable<(AtomKey Key, ReadOnlyMemory<byte> Bytes)> entries)
-    {
-        var (all, count) = (new List<byte>(), 0);
-        foreach (var entry in entries.OrderBy(static entry => entry.Key))
-        {
-            all.AddRange(entry.Bytes.Span);
-            count++;
-        }
-        return count == 0 ? Empty : new AtomBucket([.. all], count);
-    }
-
-    IEnumerable<(AtomKey Key, ReadOnlyMemory<byte> Bytes)> Entries(AtomWords words)
+    /// <summary>Where an atom is, or would be.</summary>
+    (int At, PackedAtom? Atom) Seek(AtomKey key, AtomWords words)
     {
         for (var at = 0; at < bytes.Length;)
         {
-            var from = at;
-            yield return (Read(ref at, words).Key, bytes.AsMemory(from..at));
+            var atom = PackedAtom.At(bytes.AsMemory(at), words);
+            if (atom.Key.CompareTo(key) is >= 0 and var order)
+                return (at, order == 0 ? atom : null);
+            at += atom.Entry.Length;
         }
-    }
-
-    static byte[] Write(AtomKey key, AtomHistory history, AtomWords words)
-    {
-        var (output, ops) = (Scratch.Rent(), Scratch.Rent());
-        var writer = new CanonicalWriter(ops);
-        foreach (var op in history.Ops)
-            PackedOps.Write(ref writer, op, words);
-        writer = new CanonicalWriter(output);
-        PackedOps.WriteKey(ref writer, key, words);
-        writer.U8((byte)history.Traits);
-        writer.Bytes(ops.WrittenSpan);
-        Scratch.Return(ops);
-        return Scratch.Finish(output);
-    }
-
-    PackedAtom Read(ref int at, AtomWords words)
-    {
-        var reader = new CanonicalReader(bytes.AsSpan(at));
-        var key = PackedOps.ReadKey(ref reader, words);
-        var traits = (AtomTraits)reader.U8();
-        var length = (int)reader.U32();
-        var from = bytes.Length - reader.Remaining;
-        at = from + length;
-        return new PackedAtom(key, traits, bytes.AsMemory(from, length));
+        return (bytes.Length, null);
     }
 }

@@ -38,8 +38,10 @@ public sealed class AtomHistory
     internal AtomTraits Traits
         => (Array.Exists(_ops, static op => op.Body is RemoveAtom or SetValue { Value: null })
                 ? AtomTraits.MayBeGone : AtomTraits.None)
-            | (IsAlive && _ops.Count(static op => op.Body is AddAtom) == 1
-                ? AtomTraits.IsOneRecord : AtomTraits.None);
+            | (!IsAlive || _ops.Count(static op => op.Body is AddAtom) > 1 ? AtomTraits.None
+                : Content is { Kind: AtomKind.Vertex, TypeIri: Rdf.Statements.Type }
+                    ? AtomTraits.IsOneRecord | AtomTraits.IsStatement
+                    : AtomTraits.IsOneRecord);
 
     /// <summary>The value of a single-valued register of the newest incarnation.</summary>
     public Value? Get(Bytes32 property)

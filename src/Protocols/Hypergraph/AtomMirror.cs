@@ -3,7 +3,7 @@ namespace QuilActors.Protocols.Hypergraph;
 /// <summary>The atoms of a shard that runs elsewhere, as it told them.</summary>
 public sealed class AtomMirror
 {
-    public AtomMap Atoms { get; private set; } = AtomMap.Empty(new AtomWords());
+    public AtomMap Atoms { get; private set; } = AtomMap.Empty();
 
     /// <summary>Some atoms are other ones now.</summary>
     /// <param name="gone">Nothing is known of these any more.</param>

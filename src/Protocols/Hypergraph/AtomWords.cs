@@ -14,6 +14,34 @@ sealed class AtomWords
     readonly Dictionary<string, byte> _typeNumbers = [];
     readonly string[] _types = new string[Max];
 
+    /// <summary>Those that <see cref="Write(CanonicalWriter)"/> wrote.</summary>
+    public static AtomWords Read(ref CanonicalReader reader)
+    {
+        var words = new AtomWords();
+        foreach (var value in reader.List(Max, Bytes32.Length, static (ref r) => r.B32()))
+            NumberOf(value, words._numbers, words._values);
+        foreach (var type in reader.List(Max, 1, static (ref r) => r.Text(HypergraphLimits.PropertyNameBytesMax)))
+            NumberOf(string.IsInterned(type) ?? type, words._typeNumbers, words._types);
+        return words;
+    }
+
+    /// <summary>At least all that are in the atoms which the caller was given.</summary>
+    public void Write(CanonicalWriter writer)
+    {
+        lock (_values)
+        {
+            writer.Count(_numbers.Count);
+            foreach (var value in _values.AsSpan(0, _numbers.Count))
+                writer.B32(value);
+        }
+        lock (_types)
+        {
+            writer.Count(_typeNumbers.Count);
+            foreach (var type in _types.AsSpan(0, _typeNumbers.Count))
+                writer.Text(type);
+        }
+    }
+
     public void Write(ref CanonicalWriter writer, Bytes32 value)
     {
         var number = NumberOf(value, _numbers, _values);
@@ -42,9 +70,12 @@ sealed class AtomWords
             return number;
         if (numbers.Count == Max)
             return Max;
-        number = (byte)numbers.Count;
-        words[number] = word;
-        numbers.Add(word, number);
+        lock (words)
+        {
+            number = (byte)numbers.Count;
+            words[number] = word;
+            numbers.Add(word, number);
+        }
         return number;
     }
 }

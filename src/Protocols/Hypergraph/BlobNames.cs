@@ -27,7 +27,7 @@ sealed class BlobNames(ShardState state, ISchemaRules rules)
     public IEnumerable<Bytes32> AddAll()
     {
         var words = state.Atoms.Words;
-        foreach (var atom in state.Atoms.Atoms)
+        foreach (var atom in state.Atoms.Top.Atoms(words, AtomFilter.NoStatements))
         {
             if (atom.Traits.HasFlag(AtomTraits.IsOneRecord)
                 && PackedOps.TryReadRecord(atom.Ops.Span, words, out var type, out var body))

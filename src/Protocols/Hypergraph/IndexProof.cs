@@ -60,7 +60,7 @@ sealed class IndexProof(AtomNode top, AtomWords words, ISchemaRules rules)
         if (ways.Length == 0)
             writer.B32(node.Root(words, rules));
         else if (node is not AtomBranch branch)
-            Write(writer, LeavesOf((AtomBucket)node), ways);
+            Write(writer, LeavesOf(node), ways);
         // Where all atoms of a side are gone the trie has no fork.
         else if (branch.Low.Root(words, rules).IsZero)
             Write(writer, branch.High, ways);
@@ -95,11 +95,6 @@ sealed class IndexProof(AtomNode top, AtomWords words, ISchemaRules rules)
         }
     }
 
-    (Bytes32 Key, Bytes32 ValueHash)[] LeavesOf(AtomBucket bucket) => [..
-        from atom in bucket.Atoms(words)
-        let hash = atom.Read(words).ViewHash(rules)
-        where hash is not null
-        let key = AtomMap.PlaceOf(atom.Key)
-        orderby key
-        select (key, hash.Value)];
+    (Bytes32 Key, Bytes32 ValueHash)[] LeavesOf(AtomNode end)
+        => [.. from leaf in end.Leaves(words, rules) where !leaf.View.IsZero select (leaf.Place, leaf.View)];
 }

@@ -2,9 +2,9 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>Ops of one atom as few bytes: without its key, signatures, and what can be computed. Only for memory: the
-/// form may change with every version. An op is its head u8 (number of the op, and what follows), its time u64, its
-/// author, then what it carries.</summary>
+/// <summary>Ops of one atom as few bytes: without its key, signatures, and what can be computed. The form may change
+/// with the version of <see cref="Shelves.ShelfList"/>. An op is its head u8 (number of the op, and what follows), its
+/// time u64, its author, then what it carries.</summary>
 static class PackedOps
 {
     const byte CodeMask = 0x07;

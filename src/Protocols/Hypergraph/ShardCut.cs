@@ -6,9 +6,6 @@ namespace QuilActors.Protocols.Hypergraph;
 /// proof is about. Ops may be applied in any order.</summary>
 sealed class ShardCut(VersionVector versions, AtomMap atoms, ISchemaRules rules)
 {
-    /// <summary>A whole past has millions, which would all be in memory at once.</summary>
-    const int OpsAtOnce = 1024;
-
     public VersionVector Versions => versions;
 
     /// <summary>Commits to all atoms that are there.</summary>
@@ -18,19 +15,12 @@ sealed class ShardCut(VersionVector versions, AtomMap atoms, ISchemaRules rules)
 
     public IndexProof Index => new(atoms.Top, atoms.Words, rules);
 
-    public IEnumerable<Op> Ops => atoms.Atoms.SelectMany(atom => atom.Read(atoms.Words).Ops);
-
     /// <summary>This cut moved forward by the given ops, which must be all between the two.</summary>
-    public ShardCut With(IEnumerable<Op> ops, VersionVector versions)
-        => new(versions, ops.Chunk(OpsAtOnce).Aggregate(atoms, With), rules);
-
-    /// <summary>The same cut in the memory of the newest state, as far as they are equal.</summary>
-    public ShardCut SharedWith(AtomMap newest) => new(versions, atoms.SharedWith(newest), rules);
+    public ShardCut With(IEnumerable<Op> ops, VersionVector versions) => new(versions, atoms.With(ops), rules);
 
     /// <summary>Atoms that are gone, with all that is known of them, if nothing of it need be known one day.</summary>
-    public IReadOnlyList<AtomHistory> Forgettable()
-        => [.. atoms.Atoms.Where(static atom => atom.Traits.HasFlag(AtomTraits.MayBeGone))
-            .Select(atom => atom.Read(atoms.Words)).Where(atom => atom.IsForgettable(rules))];
+    public IReadOnlyList<AtomHistory> Forgettable(int max)
+        => [.. atoms.All(AtomFilter.MayBeGone).Where(atom => atom.IsForgettable(rules)).Take(max)];
 
     /// <summary>Whether nothing was said of the atom since.</summary>
     public bool IsUnchanged(AtomHistory atom)
@@ -45,24 +35,13 @@ sealed class ShardCut(VersionVector versions, AtomMap atoms, ISchemaRules rules)
     public ChunkLayout Content()
     {
         var blobs = new List<(AtomId Id, BlobRef Blob)>();
-        foreach (var atom in atoms.Atoms)
+        foreach (var atom in atoms.Top.Atoms(atoms.Words, AtomFilter.NoStatements))
         {
             if (atom.Key.Kind == AtomKind.Vertex && BlobOf(atom) is { } blob)
                 blobs.Add((atom.Key.Id, blob));
         }
         blobs.Sort(static (one, other) => one.Id.CompareTo(other.Id));
         return new ChunkLayout([.. blobs.Select(static named => named.Blob)]);
-    }
-
-    static AtomMap With(AtomMap atoms, Op[] ops)
-    {
-        var changed = new Dictionary<AtomKey, AtomHistory?>();
-        foreach (var op in ops)
-        {
-            var known = changed.GetValueOrDefault(op.Key) ?? atoms.Find(op.Key);
-            changed[op.Key] = known?.With(op) ?? AtomHistory.Of(op);
-        }
-        return atoms.With(changed);
     }
 
     // There may be millions. Nearly all are one record, which is looked at where it is.

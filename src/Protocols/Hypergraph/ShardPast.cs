@@ -21,8 +21,8 @@ public sealed record ShardPast(IReadOnlyList<LogEnd> Ends, ulong Hlc, Instant Be
 
     public VersionVector Versions => VersionVector.Of(Ends.Select(end => (end.Author, end.Sequence)));
 
-    /// <summary>The same with some of the ops: as many as fit, at least one when there is one.</summary>
-    public ShardPast Page(int from, int bytesMax) => this with { Ops = Ops.Page(from, bytesMax) };
+    /// <summary>Covers all batches up to the cut.</summary>
+    public Bytes32 EndsHash => Hashes.Sha256([.. Ends.SelectMany(static end => end.Hash.ToArray())]);
 
     public byte[] ToArray()
     {

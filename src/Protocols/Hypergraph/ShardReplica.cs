@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Hypergraph.Shelves;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
@@ -29,20 +30,21 @@ public sealed class ShardReplica
     /// <summary>Cuts kept besides the past: the committed one, proposals under way, and one to spare.</summary>
     const int CutsMax = 4;
 
+    /// <summary>Atoms that are forgotten together.</summary>
+    const int LeavingMax = 32_768;
+
     readonly SortedDictionary<Bytes32, AuthorLog> _logs = [];
     readonly List<ShardCut> _cuts = [];
-    readonly ShardCut _nothing;
+    readonly ISchemaRules _rules;
     ShardCut _past;
-    ShardCut? _searched;
-    WeakReference<ShardPast>? _told;
+    WeakReference<ShardCut>? _searched;
+    (VersionVector Cut, ChunkLayout Layout)? _content;
     (VersionVector Until, IReadOnlyList<AtomHistory> Atoms)? _leaving;
 
     public ShardReplica(ShardName shard, ISchemaRules rules, Func<AtomKey, bool> isForeign)
     {
-        // The state and the cuts have most of their memory in common.
-        var none = AtomMap.Empty(new AtomWords());
-        (Shard, State) = (shard, new ShardState(isForeign, none));
-        _past = _nothing = new ShardCut(VersionVector.Empty, none, rules);
+        (Shard, State, _rules) = (shard, new ShardState(isForeign), rules);
+        _past = new ShardCut(VersionVector.Empty, State.Atoms, rules);
     }
 
     public ShardName Shard { get; }
@@ -68,20 +70,25 @@ public sealed class ShardReplica
 
     /// <summary>Begins anew with a past instead of all that was known up to there. Own and others' batches that go on
     /// from it stay.</summary>
-    public void Begin(ShardPast past)
+    /// <param name="past">With all its ops, or with the last of them.</param>
+    /// <param name="atoms">What the others add up to. It is the replica's from now on.</param>
+    public void Begin(ShardPast past, AtomMap? atoms = null)
     {
-        var batches = _logs.Values.SelectMany(log => log.Batches).ToList();
+        var versions = past.Versions;
+        var batches = _logs.SelectMany(log => log.Value.End > versions[log.Key]
+            ? log.Value.Between(Math.Max(versions[log.Key], log.Value.Start), log.Value.End)
+            : []).ToList();
         _logs.Clear();
         _cuts.Clear();
-        (_leaving, _told) = (null, null);
+        (_leaving, _content) = (null, null);
         foreach (var end in past.Ends)
             _logs.Add(end.Author, new AuthorLog(end.Sequence, end.Hash));
         Clock.Observe(past.Hlc);
         Begun = past.Begun;
-        Versions = past.Versions;
-        _past = _nothing.With(past.Ops, Versions);
+        Versions = versions;
+        _past = new ShardCut(versions, (atoms ?? AtomMap.Empty()).With(past.Ops), _rules);
         State.Begin(_past.Atoms);
-        foreach (var batch in batches)
+        foreach (var batch in batches.Select(static logged => logged.Read()))
         {
             if (batch.Sequence == Versions[batch.Author] + 1
                 && batch.Previous == (_logs.GetValueOrDefault(batch.Author)?.EndHash ?? Bytes32.Zero))
@@ -122,7 +129,7 @@ public sealed class ShardReplica
         Invariant.Require(batch.Sequence == Versions[batch.Author] + 1, "batches of an author are applied in order");
         if (!_logs.TryGetValue(batch.Author, out var log))
             _logs.Add(batch.Author, log = new AuthorLog(0, Bytes32.Zero));
-        log.Batches.Add(batch);
+        log.Batches.Add(new LoggedBatch(batch));
         Versions = Versions.With(batch.Author, batch.Sequence);
         foreach (var op in batch.Ops)
         {
@@ -146,7 +153,7 @@ public sealed class ShardReplica
             bytes += next.Length;
             if (bytes > bytesMax && found.Count > 0)
                 break;
-            found.Add(next);
+            found.Add(next.Read());
         }
         return found;
     }
@@ -165,10 +172,12 @@ public sealed class ShardReplica
         while (low < high)
         {
             var middle = (low + high + 1) / 2;
-            if (batches[middle].Ops.Count > 0 && batches[middle].Ops[0].Hlc <= op.Hlc) low = middle;
+            if (batches[middle].Hlc <= op.Hlc) low = middle;
             else high = middle - 1;
         }
-        return high >= 0 && batches[low].Ops.Any(held => held.Hash == op.Hash) ? batches[low].Sequence : log.Start;
+        return high >= 0 && batches[low].Read() is var batch && batch.Ops.Any(held => held.Hash == op.Hash)
+            ? batch.Sequence
+            : log.Start;
     }
 
     /// <summary>Whether the state at this cut can be told.</summary>
@@ -185,20 +194,42 @@ public sealed class ShardReplica
 
     /// <summary>The shard's content at a cut.</summary>
     /// <exception cref="InvariantBrokenException">Not <see cref="Has"/>.</exception>
-    public ChunkLayout ContentAt(VersionVector cut) => At(cut).Content();
+    public ChunkLayout ContentAt(VersionVector cut)
+    {
+        if (_content is not var (earlier, layout) || !earlier.Covers(Past) || !cut.Covers(earlier)
+            || Between(earlier, cut).Any(static batch => batch.MayChangeBlobs))
+            layout = At(cut).Content();
+        _content = (cut, layout);
+        return layout;
+    }
+
+    /// <summary>The shard at a cut, all in memory.</summary>
+    /// <exception cref="InvariantBrokenException">Not <see cref="Has"/>.</exception>
+    public ShardPast PastAt(VersionVector cut) => PagesAt(cut).Next(int.MaxValue);
 
     /// <summary>The shard at a cut, for those that have no past.</summary>
     /// <exception cref="InvariantBrokenException">Not <see cref="Has"/>.</exception>
-    public ShardPast PastAt(VersionVector cut)
+    public PastPages PagesAt(VersionVector cut)
     {
-        // Others ask for it page by page.
-        if (_told?.TryGetTarget(out var told) == true && told.Versions.Equals(cut))
-            return told;
-        var past = new ShardPast([.. cut.Entries.Select(entry => new LogEnd(entry.Author, entry.Sequence,
-            _logs[entry.Author].HashOf(entry.Sequence)))], Clock.Last, Begun ?? default,
-            OpSequence.Of(At(cut).Ops));
-        _told = new WeakReference<ShardPast>(past);
-        return past;
+        var atoms = At(cut).Atoms;
+        return new PastPages(EndsAt(cut), atoms);
+    }
+
+    /// <summary>All that is in memory now, to be put into files.</summary>
+    public Shelving Shelve() => new(EndsAt(Versions), State.Atoms,
+        _logs.Values.SelectMany(static log => log.Batches).Where(static batch => batch.IsInMemory), _rules);
+
+    /// <summary>Lets go of the memory of what was written. Earlier cuts keep theirs while they are needed.</summary>
+    public void Adopt(Shelving written)
+    {
+        // It has begun anew meanwhile.
+        if (written.Before.Words != State.Atoms.Words)
+            return;
+        written.MoveBatches();
+        State.Adopt(written.Before, written.After!);
+        _cuts.RemoveAll(kept => kept.Versions.Equals(Versions));
+        if (Past.Equals(Versions))
+            _past = new ShardCut(Versions, State.Atoms, _rules);
     }
 
     /// <summary>Lets go of the batches up to a cut that all members hold.</summary>
@@ -218,25 +249,26 @@ public sealed class ShardReplica
     /// <returns>What was forgotten, if there was a record of it.</returns>
     public IReadOnlyList<AtomContent> Forget(VersionVector written)
     {
-        if (_leaving is null && !ReferenceEquals(_past, _searched))
+        if (_leaving is null && !(_searched?.TryGetTarget(out var searched) == true && searched == _past))
         {
-            _searched = _past;
-            if (_past.Forgettable() is { Count: > 0 } found)
+            _searched = new WeakReference<ShardCut>(_past);
+            if (_past.Forgettable(LeavingMax) is { Count: > 0 } found)
                 _leaving = (written, found);
         }
         if (_leaving is null || !Past.Covers(_leaving.Value.Until))
             return [];
-        var later = _logs.Values.SelectMany(log => log.Batches).SelectMany(batch => batch.Ops).Select(op => op.Key)
-            .ToHashSet();
-        var gone = _leaving.Value.Atoms.Where(atom => _past.IsUnchanged(atom) && !later.Contains(atom.Key)).ToList();
+        var quiet = _leaving.Value.Atoms.Select(static atom => atom.Key).ToHashSet();
+        quiet.ExceptWith(OpsBetween(Past, Versions).Select(static op => op.Key));
+        var gone = _leaving.Value.Atoms.Where(atom => quiet.Contains(atom.Key) && _past.IsUnchanged(atom)).ToList();
         _leaving = null;
         if (gone.Count == 0)
             return [];
-        _past = _past.Without(gone.Select(atom => atom.Key));
-        _told = null;
         _cuts.Clear();
         foreach (var atom in gone)
             State.Forget(atom.Key);
+        _past = Past.Equals(Versions)
+            ? new ShardCut(Versions, State.Atoms, _rules)
+            : _past.Without(gone.Select(atom => atom.Key));
         return [.. gone.Select(atom => atom.Content).OfType<AtomContent>()];
     }
 
@@ -253,44 +285,35 @@ public sealed class ShardReplica
             _cuts.Add(kept);
             return kept;
         }
-        var start = _cuts.LastOrDefault(kept => cut.Covers(kept.Versions)) ?? _past;
-        var made = start.With(Between(start.Versions, cut), cut).SharedWith(State.Atoms);
+        var made = new ShardCut(cut, State.Atoms.With(AsTheyWere(cut)), _rules);
         if (_cuts.Count == CutsMax)
             _cuts.RemoveAt(0);
         _cuts.Add(made);
         return made;
     }
 
-    IEnumerable<Op> Between(VersionVector from, VersionVector to)
-        => to.Entries.SelectMany(entry => _logs[entry.Author].Between(from[entry.Author], entry.Sequence))
-            .SelectMany(batch => batch.Ops);
-
-    /// <summary>An author's batches behind the past.</summary>
-    sealed class AuthorLog(ulong start, Bytes32 startHash)
+    /// <summary>The atoms that were written behind a cut, as they were at it. They are few, and all others are the
+    /// state's own, with their memory and their hashes.</summary>
+    Dictionary<AtomKey, AtomHistory?> AsTheyWere(VersionVector cut)
     {
-        /// <summary>Number of the last batch in the past.</summary>
-        public ulong Start { get; private set; } = start;
-
-        public List<Batch> Batches { get; } = [];
-
-        public ulong End => Start + (ulong)Batches.Count;
-
-        public Bytes32 EndHash => HashOf(End);
-
-        /// <summary>Null for those that are past or to come.</summary>
-        public Batch? this[ulong sequence]
-            => sequence > Start && sequence <= End ? Batches[(int)(sequence - Start) - 1] : null;
-
-        public Bytes32 HashOf(ulong sequence) => sequence == Start ? startHash : this[sequence]!.Hash;
-
-        public List<Batch> Between(ulong after, ulong to)
-            => Batches.GetRange((int)(after - Start), (int)(to - after));
-
-        public void Fold(ulong to)
+        var start = _cuts.LastOrDefault(kept => cut.Covers(kept.Versions)) ?? _past;
+        var atoms = OpsBetween(cut, Versions).Select(static op => op.Key).Distinct()
+            .ToDictionary(static key => key, start.Atoms.Find);
+        foreach (var op in atoms.Count == 0 ? [] : OpsBetween(start.Versions, cut))
         {
-            startHash = HashOf(to);
-            Batches.RemoveRange(0, (int)(to - Start));
-            Start = to;
+            if (atoms.TryGetValue(op.Key, out var known))
+                atoms[op.Key] = known?.With(op) ?? AtomHistory.Of(op);
         }
+        return atoms;
     }
+
+    ShardPast EndsAt(VersionVector cut)
+        => new([.. cut.Entries.Select(entry => new LogEnd(entry.Author, entry.Sequence,
+            _logs[entry.Author].HashOf(entry.Sequence)))], Clock.Last, Begun ?? default, OpSequence.Of([]));
+
+    IEnumerable<LoggedBatch> Between(VersionVector from, VersionVector to)
+        => to.Entries.SelectMany(entry => _logs[entry.Author].Between(from[entry.Author], entry.Sequence));
+
+    IEnumerable<Op> OpsBetween(VersionVector from, VersionVector to)
+        => Between(from, to).SelectMany(static batch => batch.Read().Ops);
 }

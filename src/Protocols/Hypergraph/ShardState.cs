@@ -26,7 +26,7 @@ public sealed class ShardState
     }
 
     public ShardState(Func<AtomKey, bool> isForeign)
-        : this(isForeign, AtomMap.Empty(new AtomWords()))
+        : this(isForeign, AtomMap.Empty())
     {
     }
 
@@ -40,6 +40,9 @@ public sealed class ShardState
     /// <summary>Whether changes are noted for <see cref="TryTakeTouched"/>. While a journal is read nobody listens, and
     /// all there is would be noted.</summary>
     public bool IsHeard { get; set; } = true;
+
+    /// <summary>Whether that goes for statements too when all atoms are replaced: there may be millions.</summary>
+    public bool AreStatementsHeard { get; set; }
 
     /// <summary>All that is known, without visibility. It stays as it is while the state goes on.</summary>
     public AtomMap Atoms { get; private set; }
@@ -59,12 +62,14 @@ public sealed class ShardState
     /// <summary>Takes over all atoms at once, instead of what is known.</summary>
     internal void Begin(AtomMap atoms)
     {
-        foreach (var atom in Atoms.Atoms)
+        var filter = AreStatementsHeard ? AtomFilter.All : AtomFilter.NoStatements;
+        var unseen = atoms.Count - atoms.Top.Counts[filter];
+        foreach (var atom in Atoms.Top.Atoms(Atoms.Words, filter))
             Touch(atom.Key);
         _links.Clear();
-        (Atoms, AliveCount, VisibleCount) = (atoms, 0, 0);
+        (Atoms, AliveCount, VisibleCount) = (atoms, unseen, unseen);
         var edges = new List<AtomHistory>();
-        foreach (var packed in atoms.Atoms)
+        foreach (var packed in atoms.Top.Atoms(atoms.Words, filter))
         {
             // Not alive until it is looked at below.
             if (packed.Key.Kind == AtomKind.Hyperedge)
@@ -79,6 +84,12 @@ public sealed class ShardState
         foreach (var edge in edges.OrderBy(static edge => edge.Key))
             Refresh(edge.Key, null, edge);
     }
+
+    /// <summary>Takes the same atoms in another form.</summary>
+    /// <param name="earlier">What the atoms were a while ago.</param>
+    /// <param name="same">Those in the other form.</param>
+    internal void Adopt(AtomMap earlier, AtomMap same)
+        => Atoms = same.With(Atoms.Since(earlier).Select(static change => KeyValuePair.Create(change.Key, change.Now)));
 
     /// <summary>Drops all that is known of an atom, which is then as one that never was. Edges that have it as a member
     /// stay.</summary>

@@ -1,3 +1,5 @@
+using Akka.Actor;
+using Akka.Event;
 using Akka.Persistence;
 
 namespace QuilActors.Storage.Events;
@@ -22,6 +24,9 @@ public abstract class EventSourcedActor : ReceivePersistentActor
     /// <summary>An actor that deletes all events of what is over, without a snapshot: those that are left tell all.
     /// For others a stream that lacks its first events is a fault.</summary>
     protected virtual bool BeginsAnywhere => false;
+
+    /// <summary>Its events take longer to handle than to read, and may be more than fit into memory.</summary>
+    protected virtual bool IsPaced => false;
 
     /// <inheritdoc />
     public override void AroundPreStart()
@@ -53,6 +58,15 @@ public abstract class EventSourcedActor : ReceivePersistentActor
         Self);
 
     /// <inheritdoc />
+    protected override bool AroundReceive(Receive receive, object message)
+    {
+        if (message is not ReplayPause pause)
+            return base.AroundReceive(receive, message);
+        pause.Reached.TrySetResult();
+        return true;
+    }
+
+    /// <inheritdoc />
     protected override void OnReplaySuccess() => Context.System.Events().Recovered?.Invoke(this);
 
     /// <summary>A deletion that nobody waits for is no dead letter.</summary>
@@ -63,8 +77,12 @@ public abstract class EventSourcedActor : ReceivePersistentActor
     }
 
     void Guard()
-        => Context.System.Events().Guard(PersistenceId, new WriteGuard(Shard, Epoch, IsStrict, BeginsAnywhere));
+        => Context.System.Events().Guard(
+            PersistenceId, new WriteGuard(Shard, Epoch, IsStrict, BeginsAnywhere, IsPaced ? Self : null));
 }
+
+/// <summary>Behind some events of a recovery: the journal waits until the actor has come to it.</summary>
+sealed record ReplayPause(TaskCompletionSource Reached) : IDeadLetterSuppression;
 
 /// <summary>A persistent actor whose state can be stored from outside at any time. It takes the same object back by a
 /// <see cref="SnapshotOffer"/>.</summary>

@@ -57,6 +57,9 @@ public sealed class EventStores : IExtension
     /// <summary>The store of snapshots; null if the system has none.</summary>
     public ISnapshots? Snapshots { get; }
 
+    /// <summary>Its actors are made a second time, to be looked at: they get their events at once.</summary>
+    public bool IsCopy { get; }
+
     /// <summary>Adds a codec behind those registered so far and before the basic ones.</summary>
     /// <exception cref="ArgumentException">The manifest is taken.</exception>
     public void Register(IEventCodec codec)
@@ -96,9 +99,6 @@ public sealed class EventStores : IExtension
 
     internal Action<EventSourcedActor>? Recovered { get; }
 
-    /// <summary>Its actors are made a second time, to be looked at: they get their events at once.</summary>
-    internal bool IsCopy { get; }
-
     internal WriteGuard GuardOf(string persistenceId) => _guards.GetValueOrDefault(persistenceId, WriteGuard.None);
 
     /// <summary>How the events of one id are written and read from now on.</summary>
@@ -117,7 +117,8 @@ public sealed class EventStores : IExtension
 /// <param name="IsStrict">Events of a writer that was replaced fail the recovery instead of being left out: evidence of
 /// a fork must not vanish.</param>
 /// <param name="BeginsAnywhere">Its first events may be gone without a snapshot.</param>
-readonly record struct WriteGuard(int? Shard, long Epoch, bool IsStrict, bool BeginsAnywhere)
+/// <param name="Paced">The actor, if it is given only a few events more than it has handled.</param>
+readonly record struct WriteGuard(int? Shard, long Epoch, bool IsStrict, bool BeginsAnywhere, IActorRef? Paced = null)
 {
     public static WriteGuard None => default;
 }

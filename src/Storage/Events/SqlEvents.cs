@@ -11,6 +11,11 @@ namespace QuilActors.Storage.Events;
 /// faults say what mends them.</summary>
 sealed class SqlEvents : SqlWriteJournal
 {
+    const int PacedEvents = 64;
+
+    /// <summary>An actor that takes longer has ended.</summary>
+    static readonly TimeSpan PauseMax = TimeSpan.FromMinutes(10);
+
     readonly EventStores _stores = Context.System.Events();
     readonly JournalDatabase _database;
 
@@ -19,16 +24,27 @@ sealed class SqlEvents : SqlWriteJournal
         : base(config)
         => _database = _stores.Database ?? throw new ConfigurationException("the system has no database");
 
-    public override Task ReplayMessagesAsync(
+    public override async Task ReplayMessagesAsync(
         IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr, long max,
         Action<IPersistentRepresentation> recoveryCallback)
     {
-        var check = new ReplayCheck(persistenceId, fromSequenceNr, _stores.GuardOf(persistenceId));
-        return base.ReplayMessagesAsync(context, persistenceId, fromSequenceNr, toSequenceNr, max, e =>
+        var guard = _stores.GuardOf(persistenceId);
+        var check = new ReplayCheck(persistenceId, fromSequenceNr, guard);
+        var step = guard.Paced is null || max < long.MaxValue ? long.MaxValue : PacedEvents;
+        for (var from = fromSequenceNr; ; from += step)
         {
-            check.On(e.SequenceNr, e.WriterGuid);
-            recoveryCallback(e);
-        });
+            var to = toSequenceNr - from < step ? toSequenceNr : from + step - 1;
+            await base.ReplayMessagesAsync(context, persistenceId, from, to, max, e =>
+            {
+                check.On(e.SequenceNr, e.WriterGuid);
+                recoveryCallback(e);
+            });
+            if (to == toSequenceNr)
+                return;
+            var pause = new ReplayPause(new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+            guard.Paced!.Tell(pause, ActorRefs.NoSender);
+            await pause.Reached.Task.WaitAsync(PauseMax);
+        }
     }
 
     protected override Task<IImmutableList<Exception>> WriteMessagesAsync(

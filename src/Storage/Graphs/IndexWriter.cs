@@ -1,4 +1,3 @@
-using System.Numerics;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
@@ -41,28 +40,20 @@ sealed class IndexWriter(IndexConnection connection, CancellationToken cancel)
             foreach (var number in (ReadOnlySpan<long>)[s, p, o, g])
                 writer.Write7BitEncodedInt64(number);
         }
-        writer.Write(Checksum(bytes.GetBuffer().AsSpan(0, (int)bytes.Length)));
+        writer.Write(Checksum.Of(bytes.GetBuffer().AsSpan(0, (int)bytes.Length)));
         return bytes.ToArray();
     }
 
     static IEnumerable<Numbered> Decode(byte[] bytes)
     {
         // A CRC that is followed by itself comes to zero.
-        if (Checksum(bytes) != 0)
+        if (Checksum.Of(bytes) != 0)
             throw new InvalidDataException("the quads of an atom have another checksum");
         using var reader = new BinaryReader(new MemoryStream(bytes));
         while (reader.BaseStream.Position < bytes.Length - sizeof(uint))
             yield return new Numbered(Next(), Next(), Next(), Next());
 
         long Next() => reader.Read7BitEncodedInt64();
-    }
-
-    static uint Checksum(ReadOnlySpan<byte> bytes)
-    {
-        var sum = uint.MaxValue;
-        foreach (var one in bytes)
-            sum = BitOperations.Crc32C(sum, one);
-        return sum;
     }
 
     void Write(IEnumerable<(ShownAtom Atom, long? Stored)> atoms)

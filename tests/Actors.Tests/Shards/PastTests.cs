@@ -40,7 +40,7 @@ public sealed class PastTests
     }
 
     /// <summary>The chain goes on and commits what the members sign.</summary>
-    static async Task GoOnAsync(TestCluster cluster, ChainProbe chain, Func<Task<bool>> until)
+    internal static async Task GoOnAsync(TestCluster cluster, ChainProbe chain, Func<Task<bool>> until)
     {
         for (var tries = 0; !await until(); tries++)
         {

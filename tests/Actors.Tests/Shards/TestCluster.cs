@@ -10,6 +10,7 @@ using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 using QuilActors.Storage.Ports;
+using QuilActors.Storage.Shelves;
 using QuilActors.TestKit;
 
 namespace QuilActors.Actors.Tests.Shards;
@@ -24,16 +25,23 @@ sealed class TestCluster : IAsyncDisposable
     /// <param name="writeDeadline">Of a write.</param>
     /// <param name="chain">What their shards take for the chain.</param>
     /// <param name="spread">Puts something in the place of a node's leases.</param>
+    /// <param name="shelves">A folder; with one, shards put their atoms there after a few writes.</param>
     public TestCluster(
         int count, TimeSpan? writeDeadline = null, ChainProbe? chain = null,
-        Func<TestNode, IShardPlacement>? spread = null)
+        Func<TestNode, IShardPlacement>? spread = null, string? shelves = null)
     {
         Chain = chain;
         OpSigner[] signers = [.. Enumerable.Range(1, count).Select(i
             => new OpSigner(Enumerable.Repeat((byte)i, 32).ToArray()))];
         Members = [.. signers.Select(signer => signer.PublicKey)];
         foreach (var signer in signers)
-            _nodes.Add(new TestNode(this, signer, writeDeadline ?? TimeSpan.FromSeconds(10)) { Spread = spread });
+        {
+            _nodes.Add(new TestNode(this, signer, writeDeadline ?? TimeSpan.FromSeconds(10))
+            {
+                Spread = spread,
+                Shelves = shelves is null ? null : Path.Combine(shelves, $"{_nodes.Count}"),
+            });
+        }
         foreach (var node in _nodes)
             node.Start();
     }
@@ -83,6 +91,8 @@ sealed class TestNode(TestCluster cluster, OpSigner signer, TimeSpan writeDeadli
 
     public Func<TestNode, IShardPlacement>? Spread { get; init; }
 
+    public string? Shelves { get; init; }
+
     /// <summary>Who may write to the node's journal.</summary>
     public IShardPlacement Leases => _leases ??= new MemoryPlacement(_journal.SetLease);
 
@@ -116,6 +126,9 @@ sealed class TestNode(TestCluster cluster, OpSigner signer, TimeSpan writeDeadli
         {
             Signer = signer,
             Blobs = Blobs,
+            Shelves = Shelves is null ? null : new ShelfFolder(Shelves),
+            LooseBytes = 64 << 10,
+            PastEventBytes = Shelves is null ? 1 << 20 : 8 << 10,
             Leases = Spread?.Invoke(this) ?? Leases,
             Net = net,
             Chain = cluster.Chain is { } chain ? _system.ActorOf(chain.Props, "chain") : null,

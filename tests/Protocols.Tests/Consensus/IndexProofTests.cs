@@ -22,11 +22,14 @@ public sealed class IndexProofTests
             return i % every == 0 ? atom : atom.With(Op.Cover(new RemoveAtom(atom.Key, 0), 2, default));
         }).ToDictionary(atom => atom.Key, atom => (AtomHistory?)atom);
         var root = EntryDesk.ContentRoot(Shard, AtomMap.Empty(words).With(atoms).Root(Rules), 0);
-        return (new IndexProof(Forked(AtomBucket.Empty.With(atoms, words), 0), words, Rules),
+        return (new IndexProof(
+                Forked(AtomBucket.Of(atoms.Select(atom => PackedAtom.Of(atom.Key, atom.Value, words))), 0),
+                words, Rules),
             new ShardEntry(Shard.Address, root, default, 0, 0, default, 0));
 
-        AtomNode Forked(AtomBucket bucket, int bit) => bucket.Count > 8 && bucket.Split(bit, words) is var (low, high)
-            ? new AtomBranch(Forked(low, bit + 1), Forked(high, bit + 1), bit) : bucket;
+        AtomNode Forked(AtomBucket bucket, int bit) => bucket.Count > 8 && bucket.Split(bit, words) is var sides
+            ? new AtomBranch(Forked((AtomBucket)sides.Low, bit + 1), Forked((AtomBucket)sides.High, bit + 1), bit)
+            : bucket;
     }
 
     static Bytes32 Seed(int number) => Names.TypeId($"{number}");

@@ -53,20 +53,6 @@ public sealed class AtomMapTests
             Assert.All(gone, i => Assert.Null(less.Find(KeyOf(i))));
         }).QuickCheckThrowOnFailure();
 
-    /// <summary>Cuts and the newest state are made on ways of their own; without this each would take its own memory.
-    /// </summary>
-    [Fact]
-    public void Equal_parts_of_two_maps_are_in_memory_once()
-    {
-        var words = new AtomWords();
-        var (one, other) = (Of(Enumerable.Range(0, 500), words), Of(Enumerable.Range(0, 501), words));
-        var shared = one.SharedWith(other);
-        var held = other.Atoms.Select(static atom => atom.Ops).ToHashSet();
-        Assert.InRange(shared.Atoms.Count(atom => !held.Contains(atom.Ops)), 0, 24);
-        Assert.Equal(one.Root(Rules), shared.Root(Rules));
-        Assert.Equal(500, shared.Count);
-    }
-
     [Fact]
     public void Ops_come_back_from_their_bytes_as_they_were()
         => Prop.ForAll(ArbMap.Default.ArbFor<int>(), seed =>

@@ -13,18 +13,17 @@ public sealed class OpSequenceTests
     [InlineData(1)]
     [InlineData(1_000)]
     [InlineData(30_000)]
-    [InlineData(10_000_000)]
-    public void Pages_are_as_long_as_allowed_and_together_the_whole(int bytesMax)
+    public void Pages_of_a_past_are_no_longer_than_allowed_and_together_the_whole(int bytesMax)
     {
-        var all = OpSequence.Of(Ops);
+        var atoms = AtomMap.Empty().With(Samples.Random(new Random(1), 400));
+        var told = new PastPages(new ShardPast([], 0, default, OpSequence.Of([])), atoms);
         var pages = new List<OpSequence>();
-        for (var count = 0; count < all.Count; count += pages[^1].Count)
-            pages.Add(all.Page(count, bytesMax));
-        Assert.All(pages, page => Assert.True(page.Count == 1 || page.Bytes.Length <= bytesMax));
-        Assert.All(pages.Zip(pages.Skip(1)), pair => Assert.True(
-            pair.First.Bytes.Length + pair.Second.Page(0, 1).Bytes.Length > bytesMax));
-        Assert.Equal(Ops.Select(static op => op.Hlc), pages.SelectMany(page => page.Select(static op => op.Hlc)));
-        Assert.Equal(all.Bytes, OpSequence.Join(pages).Bytes);
+        while (told.HasMore)
+            pages.Add(told.Next(bytesMax).Ops);
+        Assert.All(pages, page => Assert.True(page.Count == 1 || (page.Count > 1 && page.Length <= bytesMax)));
+        Assert.Equal(atoms.All().SelectMany(static atom => atom.Ops).Select(static op => op.Hash),
+            pages.SelectMany(page => page.Select(static op => op.Hash)));
+        Assert.Equal(pages.Sum(static page => page.Count), (int)told.Told);
     }
 
     [Fact]

@@ -21,8 +21,8 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self)
     /// <summary>Frames between proposals of a shard that is being written.</summary>
     public const ulong BusyFrames = 2;
 
-    /// <summary>Blobs for which proposals are one more frame apart, written or not: every replica makes the list of
-    /// them anew.</summary>
+    /// <summary>Blobs and statements for which proposals are one more frame apart, written or not: every replica makes
+    /// the list of blobs anew, and a few thousand new statements change the hashes of all shelves.</summary>
     public const int BlobsPerFrame = 64 * 1024;
 
     /// <summary>The most that a large shard adds to the time between proposals.</summary>
@@ -71,7 +71,7 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self)
     /// <summary>The head changed. True when this node shall propose <paramref name="own"/> now.</summary>
     /// <param name="frame">Number of the head.</param>
     /// <param name="own">What is here.</param>
-    /// <param name="blobs">Blobs in the shard's content, roughly.</param>
+    /// <param name="blobs">Blobs and statements of the shard, roughly.</param>
     public bool OnHead(ulong frame, VersionVector own, int blobs = 0)
     {
         var quiet = own.Equals(_atLastHead);

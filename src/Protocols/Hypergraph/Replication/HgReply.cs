@@ -170,7 +170,7 @@ public sealed record ClaimReply(bool IsHeld) : HgReply
 }
 
 /// <summary>A part of a <see cref="ShardPast"/>.</summary>
-/// <param name="Total">Ops of the whole.</param>
+/// <param name="Total">More than the ops told so far, until this page is the last.</param>
 /// <param name="Page">Canonical ShardPast with some of them.</param>
 public sealed record PastReply(uint Total, ReadOnlyMemory<byte> Page) : HgReply
 {

@@ -3,6 +3,7 @@ using FsCheck.Fluent;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Replication;
+using QuilActors.Protocols.Hypergraph.Shelves;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Tests.Hypergraph.Replication;
@@ -118,6 +119,8 @@ public sealed class PastKeeperTests
 
     sealed class World(Random random)
     {
+        readonly MemoryAtomFiles _disk = new();
+        readonly Shelving?[] _shelving = new Shelving?[3];
         readonly List<Batch> _batches = [];
         readonly PastKeeper[] _keepers = new PastKeeper[3];
         readonly VersionVector[,] _heard = new VersionVector[3, 3];
@@ -153,6 +156,9 @@ public sealed class PastKeeperTests
                     break;
                 case 1:
                     Write(member, Delete(member, NameOf(random.Next(6))));
+                    break;
+                case 2:
+                    Shelve(member);
                     break;
                 case < 12:
                     Deliver(member);
@@ -224,6 +230,14 @@ public sealed class PastKeeperTests
                 Value: replica.State.Get(key, Meaning)))
             .Where(atom => atom.Type == "t:file" || atom.Value is not null)
             .Select(atom => $"{atom.key} {atom.Value?.AsAtom()}"));
+
+        // What is written is taken a while later, when the member has gone on.
+        void Shelve(int member)
+        {
+            if (_shelving[member] is { } written)
+                Members[member].Adopt(written);
+            (_shelving[member] = Members[member].Shelve()).Write(_disk.Create);
+        }
 
         OpBody[] Put(int member)
         {

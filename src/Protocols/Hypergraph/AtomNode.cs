@@ -1,0 +1,117 @@
+using QuilActors.Protocols.Commitments;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Hypergraph;
+
+/// <summary>What becomes of an atom.</summary>
+/// <param name="Place">Its key in the trie.</param>
+/// <param name="Key">Which.</param>
+/// <param name="Atom">Null when nothing is to be known of it.</param>
+readonly record struct AtomEdit(Bytes32 Place, AtomKey Key, PackedAtom? Atom);
+
+/// <summary>A part of the trie of an <see cref="AtomMap"/>. Immutable. It is hashed once, when its hash is first asked
+/// for.</summary>
+abstract class AtomNode(AtomCounts counts)
+{
+    Bytes32 _root;
+    volatile bool _isHashed;
+
+    public AtomCounts Counts => counts;
+
+    public int Count => counts.All;
+
+    public Bytes32? KnownRoot
+    {
+        get => _isHashed ? _root : null;
+        init => (_root, _isHashed) = (value ?? default, value is not null);
+    }
+
+    public Bytes32 Root(AtomWords words, ISchemaRules rules)
+    {
+        if (!_isHashed)
+        {
+            _root = Compute(words, rules);
+            _isHashed = true;
+        }
+        return _root;
+    }
+
+    /// <summary>The end of the way to a place. 64 bits tell more atoms apart than there can be: the trie is never
+    /// deeper.</summary>
+    public AtomNode EndOf(ulong place)
+    {
+        var node = this;
+        while (node is AtomBranch branch)
+            node = place << branch.Bit >> 63 != 0 ? branch.High : branch.Low;
+        return node;
+    }
+
+    /// <summary>The highest nodes with at most so many of some atoms, or without sides, from low to high.</summary>
+    public IEnumerable<AtomNode> Parts(int max, AtomFilter filter = AtomFilter.All)
+    {
+        var nodes = new Stack<AtomNode>([this]);
+        while (nodes.TryPop(out var node))
+        {
+            if (node is AtomBranch branch && node.Counts[filter] > max)
+            {
+                nodes.Push(branch.High);
+                nodes.Push(branch.Low);
+            }
+            else
+                yield return node;
+        }
+    }
+
+    public abstract PackedAtom? Find(Bytes32 place, AtomKey key, AtomWords words);
+
+    public abstract IEnumerable<PackedAtom> Atoms(AtomWords words, AtomFilter filter = AtomFilter.All);
+
+    /// <param name="edits">By their places, each atom once.</param>
+    /// <param name="bit">The first one in which the places of this node's atoms may differ.</param>
+    public abstract AtomNode With(ReadOnlySpan<AtomEdit> edits, int bit, AtomWords words);
+
+    /// <summary>Of all atoms, by their places.</summary>
+    public virtual AtomLeaf[] Leaves(AtomWords words, ISchemaRules rules)
+        => [.. Atoms(words).Select(atom => atom.Leaf(words, rules)).OrderBy(static leaf => leaf.Place)];
+
+    public static Bytes32 RootOf(IEnumerable<AtomLeaf> leaves) => MerkleCommitment.Fastest.MapRoot(
+        leaves.Where(static leaf => !leaf.View.IsZero).Select(static leaf => (leaf.Place, leaf.View)));
+
+    protected virtual Bytes32 Compute(AtomWords words, ISchemaRules rules) => RootOf(Leaves(words, rules));
+}
+
+/// <summary>The atoms of a part of the trie by the next bit of their keys.</summary>
+sealed class AtomBranch(AtomNode low, AtomNode high, int bit) : AtomNode(low.Counts + high.Counts)
+{
+    public AtomNode Low => low;
+
+    public AtomNode High => high;
+
+    public int Bit => bit;
+
+    public override PackedAtom? Find(Bytes32 place, AtomKey key, AtomWords words)
+        => EndOf(place.Prefix).Find(place, key, words);
+
+    public override IEnumerable<PackedAtom> Atoms(AtomWords words, AtomFilter filter = AtomFilter.All)
+        => (filter == AtomFilter.All ? Parts(-1) : Parts(0, filter).Where(node => node.Counts[filter] > 0))
+            .SelectMany(node => node.Atoms(words, filter));
+
+    public override AtomNode With(ReadOnlySpan<AtomEdit> edits, int bit, AtomWords words)
+    {
+        var middle = 0;
+        while (middle < edits.Length && !edits[middle].Place.Bit(bit))
+            middle++;
+        var left = middle == 0 ? low : low.With(edits[..middle], bit + 1, words);
+        var right = middle == edits.Length ? high : high.With(edits[middle..], bit + 1, words);
+        return left is AtomBucket one && right is AtomBucket other && one.Entries + other.Entries <= AtomBucket.Max
+            ? one.Join(other, words)
+            : ReferenceEquals(left, low) && ReferenceEquals(right, high) ? this : new AtomBranch(left, right, bit);
+    }
+
+    // Atoms that are gone are no leaves: a side may be empty.
+    protected override Bytes32 Compute(AtomWords words, ISchemaRules rules)
+    {
+        var (left, right) = (low.Root(words, rules), high.Root(words, rules));
+        return left.IsZero ? right : right.IsZero ? left : MerkleHash.MapNode((ushort)bit, left, right);
+    }
+}
