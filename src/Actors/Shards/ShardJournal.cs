@@ -202,7 +202,11 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
         var atoms = Replica.PastAtoms;
         var fewer = Math.Max(0, _savedAtoms - atoms);
         var isNew = _covered > _saved || (_covered > 0 && fewer > 0);
-        if (_isSaving || !isNew || atoms > AtomsMax || _stale + fewer < StaleMin + atoms / 2)
+        // Where a start goes on from the shelves, a snapshot is only for room: when the journal has twice its ops.
+        var isDue = _shelves is { IsUsed: true }
+            ? _stale + 2L * _savedAtoms >= StaleMin + 4L * atoms
+            : _stale + fewer >= StaleMin + atoms / 2;
+        if (_isSaving || !isNew || atoms > AtomsMax || !isDue)
             return;
         _isSaving = true;
         SaveSnapshot(TakeSnapshot());

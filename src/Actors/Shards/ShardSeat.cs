@@ -9,8 +9,12 @@ namespace QuilActors.Actors.Shards;
 /// <summary>Has a shard's actor run on this machine for a node that runs on another one. What the actor tells its
 /// parent, the network, the chain and the keeper of blobs goes there, to its <see cref="FarShard"/>; blobs themselves
 /// it reads from the machines' disks.</summary>
-sealed class ShardSeat : ReceiveActor, IDisposable
+sealed class ShardSeat : ReceiveActor, IWithTimers, IDisposable
 {
+    /// <summary>For answers that the shard's actor gave before its end. One that failed gives none.</summary>
+    static readonly TimeSpan LastAnswers = TimeSpan.FromSeconds(1);
+
+    readonly HashSet<ulong> _writes = [];
     readonly SortedSet<AtomKey> _changed = [];
     readonly ShardSettings _settings;
     readonly ShardHost _host;
@@ -29,22 +33,34 @@ sealed class ShardSeat : ReceiveActor, IDisposable
         {
             // The lease is free for others at once. The line stays until the node has heard why.
             _host.Ended();
-            _talk.Say(new SeatEnded(), Self);
+            if (_writes.Count == 0) Self.Tell(new SeatEnded());
+            else Timers.StartSingleTimer(nameof(SeatEnded), new SeatEnded(), LastAnswers);
         });
         Receive<LineWord>(word =>
         {
             if (_talk.Hear(word) is not var (message, ticket))
                 return;
+            if (message is WriteOps && ticket != 0)
+                _writes.Add(ticket);
             if (ShardWords.IsQuestion(message)) LineTalk.Ask(_host.Actor, message, ticket, Self);
             else _host.Tell(message);
         });
-        Receive<LineAnswer>(_talk.Answer);
+        Receive<LineAnswer>(answer =>
+        {
+            _talk.Answer(answer);
+            if (!_writes.Remove(answer.Ticket) || _writes.Count > 0 || !Timers.IsTimerActive(nameof(SeatEnded)))
+                return;
+            Timers.Cancel(nameof(SeatEnded));
+            Self.Tell(new SeatEnded());
+        });
         Receive<LineEnded>(_ => Context.Stop(Self));
         Receive<AtomsChanged>(OnAtoms);
         Receive<AtomsTold>(_ => _talk.Say(new AtomsSeen([], Past([]), IsWhole: true), Self));
         Receive<ReadBlob>(message => _ = ReadAsync(Self, message).PipeTo(Sender));
         ReceiveAny(message => _talk.Say(message, Sender));
     }
+
+    public ITimerScheduler Timers { get; set; } = null!;
 
     public static Props Props(ShardSettings settings, uint shard, IActorRef line)
         => NodeProps.Of(() => new ShardSeat(settings, shard, line));

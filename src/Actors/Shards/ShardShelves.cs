@@ -26,18 +26,20 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
     long _loose;
     long _unlisted;
     int _quiet;
-    bool _isUsed;
     bool _isWriting;
 
     public IShelfFiles Files => files;
 
+    /// <summary>Atoms have gone to the shelves.</summary>
+    public bool IsUsed { get; private set; }
+
     /// <summary>A start may need the events from here on.</summary>
-    public long FirstNeeded => _confirmed ?? _proposed?.Event ?? _proposing ?? (_isUsed ? 1 : long.MaxValue);
+    public long FirstNeeded => _confirmed ?? _proposed?.Event ?? _proposing ?? (IsUsed ? 1 : long.MaxValue);
 
     public void Dispose() => files.Dispose();
 
     /// <summary>The replica began with a list.</summary>
-    public void OnFound(JournalMark mark) => (_confirmed, _isUsed) = (mark.Number, true);
+    public void OnFound(JournalMark mark) => (_confirmed, IsUsed) = (mark.Number, true);
 
     /// <summary>So many bytes of ops were applied or forgotten.</summary>
     public void OnChanged(long bytes) => (_loose, _unlisted, _quiet) = (_loose + bytes, _unlisted + bytes, 0);
@@ -73,7 +75,7 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
             files.Confirm();
             (_confirmed, _proposed) = (number, null);
         }
-        if (++_quiet < QuietFrames || !_isUsed || _isWriting || _proposed is not null || mark() is not { } newest)
+        if (++_quiet < QuietFrames || !IsUsed || _isWriting || _proposed is not null || mark() is not { } newest)
             return;
         if (_unlisted >= _looseMax / 16 || (saved >= _confirmed && newest.Number > _confirmed))
             Begin(newest, shard);
@@ -85,7 +87,7 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
         if (done.Work.After is not null)
         {
             replica.Adopt(done.Work);
-            _isUsed = true;
+            IsUsed = true;
         }
         if (done.Listed is { } number)
             _proposed = (number, done.Work.Past.Versions);

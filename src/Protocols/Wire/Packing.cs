@@ -140,8 +140,9 @@ public static class Packing
             var from = _newest[HashOf(place)];
             for (var tries = 0; tries < TriesMax && from >= 0 && place - from < Window; tries++)
             {
-                var length = _all[from..].CommonPrefixLength(_all[place..]);
-                if (length > best.Length)
+                // Only one that also has the byte behind the best so far can be longer.
+                if (place + best.Length < _all.Length && _all[from + best.Length] == _all[place + best.Length]
+                    && _all[from..].CommonPrefixLength(_all[place..]) is var length && length > best.Length)
                     best = (from, length);
                 from = _before[from % Window];
             }
