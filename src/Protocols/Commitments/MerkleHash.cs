@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
-using System.Security.Cryptography;
 using QuilActors.Crypto.Hashing;
 using QuilActors.Protocols.Wire;
 
@@ -33,7 +32,7 @@ static class MerkleHash
         input[0] = NodeMark;
         left.CopyTo(input[1..]);
         right.CopyTo(input[33..]);
-        return Digest(input);
+        return JoinedHash.Of(input);
     }
 
     /// <summary>The nodes above an even number of children, several at once; the parents may overwrite the children.
@@ -55,7 +54,7 @@ static class MerkleHash
         input[0] = LeafMark;
         key.CopyTo(input[1..]);
         valueHash.CopyTo(input[33..]);
-        return Digest(input);
+        return JoinedHash.Of(input);
     }
 
     /// <summary>SHA-256(0x01 || u16be first differing bit from the top || left || right).</summary>
@@ -66,13 +65,6 @@ static class MerkleHash
         BinaryPrimitives.WriteUInt16BigEndian(input[1..], bit);
         left.CopyTo(input[3..]);
         right.CopyTo(input[35..]);
-        return Digest(input);
-    }
-
-    static Bytes32 Digest(ReadOnlySpan<byte> input)
-    {
-        Span<byte> digest = stackalloc byte[Bytes32.Length];
-        SHA256.HashData(input, digest);
-        return new Bytes32(digest);
+        return JoinedHash.Of(input);
     }
 }

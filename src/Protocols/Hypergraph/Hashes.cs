@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Security.Cryptography;
 using System.Text;
 using QuilActors.Protocols.Wire;
 
@@ -37,10 +36,5 @@ static class Hashes
     public static readonly PrefixHash Atom = new("QA/hg/atom/v1");
     public static readonly PrefixHash Root = new("QA/hg/root/v2");
 
-    public static Bytes32 Sha256(ReadOnlySpan<byte> data)
-    {
-        Span<byte> digest = stackalloc byte[Bytes32.Length];
-        SHA256.HashData(data, digest);
-        return new Bytes32(digest);
-    }
+    public static Bytes32 Sha256(ReadOnlySpan<byte> data) => JoinedHash.Of(data);
 }

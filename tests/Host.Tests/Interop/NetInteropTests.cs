@@ -4,7 +4,7 @@ using QuilActors.Host.Tests.Net;
 namespace QuilActors.Host.Tests.Interop;
 
 /// <summary>Identify, push, ping and redial against js-libp2p, spec p2p 12 I1 and I5.</summary>
-[Collection("sockets")]
+[Collection("js")]
 [Trait("net", "js")]
 [Trait("speed", "slow")]
 public sealed class NetInteropTests

@@ -1,7 +1,7 @@
 namespace QuilActors.Host.Tests.Interop;
 
 /// <summary>Leaving and joining within the backoff of js-libp2p, spec p2p 12 I4 and 13.8.</summary>
-[Collection("sockets")]
+[Collection("js")]
 [Trait("net", "js")]
 [Trait("speed", "slow")]
 public sealed class RejoinInteropTests
