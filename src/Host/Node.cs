@@ -298,6 +298,7 @@ public sealed class Node : IAsyncDisposable
             Views = new AdminViews(ports.Admin),
             Files = files,
             Services = s3.Services,
+            RootKeys = rootKey,
             Mqtt = OpenMqtt(settings.Mqtt, new MqttGateway(actors.Files, rootKey, meter, settings.Mqtt.Origins)),
             Buffers = buffers,
             Metrics = metrics,

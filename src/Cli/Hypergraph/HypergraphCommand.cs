@@ -10,7 +10,7 @@ static class HypergraphCommand
         { Description = "first hex digits of the address", DefaultValueFactory = _ => "" };
         var sparql = new SparqlVerbs(context);
         return Verb.Group("hg", "Graphs by SPARQL, and their atoms",
-            sparql.Query(), sparql.Update(), sparql.Explain(),
+            sparql.Query(), sparql.Update(), sparql.Explain(), GraphVerb.Build(context),
             LoadCommand.Build(context), sparql.Dump(), sparql.Parse(),
             Verb.Ask(context, "ls", "Atoms in order of address",
             async (parsed, admin, print, cancel) => print.List(

@@ -1,6 +1,7 @@
 using System.Net.Http.Headers;
 using System.Net.WebSockets;
 using System.Runtime.CompilerServices;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
@@ -27,6 +28,9 @@ sealed class AdminClient : IDisposable
         _where = where;
         _timeout = timeout;
     }
+
+    /// <summary>ID:SECRET of an access key, which the routes of graphs get in place of the token.</summary>
+    public string? GraphKey { get; set; }
 
     public static AdminClient ForSocket(string path, TimeSpan timeout)
         => new(new HttpClient(UnixSocketHandler.To(path)) { BaseAddress = new Uri("http://localhost") }, path, timeout);
@@ -169,11 +173,13 @@ sealed class AdminClient : IDisposable
         }
     }
 
-    static HttpRequestMessage Request(HttpMethod method, string path, HttpContent? body)
+    HttpRequestMessage Request(HttpMethod method, string path, HttpContent? body)
     {
         var request = new HttpRequestMessage(method, $"/api/v1/{path}") { Content = body };
         if (method != HttpMethod.Get)
             request.Headers.Add("x-quil-csrf", "1");
+        if (GraphKey is not null && path.Split('?', '/')[0] is "sparql" or "graphs")
+            request.Headers.Authorization = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(GraphKey)));
         return request;
     }
 

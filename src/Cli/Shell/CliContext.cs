@@ -8,6 +8,9 @@ namespace QuilActors.Cli.Shell;
 /// string writers.</summary>
 sealed class CliContext(TextWriter output, TextWriter error, Func<string, string?> environment)
 {
+    /// <summary>ID:SECRET of the access key with which graphs are asked and changed.</summary>
+    public const string KeyVariable = "QUIL_ACCESS_KEY";
+
     public GlobalOptions Options { get; } = new();
 
     /// <summary>Standard input as UTF-8, or as its byte order mark says.</summary>
@@ -55,6 +58,13 @@ sealed class CliContext(TextWriter output, TextWriter error, Func<string, string
         => !parsed.GetValue(Options.NoColor) && Environment("NO_COLOR") is null or "";
 
     public AdminClient Admin(ParseResult parsed)
+    {
+        var client = Connect(parsed);
+        client.GraphKey = Environment(KeyVariable) is { Length: > 0 } key ? key : null;
+        return client;
+    }
+
+    AdminClient Connect(ParseResult parsed)
     {
         var timeout = TimeSpan.FromSeconds(parsed.GetValue(Options.Timeout));
         if (parsed.GetValue(Options.Endpoint) is { Length: > 0 } endpoint)

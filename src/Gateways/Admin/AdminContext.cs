@@ -23,6 +23,9 @@ public sealed record AdminContext
     /// <summary>Queues, keys and the others; null for none.</summary>
     public Services.ServicesClient? Services { get; init; }
 
+    /// <summary>Open the routes of graphs as the token does; null for none.</summary>
+    public SigV4.IAccessKeys? RootKeys { get; init; }
+
     /// <summary>MQTT over WebSocket; null for none.</summary>
     public Mqtt.MqttGateway? Mqtt { get; init; }
 

@@ -15,6 +15,10 @@ sealed class AdminDoor(
 
     readonly AdminGuard _guard = new(token, allowWrite, hasCluster, time);
 
+    /// <summary>Throws unless an id and a secret are an access key in force. Null where no key opens a route.
+    /// </summary>
+    public Func<HttpContext, string, string, Task>? AdmitKey { get; init; }
+
     /// <summary>Before anything is mapped.</summary>
     public void Open(WebApplication app)
     {
@@ -72,14 +76,20 @@ sealed class AdminDoor(
 
     /// <summary>Asks the endpoint that routing chose, not the path: routing knows more spellings of a path than any
     /// comparison of text. Where it chose none, a caller is needed too.</summary>
-    Task CheckCallerAsync(HttpContext http, RequestDelegate next)
+    async Task CheckCallerAsync(HttpContext http, RequestDelegate next)
     {
         var about = http.GetEndpoint()?.Metadata;
-        if (!isOpenToOthers || about?.GetMetadata<ForOtherMachines>() is null)
+        var key = AdmitKey is null ? null : _guard.KeyIn(http);
+        // As for MQTT, a key is good under any name of the machine; and some clients send none before they are asked.
+        var isForOthers = about?.GetMetadata<ForOtherMachines>() is not null || key is not null
+            || AdminGuard.WaitsToBeAsked(http);
+        if (!isOpenToOthers || !isForOthers)
             AdminGuard.CheckHost(http);
-        if (about?.GetMetadata<IAllowAnonymous>() is null)
+        if (key is var (id, secret))
+            await AdmitKey!(http, id, secret);
+        else if (about?.GetMetadata<IAllowAnonymous>() is null)
             _guard.CheckCaller(http);
-        return next(http);
+        await next(http);
     }
 
     async Task OpenSessionAsync(HttpContext http)

@@ -17,7 +17,8 @@ public sealed class AdminGateway
     public static void MapQuilAdmin(WebApplication app, AdminContext context, ILogger<AdminGateway> log)
     {
         var door = new AdminDoor(context.Token, context.AllowWrite, context.Cluster is not null,
-            context.IsOpenToOthers, context.Time, log);
+            context.IsOpenToOthers, context.Time, log)
+        { AdmitKey = (http, id, secret) => Sparql.KeyHolder.AdmitAsync(context, http, id, secret) };
         door.Open(app);
         var probes = new ProbeEndpoints(context);
         foreach (var (path, answer) in (ReadOnlySpan<(string, RequestDelegate)>)[

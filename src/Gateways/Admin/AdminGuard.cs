@@ -44,10 +44,9 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
     {
         if (IsLocalSocket(http))
             return;
-        var takesBasic = SparqlEndpoints.Serve(http) && !IsBrowser(http);
         if (http.Request.Headers.Authorization.ToString() is { Length: > 0 } header)
         {
-            if (TokenIn(header, takesBasic) is { } given && IsToken(given))
+            if ((BearerIn(header) ?? BasicIn(http)?.Password) is { } given && IsToken(given))
                 return;
         }
         else if (http.Request.Cookies[CookieName(http)] is { } cookie && IsSession(cookie))
@@ -57,10 +56,26 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
                 return;
             throw new AdminException(403, AdminErrors.Denied, $"a change needs the header {CsrfHeader}");
         }
-        if (takesBasic)
-            http.Response.Headers.WWWAuthenticate = "Basic realm=\"quil\"";
+        if (TakesBasic(http))
+            throw AskForPassword(http, "an access key or the admin token is needed");
         throw new AdminException(401, AdminErrors.Denied, "the admin token is needed",
             "programs need what is in admin.token (quil: in QUIL_TOKEN), browsers an address of `quil dashboard`");
+    }
+
+    /// <summary>What a program gives for graphs that is not the token. Also on the unix socket: who names a key there
+    /// wants no more than its rights.</summary>
+    public (string Id, string Secret)? KeyIn(HttpContext http)
+        => BasicIn(http) is var (name, password) && !IsToken(password) ? (name.Trim(), password.Trim()) : null;
+
+    /// <summary>It could give a password, and has shown nothing.</summary>
+    public static bool WaitsToBeAsked(HttpContext http)
+        => TakesBasic(http) && http.Request.Headers is { Authorization.Count: 0, Cookie.Count: 0 };
+
+    public static AdminException AskForPassword(HttpContext http, string why)
+    {
+        http.Response.Headers.WWWAuthenticate = "Basic realm=\"quil\"";
+        return new AdminException(401, AdminErrors.Denied, why, "give a key's id and secret as user and password "
+            + "(quil: QUIL_ACCESS_KEY=ID:SECRET), or admin.token as password (quil: QUIL_TOKEN)");
     }
 
     /// <summary>Words that open one session each.</summary>
@@ -90,15 +105,18 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
             ? new SessionView(Csrf(cookie), allowWrite, hasCluster)
             : new SessionView("", AllowWrite: false);
 
-    /// <summary>Many SPARQL clients know only Basic: any name, and the token as password.</summary>
-    static string? TokenIn(string header, bool takesBasic) => header.Split(' ', 2) switch
-    {
-        [var scheme, var given] when scheme.Equals("Bearer", StringComparison.OrdinalIgnoreCase) => given,
-        [var scheme, var pair] when takesBasic && scheme.Equals("Basic", StringComparison.OrdinalIgnoreCase)
-            && System.Buffers.Text.Base64.IsValid(pair)
-            => Encoding.UTF8.GetString(Convert.FromBase64String(pair)).Split(':', 2)[^1],
-        _ => null,
-    };
+    static string? BearerIn(string header) => header.Split(' ', 2) is [var scheme, var given]
+        && scheme.Equals("Bearer", StringComparison.OrdinalIgnoreCase) ? given : null;
+
+    /// <summary>Many SPARQL clients know only Basic: an access key, or any name and the token as password.</summary>
+    static (string Name, string Password)? BasicIn(HttpContext http)
+        => TakesBasic(http) && http.Request.Headers.Authorization.ToString().Split(' ', 2) is [var scheme, var pair]
+            && scheme.Equals("Basic", StringComparison.OrdinalIgnoreCase) && System.Buffers.Text.Base64.IsValid(pair)
+            && Encoding.UTF8.GetString(Convert.FromBase64String(pair)).Split(':', 2) is var parts
+                ? (parts[0], parts[^1])
+                : null;
+
+    static bool TakesBasic(HttpContext http) => SparqlEndpoints.Serve(http) && !IsBrowser(http);
 
     /// <summary>It would remember a password, and add it to what a stranger's page sends.</summary>
     static bool IsBrowser(HttpContext http)

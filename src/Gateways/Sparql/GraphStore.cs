@@ -26,7 +26,9 @@ static class GraphStore
 
         IEnumerable<Quad> Quads(IQuadSource source)
         {
-            foreach (var quad in graph is null ? source.All() : source.All(Existing(graph, source)))
+            var chosen = graph is not null ? [Existing(graph, source)]
+                : UserGraphs.Others(source, (source as UserGraphs)?.Rights).Prepend(Term.DefaultGraph);
+            foreach (var quad in chosen.SelectMany(source.All))
             {
                 budget.CheckTime();
                 if (Statements.IsUsers(quad))

@@ -1,5 +1,6 @@
 using QuilActors.Gateways.Admin;
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Protocols.Os.Access;
 using QuilActors.Storage.Graphs;
 using QuilActors.Storage.Rdf;
 using QuilActors.Storage.Sparql;
@@ -84,26 +85,39 @@ sealed class SparqlEndpoints(GraphDatabase? database) : ICommandPalette
             Has("supportedLanguage", Described + "SPARQL11Query"),
             Has("supportedLanguage", Described + "SPARQL11Update"),
             .. formats.Select(name => Has("resultFormat", "http://www.w3.org/ns/formats/" + name)),
+            .. KeyHolder.Of(http) is { } user ? OwnGraph(GraphRights.GraphOf(user.UserId)) : [],
         ], format, output));
 
-        Quad Has(string property, string iri) => new(service, Term.Iri(Described + property), Term.Iri(iri));
+        Quad Has(string property, string iri) => Says(service, property, Term.Iri(iri));
+
+        Quad[] OwnGraph(Term name)
+        {
+            var (dataset, named, graph) = (Term.Blank("dataset"), Term.Blank("named"), Term.Blank("own"));
+            return [Says(service, "defaultDataset", dataset), Says(dataset, "defaultGraph", graph),
+                Says(dataset, "namedGraph", named), Says(named, "name", name), Says(named, "graph", graph)];
+        }
+
+        static Quad Says(Term node, string property, Term value) => new(node, Term.Iri(Described + property), value);
     }
 
     PaletteCommand Route(string verbs, string method, string route, GraphHandler handle)
         => new(verbs, method, route, async http =>
         {
             var graphs = database ?? throw new AdminException(503, AdminErrors.Unavailable, "no graphs are kept here");
-            RequestDelegate send;
+            var user = KeyHolder.Of(http);
             try
             {
-                using var turn = await graphs.EnterAsync(http.RequestAborted);
-                send = await handle(http, graphs, turn);
+                // Until the answer is sent: those that a user does not fetch would fill the disk.
+                using var share = user is null ? null : await graphs.Shares.EnterAsync(user.UserId, http.RequestAborted);
+                RequestDelegate send;
+                using (var turn = await graphs.EnterAsync(user is null ? null : user.RightsAsync, http.RequestAborted))
+                    send = await handle(http, graphs, turn);
+                await send(http);
             }
             catch (GraphException refused)
             {
                 var (status, code) = GraphErrors.Of(refused);
                 throw new AdminException(status, code, refused.Message, refused.Hint);
             }
-            await send(http);
         });
 }

@@ -1,6 +1,7 @@
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Os.Access;
 using QuilActors.Storage.Ports;
 using QuilActors.Storage.Sparql;
 
@@ -12,6 +13,10 @@ public sealed record GraphSettings(QueryLimits Limits, int AtOnce = 4);
 
 /// <summary>How many statements an update wrote, whether or not they were so before.</summary>
 public sealed record Stored(long Inserted, long Deleted);
+
+/// <summary>What the user of a request may do now.</summary>
+/// <param name="reads">False: the request reads nothing.</param>
+public delegate Task<GraphRights> FindRights(bool reads);
 
 /// <summary>The graphs of a node: read from the index, written through the shards. Until it is asked it holds no file,
 /// thread or timer. Each refusal is a <see cref="GraphException"/>.</summary>
@@ -42,6 +47,7 @@ public sealed class GraphDatabase : IAsyncDisposable
     {
         (Folder, Limits, Time) = (Path.GetFullPath(folder), settings.Limits, time);
         (_shards, _turns) = (shards, new Gate(settings.AtOnce));
+        Shares = new UserShares(Math.Max(1, settings.AtOnce / 2));
         _index = new IndexKeeper(Path.Combine(Folder, "graphs.db"), ViewAsync, time, warn);
     }
 
@@ -49,16 +55,22 @@ public sealed class GraphDatabase : IAsyncDisposable
 
     public QueryLimits Limits { get; }
 
+    /// <summary>Half of the places for each user; to be entered first.</summary>
+    public UserShares Shares { get; }
+
     internal TimeProvider Time { get; }
 
     /// <summary>Waits until a request may run.</summary>
     /// <param name="cancel">Nobody waits for its answer any more.</param>
-    public async Task<GraphTurn> EnterAsync(CancellationToken cancel)
+    public Task<GraphTurn> EnterAsync(CancellationToken cancel) => EnterAsync(null, cancel);
+
+    /// <param name="rights">Null for who may do all.</param>
+    public async Task<GraphTurn> EnterAsync(FindRights? rights, CancellationToken cancel)
     {
         try
         {
             return Interlocked.Increment(ref _waiting) <= WaitingMax
-                ? new GraphTurn(this, await _turns.EnterAsync(cancel), cancel)
+                ? new GraphTurn(this, await _turns.EnterAsync(cancel), rights, cancel)
                 : throw new GraphException(GraphFault.Unavailable, $"{WaitingMax} queries wait already", "try again");
         }
         finally

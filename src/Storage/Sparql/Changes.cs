@@ -1,9 +1,11 @@
 using QuilActors.Protocols.Hypergraph.Models;
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Protocols.Os.Access;
 
 namespace QuilActors.Storage.Sparql;
 
-/// <summary>Graphs as an update has made them so far. Nothing is stored before all of it has succeeded.</summary>
+/// <summary>Graphs as an update has made them so far. Nothing is stored before all of it has succeeded. Over
+/// <see cref="UserGraphs"/> each change needs that user's right, whatever is stored.</summary>
 public sealed class Changes(IQuadSource before, QueryBudget budget) : IQuadSource
 {
     readonly QuadSet _inserted = new();
@@ -13,15 +15,19 @@ public sealed class Changes(IQuadSource before, QueryBudget budget) : IQuadSourc
     // Their statements are not held here: a graph of any size can be dropped.
     readonly HashSet<Term> _cleared = [];
 
-    /// <summary>Also those that were there: the write that brought them may never have reached a majority.</summary>
-    public IEnumerable<Quad> Inserted => _inserted.Quads;
+    /// <summary>Null for who may do all.</summary>
+    public GraphRights? Rights { get; } = (before as UserGraphs)?.Rights;
 
-    public IEnumerable<Quad> Deleted => _deleted.Where(quad => !_cleared.Contains(quad.Graph))
-        .Concat(_cleared.SelectMany(before.All).Where(Statements.IsUsers)).Where(quad => !_inserted.Contains(quad));
+    /// <summary>Also those that were there: the write that brought them may never have reached a majority.</summary>
+    public IEnumerable<Quad> Inserted => AsStored(_inserted.Quads);
+
+    public IEnumerable<Quad> Deleted => AsStored(_deleted.Where(quad => !_cleared.Contains(quad.Graph))
+        .Concat(_cleared.SelectMany(before.All).Where(Statements.IsUsers)).Where(quad => !_inserted.Contains(quad)));
 
     /// <exception cref="GraphException">It cannot be stored, or is one too many.</exception>
     public void Insert(Quad quad)
     {
+        quad = quad with { Graph = Writable(quad.Graph, deletes: false) };
         Statements.RequireStorable(quad);
         Hold(quad);
         _inserted.Add(quad);
@@ -30,6 +36,7 @@ public sealed class Changes(IQuadSource before, QueryBudget budget) : IQuadSourc
     /// <summary>What the node says of files stays, so that deleting everything deletes all that can be.</summary>
     public void Delete(Quad quad)
     {
+        quad = quad with { Graph = Writable(quad.Graph, deletes: true) };
         Hold(quad);
         _inserted.Remove(quad);
         if (Statements.IsUsers(quad))
@@ -39,6 +46,7 @@ public sealed class Changes(IQuadSource before, QueryBudget budget) : IQuadSourc
     /// <summary>Deletes what was said of a subject before this update, and of its parts if it is a document.</summary>
     public void Forget(Term subject, Term graph)
     {
+        graph = Writable(graph, deletes: true);
         var left = new Stack<Term>([subject]);
         while (left.TryPop(out var next))
         {
@@ -56,15 +64,18 @@ public sealed class Changes(IQuadSource before, QueryBudget budget) : IQuadSourc
 
     public void Clear(IEnumerable<Term> graphs)
     {
-        var cleared = graphs.ToHashSet();
+        var cleared = graphs.Select(graph => Writable(graph, deletes: true)).ToHashSet();
         foreach (var quad in _inserted.Quads.Where(quad => cleared.Contains(quad.Graph)).ToList())
             _inserted.Remove(quad);
         _cleared.UnionWith(cleared);
     }
 
     public IEnumerable<Quad> Match(Term? subject, Term? predicate, Term? value, Term graph)
-        => before.Match(subject, predicate, value, graph).Where(IsUntouched)
-            .Concat(_inserted.Match(subject, predicate, value, graph));
+    {
+        var named = Named(graph);
+        return before.Match(subject, predicate, value, graph).Where(quad => IsUntouched(quad with { Graph = named }))
+            .Concat(_inserted.Match(subject, predicate, value, named));
+    }
 
     public IEnumerable<Term> Graphs(Term? subject = null, Term? predicate = null, Term? value = null)
         => before.Graphs(subject, predicate, value).Union(_inserted.Graphs(subject, predicate, value))
@@ -72,7 +83,20 @@ public sealed class Changes(IQuadSource before, QueryBudget budget) : IQuadSourc
 
     public long Estimate(Term? subject, Term? predicate, Term? value, Term? graph, int enough)
         => before.Estimate(subject, predicate, value, graph, enough)
-            + _inserted.Estimate(subject, predicate, value, graph, enough);
+            + _inserted.Estimate(subject, predicate, value, graph is null ? null : Named(graph), enough);
+
+    /// <summary>The one name under which changes of a graph are held here.</summary>
+    /// <exception cref="GraphException">It may not be changed so.</exception>
+    public Term Writable(Term graph, bool deletes)
+    {
+        Rights?.RequireWrite(Named(graph), deletes);
+        return Named(graph);
+    }
+
+    Term Named(Term graph) => graph.IsDefaultGraph && Rights is not null ? Rights.Own : graph;
+
+    IEnumerable<Quad> AsStored(IEnumerable<Quad> quads)
+        => Rights is null ? quads : quads.Select(static quad => quad with { Graph = UserGraphs.Stored(quad.Graph) });
 
     void Hold(Quad quad)
     {

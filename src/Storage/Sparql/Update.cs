@@ -47,13 +47,13 @@ public sealed class Update
     static Action<Changes> Clear(ClearMode mode, Term graph) => changes => changes.Clear(mode switch
     {
         ClearMode.All => changes.Graphs().Append(Term.DefaultGraph),
-        ClearMode.Named => changes.Graphs(),
+        ClearMode.Named => UserGraphs.Others(changes, changes.Rights),
         _ => [graph],
     });
 
     static void Create(Term graph, Changes changes)
     {
-        if (changes.Has(graph))
+        if (changes.Has(changes.Writable(graph, deletes: false)))
             throw new GraphException(GraphFault.GraphExists, $"the graph {graph} is there already");
     }
 

@@ -41,6 +41,8 @@ public sealed class GraphException(GraphFault fault, string message, string hint
         => new(fault, $"over the budget '{budget}' of {limit}", hint) { Budget = budget };
 
     /// <summary>So much of a user's text as a message should have.</summary>
-    public static string Excerpt(string text)
-        => text.Length <= 80 ? text : text[..(char.IsHighSurrogate(text[77]) ? 77 : 78)] + "..";
+    public static string Excerpt(string text) => Excerpt(text, 80);
+
+    public static string Excerpt(string text, int chars)
+        => text.Length <= chars ? text : text[..(chars - (char.IsHighSurrogate(text[chars - 3]) ? 3 : 2))] + "..";
 }

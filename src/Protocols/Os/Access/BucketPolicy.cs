@@ -81,6 +81,10 @@ public sealed class BucketPolicy
         return said.Append(access.User == Call.Root ? Ruling.Allow : own).Max() == Ruling.Allow;
     }
 
+    /// <summary>Whether it denies this to a user under some condition, or under all.</summary>
+    public bool MayDeny(string user, string action, string resource) => _rules.Exists(
+        rule => !rule.Statement.Allows && rule.IsAbout(user) && rule.Statement.Covers(action, resource, user));
+
     /// <summary>A network is one account; principals are judged by their names alone.</summary>
     /// <exception cref="Refusal">It names another one.</exception>
     public void RequireAccount(string? number)
@@ -152,7 +156,7 @@ public sealed class BucketPolicy
         }
 
         // To deny the account denies its users; to allow it leaves them to their own policies.
-        bool IsAbout(string? user) => IsNotPrincipal != (Users.Contains(Everybody) || (user is not null
+        public bool IsAbout(string? user) => IsNotPrincipal != (Users.Contains(Everybody) || (user is not null
             && (Users.Contains(user) || (!Statement.Allows && !IsNotPrincipal && Users.Contains(Call.Root)))));
     }
 }

@@ -43,6 +43,10 @@ public sealed class Policy
         => policies.SelectMany(policy => policy._statements).Where(statement => statement.Covers(action, resource))
             .Select(statement => statement.Ruling).Append(Ruling.Silent).Max();
 
+    /// <summary>Whether it allows an action on anything.</summary>
+    public bool MayEver(string action) => _statements.Exists(statement => statement.Allows
+        && statement.Actions.Any(pattern => Statement.Matches(pattern, action.ToUpperInvariant())));
+
     public static string Denial(string user, string action, string resource)
         => $"the policies of the user {user} do not allow {action} on {resource}";
 

@@ -47,6 +47,9 @@ public sealed class Signer
     /// <summary>What the user's own policies say, for where a resource has one too.</summary>
     public Ruling Judge(string action, string resource) => Policy.Judge(_policies, action, resource);
 
+    /// <summary>Whether one of the user's policies allows an action on anything.</summary>
+    public bool MayEver(string action) => Array.Exists(_policies, policy => policy.MayEver(action));
+
     /// <summary>The answer to GetCallerIdentity.</summary>
     public JsonObject Identity(Account account) => new()
     {

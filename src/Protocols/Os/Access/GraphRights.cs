@@ -1,0 +1,73 @@
+using System.Security.Cryptography;
+using System.Text;
+using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Protocols.Os.Buckets;
+
+namespace QuilActors.Protocols.Os.Access;
+
+/// <summary>What a user may do with graphs. One is the user's own, and open unless a policy denies it; any other is
+/// closed unless a policy allows it.</summary>
+public sealed class GraphRights(Signer user)
+{
+    public const string Read = "graph:Read", Write = "graph:Write";
+
+    /// <summary>Before the IRI of a graph in a policy.</summary>
+    public const string ArnFront = "arn:aws:graph:::";
+
+    public const string IriFront = "urn:quilactors:graph:";
+
+    const string List = "s3:ListBucket", ListVersions = "s3:ListBucketVersions";
+
+    /// <summary>The name that users have for the default graph of the network.</summary>
+    public static Term Common { get; } = Term.Iri(IriFront + "default");
+
+    /// <summary>The default graph of this user.</summary>
+    public Term Own { get; } = GraphOf(user.UserId);
+
+    /// <summary>False where no other graph need be looked at.</summary>
+    public bool MayReadOthers { get; } = user.MayEver(Read);
+
+    /// <summary>False where no bucket need be looked at.</summary>
+    public bool MayListSome { get; } = user.MayEver(List);
+
+    /// <summary>The buckets whose files the user sees.</summary>
+    public IReadOnlySet<string> Buckets { get; init; } = new HashSet<string>();
+
+    /// <summary>By the id, not by the name: a new user of an old name inherits nothing.</summary>
+    public static Term GraphOf(string userId) => Term.Iri(
+        IriFront + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes("qa/os/graph/v1\0" + userId))));
+
+    /// <param name="graph">A named one.</param>
+    public bool MayRead(Term graph) => May(Read, graph);
+
+    /// <summary>To delete takes both rights: how much was deleted tells what was there.</summary>
+    /// <param name="graph">A named one.</param>
+    /// <exception cref="GraphException">It is not allowed.</exception>
+    public void RequireWrite(Term graph, bool deletes)
+    {
+        if ((!May(Write, graph) ? Write : deletes && !MayRead(graph) ? Read : null) is { } lacking)
+        {
+            throw new GraphException(GraphFault.Denied,
+                Policy.Denial(user.User, lacking, ArnFront + GraphException.Excerpt(graph.Text, 200)),
+                $"to add takes {Write}, to delete or replace also {Read}; see `quil access allow --help`");
+        }
+    }
+
+    /// <summary>Whether S3 would list all of a bucket for this user, however it is asked. Older versions are among
+    /// the files of a bucket that has them.</summary>
+    public bool MayList(string bucket, BucketRules rules)
+    {
+        var arn = BucketPolicy.ArnOf(bucket);
+        return Allows(List) && (rules.Versioning == Versioning.Never || Allows(ListVersions));
+
+        bool Allows(string action)
+            => user.Judge(action, arn) == Ruling.Allow && rules.Policy?.MayDeny(user.User, action, arn) != true;
+    }
+
+    bool May(string action, Term graph) => user.Judge(action, ArnFront + graph.Text) switch
+    {
+        Ruling.Allow => true,
+        Ruling.Silent => graph.Equals(Own),
+        _ => false,
+    };
+}

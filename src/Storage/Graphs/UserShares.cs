@@ -1,0 +1,51 @@
+using QuilActors.Protocols.Hypergraph.Rdf;
+
+namespace QuilActors.Storage.Graphs;
+
+/// <summary>Lets so many requests of each user on at a time. The others wait in a line of that user's own, so nobody
+/// fills the places or the line that all have.</summary>
+public sealed class UserShares(int placesEach)
+{
+    readonly Dictionary<string, (Gate Gate, int Requests)> _users = [];
+
+    /// <returns>To be disposed once.</returns>
+    /// <exception cref="GraphException">The user's line is full.</exception>
+    public async Task<IDisposable> EnterAsync(string user, CancellationToken cancel)
+    {
+        var gate = Count(user, 1);
+        try
+        {
+            return new Share(this, user, await gate.EnterAsync(cancel));
+        }
+        catch (OperationCanceledException)
+        {
+            Count(user, -1);
+            throw;
+        }
+    }
+
+    Gate Count(string user, int more)
+    {
+        lock (_users)
+        {
+            var (gate, requests) = _users.TryGetValue(user, out var known) ? known : (new Gate(placesEach), 0);
+            if ((requests += more) > placesEach + GraphDatabase.WaitingMax)
+            {
+                throw new GraphException(
+                    GraphFault.Unavailable, $"{GraphDatabase.WaitingMax} queries of this user wait already", "try again");
+            }
+            if (requests == 0) _users.Remove(user);
+            else _users[user] = (gate, requests);
+            return gate;
+        }
+    }
+
+    sealed class Share(UserShares shares, string user, IDisposable place) : IDisposable
+    {
+        public void Dispose()
+        {
+            place.Dispose();
+            shares.Count(user, -1);
+        }
+    }
+}
