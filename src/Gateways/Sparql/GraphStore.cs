@@ -69,7 +69,7 @@ static class GraphStore
                 if (isUpsert)
                     changes.Forget(quad.Subject, quad.Graph);
                 changes.Insert(quad);
-            });
+            }, request.Budget.Spend);
             return changes;
         }, reads: replaces || isUpsert || named is not null);
         return SparqlEndpoints.Tell(stored, isNew && stored.Inserted > 0 ? 201 : 200);

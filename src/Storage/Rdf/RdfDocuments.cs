@@ -6,15 +6,25 @@ using Quad = QuilActors.Protocols.Hypergraph.Rdf.Quad;
 
 namespace QuilActors.Storage.Rdf;
 
+/// <summary>Told of so many more bytes that are held, often of none; ends the reading by a
+/// <see cref="GraphException"/> when they are too many, or the time is over.</summary>
+public delegate void Spend(long bytes);
+
 /// <summary>Reads statements in any format, by the parsers of dotNetRdf, and hands over each as it comes.</summary>
 public static class RdfDocuments
 {
+    /// <summary>Where there is no budget.</summary>
+    internal static readonly Spend Freely = static _ => { };
+
+    /// <param name="spend">For the formats that are held whole before their first statement comes.</param>
     /// <exception cref="GraphException">It is not of that format.</exception>
-    public static void Read(Stream bytes, RdfFormat format, string? baseIri, BlankNodes blanks, Action<Quad> take)
+    public static void Read(
+        Stream bytes, RdfFormat format, string? baseIri, BlankNodes blanks, Action<Quad> take, Spend? spend = null)
     {
+        spend ??= Freely;
         Nodes.KeepNoIris();
-        if (format == RdfFormat.JsonLd) JsonLdReader.Read(SavedText.Read(bytes), baseIri, blanks, take);
-        else if (format == RdfFormat.RdfXml) RdfXmlReader.Read(bytes, baseIri, blanks, take);
+        if (format == RdfFormat.JsonLd) JsonLdReader.Read(SavedText.Read(bytes), baseIri, blanks, take, spend);
+        else if (format == RdfFormat.RdfXml) RdfXmlReader.Read(bytes, baseIri, blanks, take, spend);
         else ReadTurtleFamily(bytes, format, baseIri, blanks, take);
     }
 

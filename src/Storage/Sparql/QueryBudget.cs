@@ -49,6 +49,13 @@ public sealed class QueryBudget(QueryLimits limits, CancellationToken end)
         }
     }
 
+    /// <summary>For a parser: so many more bytes are held.</summary>
+    public void Spend(long bytes)
+    {
+        CheckTime();
+        Hold(bytes);
+    }
+
     internal static void RequireString(long chars)
     {
         if (chars > StringCharsMax)

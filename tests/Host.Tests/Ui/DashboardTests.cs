@@ -37,7 +37,7 @@ public class DashboardTests
         Assert.StartsWith("Unhandled/user/net", result.GetProperty("letter").GetString(), StringComparison.Ordinal);
         Assert.Equal("really stop?", result.GetProperty("armed").GetString());
         Assert.InRange(result.GetProperty("actors").GetInt32(), 7, 100);
-        Assert.Equal(11, result.GetProperty("linksBefore").GetInt32());
+        Assert.Equal(12, result.GetProperty("linksBefore").GetInt32());
         AssertChain(result);
         Assert.Equal(
         [
@@ -67,6 +67,8 @@ public class DashboardTests
         [
             "member | 8 | next | 5", "was silent for too long | 40 | – | 5", "wants to join Admit | – | – | 0",
         ], Texts("members"));
+        Assert.Equal("shard 3: healthy, 20.0 MiB, 40 atoms, 3 holders, 1 lags", result.GetProperty("tile").GetString());
+        Assert.Contains("20.0 MiB in 20 480 chunks", result.GetProperty("shard").GetString(), StringComparison.Ordinal);
         Assert.Equal("Really leave?", result.GetProperty("reallyLeave").GetString());
         Assert.StartsWith("Assumed: 64 GiB", result.GetProperty("assumed").GetString(), StringComparison.Ordinal);
     }

@@ -67,6 +67,10 @@ try {
   result.reallyLeave = await page.textContent("button[data-path='leave']");
   await page.click("button[data-path='pause']");
   await page.waitForSelector("button[data-path='resume']");
+  await page.click("nav a[href='/shards']");
+  await page.click(".tiles button");
+  result.tile = await page.getAttribute(".tiles button", "title");
+  result.shard = await page.textContent(".shards dl");
   await page.click("nav a[href='/actors']");
   await page.waitForSelector("tr[data-path='/user/admin']");
   await page.click("tr[data-path='/user/admin']");
@@ -112,7 +116,13 @@ try {
   const tooWide = () => page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
   result.tooWide = await tooWide();
   if (pictures) await page.screenshot({ path: `${pictures}/machines-narrow.png` });
-  for (const [name, cell] of [["consensus", ".rounds td:nth-child(4)"], ["earnings", ".payments .link"]]) {
+  await page.route("**/api/v1/shards", async route => {
+    const [one] = (await (await route.fetch()).json()).items;
+    await route.fulfill({ json: { items: Array.from({ length: 256 }, (_, id) => ({ ...one, id })) } });
+  });
+  for (const [name, cell] of [
+    ["consensus", ".rounds td:nth-child(4)"], ["earnings", ".payments .link"], ["shards", ".tiles :nth-child(256)"],
+  ]) {
     await page.click(`nav a[href='/${name}']`);
     await page.waitForSelector(cell);
     result.tooWide = Math.max(result.tooWide, await tooWide());

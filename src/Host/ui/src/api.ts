@@ -47,6 +47,10 @@ export interface Member {
   silence: number; position?: number;
 }
 export interface Members { aim: string; state: string; copies: boolean; frame: number; items: Member[] }
+export interface Shard {
+  id: number; address?: string; atoms: number; bytes: number; leaves: number; chunkRoot?: string; contentRoot?: string;
+  members: string[]; coverage: string; epoch: number; committedFrame: number;
+}
 export interface Supply {
   assumed: string;
   points: {

@@ -13,6 +13,7 @@ import { Overview } from "./overview";
 import { Files } from "./files";
 import { Query } from "./query";
 import { Services } from "./services";
+import { Shards } from "./shards";
 
 interface Page { root: HTMLElement; load(): Promise<void> }
 
@@ -24,6 +25,7 @@ class App {
   private readonly consensus = new Consensus();
   private readonly earnings = new EarningsPage();
   private readonly members = new Members();
+  private readonly shards = new Shards();
   private readonly machines = new Machines();
   private readonly name = el("b");
   private readonly phase = el("span", { class: "pill" });
@@ -51,6 +53,7 @@ class App {
     this.addLink("/consensus", "Consensus", this.consensus);
     this.addLink("/earnings", "Earnings", this.earnings);
     this.addLink("/members", "Members", this.members);
+    this.addLink("/shards", "Shards", this.shards);
     this.addLink("/files", "Files", new Files());
     this.addLink("/chat", "Chat", new Chat());
     this.addLink("/query", "Query", new Query());
@@ -107,7 +110,7 @@ class App {
     const parts = [
       this.overview.loadPeers(), this.overview.loadObjects(), this.overview.loadCoins(),
       this.actors.loadLetters(), this.mesh.load(),
-      this.journal.load(), this.consensus.load(), this.earnings.load(), this.members.load(),
+      this.journal.load(), this.consensus.load(), this.earnings.load(), this.members.load(), this.shards.load(),
     ];
     await Promise.all(parts).catch(() => undefined);
   }

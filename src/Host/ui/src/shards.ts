@@ -1,0 +1,129 @@
+import { get, Items, Member, Members, Shard } from "./api";
+import { card, el, stat, text } from "./dom";
+import { bytes, group, who } from "./format";
+import "./shards.css";
+
+/** Each class as the API names it, with a sign for who cannot tell its colour. */
+const signs: Record<string, string> = { healthy: "", warning: "!", "halt-risk": "✕" };
+
+/** Beyond so many a phone shows no more of a shard than its number, its class and a bar. */
+const roomyMax = 32;
+
+/** All shards as a grid, and one of them in full. */
+export class Shards {
+  readonly root = el("main", { class: "shards" });
+  private readonly sums = {
+    shards: stat("shards"), size: stat("files"), atoms: stat("atoms"), lagging: stat("with a member that lags"),
+  };
+  private readonly legend = el("p", { class: "legend" });
+  private readonly grid = el("div", { class: "tiles" });
+  private readonly facts = el("dl");
+  private readonly panel: HTMLElement;
+  private shards: Shard[] = [];
+  private members: Members = { aim: "", state: "", copies: false, frame: 0, items: [] };
+  private chosen?: number;
+
+  constructor() {
+    const close = el("button", { type: "button", "aria-label": "close" }, "✕");
+    close.addEventListener("click", () => this.choose(undefined));
+    this.panel = card("Shard", "one", close, this.facts);
+    this.root.append(card("Shards", "map",
+      el("div", { class: "stats" }, ...Object.values(this.sums).map(sum => sum.root)), this.legend, this.grid),
+      this.panel);
+    this.showChosen();
+  }
+
+  async load(): Promise<void> {
+    if (!this.root.isConnected)
+      return;
+    const [shards, members] = await Promise.all([get<Items<Shard>>("shards"), get<Members>("members")]);
+    [this.shards, this.members] = [shards.items, members];
+    this.showSums();
+    this.showTiles();
+    this.showChosen();
+  }
+
+  /** Who should have the shard, and is not known to have all that the chain says of it. */
+  private lagging(shard: Shard): Member[] {
+    return shard.epoch === 0 ? [] : this.members.items.filter(
+      member => ["Active", "Leaving"].includes(member.state) && !shard.members.includes(member.address));
+  }
+
+  private showSums(): void {
+    const sum = (of: (shard: Shard) => number) => this.shards.reduce((all, shard) => all + of(shard), 0);
+    this.sums.shards.set(group(this.shards.length));
+    this.sums.size.set(bytes(sum(shard => shard.bytes)));
+    this.sums.atoms.set(group(sum(shard => shard.atoms)));
+    this.sums.lagging.set(group(sum(shard => Math.min(1, this.lagging(shard).length))));
+    this.legend.replaceChildren(...Object.entries(signs).map(([name, sign]) => el("span", {},
+      el("i", { class: name }, sign), `${sum(shard => shard.coverage === name ? 1 : 0)} ${name}`)),
+      el("span", { class: "dim" }, "a bar is the size beside the largest"));
+  }
+
+  // The tiles stay, so that the one under the finger or the keyboard does.
+  private showTiles(): void {
+    if (this.grid.children.length !== this.shards.length)
+      this.grid.replaceChildren(...this.shards.map((_, at) => this.tile(at)));
+    this.grid.classList.toggle("many", this.shards.length > roomyMax);
+    const largest = Math.max(1, ...this.shards.map(shard => shard.bytes));
+    this.shards.forEach((shard, at) => {
+      const tile = this.grid.children[at] as HTMLElement;
+      const late = this.lagging(shard).length;
+      const lines = shard.epoch === 0 ? ["does not", "run here", "", ""] : [
+        bytes(shard.bytes), counted(shard.atoms, "atom"), counted(shard.members.length, "holder"),
+        late === 0 ? "" : `${late} ${late === 1 ? "lags" : "lag"}`,
+      ];
+      [`${shard.id}${signs[shard.coverage] ?? ""}`, ...lines].forEach((line, row) => text(tile.children[row], line));
+      tile.className = shard.coverage;
+      tile.title = `shard ${shard.id}: ${[shard.coverage, ...lines].filter(line => line !== "").join(", ")}`;
+      tile.setAttribute("aria-label", tile.title);
+      tile.style.setProperty("--share", `${100 * shard.bytes / largest}%`);
+    });
+  }
+
+  private tile(at: number): HTMLElement {
+    const tile = el("button", { type: "button" }, el("b"), el("span"), el("span"), el("span"),
+      el("span", { class: "warn" }));
+    tile.addEventListener("click", () => this.choose(at));
+    return tile;
+  }
+
+  private choose(at: number | undefined): void {
+    this.chosen = at;
+    this.showChosen();
+  }
+
+  private showChosen(): void {
+    [...this.grid.children].forEach((tile, at) => tile.setAttribute("aria-pressed", String(at === this.chosen)));
+    const shard = this.shards[this.chosen ?? -1] as Shard | undefined;
+    this.panel.classList.toggle("open", shard !== undefined);
+    const facts = shard === undefined ? [["", "Choose one in the map."]] : this.factsOf(shard);
+    if (this.facts.children.length !== 2 * facts.length)
+      this.facts.replaceChildren(...facts.flatMap(() => [el("dt"), el("dd")]));
+    facts.flat().forEach((words, at) => text(this.facts.children[at], words));
+  }
+
+  private factsOf(shard: Shard): string[][] {
+    const names = (addresses: string[]) => addresses.map(address =>
+      who(this.members.items.find(member => member.address === address)?.name ?? "", address)).join(", ") || "nobody";
+    const first = [["number", String(shard.id)], ["class", shard.coverage], ["address", shard.address ?? "–"]];
+    if (shard.epoch === 0)
+      return [...first, ["state", "it does not run at this node now"]];
+    const ago = Math.max(0, this.members.frame - shard.committedFrame);
+    return [
+      ...first, ["holders", names(shard.members)], ["lagging", names(this.lagging(shard).map(one => one.address))],
+      ["atoms", group(shard.atoms)], ["files", `${bytes(shard.bytes)} in ${group(shard.leaves)} chunks`],
+      ["epoch", group(shard.epoch)],
+      ...shard.committedFrame === 0 ? [["committed", "not yet"]] : [
+        ["committed", `in frame ${group(shard.committedFrame)}, ${counted(ago, "frame")} ago`],
+        ["content root", shard.contentRoot ?? "–"], ["chunk root", shard.chunkRoot ?? "–"],
+      ],
+    ];
+  }
+}
+
+function counted(count: number, thing: string): string {
+  const amount = count < 10_000 ? group(count)
+    : new Intl.NumberFormat("en", { notation: "compact" }).format(count);
+  return `${amount} ${thing}${count === 1 ? "" : "s"}`;
+}

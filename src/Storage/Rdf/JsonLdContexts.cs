@@ -1,0 +1,144 @@
+using Newtonsoft.Json;
+using Newtonsoft.Json.Linq;
+using QuilActors.Protocols.Hypergraph.Rdf;
+
+namespace QuilActors.Storage.Rdf;
+
+/// <summary>What a name stands for, wherever it is in a document.</summary>
+enum JsonLdRole
+{
+    /// <summary>Each item of its array is a value.</summary>
+    Property,
+
+    /// <summary>Nodes side by side, as in <c>@graph</c>.</summary>
+    Nodes,
+
+    /// <summary>What it has is taken at once, like a list.</summary>
+    Whole,
+
+    /// <summary>A map, a set, the reverse of a property, or one thing here and another there.</summary>
+    Other,
+}
+
+/// <summary>The contexts of a JSON-LD document, looked at before the library follows them: a few lines of them can
+/// make each value cost megabytes.</summary>
+sealed class JsonLdContexts
+{
+    /// <summary>Terms that are defined by one another are followed by calls, each inside the last.</summary>
+    const int DefinitionsMax = 16;
+
+    /// <summary>Of a term, in each copy that the library makes of a context.</summary>
+    const int TermBytes = 256;
+
+    readonly List<JProperty> _terms;
+    readonly ILookup<string, string> _uses;
+    readonly Dictionary<string, JsonLdRole> _roles = [];
+    readonly int _nameChars;
+
+    /// <summary>Contexts inside of one. Each is applied again wherever its term stands.</summary>
+    readonly int _scoped;
+
+    /// <summary>A context may make an IRI longer each time that it is applied.</summary>
+    readonly bool _grows;
+
+    /// <exception cref="JsonReaderException">One of them would overflow the stack.</exception>
+    public JsonLdContexts(JContainer document)
+    {
+        List<JProperty> given = [.. Members(document).Where(IsContext)];
+        List<JObject> all = [.. given.SelectMany(static one => one.Value.Children().Prepend(one.Value)).OfType<JObject>()];
+        if (!all.TrueForAll(static context => IsShallow(UsesIn([.. context.Properties()]))))
+            throw new JsonReaderException("a context defines terms by each other too deep, or without an end");
+        _terms = [.. all.SelectMany(static context => context.Properties())];
+        _uses = UsesIn(_terms);
+        _nameChars = Members(document).Select(static member => member.Name.Length).Append(0).Max();
+        _scoped = given.CountBy(static one => one.AncestorsAndSelf().OfType<JProperty>().Last(IsContext))
+            .Select(static outer => outer.Value - 1).Append(0).Max();
+        _grows = !IsShallow(_uses) || _uses["@vocab"].Any() || _terms.Exists(static term
+            => term is { Name: "@vocab" or "@base", Value: JValue { Value: string iri } } && !Iris.IsValid(iri));
+        IsSameInLists = _scoped == 0 && !_terms.Exists(static term => term.Name == "@propagate");
+        var isEverywhere = IsSameInLists && given is [{ Value: JObject } only] && only.Parent == document;
+        var names = _terms.Select(static term => term.Name).ToHashSet();
+        foreach (var term in _terms)
+        {
+            if (RoleOf(term, names) is not JsonLdRole.Property and var role)
+                _roles[term.Name] = isEverywhere ? role : JsonLdRole.Other;
+        }
+    }
+
+    /// <summary>Whether a value is read the same inside of one more object.</summary>
+    public bool IsSameInLists { get; }
+
+    public static IEnumerable<JProperty> Members(JContainer json) => json.Descendants().OfType<JProperty>();
+
+    public JsonLdRole RoleOf(string name) => name is ['@', ..] ? RoleOfKeyword(name) : _roles.GetValueOrDefault(name);
+
+    /// <summary>At the most what they add to a document of so many names and values when it is expanded.</summary>
+    /// <param name="depth">Of its brackets.</param>
+    public long Bytes(long tokens, int depth, string? baseIri)
+    {
+        var chars = _terms.ToLookup(static term => term.Name, CharsOf);
+        var iriChars = _grows ? _terms.Sum(CharsOf) * (_scoped > 0 ? tokens : 1d)
+            : _uses.SelectMany(static used => used).Union(["@vocab", "@base"]).Sum(name => chars[name].Append(0).Max())
+                + _terms.Select(CharsOf).Append(0).Max();
+        // The name in a map is repeated for each of its values.
+        iriChars += (baseIri?.Length ?? 0) + _nameChars;
+        return (long)Math.Min(2 * iriChars * tokens + (double)TermBytes * chars.Count * (_scoped + 3 * depth), 1L << 60);
+    }
+
+    static bool IsContext(JProperty member) => member.Name == "@context";
+
+    static JsonLdRole RoleOfKeyword(string keyword) => keyword switch
+    {
+        "@graph" or "@included" => JsonLdRole.Nodes,
+        "@context" or "@id" or "@type" or "@value" or "@list" => JsonLdRole.Whole,
+        _ => JsonLdRole.Other,
+    };
+
+    static JsonLdRole RoleOf(JProperty term, HashSet<string> names)
+    {
+        var map = term.Value as JObject;
+        var (meant, container) = (TextOf(map is null ? term.Value : map["@id"]), map?["@container"]);
+        return meant is ['@', ..] ? RoleOfKeyword(meant)
+            : map?["@reverse"] is not null || (meant is not null && meant != term.Name && names.Contains(meant))
+                ? JsonLdRole.Other
+            : TextOf(map?["@type"]) == "@json" || TextOf(container) == "@list" ? JsonLdRole.Whole
+            : container is null || TextOf(container) == "@set" ? JsonLdRole.Property
+            : JsonLdRole.Other;
+    }
+
+    static string? TextOf(JToken? json) => (json as JValue)?.Value as string;
+
+    static long CharsOf(JProperty term)
+        => term.Name.Length + (term.Value is JObject map ? map.PropertyValues() : (IEnumerable<JToken>)[term.Value])
+            .Sum(static part => (long)(TextOf(part)?.Length ?? 0));
+
+    /// <summary>For each term those by which it is defined.</summary>
+    static ILookup<string, string> UsesIn(List<JProperty> terms)
+    {
+        var names = terms.Select(static term => term.Name).ToHashSet();
+        return terms.SelectMany(term => WordsOf(term).Where(word => word != term.Name && names.Contains(word))
+                .Select(word => (term.Name, Word: word)))
+            .Distinct().ToLookup(static use => use.Name, static use => use.Word);
+    }
+
+    static bool IsShallow(ILookup<string, string> uses)
+    {
+        var names = uses.Select(static used => used.Key).ToList();
+        for (var depth = 0; depth < DefinitionsMax && names.Count > 0; depth++)
+            names = [.. names.SelectMany(name => uses[name]).Distinct()];
+        return names.Count == 0;
+    }
+
+    /// <summary>What may be another term in a definition: its words, and their prefixes.</summary>
+    static IEnumerable<string> WordsOf(JProperty term)
+    {
+        JToken?[] parts = term.Value is JObject map ? [map["@id"], map["@type"], map["@reverse"]] : [term.Value];
+        foreach (var word in parts.Select(TextOf).OfType<string>().Append(term.Name))
+        {
+            yield return word;
+            var prefix = word.Split(':', 2)[0];
+            if (!word.StartsWith(prefix + "://", StringComparison.Ordinal))
+                yield return prefix;
+        }
+    }
+}
