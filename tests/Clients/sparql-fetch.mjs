@@ -1,6 +1,6 @@
 // fetch-sparql-endpoint against a node. Arguments: the admin port, as http://127.0.0.1:8601, and a folder in which npm
-// has installed that package. SPARQL_USERNAME and SPARQL_PASSWORD are the id and the secret of a user's key; that user's
-// graph is emptied.
+// has installed that package. SPARQL_USERNAME and SPARQL_PASSWORD are the id and the secret of a user's key; that
+// user's graph is emptied.
 import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 import { resolve } from "node:path";

@@ -37,14 +37,16 @@ def refused(kind, *arguments, **named):
 for how in sw.URLENCODED, sw.POSTDIRECTLY:
     ask("CLEAR DEFAULT", method=sw.POST, how=how)
     assert ask("ASK { ?s ?p ?o }", sw.JSON).convert()["boolean"] is False
-    ask(f"INSERT DATA {{ <urn:zoe> <urn:name> '{NAME}'@de }}", method=sw.POST, how=how).convert()
+    told = ask(f"INSERT DATA {{ <urn:zoe> <urn:name> '{NAME}'@de }}", sw.JSON, sw.POST, how).convert()
+    assert told == {"inserted": 1, "deleted": 0}, told
     rows = ask(NAMES, sw.JSON, sw.POST, how).convert()["results"]["bindings"]
     assert rows == [{"name": {"type": "literal", "value": NAME, "xml:lang": "de"}}], rows
 
 assert ask(NAMES).convert().getElementsByTagName("literal")[0].firstChild.data == NAME
 assert "Zoë" in ask(NAMES, sw.CSV).convert().decode()
 assert "Zoë" in ask(NAMES, sw.TSV).convert().decode()
-for form in None, sw.RDFXML, sw.JSONLD:
+# Before version 2 it needs a further package for JSON-LD.
+for form in [None, sw.RDFXML] + ([] if sw.__version__.startswith("1.") else [sw.JSONLD]):
     assert [str(value) for value in ask(ALL, form).convert().objects()] == [NAME], form
 for form in sw.TURTLE, sw.N3:
     assert "Zoë" in ask("DESCRIBE <urn:zoe>", form).convert().decode()

@@ -104,13 +104,13 @@ sealed class SparqlEndpoints(GraphDatabase? database) : ICommandPalette
         => new(verbs, method, route, async http =>
         {
             var graphs = database ?? throw new AdminException(503, AdminErrors.Unavailable, "no graphs are kept here");
-            var user = KeyHolder.Of(http);
+            var (user, gone) = (KeyHolder.Of(http), http.RequestAborted);
             try
             {
                 // Until the answer is sent: those that a user does not fetch would fill the disk.
-                using var share = user is null ? null : await graphs.Shares.EnterAsync(user.UserId, http.RequestAborted);
+                using var share = user is null ? null : await graphs.Shares.EnterAsync(user.UserId, gone);
                 RequestDelegate send;
-                using (var turn = await graphs.EnterAsync(user is null ? null : user.RightsAsync, http.RequestAborted))
+                using (var turn = await graphs.EnterAsync(user is null ? null : user.RightsAsync, gone))
                     send = await handle(http, graphs, turn);
                 await send(http);
             }

@@ -31,8 +31,8 @@ public sealed class UserShares(int placesEach)
             var (gate, requests) = _users.TryGetValue(user, out var known) ? known : (new Gate(placesEach), 0);
             if ((requests += more) > placesEach + GraphDatabase.WaitingMax)
             {
-                throw new GraphException(
-                    GraphFault.Unavailable, $"{GraphDatabase.WaitingMax} queries of this user wait already", "try again");
+                throw new GraphException(GraphFault.Unavailable,
+                    $"{GraphDatabase.WaitingMax} queries of this user wait already", "try again");
             }
             if (requests == 0) _users.Remove(user);
             else _users[user] = (gate, requests);

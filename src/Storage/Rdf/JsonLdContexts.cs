@@ -45,7 +45,7 @@ sealed class JsonLdContexts
     public JsonLdContexts(JContainer document)
     {
         List<JProperty> given = [.. Members(document).Where(IsContext)];
-        List<JObject> all = [.. given.SelectMany(static one => one.Value.Children().Prepend(one.Value)).OfType<JObject>()];
+        var all = given.SelectMany(static one => one.Value.Children().Prepend(one.Value)).OfType<JObject>().ToList();
         if (!all.TrueForAll(static context => IsShallow(UsesIn([.. context.Properties()]))))
             throw new JsonReaderException("a context defines terms by each other too deep, or without an end");
         _terms = [.. all.SelectMany(static context => context.Properties())];
@@ -82,7 +82,8 @@ sealed class JsonLdContexts
                 + _terms.Select(CharsOf).Append(0).Max();
         // The name in a map is repeated for each of its values.
         iriChars += (baseIri?.Length ?? 0) + _nameChars;
-        return (long)Math.Min(2 * iriChars * tokens + (double)TermBytes * chars.Count * (_scoped + 3 * depth), 1L << 60);
+        var copies = _scoped + 3d * depth;
+        return (long)Math.Min(2 * iriChars * tokens + copies * chars.Count * TermBytes, 1L << 60);
     }
 
     static bool IsContext(JProperty member) => member.Name == "@context";

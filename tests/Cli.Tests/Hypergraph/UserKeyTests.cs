@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using QuilActors.Cli.Shell;
 using QuilActors.Cli.Tests.Os;
 using QuilActors.Cli.Tests.Up;
+using QuilActors.Gateways.Tests.Fakes;
 using QuilActors.Host.Setup;
 
 namespace QuilActors.Cli.Tests.Hypergraph;
@@ -42,7 +43,7 @@ public sealed class UserKeyTests(RunningNetwork network)
         foreach (var bucket in (string[])["graph-open", "graph-shut"])
         {
             await network.MustAsync("fs", "mb", bucket);
-            await network.MustAsync("fs", "put", file, $"{bucket}/k");
+            await network.MustAsync("fs", "cp", file, $"fs://{bucket}/k");
         }
         Assert.Equal(ExitCode.Ok, (await AsAsync(ann, "load", file, "--node", "n2")).Exit);
         Assert.Equal("<urn:ann> <urn:p> \"1\" .\n", (await AsAsync(ann, "dump", "--endpoint", Port)).Output);
@@ -61,7 +62,7 @@ public sealed class UserKeyTests(RunningNetwork network)
     [Fact]
     public async Task A_key_that_may_do_all_opens_no_other_route()
     {
-        using var client = new HttpClient { BaseAddress = new Uri($"{Port}/api/v1/"), Timeout = RunningNetwork.Patience };
+        using var client = new HttpClient { BaseAddress = new($"{Port}/api/v1/"), Timeout = RunningNetwork.Patience };
         client.DefaultRequestHeaders.Authorization
             = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(await KeyAsync("graph-all", "--allow", "*"))));
         Assert.Equal(200, (int)(await client.GetAsync("sparql")).StatusCode);
@@ -69,6 +70,19 @@ public sealed class UserKeyTests(RunningNetwork network)
             Assert.Equal(401, (int)(await client.GetAsync(path)).StatusCode);
         foreach (var path in (string[])["session/token", "os/iam/ListUsers"])
             Assert.Equal(401, (int)(await client.PostAsync(path, null)).StatusCode);
+    }
+
+    [Theory]
+    [InlineData(false, "id:secret", 403), InlineData(true, "any:" + AdminServer.Token, 403)]
+    [InlineData(true, "id:secret", 401), InlineData(true, null, 401)]
+    public async Task Under_another_host_name_only_a_key_is_looked_at_and_only_on_an_open_port(
+        bool isOpen, string? pair, int status)
+    {
+        await using var server = await AdminServer.StartAsync(isOpenToOthers: isOpen);
+        using var client = new HttpClient { BaseAddress = server.Url, DefaultRequestHeaders = { Host = "node.test" } };
+        client.DefaultRequestHeaders.Authorization
+            = pair is null ? null : new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(pair)));
+        Assert.Equal(status, (int)(await client.GetAsync("/api/v1/sparql")).StatusCode);
     }
 
     async Task<string> KeyAsync(string user, params string[] rights)

@@ -44,7 +44,7 @@ public sealed class TreeFormatTests
     [InlineData("rdf", "<!DOCTYPE a [<!ATTLIST a b CDATA '#'>]>" + Rdf, "<a/>", "</rdf:RDF>")]
     [InlineData("rdf", Rdf + "<a xml:base='http://t/#/'><p rdf:parseType='Collection'>",
         "<rdf:Description rdf:about='a'/>", "</p></a></rdf:RDF>")]
-    public void A_short_document_that_swells_is_ended_by_the_budget(string name, string start, string middle, string end)
+    public void A_short_document_that_swells_meets_the_budget(string name, string start, string middle, string end)
     {
         var text = start.Replace("'#", "'" + Word, StringComparison.Ordinal)
                 .Replace(":#", ":" + Word, StringComparison.Ordinal).Replace("/#", "/" + Word, StringComparison.Ordinal)

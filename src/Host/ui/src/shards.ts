@@ -13,7 +13,7 @@ const roomyMax = 32;
 export class Shards {
   readonly root = el("main", { class: "shards" });
   private readonly sums = {
-    shards: stat("shards"), size: stat("files"), atoms: stat("atoms"), lagging: stat("with a member that lags"),
+    shards: stat("shards"), size: stat("files"), atoms: stat("atoms"), lagging: stat("shards with lag"),
   };
   private readonly legend = el("p", { class: "legend" });
   private readonly grid = el("div", { class: "tiles" });
@@ -123,7 +123,7 @@ export class Shards {
 }
 
 function counted(count: number, thing: string): string {
-  const amount = count < 10_000 ? group(count)
+  const amount = count < 1000 ? group(count)
     : new Intl.NumberFormat("en", { notation: "compact" }).format(count);
   return `${amount} ${thing}${count === 1 ? "" : "s"}`;
 }
