@@ -11,7 +11,7 @@ using QuilActors.Storage.Tests.Journal;
 
 namespace QuilActors.Storage.Tests.Sparql;
 
-public sealed class UserGraphTests : IAsyncLifetime
+public sealed class UserGraphTests : IAsyncLifetime, IDisposable
 {
     const string All = "SELECT ?g ?o { { ?s ?p ?o } UNION { GRAPH ?g { ?s ?p ?o } } } ORDER BY ?o ?g";
 
@@ -33,11 +33,9 @@ public sealed class UserGraphTests : IAsyncLifetime
         await UpdateAsync(Ann, "INSERT DATA { :a :p :b }");
     }
 
-    public async Task DisposeAsync()
-    {
-        await _graphs.DisposeAsync();
-        _folder.Dispose();
-    }
+    public Task DisposeAsync() => _graphs.DisposeAsync().AsTask();
+
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task What_may_not_be_read_changes_no_answer_and_no_plan()
