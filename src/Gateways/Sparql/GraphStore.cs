@@ -26,7 +26,9 @@ static class GraphStore
 
         IEnumerable<Quad> Quads(IQuadSource source)
         {
-            foreach (var quad in graph is null ? source.All() : source.All(Existing(graph, source)))
+            var chosen = graph is not null ? [Existing(graph, source)]
+                : UserGraphs.Others(source, (source as UserGraphs)?.Rights).Prepend(Term.DefaultGraph);
+            foreach (var quad in chosen.SelectMany(source.All))
             {
                 budget.CheckTime();
                 if (Statements.IsUsers(quad))
@@ -67,7 +69,7 @@ static class GraphStore
                 if (isUpsert)
                     changes.Forget(quad.Subject, quad.Graph);
                 changes.Insert(quad);
-            });
+            }, request.Budget.Spend);
             return changes;
         }, reads: replaces || isUpsert || named is not null);
         return SparqlEndpoints.Tell(stored, isNew && stored.Inserted > 0 ? 201 : 200);
