@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Protocols.Hypergraph.Schemas;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Graphs;
 using QuilActors.Storage.Rdf;
@@ -12,6 +13,10 @@ public static class LocalGraphs
 {
     public static Task ReadAsync(Stream bytes, RdfFormat format, string? baseIri, string scope, Action<Quad> take)
         => Run(() => RdfDocuments.Read(bytes, format, baseIri, new BlankNodes(scope), take));
+
+    /// <summary>Turtle with the places of its terms.</summary>
+    public static Task<List<PlacedQuad>> ReadPlacedAsync(byte[] turtle, string? baseIri)
+        => OwnThread.Run(() => PlacedTurtle.Read(turtle, baseIri));
 
     public static void Write(IEnumerable<Quad> quads, RdfFormat format, TextWriter output)
         => AnswerWriter.Write(quads, format, output);

@@ -17,7 +17,8 @@ public sealed partial class DependencyTests
         ["Actors"] = ["Protocols", "Storage"],
         ["Gateways"] = ["Actors", "Protocols", "Storage"],
         ["Host"] = ["Gateways", "Actors", "Storage", "Protocols", "Crypto", "Hocon"],
-        ["Cli"] = ["Host", "Hocon", "Protocols", "TestKit"],
+        ["Client"] = ["Storage", "Protocols"],
+        ["Cli"] = ["Host", "Client", "Hocon", "Protocols", "TestKit"],
         ["TestKit"] = ["Actors", "Storage", "Protocols", "Hocon"],
     };
 

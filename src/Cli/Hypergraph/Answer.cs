@@ -94,7 +94,7 @@ sealed class Answer(CliContext context) : IAsyncDisposable
             context.Print(string.Join("  ", cells.Select((cell, at) => cell.PadRight(widths[at]))).TrimEnd());
     }
 
-    FileStream Rewound()
+    public FileStream Rewound()
     {
         Text.Flush();
         _bytes.Position = 0;

@@ -8,6 +8,10 @@ namespace QuilActors.Cli.Hypergraph;
 sealed class DataFiles(CliContext context)
 {
     const int SampleBytes = 64 << 10;
+    const int NamesShown = 50;
+
+    /// <summary>Of all files so far.</summary>
+    readonly HashSet<string> _columns = [];
 
     readonly Option<string?> _table = new("--as")
     { Description = "CSV, JSON: the table; else the name of the file", HelpName = "name" };
@@ -39,6 +43,20 @@ sealed class DataFiles(CliContext context)
             _ => null,
         };
 
+    /// <summary>When all files are read: a reference may be meant for only one of them.</summary>
+    public void RequireReferences(ParseResult parsed)
+    {
+        string[] unknown = [.. References(parsed).Select(static one => one.Column)
+            .Where(named => !_columns.Any(column => DataShape.IsSame(column, named)))];
+        if (unknown.Length == 0)
+            return;
+        throw new CliException(ExitCode.Usage, "Usage",
+            $"--ref names no column or field: '{string.Join("', '", unknown)}'",
+            _columns.Count == 0 ? "it is for rows and documents, and these files have none"
+            : $"there are {string.Join(", ", _columns.Take(NamesShown).Select(GraphException.Excerpt))}"
+                + (_columns.Count > NamesShown ? $" and {_columns.Count - NamesShown} more" : ""));
+    }
+
     static bool IsLinked(Stream bytes)
     {
         var sample = new byte[SampleBytes];
@@ -55,16 +73,21 @@ sealed class DataFiles(CliContext context)
         var table = parsed.GetValue(_table) ?? (file == "-" ? "" : Path.GetFileNameWithoutExtension(file));
         if (string.IsNullOrWhiteSpace(table))
             throw new CliException(ExitCode.Usage, "Usage", "the records have no table", "name one by --as");
+        var references = References(parsed);
         return new DataShape(table)
         {
             Key = parsed.GetValue(_key)?.Trim() is not { } key ? null
                 : key.Equals("none", StringComparison.OrdinalIgnoreCase) ? []
                 : key.Split(',', StringSplitOptions.TrimEntries),
-            References = [.. (parsed.GetValue(_references) ?? []).Select(static pair
-                => pair.Split('=', 2, StringSplitOptions.TrimEntries) is [not "" and var column, not "" and var other]
-                    ? (column, other)
-                    : throw new CliException(ExitCode.Usage, "Usage", $"--ref '{pair}' is not COLUMN=TABLE",
-                        "as in --ref author=people"))],
+            References = references,
+            Meet = references.Length == 0 ? null : column => _columns.Add(column),
         };
     }
+
+    (string Column, string Table)[] References(ParseResult parsed)
+        => [.. (parsed.GetValue(_references) ?? []).Select(static pair
+            => pair.Split('=', 2, StringSplitOptions.TrimEntries) is [not "" and var column, not "" and var other]
+                ? (column, other)
+                : throw new CliException(ExitCode.Usage, "Usage", $"--ref '{pair}' is not COLUMN=TABLE",
+                    "as in --ref author=people"))];
 }

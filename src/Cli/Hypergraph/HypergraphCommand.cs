@@ -12,6 +12,7 @@ static class HypergraphCommand
         return Verb.Group("hg", "Graphs by SPARQL, and their atoms",
             sparql.Query(), sparql.Update(), sparql.Explain(),
             LoadCommand.Build(context), sparql.Dump(), sparql.Parse(),
+            SchemaCommand.Build(context), KeyValueCommand.Build(context), EventLogCommand.Build(context),
             Verb.Ask(context, "ls", "Atoms in order of address",
             async (parsed, admin, print, cancel) => print.List(
                 (await admin.GetAsync($"hypergraph/atoms?limit={parsed.GetValue(limit)}&prefix="

@@ -108,6 +108,10 @@ sealed class RdfFiles(CliContext context)
         }
     }
 
+    /// <summary>After the last file.</summary>
+    /// <exception cref="CliException">An option has named what none of them has.</exception>
+    public void End(ParseResult parsed) => _data.RequireReferences(parsed);
+
     static async Task<Stream> SeekableAsync(Stream bytes, CancellationToken cancel)
     {
         if (bytes.CanSeek)

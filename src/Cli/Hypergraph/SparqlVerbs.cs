@@ -99,6 +99,7 @@ sealed class SparqlVerbs(CliContext context)
         {
             var quads = new QuadSet();
             await _files.ReadAsync(parsed, parsed.GetValue(file)!, null, "", Into(quads), cancel);
+            _files.End(parsed);
             await PrintAsync(parsed, quads);
         }, [file, .. _files.Options, _format]);
     }
@@ -149,6 +150,8 @@ sealed class SparqlVerbs(CliContext context)
         foreach (var (number, (graph, file)) in named
             .Concat((parsed.GetValue(_data) ?? []).Select(file => ((string?)null, file))).Index())
             await _files.ReadAsync(parsed, file, graph, $"{number}", Into(quads ??= new QuadSet()), cancel);
+        if (quads is not null)
+            _files.End(parsed);
         return quads;
     }
 }

@@ -18,10 +18,17 @@ public sealed record DataShape(string Table)
     /// <summary>Columns or fields that hold the key of a record, and that one's table.</summary>
     public IReadOnlyList<(string Column, string Table)> References { get; init; } = [];
 
-    static bool IsSame(string one, string other)
+    /// <summary>Is told of each column or field that <see cref="References"/> could name.</summary>
+    public Action<string>? Meet { get; init; }
+
+    public static bool IsSame(string one, string other)
         => DataNames.Word(one).Text.Equals(DataNames.Word(other).Text, StringComparison.OrdinalIgnoreCase);
 
-    internal string? TableOf(string column) => References.FirstOrDefault(one => IsSame(one.Column, column)).Table;
+    internal string? TableOf(string column)
+    {
+        Meet?.Invoke(column);
+        return References.FirstOrDefault(one => IsSame(one.Column, column)).Table;
+    }
 
     /// <summary>The places of the key among these names; none for records without one.</summary>
     internal int[] KeyIn(IReadOnlyList<string> names, string where)

@@ -1,0 +1,52 @@
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Hypergraph.Rdf;
+
+namespace QuilActors.Cli.Hypergraph;
+
+/// <summary><c>quil hg kv</c>: texts by their keys.</summary>
+static class KeyValueCommand
+{
+    public static Command Build(CliContext context)
+    {
+        var store = new Option<string>("--store")
+        { Description = "each has keys of its own", HelpName = "name", DefaultValueFactory = _ => "kv" };
+        var key = new Argument<string>("key") { Description = "any text" };
+        var value = new Argument<string>("value") { Description = "any text, or - for standard input" };
+        var prefix = new Argument<string>("prefix") { Description = "of the keys", DefaultValueFactory = _ => "" };
+        return Verb.Group("kv", "Texts by their keys",
+            NodeGraph.VerbOf(context, "put", "Store a value in place of the last", async (parsed, graph, cancel)
+                => await graph.KeyValues(parsed.GetValue(store)!).PutAsync(parsed.GetValue(key)!,
+                    parsed.GetValue(value) is not "-" and { } text ? text : await InputAsync(cancel), cancel),
+                key, value, store),
+            NodeGraph.VerbOf(context, "get", "Print the value of a key", async (parsed, graph, cancel) =>
+            {
+                var found = await graph.KeyValues(parsed.GetValue(store)!).GetAsync(parsed.GetValue(key)!, cancel)
+                    ?? throw Missing(parsed);
+                if (context.Printer(parsed) is { IsTable: false } print)
+                    print.One(new KeyView(parsed.GetValue(key)!, found), ModelJson.Default.KeyView);
+                else if (ReferenceEquals(context.Output, Console.Out) && !Console.IsOutputRedirected)
+                    context.Print(found.ReplaceLineEndings("\n").TrimEnd('\n'));
+                else
+                    await context.Output.WriteAsync(found);
+            }, key, store),
+            NodeGraph.VerbOf(context, "rm", "Remove a key", async (parsed, graph, cancel) =>
+            {
+                if (!await graph.KeyValues(parsed.GetValue(store)!).RemoveAsync(parsed.GetValue(key)!, cancel))
+                    throw Missing(parsed);
+            }, key, store),
+            NodeGraph.VerbOf(context, "ls", "Keys in their order", async (parsed, graph, cancel) =>
+            {
+                var keys = await graph.KeyValues(parsed.GetValue(store)!).KeysAsync(parsed.GetValue(prefix)!, cancel);
+                await context.Printer(parsed).Stream(keys.Select(static one => new KeyView(one)).ToAsyncEnumerable(),
+                    ModelJson.Default.KeyView, static one => one.Key);
+            }, prefix, store));
+
+        CliException Missing(ParseResult parsed) => new(ExitCode.NotFound, AdminErrors.NotFound,
+            $"the store {parsed.GetValue(store)} has no key '{GraphException.Excerpt(parsed.GetValue(key)!)}'",
+            "`quil hg kv ls` lists the keys");
+    }
+
+    // UTF-16 takes two bytes for one.
+    static async Task<string> InputAsync(CancellationToken cancel)
+        => SavedText.Read(new MemoryStream(await NamedFile.ReadAsync("-", 2 * HypergraphLimits.BodyBytesMax, cancel)));
+}

@@ -1,0 +1,24 @@
+using System.Text.Json.Serialization;
+using QuilActors.Client;
+
+namespace QuilActors.Cli.Hypergraph;
+
+/// <param name="Value">Null in a list of keys.</param>
+sealed record KeyView(string Key, string? Value = null);
+
+sealed record AppendedView(long Position);
+
+/// <param name="Graph">Null for the default graph.</param>
+sealed record MisfitView(string? Graph, string Record, string Field, string Message);
+
+/// <param name="Items">The first of the misfits.</param>
+sealed record CheckView(int Records, int Misfits, IReadOnlyList<MisfitView> Items);
+
+/// <summary>What <c>quil hg kv</c>, <c>log</c> and <c>schema</c> print.</summary>
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(KeyView))]
+[JsonSerializable(typeof(AppendedView))]
+[JsonSerializable(typeof(LoggedEvent))]
+[JsonSerializable(typeof(CheckView))]
+sealed partial class ModelJson : JsonSerializerContext;

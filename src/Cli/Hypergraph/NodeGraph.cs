@@ -1,0 +1,47 @@
+using QuilActors.Client;
+using QuilActors.Client.Endpoints;
+using QuilActors.Protocols.Hypergraph.Rdf;
+
+namespace QuilActors.Cli.Hypergraph;
+
+/// <summary>The chosen node as the endpoint of a <see cref="Graph"/>.</summary>
+sealed class NodeGraph(AdminClient admin) : ISparqlEndpoint
+{
+    /// <summary>A verb on the default graph, or on that of <c>--graph</c>.</summary>
+    public static Command VerbOf(
+        CliContext context, string name, string description, Func<ParseResult, Graph, CancellationToken, Task> run,
+        params Symbol[] parameters)
+    {
+        var named = new Option<string?>("--graph") { Description = "in place of the default graph", HelpName = "iri" };
+        return RdfFiles.VerbOf(name, description, async (parsed, cancel) =>
+        {
+            using var graph = new Graph(new NodeGraph(context.Admin(parsed)));
+            await run(parsed, parsed.GetValue(named) is { } iri ? graph.Named(iri) : graph, cancel);
+        }, [.. parameters, named]);
+    }
+
+    public async Task<List<Term?[]>> SelectAsync(string query, CancellationToken cancel)
+    {
+        using var answer = new MemoryStream();
+        try
+        {
+            await admin.ExchangeAsync(HttpMethod.Post, "sparql?format=json",
+                new StringContent(query, null, "application/sparql-query"), answer, cancel);
+        }
+        catch (IOException)
+        {
+            throw new CliException(ExitCode.Unavailable, "Broken", "the answer broke off", "see `quil status`");
+        }
+        answer.Position = 0;
+        return await SparqlRows.ReadAsync(answer, cancel);
+    }
+
+    public async Task<(long Inserted, long Deleted)> UpdateAsync(string update, CancellationToken cancel)
+    {
+        var stored = await admin.UploadAsync(HttpMethod.Post, "sparql/update",
+            new StringContent(update, null, "application/sparql-update"), GraphJson.Default.StoredView, cancel);
+        return (stored.Inserted, stored.Deleted);
+    }
+
+    public void Dispose() => admin.Dispose();
+}

@@ -1,0 +1,107 @@
+using System.Net.Http.Headers;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Hypergraph.Rdf;
+
+namespace QuilActors.Client.Endpoints;
+
+/// <summary>A running node. What it refuses is the same <see cref="GraphException"/> as in memory.</summary>
+sealed class HttpEndpoint : ISparqlEndpoint
+{
+    const string OverBudget = "over the budget '";
+
+    /// <summary>A node ends a request by its own budget; this is for one that says nothing at all.</summary>
+    static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
+
+    readonly HttpClient _http;
+    readonly string _where;
+
+    public HttpEndpoint(Uri node, string token)
+    {
+        if (node is not { IsAbsoluteUri: true, Scheme: "http" or "https" })
+            throw new ArgumentException("name the admin port of a node, like http://127.0.0.1:8601", nameof(node));
+        token = token.Trim();
+        if (token == "" || !token.All(static c => c is > ' ' and <= '~'))
+            throw new ArgumentException("give the content of the node's file admin.token", nameof(token));
+        _where = $"{node.Scheme}://{node.Authority}";
+        _http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = !node.IsLoopback })
+        { BaseAddress = new Uri(_where), Timeout = Patience };
+        _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
+    }
+
+    public async Task<List<Term?[]>> SelectAsync(string query, CancellationToken cancel)
+    {
+        using var answer = await PostAsync("sparql?format=json", query, "application/sparql-query", cancel);
+        return await SparqlRows.ReadAsync(await answer.Content.ReadAsStreamAsync(cancel), cancel);
+    }
+
+    public async Task<(long Inserted, long Deleted)> UpdateAsync(string update, CancellationToken cancel)
+    {
+        using var answer = await PostAsync("sparql/update", update, "application/sparql-update", cancel);
+        var stored = await ReadAsync(answer, GraphJson.Default.StoredView, cancel) ?? throw NoNode(answer);
+        return (stored.Inserted, stored.Deleted);
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    static async Task<T?> ReadAsync<T>(HttpResponseMessage answer, JsonTypeInfo<T> type, CancellationToken cancel)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(await answer.Content.ReadAsByteArrayAsync(cancel), type);
+        }
+        catch (JsonException)
+        {
+            return default;
+        }
+    }
+
+    static GraphException Refusal(int status, ErrorDetail error)
+    {
+        var fault = status switch
+        {
+            400 => GraphFault.Syntax,
+            401 or 403 => GraphFault.Denied,
+            404 => GraphFault.NoGraph,
+            406 => GraphFault.Format,
+            409 => GraphFault.GraphExists,
+            413 => GraphFault.TooLarge,
+            504 => GraphFault.Time,
+            507 => error.Code == GraphErrors.Budget ? GraphFault.Budget : GraphFault.DiskFull,
+            _ => GraphFault.Unavailable,
+        };
+        return error.Message.StartsWith(OverBudget, StringComparison.Ordinal)
+            && error.Message[OverBudget.Length..].Split("' of ", 2) is [var budget, var limit]
+                ? GraphException.Over(budget, limit, error.Hint, fault)
+                : new GraphException(fault, error.Message, error.Hint);
+    }
+
+    async Task<HttpResponseMessage> PostAsync(string route, string text, string type, CancellationToken cancel)
+    {
+        using var body = new StringContent(text, SavedText.Utf8, type);
+        HttpResponseMessage answer;
+        try
+        {
+            answer = await _http.PostAsync(new Uri($"/api/v1/{route}", UriKind.Relative), body, cancel);
+        }
+        catch (Exception fault) when (fault is HttpRequestException
+            || (fault is OperationCanceledException && !cancel.IsCancellationRequested))
+        {
+            throw new GraphException(GraphFault.Unavailable, $"no answer from {_where}: {fault.Message}",
+                "see `quil status`; an update may be stored all the same");
+        }
+        if (answer.IsSuccessStatusCode)
+            return answer;
+        using (answer)
+        {
+            throw await ReadAsync(answer, AdminJson.Default.ErrorView, cancel) is { Error: { Message: not null } error }
+                ? Refusal((int)answer.StatusCode, error)
+                : NoNode(answer);
+        }
+    }
+
+    GraphException NoNode(HttpResponseMessage answer) => new(GraphFault.Unavailable,
+        $"{_where} answered {(int)answer.StatusCode}, and not as an admin port does",
+        "`quil env -o json` lists the ports");
+}

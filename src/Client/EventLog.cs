@@ -1,0 +1,90 @@
+using System.Runtime.CompilerServices;
+using QuilActors.Protocols.Hypergraph.Models;
+using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Protocols.Hypergraph.Schemas;
+
+namespace QuilActors.Client;
+
+/// <param name="Position">From 1.</param>
+/// <param name="Time">By the clock of the node that stored it.</param>
+public sealed record LoggedEvent(long Position, DateTimeOffset Time, string Value);
+
+/// <summary>Texts in one order for all writers and readers. Who reads on behind the last position that it saw misses no
+/// event whose append has succeeded, and sees none twice.</summary>
+public sealed class EventLog
+{
+    const int PagePositions = 500;
+
+    static readonly Term Time = DataNames.Word("_time");
+
+    readonly Graph _graph;
+    readonly string _name;
+    readonly Term _class;
+    readonly LogTurns _turns;
+
+    internal EventLog(Graph graph, string name, TimeProvider time)
+    {
+        (_graph, _name, _class) = (graph, name, ModelWords.ClassOf(name));
+        _turns = new LogTurns(graph, DataNames.Record(name, "event", "log"), time);
+    }
+
+    /// <returns>Its position.</returns>
+    public async Task<long> AppendAsync(string value, CancellationToken cancel = default)
+        => (await AppendAsync([value], cancel))[0];
+
+    /// <summary>All are checked first. Many are stored in parts, between which other writers may append.</summary>
+    /// <returns>Their positions.</returns>
+    public async Task<List<long>> AppendAsync(IEnumerable<string> values, CancellationToken cancel = default)
+    {
+        var (all, positions) = (values.Select(FieldValues.Text).ToList(), new List<long>());
+        all.ForEach(value => Statements.RequireStorable(new Quad(EventAt(long.MaxValue), ModelWords.Value, value)));
+        foreach (var part in Graph.Parts(all, static value => $"{value}", LogTurns.EventsMax))
+        {
+            var (turn, last) = await _turns.BeginAsync(cancel);
+            await StoreAsync(part, turn, last);
+            positions.AddRange(part.Select((_, index) => last + 1 + index));
+        }
+        return positions;
+    }
+
+    /// <summary>Those from a position on that were there when it was called.</summary>
+    public async IAsyncEnumerable<LoggedEvent> ReadAsync(
+        long from = 1, [EnumeratorCancellation] CancellationToken cancel = default)
+    {
+        var last = await _turns.LastAsync(cancel);
+        for (from = Math.Max(1, from); from <= last; from += PagePositions)
+        {
+            var page = Enumerable.Range(0, (int)Math.Min(PagePositions, last - from + 1))
+                .Select(index => EventAt(from + index));
+            foreach (var row in await _graph.SelectAsync($$"""
+                SELECT ?position ?time ?value {{_graph.From}}WHERE { VALUES ?e { {{string.Join(' ', page)}} }
+                  ?e {{DataNames.Position}} ?position ; {{Time}} ?time ; {{ModelWords.Value}} ?value
+                } ORDER BY ?position
+                """, cancel))
+            {
+                yield return new LoggedEvent(ModelWords.NumberOf(row[0]),
+                    FieldValues.Read(row[1]!, typeof(DateTimeOffset)) as DateTimeOffset? ?? default, row[2]!.Text);
+            }
+        }
+    }
+
+    Term EventAt(long position) => DataNames.Record(_name, "event", Term.Of(position).Text);
+
+    async Task StoreAsync(List<Term> values, Term turn, long last)
+    {
+        var events = string.Concat(values.Select((value, index) => $"{EventAt(last + 1 + index)} a {_class} ; "
+            + $"{DataNames.Position} {last + 1 + index} ; {Time} ?now ; {ModelWords.Value} {value} .\n"));
+        var storing = _graph.UpdateAsync(
+            $"{_graph.With}INSERT {{\n{events}}} WHERE {{ {_turns.During(turn)} BIND(NOW() AS ?now) }}");
+        await ((Task)storing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        // Also after a failure the positions are used up: some of the statements may arrive yet.
+        var isInTime = await _turns.EndAsync(turn, last + values.Count);
+        await storing;
+        if (!isInTime)
+        {
+            throw new GraphException(GraphFault.Unavailable,
+                $"the append to {TermText.Prefixed(_class)} took so long that another writer went on",
+                $"its events may be stored, from position {last + 1}; look, or append them again");
+        }
+    }
+}

@@ -1,0 +1,69 @@
+using System.Collections.Immutable;
+using System.Linq.Expressions;
+using QuilActors.Protocols.Hypergraph.Rdf;
+
+namespace QuilActors.Client.Linq;
+
+/// <summary>All that was said to a <see cref="Match{T}"/>, and its SPARQL.</summary>
+sealed record Question(RecordShape Shape)
+{
+    /// <summary>Null for the record itself.</summary>
+    public LambdaExpression? Result { get; init; }
+
+    ImmutableList<LambdaExpression> Conditions { get; init; } = [];
+
+    ImmutableList<(LambdaExpression Key, bool IsDescending)> Order { get; init; } = [];
+
+    /// <summary>Null where Skip was not said.</summary>
+    long? Offset { get; init; }
+
+    long? Limit { get; init; }
+
+    public Question Where(LambdaExpression condition)
+        => Unpaged("Where") with { Conditions = Conditions.Add(condition) };
+
+    public Question OrderBy(LambdaExpression key, bool isDescending, bool isFirst)
+        => Unpaged("OrderBy") with { Order = (isFirst ? Order.Clear() : Order).Add((key, isDescending)) };
+
+    public Question Skip(int count) => this with
+    {
+        Offset = (Offset ?? 0) + Math.Max(0, count),
+        Limit = Limit is { } limit ? Math.Max(0, limit - Math.Max(0, count)) : null,
+    };
+
+    public Question Take(int count)
+        => this with { Limit = Math.Clamp(count, 0, Limit ?? int.MaxValue) };
+
+    /// <summary>How many of so many are left by Skip and Take.</summary>
+    public long OfPage(long all) => Math.Clamp(all - (Offset ?? 0), 0, Limit ?? long.MaxValue);
+
+    public string Count(string from)
+    {
+        var matched = new Reached(Shape);
+        return $"SELECT (COUNT(*) AS ?n) {from}{Body(matched)}";
+    }
+
+    /// <returns>The query, and what makes a result of each of its rows.</returns>
+    public (string Text, Func<Term?[], object?> Read) Rows(string from)
+    {
+        var matched = new Reached(Shape);
+        var projection = new Projection(matched, Result);
+        List<string> keys = [.. Order.Select(
+            order => $"{(order.IsDescending ? "DESC" : "ASC")}({new Translator(matched, order.Key).Key()})")];
+        // Pages fit together only in one order of all records.
+        if (keys.Count > 0 || Offset is not null)
+            keys.Add(matched.Variable);
+        return ($"SELECT {string.Join(' ', projection.Columns)} {from}{Body(matched)}"
+            + (keys.Count > 0 ? $" ORDER BY {string.Join(' ', keys)}" : "")
+            + (Offset > 0 ? $" OFFSET {Offset}" : "") + (Limit is null ? "" : $" LIMIT {Limit}"), projection.Read);
+    }
+
+    string Body(Reached matched)
+    {
+        string[] filters = [.. Conditions.Select(one => $"FILTER({new Translator(matched, one).Condition()})")];
+        return $"WHERE {{\n  {string.Join("\n  ", matched.Patterns().Concat(filters))}\n}}";
+    }
+
+    Question Unpaged(string what) => Offset is null && Limit is null ? this
+        : throw new NotSupportedException($"{what} cannot follow Skip or Take; put it before them");
+}

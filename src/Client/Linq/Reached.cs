@@ -1,0 +1,79 @@
+using System.Linq.Expressions;
+
+namespace QuilActors.Client.Linq;
+
+/// <summary>A record in a query: the one that is matched, or one that references lead to from there. It notes what the
+/// expressions use of it, and then writes the patterns for that.</summary>
+sealed class Reached
+{
+    readonly Reached? _from;
+    readonly Dictionary<FieldShape, Reached> _followed = [];
+    readonly HashSet<FieldShape> _used = [];
+    bool _isNeeded;
+
+    public Reached(RecordShape shape) => (Shape, Variable, _isNeeded) = (shape, "?r", true);
+
+    Reached(RecordShape shape, Reached from, string variable) => (Shape, _from, Variable) = (shape, from, variable);
+
+    public RecordShape Shape { get; }
+
+    public string Variable { get; }
+
+    public bool IsMatched => _from is null;
+
+    /// <summary>Of the one that is matched: all patterns, those that must match first.</summary>
+    public IEnumerable<string> Patterns() => Needed().Concat(Optional());
+
+    /// <summary>The record that an expression is, where <paramref name="self"/> is this one; else null.</summary>
+    public Reached? RecordAt(Expression? expression, ParameterExpression self) => expression switch
+    {
+        _ when expression == self => this,
+        UnaryExpression { NodeType: ExpressionType.Convert } cast when cast.Type == typeof(IRecord)
+            => RecordAt(cast.Operand, self),
+        MethodCallExpression { Method.Name: nameof(Ref<>.Follow) } call
+            when FieldAt(call.Object, self) is ({ } owner, { IsReference: true } field) => owner.Follow(field),
+        _ => null,
+    };
+
+    public (Reached Owner, FieldShape Field)? FieldAt(Expression? expression, ParameterExpression self)
+        => expression is MemberExpression member && RecordAt(member.Expression, self) is { } owner
+            && owner.Shape.Fields.Find(one => one.Property.Name == member.Member.Name) is { } field
+            ? (owner, field)
+            : null;
+
+    /// <returns>Its variable.</returns>
+    public string Use(FieldShape field)
+    {
+        _used.Add(field);
+        return $"{Variable}_{Shape.Fields.IndexOf(field)}";
+    }
+
+    /// <summary>No row is wanted without it, so the plan may begin with it.</summary>
+    public void Need()
+    {
+        _isNeeded = true;
+        _from?.Need();
+    }
+
+    Reached Follow(FieldShape field) => _followed.TryGetValue(field, out var known) ? known : _followed[field] = new(
+        RecordShape.Of(field.Held.GenericTypeArguments[0]), this, $"{Variable}r{Shape.Fields.IndexOf(field)}");
+
+    IEnumerable<string> Needed() =>
+    [
+        $"{Variable} a {Shape.Class} .", .. Shape.Fields.Where(static field => field.IsRequired).Select(Has),
+        .. _followed.Where(static next => next.Value._isNeeded).SelectMany(next => next.Value.Needed()
+            .Prepend(Leads(next.Key))),
+    ];
+
+    IEnumerable<string> Optional() =>
+    [
+        .. Shape.Fields.Where(field => !field.IsRequired && _used.Contains(field))
+            .Select(field => $"OPTIONAL {{ {Has(field)} }}"),
+        .. _followed.SelectMany(next => next.Value._isNeeded ? next.Value.Optional()
+            : [$"OPTIONAL {{ {Leads(next.Key)} {string.Join(' ', next.Value.Patterns())} }}"]),
+    ];
+
+    string Has(FieldShape field) => $"{Variable} {field.Iri} {Use(field)} .";
+
+    string Leads(FieldShape field) => $"{Variable} {field.Iri} {_followed[field].Variable} .";
+}

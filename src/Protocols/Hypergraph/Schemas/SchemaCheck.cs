@@ -1,0 +1,49 @@
+using QuilActors.Protocols.Hypergraph.Rdf;
+using static QuilActors.Protocols.Hypergraph.Schemas.SchemaWords;
+
+namespace QuilActors.Protocols.Hypergraph.Schemas;
+
+/// <summary>A field of a record that is not as the schema wants it.</summary>
+public sealed record Misfit(Term Graph, Term Record, Term Field, string Message);
+
+/// <summary>Whether data fits a schema, each graph for itself. A record is what has one of the classes as its type; it
+/// may have other properties too. Of the statements only those are held that the schema speaks of.</summary>
+public sealed class SchemaCheck(Schema schema)
+{
+    readonly Dictionary<Term, SchemaClass> _classes = schema.Classes.ToDictionary(static one => one.Iri);
+    readonly HashSet<Term> _fields = [.. schema.Classes.SelectMany(static one => one.Fields).Select(one => one.Iri)];
+    readonly HashSet<Quad> _records = [];
+    readonly HashSet<Quad> _values = [];
+
+    public int Records => _records.Count;
+
+    public void Add(Quad quad)
+    {
+        if (quad.Predicate.Equals(RdfNames.Type) && _classes.ContainsKey(quad.Object))
+            _records.Add(quad);
+        if (_fields.Contains(quad.Predicate))
+            _values.Add(quad);
+    }
+
+    /// <summary>By graph and record.</summary>
+    public IEnumerable<Misfit> Misfits()
+    {
+        var values = _values.ToLookup(static one => (one.Graph, one.Subject, one.Predicate), static one => one.Object);
+        return from record in _records.OrderBy(static one => one.Graph.Text, StringComparer.Ordinal)
+                .ThenBy(static one => one.Subject.Text, StringComparer.Ordinal)
+               from field in _classes[record.Object].Fields
+               let message = Fault(field, [.. values[(record.Graph, record.Subject, field.Iri)]], record.Graph)
+               where message is not null
+               select new Misfit(record.Graph, record.Subject, field.Iri, message);
+    }
+
+    string? Fault(SchemaField field, Term[] values, Term graph) => values switch
+    {
+        [] => field.Default is null ? "is missing" : null,
+        [{ Kind: not TermKind.Literal } other] when field.Type.Target is { } target
+            => _records.Contains(new Quad(other, RdfNames.Type, target, graph)) ? null
+                : $"leads to {Short(other)}, which is no {Short(target)}",
+        [var value] => field.Type.Read(value) is null ? $"is {Short(value)}, which is no {field.Type}" : null,
+        _ => $"has {values.Length} values",
+    };
+}

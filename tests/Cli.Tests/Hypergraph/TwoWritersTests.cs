@@ -1,0 +1,121 @@
+using QuilActors.Client;
+using QuilActors.Client.Endpoints;
+using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Storage.Sparql;
+
+namespace QuilActors.Cli.Tests.Hypergraph;
+
+/// <summary>Keys and logs when another node writes at the worst moment, or a writer dies.</summary>
+public sealed class TwoWritersTests : IDisposable
+{
+    readonly Hooked _endpoint = new();
+    readonly Hurried _time = new();
+
+    Graph Graph => new(_endpoint);
+
+    EventLog Log => Graph.EventLog("l", _time);
+
+    public void Dispose() => _endpoint.Dispose();
+
+    [Fact]
+    public async Task Of_puts_that_did_not_see_each_other_one_counts_and_the_next_deletes_all()
+    {
+        var store = Graph.KeyValues("s");
+        await store.PutAsync("k", "first");
+        await store.PutAsync("k", "second");
+        await Graph.KeyValues("other").PutAsync("k", "other");
+        await Graph.UpdateAsync(
+            "INSERT DATA { <urn:z> a data:s ; data:_key 'k' ; data:_version 1 ; data:_value 'late' }");
+        Assert.Equal(("second", "k"), (await store.GetAsync("k"), Assert.Single(await store.KeysAsync())));
+        await store.PutAsync("k", "");
+        Assert.Equal(
+            "3", Assert.Single(await Graph.SelectAsync("SELECT ?v { [] a data:s ; data:_version ?v }"))[0]!.Text);
+        Assert.Equal("", await store.GetAsync("k"));
+        Assert.Equal((true, false), (await store.RemoveAsync("k"), await store.RemoveAsync("k")));
+        Assert.Equal((null, "other"), (await store.GetAsync("k"), await Graph.KeyValues("other").GetAsync("k")));
+    }
+
+    [Fact]
+    public async Task Many_events_have_dense_positions_and_are_read_from_any()
+    {
+        string[] values = [.. Enumerable.Range(1, 510).Select(i => $"{i}")];
+        Assert.Equal(values, (await Log.AppendAsync(values)).Select(position => $"{position}"));
+        Assert.Equal(values[1..], await Log.ReadAsync(2).Select(one => one.Value).ToArrayAsync());
+        await Assert.ThrowsAsync<GraphException>(() => Log.AppendAsync(["fits", new string('x', 70_000)]));
+        Assert.Empty(await Log.ReadAsync(511).ToListAsync());
+    }
+
+    [Fact]
+    public async Task A_writer_steps_back_for_a_turn_that_it_did_not_see_and_outwaits_a_dead_one()
+    {
+        _endpoint.Once("NOT EXISTS", () => Graph.UpdateAsync("INSERT DATA { data:l:event:log data:_turn 'dead' }"));
+        Assert.Equal(251, await Log.AppendAsync("a"));
+        Assert.InRange(_time.GetElapsedTime(0).TotalSeconds, 30, 50);
+        Assert.Equal("251a", await ReadAsync());
+    }
+
+    [Fact]
+    public async Task Events_are_not_read_before_their_turn_ends_and_a_writer_that_was_too_slow_is_told()
+    {
+        _endpoint.Once("NOW()", async () =>
+        {
+            Assert.Equal("", await ReadAsync());
+            await Log.AppendAsync("b");
+        });
+        await Assert.ThrowsAsync<GraphException>(() => Log.AppendAsync("a"));
+        await Log.AppendAsync("c");
+        Assert.Equal("1a 251b 252c", await ReadAsync());
+    }
+
+    [Fact]
+    public async Task An_append_that_fails_leaves_neither_its_turn_nor_its_positions_to_the_next()
+    {
+        _endpoint.Once("NOW()", () => throw new GraphException(GraphFault.Unavailable, "no majority"));
+        await Assert.ThrowsAsync<GraphException>(() => Log.AppendAsync("a"));
+        Assert.Equal((2L, 0L), (await Log.AppendAsync("b"), _time.GetTimestamp()));
+    }
+
+    async Task<string> ReadAsync()
+        => string.Join(' ', await Log.ReadAsync().Select(one => $"{one.Position}{one.Value}").ToListAsync());
+
+    sealed class Hooked : ISparqlEndpoint
+    {
+        readonly MemoryEndpoint _memory = new(new QueryLimits());
+        (string Word, Func<Task> Then)? _hook;
+
+        /// <summary>Runs after the next update that has this word, before its answer.</summary>
+        public void Once(string word, Func<Task> then) => _hook = (word, then);
+
+        public Task<List<Term?[]>> SelectAsync(string query, CancellationToken cancel)
+            => _memory.SelectAsync(query, cancel);
+
+        public async Task<(long Inserted, long Deleted)> UpdateAsync(string update, CancellationToken cancel)
+        {
+            var stored = await _memory.UpdateAsync(update, cancel);
+            if (_hook is var (word, then) && update.Contains(word, StringComparison.Ordinal))
+            {
+                _hook = null;
+                await then();
+            }
+            return stored;
+        }
+
+        public void Dispose() => _memory.Dispose();
+    }
+
+    /// <summary>Each pause is over at once, and has taken ten seconds.</summary>
+    sealed class Hurried : TimeProvider
+    {
+        long _seconds;
+
+        public override long TimestampFrequency => 1;
+
+        public override long GetTimestamp() => _seconds;
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            _seconds += 10;
+            return base.CreateTimer(callback, state, TimeSpan.Zero, period);
+        }
+    }
+}
