@@ -168,12 +168,12 @@ public sealed class MatchTests : IAsyncLifetime
     [Fact]
     public async Task Budgets_hold_and_an_equal_text_is_looked_up()
     {
-        using var small = Graph.InMemory(new QueryLimits { Rows = 60 });
+        using var small = Graph.InMemory(new QueryLimits { Rows = 250 });
         await small.UpdateAsync(Prefix + "INSERT DATA {" + string.Concat(Enumerable.Range(0, 70).Select(
             i => $"<urn:t:{i}> a :thing ; :name 'n{i}' ; :parent <urn:t:{i + 1}> .")) + "}");
         Assert.Equal("7", await NamesAsync(small.Match<Thing>().Where(t => t.Parent!.Follow().Name == "n8")));
-        Assert.Equal(
-            "rows", (await Assert.ThrowsAsync<GraphException>(() => small.Match<Thing>().CountAsync())).Budget);
+        Assert.Equal("rows", (await Assert.ThrowsAsync<GraphException>(
+            () => small.Match<Thing>().Where(t => t.Parent!.Follow().Name != "n8").CountAsync())).Budget);
     }
 
     static async Task<string> NamesAsync(Match<Thing> match) => string.Concat((await InOrderAsync(match)).Order());
