@@ -67,7 +67,7 @@ public sealed class GatewayServer : IAsyncDisposable
         CancellationToken cancellation = default)
     {
         var s3App = listeners.Gateway is null ? null : BuildEdge(logs, listeners.Gateway, listeners.Tls);
-        s3App?.Run(s3.HandleAsync);
+        s3App?.Run(listeners.Tls is not null && admin.Mqtt is { } mqtt ? mqtt.Before(s3.HandleAsync) : s3.HandleAsync);
         try
         {
             if (s3App is not null)

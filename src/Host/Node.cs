@@ -287,8 +287,12 @@ public sealed class Node : IAsyncDisposable
             () => IsLagging(ports), TimeProvider.System, new GatewayMetrics(meter), logs.CreateLogger<S3Gateway>())
         { Services = ServicesClient.Of(actors.Files, new(ports.Genesis.Filter, ports.ClusterKey)) };
         var buffers = new BlockBuffers(BodyBlocksMax, TimeProvider.System);
-        var graphs = GraphSetup.Open(settings.Node.Data, settings.Hg.Query, ports.Genesis, actors.Shards, _system!.Log);
+        var graphs = GraphSetup.Open(settings.Node.Data, settings.Hg.Query, ports.Genesis, actors.Shards, _system!);
         _ends.Push(graphs.DisposeAsync);
+        var tls = cluster is null || settings.Mqtt.TlsListen is not null ? GatewayTls.Of(settings) : null;
+        var mqtt = new MqttGateway(actors.Files, rootKey, meter, settings.Mqtt.Origins);
+        OpenMqtt(settings.Mqtt.Listen, mqtt, null);
+        OpenMqtt(settings.Mqtt.TlsListen, mqtt, tls);
         var admin = new AdminContext
         {
             Graphs = graphs,
@@ -298,7 +302,7 @@ public sealed class Node : IAsyncDisposable
             Views = new AdminViews(ports.Admin),
             Files = files,
             Services = s3.Services,
-            Mqtt = OpenMqtt(settings.Mqtt, new MqttGateway(actors.Files, rootKey, meter, settings.Mqtt.Origins)),
+            Mqtt = mqtt,
             Buffers = buffers,
             Metrics = metrics,
             Token = Token(settings.Admin.TokenFile),
@@ -318,24 +322,24 @@ public sealed class Node : IAsyncDisposable
         return await GatewayServer.StartAsync(
             new GatewayListeners(
                 cluster is null ? settings.Gateway.Listen : null, settings.Admin.Listen, settings.Admin.Socket)
-            { Tls = cluster is null ? GatewayTls.Of(settings) : null },
+            { Tls = cluster is null ? tls : null },
             s3, admin, logs, cancel);
     }
 
     /// <summary>A port that is taken does not keep the node from starting: <c>quil up</c> gives one also to networks
     /// whose ports were chosen without it.</summary>
-    MqttGateway OpenMqtt(MqttSettings settings, MqttGateway gateway)
+    void OpenMqtt(System.Net.IPEndPoint? listen, MqttGateway gateway, GatewayTls? tls)
     {
         try
         {
-            if (settings.Listen is { } listen)
-                _ends.Push(MqttPort.Open(listen, gateway).DisposeAsync);
+            if (listen is not null)
+                _ends.Push(MqttPort.Open(listen, gateway, tls).DisposeAsync);
         }
         catch (ListenerException e)
         {
-            _system!.Log.Warning("{0}; the node goes on without it, or set quil.mqtt.listen to another", e.Message);
+            _system!.Log.Warning("{0}; the node goes on without it, or set quil.mqtt.{1} to another", e.Message,
+                tls is null ? "listen" : "tls-listen");
         }
-        return gateway;
     }
 
     /// <summary>Loopback also where the port is open to all: the guard lets in no other host.</summary>

@@ -15,11 +15,12 @@ public sealed class GatewayTlsTests : IDisposable
 
     [Fact]
     public void Settings_that_do_not_know_the_ports_open_neither()
-        => Assert.True(Load() is { Gateway.Tls: null, Mqtt.Listen: null });
+        => Assert.True(Load() is { Gateway.Tls: null, Mqtt: { Listen: null, TlsListen: null } });
 
     [Theory]
     [InlineData("quil.gateway.tls.names", "[\"a b\"]")]
     [InlineData("quil.gateway.tls.listen", "8603")]
+    [InlineData("quil.mqtt.tls-listen", "\"127.0.0.1:8605\"")]
     [InlineData("quil.mqtt.origins", "[\"http://app.example/\"]")]
     public void A_wrong_setting_is_named(string path, string value)
         => Assert.Equal(path, Assert.Throws<Hocon.SettingsException>(() => Load($"{path}={value}")).Problems[0].Path);

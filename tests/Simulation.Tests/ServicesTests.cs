@@ -6,6 +6,8 @@ using QuilActors.Actors.Chain;
 using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.House;
@@ -25,6 +27,8 @@ public sealed class ServicesTests
         using var world = World.Create(seed);
         HouseNetwork.Build(world, 3, new HouseSettings { HasServices = true });
         world.Run(Minute);
+        Assert.All(world.Nodes, node => Assert.Equal(new TableSeen(null), Read(world, node)));
+        world.Run(Minute / 4);
         Assert.DoesNotContain(world.Nodes, node => node.HasStored("os/table", 1));
         Create(world);
         var random = world.Stream("test");
@@ -45,6 +49,11 @@ public sealed class ServicesTests
         }
         Assert.Equal(Enumerable.Range(0, 60).Select(n => $"{n}"), Bodies(world));
         Assert.All(world.Nodes, node => Assert.Equal(["q.fifo"], QueuesAt(node)));
+        Assert.All(world.Nodes, node => Assert.Equal(60, Read(world, node).View!
+            .Match(null, Term.Iri(Vocabulary.OsxPrefix + "sequence"), null, static () => { }).Count()));
+        world.At(world.Now).Isolate(world.Nodes[0]).For(Minute / 2);
+        world.Run(TimeSpan.FromSeconds(1));
+        Assert.NotNull(Read(world, world.Nodes[0]).Fault);
         Sqs(world, "DeleteQueue", []);
         world.Run(Minute);
         Assert.All(world.Nodes, node => Assert.Empty(QueuesAt(node)));
@@ -73,6 +82,9 @@ public sealed class ServicesTests
     }
 
     static NodeActors ActorsOf(SimNode node) => ((HouseView)node.View!).Actors;
+
+    static TableSeen Read(World world, SimNode node) => world.Await(() => Asking.Ask<TableSeen>(
+        ((IInternalActorRef)ActorsOf(node).Files).GetChild(["services"]), new ReadTable(), Minute), Minute);
 
     static void Create(World world) => Sqs(world, "CreateQueue",
         new() { ["QueueName"] = "q.fifo", ["Attributes"] = new JsonObject { ["FifoQueue"] = true } });

@@ -48,6 +48,7 @@ static class EnvCommand
         ("AWS_EC2_METADATA_DISABLED", "true"),
         ("QUIL_HOME", layout.Home),
         ("QUIL_MQTT_URL", layout.Nodes[0].MqttUrl),
+        .. layout.HasTls ? [("QUIL_MQTTS_URL", layout.Nodes[0].MqttTlsUrl)] : ((string, string)[])[],
     ];
 
     static JsonObject NodeJson(NodeLayout node, bool hasTls) => new JsonObject
@@ -61,5 +62,6 @@ static class EnvCommand
         ["p2pPort"] = node.P2pPort,
         ["mqttPort"] = node.MqttPort,
         ["tlsPort"] = hasTls ? node.TlsPort : null,
+        ["mqttTlsPort"] = hasTls ? node.MqttTlsPort : null,
     }.Tidy();
 }

@@ -23,7 +23,7 @@ sealed class UpScreen(CliContext context, ParseResult parsed)
             Row(node == first ? "dashboard" : $"  {node.Name}", await LinkAsync(node, cancel));
         foreach (var node in layout.Nodes)
             Row(node == first ? "S3 gateway" : $"  {node.Name}", GatewaysOf(node, layout));
-        Row("MQTT", layout.Nodes[0].MqttUrl);
+        Row("MQTT", layout.HasTls ? $"{first.MqttUrl}  {first.MqttTlsUrl}" : first.MqttUrl);
         Row("data", layout.Home);
         Row("environment", $"eval \"$({Quil("env", layout)})\"");
         Row("", "");

@@ -22,6 +22,9 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
         Devnet.RequireFreePorts(layout);
         foreach (var node in layout.Nodes.Where(node => !FreePort.Is(System.Net.IPAddress.Loopback, node.MqttPort)))
             context.Complain($"quil: port {node.MqttPort} is in use, so {node.Name} has MQTT over WebSocket only");
+        foreach (var node in layout.Nodes.Where(
+            node => layout.HasTls && !FreePort.Is(System.Net.IPAddress.Loopback, node.MqttTlsPort)))
+            context.Complain($"quil: port {node.MqttTlsPort} is in use, so {node.Name} has no port for MQTT over TLS");
         DevnetSetup.Prepare(layout);
         using var devnet = new Devnet(layout, options.AllowWrite, options.Sets);
         using var sampler = new NodeSampler(devnet.Nodes);

@@ -49,7 +49,8 @@ sealed class ClientLine(Stream stream, IActorRef hub, bool isAdmin) : IClientLin
 
     /// <summary>The stream of a WebSocket that was closed says that it supports nothing.</summary>
     static bool IsBreak(Exception e) => e is IOException or OperationCanceledException or WebSocketException
-        or System.Net.Sockets.SocketException or ObjectDisposedException or NotSupportedException;
+        or System.Net.Sockets.SocketException or ObjectDisposedException or NotSupportedException
+        or System.Security.Authentication.AuthenticationException;
 
     /// <summary>Goes on to the client's end when the hub has closed: a socket that is closed with unread bytes is
     /// reset, and the client might never see why.</summary>

@@ -10,7 +10,7 @@ using QuilActors.Gateways.Admin;
 namespace QuilActors.Gateways.Mqtt;
 
 /// <summary>MQTT over WebSocket on the admin port: <c>/mqtt</c> for who has an access key, and a route of the API for
-/// who has the admin's token.</summary>
+/// who has the admin's token. The first is also on the gateway's port for HTTPS.</summary>
 sealed class MqttEndpoints(MqttGateway? gateway) : ICommandPalette
 {
     const string SubProtocol = "mqtt";
@@ -26,6 +26,24 @@ sealed class MqttEndpoints(MqttGateway? gateway) : ICommandPalette
         {
             app.MapGet("/mqtt", http => UpgradeAsync(http, isAdmin: false))
                 .AllowAnonymous().WithMetadata(new ForOtherMachines());
+        }
+    }
+
+    /// <summary>Takes a WebSocket to <c>/mqtt</c> over HTTPS; all else there is still a bucket of that name.</summary>
+    public RequestDelegate Before(RequestDelegate buckets) => http
+        => gateway is not null && http.Request is { IsHttps: true, Path.Value: "/mqtt", Headers.Upgrade.Count: > 0 }
+            && http.Request.Headers.SecWebSocketKey.Count > 0 ? UpgradeOrRefuseAsync(http) : buckets(http);
+
+    async Task UpgradeOrRefuseAsync(HttpContext http)
+    {
+        try
+        {
+            await UpgradeAsync(http, isAdmin: false);
+        }
+        catch (AdminException refused)
+        {
+            (http.Response.StatusCode, http.Response.ContentType) = (refused.Status, "text/plain");
+            await http.Response.WriteAsync($"{refused.Message}\n{refused.Hint}\n", http.RequestAborted);
         }
     }
 

@@ -19,6 +19,9 @@ public sealed class MqttGateway(IActorRef os, IAccessKeys rootKeys, Meter meter,
 
     internal IReadOnlyList<string> Origins => origins;
 
+    /// <summary>What serves the gateway's ports: these WebSockets, and <paramref name="buckets"/> all else.</summary>
+    public RequestDelegate Before(RequestDelegate buckets) => new MqttEndpoints(this).Before(buckets);
+
     /// <summary>Serves a client to its end.</summary>
     /// <param name="stream">Stays the caller's.</param>
     /// <param name="finish">Tells the client that nothing more comes.</param>

@@ -58,9 +58,11 @@ sealed class SparqlEndpoints(GraphDatabase? database) : ICommandPalette
         var query = await turn.ComputeAsync(() => new Query(text, request));
         var explain = call["explain"]?.ToLowerInvariant();
         var format = explain is null or "0" or "false" ? call.Choose(query.Formats) : null;
-        return await turn.ReadAsync(source => format is null
+        return await turn.ReadAsync(stored => Answer(ServiceSource.Beside(stored, graphs.Services, request.Budget)));
+
+        HeldAnswer Answer(IQuadSource source) => format is null
             ? HeldAnswer.Of(graphs.Folder, "text/plain", output => query.Explain(source, explain == "analyze", output))
-            : HeldAnswer.Of(graphs.Folder, format.MediaTypes[0], output => query.Write(source, format, output)));
+            : HeldAnswer.Of(graphs.Folder, format.MediaTypes[0], output => query.Write(source, format, output));
     }
 
     static async Task<Stored> UpdateAsync(string text, SparqlCall call, GraphTurn turn)

@@ -1,31 +1,37 @@
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Authentication;
 using QuilActors.Gateways.Mqtt;
 using QuilActors.Protocols.Os.Mqtt;
 
 namespace QuilActors.Host.Net;
 
-/// <summary>The TCP port of MQTT: one socket that waits, and nothing else before a client comes.</summary>
+/// <summary>A TCP port of MQTT: one socket that waits, and nothing else before a client comes.</summary>
 sealed class MqttPort : IAsyncDisposable
 {
     /// <summary>With those that the hub has closed and that take their last bytes.</summary>
     const int SocketsMax = MqttLimits.ConnectionsMax + MqttLimits.StrangersMax;
 
-    static readonly TimeSpan FaultPause = TimeSpan.FromMilliseconds(200);
+    static readonly TimeSpan FaultPause = TimeSpan.FromMilliseconds(200), HandshakeMax = TimeSpan.FromSeconds(10);
 
     readonly Socket _listener;
+    readonly GatewayTls? _tls;
     readonly CancellationTokenSource _stop = new();
     readonly Task _accepting;
-    int _sockets;
+    int _sockets, _handshakes;
 
-    MqttPort(Socket listener, MqttGateway gateway)
+    MqttPort(Socket listener, MqttGateway gateway, GatewayTls? tls)
     {
-        _listener = listener;
+        (_listener, _tls) = (listener, tls);
         _accepting = AcceptAsync(gateway, _stop.Token);
     }
 
+    /// <param name="listen">Its address.</param>
+    /// <param name="gateway">Serves its clients.</param>
+    /// <param name="tls">Has the certificate; null for a plain port.</param>
     /// <exception cref="ListenerException">The port cannot be had.</exception>
-    public static MqttPort Open(IPEndPoint listen, MqttGateway gateway)
+    public static MqttPort Open(IPEndPoint listen, MqttGateway gateway, GatewayTls? tls)
     {
         var listener = new Socket(listen.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
@@ -34,7 +40,7 @@ sealed class MqttPort : IAsyncDisposable
                 listener.DualMode = true;
             listener.Bind(listen);
             listener.Listen(MqttLimits.StrangersMax);
-            return new MqttPort(listener, gateway);
+            return new MqttPort(listener, gateway, tls);
         }
         catch (SocketException e)
         {
@@ -77,13 +83,18 @@ sealed class MqttPort : IAsyncDisposable
             // A client without a keep-alive of its own is found out in the end.
             socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
             await using var stream = new NetworkStream(socket);
-            await gateway.ServeAsync(stream, _ =>
+            await using var secure = _tls is null ? null : new SslStream(stream);
+            if (secure is not null && !await TryShakeHandsAsync(secure, stop))
+                return;
+            await gateway.ServeAsync(secure ?? (Stream)stream, async cancel =>
             {
+                if (secure is not null)
+                    await secure.ShutdownAsync().WaitAsync(cancel);
                 socket.Shutdown(SocketShutdown.Send);
-                return Task.CompletedTask;
             }, stop);
         }
-        catch (Exception e) when (e is SocketException or IOException)
+        catch (Exception e)
+            when (e is SocketException or IOException or AuthenticationException or OperationCanceledException)
         {
             // It went before it was served.
         }
@@ -91,6 +102,27 @@ sealed class MqttPort : IAsyncDisposable
         {
             Interlocked.Decrement(ref _sockets);
             socket.Dispose();
+        }
+    }
+
+    /// <summary>The hub knows nothing of a client before this, so its limits are kept here.</summary>
+    async Task<bool> TryShakeHandsAsync(SslStream secure, CancellationToken stop)
+    {
+        try
+        {
+            if (Interlocked.Increment(ref _handshakes) > MqttLimits.StrangersMax)
+                return false;
+            using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+            limit.CancelAfter(HandshakeMax);
+            // Not on the thread that accepts: the client's first bytes may be here already.
+            await Task.Yield();
+            await secure.AuthenticateAsServerAsync(
+                new SslServerAuthenticationOptions { ServerCertificateContext = _tls!.Newest() }, limit.Token);
+            return true;
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _handshakes);
         }
     }
 }

@@ -132,7 +132,8 @@ public sealed record TlsSettings(
 
 /// <param name="Listen">Null: over WebSocket only.</param>
 /// <param name="Origins">Of the pages that may open that WebSocket.</param>
-public sealed record MqttSettings(IPEndPoint? Listen, IReadOnlyList<string> Origins);
+/// <param name="TlsListen">With the certificate of the gateway; null for none.</param>
+public sealed record MqttSettings(IPEndPoint? Listen, IReadOnlyList<string> Origins, IPEndPoint? TlsListen = null);
 
 /// <param name="Socket">Absolute path of the unix socket, mode 0600.</param>
 /// <param name="AllowWrite">Whether actors may be told, stopped, restarted, suspended and resumed from outside.</param>

@@ -65,6 +65,8 @@ public static class SettingsLoader
             Mix = MixReader.Read(quil.Child("mix"), problems),
             Mqtt = ReadMqtt(quil.Child("mqtt"), problems),
         };
+        if (settings is { Mqtt.TlsListen: not null, Gateway.Tls: null })
+            problems.Add("quil.mqtt.tls-listen", "needs quil.gateway.tls.listen too, whose certificate it has");
         quil.Done();
         return settings;
     }
@@ -189,7 +191,8 @@ public static class SettingsLoader
 
     static MqttSettings ReadMqtt(HoconReader c, SettingsProblems problems)
     {
-        var settings = new MqttSettings(EndPointOrNull(c, "listen", problems), c.TextList("origins"));
+        var settings = new MqttSettings(
+            EndPointOrNull(c, "listen", problems), c.TextList("origins"), EndPointOrNull(c, "tls-listen", problems));
         foreach (var origin in settings.Origins.Where(origin => !Uri.TryCreate(origin, UriKind.Absolute, out var url)
             || !origin.Equals(url.GetLeftPart(UriPartial.Authority), StringComparison.OrdinalIgnoreCase)))
             problems.Add($"{c.FullPath}.origins", $"'{origin}' must be like https://app.example:8443");

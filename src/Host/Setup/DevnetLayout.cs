@@ -25,7 +25,7 @@ public sealed record DevnetLayout(string Home, int NodeCount, int BasePort)
             AdminPort: BasePort + PortStep * (i - 1) + 1,
             P2pPort: BasePort + PortStep * (i - 1) + P2pOffset))];
 
-    /// <summary>Whether the gateways serve HTTPS too.</summary>
+    /// <summary>Whether the gateways serve HTTPS too, and MQTT has TLS.</summary>
     public bool HasTls { get; init; }
 
     /// <summary>Folders and ports of the machines that run the first node together.</summary>
@@ -76,6 +76,11 @@ public sealed record NodeLayout(string Name, string Folder, int GatewayPort, int
     public int TlsPort => GatewayPort + 3;
 
     public string TlsUrl => $"https://127.0.0.1:{TlsPort}";
+
+    /// <summary>Likewise. A node on several machines has the one before it.</summary>
+    public int MqttTlsPort => GatewayPort + 5;
+
+    public string MqttTlsUrl => $"mqtts://127.0.0.1:{MqttTlsPort}";
 
     /// <summary>Those without which it does not start.</summary>
     public IReadOnlyList<int> Ports => [GatewayPort, AdminPort, P2pPort];

@@ -96,6 +96,7 @@ public static class DevnetSetup
             .AppendLine($"  gateway {{ listen = \"{new IPEndPoint(listen, node.GatewayPort)}\" }}")
             .Append(layout.HasTls ? $"  gateway.tls.listen = \"{new IPEndPoint(listen, node.TlsPort)}\"\n" : "")
             .AppendLine($"  mqtt {{ listen = \"{new IPEndPoint(listen, node.MqttPort)}\" }}")
+            .Append(layout.HasTls ? $"  mqtt.tls-listen = \"{new IPEndPoint(listen, node.MqttTlsPort)}\"\n" : "")
             .AppendLine($"  admin {{ listen = \"{new IPEndPoint(listen, node.AdminPort)}\", socket = \"./quil.sock\"")
             .AppendLine("          token-file = \"./admin.token\" }")
             .AppendLine("}");

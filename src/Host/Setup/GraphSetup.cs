@@ -1,9 +1,12 @@
 using Akka.Actor;
 using Akka.Event;
+using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Shards;
 using QuilActors.Host.Settings;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Protocols.Os.Services;
 using QuilActors.Storage.Graphs;
 using QuilActors.Storage.Sparql;
 
@@ -13,10 +16,27 @@ namespace QuilActors.Host.Setup;
 static class GraphSetup
 {
     public static GraphDatabase Open(
-        string data, QuerySettings settings, Genesis genesis, IActorRef shards, ILoggingAdapter log)
+        string data, QuerySettings settings, Genesis genesis, IActorRef shards, ActorSystem system)
         => new(Path.Combine(data, "index"), new RegionAtoms(shards, new ShardPlacement(genesis.App, genesis.ShardBits)),
             new GraphSettings(LimitsOf(settings), settings.AtOnce), TimeProvider.System,
-            line => log.Warning("{0}", line));
+            line => system.Log.Warning("{0}", line))
+        { Services = () => ReadTableAsync(system) };
+
+    static async Task<TableView?> ReadTableAsync(ActorSystem system)
+    {
+        TableSeen seen;
+        try
+        {
+            seen = await system.ActorSelection("/user/os/services").Ask<TableSeen>(new ReadTable(), Desk.AnswerWaitMax);
+        }
+        catch (AskTimeoutException)
+        {
+            seen = new TableSeen(null, "the node is busy");
+        }
+        return seen.Fault is null ? seen.View : throw new GraphException(GraphFault.Unavailable,
+            $"the query could match queues, keys and the like, which cannot be read now: {seen.Fault}",
+            "try again, or name the properties or the graph that you want");
+    }
 
     static QueryLimits LimitsOf(QuerySettings settings) => new()
     {

@@ -47,6 +47,9 @@ public sealed class GraphDatabase : IAsyncDisposable
 
     public string Folder { get; }
 
+    /// <summary>For a <see cref="ServiceSource"/>; null where there are none.</summary>
+    public ReadServices? Services { get; init; }
+
     public QueryLimits Limits { get; }
 
     internal TimeProvider Time { get; }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net.WebSockets;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json.Nodes;
 using QuilActors.Cli.Os;
@@ -13,7 +14,7 @@ namespace QuilActors.Cli.Tests.Os;
 /// <summary>The services of real nodes, used by the command line, a browser and the clients of AWS.</summary>
 [Trait("speed", "slow")]
 [Collection(nameof(RunningNetwork))]
-public sealed class ServiceTests(RunningNetwork network)
+public sealed class ServiceTests(RunningNetwork network, Xunit.Abstractions.ITestOutputHelper output)
 {
     internal const string Boto3 = "python3 -c 'import boto3' && openssl version";
 
@@ -22,6 +23,8 @@ public sealed class ServiceTests(RunningNetwork network)
     DevnetLayout Layout => DevnetFile.Read(network.Home)!;
 
     string[] Gateways => [.. Layout.Nodes.Select(node => node.GatewayUrl)];
+
+    string Bundle => LocalAuthority.BundleFile(Layout.KeysFolder);
 
     [ClientFact(Boto3)]
     public Task Boto3_does_the_everyday_work() => RunAsync("python3", [Script("everyday.py"), "boto3", .. Gateways]);
@@ -36,8 +39,15 @@ public sealed class ServiceTests(RunningNetwork network)
 
     [ClientFact("[ \"$QUIL_SOAK\" = 1 ] && type aws")]
     public Task So_does_every_aws_cli() => RunAsync("bash",
-        ["-ec", "for aws in $(realpath $(type -aP aws) | uniq); do bash \"$0\" $aws $1; done", Script("aws.sh"),
-            Gateways[0]]);
+    [
+        "-ec", """
+            for aws in $(realpath $(type -aP aws) | uniq); do
+                bash "$0" $aws $1
+                AWS_CA_BUNDLE=$3 bash "$0" $aws $2
+            done
+            """,
+        Script("aws.sh"), Gateways[0], Layout.Nodes[0].TlsUrl, Bundle,
+    ]);
 
     [ClientFact("[ \"$QUIL_SOAK\" = 1 ] && type npm")]
     public Task So_does_the_sdk_for_javascript()
@@ -47,7 +57,7 @@ public sealed class ServiceTests(RunningNetwork network)
     public Task So_does_the_sdk_for_dotnet()
         => RunAsync("bash", [Script("../../Clients/sdk.sh"), "dotnet", Gateways[0]]);
 
-    [ClientFact(Boto3)]
+    [ClientFact("type python3")]
     public Task Groups_keep_their_order_and_nothing_is_lost_or_doubled_when_the_leader_is_killed()
         => RunAsync("python3", [Script("kill.py"), IsSoak ? "10000" : "200", .. Gateways], async client =>
         {
@@ -55,9 +65,10 @@ public sealed class ServiceTests(RunningNetwork network)
                 return;
             var states = await Task.WhenAll(Layout.Nodes.Select(
                 node => Quil($"actor state /user/os/services/table --node {node.Name} -o jsonl")));
-            await network.WithoutAsync(Math.Max(0, Array.FindIndex(states,
-                state => state.Contains("\"leads\":\"True\"", StringComparison.Ordinal))),
-                () => client.WaitForExitAsync());
+            var leader = Array.FindIndex(states, one => one.Contains("\"leads\":\"True\"", StringComparison.Ordinal));
+            Assert.True(leader >= 0, string.Join('\n', states));
+            await network.WithoutAsync(leader, () => client.WaitForExitAsync());
+            output.WriteLine(await client.StandardOutput.ReadToEndAsync());
         });
 
     /// <summary>A machine that stands still makes a node disconnect its clients, as it must; then all is done again.
@@ -83,18 +94,47 @@ public sealed class ServiceTests(RunningNetwork network)
             [Script("https.py"), $"{variables["AWS_ENDPOINT_URL"]}", $"{variables["AWS_CA_BUNDLE"]}"]);
     }
 
+    [ClientFact("type mosquitto_pub mosquitto_sub")]
+    public async Task Mqtt_has_tls_where_env_says_and_for_who_has_the_bundle()
+    {
+        var env = JsonNode.Parse(await Quil("env -o json"))!;
+        await RunAsync("bash",
+        [
+            "-exc", """
+                as=(-u "$AWS_ACCESS_KEY_ID" -P "$AWS_SECRET_ACCESS_KEY" -q 1)
+                long=$(seq 30000)
+                if mosquitto_pub "${as[@]}" -h 127.0.0.1 -p $2 -t tls -m plain; then exit 1; fi
+                printf %s "$long" | mosquitto_pub "${as[@]}" --cafile "$1" -L "$0/tls" -r -s
+                set +x
+                [ "$(mosquitto_sub "${as[@]}" --cafile "$1" -h localhost -p $2 -t tls -C 1 -W 60)" = "$long" ]
+                mosquitto_pub "${as[@]}" --cafile "$1" -L "$0/tls" -r -n
+                """,
+            $"{env["variables"]!["QUIL_MQTTS_URL"]}", Bundle, $"{env["nodes"]![1]!["mqttTlsPort"]}",
+        ]);
+    }
+
     [Theory]
+    [InlineData("/mqtt", null, 101, true)]
+    [InlineData("/mqtt", "http://elsewhere.example", 403, true)]
     [InlineData("/mqtt", null, 101)]
     [InlineData("/mqtt", "http://elsewhere.example", 403)]
     [InlineData("/api/v1/ipc", null, 401)]
-    public async Task A_websocket_needs_a_known_origin_and_then_a_key(string path, string? origin, int status)
+    public async Task A_websocket_needs_a_known_origin_and_then_a_key(
+        string path, string? origin, int status, bool isSecure = false)
     {
+        var trust = new X509ChainPolicy
+        { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        trust.CustomTrustStore.ImportFromPemFile(Bundle);
+        using var handler = new SocketsHttpHandler
+        { UseProxy = false, SslOptions = { CertificateChainPolicy = trust } };
+        using var http = new HttpMessageInvoker(handler);
+        var (scheme, port) = isSecure ? ("wss", Layout.Nodes[0].TlsPort) : ("ws", Layout.Nodes[0].AdminPort);
         using var limit = new CancellationTokenSource(RunningNetwork.Patience);
-        using var socket = new ClientWebSocket { Options = { CollectHttpResponseDetails = true, Proxy = null } };
+        using var socket = new ClientWebSocket { Options = { CollectHttpResponseDetails = true } };
         socket.Options.AddSubProtocol("mqtt");
         socket.Options.SetRequestHeader("Origin", origin);
         await Record.ExceptionAsync(
-            () => socket.ConnectAsync(new Uri($"ws://127.0.0.1:{Layout.Nodes[0].AdminPort}{path}"), limit.Token));
+            () => socket.ConnectAsync(new Uri($"{scheme}://127.0.0.1:{port}{path}"), http, limit.Token));
         Assert.Equal(status, (int)socket.HttpStatusCode);
         if (status != 101)
             return;
@@ -118,6 +158,9 @@ public sealed class ServiceTests(RunningNetwork network)
             file, """{"Statement":{"Effect":"Allow","Action":"sqs:*","Resource":"*"}}""", Encoding.Unicode);
         await Quil("queue create verbs.fifo --visibility 2m");
         await Quil("queue send verbs.fifo canary\u009b2J --node n2");
+        Assert.Equal("g,n\r\ndefault,0", (await network.MustAsync("hg", "query", "--node", "n3", "--format", "csv",
+            "SELECT ?g ?n { [] osx:queueName 'verbs.fifo' ; os:HeadNode [ osx:groupId ?g ; osx:receiveCount ?n ] }"))
+            .Trim());
         Assert.Equal(@"canary\u009b2J", await Quil("queue recv verbs.fifo --node n3"));
         Assert.Empty(JsonNode.Parse(await Quil("queue peek verbs.fifo -o json"))!["items"]!.AsArray());
         await Quil("queue purge nothing", ExitCode.NotFound);
@@ -152,9 +195,9 @@ public sealed class ServiceTests(RunningNetwork network)
 
     async Task<string> Quil(string line, int expected = ExitCode.Ok)
     {
-        var (exit, output, error) = await network.RunAsync("", line.Split(' '));
+        var (exit, said, error) = await network.RunAsync("", line.Split(' '));
         Assert.True(exit == expected, $"quil {line}: {exit} {error}");
-        return output.Trim();
+        return said.Trim();
     }
 
     async Task RunAsync(string program, string[] arguments, Func<Process, Task>? meanwhile = null)

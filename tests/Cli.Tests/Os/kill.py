@@ -1,55 +1,101 @@
 """Ten producers and four consumers of a FIFO queue. Arguments: messages of each producer, then the gateways.
 
-Prints a line when half of them are sent, and fails unless all came, each group in its order and no message twice
-under two ids. A message whose deletion was lost comes again, with its id."""
-import itertools, random, sys, threading, time, uuid
+Prints a line when half of them are sent, for a node to be killed; the last quarter waits until that is noticed. Fails
+unless all came, each group in its order, no message under two ids although batches are sent twice, and none after its
+deletion. A message whose deletion was lost comes again, with its id. The client is its own: an SDK takes more of the
+processor than the nodes do."""
+import collections, hashlib, hmac, http.client, itertools, json, os, random, sys, threading, time, uuid
 from concurrent.futures import ThreadPoolExecutor
-import boto3, botocore.config, botocore.exceptions
 
 each, groups = int(sys.argv[1]), [str(group) for group in range(10)]
-config = botocore.config.Config(retries={"total_max_attempts": 1}, max_pool_connections=16, parameter_validation=False)
-clients = [boto3.client("sqs", endpoint_url=url, config=config) for url in sys.argv[2:]]
-ids, deleted, lock, batches = {group: [] for group in groups}, set(), threading.Lock(), itertools.count()
-end = time.monotonic() + 120 + each / 30
+hosts = [gateway.removeprefix("http://") for gateway in sys.argv[2:]]
+ids, deleted, lock, batches = {group: [] for group in groups}, {}, threading.Lock(), itertools.count()
+own, killed, failed, seen = threading.local(), threading.Event(), threading.Event(), collections.Counter()
+began = time.monotonic()
+end = began + 120 + each / 30
+
+
+def signed(host, operation, body):
+    now = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime())
+    headers = {"host": host, "x-amz-date": now, "x-amz-target": "AmazonSQS." + operation}
+    names, scope = ";".join(headers), f"{now[:8]}/us-east-1/sqs/aws4_request"
+    request = "\n".join(["POST", "/", "", *map(":".join, headers.items()), "", names, hashlib.sha256(body).hexdigest()])
+    text = f"AWS4-HMAC-SHA256\n{now}\n{scope}\n{hashlib.sha256(request.encode()).hexdigest()}"
+    key = b"AWS4" + os.environ["AWS_SECRET_ACCESS_KEY"].encode()
+    for part in [*scope.split("/"), text]:
+        key = hmac.digest(key, part.encode(), "sha256")
+    return headers | {"authorization": f"AWS4-HMAC-SHA256 Credential={os.environ['AWS_ACCESS_KEY_ID']}/{scope}, "
+                                       f"SignedHeaders={names}, Signature={key.hex()}"}
 
 
 def call(operation, **arguments):
-    while time.monotonic() < end:
+    body = json.dumps(arguments).encode()
+    while time.monotonic() < end and not failed.is_set():
+        host = random.choice(hosts)
+        line = vars(own).setdefault(host, http.client.HTTPConnection(host, timeout=60))
         try:
-            return getattr(random.choice(clients), operation)(**arguments)
-        except botocore.exceptions.ClientError as error:
-            assert error.response["Error"]["Code"] == "ServiceUnavailable", error
-        except botocore.exceptions.BotoCoreError:
-            pass
+            line.request("POST", "/", body, signed(host, operation, body))
+            response = line.getresponse()
+            answer = json.load(response)
+        except (OSError, http.client.HTTPException) as error:
+            line.close()
+            if isinstance(error, ConnectionRefusedError):
+                killed.set()
+            continue
+        if response.status == 200:
+            return answer
+        assert response.status == 503, answer
+        seen["answers of 503"] += 1
     raise TimeoutError({group: len(got) for group, got in ids.items()})
 
 
 def produce(group):
     for first in range(0, each, 10):
-        assert "Failed" not in call("send_message_batch", QueueUrl=url, Entries=[
-            {"Id": str(n), "MessageBody": f"{group} {n}", "MessageGroupId": group} for n in range(first, first + 10)])
+        while first >= each * 3 // 4 and not killed.is_set():
+            call("GetQueueUrl", QueueName=name)
+        entries = [{"Id": str(n), "MessageBody": f"{group} {n}", "MessageGroupId": group}
+                   for n in range(first, first + 10)]
+        answers = [call("SendMessageBatch", QueueUrl=url, Entries=entries) for _ in range(1 if first % 100 else 2)]
+        assert "Failed" not in answers[0] and answers[0] == answers[-1], answers
         if next(batches) == each // 2:
             print("half", flush=True)
 
 
+def is_done():
+    if any(len(got) < each for got in ids.values()):
+        return False
+    counts = ["ApproximateNumberOfMessages", "ApproximateNumberOfMessagesNotVisible"]
+    return set(call("GetQueueAttributes", QueueUrl=url, AttributeNames=counts)["Attributes"].values()) == {"0"}
+
+
 def consume():
-    while any(len(got) < each for got in ids.values()):
-        messages = call("receive_message", QueueUrl=url, MaxNumberOfMessages=10, WaitTimeSeconds=1).get("Messages", [])
+    while not is_done():
+        asked = time.monotonic()
+        messages = call("ReceiveMessage", QueueUrl=url, MaxNumberOfMessages=10, WaitTimeSeconds=1).get("Messages", [])
         with lock:
             for message in messages:
                 group, n = message["Body"].split()
+                assert int(n) <= len(ids[group]), f"{message} overtook {len(ids[group])}"
                 if int(n) == len(ids[group]):
                     ids[group].append(message["MessageId"])
-                assert ids[group][int(n)] == message["MessageId"] not in deleted, message
+                else:
+                    seen["received again"] += 1
+                assert ids[group][int(n)] == message["MessageId"], f"{message} is there twice"
+                assert deleted.get(message["MessageId"], asked) >= asked, f"{message} was deleted"
         if messages:
-            deleted.update(one["Id"] for one in call("delete_message_batch", QueueUrl=url, Entries=[
-                {"Id": one["MessageId"], "ReceiptHandle": one["ReceiptHandle"]} for one in messages])["Successful"])
+            done = call("DeleteMessageBatch", QueueUrl=url, Entries=[
+                {"Id": one["MessageId"], "ReceiptHandle": one["ReceiptHandle"]} for one in messages])["Successful"]
+            deleted.update(dict.fromkeys([one["Id"] for one in done], time.monotonic()))
 
 
-url = call("create_queue", QueueName=f"{uuid.uuid4()}.fifo", Attributes={
+name = f"{uuid.uuid4()}.fifo"
+url = call("CreateQueue", QueueName=name, Attributes={
     "FifoQueue": "true", "ContentBasedDeduplication": "true", "VisibilityTimeout": "8"})["QueueUrl"]
 with ThreadPoolExecutor(14) as pool:
     work = [pool.submit(produce, group) for group in groups] + [pool.submit(consume) for _ in range(4)]
+    for one in work:
+        one.add_done_callback(lambda ended: ended.exception() and failed.set())
 faults = [one.exception() for one in work if one.exception()]
 assert not faults, faults
-print(sum(map(len, ids.values())), "messages")
+call("DeleteQueue", QueueUrl=url)
+print(sum(map(len, ids.values())), f"messages in {time.monotonic() - began:.0f} s;", dict(seen))

@@ -14,6 +14,7 @@ public sealed class DialectTests
     [Theory]
     [InlineData("sqs", Refusal.Unavailable, 503, "#ServiceUnavailable\"")]
     [InlineData("sqs", Refusal.OverLimit, 403, "#OverLimit\"")]
+    [InlineData("sqs", Refusal.Invalid, 400, "#InvalidParameterValue\"")]
     [InlineData("sqs", Refusal.NoAction, 400, "#UnknownOperationException\"")]
     [InlineData("kms", Refusal.Unavailable, 503, "\"DependencyTimeoutException\"")]
     [InlineData("kms", Refusal.OverLimit, 400, "\"LimitExceededException\"")]
@@ -21,6 +22,9 @@ public sealed class DialectTests
     [InlineData("scheduler", Refusal.Unavailable, 429, "\"ThrottlingException\"")]
     [InlineData("scheduler", Refusal.OverLimit, 402, "\"ServiceQuotaExceededException\"")]
     [InlineData("scheduler", Refusal.Failed, 500, "\"InternalServerException\"")]
+    [InlineData("scheduler", "ConflictException", 409, "\"Message\"")]
+    [InlineData("scheduler", "ResourceNotFoundException", 404, "\"Message\"")]
+    [InlineData("scheduler", Refusal.Invalid, 400, "\"ValidationException\"")]
     [InlineData("iam", Refusal.NoAction, 400, "<Code>InvalidAction<")]
     [InlineData("iam", Refusal.OverLimit, 409, "<Code>LimitExceeded<")]
     [InlineData("iam", Refusal.Unavailable, 503, "<Type>Receiver<")]
@@ -30,6 +34,30 @@ public sealed class DialectTests
         await Of(service).RefuseAsync(new Refusal(code, "no \0 \ud83d"));
         Assert.Equal(status, _http.Response.StatusCode);
         Assert.Contains(said, Encoding.UTF8.GetString(((MemoryStream)_http.Response.Body).ToArray()));
+    }
+
+    [Theory]
+    [InlineData("QueueDoesNotExist", 400, "AWS.SimpleQueueService.NonExistentQueue")]
+    [InlineData("QueueNameExists", 400, "QueueAlreadyExists")]
+    [InlineData("ReceiptHandleIsInvalid", 400, "ReceiptHandleIsInvalid")]
+    [InlineData("InvalidAttributeName", 400, "InvalidAttributeName")]
+    [InlineData("InvalidAttributeValue", 400, "InvalidAttributeValue")]
+    [InlineData("MessageNotInflight")]
+    [InlineData("EmptyBatchRequest")]
+    [InlineData("TooManyEntriesInBatchRequest")]
+    [InlineData("BatchEntryIdsNotDistinct")]
+    [InlineData("BatchRequestTooLong")]
+    [InlineData("InvalidBatchEntryId")]
+    [InlineData("UnsupportedOperation")]
+    [InlineData("QueueDeletedRecently")]
+    [InlineData("PurgeQueueInProgress", 403)]
+    [InlineData("OverLimit", 403, "OverLimit")]
+    public async Task A_queues_refusal_also_has_its_code_of_the_query_protocol(
+        string code, int status = 400, string? old = null)
+    {
+        await Of("sqs").RefuseAsync(new Refusal(code, "no"));
+        Assert.Equal((status, $"{old ?? "AWS.SimpleQueueService." + code};Sender"),
+            (_http.Response.StatusCode, $"{_http.Response.Headers["x-amzn-query-error"]}"));
     }
 
     [Theory]

@@ -49,10 +49,20 @@ sealed class ServicesActor : Keeper
     readonly ServicesSettings _settings;
     readonly Dictionary<PeerId, ReplicaLine> _lines = [];
 
+    /// <summary>Who wants to read the table; null once it is known whether that has a journal.</summary>
+    List<IActorRef>? _early = [];
+    bool _hasTable;
+
     ServicesActor(ServicesSettings settings)
     {
         _settings = settings;
-        Receive<JournalFound>(found => _ = found.HasEvents ? Table() : null);
+        Receive<JournalFound>(found =>
+        {
+            _ = found.HasEvents ? Table() : null;
+            (var early, _early) = (_early, null);
+            early?.ForEach(Read);
+        });
+        Receive<ReadTable>(_ => Read(Sender));
         Receive<MakeCall>(call =>
         {
             if (Table() is { } table)
@@ -80,7 +90,23 @@ sealed class ServicesActor : Keeper
             .PipeTo(Self, success: highest => new JournalFound(highest > 0), failure: _ => new JournalFound(true));
     }
 
-    IActorRef? Table() => Keep("table", () => TableActor.Props(_settings));
+    IActorRef? Table()
+    {
+        _hasTable = true;
+        return Keep("table", () => TableActor.Props(_settings));
+    }
+
+    void Read(IActorRef reader)
+    {
+        if (_early is not null)
+            _early.Add(reader);
+        else if (!_hasTable)
+            reader.Tell(new TableSeen(null));
+        else if (Table() is { } table)
+            table.Tell(new ReadTable(), reader);
+        else
+            reader.Tell(new TableSeen(null, TableActor.Stopped.Answer.Message));
+    }
 
     void Send(ToReplica send)
     {

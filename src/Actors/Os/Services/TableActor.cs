@@ -28,6 +28,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
     readonly ServicesSettings _settings;
     readonly TableLog _log;
     readonly Desk _desk;
+    readonly TableReads _reads;
     readonly SortedDictionary<long, (MakeCall Made, IActorRef Sender)> _callers = [];
     long _ticket, _ticks;
     long? _trimmed;
@@ -40,6 +41,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         _log = new TableLog(settings.Account.JournalKey(), ports.RandomBytes.Invoke);
         _desk = new Desk(ports.Identity.PublicKey, _log, settings.Account, ports.RandomBytes.Invoke,
             new Random(unchecked((int)chance.Next())), this);
+        _reads = new TableReads(_log, settings.Account, Self);
         // An answer to an earlier life of this actor must find no call.
         _ticket = (long)(chance.Next() >> 2);
         Recover<TableEvent>(stored =>
@@ -59,6 +61,8 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         });
         Input<WithdrawCall>(withdraw
             => _desk.Withdraw(_callers.FirstOrDefault(caller => caller.Value.Made == withdraw.Made).Key));
+        Input<ReadTable>(_ => _reads.Begin(Sender, Steady));
+        Input<TableReads.Told>(told => _reads.On(told, Steady));
         Input<FromReplica>(heard => _desk.On(heard.Key, heard.Message));
         Input<ReplicaGone>(gone => _desk.OnGone(gone.Key));
         Input<Tick>(_ => OnTick());
@@ -77,6 +81,8 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
     public override string PersistenceId => Id;
 
     protected override bool BeginsAnywhere => true;
+
+    static TimeSpan Steady => Context.System.Scheduler.MonotonicClock;
 
     bool Leads => _desk.Leader == _settings.Ports.Identity.PublicKey;
 
@@ -128,13 +134,14 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         _isFlushAsked = true;
     });
 
-    void SayTime() => _desk.At(Clock.Now(Context.System), Context.System.Scheduler.MonotonicClock);
+    void SayTime() => _desk.At(Clock.Now(Context.System), Steady);
 
     void Flush()
     {
         _isFlushAsked = false;
         SayTime();
         _desk.Flush();
+        _reads.Flush(Steady);
         var events = _log.TakeWrite();
         PersistAllAsync(events, stored =>
         {

@@ -11,7 +11,9 @@ sealed record AccessKeyRow(string Id, string User, string Secret, string Status,
 /// <summary>Users, their access keys and their inline policies: a part of IAM.</summary>
 sealed class Users(Turn turn, Input input)
 {
-    const string UserPrefix = "user/", KeyPrefix = "access-key/", Marks = "+=,.@_-", Active = "Active";
+    public const string KeyPrefix = "access-key/";
+
+    const string UserPrefix = "user/", Marks = "+=,.@_-", Active = "Active";
     const string VersionKey = "access-version";
     const int UsersMax = 10_000, KeysMax = 2;
 

@@ -19,9 +19,9 @@ sealed record AliasRow(string Name, string KeyId, long Created, long Changed);
 /// <summary>The keys of KMS, their states and aliases. What is computed with them is <see cref="KeyWork"/>.</summary>
 sealed class KeyService(Turn turn, Input input)
 {
-    public const string Alarm = "key", Lend = "LendKey", Keep = "KeepKey";
+    public const string Alarm = "key", Lend = "LendKey", Keep = "KeepKey", Prefix = "key/";
 
-    const string Prefix = "key/", AliasPrefix = "alias/";
+    const string AliasPrefix = "alias/";
     const int KeysMax = 100_000, AliasesEachMax = 50, VersionsOnDemandMax = 1_000, DescriptionCharsMax = 8_192;
     const long DayMs = 86_400_000;
 
@@ -133,7 +133,7 @@ sealed class KeyService(Turn turn, Input input)
         "Principal":{"AWS":"{{turn.Account.Arn("iam", "root")}}"},"Action":"kms:*","Resource":"*"}]}
         """;
 
-    IEnumerable<string> AliasesOf(KeyRow key)
+    public IEnumerable<string> AliasesOf(KeyRow key)
         => turn.Rows.Under(NamesOf(key.Id)).Select(row => row.Key[NamesOf(key.Id).Length..]);
 
     /// <summary>By id, alias, or the ARN of either.</summary>

@@ -8,9 +8,8 @@ sealed record LeaseRow(string Name, Hold Hold);
 /// <summary>Names that one holder has at a time. A free one leaves no row.</summary>
 sealed class LeaseService(Turn turn, Input input)
 {
-    public const string Alarm = "lease";
+    public const string Alarm = "lease", Prefix = "lease/";
 
-    const string Prefix = "lease/";
     const int LeasesMax = 100_000;
 
     string Name => input.Name("Name", 256, "_-.:/");

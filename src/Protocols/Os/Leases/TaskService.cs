@@ -12,10 +12,10 @@ sealed record TaskRow(long Id, long Priority, string State, long Submitted, int 
 /// Done, Failed or Cancelled.</summary>
 sealed class TaskService(Turn turn, Input input)
 {
-    public const string Alarm = "task";
+    public const string Alarm = "task", Prefix = "task/", Queued = "Queued";
 
-    const string Prefix = "task/", Data = "task-data/", Result = "task-result/", Line = "task-line/";
-    const string Queued = "Queued", Running = "Running", Done = "Done", Failed = "Failed", Cancelled = "Cancelled";
+    const string Data = "task-data/", Result = "task-result/", Line = "task-line/";
+    const string Running = "Running", Done = "Done", Failed = "Failed", Cancelled = "Cancelled";
     const int TextCharsMax = 256 << 10, RequeuesMax = 3;
     const long KeptMs = 86_400_000;
 

@@ -6,6 +6,7 @@ static class BrokerRows
 {
     public const string Counter = "mqtt/counter", News = "mqtt/news";
     public const string Clients = "mqtt/client/", Retained = "mqtt/retained/", Jobs = "mqtt/job/";
+    public const string AllFlying = "mqtt/flying/", AllWaiting = "mqtt/waiting/";
 
     /// <summary>Then the filter, a zero, and the session's number or the group's name.</summary>
     public const string Filters = "mqtt/filter/";
@@ -25,14 +26,14 @@ static class BrokerRows
     /// <summary>Packet ids of QoS 2 that the client has not released yet.</summary>
     public static string Unreleased(long session) => $"mqtt/got/{session:x12}/";
 
-    public static string Flying(long session) => $"mqtt/flying/{session:x12}/";
+    public static string Flying(long session) => $"{AllFlying}{session:x12}/";
 
     /// <summary>The members of a group that are connected.</summary>
     public static string Live(long group) => $"mqtt/live/{group:x12}/";
 
     public static string Backlog(long owner) => $"mqtt/backlog/{owner:x12}";
 
-    public static string Waiting(long owner) => $"mqtt/waiting/{owner:x12}/";
+    public static string Waiting(long owner) => $"{AllWaiting}{owner:x12}/";
 
     public static string Body(long body) => $"mqtt/body/{body:x12}";
 

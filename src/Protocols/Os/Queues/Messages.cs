@@ -48,7 +48,8 @@ sealed class Messages(Turn turn, QueueRow queue)
             new Messages(turn, queue).Tidy();
     }
 
-    public IEnumerable<Message> Oldest() => turn.All<Message>(_store + All).Where(message => !IsExpired(message));
+    public IEnumerable<Message> Oldest(long from = 0) => turn.Rows.Under(_store + All, Turn.Sorted(from))
+        .Select(Turn.Read<Message>).Where(message => !IsExpired(message));
 
     public Message? Find(long sequence) => turn.Get<Message>(KeyOf(All, sequence));
 

@@ -31,6 +31,7 @@ static class Catalog
             (Call.Inner, Signer.Find) => new Users(turn, input).FindSigner(),
             (Call.Inner, nameof(Resources.Pending)) => Resources.ListPending(turn),
             (Call.Inner, nameof(Resources.Done)) => Resources.Forget(turn, input),
+            (Call.Inner, nameof(TableRead.Where)) => TableRead.Tell(turn),
             _ => throw Refusal.UnknownAction(call.Action),
         };
     }

@@ -139,6 +139,7 @@ sealed class Clerk(
         User = call?.User ?? Call.Root,
         Origin = call?.Origin ?? "",
         Lead = (lead.Term, (long)(_steady - lead.Since).TotalMilliseconds),
+        Position = lead.Position,
     };
 
     void Commit(Turn turn, Action<bool> done)

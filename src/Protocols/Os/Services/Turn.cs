@@ -30,6 +30,9 @@ sealed class Turn(Rows rows, Account account, long now, Entropy entropy)
     /// <summary>The leader's term, and the milliseconds of its steady clock since that began.</summary>
     public (long Term, long Elapsed) Lead { get; init; }
 
+    /// <summary>Of the leader's newest entry.</summary>
+    public Position Position { get; init; }
+
     /// <summary>Set by a call that found nothing: it is run again when the topic is woken, and last after that time.
     /// </summary>
     public (string Topic, TimeSpan For)? Waits { get; set; }

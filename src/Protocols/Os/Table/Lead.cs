@@ -34,6 +34,9 @@ sealed class Lead
     /// <summary>With all changes, confirmed or not.</summary>
     public Rows Rows { get; private set; }
 
+    /// <summary>All that was ever confirmed is at or before it.</summary>
+    public Position Position => _log.Position;
+
     /// <summary>More is unconfirmed than a follower could be sent from the tail.</summary>
     public bool IsCrowded => _groups.Sum(group => group.Bytes) > TableLimits.TailBytesMax / 4;
 

@@ -33,6 +33,8 @@ sealed class Client : IClientLine
     /// <summary>Whether its socket takes bytes.</summary>
     public bool Drains { get; set; } = true;
 
+    public Action<MqttPacket>? Heard { get; init; }
+
     public long BytesSent { get; private set; }
 
     public List<MqttPacket> Got { get; } = [];
@@ -152,6 +154,7 @@ sealed class Client : IClientLine
         _codec.Append(bytes.Span);
         while (_codec.Read(int.MaxValue) is { } packet)
         {
+            Heard?.Invoke(packet);
             if (packet is MqttPublishPacket message)
                 Messages.Add(message);
             else

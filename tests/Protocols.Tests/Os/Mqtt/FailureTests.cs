@@ -1,3 +1,6 @@
+using System.Text;
+using MQTTnet.Packets;
+
 namespace QuilActors.Protocols.Tests.Os.Mqtt;
 
 public sealed class FailureTests
@@ -22,6 +25,76 @@ public sealed class FailureTests
         world.Run();
         Assert.Equal(texts, reader.Texts);
         world.AssertNothingIsLeft();
+    }
+
+    /// <summary>The publisher's node dies with messages that the table has and the publisher was not told of.</summary>
+    [Theory]
+    [InlineData(1, 1, true)]
+    [InlineData(2, 1, false)]
+    [InlineData(1, 2, true)]
+    [InlineData(2, 2, false)]
+    public void What_a_publisher_repeats_after_losing_its_node_comes_twice_with_qos_1_and_once_with_qos_2(
+        int seed, int qos, bool isLeader)
+    {
+        var world = new MqttWorld(3, seed);
+        var (lost, living) = (isLeader ? world.Leader : world.Followers[0], world.Followers[1]);
+        var reader = new Client(world, living).Connect();
+        reader.Subscribe(2, "t");
+        var first = new Client(world, lost, isOld: true).Connect("writer", 600);
+        List<MqttPublishPacket> sent = [.. Enumerable.Range(0, 5).Select(i => first.Publish("t", $"{i}", qos))];
+        world.Until(() => first.Acks.Length == 5);
+        world.Run();
+        lost.ReceiptsLost = int.MaxValue;
+        sent.AddRange(Enumerable.Range(5, 3).Select(i => first.Publish("t", $"{i}", qos)));
+        world.Until(() => reader.Messages.Count == 8);
+        lost.Node.Crash();
+        Assert.Equal(5, first.Acks.Length);
+
+        var second = new Client(world, living, isOld: true).Connect("writer", 600);
+        foreach (var packet in sent[5..])
+        {
+            packet.Dup = true;
+            second.Write(packet);
+        }
+        world.Until(() => second.Acks.Length == 3);
+        world.Run();
+        Assert.Equal(qos == 1 ? "01234567567" : "01234567", string.Concat(reader.Texts));
+        world.AssertNothingIsLeft();
+    }
+
+    /// <summary>It keeps the ids of QoS 2 from PUBLISH to PUBREL, as a client must.</summary>
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    [InlineData(4)]
+    public void A_subscriber_that_loses_its_node_at_any_step_of_qos_2_takes_each_message_once(int seed)
+    {
+        var world = new MqttWorld(3, seed);
+        var (lost, living) = (seed % 2 == 0 ? world.Leader : world.Followers[0], world.Followers[1]);
+        var (open, taken) = (new HashSet<ushort>(), new List<string>());
+        var first = new Client(world, lost) { Heard = Hear }.Connect("reader", 600);
+        first.Subscribe(2, "t");
+        var writer = new Client(world, living).Connect();
+        string[] texts = [.. Enumerable.Range(0, 60).Select(i => $"{i}")];
+        foreach (var (i, text) in texts.Index())
+            world.Table.After(3 * i, () => writer.Publish("t", text, 2));
+        world.Until(() => taken.Count > 10 * seed);
+        lost.Node.Crash();
+        var second = new Client(world, living) { Heard = Hear }.Connect("reader", 600);
+        world.Until(() => writer.Acks.Length == texts.Length);
+        world.Run();
+        Assert.Contains(second.Messages, message => message.Dup);
+        Assert.Equal(texts, taken);
+        Assert.Empty(open);
+
+        void Hear(MqttPacket packet)
+        {
+            if (packet is MqttPubRelPacket released)
+                open.Remove(released.PacketIdentifier);
+            else if (packet is MqttPublishPacket message && open.Add(message.PacketIdentifier))
+                taken.Add(Encoding.UTF8.GetString(message.Payload));
+        }
     }
 
     [Fact]

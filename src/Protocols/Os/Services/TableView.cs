@@ -1,0 +1,41 @@
+using QuilActors.Protocols.Hypergraph.Rdf;
+
+namespace QuilActors.Protocols.Os.Services;
+
+/// <summary>The rows of one moment as triples, made while they are read. A term that is null stands for any.</summary>
+public sealed class TableView
+{
+    /// <summary>Of the things that have a property, one in so many is guessed to have a given value.</summary>
+    const int Selectivity = 10;
+
+    readonly Turn _turn;
+
+    internal TableView(Turn turn) => _turn = turn;
+
+    /// <summary>False where no rows whatever would give such a triple. The subject is looked at last, since one from
+    /// an index must be read for that.</summary>
+    public static bool MayMatch(Term? subject, Term? predicate, Term? value)
+        => (predicate is null || ServiceTriples.Properties.Contains(predicate))
+            && (value is null || ServiceTriples.Classes.Contains(value) || (!RdfNames.Type.Equals(predicate)
+                && (value.Kind == TermKind.Literal || Shown.IsOne(value))))
+            && (subject is null || Shown.IsOne(subject));
+
+    /// <param name="step">Called for each thing that is looked at; it may throw.</param>
+    public IEnumerable<Quad> Match(Term? subject, Term? predicate, Term? value, Action step)
+        => KindsOf(predicate, value).SelectMany(kind => kind.Triples(_turn, subject, predicate, step))
+            .Where(quad => value?.Equals(quad.Object) != false);
+
+    /// <summary>Reads no more than one thing, and the queues.</summary>
+    public long Estimate(Term? subject, Term? predicate, Term? value)
+    {
+        if (subject is not null)
+            return Match(subject, predicate, value, static () => { }).Count();
+        var things = KindsOf(predicate, value).Sum(kind => kind.Count(_turn));
+        return value is null || ServiceTriples.Classes.Contains(value) ? things
+            : (things + Selectivity - 1) / Selectivity;
+    }
+
+    static IEnumerable<Shown> KindsOf(Term? predicate, Term? value) => ServiceTriples.Kinds.Where(kind
+        => (predicate is null || kind.Properties.Contains(predicate))
+            && (value is null || kind.Class.Equals(value) || !ServiceTriples.Classes.Contains(value)));
+}

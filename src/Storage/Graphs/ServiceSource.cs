@@ -1,0 +1,75 @@
+using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Storage.Sparql;
+
+namespace QuilActors.Storage.Graphs;
+
+/// <summary>Gives null where the services never started, or throws <see cref="GraphException"/>.</summary>
+public delegate Task<TableView?> ReadServices();
+
+/// <summary>Graphs with the services in the default one, for one query. The table is read when the first pattern could
+/// match it, and the query's own thread waits for that.</summary>
+public sealed class ServiceSource(IQuadSource stored, ReadServices read, QueryBudget budget) : IQuadSource
+{
+    /// <summary>The table has no order by value. A join that asks for more values than this gets one.</summary>
+    const int ScansMax = 8;
+    const int CheckMs = 50;
+
+    readonly Dictionary<Term, (int Scans, ILookup<Term, Quad>? Order)> _byValue = [];
+    Task<TableView?>? _table;
+
+    /// <summary>Only who is given the whole index sees the services; a source that hides anything gets none.</summary>
+    public static IQuadSource Beside(IQuadSource stored, ReadServices? read, QueryBudget budget)
+        => stored is IndexSnapshot && read is not null ? new ServiceSource(stored, read, budget) : stored;
+
+    public IEnumerable<Quad> Match(Term? subject, Term? predicate, Term? value, Term graph)
+        => graph.IsDefaultGraph && TableView.MayMatch(subject, predicate, value)
+            ? stored.Match(subject, predicate, value, graph).Concat(OfTable(subject, predicate, value))
+            : stored.Match(subject, predicate, value, graph);
+
+    public IEnumerable<Term> Graphs(Term? subject = null, Term? predicate = null, Term? value = null)
+        => stored.Graphs(subject, predicate, value);
+
+    // A pattern that stored statements match may well get its subjects from another one, and never need the table.
+    public long Estimate(Term? subject, Term? predicate, Term? value, Term? graph, int enough)
+    {
+        var count = stored.Estimate(subject, predicate, value, graph, enough);
+        return graph is { IsDefaultGraph: true } && (count == 0 || _table is not null)
+            && TableView.MayMatch(subject, predicate, value)
+            ? count + (Table()?.Estimate(subject, predicate, value) ?? 0) : count;
+    }
+
+    IEnumerable<Quad> OfTable(Term? subject, Term? predicate, Term? value)
+    {
+        if (Table() is not { } table)
+            yield break;
+        foreach (var quad in subject is null && value is not null && OrderOf(table, predicate) is { } order
+            ? order[value] : table.Match(subject, predicate, value, budget.CheckTime))
+            yield return quad;
+    }
+
+    ILookup<Term, Quad>? OrderOf(TableView table, Term? predicate)
+    {
+        if (RdfNames.Type.Equals(predicate))
+            return null;
+        var key = predicate ?? Term.DefaultGraph;
+        var (scans, order) = _byValue.GetValueOrDefault(key);
+        order ??= scans < ScansMax ? null : table.Match(null, predicate, null, budget.CheckTime).ToLookup(quad =>
+        {
+            budget.Hold(quad.Subject.Bytes + quad.Object.Bytes);
+            return quad.Object;
+        });
+        _byValue[key] = (scans + 1, order);
+        return order;
+    }
+
+    TableView? Table()
+    {
+        _table ??= read();
+#pragma warning disable VSTHRD002 // A query has a thread of its own, and its steps cannot await.
+        while (!_table.IsCompleted && Task.WaitAny([_table], CheckMs) < 0)
+            budget.CheckTime();
+        return _table.GetAwaiter().GetResult();
+#pragma warning restore VSTHRD002
+    }
+}
