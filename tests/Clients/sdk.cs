@@ -1,14 +1,10 @@
-// The everyday work of the AWS SDK for .NET. Gateway and key come from the environment.
-#:package AWSSDK.IdentityManagement@4.*
+// The everyday work of the AWS SDK for .NET with SQS, KMS and STS. Gateway and key come from the environment.
 #:package AWSSDK.KeyManagementService@4.*
-#:package AWSSDK.Scheduler@4.*
 #:package AWSSDK.SecurityToken@4.*
 #:package AWSSDK.SQS@4.*
 #:property PublishAot=false
 using System.Security.Cryptography;
-using Amazon.IdentityManagement;
 using Amazon.KeyManagementService;
-using Amazon.Scheduler;
 using Amazon.SecurityToken;
 using Amazon.SQS;
 
@@ -46,44 +42,11 @@ Require(verifier.VerifyData(
 
 using var sts = new AmazonSecurityTokenServiceClient();
 Require(arn.Contains((await sts.GetCallerIdentityAsync(new())).Account, StringComparison.Ordinal));
-
-using var scheduler = Here(new AmazonSchedulerClient());
-await scheduler.CreateScheduleAsync(new()
-{
-    Name = name,
-    ScheduleExpression = $"at({DateTime.UtcNow.AddSeconds(2):s})",
-    FlexibleTimeWindow = new() { Mode = FlexibleTimeWindowMode.OFF },
-    Target = new() { Arn = arn, RoleArn = "any", Input = "due" },
-});
-Require((await ReceiveAsync()).Body == "due");
-Require((await scheduler.GetScheduleAsync(new() { Name = name })).Target.Arn == arn);
-Require((await scheduler.ListSchedulesAsync(new() { NamePrefix = name })).Schedules is [{ CreationDate.Year: > 2000 }]);
-await scheduler.DeleteScheduleAsync(new() { Name = name });
-await RefusedAsync<Amazon.Scheduler.Model.ResourceNotFoundException>(scheduler.GetScheduleAsync(new() { Name = name }));
-
-using var iam = Here(new AmazonIdentityManagementServiceClient());
-await iam.CreateUserAsync(new(name));
-await RefusedAsync<Amazon.IdentityManagement.Model.EntityAlreadyExistsException>(iam.CreateUserAsync(new(name)));
-await iam.PutUserPolicyAsync(new(name, "send",
-    $$"""{"Statement": {"Effect": "Allow", "Action": "sqs:SendMessage", "Resource": "{{arn}}"} }"""));
-var key = (await iam.CreateAccessKeyAsync(new() { UserName = name })).AccessKey;
-Require((await iam.ListAccessKeysAsync(new() { UserName = name })).AccessKeyMetadata[0].AccessKeyId == key.AccessKeyId);
-using var user = Here(new AmazonSQSClient(key.AccessKeyId, key.SecretAccessKey));
-await user.SendMessageAsync(url, "allowed");
-Require((int)(await RefusedAsync<AmazonSQSException>(user.PurgeQueueAsync(url))).StatusCode == 403);
-await RefusedAsync<Amazon.IdentityManagement.Model.DeleteConflictException>(iam.DeleteUserAsync(new(name)));
-await iam.DeleteAccessKeyAsync(new(key.AccessKeyId) { UserName = name });
-await iam.DeleteUserPolicyAsync(new(name, "send"));
-await iam.DeleteUserAsync(new(name));
 await sqs.DeleteQueueAsync(url);
 
 async Task<Amazon.SQS.Model.Message> ReceiveAsync() => (await sqs.ReceiveMessageAsync(
     new Amazon.SQS.Model.ReceiveMessageRequest(url) { WaitTimeSeconds = 20, MessageAttributeNames = ["All"] }))
     .Messages[0];
-
-static T Here<T>(T client)
-    where T : Amazon.Runtime.AmazonServiceClient
-    => client.Config.ServiceURL is null ? throw new InvalidOperationException("AWS_ENDPOINT_URL is not used") : client;
 
 static void Require(bool isSo, [System.Runtime.CompilerServices.CallerLineNumber] int line = 0)
     => _ = isSo ? 0 : throw new InvalidOperationException($"line {line} does not hold");

@@ -119,12 +119,17 @@ static class Routing
         if (broker.Turn.Get<Subscription>(BrokerRows.Subscriptions(job.Subject) + job.Text) is not { } subscription)
             return null;
         var prefix = BrokerRows.Retained + Topics.Front(job.Text!);
+        // What was retained since the subscription has its own job behind this one, and must not come twice.
+        var coming = broker.Turn.All<Job>(BrokerRows.Jobs)
+            .Where(later => later is { Kind: JobKind.Spread, Post.Retain: true })
+            .Select(later => later.Text).ToHashSet();
         foreach (var row in broker.Rows.Under(prefix, job.From?[prefix.Length..] ?? ""))
         {
             if (broker.IsSpent)
                 return job with { From = row.Key };
             broker.Look();
-            if (Topics.Matches(job.Text!, row.Key[BrokerRows.Retained.Length..])
+            if (row.Key[BrokerRows.Retained.Length..] is var topic && Topics.Matches(job.Text!, topic)
+                && !coming.Contains(topic)
                 && Turn.Read<Post>(row) is var post && !post.HasExpired(broker.Turn.Now))
                 broker.Offer(broker.Find(job.Subject)!, post.For(subscription) with { Retain = true });
         }

@@ -1,5 +1,7 @@
 using System.Text;
 using MQTTnet.Packets;
+using MQTTnet.Protocol;
+using QuilActors.Protocols.Os.Mqtt;
 
 namespace QuilActors.Protocols.Tests.Os.Mqtt;
 
@@ -95,6 +97,27 @@ public sealed class FailureTests
             else if (packet is MqttPublishPacket message && open.Add(message.PacketIdentifier))
                 taken.Add(Encoding.UTF8.GetString(message.Payload));
         }
+    }
+
+    [Fact]
+    public void A_message_that_is_retained_while_a_long_replay_is_under_way_comes_once()
+    {
+        var world = new MqttWorld();
+        var writer = new Client(world, isOld: true).Connect("writer");
+        for (var i = 0; i < 800; i++)
+            writer.Publish($"a/{i}", new string('.', 400), change: packet => packet.Retain = true);
+        world.Until(() => writer.Got.Count > 800);
+        var reader = new Client(world).Connect();
+        reader.Write(new MqttSubscribePacket
+        {
+            PacketIdentifier = 1,
+            TopicFilters = [new() { Topic = "#", QualityOfServiceLevel = MqttQualityOfServiceLevel.ExactlyOnce }],
+        });
+        world.Until(() => world.Leader.Node.Log.Rows.CountUnder(BrokerRows.Jobs) > 0);
+        world.Admin.Do("Publish", new { Topic = "z", Text = "late", Qos = 2, Retain = true });
+        world.Run(5);
+        Assert.Equal(801, reader.Messages.Count);
+        Assert.Equal("late", reader.Texts[^1]);
     }
 
     [Fact]
