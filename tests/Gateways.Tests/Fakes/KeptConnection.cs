@@ -54,9 +54,14 @@ sealed class KeptConnection : IDisposable
         const string Length = "Content-Length: ";
         var at = head.ToString().IndexOf(Length, StringComparison.Ordinal);
         var length = at < 0 ? 0 : int.Parse(head.ToString()[(at + Length.Length)..].Split('\r')[0]);
-        await _stream.ReadExactlyAsync(new byte[length], _limit.Token);
+        var body = new byte[length];
+        await _stream.ReadExactlyAsync(body, _limit.Token);
+        Body = Encoding.UTF8.GetString(body);
         return head.ToString();
     }
+
+    /// <summary>Of the last answer that had a length.</summary>
+    public string Body { get; private set; } = "";
 
     /// <summary>Whether the server closes without another byte.</summary>
     public async Task<bool> IsClosedAsync() => await ByteAsync() is null;

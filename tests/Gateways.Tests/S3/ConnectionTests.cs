@@ -119,7 +119,8 @@ public class ConnectionTests
             + "2\r\nhe\r\n3\r\nllo\r\n0\r\n\r\n");
         Assert.StartsWith("HTTP/1.1 200", await connection.ReadAsync(), StringComparison.Ordinal);
         await connection.WriteAsync(head.Replace("Content-Length: 5\r\n", ""));
-        Assert.Matches("(?s)^HTTP/1.1 411.*<Code>MissingContentLength<", await connection.ReadAsync());
+        Assert.StartsWith("HTTP/1.1 411", await connection.ReadAsync(), StringComparison.Ordinal);
+        Assert.Contains("<Code>MissingContentLength<", connection.Body, StringComparison.Ordinal);
         using var client = server.Client();
         using var read = await client.SendAsync("GET", "/docs/a");
         Assert.Equal("hello", await read.Content.ReadAsStringAsync());
