@@ -53,6 +53,9 @@ public sealed class GraphDatabase : IAsyncDisposable
 
     public string Folder { get; }
 
+    /// <summary>For a <see cref="ServiceSource"/>; null where there are none.</summary>
+    public ReadServices? Services { get; init; }
+
     public QueryLimits Limits { get; }
 
     /// <summary>Half of the places for each user; to be entered first.</summary>

@@ -120,6 +120,7 @@ public class ConnectionTests
         Assert.StartsWith("HTTP/1.1 200", await connection.ReadAsync(), StringComparison.Ordinal);
         await connection.WriteAsync(head.Replace("Content-Length: 5\r\n", ""));
         Assert.StartsWith("HTTP/1.1 411", await connection.ReadAsync(), StringComparison.Ordinal);
+        Assert.Contains("<Code>MissingContentLength<", connection.Body, StringComparison.Ordinal);
         using var client = server.Client();
         using var read = await client.SendAsync("GET", "/docs/a");
         Assert.Equal("hello", await read.Content.ReadAsStringAsync());
