@@ -12,7 +12,7 @@ namespace QuilActors.Actors.Shards;
 /// snapshot is enough: what it has all members hold, and a replica without a past gets it from them. A shard
 /// that has a list of its shelves begins with that, as if it were a snapshot, and reads the list's last event once more
 /// to see that both are of the same journal.</summary>
-abstract class ShardJournal : NumberedJournal, ISnapshotting
+abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
 {
     /// <summary>Ops that are past before a snapshot is worth while, however small it is.</summary>
     const int StaleMin = 128;
@@ -117,6 +117,9 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
             ? throw new NotSupportedException("the shard has too many atoms for a snapshot, and keeps its events")
             : Replica.PastAt(Replica.Past);
 
+    /// <summary>Before the next life of the actor begins.</summary>
+    public void Dispose() => _shelves?.Dispose();
+
     /// <summary>The state's atoms are the same in another form.</summary>
     protected abstract void OnShelved();
 
@@ -131,12 +134,6 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting
         if (_found is not null)
             _shelves!.Files.Discard();
         base.OnRecoveryFailure(reason, message);
-    }
-
-    protected override void PostStop()
-    {
-        _shelves?.Dispose();
-        base.PostStop();
     }
 
     /// <summary>When no more events come, or the next one is not the last of the list that was found.</summary>

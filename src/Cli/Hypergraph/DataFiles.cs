@@ -50,10 +50,11 @@ sealed class DataFiles(CliContext context)
             .Where(named => !_columns.Any(column => DataShape.IsSame(column, named)))];
         if (unknown.Length == 0)
             return;
+        var shown = _columns.Take(NamesShown).Select(static name => GraphException.Excerpt(name));
         throw new CliException(ExitCode.Usage, "Usage",
             $"--ref names no column or field: '{string.Join("', '", unknown)}'",
             _columns.Count == 0 ? "it is for rows and documents, and these files have none"
-            : $"there are {string.Join(", ", _columns.Take(NamesShown).Select(GraphException.Excerpt))}"
+            : $"there are {string.Join(", ", shown)}"
                 + (_columns.Count > NamesShown ? $" and {_columns.Count - NamesShown} more" : ""));
     }
 

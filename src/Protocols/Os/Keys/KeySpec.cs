@@ -14,7 +14,7 @@ sealed record KeySpec(string Name, int Bits, string? Curve, params (string Usage
 
     static readonly KeySpec[] All =
     [
-        new(Symmetric, 256, null, (Encrypts, [Symmetric])), Hmac(256), Hmac(384), Hmac(512),
+        new(Symmetric, 256, null, (Encrypts, [Symmetric])), Hmac(224), Hmac(256), Hmac(384), Hmac(512),
         Rsa(2_048), Rsa(3_072), Rsa(4_096),
         Nist(256, "1.2.840.10045.3.1.7", 256), Nist(384, "1.3.132.0.34", 384), Nist(521, "1.3.132.0.35", 512),
         new("ECC_SECG_P256K1", 256, "1.3.132.0.10", (Signs, ["ECDSA_SHA_256"])),

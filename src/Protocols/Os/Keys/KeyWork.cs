@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
+using QuilActors.Crypto.Hashing;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
@@ -203,8 +204,10 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
     JsonObject Mac(LentKey key)
     {
         var algorithm = Algorithm(key, KeySpec.Macs, _input.Required("MacAlgorithm"));
-        var mac = CryptographicOperations.HmacData(
-            KeyPair.HashOf(algorithm), key.Material, _input.Bytes("Message", PlainBytesMax));
+        var message = _input.Bytes("Message", PlainBytesMax);
+        var mac = algorithm == "HMAC_SHA_224"
+            ? HmacSha224.Of(key.Material, message)
+            : CryptographicOperations.HmacData(KeyPair.HashOf(algorithm), key.Material, message);
         return call.Action == "GenerateMac" ? new() { ["MacAlgorithm"] = algorithm, ["Mac"] = Text(mac) }
             : CryptographicOperations.FixedTimeEquals(mac, _input.Bytes("Mac", CipherBytesMax))
                 ? new() { ["MacAlgorithm"] = algorithm, ["MacValid"] = true }
