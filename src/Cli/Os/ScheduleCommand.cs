@@ -31,6 +31,7 @@ sealed class ScheduleCommand(CliContext context) : ServiceCommand(context, "sche
                 new("SCHEDULE", one => $"{one["GroupName"]}/{one["Name"]}"), Column("WHEN", "ScheduleExpression"),
                 Column("STATE", "State"), Column("NEXT", "NextSlot"), Column("LAST FAULT", "LastFault"))),
             Of("show", "All of one", async run => run.Show(await run.CallAsync("GetSchedule", In(run, []))), _name),
+            Turn("disable", "Stops its firing", "DISABLED"), Turn("enable", "Lets it fire again", "ENABLED"),
             Of("rm", "Deletes one", run => run.DoAsync("DeleteSchedule", In(run, []), "deleted"), _name), Next());
     }
 
@@ -40,6 +41,13 @@ sealed class ScheduleCommand(CliContext context) : ServiceCommand(context, "sche
         (input["Name"], input["GroupName"]) = (path[^1], path.Length == 2 ? path[0] : null);
         return input;
     }
+
+    Command Turn(string name, string description, string state) => Of(name, description, async run =>
+    {
+        var schedule = await run.CallAsync("GetSchedule", In(run, []));
+        schedule["State"] = state;
+        await run.DoAsync("UpdateSchedule", schedule, name + "d");
+    }, _name);
 
     Command Next()
     {

@@ -165,6 +165,9 @@ public sealed class ServiceTests(RunningNetwork network, Xunit.Abstractions.ITes
         Assert.Empty(JsonNode.Parse(await Quil("queue peek verbs.fifo -o json"))!["items"]!.AsArray());
         await Quil("queue purge nothing", ExitCode.NotFound);
         await Quil("schedule create verbs at(2026-01-01T00:00) --queue verbs.fifo --zone Mars", ExitCode.Usage);
+        await Quil("schedule create verbs at(2099-01-01T00:00:00) --queue verbs.fifo");
+        await Quil("schedule disable verbs --node n2");
+        Assert.Contains("DISABLED", await Quil("schedule show verbs"), StringComparison.Ordinal);
 
         await Quil("kms create verbs --spec ecc_nist_p256");
         await Quil($"kms sign verbs {file} --out {file}.sig");

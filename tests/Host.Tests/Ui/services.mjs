@@ -29,8 +29,18 @@ try {
   await submit({ message: markup });
   await press("peek", row("browser.fifo"));
   assert.equal(await page.textContent("pre"), markup);
+  await press("receive", row("browser.fifo"));
+  await submit({});
+  assert.equal(await page.textContent("pre"), markup);
   await press("new key");
   await submit({ name: "browser" });
+  const keys = page.locator("section", { has: row("alias/browser") }).last();
+  await press("encrypt", row("alias/browser"));
+  await submit({ text: "grüße" });
+  const ciphertext = await keys.locator("pre").textContent();
+  await press("decrypt", row("alias/browser"));
+  await submit({ ciphertext });
+  assert.equal(await keys.locator("pre").textContent(), "grüße");
   await press("disable", row("alias/browser"));
   await press("enable", row("alias/browser"));
   await press("new schedule");

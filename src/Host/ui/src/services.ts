@@ -4,6 +4,7 @@ import { group } from "./format";
 import { Act, call, Listing, ServiceCard } from "./service-card";
 
 interface Queue { Name: string; Arn: string; Visible: number; InFlight: number; Delayed: number; DeadLetters?: string }
+interface Received { Body: string; ReceiptHandle: string }
 interface Key { KeyId: string; Aliases: string[]; KeySpec: string; KeyState: string; Version: number }
 interface Schedule {
   Name: string; GroupName: string; State: string; ScheduleExpression: string; ScheduleExpressionTimezone: string;
@@ -59,6 +60,17 @@ const queues: Listing<Queue> = {
       run: async () => (await call<{ Messages: { Body: string }[] }>("sqs/PeekMessages", { QueueUrl }))
         .Messages.map(message => message.Body).join("\n") || "The queue is empty.",
     },
+    {
+      name: "receive", warning: "its next message is shown here and deleted",
+      run: async () => {
+        const input = { QueueUrl, WaitTimeSeconds: 0 };
+        const { Messages } = await call<{ Messages?: Received[] }>("sqs/ReceiveMessage", input);
+        if (!Messages?.length)
+          return "No message is visible.";
+        await call("sqs/DeleteMessage", { QueueUrl, ReceiptHandle: Messages[0].ReceiptHandle });
+        return Messages[0].Body;
+      },
+    },
     show("show", "sqs/GetQueueAttributes", { QueueUrl, AttributeNames: ["All"] }),
     {
       name: "change", fields: queueFields,
@@ -71,6 +83,42 @@ const queues: Listing<Queue> = {
 };
 
 const symmetric = "SYMMETRIC_DEFAULT";
+
+const toBase64 = (plain: string) => btoa(String.fromCharCode(...new TextEncoder().encode(plain)));
+const toText = (base64: string) => new TextDecoder().decode(Uint8Array.from(atob(base64), one => one.charCodeAt(0)));
+const field = async (name: string, operation: string, input: object) =>
+  (await call<Record<string, string>>(operation, input))[name];
+
+const encrypting = (KeyId: string): Act[] => [
+  {
+    name: "encrypt", fields: { text: "" },
+    run: plain => field("CiphertextBlob", "kms/Encrypt", { KeyId, Plaintext: toBase64(plain) }),
+  }, {
+    name: "decrypt", fields: { "ciphertext, base64": "" },
+    run: async CiphertextBlob => toText(await field("Plaintext", "kms/Decrypt", { KeyId, CiphertextBlob })),
+  },
+];
+
+/** By the first algorithm of the key, as the command line does. */
+async function signed(KeyId: string, plain: string): Promise<object> {
+  const { KeyMetadata } = await call<{ KeyMetadata: { SigningAlgorithms?: string[] } }>("kms/DescribeKey", { KeyId });
+  if (!KeyMetadata.SigningAlgorithms)
+    throw new Error("This key is not for signing.");
+  return { KeyId, Message: toBase64(plain), SigningAlgorithm: KeyMetadata.SigningAlgorithms[0] };
+}
+
+const signing = (KeyId: string): Act[] => [
+  {
+    name: "sign", fields: { text: "" },
+    run: async plain => field("Signature", "kms/Sign", await signed(KeyId, plain)),
+  }, {
+    name: "verify", fields: { text: "", "signature, base64": "" },
+    run: async (plain, Signature) => {
+      await call("kms/Verify", { ...await signed(KeyId, plain), Signature });
+      return "The signature is right.";
+    },
+  },
+];
 
 const keys: Listing<Key> = {
   title: "Keys", from: ["kms/DescribeKeys", "Keys"], empty: "There is no key yet.",
@@ -86,8 +134,8 @@ const keys: Listing<Key> = {
   acts: ({ KeyId, KeySpec, KeyState }) => [
     show("show", "kms/DescribeKey", { KeyId }),
     ...when(KeyState === "Enabled",
-      ...when(/^(ECC|RSA)/.test(KeySpec), show("public key", "kms/GetPublicKey", { KeyId })),
-      ...when(KeySpec === symmetric, order("rotate", "kms/RotateKeyOnDemand", { KeyId })),
+      ...when(/^(ECC|RSA)/.test(KeySpec), show("public key", "kms/GetPublicKey", { KeyId }), ...signing(KeyId)),
+      ...when(KeySpec === symmetric, ...encrypting(KeyId), order("rotate", "kms/RotateKeyOnDemand", { KeyId })),
       order("disable", "kms/DisableKey", { KeyId })),
     ...when(KeyState === "Disabled", order("enable", "kms/EnableKey", { KeyId })),
     KeyState === "PendingDeletion" ? order("restore", "kms/CancelKeyDeletion", { KeyId })
