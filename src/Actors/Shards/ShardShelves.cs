@@ -26,7 +26,7 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
     long _loose;
     long _unlisted;
     int _quiet;
-    bool _isWriting;
+    Shelving? _writing;
 
     public IShelfFiles Files => files;
 
@@ -51,7 +51,7 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
         if (_loose < _looseMax)
             return null;
         _loose = 0;
-        var done = Write(replica.Shelve(), null);
+        var done = Write(_writing = replica.Shelve(), null);
         OnShelved(done);
         return done.Fault;
     }
@@ -60,7 +60,7 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
     /// <param name="mark">The newest event; null when that is not known.</param>
     public void Write(Func<JournalMark?> mark, IActorRef shard)
     {
-        if (_loose >= _looseMax && !_isWriting)
+        if (_loose >= _looseMax && _writing is null)
             Begin(mark(), shard);
     }
 
@@ -75,7 +75,8 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
             files.Confirm();
             (_confirmed, _proposed) = (number, null);
         }
-        if (++_quiet < QuietFrames || !IsUsed || _isWriting || _proposed is not null || mark() is not { } newest)
+        if (++_quiet < QuietFrames || !IsUsed || _writing is not null || _proposed is not null
+            || mark() is not { } newest)
             return;
         if (_unlisted >= _looseMax / 16 || (saved >= _confirmed && newest.Number > _confirmed))
             Begin(newest, shard);
@@ -83,7 +84,10 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
 
     public void OnShelved(Shelved done)
     {
-        (_isWriting, _proposing) = (false, null);
+        // An earlier life of the actor began it.
+        if (done.Work != _writing)
+            return;
+        (_writing, _proposing) = (null, null);
         if (done.Work.After is not null)
         {
             replica.Adopt(done.Work);
@@ -98,9 +102,9 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
     void Begin(JournalMark? mark, IActorRef shard)
     {
         mark = _proposed is null ? mark : null;
-        (_isWriting, _proposing, _loose) = (true, mark?.Number, 0);
+        (_proposing, _loose) = (mark?.Number, 0);
         _unlisted = mark is null ? _unlisted : 0;
-        var work = replica.Shelve();
+        var work = _writing = replica.Shelve();
         _ = files.RunAsync(() => Write(work, mark)).PipeTo(shard, failure: fault => new Shelved(work, null, fault));
     }
 
