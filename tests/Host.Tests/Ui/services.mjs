@@ -32,9 +32,9 @@ try {
   await press("receive", row("browser.fifo"));
   await submit({});
   assert.equal(await page.textContent("pre"), markup);
-  await press("new key");
+  const keys = page.locator("section", { has: page.getByRole("heading", { name: /^keys$/i }) });
+  await press("new key", keys);
   await submit({ name: "browser" });
-  const keys = page.locator("section", { has: row("alias/browser") }).last();
   await press("encrypt", row("alias/browser"));
   await submit({ text: "grüße" });
   const ciphertext = await keys.locator("pre").textContent();
