@@ -2,6 +2,7 @@ using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Protocols.Hypergraph.Shelves;
 using QuilActors.Protocols.Os;
 
 namespace QuilActors.Actors.Tests.Shards;
@@ -84,6 +85,38 @@ public sealed class ShelvesTests : IAsyncDisposable, IAsyncLifetime
         await RequireAllAsync(Said);
     }
 
+    /// <summary>Had a list counted that the absent one lacks, nobody could give it those batches any more.</summary>
+    [Fact]
+    public async Task Who_was_away_gets_what_the_others_shelved_meanwhile_also_after_they_started_anew()
+    {
+        await Node.StopAsync();
+        await SayAsync(Said, Said);
+        TestNode[] others = [_cluster[0], _cluster[1]];
+        await GoOnAsync(() => others.All(other => StatementsIn(other, "list.next") > Said));
+        var end = _cluster.Frame + 30;
+        await GoOnAsync(() => _cluster.Frame >= end);
+        Assert.All(others, other => Assert.InRange(StatementsIn(other, "list"), 1, Said));
+        foreach (var other in others)
+        {
+            await other.StopAsync();
+            other.Start();
+        }
+        Node.Start();
+        await RequireAllAsync(2 * Said);
+    }
+
+    [Fact]
+    public async Task Files_may_be_deleted_under_a_running_shard()
+    {
+        foreach (var path in Files(Node, "*"))
+            File.Delete(path);
+        await SayAsync(Said, Said);
+        await RequireAllAsync(2 * Said);
+        await Node.StopAsync();
+        Node.Start();
+        await RequireAllAsync(2 * Said);
+    }
+
     [Fact]
     public async Task Where_nothing_can_be_written_atoms_stay_in_memory()
     {
@@ -98,6 +131,10 @@ public sealed class ShelvesTests : IAsyncDisposable, IAsyncLifetime
     static string[] Files(TestNode node, string pattern) => Directory.Exists(node.Shelves)
         ? [.. Directory.GetFiles(node.Shelves, pattern, SearchOption.AllDirectories).Order()]
         : [];
+
+    /// <summary>Of a list that is being written: none.</summary>
+    static int StatementsIn(TestNode node, string list) => Files(node, list).Sum(static path => ShelfList.Read(
+        File.ReadAllBytes(path), static (number, length) => new Unread(number, length))?.Atoms.StatementCount ?? 0);
 
     static AtomContent Statement(int number) => Statements.ContentOf(
         Vocabulary.App, new Quad(Term.Iri("urn:a"), Term.Iri("urn:p"), Term.Literal($"{number}")));
@@ -131,5 +168,12 @@ public sealed class ShelvesTests : IAsyncDisposable, IAsyncLifetime
             }
         }
         Assert.Equal([1, 2, 3], await Node.ReadAsync("docs", "kept"));
+    }
+
+    sealed record Unread(long Number, long Length) : IAtomFile
+    {
+        public void Read(long offset, Span<byte> bytes) => throw Damaged();
+
+        public InvalidDataException Damaged() => new("only the list is read");
     }
 }
