@@ -95,9 +95,9 @@ sealed class AtomFeed(uint shard, ShardState state, ShardPlacement placement, IS
         var (page, gone) = (new List<AtomFact>(), new List<AtomKey>());
         foreach (var key in keys)
         {
-            if (!state.AreStatementsHeard && state.Atoms.IsStatement(key))
-                continue;
             var atom = state.Find(key);
+            if (!state.AreStatementsHeard && atom is { IsStatement: true })
+                continue;
             if (atom is null)
                 gone.Add(key);
             if (AtomFact.Of(shard, atom, rules) is not { } fact)

@@ -19,6 +19,9 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
     /// <summary>Frames without a write after which less is worth while.</summary>
     const int QuietFrames = 8;
 
+    /// <summary>So many more after files could not be written.</summary>
+    const int FaultFrames = 60;
+
     readonly long _looseMax = settings.LooseBytesMax;
     (long Event, VersionVector Versions)? _proposed;
     long? _confirmed;
@@ -96,7 +99,7 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
         if (done.Listed is { } number)
             _proposed = (number, done.Work.Past.Versions);
         if (done.Fault is not null)
-            _quiet = -60;
+            _quiet = -FaultFrames;
     }
 
     void Begin(JournalMark? mark, IActorRef shard)

@@ -35,6 +35,9 @@ public sealed class AtomHistory
     /// <summary>The newest incarnation was added and not removed.</summary>
     public bool IsAlive { get; }
 
+    /// <summary>Its one record is that of a statement.</summary>
+    public bool IsStatement => (Traits & AtomTraits.IsStatement) != 0;
+
     internal AtomTraits Traits
         => (Array.Exists(_ops, static op => op.Body is RemoveAtom or SetValue { Value: null })
                 ? AtomTraits.MayBeGone : AtomTraits.None)

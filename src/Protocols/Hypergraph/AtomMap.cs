@@ -46,8 +46,6 @@ public sealed class AtomMap
     /// </summary>
     public AtomHistory? Find(AtomKey key) => FindPacked(key)?.Read(Words);
 
-    public bool IsStatement(AtomKey key) => FindPacked(key)?.Traits.HasFlag(AtomTraits.IsStatement) == true;
-
     public IEnumerable<AtomHistory> All(AtomFilter filter = AtomFilter.All)
         => Top.Atoms(Words, filter).Select(atom => atom.Read(Words));
 

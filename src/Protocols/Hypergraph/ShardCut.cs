@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Hypergraph;
 
 /// <summary>A shard's state at one cut through its history. Immutable, so later ops never change what a proposal or a
-/// proof is about. Ops may be applied in any order.</summary>
+/// proof is about.</summary>
 sealed class ShardCut(VersionVector versions, AtomMap atoms, ISchemaRules rules)
 {
     public VersionVector Versions => versions;
@@ -14,9 +14,6 @@ sealed class ShardCut(VersionVector versions, AtomMap atoms, ISchemaRules rules)
     public AtomMap Atoms => atoms;
 
     public IndexProof Index => new(atoms.Top, atoms.Words, rules);
-
-    /// <summary>This cut moved forward by the given ops, which must be all between the two.</summary>
-    public ShardCut With(IEnumerable<Op> ops, VersionVector versions) => new(versions, atoms.With(ops), rules);
 
     /// <summary>Atoms that are gone, with all that is known of them, if nothing of it need be known one day.</summary>
     public IReadOnlyList<AtomHistory> Forgettable(int max)

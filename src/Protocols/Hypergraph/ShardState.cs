@@ -25,12 +25,7 @@ public sealed class ShardState
     {
     }
 
-    public ShardState(Func<AtomKey, bool> isForeign)
-        : this(isForeign, AtomMap.Empty())
-    {
-    }
-
-    internal ShardState(Func<AtomKey, bool> isForeign, AtomMap atoms) => (_isForeign, Atoms) = (isForeign, atoms);
+    public ShardState(Func<AtomKey, bool> isForeign) => (_isForeign, Atoms) = (isForeign, AtomMap.Empty());
 
     /// <summary>Atoms that are alive: added, and their newest incarnation not removed.</summary>
     public int AliveCount { get; private set; }

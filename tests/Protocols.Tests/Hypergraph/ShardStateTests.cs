@@ -64,11 +64,11 @@ public sealed class ShardStateTests
     public void Applying_an_op_twice_changes_nothing()
         => Prop.ForAll(ArbMap.Default.ArbFor<int>(), seed =>
         {
-            var state = new ShardCut(VersionVector.Empty, AtomMap.Empty(new AtomWords()), new OsSchema());
+            var (state, rules) = (AtomMap.Empty(), new OsSchema());
             foreach (var op in Samples.Random(new Random(seed), 20))
             {
-                state = state.With([op], VersionVector.Empty);
-                Assert.Equal(state.Root, state.With([op], VersionVector.Empty).Root);
+                state = state.With([op]);
+                Assert.Equal(state.Root(rules), state.With([op]).Root(rules));
             }
         }).QuickCheckThrowOnFailure();
 
@@ -197,8 +197,7 @@ public sealed class ShardStateTests
     }
 
     internal static ShardCut Commit(IEnumerable<Op> ops)
-        => new ShardCut(VersionVector.Empty, AtomMap.Empty(new AtomWords()), new OsSchema())
-            .With(ops, VersionVector.Empty);
+        => new(VersionVector.Empty, AtomMap.Empty().With(ops), new OsSchema());
 
     static string View(ShardState state)
         => string.Join('\n', state.Keys().Select(key => $"{key} {state.IsAlive(key)} {state.IsVisible(key)} "
