@@ -72,6 +72,8 @@ sealed class ShardSeat : ReceiveActor, IWithTimers, IDisposable
     {
         _host.Start();
         _line.Tell(new LineOwner(Self));
+        // One that ended while this machine got ready tells no owner, and the lease would stay here for ever.
+        Context.WatchWith(_line, new LineEnded());
     }
 
     protected override void PostStop() => _line.Tell(new CloseLine());

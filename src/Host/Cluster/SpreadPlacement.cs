@@ -13,6 +13,9 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
     /// <summary>A machine has the lease by then, also one whose old holder froze.</summary>
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
+    /// <summary>A shard that no other machine has taken by then runs here, and moves later.</summary>
+    static readonly TimeSpan OthersAskedFor = TimeSpan.FromSeconds(3);
+
     static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(5);
 
     /// <summary>A machine that refused or broke off is not asked for so long.</summary>
@@ -50,10 +53,13 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
 
     public async ValueTask<Lease> Acquire(ShardId shard, CancellationToken cancel)
     {
+        var begun = Environment.TickCount64;
         while (true)
         {
             cancel.ThrowIfCancellationRequested();
-            var (machine, place) = Choose(shard.Number);
+            // Requests wait meanwhile: slow machines are not waited for one after the other.
+            var isLate = Environment.TickCount64 - begun > OthersAskedFor.TotalMilliseconds;
+            var (machine, place) = Choose(shard.Number, isLate);
             if (machine is null)
             {
                 try
@@ -132,13 +138,13 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
     }
 
     /// <returns>Null for this machine.</returns>
-    (Machine? Machine, Place Place) Choose(int shard)
+    (Machine? Machine, Place Place) Choose(int shard, bool isLate)
     {
         var state = _view.Now;
         lock (_gate)
         {
             _places[shard] = null;
-            var chosen = Plan(Candidates(state))[shard];
+            var chosen = isLate ? state.Self : Plan(Candidates(state))[shard];
             var place = _places[shard] = new Place(chosen, new CancellationTokenSource());
             return (state.Machines.FirstOrDefault(one => one.Machine.Address == chosen && chosen != state.Self)
                 ?.Machine, place);

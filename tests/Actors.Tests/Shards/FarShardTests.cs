@@ -55,6 +55,17 @@ public sealed class FarShardTests
         Assert.Empty((await node.AskAsync<BucketList>(new ListBuckets())).Items);
     }
 
+    [Fact]
+    public async Task A_machine_keeps_no_shard_for_a_line_that_ended_before_it_was_ready()
+    {
+        TestMachines? machines = null;
+        await using var cluster = new TestCluster(
+            1, spread: node => machines ??= new TestMachines(node) { IsSpread = false });
+        await using var _ = machines;
+        await WriteAsync(cluster[0], "some");
+        Assert.Null(await Record.ExceptionAsync(() => machines!.SeatLateAndLeaveAsync(1)));
+    }
+
     static async Task WriteAsync(TestNode node, string bucket)
     {
         await node.AskAsync<BucketCreated>(new CreateBucket(bucket));

@@ -16,6 +16,7 @@ sealed class TestMachines : IShardPlacement, IAsyncDisposable
     readonly List<CancellationTokenSource> _moving = [];
     readonly TestNode _node;
     readonly ActorSystem _first;
+    readonly IActorRef _seats;
     ActorSystem _second;
     ActorSystem _hall;
     int _given;
@@ -26,7 +27,7 @@ sealed class TestMachines : IShardPlacement, IAsyncDisposable
         _first = Machine(static (_, line) => line.Tell(new CloseLine()));
         _hall = NodeSystem.Create("hall", node.Stores);
         FilesManager.RegisterCodecs(_hall);
-        var hall = _hall.ActorOf(ShardHall.Props(new ShardSettings
+        _seats = _hall.ActorOf(ShardHall.Props(new ShardSettings
         {
             Signer = node.Signer,
             Blobs = node.Blobs,
@@ -34,7 +35,7 @@ sealed class TestMachines : IShardPlacement, IAsyncDisposable
             Net = ActorRefs.Nobody,
             Members = [node.Signer.PublicKey],
         }), "shards");
-        _second = Machine((wanted, line) => hall.Tell(new TakeSeat(wanted.Shard, line)));
+        _second = Machine((wanted, line) => _seats.Tell(new TakeSeat(wanted.Shard, line)));
     }
 
     /// <summary>Shards that the second machine was given so far.</summary>
@@ -72,6 +73,16 @@ sealed class TestMachines : IShardPlacement, IAsyncDisposable
         }
         foreach (var one in all)
             one.Cancel();
+    }
+
+    /// <summary>The second machine was so slow to begin that the first one has given up. Then it ends in order.
+    /// </summary>
+    public async Task SeatLateAndLeaveAsync(uint shard)
+    {
+        var line = _second.ActorOf(Props.Empty);
+        await line.GracefulStop(Deadlines.Shards);
+        _seats.Tell(new TakeSeat(shard, line));
+        await _seats.Ask<HallLeft>(new LeaveHall(), Deadlines.Shards);
     }
 
     /// <summary>The second machine is gone without a word; what it had in memory is lost.</summary>
