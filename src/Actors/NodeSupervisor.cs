@@ -44,7 +44,7 @@ public static class NodeSupervisor
         var files = OsSupervisor.Start(system, new FilesSettings
         {
             Shards = shards,
-            Placement = new ShardPlacement(ports.Genesis.App, ports.Genesis.ShardBits),
+            Placement = ports.Genesis.Placement,
             Author = ports.Identity.PublicKey,
             Members = ports.Genesis.MemberKeys,
             GarbageGrace = ports.GarbageGrace,
@@ -55,7 +55,7 @@ public static class NodeSupervisor
         {
             Wallet = system.ActorOf(WalletActor.Props(consensus, ports.Genesis, ports.Identity), "wallet"),
             Lookups = system.ActorOf(LookupsActor.Props(shards,
-                new ShardPlacement(ports.Genesis.App, ports.Genesis.ShardBits), ports.RandomBytes.Invoke), "lookups"),
+                ports.Genesis.Placement, ports.RandomBytes.Invoke), "lookups"),
             Mix = ports.Mix is not { } mix ? ActorRefs.Nobody : system.ActorOf(MixActor.Props(
                 mix, new MixPorts(ports.Identity, ports.Signatures, ports.RandomBytes.Invoke, net, consensus)), "mix"),
         };

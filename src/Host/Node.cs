@@ -117,7 +117,7 @@ public sealed class Node : IAsyncDisposable
         var leases = store.Leases;
         if (cluster is not null && store.Shared is not null)
         {
-            var spread = cluster.Spread(leases, 1 << genesis.ShardBits, store.Node.Epoch);
+            var spread = cluster.Spread(leases, genesis.Placement, store.Node.Epoch);
             _ends.Push(spread.DisposeAsync);
             leases = spread;
         }

@@ -11,7 +11,8 @@ using QuilActors.Storage.Events;
 namespace QuilActors.Actors.Chain;
 
 /// <summary>filter-&lt;id&gt;/members: brings this node to where its operator wants it among the members, admits
-/// others, collects what all ask for, and tells the shards who holds them. Journal: <see cref="AimChanged"/>.</summary>
+/// others, collects what all ask for, and tells the shards who holds them and which there shall be. Journal:
+/// <see cref="AimChanged"/>.</summary>
 sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPools
 {
     /// <summary>Frames between two wishes of this node, until they are granted.</summary>
@@ -109,6 +110,8 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
         TellShards(head);
         if (IsNews(head))
         {
+            if (ShardPlan.Of(_settings.Genesis, head.State) is { } plan)
+                Shards.Tell(plan);
             if (OwnPlace.NeedsData(_aim, _state) && !_hasData && !_isSyncing)
             {
                 _isSyncing = true;

@@ -6,6 +6,7 @@ using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Oblivious;
+using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Oblivious;
 
 namespace QuilActors.Actors.Oblivious;
@@ -33,39 +34,38 @@ sealed class LookupsActor : ReceiveActor, IWithTimers
     public static readonly TimeSpan IdleMax = TimeSpan.FromMinutes(5);
 
     readonly IActorRef _shards;
-    readonly ShardPlacement _placement;
     readonly Entropy _entropy;
     readonly Queue<(LookupQuestion Question, IActorRef Asker)> _waiting = [];
 
     /// <summary>Keys of the facts that a shard has told ahead of its atoms.</summary>
     readonly Dictionary<uint, HashSet<ulong>> _changing = [];
-    readonly AtomMap?[] _atoms;
+    readonly AtomFollower<KnownAtoms> _atoms;
     IActorRef? _tables;
     bool _isSubscribed;
+    bool _isEnding;
 
     /// <summary>The child has a question, or is ending.</summary>
     bool _isOccupied;
 
     LookupsActor(IActorRef shards, ShardPlacement placement, Entropy entropy)
     {
-        (_shards, _placement, _entropy, _atoms) = (shards, placement, entropy, new AtomMap?[placement.ShardCount]);
+        (_shards, _entropy, _atoms) = (shards, entropy, new(placement, static known => known));
         Receive<LookupQuestion>(OnQuestion);
         Receive<AtomsChanged>(OnAtoms);
         Receive<TablesActor.Answered>(_ =>
         {
-            _isOccupied = false;
+            _isOccupied = _isEnding;
             HandOver();
         });
         Receive<Terminated>(_ =>
         {
-            (_tables, _isOccupied) = (null, false);
+            (_tables, _isOccupied, _isEnding) = (null, false, false);
             HandOver();
         });
         Receive<IdleDue>(_ =>
         {
             _waiting.Clear();
-            _isOccupied = _tables is not null;
-            _tables?.Tell(PoisonPill.Instance);
+            EndTables();
         });
     }
 
@@ -104,18 +104,28 @@ sealed class LookupsActor : ReceiveActor, IWithTimers
             return;
         }
         keys.UnionWith(changed.Gone.Select(static key => key.Id.Data.Prefix));
-        _atoms[changed.Shard] = atoms;
-        _tables?.Tell(new TablesActor.ShardChanged(
-            changed.Shard, atoms, keys.Count <= ObliviousLimits.StashKeysMax ? keys : null));
+        if (_atoms.Take(changed.Shard, atoms))
+            EndTables();
+        else if (!_isEnding && _atoms.Now.Placement.Has(changed.Shard))
+        {
+            _tables?.Tell(new TablesActor.ShardChanged(
+                changed.Shard, atoms, keys.Count <= ObliviousLimits.StashKeysMax ? keys : null));
+        }
         HandOver();
+    }
+
+    void EndTables()
+    {
+        _isOccupied = _isEnding = _tables is not null;
+        _tables?.Tell(PoisonPill.Instance);
     }
 
     void HandOver()
     {
-        if (_isOccupied || _waiting.Count == 0 || _atoms.Contains(null))
+        if (_isOccupied || _waiting.Count == 0 || !_atoms.Now.AreHeard)
             return;
         _tables ??= Context.Watch(Context.ActorOf(
-            TablesActor.Props(new AtomRecords(_placement, [.. _atoms.OfType<AtomMap>()]), _entropy), "tables"));
+            TablesActor.Props(new AtomRecords(_atoms.Now.Placement, [.. _atoms.Now.Shards]), _entropy), "tables"));
         var (question, asker) = _waiting.Dequeue();
         _tables.Tell(question, asker);
         _isOccupied = true;

@@ -149,7 +149,8 @@ static class FileCommit
         return plan.Refusal switch
         {
             NameRefusal.MustHold => null,
-            NameRefusal.None => (object?)await shards.WriteAsync(plan.Ops) ?? new NameChanged(plan, state.Rules),
+            NameRefusal.None => (object?)await shards.WriteInOrderAsync(plan.Ops)
+                ?? new NameChanged(plan, state.Rules),
             NameRefusal.NoObject when state.Object is null && find.Change is not NameChange.Delete
                 => ObjectInfos.Absent(find.Change.Bucket, find.Change.Key, find.Change.Version, state),
             var refusal => FailureOf(refusal),

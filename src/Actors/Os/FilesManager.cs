@@ -25,9 +25,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     /// <summary>Uploads and attempts at parts that are open; more are Busy. One that is over does not count.</summary>
     public const int UploadsMax = 256;
 
-    readonly FilesSettings _settings;
-    readonly ObjectCatalog _catalog;
-    readonly ShardClient _shards;
+    readonly AtomFollower<ObjectCatalog> _atoms;
     readonly IActorRef _multipart;
     readonly IActorRef _garbage;
     readonly SortedDictionary<Bytes32, IActorRef> _uploads = [];
@@ -35,6 +33,9 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     readonly FinishedUploads _finished = new();
     readonly NameTurns _turns = new();
     readonly SortedDictionary<long, (IActorRef Sender, Action<IActorRef> Then, Instant Asked)> _waiting = [];
+    FilesSettings _settings;
+    ObjectCatalog _catalog;
+    ShardClient _shards;
     long _tickets;
 
     /// <summary>What a majority had by then is in the catalogue.</summary>
@@ -43,17 +44,12 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     FilesManager(FilesSettings settings)
     {
         _settings = settings;
-        var known = new KnownAtoms(settings.Placement);
-        _catalog = new ObjectCatalog(known.Find);
+        _atoms = new(settings.Placement, static known => new ObjectCatalog(known.Find));
+        _catalog = _atoms.Now;
         _shards = new ShardClient(settings.Shards, settings.Placement);
         _multipart = Context.ActorOf(MultipartStore.Props(settings), "multipart");
         _garbage = Context.ActorOf(GarbageCollector.Props(settings, _multipart), "garbage");
-        Receive<AtomsChanged>(message =>
-        {
-            foreach (var fact in message.Facts)
-                Apply(fact);
-            known.Take(message.Shard, message.Atoms);
-        });
+        Receive<AtomsChanged>(OnAtoms);
         Receive<SyncEnded>(OnSynced);
         Receive<CollectGarbage>(_garbage.Forward);
         Receive<ExpireObjects>(message => Lifecycle().Forward(message));
@@ -77,6 +73,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         system.Events().Register(new PlainBatchCodec());
         system.Events().Register(new ShardPastCodec());
         system.Events().Register(new PastPartCodec());
+        system.Events().Register(new CanonicalCodec<ShardsKept>(ShardsKept.Manifest));
         system.Events().Register(new UploadEventCodec());
         system.Events().Register(new UploadsSnapshotCodec());
     }
@@ -94,9 +91,22 @@ public sealed class FilesManager : ReceiveActor, IInspectable
 
     protected override void PreStart() => _settings.Shards.Tell(new SubscribeAtoms(Self));
 
-    void Apply(AtomFact fact)
+    void OnAtoms(AtomsChanged message)
     {
-        _catalog.Apply(fact);
+        var isOther = _atoms.Take(message.Shard, message.Atoms, catalog =>
+        {
+            foreach (var fact in message.Facts)
+                Apply(catalog, fact);
+        });
+        if (!isOther)
+            return;
+        (_catalog, _settings) = (_atoms.Now, _settings with { Placement = _atoms.Known.Placement });
+        _shards = new ShardClient(_settings.Shards, _settings.Placement);
+    }
+
+    void Apply(ObjectCatalog catalog, AtomFact fact)
+    {
+        catalog.Apply(fact);
         if (fact.Content.TypeIri == Vocabulary.BucketEvent && (fact.Alive || !Context.Child("events").IsNobody()))
         {
             var services = _settings.Services ?? Context.Parent;

@@ -23,7 +23,7 @@ sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
     static readonly TimeSpan LookMax = TimeSpan.FromMinutes(1);
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
-    readonly FileGarbage _garbage;
+    readonly AtomFollower<FileGarbage> _atoms;
     readonly FilesSettings _settings;
     readonly ShardClient _shards;
     readonly IActorRef _files;
@@ -35,27 +35,29 @@ sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
     GarbageCollector(FilesSettings settings, IActorRef multipart)
     {
         _settings = settings;
-        var known = new KnownAtoms(settings.Placement);
-        _garbage = new FileGarbage(settings.Author, settings.Members, settings.GarbageGrace, known.Find);
+        _atoms = new(settings.Placement,
+            known => new FileGarbage(settings.Author, settings.Members, settings.GarbageGrace, known.Find));
         _shards = new ShardClient(settings.Shards, settings.Placement);
         (_files, _multipart) = (Context.Parent, multipart);
         Receive<AtomsChanged>(message =>
         {
-            foreach (var fact in message.Facts)
-                _garbage.Apply(fact, Now);
-            known.Take(message.Shard, message.Atoms);
-            if (known.AreWhole)
-                _garbage.Settle();
+            _atoms.Take(message.Shard, message.Atoms, garbage =>
+            {
+                foreach (var fact in message.Facts)
+                    garbage.Apply(fact, Now);
+            });
+            if (_atoms.Known.AreWhole)
+                Garbage.Settle();
         });
         Receive<Look>(_ =>
         {
-            if (!_isAtWork && _garbage.IsDue(Now))
+            if (!_isAtWork && Garbage.IsDue(Now))
                 Begin();
         });
         Receive<CollectGarbage>(Add);
         Receive<GetStorageUse>(message =>
         {
-            var blocks = _garbage.Totals();
+            var blocks = Garbage.Totals();
             _ = _shards.AskAsync(new GetDiskSpace()).PipeTo(Sender, success: answer => answer is DiskSpace disk
                 ? new StorageUse(blocks, disk.Blobs, disk.BlobBytes, disk.Free, disk.Total)
                 : ShardClient.FailureOf(answer));
@@ -68,14 +70,16 @@ sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
 
     static Instant Now => Clock.Now(Context.System);
 
+    FileGarbage Garbage => _atoms.Now;
+
     public static Props Props(FilesSettings settings, IActorRef multipart)
         => NodeProps.Of(() => new GarbageCollector(settings, multipart));
 
     public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
     {
-        ["suspects"] = _garbage.SuspectCount,
+        ["suspects"] = Garbage.SuspectCount,
         ["at work"] = _isAtWork,
-        ["blocks"] = _garbage.Totals(),
+        ["blocks"] = Garbage.Totals(),
     };
 
     protected override void PreStart()
@@ -123,7 +127,7 @@ sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
             return;
         }
         var isDryRun = _asker?.IsDryRun == true;
-        var due = _garbage.Take(Now, open, isDryRun ? int.MaxValue : AtomsMax, atOnce: _asker is not null);
+        var due = Garbage.Take(Now, open, isDryRun ? int.MaxValue : AtomsMax, atOnce: _asker is not null);
         if (due.Count == 0 || isDryRun)
             End(new RoundEnded(due, null));
         else
@@ -144,7 +148,7 @@ sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
             if (!isFull)
             {
                 _askers.Dequeue();
-                asker.Sender.Tell((object?)round.Failed ?? asker.Answer(_garbage.Totals()));
+                asker.Sender.Tell((object?)round.Failed ?? asker.Answer(Garbage.Totals()));
             }
         }
         if (_askers.Count > 0 || isFull)

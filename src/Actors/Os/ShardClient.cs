@@ -1,7 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Os;
@@ -9,7 +8,7 @@ namespace QuilActors.Actors.Os;
 /// <summary>Asks of /user/shards, each with a deadline; failures are values.</summary>
 sealed class ShardClient(IActorRef shards, ShardPlacement placement)
 {
-    static readonly OsSchema Rules = new();
+    readonly ShardRoutes _routes = new(placement);
 
     public async Task<object> AskAsync(object question)
     {
@@ -23,24 +22,18 @@ sealed class ShardClient(IActorRef shards, ShardPlacement placement)
         }
     }
 
-    public ShardPlacement Placement => placement;
+    public ShardPlacement Placement => _routes.Placement;
 
-    public uint ShardOf(Bytes32 address) => placement.ShardOf(address);
+    public uint ShardOf(Bytes32 address) => Placement.ShardOf(address);
 
     /// <summary>Writes ops to their shards, those of one shard in one batch, and waits for all. The blobs that they
     /// name must be stored. Null when all are journalled by a majority.</summary>
     public async Task<FilesFailed?> WriteAsync(IEnumerable<OpBody> ops)
-    {
-        var writes = ops.GroupBy(op => ShardOf(op.Key.Id.Data)).OrderBy(group => group.Key)
-            .Select(group => AskAsync(new WriteOps(group.Key, [.. group], [.. group.OfType<AddAtom>()
-                .Select(static add => Rules.BlobOf(add.Content)).OfType<BlobRef>()]))).ToList();
-        foreach (var answer in await Task.WhenAll(writes))
-        {
-            if (answer is not Written)
-                return FailureOf(answer);
-        }
-        return null;
-    }
+        => await _routes.WriteAsync(ops, AskAsync) is { } failure ? FailureOf(failure) : null;
+
+    /// <inheritdoc cref="ShardRoutes.WriteInOrderAsync"/>
+    public async Task<FilesFailed?> WriteInOrderAsync(IReadOnlyList<OpBody> ops)
+        => await _routes.WriteInOrderAsync(ops, AskAsync) is { } failure ? FailureOf(failure) : null;
 
     public static FilesFailed FailureOf(object answer)
         => answer is ShardFailed failed

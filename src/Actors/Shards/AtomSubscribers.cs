@@ -4,7 +4,7 @@ namespace QuilActors.Actors.Shards;
 
 /// <summary>Who wants to hear of atoms from all shards, and which shards have yet to tell them what they hold.
 /// </summary>
-sealed class AtomSubscribers(ShardHost[] shards)
+sealed class AtomSubscribers(ShardGeneration shards)
 {
     readonly List<SubscribeAtoms> _subscribers = [];
     readonly HashSet<(uint Shard, IActorRef Subscriber)> _untold = [];
@@ -12,11 +12,13 @@ sealed class AtomSubscribers(ShardHost[] shards)
     /// <summary>Every subscriber knows what every shard holds.</summary>
     public bool AreTold => _untold.Count == 0;
 
+    public IReadOnlyList<SubscribeAtoms> All => _subscribers;
+
     public void Add(SubscribeAtoms subscriber)
     {
         _subscribers.Remove(subscriber);
         _subscribers.Add(subscriber);
-        for (var shard = 0u; shard < shards.Length; shard++)
+        foreach (var shard in shards.Placement.Numbers)
             Ask(shard, subscriber);
     }
 

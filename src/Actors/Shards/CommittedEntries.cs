@@ -1,5 +1,4 @@
 using QuilActors.Actors.Chain;
-using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Wire;
 
@@ -9,13 +8,13 @@ namespace QuilActors.Actors.Shards;
 sealed class CommittedEntries
 {
     readonly SortedDictionary<Bytes32, uint> _numbers = [];
-    readonly ShardHost[] _shards;
+    readonly ShardGeneration _shards;
 
-    public CommittedEntries(ShardPlacement placement, ShardHost[] shards)
+    public CommittedEntries(ShardGeneration shards)
     {
         _shards = shards;
-        for (var i = 0u; i < shards.Length; i++)
-            _numbers.Add(placement.ShardAddress(i), i);
+        foreach (var shard in shards.Placement.Numbers)
+            _numbers.Add(shards.Placement.ShardAddress(shard), shard);
     }
 
     /// <summary>False until all were told once, and after a shard came back without them.</summary>
@@ -28,8 +27,7 @@ sealed class CommittedEntries
     public void Replace(IEnumerable<ShardEntryCommitted> entries)
     {
         AreTold = true;
-        foreach (var shard in _shards)
-            shard.Tell(new EntryCommitted(null, 0));
+        _shards.Tell(new EntryCommitted(null, 0));
         foreach (var entry in entries)
             Add(entry);
     }

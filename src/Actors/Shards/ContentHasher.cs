@@ -35,7 +35,7 @@ sealed class ContentHasher : ReceiveActor
 
     public ContentHasher(ShardSettings settings, uint shard, IActorRef blobs)
     {
-        _note = $"{settings.App}-{shard}";
+        _note = NoteOf(settings, shard);
         (_store, _fresh, _blobs) = (settings.Blobs, settings.Fresh, blobs);
         ReceiveAsync<HashContent>(async message =>
         {
@@ -46,6 +46,15 @@ sealed class ContentHasher : ReceiveActor
 
     public static Props Props(ShardSettings settings, uint shard, IActorRef blobs)
         => NodeProps.Of(() => new ContentHasher(settings, shard, blobs));
+
+    /// <summary>Empties the note of a shard that is no more.</summary>
+    public static async Task ForgetAsync(ShardSettings settings, uint shard)
+    {
+        if (await settings.Blobs.NoteAsync(NoteOf(settings, shard)) is { Length: > 0 })
+            await settings.Blobs.KeepNoteAsync(NoteOf(settings, shard), ReadOnlyMemory<byte>.Empty);
+    }
+
+    static string NoteOf(ShardSettings settings, uint shard) => $"{settings.App}-{shard}";
 
     // Whoever waits for the hashes is always answered.
     async Task<ContentHashed> TryHashAsync(HashContent message)

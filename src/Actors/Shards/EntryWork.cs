@@ -23,7 +23,7 @@ sealed class EntryWork(
     /// </summary>
     public bool IsAgreed => _members.All(member => member == settings.Signer.PublicKey || _agreeing.Contains(member));
 
-    public EntryDesk Desk { get; } = new(replica.Shard, settings.Signer.PublicKey);
+    public EntryDesk Desk { get; } = new(replica.Shard, settings.Signer.PublicKey, isHeir: settings.Generation > 0);
 
     public void SetMembers(IReadOnlyList<Bytes32> members)
     {
@@ -31,10 +31,11 @@ sealed class EntryWork(
         Desk.SetMembers(members);
     }
 
-    public void OnHead(ulong frame)
+    public void OnHead(ulong frame, bool isClosing)
     {
         var own = replica.Versions;
-        if (!Desk.OnHead(frame, own, _trees.BlobCount + replica.State.Atoms.StatementCount) || settings.Chain is null)
+        if (!Desk.OnHead(frame, own, _trees.BlobCount + replica.State.Atoms.StatementCount, isClosing)
+            || settings.Chain is null)
             return;
         Desk.OnSeen(own, frame);
         WithTree(own, tree =>

@@ -13,28 +13,42 @@ sealed record GetAtomMap(uint Shard);
 /// <summary>Asks /user/shards for queries and updates.</summary>
 public sealed class RegionAtoms(IActorRef region, ShardPlacement placement) : IShardAtoms
 {
-    public Task SyncAsync() => AskAsync<ShardsSynced>(new SyncShards());
+    readonly ShardRoutes _routes = new(placement);
 
-    public async Task<GraphView> ViewAsync() => new(placement, await Task.WhenAll(Enumerable
-        .Range(0, (int)placement.ShardCount).Select(shard => AskAsync<AtomMap>(new GetAtomMap((uint)shard)))));
+    public async Task SyncAsync() => Require<ShardsSynced>(await AskAsync(new SyncShards()));
 
-    public Task WriteAsync(IReadOnlyList<OpBody> ops) => Task.WhenAll(ops
-        .GroupBy(op => placement.ShardOf(op.Key.Id.Data))
-        .Select(shard => AskAsync<Written>(new WriteOps(shard.Key, [.. shard], []))));
+    public async Task<GraphView> ViewAsync()
+    {
+        while (true)
+        {
+            var shards = _routes.Placement;
+            var answers = await Task.WhenAll(shards.Numbers.Select(shard => AskAsync(new GetAtomMap(shard))));
+            if (!Array.Exists(answers, _routes.Learn))
+                return new GraphView(shards, [.. answers.Select(Require<AtomMap>)]);
+        }
+    }
+
+    public async Task WriteAsync(IReadOnlyList<OpBody> ops)
+    {
+        if (await _routes.WriteAsync(ops, AskAsync) is { } failure)
+            Require<Written>(failure);
+    }
 
     static GraphException Away(string why) => new(GraphFault.Unavailable, why, "try again; see `quil status`");
 
-    async Task<T> AskAsync<T>(object question)
+    static T Require<T>(object answer) => answer switch
+    {
+        T wanted => wanted,
+        ShardFailed { Fault: ShardFault.DiskFull } full
+            => throw new GraphException(GraphFault.DiskFull, full.Reason, "free space on the node's disk"),
+        _ => throw Away((answer as ShardFailed)?.Reason ?? "the shards are restarting"),
+    };
+
+    async Task<object> AskAsync(object question)
     {
         try
         {
-            return await region.Ask<object>(question, Deadlines.Shards) switch
-            {
-                T answer => answer,
-                ShardFailed { Fault: ShardFault.DiskFull } full
-                    => throw new GraphException(GraphFault.DiskFull, full.Reason, "free space on the node's disk"),
-                var other => throw Away((other as ShardFailed)?.Reason ?? "the shards are restarting"),
-            };
+            return await region.Ask<object>(question, Deadlines.Shards);
         }
         catch (AskTimeoutException)
         {

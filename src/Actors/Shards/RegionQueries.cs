@@ -1,6 +1,5 @@
 using Akka.Actor;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Shards;
 
@@ -9,12 +8,13 @@ static class RegionQueries
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
-    /// <param name="app">Whose shards they are.</param>
+    /// <param name="placement">Which they are.</param>
     /// <param name="shards">By number; null for one that does not run here.</param>
-    public static async Task<ShardList> InfosAsync(Bytes32 app, IReadOnlyList<IActorRef?> shards)
+    public static async Task<ShardList> InfosAsync(ShardPlacement placement, IReadOnlyList<IActorRef?> shards)
         => new(await Task.WhenAll(shards.Select((shard, number)
             => shard?.Ask<ShardInfo>(new GetShardInfo(), Patience)
-                ?? Task.FromResult(ShardViews.NotHere(new ShardName(app, (uint)number))))));
+                ?? Task.FromResult(
+                    ShardViews.NotHere(new ShardName(placement.App, placement.First + (uint)number))))));
 
     /// <summary>Of all shards' answers about a blob the largest counts.</summary>
     /// <param name="shards">By number; null for one that does not run here.</param>

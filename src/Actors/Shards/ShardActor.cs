@@ -37,6 +37,8 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     Instant? _wake;
     bool _isCommitting;
     bool _isLeaving;
+    bool _isClosed;
+    (PastGatherer Gatherer, uint Next)? _base;
     IReadOnlyList<Bytes32> _members = [];
 
     ShardActor(ShardSettings settings, uint shard, Lease lease, IActorRef blobs)
@@ -65,6 +67,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         Appending();
         CatchingUp();
         Entries();
+        Inheriting();
         Queries();
     }
 
@@ -77,7 +80,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     protected override long Epoch => _lease.Epoch;
 
     public static Props Props(ShardSettings settings, uint shard, Lease lease, IActorRef blobs)
-        => NodeProps.Of(() => new ShardActor(settings, shard, lease, blobs));
+        => NodeProps.Of(() => new ShardActor(settings.For(shard), shard, lease, blobs));
 
     public IReadOnlyDictionary<string, object?> Inspect()
         => ShardViews.StateOf(_replica, _entries.Desk, _plan, _members, Own, _askers.Writers, _askers.Readers);
@@ -142,6 +145,8 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     void Commit()
     {
         _isCommitting = false;
+        if (_isClosed)
+            _writes.Refuse(new ShardFailed(ShardFault.Busy, "the shard was split or merged"));
         if (_writes.TryTake(Now) is not { } next)
         {
             Pump();
@@ -272,9 +277,9 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     void Take(IReadOnlyList<Batch> batches, Action<BatchStanding> then)
     {
         var next = BatchPage.SelectNext(_replica, batches, out var standing);
-        if (next.Count == 0)
+        if (next.Count == 0 || _isClosed)
         {
-            then(standing);
+            then(next.Count == 0 ? standing : BatchStanding.Gap);
             Pump();
             return;
         }
@@ -362,6 +367,11 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             Pump();
             return;
         }
+        BeginWith(past, gathered, _plan.OnPulled);
+    }
+
+    void BeginWith(ShardPast past, PastGatherer gathered, Action then)
+    {
         var before = _replica.State.Atoms;
         PersistPast(past, gathered, () =>
         {
@@ -373,7 +383,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             _links.OnJournalled(_replica.Versions[Own]);
             foreach (var member in _members)
                 _links.OnHolds(member, _plan.VersionsOf(member)[Own]);
-            _plan.OnPulled();
+            then();
             _plan.OnOwn(_replica.Versions);
             Pump();
         });
@@ -445,13 +455,15 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         {
             _holds.OnHead(message.Frame);
             TellReleased();
-            _entries.OnHead(message.Frame);
+            _entries.OnHead(message.Frame, message.IsClosing);
             _teller.OnFrame();
             LetGo(message.Frame);
         });
         Command<EntryCommitted>(message =>
         {
-            _holds.OnCommitted(message.Cut);
+            // New shards begin with the blobs of a last entry, which may be an earlier one in another branch.
+            if (message.Entry is not { Entry.IsLast: true })
+                _holds.OnCommitted(message.Cut);
             _past.OnCommitted(message.Entry, message.Frame);
             _entries.OnCommitted(message);
         });
@@ -489,6 +501,54 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             if (reached) _entries.Sign(from, propose, reply => Answer(replyTo, reply));
             else Answer(replyTo, new EntryBehind(_replica.Versions));
         });
+    }
+
+    // Split and merge: as one of the old shards, and as one of the new ones.
+    void Inheriting()
+    {
+        Command<GetStanding>(_
+            => Sender.Tell(new ShardStanding(_replica.Versions, _replica.Past, _writes.Count + _askers.Writers)));
+        Command<CloseShards>(_ => _isClosed = true);
+        Command<TakeBase>(OnBase);
+        Command<BaseGathered>(message =>
+        {
+            var (taken, gatherer, replyTo) = message;
+            _base = taken.IsLast ? null : (gatherer, taken.Number + 1);
+            if (taken.IsLast && _replica.Past.IsEmpty)
+                BeginWith(taken.Page with { Ops = OpSequence.Of([]) }, gatherer, () => replyTo.Tell(new Inherited()));
+            else
+                replyTo.Tell(new Inherited());
+        });
+        Command<CarryOps>(message =>
+        {
+            if (_replica.Carry(message.Page.Ops, _settings.Signer) is not { } batch)
+            {
+                Sender.Tell(new Inherited());
+                return;
+            }
+            Persist(batch, _ =>
+            {
+                Applied(batch);
+                Sender.Tell(new Inherited());
+                Pump();
+            });
+        });
+    }
+
+    void OnBase(TakeBase taken)
+    {
+        if (taken.Number > 0 && taken.Number != _base?.Next)
+        {
+            Sender.Tell(new ShardFailed(ShardFault.Busy, "it has begun anew"));
+            return;
+        }
+        var (gatherer, replyTo) = (taken.Number == 0 ? Gatherer(taken.Page.Versions) : _base!.Value.Gatherer, Sender);
+        _base = null;
+        _ = gatherer.RunAsync(() =>
+        {
+            gatherer.Add(taken.Page);
+            return new BaseGathered(taken, gatherer, replyTo);
+        }).PipeTo(Self);
     }
 
     void Queries()

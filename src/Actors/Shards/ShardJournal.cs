@@ -35,6 +35,10 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
     ShelfList? _found;
     PastGatherer? _parts;
     (long Number, Bytes32 Hash)? _newest;
+
+    /// <summary>What was here when a past came. Its events are among those that a snapshot takes the place of.
+    /// </summary>
+    VersionVector _beforePast = VersionVector.Empty;
     long _covered;
     long? _first;
     long _stale;
@@ -111,7 +115,7 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
         : null;
 
     /// <inheritdoc />
-    public object TakeSnapshot() => _covered == 0
+    public object TakeSnapshot() => _covered == 0 || !Replica.Past.Covers(_beforePast)
         ? throw new NotSupportedException("no event of the shard is past yet: some member may still ask for it")
         : Replica.PastAtoms > 4 * AtomsMax
             ? throw new NotSupportedException("the shard has too many atoms for a snapshot, and keeps its events")
@@ -203,7 +207,7 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
         var isDue = _shelves is { IsUsed: true }
             ? _stale + 2L * _savedAtoms >= StaleMin + 4L * atoms
             : _stale + fewer >= StaleMin + atoms / 2;
-        if (_isSaving || !isNew || atoms > AtomsMax || !isDue)
+        if (_isSaving || !isNew || atoms > AtomsMax || !isDue || !Replica.Past.Covers(_beforePast))
             return;
         _isSaving = true;
         SaveSnapshot(TakeSnapshot());
@@ -230,6 +234,7 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
     {
         Replica.Begin(past, gathered.Atoms);
         _events.Clear();
+        _beforePast = Replica.Versions;
         (_covered, _newest, _parts) = (LastSequenceNr, (LastSequenceNr, past.EndsHash), null);
         _stale += gathered.Atoms.Count;
         Loosened(gathered.Bytes);

@@ -29,6 +29,15 @@ static class ShardLog
     public static void ContentIncomplete(IActorContext context, ShardName shard, string reason)
         => context.GetLogger().Warning("shard {0}: its content cannot be hashed: {1}", shard.Number, reason);
 
+    public static void HandoverBegins(IActorContext context, ShardPlacement from, ShardPlacement to)
+        => context.GetLogger().Info("{0} shards are filled from the {1} that serve", to.ShardCount, from.ShardCount);
+
+    public static void HandoverWaits(IActorContext context, string reason)
+        => context.GetLogger().Info("the split or merge of the shards waits: {0}", reason);
+
+    public static void HandedOver(IActorContext context, ShardPlacement to)
+        => context.GetLogger().Info("shards {0} to {1} serve now", to.First, to.First + to.ShardCount - 1);
+
     public static void NotSwept(IActorContext context, string reason)
         => context.GetLogger().Warning("blobs that nothing needs stay on the disk for now: {0}", reason);
 }

@@ -35,10 +35,14 @@ enum ShardFault
 sealed record ShardFailed(ShardFault Fault, string Reason);
 
 /// <summary>To /user/shards: stamp, sign, journal and replicate these ops. Their blobs must be stored. Answer:
-/// <see cref="Written"/> after a majority has journalled them, or <see cref="ShardFailed"/>.</summary>
+/// <see cref="Written"/> after a majority has journalled them, <see cref="ShardFailed"/> or <see cref="ShardsAre"/>.
+/// </summary>
 sealed record WriteOps(uint Shard, IReadOnlyList<OpBody> Ops, IReadOnlyList<BlobRef> Blobs);
 
 sealed record Written(uint Shard, ulong Sequence);
+
+/// <summary>The shard that was asked for was split or merged, and nothing was done: ask one of these.</summary>
+sealed record ShardsAre(ShardPlacement Placement);
 
 /// <summary>To /user/shards: hear from a majority and catch up with it. Answer: <see cref="ShardsSynced"/> or
 /// <see cref="ShardFailed"/>. What a majority had journalled before the question is then here.</summary>
@@ -101,7 +105,8 @@ sealed record WatchAgain(uint Shard);
 sealed record AtomVisibility(AtomKey Key, bool Visible, uint Watcher);
 
 /// <summary>The chain's head is this frame now.</summary>
-sealed record FrameReached(ulong Frame);
+/// <param name="IsClosing">It waits for the shard's last entry.</param>
+sealed record FrameReached(ulong Frame, bool IsClosing = false);
 
 /// <summary>The chain's newest entry of the shard; null when its branch has none.</summary>
 /// <param name="Entry">What the members signed.</param>

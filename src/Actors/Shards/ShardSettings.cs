@@ -45,6 +45,9 @@ public sealed record ShardSettings
     /// <summary>2^bits shards; a parameter of the genesis.</summary>
     public int ShardBits { get; init; } = 2;
 
+    /// <summary>Splits and merges since; see <see cref="For"/>.</summary>
+    public uint Generation { get; private init; }
+
     public Bytes32 App { get; init; } = Vocabulary.App;
 
     public ISchemaRules Rules { get; init; } = new OsSchema();
@@ -80,5 +83,10 @@ public sealed record ShardSettings
     /// <summary>The share of one shard.</summary>
     internal long LooseBytesMax => LooseBytes >> Math.Min(ShardBits, 6);
 
-    internal ShardPlacement Placement() => new(App, ShardBits);
+    internal ShardPlacement Placement() => new(App, ShardBits, Generation);
+
+    /// <summary>Those of the genesis, for a shard of any generation.</summary>
+    internal ShardSettings For(uint shard) => Placement().Around(shard) is { Generation: > 0 } later
+        ? this with { ShardBits = later.ShardBits, Generation = later.Generation }
+        : this;
 }

@@ -63,8 +63,12 @@ static class ShardViews
         if (replica.State.CurrentRecord(key) is not { } record)
             return [];
         var (author, sequence) = (record.Author, replica.SequenceOf(record));
+        // What a shard has inherited is in no batch of its author.
         if (sequence == 0)
-            return [ChainHashes.AddressOf(self)];
+        {
+            return [.. members.Where(member => member == self || (!replica.Past.IsEmpty
+                && plan.VersionsOf(member).Covers(replica.Past))).Select(ChainHashes.AddressOf)];
+        }
         return [.. members.Where(member => member == self
             || plan.VersionsOf(member)[author] >= sequence
             || (author == self && links.HeldBy(member) >= sequence)).Select(ChainHashes.AddressOf)];

@@ -43,7 +43,7 @@ static class ShardWords
     static readonly Type[] Questions =
     [
         typeof(WriteOps), typeof(RemoteRequest), typeof(ProveStorage), typeof(FindStandings), typeof(FindHolders),
-        typeof(GetShardInfo), typeof(GetAtoms),
+        typeof(GetShardInfo), typeof(GetAtoms), typeof(GetStanding), typeof(TakeBase), typeof(CarryOps),
         typeof(SendRequest), typeof(SubmitRequest), typeof(FindMissing), typeof(FetchBlobs), typeof(PushBlobs),
         typeof(MendBlob),
     ];
@@ -58,7 +58,7 @@ static class ShardWords
         typeof(SetMembers), typeof(PeerUp), typeof(PeerVersions), typeof(CatchUp), typeof(CaughtUp),
         typeof(FrameReached), typeof(EntryCommitted), typeof(WatchAtom), typeof(WatchAgain), typeof(AtomVisibility),
         typeof(ShardStatus), typeof(ShardRecovered), typeof(BlobsReleased), typeof(SweepSoon), typeof(AtomsSeen),
-        typeof(SeatEnded), typeof(LeaveShard),
+        typeof(SeatEnded), typeof(LeaveShard), typeof(CloseShards), typeof(ShardStanding), typeof(Inherited),
     ];
 
     static readonly RecordCodec[] Codecs = [.. All.Select(RecordCodec.Of)];

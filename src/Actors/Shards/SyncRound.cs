@@ -10,7 +10,9 @@ sealed record Asker(IActorRef Sender, WriteOps? Write, Instant Deadline);
 /// <summary>A member told what it holds of each shard.</summary>
 /// <param name="Round">The round that asked; 0 for none.</param>
 /// <param name="Shards">Null when it did not answer.</param>
-sealed record VersionsHeard(long Round, Bytes32 Member, IReadOnlyList<(uint Shard, VersionVector Versions)>? Shards);
+/// <param name="Generation">Of the shards that it was asked about.</param>
+sealed record VersionsHeard(
+    long Round, Bytes32 Member, IReadOnlyList<(uint Shard, VersionVector Versions)>? Shards, uint Generation = 0);
 
 /// <summary>One consistent read: hear from a majority what it holds, then catch up with it. A round answers all who
 /// asked before it began.</summary>

@@ -39,6 +39,13 @@ sealed class WriteGroup(ShardSettings settings, ShardReplica replica)
         _writes.Enqueue((write, sender, now));
     }
 
+    /// <summary>None of them will be made.</summary>
+    public void Refuse(ShardFailed why)
+    {
+        while (_writes.TryDequeue(out var next))
+            next.Sender.Tell(why);
+    }
+
     /// <summary>The next batch, of the first writes; null when there are none or they are refused.</summary>
     public (Batch Batch, IReadOnlyList<IActorRef> Senders)? TryTake(Instant now)
     {

@@ -8,6 +8,7 @@ static class ShardCommand
 {
     public static Command Build(CliContext context)
         => Verb.Group("shard", "Shards, and the members who hold them", Ls(context), Show(context), Move(context),
+            PlanVerbs.Plan(context), PlanVerbs.Split(context), PlanVerbs.Merge(context),
             MemberVerbs.Members(context), MemberVerbs.Join(context), MemberVerbs.Leave(context),
             MemberVerbs.Pause(context), MemberVerbs.Resume(context), MemberVerbs.Admit(context),
             MemberVerbs.Recover(context));

@@ -10,6 +10,7 @@ using QuilActors.Actors.Systems;
 using QuilActors.Gateways.Admin;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Machines;
 using QuilActors.Storage.Ports;
 using QuilActors.Storage.Postgres;
@@ -150,9 +151,9 @@ public sealed class MachineCluster : IAsyncDisposable
 
     /// <summary>Has the shards of the node that runs here run on all machines.</summary>
     /// <param name="leases">That the node takes itself.</param>
-    /// <param name="shards">How many it has.</param>
+    /// <param name="shards">Those of its genesis.</param>
     /// <param name="epoch">Of its own lease.</param>
-    internal SpreadPlacement Spread(IShardPlacement leases, int shards, long epoch)
+    internal SpreadPlacement Spread(IShardPlacement leases, ShardPlacement shards, long epoch)
         => new(new ToldLeases(leases, _self), View, shards, epoch, (machine, wanted, events) =>
         {
             var system = _system;

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using QuilActors.Actors.Machines;
 using QuilActors.Actors.Shards;
+using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Machines;
 using QuilActors.Storage.Ports;
 
@@ -29,7 +30,8 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
     readonly ClusterView _view;
     readonly Action<Machine, ShardWanted, LineEvents> _open;
     readonly long _epoch;
-    readonly Place?[] _places;
+    readonly ShardPlacement _first;
+    readonly Dictionary<int, Place> _places = [];
     readonly Dictionary<string, long> _avoided = [];
     readonly CancellationTokenSource _end = new();
     readonly Task _keeping;
@@ -37,13 +39,14 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
 
     /// <param name="own">The leases that this machine takes itself.</param>
     /// <param name="view">Who is there.</param>
-    /// <param name="shards">How many the node has.</param>
+    /// <param name="shards">Those of the genesis.</param>
     /// <param name="epoch">Of the node's lease.</param>
     /// <param name="open">Asks another machine.</param>
     public SpreadPlacement(
-        IShardPlacement own, ClusterView view, int shards, long epoch, Action<Machine, ShardWanted, LineEvents> open)
+        IShardPlacement own, ClusterView view, ShardPlacement shards, long epoch,
+        Action<Machine, ShardWanted, LineEvents> open)
     {
-        (_own, _view, _epoch, _open, _places) = (own, view, epoch, open, new Place?[shards]);
+        (_own, _view, _epoch, _open, _first) = (own, view, epoch, open, shards);
         // Who led before and did not say that it ends was killed, or does not know yet that it leads no more.
         var now = view.Now;
         foreach (var one in now.Machines.Where(one => one.Machine.Epoch > 0 && one.Machine.Address != now.Self))
@@ -86,7 +89,7 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
         if (lease is FarLease far)
         {
             lock (_gate)
-                _places[lease.Shard.Number] = null;
+                _places.Remove(lease.Shard.Number);
             far.Line.Tell(new CloseLine());
         }
         else
@@ -143,8 +146,11 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
         var state = _view.Now;
         lock (_gate)
         {
-            _places[shard] = null;
-            var chosen = isLate ? state.Self : Plan(Candidates(state))[shard];
+            _places.Remove(shard);
+            var shards = _first.Around((uint)shard);
+            var chosen = isLate ? state.Self : ShardSpread.Plan(
+                [.. PlacesOf(shards).Select(static one => one?.Machine)],
+                Candidates(state))[shards.IndexOf((uint)shard)];
             var place = _places[shard] = new Place(chosen, new CancellationTokenSource());
             return (state.Machines.FirstOrDefault(one => one.Machine.Address == chosen && chosen != state.Self)
                 ?.Machine, place);
@@ -160,8 +166,7 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
             .Where(address => address != state.Self && _avoided.GetValueOrDefault(address) <= now), state.Self];
     }
 
-    IReadOnlyList<string> Plan(IReadOnlyList<string> machines)
-        => ShardSpread.Plan([.. _places.Select(static place => place?.Machine)], machines);
+    Place?[] PlacesOf(ShardPlacement shards) => [.. shards.Numbers.Select(one => _places.GetValueOrDefault((int)one))];
 
     void Avoid(string machine)
     {
@@ -173,12 +178,7 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
     bool Leave(int shard, Place place)
     {
         lock (_gate)
-        {
-            if (!ReferenceEquals(_places[shard], place))
-                return false;
-            _places[shard] = null;
-            return true;
-        }
+            return ReferenceEquals(_places.GetValueOrDefault(shard), place) && _places.Remove(shard);
     }
 
     /// <summary>Moves shards when machines came, a few at a time.</summary>
@@ -200,11 +200,16 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
             var machines = Candidates(state);
             var isSettled = machines.SequenceEqual(_settled);
             _settled = machines;
-            if (!isSettled || !state.IsMember || Array.Exists(_places, static place => place is null))
+            if (!isSettled || !state.IsMember || _places.Count == 0)
                 return [];
-            return [.. Plan(machines).Zip(_places, static (to, place) => (to, place!))
-                .Where(static one => one.to != one.Item2.Machine).Select(static one => one.Item2)
-                .Take(1 + _places.Length / ShardsPerMove)];
+            // Nor while they are split or merged, when there are two generations.
+            var shards = _first.Around((uint)_places.Keys.First());
+            Place[] places = [.. PlacesOf(shards).OfType<Place>()];
+            if (places.Length != _places.Count || places.Length != shards.ShardCount)
+                return [];
+            return [.. ShardSpread.Plan([.. places.Select(static place => place.Machine)], machines).Zip(places)
+                .Where(static one => one.First != one.Second.Machine).Select(static one => one.Second)
+                .Take(1 + places.Length / ShardsPerMove)];
         }
     }
 

@@ -17,7 +17,7 @@ static class GraphSetup
 {
     public static GraphDatabase Open(
         string data, QuerySettings settings, Genesis genesis, IActorRef shards, ActorSystem system)
-        => new(Path.Combine(data, "index"), new RegionAtoms(shards, new ShardPlacement(genesis.App, genesis.ShardBits)),
+        => new(Path.Combine(data, "index"), new RegionAtoms(shards, genesis.Placement),
             new GraphSettings(LimitsOf(settings), settings.AtOnce), TimeProvider.System,
             line => system.Log.Warning("{0}", line))
         { Services = () => ReadTableAsync(system) };

@@ -41,6 +41,7 @@ namespace QuilActors.Protocols.Admin;
 [JsonSerializable(typeof(SnapshotView))]
 [JsonSerializable(typeof(ItemList<SnapshotView>), TypeInfoPropertyName = "Snapshots")]
 [JsonSerializable(typeof(ShardView))]
+[JsonSerializable(typeof(ShardPlanView))]
 [JsonSerializable(typeof(ItemList<ShardView>), TypeInfoPropertyName = "Shards")]
 [JsonSerializable(typeof(ItemList<MachineView>), TypeInfoPropertyName = "Machines")]
 [JsonSerializable(typeof(MachineRequest))]

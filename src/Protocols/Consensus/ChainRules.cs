@@ -95,7 +95,7 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
             reject = FrameReject.BadMesh;
         if (reject != FrameReject.None)
             return reject;
-        var execution = Execution.Before(parent, header.MasterNumber, masters, Profile, Members);
+        var execution = Execution.Before(parent, header.MasterNumber, masters, genesis, Members);
         reject = CheckRoots(header, Contents(parent, body, execution.State));
         if (reject != FrameReject.None)
             return reject;
@@ -115,7 +115,7 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
         Invariant.Require(opening is not null, "only an Active member drafts a frame");
         var masterNumber = Math.Max(masters.Newest.Number, parent.Header.MasterNumber);
         var roots = Contents(
-            parent, body, Execution.Before(parent, masterNumber, masters, Profile, Members).State);
+            parent, body, Execution.Before(parent, masterNumber, masters, genesis, Members).State);
         return new Frame(
             new FrameHeader(
                 genesis.Filter, parent.Number + 1, parent.Selector, masterNumber,
@@ -145,7 +145,7 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
         return new CoinRules(state, head.Number, Profile.FeesAt(state)).CanPay(request)
             && (RequestKind)request.Kind switch
             {
-                RequestKind.ShardUpdate => state.Ring.IsActive(Bytes32.Zero, signer),
+                RequestKind.ShardUpdate or RequestKind.Reshard => state.Ring.IsActive(Bytes32.Zero, signer),
                 RequestKind.MintClaim => state.Scores.GetValueOrDefault(signer)?.Accrued > 0,
                 _ => true,
             };
@@ -158,6 +158,7 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
 
     bool HasBodyOfItsKind(Request request, FrameNode parent) => request.Kind == (byte)RequestKind.ShardUpdate
         ? request.Fee == 0 && request.BodyAs<ShardUpdate>() is not null
+        : request.Kind == (byte)RequestKind.Reshard ? request.Fee == 0 && request.BodyAs<Reshard>() is not null
         : IPcasRequest.Of(request) is not null
             || (CoinRules.Read(request) is { } asked && (asked is not Claim claim || Proves(claim.Proof, parent)));
 

@@ -8,13 +8,6 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>A shard's committed entry with what made it.</summary>
-/// <param name="Entry">The entry.</param>
-/// <param name="Cut">The batches it covers.</param>
-/// <param name="BaseFrame">The frame at which it was made.</param>
-/// <param name="Frame">The frame that included it.</param>
-public sealed record ShardCommit(ShardEntry Entry, IReadOnlyList<AuthorCut> Cut, ulong BaseFrame, ulong Frame);
-
 /// <summary>What a header describes: the state after all ancestors that are due for execution. Immutable and shared
 /// between frames, so any branch's state is there without undo logs.</summary>
 public sealed class ChainState
@@ -67,6 +60,9 @@ public sealed class ChainState
     /// <summary>Which identity follows which.</summary>
     public Successions Successions { get; private set; } = Successions.None;
 
+    /// <summary>Null while nobody has asked for other shards than those of the genesis.</summary>
+    public Resharding? Resharding { get; private set; }
+
     /// <summary>H_qa/state(ledgerRoot || <see cref="RestRoot"/>).</summary>
     public Bytes32 StateRoot => (_stateRoot ??= new(RootOf(Coins.Root, RestRoot))).Value;
 
@@ -74,13 +70,16 @@ public sealed class ChainState
     /// </summary>
     internal Bytes32 RestRoot => Successions.IsEmpty ? ShardsRoot : RootOf(ShardsRoot, Successions.Root);
 
-    Bytes32 ShardsRoot => MapRoot.Of(Shards.Select(pair => (pair.Key, pair.Value.Entry.ValueHash())));
+    /// <summary>The same holds for splits and merges.</summary>
+    Bytes32 ShardsRoot => Resharding is null ? EntriesRoot : RootOf(EntriesRoot, Resharding.Root);
+
+    Bytes32 EntriesRoot => MapRoot.Of(Shards.Select(pair => (pair.Key, pair.Value.Entry.ValueHash())));
 
     public Bytes32 ScoreRoot => (_scoreRoot ??= new(MapRoot.Of(
         Scores.Select(pair => (pair.Key, pair.Value.ValueHash()))))).Value;
 
-    /// <summary>W: bytes of all shard entries.</summary>
-    public ulong WorldStateBytes => Shards.Values.Aggregate(0UL, (sum, shard) => checked(sum + shard.Entry.Bytes));
+    /// <summary>W: bytes of all shard entries. What new shards have not committed yet is there all the same.</summary>
+    public ulong WorldStateBytes => Math.Max(BytesOf(Shards), Resharding is null ? 0 : BytesOf(Resharding.Closed));
 
     internal static ChainState First(ProverRing ring) => new(0,
         ImmutableSortedDictionary<Bytes32, ShardCommit>.Empty, ring,
@@ -96,6 +95,7 @@ public sealed class ChainState
             Final = Final,
             Moves = Moves,
             Successions = Successions,
+            Resharding = Resharding,
             _stateRoot = ReferenceEquals(shards, Shards) && ReferenceEquals(coins, Coins) ? _stateRoot : null,
             _scoreRoot = ReferenceEquals(scores, Scores) ? _scoreRoot : null,
         };
@@ -106,6 +106,13 @@ public sealed class ChainState
             return this;
         var next = Copy();
         (next.Successions, next._stateRoot) = (successions, null);
+        return next;
+    }
+
+    internal ChainState With(Resharding resharding)
+    {
+        var next = Copy();
+        (next.Resharding, next._stateRoot) = (resharding, null);
         return next;
     }
 
@@ -155,6 +162,9 @@ public sealed class ChainState
 
     /// <summary>Its roots are still those, as long as shards, coins and scores are.</summary>
     ChainState Copy() => (ChainState)MemberwiseClone();
+
+    static ulong BytesOf(ImmutableSortedDictionary<Bytes32, ShardCommit> shards)
+        => shards.Values.Aggregate(0UL, static (sum, shard) => checked(sum + shard.Entry.Bytes));
 
     internal static Bytes32 RootOf(Bytes32 left, Bytes32 right)
     {

@@ -13,15 +13,19 @@ sealed class Execution
     readonly List<ShardCommit> _committed = [];
     readonly List<ExecutedRequest> _executed = [];
     readonly IPulses _masters;
+    readonly Genesis _genesis;
     readonly ConsensusProfile _profile;
+
+    /// <summary>Of the frame whose state is made.</summary>
+    readonly ulong _number;
     ImmutableSortedDictionary<ulong, ReadOnlyMemory<byte>> _used =
         ImmutableSortedDictionary<ulong, ReadOnlyMemory<byte>>.Empty;
     ImmutableQueue<PendingFrame> _pending;
 
-    Execution(FrameNode parent, IPulses masters, ConsensusProfile profile)
+    Execution(FrameNode parent, IPulses masters, Genesis genesis)
     {
-        (_masters, _profile) = (masters, profile);
-        State = parent.StateBehind(profile);
+        (_masters, _genesis, _profile, _number) = (masters, genesis, genesis.Profile, parent.Number + 1);
+        State = parent.StateBehind(_profile);
         _pending = parent.Pending;
     }
 
@@ -43,20 +47,21 @@ sealed class Execution
     /// <summary>Executes what is due for a child of <paramref name="parent"/> that names pulse
     /// <paramref name="masterNumber"/>, which is known.</summary>
     public static Execution Before(
-        FrameNode parent, ulong masterNumber, IPulses masters, ConsensusProfile profile, MemberRules members)
+        FrameNode parent, ulong masterNumber, IPulses masters, Genesis genesis, MemberRules members)
     {
-        var run = new Execution(parent, masters, profile);
+        var run = new Execution(parent, masters, genesis);
         run.MasterOutputY = run.Use(masterNumber);
         while (!run._pending.IsEmpty)
         {
             var frame = run._pending.Peek();
-            var ordering = frame.MasterNumber + profile.OrderDelayPulses;
+            var ordering = frame.MasterNumber + genesis.Profile.OrderDelayPulses;
             if (ordering > masterNumber)
                 break;
             run.Execute(frame, run.Use(ordering));
             run._pending = run._pending.Dequeue();
         }
-        run.State = members.Settle(run.State, parent.Number + 1);
+        run.State = run.State.Resharding?.Settle(run.State, genesis.App, run._number) ?? run.State;
+        run.State = members.Settle(run.State, run._number);
         return run;
     }
 
@@ -85,9 +90,12 @@ sealed class Execution
                     result = coins.TryBurnFee(request, hash, out _)
                         ? Execute(asked, frame.Number) : RequestResult.FeeTooLow;
                 }
+                else if (request.Kind == (byte)RequestKind.Reshard)
+                    result = Reshard(request);
                 else if (request.Kind != (byte)RequestKind.ShardUpdate)
                     result = coins.Execute(request, hash);
-                else if (ShardUpdateRules.TryApply(request, frame.Number, shards, State.Ring, out var commit))
+                else if (ShardUpdateRules.TryApply(
+                    request, frame.Number, shards, State.Ring, State.Resharding?.Wanted is not null, out var commit))
                 {
                     shards = shards.SetItem(commit.Entry.ShardId, commit);
                     _committed.Add(commit);
@@ -100,6 +108,16 @@ sealed class Execution
             seen = seen.Remove(seen[0]);
         State = State.With(frame.Number, shards, State.Ring.Counted(frame.Number, frame.Accepted, frame.Missed),
             Scored(coins.Scores, frame.Reward), seen, coins.Coins).With(State.Successions.Aged(frame.Number));
+    }
+
+    RequestResult Reshard(Request request)
+    {
+        if (!State.Ring.IsActive(Bytes32.Zero, ChainHashes.AddressOf(request.PublicKey))
+            || (State.Resharding ?? Resharding.First(_genesis)).After(request.BodyAs<Reshard>()!, _number)
+                is not { } next)
+            return RequestResult.BadReshard;
+        State = State.With(next);
+        return RequestResult.Applied;
     }
 
     RequestResult Execute(IPcasRequest request, ulong frame)

@@ -49,6 +49,9 @@ public enum RequestResult
 
     /// <summary>A reveal or a veto has a signature that is not the old identity's.</summary>
     BadSignature,
+
+    /// <summary>Not by a member, not one step from the shards that there are, or another one is under way.</summary>
+    BadReshard,
 }
 
 /// <summary>What became of one request.</summary>

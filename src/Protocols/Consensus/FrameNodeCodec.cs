@@ -16,7 +16,6 @@ static class FrameNodeCodec
     const int MembersMax = ConsensusLimits.MembersMax * (ShardsMax + 1);
     const int MemberBytes = 3 * 32 + 3 * 8 + 1 + 8;
     const int ScoreBytes = 32 + 3 * 16 + 8;
-    const int ShardBytesMin = ShardEntry.BytesExact + 4 + 2 * 8;
 
     /// <summary>Requests live until they expire, so they are in this many frames at most.</summary>
     const int SeenMax = FrameLimits.RequestsMax * ((int)FrameLimits.ExpiryFramesMax + 1);
@@ -30,20 +29,22 @@ static class FrameNodeCodec
 
     /// <summary>Flags of a node. The first version had no coins, and the second none of what members say: each has a
     /// flag less.</summary>
-    const int IsChallenge = 1, HasCoins = 2, HasVotes = 4, HasSuccessions = 8;
+    const int IsChallenge = 1, HasCoins = 2, HasVotes = 4, HasSuccessions = 8, HasResharding = 16;
 
     public static void Write(CanonicalWriter writer, FrameNode node)
     {
         node.Frame.Write(writer);
         writer.U128(node.CumulativeWork);
         writer.U8((byte)(HasCoins | HasVotes | (node.IsChallenge ? IsChallenge : 0)
-            | (node.State.Successions.IsEmpty ? 0 : HasSuccessions)));
+            | (node.State.Successions.IsEmpty ? 0 : HasSuccessions)
+            | (node.State.Resharding is null ? 0 : HasResharding)));
         writer.Bytes(node.MasterOutputY.Span);
         WriteState(writer, node.State);
         WriteCoins(writer, node.State);
         WriteVotes(writer, node.State);
         if (!node.State.Successions.IsEmpty)
             node.State.Successions.Write(writer);
+        node.State.Resharding?.Write(writer);
         WriteMesh(writer, node.Mesh);
         writer.Count(node.Pending.Count());
         foreach (var frame in node.Pending)
@@ -65,6 +66,8 @@ static class FrameNodeCodec
             state = ReadVotes(ref reader, state);
         if ((flags & HasSuccessions) != 0)
             state = state.With(Successions.Read(ref reader));
+        if ((flags & HasResharding) != 0)
+            state = state.With(Resharding.Read(ref reader));
         var mesh = ReadMesh(ref reader);
         var pending = reader.List(PendingMax, PendingBytesMin, static (ref r) => ReadPending(ref r));
         var headers = ReadHeaders(ref reader);
@@ -84,14 +87,7 @@ static class FrameNodeCodec
     static void WriteState(CanonicalWriter writer, ChainState state)
     {
         writer.U64(state.ExecutedUpTo);
-        writer.Count(state.Shards.Count);
-        foreach (var shard in state.Shards.Values)
-        {
-            shard.Entry.Write(writer);
-            ShardUpdate.WriteCut(writer, shard.Cut);
-            writer.U64(shard.BaseFrame);
-            writer.U64(shard.Frame);
-        }
+        ShardCommit.WriteAll(writer, state.Shards);
         writer.Count(state.Ring.Members.Count());
         foreach (var member in state.Ring.Members)
         {
@@ -112,13 +108,7 @@ static class FrameNodeCodec
     static ChainState ReadState(ref CanonicalReader reader)
     {
         var executedUpTo = reader.U64();
-        var shards = ImmutableSortedDictionary.CreateBuilder<Bytes32, ShardCommit>();
-        for (var left = reader.Count(ShardsMax, ShardBytesMin); left > 0; left--)
-        {
-            var entry = ShardEntry.Read(ref reader);
-            shards[entry.ShardId] = new ShardCommit(
-                entry, ShardUpdate.ReadCut(ref reader), reader.U64(), reader.U64());
-        }
+        var shards = ShardCommit.ReadAll(ref reader);
         var members = reader.List(
             MembersMax, MemberBytes, static (ref r) => RingMember.Of(Member.Read(ref r)) with { MissRun = r.U64() });
         var ring = ProverRing.Of(members);
@@ -132,7 +122,7 @@ static class FrameNodeCodec
         for (var left = reader.Count(SeenMax, 8 + Bytes32.Length); left > 0; left--)
             seen.Add((reader.U64(), reader.B32()));
         return ChainState.First(ring).With(
-            executedUpTo, shards.ToImmutable(), ring, scores.ToImmutable(), seen.ToImmutable(), CoinRules.None);
+            executedUpTo, shards, ring, scores.ToImmutable(), seen.ToImmutable(), CoinRules.None);
     }
 
     static void WriteCoins(CanonicalWriter writer, ChainState state)

@@ -36,11 +36,10 @@ public sealed record Genesis(
     public Recovery? Recovery { get; init; }
 
     /// <summary>Addresses of the shards, by shard number.</summary>
-    public IReadOnlyList<Bytes32> ShardAddresses()
-    {
-        var placement = new ShardPlacement(App, ShardBits);
-        return [.. Enumerable.Range(0, (int)placement.ShardCount).Select(i => placement.ShardAddress((uint)i))];
-    }
+    public IReadOnlyList<Bytes32> ShardAddresses() => [.. Placement.Numbers.Select(Placement.ShardAddress)];
+
+    /// <summary>The shards that the network begins with.</summary>
+    public ShardPlacement Placement => new(App, ShardBits);
 
     /// <summary>First 16 hex digits of the filter, as in topic and actor names.</summary>
     public string ShortFilter => Filter.ToString()[..16];

@@ -142,6 +142,10 @@ public sealed class ProverRing
         return new ProverRing(next.ToImmutable());
     }
 
+    /// <summary>The members of the filter, and the same in these shards instead of those so far.</summary>
+    internal ProverRing In(IEnumerable<Bytes32> shards) => Of(All.Concat(shards.SelectMany(
+        shard => All.Select(member => RingMember.Of(member.Member with { Shard = shard })))));
+
     internal ProverRing Without(Bytes32 address) => new(_byShard.ToImmutableSortedDictionary(
         static pair => pair.Key, pair => pair.Value.RemoveAll(member => member.Address == address)));
 

@@ -11,16 +11,17 @@ static class ShardUpdateRules
 {
     /// <summary>False for anything that is not a well-made update of a known shard, signed by two thirds of its Active
     /// provers, that covers more than the entry before it.</summary>
+    /// <param name="isClosing">Other shards are wanted: each takes its last entry, and no other.</param>
     public static bool TryApply(
         Request request, ulong frame, ImmutableSortedDictionary<Bytes32, ShardCommit> shards, ProverRing ring,
-        out ShardCommit commit)
+        bool isClosing, out ShardCommit commit)
     {
         commit = null!;
         if (!Canonical.TryRead<ShardUpdate>(request.Body.Span, out var update))
             return false;
         var entry = update.Entry;
-        if (!ring.Knows(entry.ShardId) || !IsConsistent(entry) || update.BaseFrame >= frame
-            || frame - update.BaseFrame > ConsensusLimits.ShardUpdateAgeFrames)
+        if (!ring.Knows(entry.ShardId) || !IsConsistent(entry) || entry.IsLast != isClosing
+            || update.BaseFrame >= frame || frame - update.BaseFrame > ConsensusLimits.ShardUpdateAgeFrames)
             return false;
         if (shards.TryGetValue(entry.ShardId, out var before) && !IsNewer(update, before))
             return false;
@@ -33,13 +34,16 @@ static class ShardUpdateRules
     /// <summary>Chunks are of 1,024 bytes, the last of each blob shorter; the index has no segments.</summary>
     static bool IsConsistent(ShardEntry entry)
         => entry.Bytes <= (ulong)entry.LeafCount * FrameLimits.ChunkBytesMax && entry.Bytes >= entry.LeafCount
-            && entry.LeafCount == 0 == entry.ChunkRoot.IsZero && entry.IndexRoot.IsZero && entry.Segments == 0;
+            && entry.LeafCount == 0 == entry.ChunkRoot.IsZero && entry.IndexRoot.IsZero
+            && entry.Segments is 0 or ShardEntry.Last;
 
     /// <summary>Covers all batches that the entry before covers, and one more; or the same with another chunk root, as
-    /// when all began to make it in a new form.</summary>
+    /// when all began to make it in a new form. A last entry need not cover more.</summary>
     static bool IsNewer(ShardUpdate update, ShardCommit before)
     {
-        if (update.Cut.SequenceEqual(before.Cut))
+        if (before.Entry.IsLast)
+            return false;
+        if (update.Cut.SequenceEqual(before.Cut) && !update.Entry.IsLast)
             return update.Entry.ChunkRoot != before.Entry.ChunkRoot && update.BaseFrame > before.BaseFrame;
         var cut = update.Cut.ToDictionary(item => item.Author, item => item.Sequence);
         return before.Cut.All(item => cut.TryGetValue(item.Author, out var sequence) && sequence >= item.Sequence);

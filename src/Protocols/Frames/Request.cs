@@ -16,6 +16,7 @@ public enum RequestKind : byte
     PcasCommit = 7,
     PcasReveal = 8,
     PcasVeto = 9,
+    Reshard = 10,
 }
 
 /// <summary>The body of a <see cref="Request"/> of its <see cref="Kind"/>.</summary>

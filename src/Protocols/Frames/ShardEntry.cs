@@ -9,12 +9,18 @@ namespace QuilActors.Protocols.Frames;
 /// <param name="LeafCount">Number of chunks.</param>
 /// <param name="Bytes">Bytes in the chunks.</param>
 /// <param name="IndexRoot">Zero while there is no index.</param>
-/// <param name="Segments">Segments of the index.</param>
+/// <param name="Segments">Segments of the index, or <see cref="Last"/>.</param>
 public sealed record ShardEntry(
     Bytes32 ShardId, Bytes32 ContentRoot, Bytes32 ChunkRoot, uint LeafCount, ulong Bytes, Bytes32 IndexRoot,
     uint Segments) : ICanonical<ShardEntry>
 {
     internal const int BytesExact = 32 * 4 + 4 + 8 + 4;
+
+    /// <summary>In the place of the segments: the shard is split or merged, and takes no entry behind this one.
+    /// </summary>
+    public const uint Last = uint.MaxValue;
+
+    public bool IsLast => Segments == Last;
 
     /// <summary>H_qa/state(C(entry)), its value in the shards trie.</summary>
     public Bytes32 ValueHash() => ChainHashes.State.Of(Canonical.ToArray(this));

@@ -8,17 +8,20 @@ namespace QuilActors.Protocols.Hypergraph;
 /// cannot fork unseen. Canonical form: version u8=2, app 32, shard u32, author 32, sequence u64, previous 32, list of
 /// ops (number u8, fields, hlc u64), list of blobs (hash 32, size u32) ascending, sig 64 over
 /// H("QA/hg/batch/v1" || all before sig). In version 1, which is read and not written, each op has a u32 length and is
-/// signed itself.</summary>
+/// signed itself. Version 3 carries ops of an older shard, whoever wrote them: each has its author before it.</summary>
 public sealed class Batch
 {
     const byte Version = 2;
     const byte SignedOpsVersion = 1;
+    const byte CarryVersion = 3;
     const int SignatureBytes = 64;
+
+    readonly byte _version;
 
     Batch(byte version, ShardName shard, Bytes32 author, ulong sequence, Bytes32 previous, Op[] ops, BlobRef[] blobs,
         byte[] signature, Bytes32 hash, int length)
     {
-        CoversOps = version != SignedOpsVersion;
+        _version = version;
         Shard = shard;
         Author = author;
         Sequence = sequence;
@@ -31,7 +34,10 @@ public sealed class Batch
     }
 
     /// <summary>Whether its signature stands for those of its ops.</summary>
-    public bool CoversOps { get; }
+    public bool CoversOps => _version != SignedOpsVersion;
+
+    /// <summary>Its ops were stamped for an older shard, by anybody.</summary>
+    public bool Carries => _version == CarryVersion;
 
     public ShardName Shard { get; }
 
@@ -69,15 +75,16 @@ public sealed class Batch
 
     public static Batch Sign(
         ShardName shard, ulong sequence, Bytes32 previous, IReadOnlyList<Op> ops, IEnumerable<BlobRef> blobs,
-        IOpSigner signer)
+        IOpSigner signer, bool carries = false)
     {
+        var version = carries ? CarryVersion : Version;
         BlobRef[] sorted = [.. blobs.Distinct().OrderBy(blob => blob.Hash)];
         Op[] all = [.. ops];
-        var unsigned = new Batch(Version, shard, signer.PublicKey, sequence, previous, all, sorted, [], default, 0);
+        var unsigned = new Batch(version, shard, signer.PublicKey, sequence, previous, all, sorted, [], default, 0);
         var output = new ArrayBufferWriter<byte>(1024);
         unsigned.WriteSigned(output);
         var hash = Hashes.Batch.Of(output.WrittenSpan);
-        return new Batch(Version, shard, signer.PublicKey, sequence, previous, all, sorted, signer.Sign(hash),
+        return new Batch(version, shard, signer.PublicKey, sequence, previous, all, sorted, signer.Sign(hash),
             hash, output.WrittenCount + SignatureBytes);
     }
 
@@ -90,13 +97,15 @@ public sealed class Batch
             return false;
         var reader = new CanonicalReader(bytes);
         var version = reader.U8();
-        if (version is not (Version or SignedOpsVersion))
+        if (version is not (Version or SignedOpsVersion or CarryVersion))
             return false;
         var shard = new ShardName(reader.B32(), reader.U32());
         var author = reader.B32();
         var sequence = reader.U64();
         var previous = reader.B32();
-        var ops = version == Version ? ReadOps(ref reader, author) : ReadSignedOps(ref reader, ref refusal);
+        var ops = version == SignedOpsVersion
+            ? ReadSignedOps(ref reader, ref refusal)
+            : ReadOps(ref reader, version == Version ? author : null);
         var blobs = ReadBlobs(ref reader);
         var signature = reader.Raw(SignatureBytes).ToArray();
         if (ops is null || !reader.Complete || sequence == 0 || previous.IsZero != (sequence == 1))
@@ -110,7 +119,7 @@ public sealed class Batch
     void WriteSigned(ArrayBufferWriter<byte> output)
     {
         var writer = new CanonicalWriter(output);
-        writer.U8(CoversOps ? Version : SignedOpsVersion);
+        writer.U8(_version);
         writer.B32(Shard.App);
         writer.U32(Shard.Number);
         writer.B32(Author);
@@ -119,6 +128,7 @@ public sealed class Batch
         writer.Count(Ops.Count);
         foreach (var op in Ops)
         {
+            if (Carries) writer.B32(op.Author);
             if (CoversOps) op.WriteCovered(ref writer);
             else writer.Bytes(op.ToArray());
         }
@@ -130,11 +140,11 @@ public sealed class Batch
         }
     }
 
-    static Op[] ReadOps(ref CanonicalReader reader, Bytes32 author)
+    static Op[] ReadOps(ref CanonicalReader reader, Bytes32? author)
     {
         var ops = new Op[reader.Count(HypergraphLimits.OpsPerBatchMax, Op.CoveredBytesMin)];
         for (var i = 0; i < ops.Length && !reader.Failed; i++)
-            ops[i] = Op.ReadCovered(ref reader, author);
+            ops[i] = Op.ReadCovered(ref reader, author ?? reader.B32());
         return ops;
     }
 

@@ -3,38 +3,69 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>Which shard an address belongs to: the first d bits of H("QA/hg/shard/v1" || app || data).</summary>
-public sealed class ShardPlacement
+/// <summary>Which shard an address belongs to: the first d bits of H("QA/hg/shard/v1" || app || data). The shards of
+/// the genesis have these bits as their numbers. Each split or merge makes a new generation, whose numbers are 10,000 x
+/// generation + 1,000 x d + these bits: a number is never used twice, and says all about its shard.</summary>
+public sealed record ShardPlacement
 {
     public const int ShardBitsMax = 16;
 
-    readonly byte[] _app;
+    /// <summary>Of a generation that is not the first.</summary>
+    public const int LaterBitsMax = 8;
+
+    /// <summary>Numbers of shards fit into 31 bits.</summary>
+    public const uint GenerationMax = 200_000;
+
+    const uint PerGeneration = 10_000, PerBit = 1_000;
 
     /// <param name="app">Application address.</param>
     /// <param name="shardBits">0 to 16; 2^bits shards.</param>
-    public ShardPlacement(Bytes32 app, int shardBits)
+    /// <param name="generation">Splits and merges so far.</param>
+    public ShardPlacement(Bytes32 app, int shardBits, uint generation = 0)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(shardBits);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(shardBits, ShardBitsMax);
-        App = app;
-        ShardBits = shardBits;
-        _app = app.ToArray();
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(shardBits, generation == 0 ? ShardBitsMax : LaterBitsMax);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(generation, GenerationMax);
+        (App, ShardBits, Generation) = (app, shardBits, generation);
     }
 
     public Bytes32 App { get; }
 
     public int ShardBits { get; }
 
+    public uint Generation { get; }
+
     public uint ShardCount => 1u << ShardBits;
+
+    /// <summary>The number of the first shard; the others follow it.</summary>
+    public uint First => Generation == 0 ? 0 : (Generation * PerGeneration) + ((uint)ShardBits * PerBit);
+
+    public IEnumerable<uint> Numbers => Enumerable.Range((int)First, (int)ShardCount).Select(static one => (uint)one);
+
+    public bool Has(uint shard) => shard - First < ShardCount;
+
+    /// <summary>From 0 on, of one that it <see cref="Has"/>.</summary>
+    public int IndexOf(uint shard) => (int)(shard - First);
+
+    /// <summary>The generation that has a shard: this one, or one that is not the first.</summary>
+    public ShardPlacement Around(uint shard)
+        => Has(shard) ? this : new(App, (int)(shard % PerGeneration / PerBit), shard / PerGeneration);
 
     public uint ShardOf(Bytes32 data)
     {
+        if (ShardBits == 0)
+            return First;
         Span<byte> address = stackalloc byte[64];
-        _app.CopyTo(address);
+        App.CopyTo(address);
         data.CopyTo(address[32..]);
-        Span<byte> hash = stackalloc byte[32];
-        Hashes.Shard.Of(address).CopyTo(hash);
-        return ShardBits == 0 ? 0 : BinaryPrimitives.ReadUInt32BigEndian(hash) >> (32 - ShardBits);
+        return First + (uint)(Hashes.Shard.Of(address).Prefix >> (64 - ShardBits));
+    }
+
+    /// <summary>The shards of this generation and of the next one, in groups that hold the same addresses.</summary>
+    public IEnumerable<(uint[] Parents, uint[] Heirs)> Families(ShardPlacement next)
+    {
+        var bits = Math.Min(ShardBits, next.ShardBits);
+        return Numbers.Chunk(1 << (ShardBits - bits)).Zip(next.Numbers.Chunk(1 << (next.ShardBits - bits)));
     }
 
     /// <summary>The 32-byte shard id of entries and proofs on the chain: H("QA/hg/shardid/v1" || app || shardId u32).

@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Hypergraph.Handover;
 using QuilActors.Protocols.Hypergraph.Shelves;
 using QuilActors.Protocols.Wire;
 
@@ -102,6 +103,16 @@ public sealed class ShardReplica
         var log = _logs.GetValueOrDefault(signer.PublicKey);
         Op[] ops = [.. bodies.Select(body => Op.Cover(body, Clock.Next(now), signer.PublicKey))];
         return Batch.Sign(Shard, (log?.End ?? 0) + 1, log?.EndHash ?? Bytes32.Zero, ops, blobs, signer);
+    }
+
+    /// <summary>The same with ops of an older shard as they were stamped, but for those that are known here.</summary>
+    /// <returns>Null when all are.</returns>
+    public Batch? Carry(IEnumerable<Op> ops, IOpSigner signer)
+    {
+        var log = _logs.GetValueOrDefault(signer.PublicKey);
+        Op[] news = [.. ops.Where(op => State.Find(op.Key) is not { } atom || atom.With(op) != atom)];
+        return news.Length == 0 ? null : Batch.Sign(Shard, (log?.End ?? 0) + 1, log?.EndHash ?? Bytes32.Zero, news,
+            news.Select(op => Heritage.BlobOf(op, _rules)).OfType<BlobRef>(), signer, carries: true);
     }
 
     /// <summary>Where a batch stands. Its own form must have passed <see cref="StaticChecks"/>.</summary>

@@ -24,14 +24,14 @@ public static class StaticChecks
     /// </summary>
     public static OpRefusal Check(Batch batch, ShardPlacement placement, ISchemaRules rules)
     {
-        if (batch.Shard.App != placement.App || batch.Shard.Number >= placement.ShardCount)
+        if (batch.Shard.App != placement.App || !placement.Has(batch.Shard.Number))
             return OpRefusal.WrongShard;
         if (batch.Ops.Count == 0)
             return OpRefusal.NotCanonical;
         var blobs = new HashSet<BlobRef>(batch.Blobs);
         foreach (var op in batch.Ops)
         {
-            if (op.Author != batch.Author)
+            if (op.Author != batch.Author && !(batch.Carries && placement.Generation > 0))
                 return OpRefusal.NotAuthorised;
             var refusal = batch.CoversOps
                 ? Check(op.Body, placement, batch.Shard.Number, rules)

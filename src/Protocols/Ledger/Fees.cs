@@ -11,7 +11,8 @@ public readonly record struct Fees(ulong EmissionDifficulty, ulong WorldStateByt
     public bool AreAsked => EmissionDifficulty > 0;
 
     /// <summary>Entries of shards are the members' duty, and a claim makes the first coin that could pay.</summary>
-    public static bool IsFree(RequestKind kind) => kind is RequestKind.ShardUpdate or RequestKind.MintClaim;
+    public static bool IsFree(RequestKind kind)
+        => kind is RequestKind.ShardUpdate or RequestKind.MintClaim or RequestKind.Reshard;
 
     public UInt128 Of(IRequestBody body) => AreAsked ? Of(body.Kind, body.ToArray().Length) : 0;
 

@@ -52,6 +52,14 @@ public sealed class KnownAtoms(ShardPlacement placement)
     readonly AtomMap?[] _shards = new AtomMap?[placement.ShardCount];
     readonly HashSet<uint> _telling = [];
 
+    public ShardPlacement Placement => placement;
+
+    /// <summary>Each shard has told all that it holds, once.</summary>
+    public bool AreHeard => !_shards.Contains(null);
+
+    /// <summary>What each has told, by number.</summary>
+    public IEnumerable<AtomMap> Shards => _shards.OfType<AtomMap>();
+
     /// <summary>No shard is in the middle of telling facts.</summary>
     public bool AreWhole => _telling.Count == 0;
 
@@ -66,11 +74,14 @@ public sealed class KnownAtoms(ShardPlacement placement)
             return;
         }
         _telling.Remove(shard);
-        _shards[shard] = atoms;
+        _shards[placement.IndexOf(shard)] = atoms;
     }
 
+    /// <summary>Null until that shard was heard.</summary>
+    public AtomMap? ShardOf(Bytes32 address) => _shards[placement.IndexOf(placement.ShardOf(address))];
+
     public AtomFact? Find(AtomKey key)
-        => placement.ShardOf(key.Id.Data) is var shard && _shards[shard] is { } atoms
+        => placement.ShardOf(key.Id.Data) is var shard && _shards[placement.IndexOf(shard)] is { } atoms
             ? AtomFact.Of(shard, atoms.Find(key), Rules)
             : null;
 }

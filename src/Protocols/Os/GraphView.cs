@@ -5,10 +5,9 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Os;
 
 /// <summary>An atom as queries see it.</summary>
-/// <param name="Shard">Its shard.</param>
 /// <param name="Place">The hash of its key.</param>
 /// <param name="Atom">Null when they do not see it.</param>
-public readonly record struct ShownAtom(uint Shard, Bytes32 Place, AtomHistory? Atom)
+public readonly record struct ShownAtom(Bytes32 Place, AtomHistory? Atom)
 {
     /// <summary>No two atoms have one in common.</summary>
     public IEnumerable<Quad> Quads => Atom?.Content switch
@@ -30,24 +29,43 @@ public readonly record struct ShownAtom(uint Shard, Bytes32 Place, AtomHistory? 
 /// <param name="shards">By number.</param>
 public sealed class GraphView(ShardPlacement placement, IReadOnlyList<AtomMap> shards)
 {
+    public ShardPlacement Placement => placement;
+
     IReadOnlyList<AtomMap> Shards => shards;
 
-    /// <summary>By shard, then by place.</summary>
-    public IEnumerable<ShownAtom> All() => shards.SelectMany((atoms, shard) => atoms.Since(null)
-        .Select(change => Show((uint)shard, change.Place, change.Now)).Where(static shown => shown.Atom is not null));
+    /// <summary>By place, so in the same order however they are divided among shards.</summary>
+    public IEnumerable<ShownAtom> All()
+    {
+        var heads = new PriorityQueue<IEnumerator<AtomChange>, Bytes32>();
+        foreach (var atoms in shards.Select(static atoms => atoms.Since(null).GetEnumerator()))
+            Next(atoms);
+        while (heads.TryDequeue(out var atoms, out var place))
+        {
+            if (Show(place, atoms.Current.Now) is { Atom: not null } shown)
+                yield return shown;
+            Next(atoms);
+        }
+
+        void Next(IEnumerator<AtomChange> atoms)
+        {
+            if (atoms.MoveNext())
+                heads.Enqueue(atoms, atoms.Current.Place);
+        }
+    }
 
     /// <summary>At least those that look otherwise than they did; one may come twice.</summary>
+    /// <param name="earlier">Of the same shards.</param>
     public IEnumerable<ShownAtom> Since(GraphView earlier)
     {
         for (var shard = 0; shard < shards.Count; shard++)
         {
             foreach (var change in shards[shard].Since(earlier.Shards[shard]))
             {
-                yield return Show((uint)shard, change.Place, change.Now);
+                yield return Show(change.Place, change.Now);
                 foreach (var meant in (AtomKey?[])[FileOf(change.Then), FileOf(change.Now)])
                 {
                     if (meant is { } file)
-                        yield return Show(placement.ShardOf(file.Id.Data), AtomMap.PlaceOf(file), Find(file));
+                        yield return Show(AtomMap.PlaceOf(file), Find(file));
                 }
             }
         }
@@ -62,10 +80,10 @@ public sealed class GraphView(ShardPlacement placement, IReadOnlyList<AtomMap> s
     static AtomKey? FileOf(AtomHistory? name) => name is { IsAlive: true, Content.TypeIri: Vocabulary.ObjectName }
         && name.Get(Vocabulary.Current) is { Tag: ValueTag.AtomRef } file ? file.AsAtom() : null;
 
-    AtomHistory? Find(AtomKey key) => shards[(int)placement.ShardOf(key.Id.Data)].Find(key);
+    AtomHistory? Find(AtomKey key) => shards[placement.IndexOf(placement.ShardOf(key.Id.Data))].Find(key);
 
-    ShownAtom Show(uint shard, Bytes32 place, AtomHistory? atom)
-        => new(shard, place, atom is { IsAlive: true, Content: { } content } && IsShown(atom, content) ? atom : null);
+    ShownAtom Show(Bytes32 place, AtomHistory? atom)
+        => new(place, atom is { IsAlive: true, Content: { } content } && IsShown(atom, content) ? atom : null);
 
     // A File that was deleted or overwritten lives on for its readers, but no name means it. Versions are shown.
     bool IsShown(AtomHistory atom, AtomContent content) => content.TypeIri switch

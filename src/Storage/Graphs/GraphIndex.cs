@@ -54,14 +54,9 @@ public sealed class GraphIndex : IDisposable
         using var interrupt = cancel.Register(_writer.Interrupt);
         var writer = new IndexWriter(_writer, cancel);
         if (_shown is null)
-        {
             IndexSchema.Bring(_writer, check: !_isTrusted);
-            writer.Compare(view);
-        }
-        else
-        {
-            writer.Apply(view.Since(_shown));
-        }
+        if (_shown?.Placement == view.Placement) writer.Apply(view.Since(_shown));
+        else writer.Compare(view);
         _writer.Execute("PRAGMA shrink_memory");
         _shown = view;
         return writer.Changed;

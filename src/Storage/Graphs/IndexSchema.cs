@@ -8,7 +8,7 @@ namespace QuilActors.Storage.Graphs;
 static class IndexSchema
 {
     /// <summary>A file of another one is built anew.</summary>
-    public const int Version = 1;
+    public const int Version = 2;
 
     public const long DefaultGraph = 0;
 
@@ -23,9 +23,7 @@ static class IndexSchema
     const string Tables = """
         CREATE TABLE terms(id INTEGER PRIMARY KEY, packed BLOB NOT NULL UNIQUE);
         CREATE TABLE quads(s INTEGER, p INTEGER, o INTEGER, g INTEGER, PRIMARY KEY(s, p, o, g)) WITHOUT ROWID;
-        CREATE TABLE atoms(
-            shard INTEGER, place BLOB, mark INTEGER NOT NULL, quads BLOB NOT NULL,
-            PRIMARY KEY(shard, place)) WITHOUT ROWID;
+        CREATE TABLE atoms(place BLOB PRIMARY KEY, mark INTEGER NOT NULL, quads BLOB NOT NULL) WITHOUT ROWID;
         """;
 
     /// <summary>Makes the tables of a new file, or looks at those that are there.</summary>

@@ -77,10 +77,10 @@ sealed class IndexWriter(IndexConnection connection, CancellationToken cancel)
         Commit();
     }
 
-    long? MarkOf(ShownAtom atom) => At("SELECT mark FROM atoms WHERE shard = ? AND place = ?", atom).Finish();
+    long? MarkOf(ShownAtom atom) => At("SELECT mark FROM atoms WHERE place = ?", atom).Finish();
 
     IndexConnection.Cursor At(string sql, ShownAtom atom)
-        => connection.Open(sql, atom.Shard).With(2, atom.Place.ToArray());
+        => connection.Open(sql).With(1, atom.Place.ToArray());
 
     /// <summary>Both come in one order; a stored atom that is passed over is gone.</summary>
     IEnumerable<(ShownAtom Atom, long? Stored)> Beside(IEnumerable<ShownAtom> all)
@@ -90,8 +90,8 @@ sealed class IndexWriter(IndexConnection connection, CancellationToken cancel)
         foreach (var atom in all)
         {
             long? mark = null;
-            for (; hasMore && (stored.Current.Atom.Shard, stored.Current.Atom.Place).CompareTo((atom.Shard, atom.Place))
-                is <= 0 and var order; hasMore = stored.MoveNext())
+            for (; hasMore && stored.Current.Atom.Place.CompareTo(atom.Place) is <= 0 and var order;
+                hasMore = stored.MoveNext())
             {
                 if (order < 0) yield return stored.Current;
                 else mark = stored.Current.Mark;
@@ -114,15 +114,13 @@ sealed class IndexWriter(IndexConnection connection, CancellationToken cancel)
 
     List<(ShownAtom Atom, long Mark)> After(ShownAtom last)
     {
-        using var rows = At(
-            "SELECT shard, place, mark FROM atoms WHERE (shard, place) > (?, ?) ORDER BY shard, place LIMIT 4096",
-            last);
+        using var rows = At("SELECT place, mark FROM atoms WHERE place > ? ORDER BY place LIMIT 4096", last);
         var page = new List<(ShownAtom, long)>();
         while (rows.Next())
         {
-            if (rows.Number(0) is < 0 or > uint.MaxValue || rows.Bytes(1).Length != Bytes32.Length)
+            if (rows.Bytes(0).Length != Bytes32.Length)
                 throw new InvalidDataException("an atom has no place");
-            page.Add((new ShownAtom((uint)rows.Number(0), new Bytes32(rows.Bytes(1)), null), rows.Number(2)));
+            page.Add((new ShownAtom(new Bytes32(rows.Bytes(0)), null), rows.Number(1)));
         }
         return page;
     }
@@ -132,16 +130,16 @@ sealed class IndexWriter(IndexConnection connection, CancellationToken cancel)
         List<Numbered> quads = [.. atom.Quads.Select(quad => new Numbered(
             NumberOf(quad.Subject), NumberOf(quad.Predicate), NumberOf(quad.Object), NumberOf(quad.Graph)))];
         _added.AddRange(quads);
-        connection.Open("INSERT INTO atoms(shard, mark, place, quads) VALUES (?, ?, ?, ?)", atom.Shard, atom.Mark)
-            .With(3, atom.Place.ToArray()).With(4, Encode(quads)).Finish();
+        connection.Open("INSERT INTO atoms(mark, place, quads) VALUES (?, ?, ?)", atom.Mark)
+            .With(2, atom.Place.ToArray()).With(3, Encode(quads)).Finish();
     }
 
     void Remove(ShownAtom atom)
     {
         byte[] quads;
-        using (var row = At("SELECT quads FROM atoms WHERE shard = ? AND place = ?", atom))
+        using (var row = At("SELECT quads FROM atoms WHERE place = ?", atom))
             quads = row.Next() ? row.Bytes(0).ToArray() : [];
-        At("DELETE FROM atoms WHERE shard = ? AND place = ?", atom).Finish();
+        At("DELETE FROM atoms WHERE place = ?", atom).Finish();
         foreach (var (s, p, o, g) in Decode(quads))
         {
             connection.Run("DELETE FROM quads WHERE s = ? AND p = ? AND o = ? AND g = ?", s, p, o, g);

@@ -10,6 +10,9 @@ public interface IShelfStore
     /// <param name="shard">Its number.</param>
     /// <param name="onDamage">Called once, on any thread, before a reader throws.</param>
     IShelfFiles Open(uint shard, Action onDamage);
+
+    /// <summary>Deletes the files of a shard that is no more.</summary>
+    void Remove(uint shard);
 }
 
 /// <summary>The files of one shard. One that no list names goes when nobody has it any more. Any thread may call.

@@ -7,6 +7,9 @@ namespace QuilActors.Storage.Shelves;
 /// All of it may be deleted at any time.</summary>
 public sealed class ShelfFolder(string root) : IShelfStore
 {
-    public IShelfFiles Open(uint shard, Action onDamage)
-        => new ShelfFiles(Path.Combine(root, shard.ToString(CultureInfo.InvariantCulture)), onDamage);
+    public IShelfFiles Open(uint shard, Action onDamage) => new ShelfFiles(PathOf(shard), onDamage);
+
+    public void Remove(uint shard) => ShelfFiles.Try(() => Directory.Delete(PathOf(shard), recursive: true));
+
+    string PathOf(uint shard) => Path.Combine(root, shard.ToString(CultureInfo.InvariantCulture));
 }

@@ -43,9 +43,8 @@ sealed class ContactsActor : SealedActor
     static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(2);
 
     readonly NodeActors _node;
-    readonly ShardPlacement _placement;
     readonly Bytes32 _own;
-    readonly AtomMap?[] _atoms;
+    readonly AtomFollower<KnownAtoms> _atoms;
     readonly Dictionary<Bytes32, Card> _cards = [];
     readonly HashSet<PeerId> _answered = [];
     Dictionary<PeerId, Bytes32>? _members;
@@ -56,7 +55,7 @@ sealed class ContactsActor : SealedActor
     ContactsActor(Vault vault, NodeActors node, ShardPlacement placement, Bytes32 own)
         : base(vault)
     {
-        (_node, _placement, _own, _atoms) = (node, placement, own, new AtomMap?[placement.ShardCount]);
+        (_node, _own, _atoms) = (node, own, new(placement, static known => known));
         Command<WantContacts>(_ => Begin());
         Command<object>(
             message => message is LookDue or PeerIdentified or PeerSilent or PeerHeard, _ => Look());
@@ -74,9 +73,9 @@ sealed class ContactsActor : SealedActor
         Command<MemberStanding>(OnMembers);
         Command<AtomsChanged>(changed =>
         {
-            var isFirst = _atoms[changed.Shard] is null && changed.Atoms is not null;
-            _atoms[changed.Shard] = changed.Atoms ?? _atoms[changed.Shard];
-            if (isFirst || changed.Facts.Any(static fact => fact.Content.TypeIri == CardAtoms.Type))
+            var wereHeard = _atoms.Now.AreHeard;
+            if (_atoms.Take(changed.Shard, changed.Atoms) || wereHeard != _atoms.Now.AreHeard
+                || changed.Facts.Any(static fact => fact.Content.TypeIri == CardAtoms.Type))
                 Look();
         });
         Command<ResponseReceived>(answer =>
@@ -117,14 +116,14 @@ sealed class ContactsActor : SealedActor
 
     void OnMembers(MemberStanding standing)
     {
-        if (standing.Members.Count == 0 || _atoms.Contains(null))
+        if (standing.Members.Count == 0 || !_atoms.Now.AreHeard)
             return;
         _members = standing.Members.Select(static fact => fact.Member)
             .Where(static member => member.State is not (MemberState.Left or MemberState.Kicked))
             .ToDictionary(static member => PeerId.FromEd25519(member.PublicKey.ToArray()), static m => m.PublicKey);
         foreach (var (peer, member) in _members.OrderBy(static member => member.Value))
         {
-            var card = Learn(member, CardAtoms.Find(_atoms[_placement.ShardOf(Card.AddressOf(member))]!, member));
+            var card = Learn(member, CardAtoms.Find(_atoms.Now.ShardOf(Card.AddressOf(member))!, member));
             var isKnown = _answered.Contains(peer) && card?.Bundle.ExpiryMilliseconds > Now.UnixMilliseconds;
             if (!isKnown && _here.Contains(peer))
                 _node.Net.Tell(new SendRequest(peer, CardProtocol, new byte[1], LookInterval));

@@ -183,7 +183,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
     async Task ShowAsync(IActorRef self)
     {
         var genesis = _settings.Ports.Genesis;
-        var shards = new ShardClient(_settings.Shards, new ShardPlacement(genesis.App, genesis.ShardBits));
+        var shards = new ShardClient(_settings.Shards, genesis.Placement);
         // A write wins over those of an earlier leader only if this node has them.
         if (await shards.AskAsync(new SyncShards()) is not ShardsSynced)
             return;

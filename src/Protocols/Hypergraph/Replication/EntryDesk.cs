@@ -1,5 +1,6 @@
 using QuilActors.Crypto.Sodium;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Hypergraph.Handover;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph.Replication;
@@ -13,7 +14,9 @@ public sealed record EntryProposal(ShardEntry Entry, VersionVector Cut, ulong Ba
 /// <summary>When to propose a shard's entry to the chain, and when enough provers have signed it. Members take turns:
 /// for head n and shard s it is member (n + s) mod count by address. Because an entry is about a cut, writes that come
 /// meanwhile block nothing; they are in the next one.</summary>
-public sealed class EntryDesk(ShardName shard, Bytes32 self)
+/// <param name="isHeir">The shard took the place of others. Its first entry must have its base, and all that each
+/// signer had when it began to serve: then it has all that was acknowledged in those others.</param>
+public sealed class EntryDesk(ShardName shard, Bytes32 self, bool isHeir = false)
 {
     /// <summary>Frames until a cut that was proposed, by whomever, is proposed again.</summary>
     public const ulong RepeatFrames = 12;
@@ -32,7 +35,9 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self)
     Bytes32[] _members = [];
     VersionVector _seen = VersionVector.Empty;
     VersionVector _atLastHead = VersionVector.Empty;
+    VersionVector? _atFirstHead;
     ulong _seenFrame;
+    bool _isClosing;
     bool _isOutdated;
 
     /// <summary>The cut of the newest entry on the chain's head branch.</summary>
@@ -72,13 +77,18 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self)
     /// <param name="frame">Number of the head.</param>
     /// <param name="own">What is here.</param>
     /// <param name="blobs">Blobs and statements of the shard, roughly.</param>
-    public bool OnHead(ulong frame, VersionVector own, int blobs = 0)
+    /// <param name="isClosing">The chain waits for the shard's last entry.</param>
+    public bool OnHead(ulong frame, VersionVector own, int blobs = 0, bool isClosing = false)
     {
+        if (isClosing && !_isClosing)
+            (Open, _seen, _seenFrame) = (null, VersionVector.Empty, 0);
+        (_isClosing, _atFirstHead) = (isClosing, _atFirstHead ?? own);
         var quiet = own.Equals(_atLastHead);
         (Head, _atLastHead) = (frame, own);
         if (Open is { } open && frame > open.BaseFrame + RepeatFrames)
             Open = null;
-        if (Open is not null || (CommittedCut.Covers(own) && !_isOutdated) || !IsMyTurn(frame))
+        if (Open is not null || (CommittedCut.Covers(own) && !_isOutdated && !isClosing) || !IsMyTurn(frame)
+            || Committed is { IsLast: true } || (isHeir && !Heritage.HasBase(own)))
             return false;
         // The same again, or less than another member has proposed: only when that came to nothing.
         if (!own.Covers(_seen) || _seen.Equals(own))
@@ -90,7 +100,7 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self)
     /// <summary>The entry of a cut, as every replica computes it.</summary>
     public ShardEntry EntryOf(Bytes32 atoms, ChunkTree tree, ulong baseFrame)
         => new(shard.Address, ContentRoot(shard, atoms, baseFrame), tree.Root, tree.Layout.LeafCount,
-            tree.Layout.Bytes, Bytes32.Zero, 0);
+            tree.Layout.Bytes, Bytes32.Zero, _isClosing ? ShardEntry.Last : 0);
 
     /// <summary>Whether an entry was made of the atoms with this root.</summary>
     public static bool IsOf(EntryProposal entry, ShardName shard, Bytes32 atoms)
@@ -98,7 +108,9 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self)
 
     /// <summary>Whether a proposal may be looked at: it is about this shard and takes nothing back.</summary>
     public bool IsAcceptable(ShardEntry entry, VersionVector cut)
-        => entry.ShardId == shard.Address && cut.Covers(CommittedCut);
+        => entry.ShardId == shard.Address && cut.Covers(CommittedCut) && entry.IsLast == _isClosing
+            && (!isHeir || Committed is not null
+                || (Heritage.HasBase(cut) && _atFirstHead is { } inherited && cut.Covers(inherited)));
 
     /// <summary>Somebody proposed this cut: others need not for a while.</summary>
     public void OnSeen(VersionVector cut, ulong baseFrame)

@@ -1,4 +1,5 @@
 using System.Buffers;
+using QuilActors.Protocols.Hypergraph.Handover;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph.Replication;
@@ -41,9 +42,11 @@ public abstract record HgReply
             9 => new HgRefused((HgRefusal)reader.U8(), reader.Text(ReplicationLimits.ReasonBytesMax)),
             10 => new ClaimReply(ReadFlag(ref reader)),
             11 => new PastReply(reader.U32(), reader.Bytes(ReplicationLimits.BatchBytesMax).ToArray()),
+            12 => new StageReply((HandoverStage)reader.U8(), ReadFlag(ref reader)),
             _ => null,
         };
-        if (read is HgRefused { Code: < HgRefusal.Malformed or > HgRefusal.Past })
+        if (read is HgRefused { Code: < HgRefusal.Malformed or > HgRefusal.Past }
+            or StageReply { Stage: < HandoverStage.Copying or > HandoverStage.Settled })
             reader.Fail();
         reply = reader.Complete ? read : null;
         return reply is not null;
@@ -179,6 +182,18 @@ public sealed record PastReply(uint Total, ReadOnlyMemory<byte> Page) : HgReply
         writer.U8(11);
         writer.U32(Total);
         writer.Bytes(Page.Span);
+    }
+}
+
+/// <param name="Stage">Of the member that answers.</param>
+/// <param name="HasYours">One of its new shards has a batch of the asker.</param>
+public sealed record StageReply(HandoverStage Stage, bool HasYours) : HgReply
+{
+    internal override void Write(ref CanonicalWriter writer)
+    {
+        writer.U8(12);
+        writer.U8((byte)Stage);
+        writer.U8(HasYours ? (byte)1 : (byte)0);
     }
 }
 

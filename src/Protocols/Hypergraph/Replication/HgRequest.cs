@@ -43,6 +43,8 @@ public abstract record HgRequest
             7 => new ClaimAtom(reader.B32(), reader.U64()),
             8 => new ReleaseAtom(reader.B32(), reader.U64()),
             9 => new GetPast(reader.U32(), VersionVector.Read(ref reader), reader.U32()),
+            10 => new GetVersions(reader.U32()) is { Generation: > 0 } later ? later : null,
+            11 => new GetStage(reader.U32()),
             _ => null,
         };
         request = reader.Complete ? read : null;
@@ -65,9 +67,25 @@ public sealed record AppendBatches(uint Shard, IReadOnlyList<ReadOnlyMemory<byte
 }
 
 /// <summary>Asks for the versions of all shards. Answer: <see cref="VersionsReply"/>.</summary>
-public sealed record GetVersions : HgRequest
+/// <param name="Generation">Of the shards that the asker serves. Who serves others refuses.</param>
+public sealed record GetVersions(uint Generation = 0) : HgRequest
 {
-    internal override void Write(ref CanonicalWriter writer) => writer.U8(2);
+    internal override void Write(ref CanonicalWriter writer)
+    {
+        writer.U8(Generation == 0 ? (byte)2 : (byte)10);
+        if (Generation > 0)
+            writer.U32(Generation);
+    }
+}
+
+/// <summary>Asks how far a member is with a generation of shards. Answer: <see cref="StageReply"/>.</summary>
+public sealed record GetStage(uint Generation) : HgRequest
+{
+    internal override void Write(ref CanonicalWriter writer)
+    {
+        writer.U8(11);
+        writer.U32(Generation);
+    }
 }
 
 /// <summary>Asks for an author's batches from a number on. Answer: <see cref="BatchesReply"/>.</summary>

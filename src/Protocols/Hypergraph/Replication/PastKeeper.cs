@@ -4,7 +4,9 @@ namespace QuilActors.Protocols.Hypergraph.Replication;
 
 /// <summary>When a replica lets go of the batches of a shard, and of what was removed. It folds the cut of an entry
 /// that the chain has had for some frames, once all members hold it, and only if the state here is what the members
-/// signed: then nobody asks for what was before. While a member is away nothing is folded.</summary>
+/// signed: then nobody asks for what was before. While a member is away nothing is folded, and nothing from
+/// the shard's last entry on: another branch may have an earlier one as the last, which new shards then begin with.
+/// </summary>
 public sealed class PastKeeper(ShardReplica replica)
 {
     /// <summary>Frames behind which an entry counts as committed for good.</summary>
@@ -20,7 +22,7 @@ public sealed class PastKeeper(ShardReplica replica)
     public void OnCommitted(EntryProposal? entry, ulong frame)
     {
         (Newest, _newestFrame) = (entry, frame);
-        if (entry is not null)
+        if (entry is { Entry.IsLast: false })
             _next ??= (entry, frame);
     }
 
@@ -32,6 +34,8 @@ public sealed class PastKeeper(ShardReplica replica)
     public IReadOnlyList<AtomContent> OnHead(
         ulong head, IReadOnlyList<(Bytes32 Member, VersionVector Versions)> members, bool canForget)
     {
+        if (Newest is { Entry.IsLast: true })
+            return [];
         if (_next is { Entry: var next, Frame: var frame } && frame + SettledFrames <= head && Newest is { } newest)
         {
             var isOpen = newest.Cut.Covers(next.Cut) && replica.Has(next.Cut) && !replica.Past.Equals(next.Cut);

@@ -22,7 +22,7 @@ public sealed class AtomRecords(ShardPlacement placement, AtomMap[] shards) : IR
             yield return Vocabulary.ObjectAddress(file.Bucket, file.Name).Prefix;
     }
 
-    public void Take(uint shard, AtomMap atoms) => shards[shard] = atoms;
+    public void Take(uint shard, AtomMap atoms) => shards[placement.IndexOf(shard)] = atoms;
 
     public AtomSheets Find(AddressDigits address) => new([.. Matching(address).Select(SheetOf)]);
 
@@ -51,7 +51,9 @@ public sealed class AtomRecords(ShardPlacement placement, AtomMap[] shards) : IR
             && (Rules.RegisterOf(content.TypeIri) is not { } register || atom.Get(register) is not null);
 
     AtomHistory? At(AtomKey key)
-        => shards[placement.ShardOf(key.Id.Data)].Find(key) is var atom && IsThere(atom) ? atom : null;
+        => shards[placement.IndexOf(placement.ShardOf(key.Id.Data))].Find(key) is var atom && IsThere(atom)
+            ? atom
+            : null;
 
     // A shard orders its atoms by a hash of the whole key, so beginnings are found only by looking at all.
     IEnumerable<AtomHistory> Scan(Func<ulong, bool> isWanted)

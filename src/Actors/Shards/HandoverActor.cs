@@ -1,0 +1,251 @@
+using Akka.Actor;
+using Akka.Persistence;
+using QuilActors.Actors.Chain;
+using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Hypergraph.Handover;
+using QuilActors.Protocols.Hypergraph.Replication;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Shards;
+
+/// <summary>/user/shards/handover: says which generation of shards serves at this node, takes the node to the one that
+/// the chain has decided on, and erases the old one. Journal: <see cref="ShardsKept"/>. A node that ends before the new
+/// shards serve begins again with the old ones.</summary>
+sealed class HandoverActor : NumberedJournal, IWithTimers, IInspectable
+{
+    /// <summary>Ops of a round of carrying that leave little for the last one, while writes wait.</summary>
+    const int FewOps = 8_192;
+
+    /// <summary>Under a load that never lets it come to that.</summary>
+    const int RoundsMax = 16;
+
+    static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(250);
+    static readonly TimeSpan HurryEvery = TimeSpan.FromMilliseconds(20);
+    static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(1);
+
+    readonly ShardSettings _settings;
+    readonly ShardPlacement _first;
+    readonly HgClient _client;
+    readonly IActorRef _region = Context.Parent;
+    ShardsKept _kept;
+    ShardPlan? _plan;
+    ReplicaRing _ring;
+    Inheritance? _work;
+    HandoverStage _stage;
+    Instant _since;
+    int _rounds;
+    bool _isAtWork;
+    bool _isClosed;
+
+    /// <summary>Members have batches of this node in the new shards, and it has none: it has lost its disk, and would
+    /// number them from 1 again. Null until a majority was heard.</summary>
+    bool? _isRobbed;
+
+    HandoverActor(ShardSettings settings, SetMembers members)
+    {
+        (_settings, _first) = (settings, settings.Placement());
+        (_kept, _ring) = (new ShardsKept(_first.First, []), new ReplicaRing(Own, members));
+        _client = new HgClient(settings.Net, AnswerWithin);
+        Recover<ShardsKept>(kept => _kept = kept);
+        Recover<RecoveryCompleted>(_ =>
+        {
+            _region.Tell(new ServeShards(Serving));
+            Step();
+        });
+        Command<SetMembers>(known => _ring = new ReplicaRing(Own, known));
+        Command<ShardPlan>(plan =>
+        {
+            _plan = plan;
+            if (_work is null && !Timers.IsTimerActive(nameof(Look)))
+                Step();
+        });
+        Command<Look>(_ => Step());
+        Command<Props>(eraser => Sender.Tell(Context.ActorOf(eraser)));
+        Command<Polled>(OnPolled);
+        Command<Carried>(OnCarried);
+        Command<Erased>(erased => Keep(_kept with { Others = [.. _kept.Others.Except([erased.First])] },
+            () => Pause(TimeSpan.Zero)));
+        Command<Status.Failure>(failure =>
+        {
+            ShardLog.HandoverWaits(Context, failure.Cause.Message);
+            Pause(RetryAfter);
+        });
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    public override string PersistenceId => $"shards/{_settings.App}";
+
+    static Instant Now => Clock.Now(Context.System);
+
+    Bytes32 Own => _settings.Signer.PublicKey;
+
+    ShardPlacement Serving => _first.Around(_kept.Serving);
+
+    public static Props Props(ShardSettings settings, SetMembers members)
+        => NodeProps.Of(() => new HandoverActor(settings, members));
+
+    public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
+    {
+        ["generation"] = Serving.Generation,
+        ["stage"] = _work is null ? "none" : $"{_stage} for generation {_work.To.Generation}",
+        ["others on the disk"] = _kept.Others,
+    };
+
+    void Step()
+    {
+        if (_isAtWork)
+            return;
+        if (_work is { } work)
+            Run(PollAsync(work, _ring.Others, _stage == HandoverStage.Quiet));
+        else if (_plan is { IsDecided: true, Placement: var next } plan && next.Generation > Serving.Generation)
+            Keep(_kept with { Others = [.. _kept.Others.Union([next.First])] }, () => Begin(plan));
+        // Later ones are those of a handover that a restart has broken off.
+        else if (_kept.Others.Where(first => first < _kept.Serving).ToArray() is [var old, ..])
+            Run(ShardEraser.EraseAsync(Context, _settings, _first.Around(old)));
+    }
+
+    void Begin(ShardPlan plan)
+    {
+        var from = Serving;
+        var cuts = from.Numbers.All(shard => plan.LastCutOf(shard) is not null)
+            ? from.Numbers.ToDictionary(static shard => shard, shard => plan.LastCutOf(shard)!)
+            : null;
+        _work = new Inheritance(_region, _settings.Rules, from, plan.Placement, cuts);
+        (_rounds, _isRobbed, _isClosed) = (0, null, false);
+        ShardLog.HandoverBegins(Context, from, plan.Placement);
+        _region.Tell(new PrepareShards(plan.Placement));
+        Reach(HandoverStage.Copying);
+        Pause(LookEvery);
+    }
+
+    async Task<Polled> PollAsync(Inheritance work, IReadOnlyList<Bytes32> others, bool isQuiet)
+    {
+        var (own, open) = (false, 0);
+        foreach (var heir in _isRobbed is null ? work.To.Numbers : [])
+            own |= (await work.StandingAsync(heir)).Versions[Own] > 0;
+        foreach (var parent in isQuiet ? work.From.Numbers : [])
+            open += (await work.StandingAsync(parent)).OpenWrites;
+        var replies = await Task.WhenAll(others.Select(one => _client.AskAsync(one, new GetStage(work.To.Generation))));
+        return new Polled([.. replies.OfType<StageReply>()], own, open);
+    }
+
+    void OnPolled(Polled polled)
+    {
+        var (work, waited) = (_work!, Now - _since);
+        var needed = (_ring.Members.Count / 2) + 1 - (_ring.Members.Contains(Own) ? 1 : 0);
+        HandoverStage[] others = [.. polled.Others.Select(static reply => reply.Stage)];
+        var isSettled = others.Contains(HandoverStage.Settled) || _plan!.HasSettled(work.To.Generation);
+        if (others.Length >= needed)
+            _isRobbed ??= !polled.HasOwn && polled.Others.Any(static reply => reply.HasYours);
+        // Behind their first entries the members may have forgotten what removed the atoms of these ops.
+        var carries = !isSettled && _isRobbed == false;
+        var next = _stage == HandoverStage.Copying ? _stage
+            : _isClosed ? HandoverStage.Serving
+            : HandoverPace.Next(_stage, others, needed, waited);
+        if (_stage == HandoverStage.Quiet && polled.OpenWrites == 0)
+            _region.Tell(new StageReached(HandoverStage.Quiet));
+        else if (next == HandoverStage.Serving && !_isClosed && waited < HandoverPace.QuietMax)
+            next = HandoverStage.Quiet;
+        if (_isRobbed is null && !isSettled)
+        {
+            Pause(RetryAfter);
+            return;
+        }
+        if (next == HandoverStage.Serving)
+        {
+            _isClosed = true;
+            _region.Tell(new CloseShards());
+        }
+        else if (next != _stage)
+            Reach(next);
+        Run(CarryAsync(work, _stage == HandoverStage.Copying ? Now : null, carries));
+    }
+
+    static async Task<Carried> CarryAsync(Inheritance work, Instant? copies, bool carries)
+    {
+        if (copies is { } now)
+            await work.CopyAsync(now);
+        return new Carried(carries ? await work.CarryAsync() : 0);
+    }
+
+    void OnCarried(Carried carried)
+    {
+        if (_isClosed)
+        {
+            var (from, to) = (_work!.From, _work.To);
+            Keep(new ShardsKept(to.First, [.. _kept.Others.Except([to.First]), from.First]), () =>
+            {
+                _work = null;
+                _region.Tell(new ServeShards(to));
+                ShardLog.HandedOver(Context, to);
+                Pause(RetryAfter);
+            });
+            return;
+        }
+        if (_stage == HandoverStage.Copying && (carried.Ops < FewOps || ++_rounds == RoundsMax))
+            Reach(HandoverStage.Ready);
+        Pause(_stage == HandoverStage.Quiet ? HurryEvery : LookEvery);
+    }
+
+    // Others hear of Quiet once no write is open.
+    void Reach(HandoverStage stage)
+    {
+        (_stage, _since) = (stage, Now);
+        _region.Tell(new HoldWrites(stage == HandoverStage.Quiet));
+        if (stage != HandoverStage.Quiet)
+            _region.Tell(new StageReached(stage));
+    }
+
+    void Keep(ShardsKept kept, Action then)
+    {
+        _isAtWork = true;
+        Persist(kept, _ =>
+        {
+            _kept = kept;
+            then();
+        });
+    }
+
+    void Run<T>(Task<T> step)
+    {
+        _isAtWork = true;
+        _ = step.PipeTo(Self);
+    }
+
+    void Pause(TimeSpan time)
+    {
+        _isAtWork = false;
+        Timers.StartSingleTimer(nameof(Look), new Look(), time);
+    }
+
+    sealed record Look;
+
+    sealed record Polled(IReadOnlyList<StageReply> Others, bool HasOwn, int OpenWrites);
+
+    sealed record Carried(long Ops);
+}
+
+/// <summary>Journal of the handover: the generations of shards that a node has, each by its first number.</summary>
+/// <param name="Serving">It has served no later one.</param>
+/// <param name="Others">Those that are being filled, or are to be erased.</param>
+sealed record ShardsKept(uint Serving, IReadOnlyList<uint> Others) : ICanonical<ShardsKept>
+{
+    public const string Manifest = "hg.kept";
+
+    public void Write(CanonicalWriter writer)
+    {
+        writer.U32(Serving);
+        writer.Count(Others.Count);
+        foreach (var first in Others)
+            writer.U32(first);
+    }
+
+    public static ShardsKept Read(ref CanonicalReader reader)
+        => new(reader.U32(), reader.List((int)ShardPlacement.GenerationMax, sizeof(uint), static (ref r) => r.U32()));
+}

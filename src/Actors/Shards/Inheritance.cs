@@ -1,0 +1,122 @@
+using Akka.Actor;
+using QuilActors.Actors.Net;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Hypergraph.Handover;
+using QuilActors.Protocols.Hypergraph.Replication;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Shards;
+
+/// <summary>A shard did not do its part in a handover; the step is tried again.</summary>
+sealed class HandoverException(string message) : Exception(message);
+
+/// <summary>Fills a node's new shards from its old ones, page by page; see <see cref="Heritage"/>. All of it may be
+/// done twice. One call at a time.</summary>
+/// <param name="lastCuts">Of the old shards' last entries; null where the chain does not have them any more. Then there
+/// is nothing to do: the new shards get their past from other members, as those of a new member do.</param>
+sealed class Inheritance(
+    IActorRef region, ISchemaRules rules, ShardPlacement from, ShardPlacement to,
+    IReadOnlyDictionary<uint, VersionVector>? lastCuts)
+{
+    readonly Dictionary<uint, VersionVector> _carried = lastCuts?.ToDictionary() ?? [];
+
+    public ShardPlacement From => from;
+
+    public ShardPlacement To => to;
+
+    public Task<ShardStanding> StandingAsync(uint shard) => AskAsync<ShardStanding>(shard, new GetStanding());
+
+    /// <summary>Gives each new shard its base, unless the old ones are behind their last entries.</summary>
+    public async Task CopyAsync(Instant now)
+    {
+        foreach (var (parents, heirs) in lastCuts is null ? [] : from.Families(to))
+        {
+            var lacking = new List<uint>();
+            foreach (var heir in heirs)
+            {
+                if (!Heritage.HasBase((await StandingAsync(heir)).Versions))
+                    lacking.Add(heir);
+            }
+            var isHere = true;
+            foreach (var parent in parents)
+            {
+                var held = await StandingAsync(parent);
+                isHere &= held.Versions.Covers(lastCuts![parent]) && lastCuts[parent].Covers(held.Past);
+            }
+            if (isHere && lacking.Count > 0)
+                await CopyAsync(parents, lacking, now);
+        }
+    }
+
+    /// <summary>Gives them what the old ones have got since the last time.</summary>
+    /// <returns>How many ops that were.</returns>
+    public async Task<long> CarryAsync()
+    {
+        var ops = 0L;
+        foreach (var parent in lastCuts is null ? [] : from.Numbers)
+        {
+            var held = await StandingAsync(parent);
+            _carried[parent] = _carried[parent].Union(held.Past);
+            foreach (var (author, end) in held.Versions.Entries)
+            {
+                while (_carried[parent][author] < end)
+                    ops += await CarryAsync(parent, author);
+            }
+        }
+        return ops;
+    }
+
+    async Task CopyAsync(uint[] parents, List<uint> heirs, Instant begun)
+    {
+        var (number, hlc) = (0u, 0UL);
+        foreach (var parent in parents)
+        {
+            for (var (count, total) = (0u, 1u); count < total; number++)
+            {
+                var reply = await ReadAsync<PastReply>(parent, new GetPast(parent, lastCuts![parent], count));
+                if (!ShardPast.TryRead(reply.Page, out var page))
+                    throw new HandoverException($"shard {parent} told no past");
+                (count, total, hlc) = (count + (uint)page!.Ops.Count, reply.Total, Math.Max(hlc, page.Hlc));
+                begun = page.Ends.Count > 0 && page.Begun < begun ? page.Begun : begun;
+                var ops = page.Ops.ToLookup(op => to.ShardOf(op.Key.Id.Data));
+                await Task.WhenAll(heirs.Select(heir => AskAsync<Inherited>(heir, new TakeBase(number,
+                    Heritage.Page(new ShardName(to.App, heir), hlc, begun, ops[heir]),
+                    IsLast: count == total && parent == parents[^1]))));
+            }
+        }
+    }
+
+    async Task<int> CarryAsync(uint parent, Bytes32 author)
+    {
+        var done = _carried[parent][author];
+        var reply = await ReadAsync<BatchesReply>(
+            parent, new GetBatches(parent, author, done + 1, ReplicationLimits.PageBytesMax));
+        if (reply.Batches.Count == 0)
+            throw new HandoverException($"shard {parent} has begun anew");
+        var ops = reply.Batches.SelectMany(static bytes => PlainBatchCodec.Read(bytes.Span).Ops).ToList();
+        foreach (var heir in ops.GroupBy(op => to.ShardOf(op.Key.Id.Data)))
+        {
+            foreach (var part in Heritage.Parts(heir, rules, BatchPage.BlobsMax))
+                await AskAsync<Inherited>(heir.Key, new CarryOps(new ShardPast([], 0, default, OpSequence.Of(part))));
+        }
+        _carried[parent] = _carried[parent].With(author, done + (ulong)reply.Batches.Count);
+        return ops.Count;
+    }
+
+    // As another member would ask.
+    async Task<T> ReadAsync<T>(uint shard, HgRequest request)
+        where T : HgReply
+    {
+        var response = await AskAsync<SendResponse>(shard, new RemoteRequest(Bytes32.Zero, request));
+        return HgReply.TryRead(response.Payload, out var reply) && reply is T wanted
+            ? wanted
+            : throw new HandoverException($"shard {shard} refused: {(reply as HgRefused)?.Reason}");
+    }
+
+    async Task<T> AskAsync<T>(uint shard, object question)
+        => await region.Ask<object>(new ToShard(shard, question), Deadlines.Files) switch
+        {
+            T answer => answer,
+            var other => throw new HandoverException($"shard {shard}: {(other as ShardFailed)?.Reason}"),
+        };
+}

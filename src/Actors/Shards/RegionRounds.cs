@@ -1,0 +1,199 @@
+using Akka.Actor;
+using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Hypergraph.Replication;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Shards;
+
+/// <summary>Runs one <see cref="SyncRound"/> after the other for those who wait, and lets writes through to their
+/// shards. Part of the region's actor.</summary>
+/// <param name="state">The shards that serve, and who else holds them.</param>
+/// <param name="retryIn">Has <see cref="Begin"/> called again.</param>
+sealed class RegionRounds(
+    ShardSettings settings, IActorContext context, Func<(ShardGeneration Shards, ReplicaRing Ring)> state,
+    Action<TimeSpan> retryIn)
+{
+    /// <summary>The members would refuse what it stores, one after the other.</summary>
+    public static readonly ShardFailed Stranger = new(ShardFault.NoQuorum,
+        "this node is no member of its network, which would not take it; `quil shard join` makes it one");
+
+    /// <summary>Callers that wait; more are refused.</summary>
+    const int AskersMax = 4096;
+
+    static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>How long after its deadline a write that waited for its shard is still done.</summary>
+    static readonly TimeSpan LateWriteMax = Deadlines.Sync - Deadlines.Replica;
+
+    readonly HgClient _client = new(settings.Net, settings.RequestDeadline);
+    readonly List<Asker> _askers = [];
+    readonly List<Asker> _held = [];
+    SyncRound? _round;
+    long _rounds;
+    bool _isSynced;
+    bool _holdsWrites;
+
+    public int Waiting => _askers.Count + _held.Count;
+
+    /// <summary>The number of the round that runs.</summary>
+    public long? Open => _round?.Number;
+
+    /// <summary>The shards serve nobody any more, and others do not yet.</summary>
+    public bool IsClosed { get; private set; }
+
+    ShardGeneration Shards => state().Shards;
+
+    ReplicaRing Ring => state().Ring;
+
+    Instant Now => Clock.Now(context.System);
+
+    public void Write(WriteOps write, IActorRef sender)
+    {
+        if (!Shards.Placement.Has(write.Shard))
+            sender.Tell(new ShardsAre(Shards.Placement));
+        else if (_isSynced && !_holdsWrites && Shards.IsUp(write.Shard))
+            Shards[write.Shard].Tell(write, sender);
+        else
+            // For a shard that is started again; and a node whose disk was lost must not number its batches from 1
+            // again: hear from the others first.
+            Ask(write, sender);
+    }
+
+    /// <param name="write">Null for who only waits for a round.</param>
+    public void Ask(WriteOps? write, IActorRef sender)
+    {
+        if (Ring.IsStranger)
+            sender.Tell(Stranger);
+        else if (Waiting >= AskersMax)
+            sender.Tell(new ShardFailed(ShardFault.Busy, $"{AskersMax} requests wait for a majority"));
+        else
+        {
+            (write is not null && _holdsWrites ? _held : _askers)
+                .Add(new Asker(sender, write, Now + settings.QuorumDeadline));
+            Begin();
+        }
+    }
+
+    public void HoldWrites(bool isHeld)
+    {
+        if (_holdsWrites = isHeld || IsClosed)
+            return;
+        _askers.AddRange(_held);
+        _held.Clear();
+        Begin();
+    }
+
+    /// <summary>All wait for <see cref="BeginAnew"/>.</summary>
+    public void Close()
+    {
+        _askers.AddRange(_round?.Askers ?? []);
+        (_round, IsClosed, _holdsWrites) = (null, true, true);
+    }
+
+    /// <summary>Other shards serve. The other members change over at about the same time, so all get the time for that.
+    /// </summary>
+    public void BeginAnew()
+    {
+        Asker[] all = [.. _askers, .. _held];
+        _askers.Clear();
+        _held.Clear();
+        (IsClosed, _holdsWrites, _isSynced) = (false, false, false);
+        foreach (var (sender, write, _) in all)
+        {
+            if (write is null) Ask(null, sender);
+            else Write(write, sender);
+        }
+    }
+
+    public void Begin()
+    {
+        if (_round is not null || _askers.Count == 0 || IsClosed || !Shards.Subscribers.AreTold || !Shards.AreUp)
+            return;
+        _round = new SyncRound(++_rounds, [.. _askers], Ring.Others);
+        _askers.Clear();
+        foreach (var member in Ring.Others)
+            AskVersions(member, _round.Number);
+        if (_round.IsHeard)
+            End(true);
+    }
+
+    /// <summary>Answer: <see cref="VersionsHeard"/>.</summary>
+    /// <param name="round">0 for none.</param>
+    public void AskVersions(Bytes32 member, long round = 0)
+    {
+        var generation = Shards.Placement.Generation;
+        _ = _client.AskAsync(member, new GetVersions(generation)).PipeTo(context.Self, success: reply
+            => new VersionsHeard(round, member, (reply as VersionsReply)?.Shards, generation));
+    }
+
+    public void OnVersions(VersionsHeard message)
+    {
+        var shards = Shards;
+        if (message.Shards is { } told && message.Generation == shards.Placement.Generation && !IsClosed)
+        {
+            // Of shards without batches nothing is told.
+            var held = told.ToDictionary(pair => pair.Shard, pair => pair.Versions);
+            foreach (var one in shards.Placement.Numbers)
+                shards[one].Tell(new PeerVersions(message.Member, held.GetValueOrDefault(one, VersionVector.Empty)));
+        }
+        if (_round is null || _round.Number != message.Round)
+            return;
+        if (_round.OnAnswer(message.Member, message.Shards))
+        {
+            foreach (var (shard, target) in _round.Targets)
+            {
+                if (!shards.Placement.Has(shard) || shards.HeldBy(shard)?.Covers(target) == true)
+                    continue;
+                if (!shards.IsUp(shard))
+                {
+                    End(false);
+                    return;
+                }
+                _round.OnCatchUp(shard);
+                shards[shard].Tell(new CatchUp(_round.Number, target, settings.SyncDeadline));
+            }
+        }
+        if (_round.IsDone) End(true);
+        else if (_round.IsHopeless) End(false);
+    }
+
+    public void OnCaughtUp(CaughtUp message)
+    {
+        if (_round is null || _round.Number != message.Round)
+            return;
+        _round.OnCaughtUp(message.Shard);
+        if (!message.Reached) End(false);
+        else if (_round.IsDone) End(true);
+    }
+
+    /// <summary>It will not say any more that it has caught up.</summary>
+    public void OnStopped(uint shard)
+    {
+        if (_round?.OnCaughtUp(shard) == true)
+            End(false);
+    }
+
+    void End(bool reached)
+    {
+        var (now, shards) = (Now, Shards);
+        var failed = new ShardFailed(ShardFault.NoQuorum,
+            $"no majority of the {Ring.Others.Count + 1} replicas answered; see `quil node peers`");
+        _isSynced |= reached;
+        foreach (var asker in _round!.Askers)
+        {
+            if (!reached && now < asker.Deadline) _askers.Add(asker);
+            // Who asked for a write was told long ago that it failed: it must not come to be now.
+            else if (!reached || (asker.Write is not null && now >= asker.Deadline + LateWriteMax))
+                asker.Sender.Tell(failed);
+            else if (asker.Write is not null && _holdsWrites) _held.Add(asker);
+            else if (asker.Write is { } write && !shards.IsUp(write.Shard)) _askers.Add(asker);
+            else if (asker.Write is null && !shards.Subscribers.AreTold) _askers.Add(asker);
+            else if (asker.Write is { } ready) shards[ready.Shard].Tell(ready, asker.Sender);
+            else asker.Sender.Tell(new ShardsSynced());
+        }
+        _round = null;
+        if (reached) Begin();
+        else if (_askers.Count > 0) retryIn(RetryAfter);
+    }
+}

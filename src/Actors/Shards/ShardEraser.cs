@@ -1,0 +1,71 @@
+using Akka.Actor;
+using Akka.Persistence;
+using QuilActors.Actors.Chain;
+using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Storage.Events;
+
+namespace QuilActors.Actors.Shards;
+
+/// <summary>Nothing is left of the generation of shards with this first number.</summary>
+sealed record Erased(uint First);
+
+/// <summary>Deletes all that is stored of one shard that was split or merged, a part for each question, and reads none
+/// of it.</summary>
+sealed class ShardEraser : EventSourcedActor
+{
+    /// <summary>Events deleted at once, so that others are journalled in between.</summary>
+    const int StepEvents = 256;
+
+    readonly ShardName _shard;
+    IActorRef _asker = ActorRefs.Nobody;
+
+    ShardEraser(ShardName shard)
+    {
+        _shard = shard;
+        Command<DeleteUpTo>(step =>
+        {
+            _asker = Sender;
+            if (step.Number is { } number) DeleteMessages(Math.Min(number, LastSequenceNr));
+            else DeleteSnapshots(SnapshotSelectionCriteria.Latest);
+        });
+        Command<DeleteMessagesSuccess>(done => _asker.Tell(done.ToSequenceNr >= LastSequenceNr));
+        Command<DeleteSnapshotsSuccess>(_ => _asker.Tell(true));
+    }
+
+    public override string PersistenceId => _shard.JournalId;
+
+    public override Recovery Recovery => Recovery.None;
+
+    protected override bool BeginsAnywhere => true;
+
+    /// <summary>Only once the shards that serve have all that a majority has.</summary>
+    /// <param name="context">Of a child of the region.</param>
+    public static async Task<Erased> EraseAsync(IActorContext context, ShardSettings settings, ShardPlacement old)
+    {
+        var (system, region, owner) = (context.System, context.Parent, context.Self);
+        if (await region.Ask<object>(new SyncShards(), Deadlines.Shards) is ShardFailed failed)
+            throw new HandoverException(failed.Reason);
+        foreach (var shard in old.Numbers.Select(number => new ShardName(old.App, number)))
+        {
+            var eraser = await owner.Ask<IActorRef>(NodeProps.Of(() => new ShardEraser(shard)), Deadlines.Shards);
+            try
+            {
+                var first = await JournalReads.FirstAsync(system.Events(), shard.JournalId);
+                for (var end = first?.SequenceNumber + StepEvents; end is not null; end += StepEvents)
+                    end = await eraser.Ask<bool>(new DeleteUpTo(end), Deadlines.Shards) ? null : end;
+                await eraser.Ask<bool>(new DeleteUpTo(null), Deadlines.Shards);
+                settings.Shelves?.Remove(shard.Number);
+                await ContentHasher.ForgetAsync(settings, shard.Number);
+            }
+            finally
+            {
+                eraser.Tell(PoisonPill.Instance);
+            }
+        }
+        return new Erased(old.First);
+    }
+
+    /// <param name="Number">Of an event; null for the snapshots.</param>
+    sealed record DeleteUpTo(long? Number);
+}

@@ -1,0 +1,144 @@
+using Akka.Actor;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Ports;
+
+namespace QuilActors.Actors.Shards;
+
+/// <summary>The actor of a shard has stopped.</summary>
+sealed record ShardStopped(uint Shard);
+
+/// <summary>The shards of one generation at this node: where each runs, and what it holds. Part of the region's actor.
+/// </summary>
+sealed class ShardGeneration : IDisposable
+{
+    public const int FailuresMax = 3;
+
+    public static readonly TimeSpan FailureWindow = TimeSpan.FromMinutes(1);
+
+    readonly IActorContext _context;
+    readonly ShardHost[] _hosts;
+    readonly VersionVector?[] _held;
+    readonly bool[] _wasUp;
+    readonly HashSet<uint> _moving = [];
+    readonly List<(uint Shard, Instant At)> _stops = [];
+
+    public ShardGeneration(IActorContext context, ShardSettings settings, ShardPlacement placement, IActorRef blobs)
+    {
+        (_context, Placement) = (context, placement);
+        (_held, _wasUp) = (new VersionVector?[placement.ShardCount], new bool[placement.ShardCount]);
+        _hosts = [.. placement.Numbers.Select(shard => new ShardHost(
+            context, settings.Leases, new ShardId((int)shard), $"{shard}", lease => lease is FarLease far
+                ? FarShard.Props(settings, far, blobs)
+                : ShardActor.Props(settings, shard, lease, blobs)))];
+        (Entries, Subscribers) = (new CommittedEntries(this), new AtomSubscribers(this));
+        foreach (var host in _hosts)
+            host.Start();
+    }
+
+    public ShardPlacement Placement { get; }
+
+    public CommittedEntries Entries { get; }
+
+    public AtomSubscribers Subscribers { get; }
+
+    /// <summary>Shards that have read their journals.</summary>
+    public int Recovered => _held.Count(static versions => versions is not null);
+
+    public IEnumerable<uint> StoppedLately => _stops.Select(static stop => stop.Shard);
+
+    public bool AreUp => Placement.Numbers.All(IsUp);
+
+    public ShardHost this[uint shard] => _hosts[Placement.IndexOf(shard)];
+
+    public void Dispose()
+    {
+        foreach (var host in _hosts)
+            host.Dispose();
+    }
+
+    public void Tell(object message)
+    {
+        foreach (var host in _hosts)
+            host.Tell(message);
+    }
+
+    /// <summary>Null while it does not run, or reads its journal.</summary>
+    public VersionVector? HeldBy(uint shard) => _held[Placement.IndexOf(shard)];
+
+    public void OnHeld(uint shard, VersionVector? versions) => _held[Placement.IndexOf(shard)] = versions;
+
+    public bool IsThere(uint shard) => !_context.Child($"{shard}").IsNobody();
+
+    /// <summary>A shard that is gone is known as a child no more before the news of it is read here.</summary>
+    public bool IsUp(uint shard)
+    {
+        if (!IsThere(shard))
+            OnHeld(shard, null);
+        return HeldBy(shard) is not null && !_moving.Contains(shard);
+    }
+
+    public void OnLease(LeaseNotice notice)
+    {
+        var shard = (uint)notice.Shard.Number;
+        // What is new waits for the next place from now on, and what is open ends at this one.
+        if (notice is LeaseMoves && IsThere(shard) && _moving.Add(shard))
+            this[shard].Tell(new LeaveShard());
+        if (this[shard].On(notice) is { } started)
+            _context.WatchWith(started, new ShardStopped(shard));
+    }
+
+    /// <summary>A shard that restarted knows only its journal: it is told what it was told before.</summary>
+    public void OnRecovered(ShardRecovered message, SetMembers members)
+    {
+        OnHeld(message.Shard, message.Versions);
+        if (_wasUp[Placement.IndexOf(message.Shard)])
+        {
+            this[message.Shard].Tell(members);
+            Subscribers.OnRestarted(message.Shard);
+            Tell(new WatchAgain(message.Shard));
+            Entries.AreTold = false;
+        }
+        _wasUp[Placement.IndexOf(message.Shard)] = true;
+    }
+
+    /// <summary>It stops by itself when the journal refused a write. The third time within a minute it stays stopped. A
+    /// lost lease is no failure of the shard: it waits for the next one.</summary>
+    /// <returns>Whether it is to be started again after a while.</returns>
+    public bool OnStopped(uint shard, Instant now)
+    {
+        OnHeld(shard, null);
+        // What it was told before it had read its journal is gone with it too.
+        _wasUp[Placement.IndexOf(shard)] = true;
+        Subscribers.OnStopped(shard);
+        _stops.RemoveAll(stop => now - stop.At > FailureWindow);
+        var isMoved = _moving.Remove(shard);
+        if (this[shard].Ended() && !isMoved)
+            _stops.Add((shard, now));
+        if (isMoved)
+            this[shard].Start();
+        else if (_stops.Count(stop => stop.Shard == shard) < FailuresMax)
+            return true;
+        else
+            ShardLog.Stopped(_context, shard);
+        return false;
+    }
+
+    /// <summary>Ends all for good. Each lease is given back when its actor has stopped.</summary>
+    /// <returns>The places of those that still run.</returns>
+    public List<(uint Shard, ShardHost Host)> Retire()
+    {
+        var running = new List<(uint, ShardHost)>();
+        foreach (var shard in Placement.Numbers)
+        {
+            if (IsThere(shard))
+            {
+                _context.Stop(this[shard].Actor);
+                running.Add((shard, this[shard]));
+            }
+            else
+                this[shard].Dispose();
+        }
+        return running;
+    }
+}

@@ -1,0 +1,61 @@
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Os;
+
+namespace QuilActors.Actors.Shards;
+
+/// <summary>Brings ops to their shards, also to those that have taken the place of the ones it knew. Any thread may
+/// call.</summary>
+sealed class ShardRoutes(ShardPlacement first)
+{
+    static readonly OsSchema Rules = new();
+
+    volatile ShardPlacement _placement = first;
+
+    /// <summary>As it was heard of last.</summary>
+    public ShardPlacement Placement => _placement;
+
+    /// <returns>Whether the answer says that there are other shards now.</returns>
+    public bool Learn(object answer)
+    {
+        if (answer is ShardsAre now)
+            _placement = now.Placement;
+        return answer is ShardsAre;
+    }
+
+    /// <summary>Those of one shard as one batch, all shards at once.</summary>
+    /// <param name="ask">Asks the region.</param>
+    /// <returns>An answer that is not <see cref="Written"/>; null when there was none.</returns>
+    public async Task<object?> WriteAsync(IEnumerable<OpBody> ops, Func<object, Task<object>> ask)
+    {
+        var placement = Placement;
+        var failures = await Task.WhenAll(ops.GroupBy(op => placement.ShardOf(op.Key.Id.Data))
+            .OrderBy(static shard => shard.Key).Select(async shard => await ask(Write(shard.Key, [.. shard])) switch
+            {
+                Written => null,
+                var answer => Learn(answer) ? await WriteAsync(shard, ask) : answer,
+            }));
+        return failures.FirstOrDefault(static failure => failure is not null);
+    }
+
+    /// <summary>Ops that were planned as one batch. Where their shard was split meanwhile, none is made before a
+    /// majority has those before it.</summary>
+    /// <inheritdoc cref="WriteAsync"/>
+    public async Task<object?> WriteInOrderAsync(IReadOnlyList<OpBody> ops, Func<object, Task<object>> ask)
+    {
+        for (var done = 0; done < ops.Count;)
+        {
+            var placement = Placement;
+            var shard = placement.ShardOf(ops[done].Key.Id.Data);
+            OpBody[] run = [.. ops.Skip(done).TakeWhile(op => placement.ShardOf(op.Key.Id.Data) == shard)];
+            var answer = await ask(Write(shard, run));
+            if (answer is Written)
+                done += run.Length;
+            else if (!Learn(answer))
+                return answer;
+        }
+        return null;
+    }
+
+    static WriteOps Write(uint shard, OpBody[] ops) => new(shard, ops,
+        [.. ops.OfType<AddAtom>().Select(static add => Rules.BlobOf(add.Content)).OfType<BlobRef>()]);
+}

@@ -1,0 +1,52 @@
+namespace QuilActors.Cli.Shard;
+
+/// <summary><c>quil shard plan|split|merge</c>: how many shards there are.</summary>
+static class PlanVerbs
+{
+    const string Steady = "steady";
+
+    static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(500);
+
+    public static Command Plan(CliContext context)
+        => Verb.Ask(context, "plan", "How many shards there are, and how far a split or merge is",
+            async (_, admin, print, cancel) => Print(print, await GetAsync(admin, cancel)));
+
+    public static Command Split(CliContext context)
+        => Change(context, "split", "Make two shards of each, on all members, while they serve");
+
+    public static Command Merge(CliContext context)
+        => Change(context, "merge", "Make one shard of each two, on all members, while they serve");
+
+    /// <summary>Says it, and waits until it is so: the network goes on by itself in any case.</summary>
+    static Command Change(CliContext context, string name, string description)
+    {
+        var noWait = new Option<bool>("--no-wait") { Description = "only say so; the network goes on by itself" };
+        return Verb.Ask(context, name, description, async (parsed, admin, print, cancel) =>
+        {
+            var asked = await admin.PostAsync("shards/" + name, null, AdminJson.Default.ShardPlanView, cancel);
+            var (plan, told) = (asked, "");
+            while (!parsed.GetValue(noWait) && plan.Step != Steady)
+            {
+                if (plan.Step != told)
+                    context.Say(parsed, $"{plan.Text} ...");
+                told = plan.Step;
+                await Task.Delay(LookEvery, cancel);
+                plan = await GetAsync(admin, cancel);
+            }
+            if (plan.Step == Steady && plan.Shards != asked.Goal)
+            {
+                throw new CliException(ExitCode.Conflict, "ShardsStay", $"there are {plan.Shards} shards, not "
+                    + $"{asked.Goal}: no frame took the wish, or that of another member was first", "ask again");
+            }
+            Print(print, plan);
+        }, noWait);
+    }
+
+    static Task<ShardPlanView> GetAsync(AdminClient admin, CancellationToken cancel)
+        => admin.GetAsync("shards/plan", AdminJson.Default.ShardPlanView, cancel);
+
+    static void Print(Printer print, ShardPlanView plan) => print.One(plan, AdminJson.Default.ShardPlanView,
+        ("shards", plan.Goal == plan.Shards ? $"{plan.Shards}" : $"{plan.Shards}, soon {plan.Goal}"),
+        ("numbers", plan.Shards == 1 ? $"{plan.First}" : $"{plan.First} to {plan.First + plan.Shards - 1}"),
+        ("generation", $"{plan.Generation}"), ("step", $"{plan.Step}: {plan.Text}"));
+}

@@ -1,0 +1,51 @@
+using Akka.Actor;
+using QuilActors.Actors;
+using QuilActors.Actors.Shards;
+
+namespace QuilActors.Gateways.Admin;
+
+/// <summary>Split and merge of the shards.</summary>
+sealed class ShardPlanEndpoints(AdminContext context) : ICommandPalette
+{
+    public string Name => "shards";
+
+    public IReadOnlyList<PaletteCommand> Commands =>
+    [
+        PaletteCommand.Get("quil shard plan", "shards/plan", http => AnswerAsync(http, new GetShardChange())),
+        PaletteCommand.Change("quil shard split", HttpMethods.Post, "shards/split", http => ChangeAsync(http, true)),
+        PaletteCommand.Change("quil shard merge", HttpMethods.Post, "shards/merge", http => ChangeAsync(http, false)),
+    ];
+
+    static string TextOf(ShardChangeStep step) => step switch
+    {
+        ShardChangeStep.Asked => "the wish counts once a frame with it is final",
+        ShardChangeStep.Closing => "the shards make their last entries, which must become final too",
+        ShardChangeStep.Copying => "the new shards are filled; the old ones still serve",
+        ShardChangeStep.Switching => "the new shards are ready; the members change over together",
+        ShardChangeStep.Settling => "the new shards serve, and make their first entries",
+        _ => "no split or merge is under way",
+    };
+
+    Task ChangeAsync(HttpContext http, bool isSplit)
+    {
+        context.RequireWrite(isSplit ? "split the shards" : "merge the shards");
+        return AnswerAsync(http, new ChangeShards(isSplit));
+    }
+
+    async Task AnswerAsync(HttpContext http, object question)
+    {
+        var answer = await context.Actors.Shards.Ask<object>(question, Deadlines.Shards);
+        if (answer is ShardsStay stay)
+            throw new AdminException(StatusCodes.Status409Conflict, AdminErrors.Conflict, stay.Reason, stay.Hint);
+        var (now, goal, step) = (ShardChange)answer;
+        await AdminReply.JsonAsync(http, new ShardPlanView
+        {
+            Shards = now.ShardCount,
+            First = now.First,
+            Generation = now.Generation,
+            Goal = goal.ShardCount,
+            Step = step.ToString().ToLowerInvariant(),
+            Text = TextOf(step),
+        }, AdminJson.Default.ShardPlanView);
+    }
+}
