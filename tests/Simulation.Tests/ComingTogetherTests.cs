@@ -19,6 +19,7 @@ public sealed class ComingTogetherTests
     [InlineData("votes.conf", 3)]
     [InlineData("coins.conf", 2)]
     [InlineData("members.conf", 3)]
+    [InlineData("shards.conf", 1)]
     [InlineData("halves.conf", 1)]
     public void Nodes_come_together_again(string file, ulong seeds)
     {

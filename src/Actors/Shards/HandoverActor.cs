@@ -140,9 +140,12 @@ sealed class HandoverActor : NumberedJournal, IWithTimers, IInspectable
         var (work, waited) = (_work!, Now - _since);
         var needed = (_ring.Members.Count / 2) + 1 - (_ring.Members.Contains(Own) ? 1 : 0);
         HandoverStage[] others = [.. polled.Others.Select(static reply => reply.Stage)];
-        var isSettled = others.Contains(HandoverStage.Settled) || _plan!.HasSettled(work.To.Generation);
         if (others.Length >= needed)
             _isRobbed ??= !polled.HasOwn && polled.Others.Any(static reply => reply.HasYours);
+        // The chain's word is as good as a member's, and the only one that a stranger gets.
+        if (_plan!.HasSettled(work.To.Generation))
+            others = [.. others, HandoverStage.Settled];
+        var isSettled = others.Contains(HandoverStage.Settled);
         // Behind their first entries the members may have forgotten what removed the atoms of these ops.
         var carries = !isSettled && _isRobbed == false;
         var next = _stage == HandoverStage.Copying ? _stage

@@ -164,9 +164,10 @@ sealed class TestNode(TestCluster cluster, OpSigner signer, TimeSpan writeDeadli
             (new MemoryJournal(), new MemorySnapshots(), null, new MemoryBlobs());
 
     /// <summary>Events of the shards in the journal.</summary>
-    public async Task<long> CountEventsAsync()
-        => (await _journal.Streams("hg/", 100)).Where(stream => stream.Id.StartsWith("hg/", StringComparison.Ordinal))
-            .Sum(stream => stream.Events);
+    /// <param name="ending">Of the names of their streams.</param>
+    public async Task<long> CountEventsAsync(string ending = "")
+        => (await _journal.Streams("hg/", 100)).Where(stream => stream.Id.StartsWith("hg/", StringComparison.Ordinal)
+            && stream.Id.EndsWith(ending, StringComparison.Ordinal)).Sum(stream => stream.Events);
 
     public Task<object> AskAsync(object question) => Files.Ask<object>(question, Patience);
 

@@ -51,6 +51,7 @@ export interface Shard {
   id: number; address?: string; atoms: number; bytes: number; leaves: number; chunkRoot?: string; contentRoot?: string;
   members: string[]; coverage: string; epoch: number; committedFrame: number;
 }
+export interface ShardPlan { shards: number; goal: number; step: string; text: string }
 export interface Supply {
   assumed: string;
   points: {

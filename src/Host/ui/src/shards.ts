@@ -1,4 +1,4 @@
-import { get, Items, Member, Members, Shard } from "./api";
+import { get, Items, Member, Members, post, session, Shard, ShardPlan } from "./api";
 import { card, el, stat, text } from "./dom";
 import { bytes, group, who } from "./format";
 import "./shards.css";
@@ -9,6 +9,8 @@ const signs: Record<string, string> = { healthy: "", warning: "!", "halt-risk": 
 /** Beyond so many a phone shows no more of a shard than its number, its class and a bar. */
 const roomyMax = 32;
 
+const shardsMax = 256;
+
 /** All shards as a grid, and one of them in full. */
 export class Shards {
   readonly root = el("main", { class: "shards" });
@@ -18,6 +20,8 @@ export class Shards {
   private readonly legend = el("p", { class: "legend" });
   private readonly grid = el("div", { class: "tiles" });
   private readonly facts = el("dl");
+  private readonly step = el("span", { class: "dim" });
+  private readonly changes = [this.button("split", "Split all"), this.button("merge", "Merge in pairs")];
   private readonly panel: HTMLElement;
   private shards: Shard[] = [];
   private members: Members = { aim: "", state: "", copies: false, frame: 0, items: [] };
@@ -28,19 +32,44 @@ export class Shards {
     close.addEventListener("click", () => this.choose(undefined));
     this.panel = card("Shard", "one", close, this.facts);
     this.root.append(card("Shards", "map",
-      el("div", { class: "stats" }, ...Object.values(this.sums).map(sum => sum.root)), this.legend, this.grid),
-      this.panel);
+      el("div", { class: "stats" }, ...Object.values(this.sums).map(sum => sum.root)), this.legend, this.grid,
+      el("div", { class: "row actions" }, ...this.changes, this.step)), this.panel);
     this.showChosen();
   }
 
   async load(): Promise<void> {
     if (!this.root.isConnected)
       return;
-    const [shards, members] = await Promise.all([get<Items<Shard>>("shards"), get<Members>("members")]);
+    const [shards, members, plan] = await Promise.all(
+      [get<Items<Shard>>("shards"), get<Members>("members"), get<ShardPlan>("shards/plan")]);
+    this.showPlan(plan);
     [this.shards, this.members] = [shards.items, members];
     this.showSums();
     this.showTiles();
     this.showChosen();
+  }
+
+  private button(path: string, label: string): HTMLButtonElement {
+    const button = el("button", { type: "button", "data-path": path }, label);
+    button.addEventListener("blur", () => text(button, label));
+    button.addEventListener("click", async () => {
+      // All members copy all atoms for it.
+      if (button.textContent === label) {
+        text(button, `Really ${path}?`);
+        return;
+      }
+      text(button, label);
+      this.showPlan(await post<ShardPlan>(`shards/${path}`));
+    });
+    return button;
+  }
+
+  private showPlan(plan: ShardPlan): void {
+    const [split, merge] = this.changes;
+    const isOpen = session.allowWrite && plan.step === "steady";
+    [split.disabled, merge.disabled] = [!isOpen || plan.shards === shardsMax, !isOpen || plan.shards === 1];
+    text(this.step, plan.step !== "steady" ? `On the way to ${counted(plan.goal, "shard")}: ${plan.text}.`
+      : session.allowWrite ? "" : "Read-only: start the node with --allow-write to change the shards.");
   }
 
   /** Who should have the shard, and is not known to have all that the chain says of it. */

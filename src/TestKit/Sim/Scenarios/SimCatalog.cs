@@ -20,6 +20,8 @@ public class SimCatalog : ISimCatalog
     const string CoinsAddUp = "coins-add-up";
     const string Members = "members";
     const string MembersBack = "members-back";
+    const string Shards = "shards";
+    const string ShardsSteady = "shards-steady";
 
     readonly SortedDictionary<string, Action<ScenarioRun>> _systems = new(StringComparer.Ordinal);
     readonly SortedDictionary<string, Action<ScenarioRun, WorkloadSettings>> _workloads = new(StringComparer.Ordinal);
@@ -55,6 +57,9 @@ public class SimCatalog : ISimCatalog
         _workloads.Add(Members, (run, settings)
             => run.Part(world => new MemberTides(world)).Add(settings, run.Scenario.Horizon));
         AddAsked(MembersBack, run => run.Part<MemberTides>().AllAreBack());
+        _workloads.Add(Shards, (run, settings)
+            => run.Part(world => new ShardTides(world)).Add(settings, run.Scenario.Horizon));
+        AddAsked(ShardsSteady, run => run.Part<ShardTides>().AllAreSteady());
         AddAsked(CoinsAddUp, run => run.Part<CoinPayments>().AddUp());
     }
 
@@ -83,6 +88,7 @@ public class SimCatalog : ISimCatalog
         ObjectsWhole or NothingLeft => Churn,
         CoinsAddUp => Coins,
         MembersBack => Members,
+        ShardsSteady => Shards,
         _ => null,
     };
 

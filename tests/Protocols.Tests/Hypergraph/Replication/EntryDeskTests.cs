@@ -126,6 +126,32 @@ public sealed class EntryDeskTests
         Assert.False(desk.IsAcceptable(Entry with { ShardId = Samples.Bytes(1) }, Of(6)));
     }
 
+    [Fact]
+    public void A_last_entry_is_signed_only_once_the_chain_wants_it_and_then_no_other()
+    {
+        var (desk, last) = (Desk(Members[0]), Entry with { Segments = ShardEntry.Last });
+        desk.OnCommitted(Entry, Of(5), 3);
+        Assert.False(desk.OnHead(30, Of(5)));
+        Assert.False(desk.IsAcceptable(last, Of(5)));
+        Assert.True(desk.OnHead(33, Of(5), isClosing: true));
+        Assert.True(desk.IsAcceptable(last, Of(5)));
+        Assert.False(desk.IsAcceptable(Entry, Of(6)));
+        desk.OnCommitted(last, Of(5), 35);
+        Assert.False(desk.OnHead(66, Of(6), isClosing: true));
+    }
+
+    [Fact]
+    public void The_first_entry_of_a_new_shard_has_its_base_and_all_that_its_signer_inherited()
+    {
+        var desk = new EntryDesk(Shard, Members[0].PublicKey, isHeir: true);
+        Assert.False(desk.IsAcceptable(Entry, Of(9).With(default, 1)));
+        desk.OnHead(1, Of(5));
+        desk.OnHead(2, Of(7));
+        Assert.False(desk.IsAcceptable(Entry, Of(5)));
+        Assert.False(desk.IsAcceptable(Entry, Of(4).With(default, 1)));
+        Assert.True(desk.IsAcceptable(Entry, Of(5).With(default, 1)));
+    }
+
     static ShardEntry Entry => new(Shard.Address, Samples.Bytes(1), Samples.Bytes(2), 3, 3000, Bytes32.Zero, 0);
 
     static EntryDesk Desk(IOpSigner self)

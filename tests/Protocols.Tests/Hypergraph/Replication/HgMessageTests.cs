@@ -1,6 +1,7 @@
 using FsCheck;
 using FsCheck.Fluent;
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Hypergraph.Handover;
 using QuilActors.Protocols.Hypergraph.Replication;
 
 namespace QuilActors.Protocols.Tests.Hypergraph.Replication;
@@ -15,7 +16,7 @@ public sealed class HgMessageTests
         new GetBatches(3, Samples.Bytes(1), 7, 1000), new GetBlob(Samples.Bytes(2)),
         new PutBlob(Samples.Bytes(2), new byte[] { 9 }), new ProposeEntry(1, new byte[] { 1 }, Vector, 12),
         new ClaimAtom(Samples.Bytes(4), 9), new ReleaseAtom(Samples.Bytes(4), 9),
-        new GetPast(1, Vector, 5),
+        new GetPast(1, Vector, 5), new GetVersions(3), new GetStage(3),
     ];
 
     static readonly HgReply[] Replies =
@@ -25,7 +26,7 @@ public sealed class HgMessageTests
         new BatchesReply([new byte[] { 1 }]), new BlobReply(new byte[] { 2 }), new BlobStored(),
         new EntrySigned(new byte[64]), new EntryBehind(Vector), new HgRefused(HgRefusal.Fork, "two histories"),
         new ClaimReply(true), new ClaimReply(false),
-        new PastReply(7, new byte[] { 3 }),
+        new PastReply(7, new byte[] { 3 }), new StageReply(HandoverStage.Quiet, true),
     ];
 
     [Fact]

@@ -1,0 +1,202 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using QuilActors.Actors.Chain;
+using QuilActors.Actors.Os;
+using QuilActors.Actors.Shards;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Tests.Shards;
+
+/// <summary>Splits and merges, with the test in the place of the chain.</summary>
+public sealed class HandoverTests : IDisposable
+{
+    const int Said = 600;
+
+    static readonly ShardPlacement First = new(Vocabulary.App, 2);
+
+    readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("quil-handover-");
+    readonly CancellationTokenSource _limit = new(TimeSpan.FromMinutes(3));
+    readonly ChainProbe _chain = new();
+    readonly Dictionary<Bytes32, ShardCommit> _entries = [];
+    TestCluster _cluster = null!;
+    ShardPlan? _plan;
+
+    IEnumerable<TestNode> Up => _cluster.Members.Select((_, i) => _cluster[i]).Where(static node => node.IsUp);
+
+    public void Dispose()
+    {
+        _limit.Dispose();
+        _folder.Delete(recursive: true);
+    }
+
+    [Theory]
+    [InlineData(3)]
+    [InlineData(1)]
+    public async Task New_shards_have_what_came_before_and_behind_the_last_entries_and_the_old_ones_go(int bits)
+    {
+        await using var cluster = _cluster = new TestCluster(3, chain: _chain, shelves: _folder.FullName);
+        await FillAsync();
+        var next = await CloseAsync(First, bits);
+        await cluster[1].UploadAsync("docs", "late", [4]);
+        await cluster[2].AskAsync<ObjectDeleted>(new DeleteObject("docs", "gone"));
+        await SayAsync(Said, Said);
+
+        using var end = new CancellationTokenSource();
+        var writing = WriteAsync(end.Token);
+        await HandOverAsync(next);
+        await end.CancelAsync();
+        string[] keys = [.. (await writing).Concat(["kept", "late"]).Order(StringComparer.Ordinal)];
+        await GoOnAsync(async () => await cluster[2].CountEventsAsync($"{First.App}/3") == 0);
+        await GoOnAsync(() => Task.FromResult(!Directory.Exists(Path.Combine(cluster[2].Shelves!, "3"))));
+
+        await cluster[2].StopAsync();
+        cluster[2].Start();
+        foreach (var node in Up)
+            await RequireAsync(node, keys, 2 * Said);
+    }
+
+    /// <summary>Of the two that go on only one has the late object, and the other must get it before it reads.
+    /// </summary>
+    [Fact]
+    public async Task A_write_that_a_bare_majority_had_outlives_one_of_them_who_then_comes_back()
+    {
+        await using var cluster = _cluster = new TestCluster(3, chain: _chain);
+        await FillAsync();
+        var next = await CloseAsync(First, 3);
+        await cluster[2].StopAsync();
+        await cluster[0].UploadAsync("docs", "late", [4]);
+        await cluster[0].StopAsync();
+        cluster[2].Start();
+        await HandOverAsync(next);
+        await RequireAsync(cluster[2], ["gone", "kept", "late"], Said);
+
+        await cluster[2].AskAsync<ObjectDeleted>(new DeleteObject("docs", "late"));
+        await SettleAsync(next);
+        cluster[0].Start();
+        await HandOverAsync(next);
+        await RequireAsync(cluster[0], ["gone", "kept"], Said);
+    }
+
+    [Fact]
+    public async Task Who_has_missed_two_generations_gets_all_from_the_others()
+    {
+        await using var cluster = _cluster = new TestCluster(3, chain: _chain);
+        await FillAsync();
+        await cluster[2].StopAsync();
+        var placement = First;
+        foreach (var bits in (int[])[1, 2])
+        {
+            await HandOverAsync(placement = await CloseAsync(placement, bits));
+            await SettleAsync(placement);
+        }
+        await cluster[0].AskAsync<ObjectDeleted>(new DeleteObject("docs", "gone"));
+        cluster[2].Start();
+        await HandOverAsync(placement);
+        var reading = RequireAsync(cluster[2], ["kept"], Said);
+        await GoOnAsync(() => Task.FromResult(reading.IsCompleted));
+        await reading;
+    }
+
+    [Fact]
+    public async Task Shards_that_run_on_other_machines_are_split_too()
+    {
+        TestMachines? machines = null;
+        await using var cluster = _cluster
+            = new TestCluster(1, chain: _chain, spread: node => machines ??= new TestMachines(node));
+        await using var _ = machines;
+        await FillAsync();
+        var next = await CloseAsync(First, 3);
+        await cluster[0].UploadAsync("docs", "late", [4]);
+        await HandOverAsync(next);
+        Assert.Equal(2 + 4, machines!.Given);
+        await machines.KillAsync();
+        await RequireAsync(cluster[0], ["gone", "kept", "late"], Said);
+    }
+
+    static async Task RequireAsync(TestNode node, string[] keys, int statements)
+    {
+        var page = await node.AskAsync<ObjectPage>(new ListObjects("docs", "", "", "", 1000));
+        Assert.Equal(keys, page.Items.Select(static item => item.Key));
+        Assert.Equal(new byte[2 * FilesLimits.BlockBytes], await node.ReadAsync("docs", "kept"));
+        Assert.Equal(statements, (await new RegionAtoms(node.Shards, First).ViewAsync()).All()
+            .SelectMany(static atom => atom.Quads).Count(static quad => quad.Subject.Text == "urn:a"));
+    }
+
+    async Task FillAsync()
+    {
+        await _cluster[0].AskAsync<BucketCreated>(new CreateBucket("docs"));
+        await _cluster[0].UploadAsync("docs", "kept", new byte[2 * FilesLimits.BlockBytes]);
+        await _cluster[0].UploadAsync("docs", "gone", [1]);
+        await SayAsync(0, Said);
+    }
+
+    Task SayAsync(int first, int count) => new RegionAtoms(_cluster[0].Shards, First).WriteAsync(
+        [.. Enumerable.Range(first, count).SelectMany(static number => Statements.Insert(Statements.ContentOf(
+            Vocabulary.App, new Quad(Term.Iri("urn:a"), Term.Iri("urn:p"), Term.Literal($"{number}")))))]);
+
+    /// <summary>Through all nodes, and none may fail.</summary>
+    async Task<List<string>> WriteAsync(CancellationToken end)
+    {
+        var keys = new List<string>();
+        using var tick = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
+        while (!end.IsCancellationRequested && keys.Count < 900 && await tick.WaitForNextTickAsync(_limit.Token))
+            keys.Add((await _cluster[keys.Count % 3].UploadAsync("docs", $"{keys.Count}", [2])).Key);
+        return keys;
+    }
+
+    /// <returns>The next shards, of which no node knows yet.</returns>
+    async Task<ShardPlacement> CloseAsync(ShardPlacement now, int bits)
+    {
+        _plan = Plan(now, bits, []);
+        await GoOnAsync(() => Task.FromResult(EntriesOf(now).All(static last => last is { Entry.IsLast: true })));
+        var next = new ShardPlacement(now.App, bits, now.Generation + 1);
+        _plan = Plan(next, null, EntriesOf(now)) with { IsFinal = false };
+        return next;
+    }
+
+    Task HandOverAsync(ShardPlacement next)
+    {
+        _plan = _plan! with { IsFinal = true };
+        return GoOnAsync(async () => (await Task.WhenAll(Up.Select(
+            node => node.AskShardsAsync<ShardChange>(new GetShardChange())))).All(change => change.Now == next));
+    }
+
+    async Task SettleAsync(ShardPlacement next)
+    {
+        await GoOnAsync(() => Task.FromResult(!EntriesOf(next).Contains(null)));
+        _plan = Plan(next, null, []);
+    }
+
+    IEnumerable<ShardCommit?> EntriesOf(ShardPlacement shards)
+        => shards.Numbers.Select(shard => _entries.GetValueOrDefault(shards.ShardAddress(shard)));
+
+    static ShardPlan Plan(ShardPlacement shards, int? wanted, IEnumerable<ShardCommit?> closed) => new(shards,
+        new Resharding(shards.Generation, shards.ShardBits, wanted, 0,
+            closed.ToImmutableSortedDictionary(static last => last!.Entry.ShardId, static last => last!)), true);
+
+    async Task GoOnAsync(Func<Task<bool>> until)
+    {
+        using var tick = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
+        while (!await until() && await tick.WaitForNextTickAsync(_limit.Token))
+        {
+            var committed = new List<ShardEntryCommitted>();
+            while (_chain.TryNext(out var request))
+            {
+                var (entry, baseFrame, _, _, cut) = request!.BodyAs<ShardUpdate>()!;
+                if (_entries.GetValueOrDefault(entry.ShardId) is { Entry.IsLast: true })
+                    continue;
+                _entries[entry.ShardId] = new ShardCommit(entry, cut, baseFrame, _cluster.Frame + 1);
+                committed.Add(new ShardEntryCommitted(entry, cut, baseFrame, _cluster.Frame + 1));
+                _chain.Commit(committed[^1]);
+            }
+            foreach (var node in Up)
+                node.Shards.Tell(_plan!, ActorRefs.NoSender);
+            _cluster.Publish(ChainProbe.Head(++_cluster.Frame, [.. committed]));
+        }
+    }
+}
