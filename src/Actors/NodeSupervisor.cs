@@ -48,6 +48,7 @@ public static class NodeSupervisor
             Author = ports.Identity.PublicKey,
             Members = ports.Genesis.MemberKeys,
             GarbageGrace = ports.GarbageGrace,
+            Quota = ports.Quota,
             ClusterKey = ports.ClusterKey,
             RandomBytes = ports.RandomBytes,
         }, ports.HasServices ? new(ports, net, consensus, shards) : null);

@@ -139,6 +139,7 @@ public sealed class Node : IAsyncDisposable
             Leases = leases,
             ClusterKey = SecretFile.ReadKey(settings.Node.ClusterKeyFile),
             GarbageGrace = settings.Files.Gc.Grace,
+            Quota = settings.Files.Quota,
             Keep = settings.Journal.Keep,
             Vault = await OpenVaultAsync(settings, identity, store),
             Comms = settings.Comms,

@@ -24,6 +24,7 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
     readonly ChainSettings _settings;
     readonly IActorRef _reel;
     readonly Finality _finality;
+    readonly Instant _started = Clock.Now(Context.System);
     readonly string _topic;
 
     public FinalityActor(ChainSettings settings, IActorRef reel)
@@ -85,7 +86,7 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
                 checkpoints.Push((new Checkpoint(node.Number, node.Selector), node.State.Ring));
         }
         _settings.Topics.Tell(new JoinTopic(_topic, Self));
-        _finality.Follow(0, checkpoints, ready.Head.Number, IsNews(ready.Head));
+        _finality.Follow(0, checkpoints, ready.Head.Number, MayVoteOn(ready.Head));
         // Stored, but perhaps not sent before the end of the last process.
         Send();
         Store();
@@ -96,7 +97,7 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
         var above = change.Undone.Count == 0 ? change.From.Number : change.Undone[^1].Number - 1;
         var joined = change.Applied.Where(IsCheckpoint)
             .Select(node => (new Checkpoint(node.Number, node.Selector), node.State.Ring));
-        _finality.Follow(above, joined, change.To.Number, IsNews(change.To));
+        _finality.Follow(above, joined, change.To.Number, MayVoteOn(change.To));
         _finality.OnIncluded(change.Applied.Where(IsNews).SelectMany(node => node.Frame.Body.Votes));
         Store();
     }
@@ -162,6 +163,9 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
     bool IsCheckpoint(FrameNode node) => node.Number % (ulong)_settings.Genesis.Profile.CheckpointFrames == 0;
 
     bool IsNews(FrameNode node) => Clock.Now(Context.System) - node.Header.Timestamp <= NewsSlots * Slot;
+
+    // Who has no vote in its journal may have lost it seconds ago, and have voted on all frames from before its start.
+    bool MayVoteOn(FrameNode head) => IsNews(head) && (_finality.Own is not null || head.Header.Timestamp >= _started);
 
     sealed record Reminder
     {

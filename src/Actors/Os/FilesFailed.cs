@@ -54,6 +54,9 @@ public enum FilesError
 
     /// <summary>What was to be set for a bucket is refused; see <see cref="FilesFailed.Code"/>.</summary>
     InvalidSetting,
+
+    /// <summary>See <see cref="FilesQuota"/>.</summary>
+    OverQuota,
 }
 
 /// <summary>The answer to any request of this namespace that did not succeed.</summary>

@@ -38,6 +38,9 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     ShardClient _shards;
     long _tickets;
 
+    /// <summary>As the collector of garbage told it last, and what has come in here since.</summary>
+    long _bytesHeld;
+
     /// <summary>What a majority had by then is in the catalogue.</summary>
     Instant _syncedAt;
 
@@ -183,7 +186,17 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             else
                 InBucket(message.Bucket, sender => Begin(message, sender));
         });
-        Receive<StoreBlock>(message => ToUpload(message.UploadId, message));
+        Receive<BytesHeld>(message => _bytesHeld = message.Bytes);
+        Receive<StoreBlock>(message =>
+        {
+            if (_settings.Quota.RefuseBytes(_bytesHeld, message.Plaintext.Length) is { } refused)
+            {
+                Sender.Tell(refused);
+                return;
+            }
+            _bytesHeld += message.Plaintext.Length;
+            ToUpload(message.UploadId, message);
+        });
         Receive<KeepUpload>(message => ToUpload(message.UploadId, message));
         Receive<CompleteUpload>(message => Complete(message.UploadId, message));
         Receive<CompletePart>(message => Complete(message.PartUploadId, message));
@@ -322,6 +335,12 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         if (FileCommit.FailureOf(refusal) is { Error: not FilesError.ConditionRace } refused)
         {
             sender.Tell(refused);
+            return;
+        }
+        if (_settings.Quota.Objects is not null && _catalog.CurrentFile(message.Bucket, message.Key) is null
+            && _settings.Quota.RefuseObject(_catalog.ObjectCount) is { } full)
+        {
+            sender.Tell(full);
             return;
         }
         var (uploadId, file) = NewFile(Vocabulary.ObjectAddress(message.Bucket, message.Key));

@@ -26,6 +26,8 @@ public sealed record FilesSettings
     /// <summary>How long the blocks of a deleted or overwritten object stay for those who read it.</summary>
     public TimeSpan GarbageGrace { get; init; } = TimeSpan.FromMinutes(10);
 
+    public FilesQuota Quota { get; init; } = new();
+
     /// <summary>32 secret bytes, the same at every node: object keys are sealed under it.</summary>
     [Secret]
     public required ReadOnlyMemory<byte> ClusterKey { get; init; }

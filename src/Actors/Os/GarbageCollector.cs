@@ -21,6 +21,7 @@ sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
 
     static readonly TimeSpan LookMin = TimeSpan.FromSeconds(1);
     static readonly TimeSpan LookMax = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan CountAfter = TimeSpan.FromMilliseconds(250);
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     readonly AtomFollower<FileGarbage> _atoms;
@@ -48,7 +49,10 @@ sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
             });
             if (_atoms.Known.AreWhole)
                 Garbage.Settle();
+            if (settings.Quota.Bytes is not null && !Timers.IsTimerActive(nameof(Count)))
+                Timers.StartSingleTimer(nameof(Count), new Count(), CountAfter);
         });
+        Receive<Count>(_ => _files.Tell(new BytesHeld(Garbage.BytesHeld())));
         Receive<Look>(_ =>
         {
             if (!_isAtWork && Garbage.IsDue(Now))
@@ -174,6 +178,8 @@ sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
 
         public GarbageCollected Answer(BlockTotals left) => new(_atoms, _blocks, _bytes, left);
     }
+
+    sealed record Count;
 
     sealed record Looked(HashSet<Bytes32>? Open);
 

@@ -38,6 +38,7 @@ sealed class HandoverActor : NumberedJournal, IWithTimers, IInspectable
     Inheritance? _work;
     HandoverStage _stage;
     Instant _since;
+    string _hindrance = "";
     int _rounds;
     bool _isAtWork;
     bool _isClosed;
@@ -72,7 +73,8 @@ sealed class HandoverActor : NumberedJournal, IWithTimers, IInspectable
             () => Pause(TimeSpan.Zero)));
         Command<Status.Failure>(failure =>
         {
-            ShardLog.HandoverWaits(Context, failure.Cause.Message);
+            if (failure.Cause.Message != _hindrance)
+                ShardLog.HandoverWaits(Context, _hindrance = failure.Cause.Message);
             Pause(RetryAfter);
         });
     }
@@ -117,7 +119,7 @@ sealed class HandoverActor : NumberedJournal, IWithTimers, IInspectable
             ? from.Numbers.ToDictionary(static shard => shard, shard => plan.LastCutOf(shard)!)
             : null;
         _work = new Inheritance(_region, _settings.Rules, from, plan.Placement, cuts);
-        (_rounds, _isRobbed, _isClosed) = (0, null, false);
+        (_rounds, _isRobbed, _isClosed, _hindrance) = (0, null, false, "");
         ShardLog.HandoverBegins(Context, from, plan.Placement);
         _region.Tell(new PrepareShards(plan.Placement));
         Reach(HandoverStage.Copying);

@@ -85,7 +85,7 @@ sealed class AccessCommand(CliContext context) : ServiceCommand(context, "iam")
         {
             await run.CallAsync("CreateUser", In(run, []));
             if (policy is null)
-                run.Say("the user has a graph of their own, and no other right yet; see `quil access allow --help`");
+                run.Say("the user has no right yet; see `quil access allow --help`");
         }
         run.Show((await run.CallAsync("CreateAccessKey", In(run, [])))["AccessKey"]!);
         if (policy is not null)

@@ -9,8 +9,6 @@ namespace QuilActors.Client.Endpoints;
 /// <summary>A running node. What it refuses is the same <see cref="GraphException"/> as in memory.</summary>
 sealed class HttpEndpoint : ISparqlEndpoint
 {
-    const string OverBudget = "over the budget '";
-
     /// <summary>A node ends a request by its own budget; this is for one that says nothing at all.</summary>
     static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
 
@@ -71,10 +69,7 @@ sealed class HttpEndpoint : ISparqlEndpoint
             507 => error.Code == GraphErrors.Budget ? GraphFault.Budget : GraphFault.DiskFull,
             _ => GraphFault.Unavailable,
         };
-        return error.Message.StartsWith(OverBudget, StringComparison.Ordinal)
-            && error.Message[OverBudget.Length..].Split("' of ", 2) is [var budget, var limit]
-                ? GraphException.Over(budget, limit, error.Hint, fault)
-                : new GraphException(fault, error.Message, error.Hint);
+        return new GraphException(fault, error.Message, error.Hint) { Budget = error.Budget };
     }
 
     async Task<HttpResponseMessage> PostAsync(string route, string text, string type, CancellationToken cancel)

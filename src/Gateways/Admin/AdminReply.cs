@@ -16,6 +16,9 @@ sealed class AdminException(int status, string code, string message, string hint
 
     public string Hint { get; } = hint;
 
+    /// <inheritdoc cref="ErrorDetail.Budget"/>
+    public string? Budget { get; init; }
+
     public static AdminException BadRequest(string message) => new(400, AdminErrors.BadRequest, message);
 
     public static AdminException NotFound(string message, string hint = "")
@@ -57,6 +60,7 @@ sealed class AdminException(int status, string code, string message, string hint
             FilesError.NoQuorum => (503, AdminErrors.Unavailable, "wait for the other nodes; see `quil status`"),
             FilesError.Busy => (503, AdminErrors.Unavailable, "try again"),
             FilesError.DiskFull => (507, AdminErrors.Unavailable, "free space on the node's disk"),
+            FilesError.OverQuota => (403, AdminErrors.Denied, "delete objects, or raise quil.files.quota"),
             FilesError.Integrity => (500, AdminErrors.Integrity, "see the node's log"),
             FilesError.InvalidBucketName => (400, AdminErrors.BadRequest,
                 "take 3 to 63 of a-z, 0-9, dots and dashes, with a letter or digit at both ends"),
@@ -108,7 +112,8 @@ static class AdminReply
             return Task.CompletedTask;
         }
         http.Response.ContentLength = null;
-        var view = new ErrorView(new ErrorDetail(error.Code, error.Message, error.Hint, TraceId(http)));
+        var view = new ErrorView(
+            new ErrorDetail(error.Code, error.Message, error.Hint, TraceId(http)) { Budget = error.Budget });
         return JsonAsync(http, view, AdminJson.Default.ErrorView, error.Status);
     }
 

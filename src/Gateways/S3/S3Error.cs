@@ -98,6 +98,7 @@ sealed record S3Error(string Code, int Status, string Message)
         FilesError.InvalidBlock => InvalidArgument(failed.Message),
         FilesError.NoQuorum or FilesError.Busy => SlowDown(failed.Message),
         FilesError.DiskFull => new("InsufficientStorage", 507, failed.Message),
+        FilesError.OverQuota => new("QuotaExceeded", 403, failed.Message),
         FilesError.TooLarge => new("EntityTooLarge", 400, failed.Message),
         FilesError.InvalidPart => new("InvalidPart", 400, failed.Message),
         FilesError.InvalidPartOrder => new("InvalidPartOrder", 400, failed.Message),

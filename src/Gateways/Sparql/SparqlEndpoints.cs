@@ -119,7 +119,7 @@ sealed class SparqlEndpoints(GraphDatabase? database) : ICommandPalette
             catch (GraphException refused)
             {
                 var (status, code) = GraphErrors.Of(refused);
-                throw new AdminException(status, code, refused.Message, refused.Hint);
+                throw new AdminException(status, code, refused.Message, refused.Hint) { Budget = refused.Budget };
             }
         });
 }

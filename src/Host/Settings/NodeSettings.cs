@@ -116,7 +116,10 @@ public enum VdfPathSetting
 /// <param name="Replicas">Copies of each block, 1 to 7.</param>
 public sealed record OsSettings(int Replicas);
 
-public sealed record FilesSettings(GarbageSettings Gc);
+public sealed record FilesSettings(GarbageSettings Gc)
+{
+    public Actors.Os.FilesQuota Quota { get; init; } = new();
+}
 
 /// <param name="Grace">How long blocks of deleted and overwritten objects stay for those who read them.</param>
 public sealed record GarbageSettings(TimeSpan Grace);

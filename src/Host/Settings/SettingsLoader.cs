@@ -161,10 +161,14 @@ public static class SettingsLoader
 
     static FilesSettings ReadFiles(HoconReader c)
     {
-        var gc = c.Child("gc");
+        var (gc, quota) = (c.Child("gc"), c.Child("quota"));
         var settings = new FilesSettings(new GarbageSettings(
-            gc.Duration("grace", TimeSpan.FromSeconds(1), TimeSpan.FromDays(365))));
+            gc.Duration("grace", TimeSpan.FromSeconds(1), TimeSpan.FromDays(365))))
+        {
+            Quota = new(quota.BytesOrNull("bytes", atLeast: 0), quota.LongOrNull("objects", atLeast: 0)),
+        };
         gc.Done();
+        quota.Done();
         c.Done();
         return settings;
     }

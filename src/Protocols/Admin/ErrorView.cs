@@ -7,7 +7,11 @@ public sealed record ErrorView(ErrorDetail Error);
 /// <param name="Message">One line for people: what went wrong.</param>
 /// <param name="Hint">What to do; may be empty.</param>
 /// <param name="TraceId">Also in the header x-quil-trace-id and in the log.</param>
-public sealed record ErrorDetail(string Code, string Message, string Hint, string TraceId);
+public sealed record ErrorDetail(string Code, string Message, string Hint, string TraceId)
+{
+    /// <summary>The name of the budget that a query was over; left out for all other errors.</summary>
+    public string? Budget { get; init; }
+}
 
 /// <summary>The error codes of the admin API and the exit codes that the command line gives them.</summary>
 public static class AdminErrors

@@ -163,6 +163,11 @@ public sealed class FileGarbage(
         return totals;
     }
 
+    /// <summary>Of all files but those that were removed, and only wait for their readers.</summary>
+    public long BytesHeld() => _settled.Bytes + _files.Values.Where(static trace => trace.State != FileState.Removed)
+        .Sum(static trace => trace.Blocks.Values.Sum(static block => (long)block.Size)
+            + (trace.State == FileState.Alive ? trace.OnlyBlock : 0));
+
     void OnName(Bytes32? before, Bytes32? file, Instant now)
     {
         if (before == file)

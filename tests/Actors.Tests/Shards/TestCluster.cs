@@ -117,6 +117,8 @@ sealed class TestNode(TestCluster cluster, OpSigner signer, TimeSpan writeDeadli
     /// <summary>Stands in for the queues from the next start on.</summary>
     public Props? Services { get; set; }
 
+    public FilesQuota Quota { get; set; } = new();
+
     public void Start()
     {
         _system = NodeSystem.Create("node", Stores);
@@ -145,6 +147,7 @@ sealed class TestNode(TestCluster cluster, OpSigner signer, TimeSpan writeDeadli
             ClusterKey = Enumerable.Repeat((byte)7, 32).ToArray(),
             RandomBytes = RandomNumberGenerator.GetBytes,
             Author = signer.PublicKey,
+            Quota = Quota,
             Members = cluster.Members,
         }), "files");
         cluster.Connected(this);

@@ -17,6 +17,8 @@ public sealed class UserKeyTests(RunningNetwork network)
     const string Fetch = "node -e 'fetch' && { [ -d sparql-fetch/node_modules/fetch-sparql-endpoint ] || npm install "
         + "--prefix sparql-fetch --no-audit --no-fund --ignore-scripts --prefer-offline fetch-sparql-endpoint@7.2.0; }";
 
+    static readonly string[] WritesOwn = ["--allow", "graph:Write", "--on", "arn:aws:graph:::own"];
+
     DevnetLayout Layout => DevnetFile.Read(network.Home)!;
 
     string Port => $"http://127.0.0.1:{Layout.Nodes[0].AdminPort}";
@@ -33,7 +35,7 @@ public sealed class UserKeyTests(RunningNetwork network)
     [Fact]
     public async Task A_key_has_its_graph_what_policies_allow_and_the_files_that_it_may_list()
     {
-        var ann = await KeyAsync("graph-ann");
+        var ann = await KeyAsync("graph-ann", WritesOwn);
         var graph = (await AsAsync(ann, "graph")).Output.Trim();
         Assert.Equal(graph + "\n", await network.MustAsync("hg", "graph", "graph-ann"));
         var bob = await KeyAsync("graph-bob", "--allow", "graph:Read,s3:ListBucket",
@@ -50,6 +52,7 @@ public sealed class UserKeyTests(RunningNetwork network)
         Assert.Equal($"<urn:ann> <urn:p> \"1\" <{graph}> .\n", (await AsAsync(bob, "dump")).Output);
         Assert.Equal("?b\ngraph-open\n", (await AsAsync(bob, "query", "SELECT ?b { ?f osx:inBucket ?b }")).Output);
         Assert.Equal(ExitCode.Denied, (await AsAsync(bob, "update", $"DROP GRAPH <{graph}>")).Exit);
+        Assert.Equal(ExitCode.Denied, (await AsAsync(bob, "load", file)).Exit);
         Assert.Equal(ExitCode.Denied, (await AsAsync(ann + "x", "query", "ASK {}")).Exit);
         var root = AccessKey.Read(Layout.AccessKeyFile);
         Assert.Equal("true\n", (await AsAsync($"{root.AccessKeyId}:{root.SecretAccessKey}", "query",
@@ -102,7 +105,7 @@ public sealed class UserKeyTests(RunningNetwork network)
 
     async Task RunAsync(string program, string script, params string[] more)
     {
-        var key = (await KeyAsync(script)).Split(':');
+        var key = (await KeyAsync(script, WritesOwn)).Split(':');
         using var client = Process.Start(new ProcessStartInfo(
             program, [Path.GetFullPath($"../../../../Clients/{script}", AppContext.BaseDirectory), Port, .. more])
         {

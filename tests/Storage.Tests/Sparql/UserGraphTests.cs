@@ -19,6 +19,7 @@ public sealed class UserGraphTests : IAsyncLifetime, IDisposable
 
     static readonly GraphRights Ann = Rights(
         ("Allow", "graph:Read", "urn:t:read*"), ("Allow", "graph:*", "urn:t:both"),
+        ("Allow", "graph:Write", "own"),
         ("Allow", "graph:Write", "urn:t:drop"), ("Deny", "graph:*", "urn:t:read-not"));
 
     readonly TemporaryFolder _folder = new();
@@ -89,7 +90,8 @@ public sealed class UserGraphTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_policy_opens_the_default_graph_of_the_network_and_closes_the_own()
     {
-        var rights = Rights(("Allow", "graph:*", GraphRights.Common.Text), ("Deny", "graph:Write", Own.Text));
+        var rights = Rights(("Allow", "graph:*", GraphRights.Common.Text), ("Allow", "graph:Write", "own"),
+            ("Deny", "graph:Write", Own.Text));
         await UpdateAsync(null, "CLEAR NAMED; INSERT DATA { :a :p 1 }");
         await UpdateAsync(rights,
             "DELETE { GRAPH ?g { ?s ?p 1 } } INSERT { GRAPH ?g { ?s ?p 2 } } WHERE { GRAPH ?g { ?s ?p 1 } }");

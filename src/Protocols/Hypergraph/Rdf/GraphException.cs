@@ -35,7 +35,7 @@ public sealed class GraphException(GraphFault fault, string message, string hint
     public string Hint { get; } = hint;
 
     /// <summary>Which budget is exceeded, if one is.</summary>
-    public string? Budget { get; private init; }
+    public string? Budget { get; init; }
 
     public static GraphException Over(string budget, string limit, string hint, GraphFault fault = GraphFault.Budget)
         => new(fault, $"over the budget '{budget}' of {limit}", hint) { Budget = budget };

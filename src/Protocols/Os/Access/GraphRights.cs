@@ -5,8 +5,8 @@ using QuilActors.Protocols.Os.Buckets;
 
 namespace QuilActors.Protocols.Os.Access;
 
-/// <summary>What a user may do with graphs. One is the user's own, and open unless a policy denies it; any other is
-/// closed unless a policy allows it.</summary>
+/// <summary>What a user may do with graphs. One is the user's own, and may be read unless a policy denies it; all
+/// else takes a policy that allows it.</summary>
 public sealed class GraphRights(Signer user)
 {
     public const string Read = "graph:Read", Write = "graph:Write";
@@ -15,6 +15,9 @@ public sealed class GraphRights(Signer user)
     public const string ArnFront = "arn:aws:graph:::";
 
     public const string IriFront = "urn:quilactors:graph:";
+
+    /// <summary>In a policy: the own graph of whoever has the policy.</summary>
+    public const string OwnArn = ArnFront + "own";
 
     const string List = "s3:ListBucket", ListVersions = "s3:ListBucketVersions";
 
@@ -49,7 +52,9 @@ public sealed class GraphRights(Signer user)
         {
             throw new GraphException(GraphFault.Denied,
                 Policy.Denial(user.User, lacking, ArnFront + GraphException.Excerpt(graph.Text, 200)),
-                $"to add takes {Write}, to delete or replace also {Read}; see `quil access allow --help`");
+                graph.Equals(Own)
+                    ? $"an admin allows it by `quil access allow {user.User} --allow {Write} --on {OwnArn}`"
+                    : $"to add takes {Write}, to delete or replace also {Read}; see `quil access allow --help`");
         }
     }
 
@@ -64,10 +69,12 @@ public sealed class GraphRights(Signer user)
             => user.Judge(action, arn) == Ruling.Allow && rules.Policy?.MayDeny(user.User, action, arn) != true;
     }
 
-    bool May(string action, Term graph) => user.Judge(action, ArnFront + graph.Text) switch
+    bool May(string action, Term graph)
     {
-        Ruling.Allow => true,
-        Ruling.Silent => graph.Equals(Own),
-        _ => false,
-    };
+        var ruling = user.Judge(action, ArnFront + graph.Text);
+        if (!graph.Equals(Own))
+            return ruling == Ruling.Allow;
+        Ruling[] both = [ruling, user.Judge(action, OwnArn)];
+        return !both.Contains(Ruling.Deny) && (action == Read || both.Contains(Ruling.Allow));
+    }
 }
