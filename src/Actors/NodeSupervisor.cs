@@ -12,7 +12,6 @@ using QuilActors.Actors.Scores;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
 using QuilActors.Actors.Topics;
-using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Peers;
 

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Wire;

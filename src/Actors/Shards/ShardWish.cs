@@ -1,4 +1,3 @@
-using Akka.Actor;
 using QuilActors.Actors.Chain;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;

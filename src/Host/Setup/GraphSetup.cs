@@ -4,7 +4,6 @@ using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Shards;
 using QuilActors.Host.Settings;
 using QuilActors.Protocols.Consensus;
-using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Storage.Graphs;

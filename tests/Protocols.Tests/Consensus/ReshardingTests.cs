@@ -2,7 +2,6 @@ using QuilActors.Crypto.Sodium;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Tests.Consensus;
 

@@ -6,7 +6,6 @@ using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Frames;
-using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Wire;
