@@ -139,7 +139,7 @@ public sealed class Node : IAsyncDisposable
             Leases = leases,
             ClusterKey = SecretFile.ReadKey(settings.Node.ClusterKeyFile),
             GarbageGrace = settings.Files.Gc.Grace,
-            Quota = settings.Files.Quota,
+            Quota = new(settings.Files.Quota.Bytes, settings.Files.Quota.Objects),
             Keep = settings.Journal.Keep,
             Vault = await OpenVaultAsync(settings, identity, store),
             Comms = settings.Comms,
@@ -291,7 +291,7 @@ public sealed class Node : IAsyncDisposable
             () => IsLagging(ports), TimeProvider.System, new GatewayMetrics(meter), logs.CreateLogger<S3Gateway>())
         { Services = ServicesClient.Of(actors.Files, new(ports.Genesis.Filter, ports.ClusterKey)) };
         var buffers = new BlockBuffers(BodyBlocksMax, TimeProvider.System);
-        var graphs = GraphSetup.Open(settings.Node.Data, settings.Hg.Query, ports.Genesis, actors.Shards, _system!);
+        var graphs = GraphSetup.Open(settings.Node.Data, settings.Hg.Query, ports, actors.Shards, _system!);
         _ends.Push(graphs.DisposeAsync);
         var tls = cluster is null || settings.Mqtt.TlsListen is not null ? GatewayTls.Of(settings) : null;
         var mqtt = new MqttGateway(actors.Files, rootKey, meter, settings.Mqtt.Origins);

@@ -8,7 +8,8 @@ using QuilActors.Storage.Sparql;
 namespace QuilActors.Bench.Hypergraph;
 
 /// <summary>The index and queries on it, in processor time and without journal or network. A vertex is a resource with
-/// a name, an edge a statement between two. There are 100,000 of each, or with QUIL_SOAK=1 a million.</summary>
+/// a name, an edge a statement between two. There are 100,000 of each, or with QUIL_SOAK=1 a million. Growth is
+/// from 100,000 statements to a million, or from a million to ten.</summary>
 sealed class HypergraphSuite : IBenchSuite
 {
     const int Lookups = 20_000;
@@ -68,6 +69,14 @@ sealed class HypergraphSuite : IBenchSuite
         return (Seconds(() => index.Follow(shards.Vertices)), Seconds(() => index.Follow(shards.All)));
     }
 
+    /// <summary>Microseconds for each of so many statements, half of them vertices.</summary>
+    static double Cost(string path, int statements)
+    {
+        var (vertices, edges) = Load(path, Shards(statements / 2));
+        File.Delete(path);
+        return 1e6 * (vertices + edges) / statements;
+    }
+
     static void Join(GraphIndex index)
     {
         using var source = index.Snapshot();
@@ -76,14 +85,14 @@ sealed class HypergraphSuite : IBenchSuite
         RequireRows(query.Select(source).Count(row => Array.TrueForAll(row, term => term!.Text.Length > 0)));
     }
 
-    static void JoinByHand(SqliteConnection connection)
+    static void JoinByHand(SqliteConnection connection, long knows, long named)
     {
         using var command = connection.CreateCommand();
         command.CommandText = $"""
             SELECT a.packed, b.packed, c.packed, n.packed
             FROM quads x CROSS JOIN quads y CROSS JOIN quads z
                 CROSS JOIN terms a CROSS JOIN terms b CROSS JOIN terms c CROSS JOIN terms n
-            WHERE x.p = {Id(Knows)} AND y.s = x.o AND y.p = x.p AND z.s = y.o AND z.p = {Id(Named)}
+            WHERE x.p = {knows} AND y.s = x.o AND y.p = x.p AND z.s = y.o AND z.p = {named}
                 AND x.g = 0 AND y.g = 0 AND z.g = 0 AND a.id = x.s AND b.id = y.s AND c.id = z.s AND n.id = z.o
             LIMIT {JoinRows}
             """;
@@ -95,8 +104,13 @@ sealed class HypergraphSuite : IBenchSuite
                 reader.GetString(column);
         }
         RequireRows(rows);
+    }
 
-        static string Id(Term term) => $"(SELECT id FROM terms WHERE packed = CAST('{term.Pack()}' AS BLOB))";
+    static long IdOf(SqliteConnection connection, Term term)
+    {
+        using var command = new SqliteCommand("SELECT id FROM terms WHERE packed = CAST($term AS BLOB)", connection);
+        command.Parameters.AddWithValue("$term", term.Pack());
+        return (long)command.ExecuteScalar()!;
     }
 
     static void RequireRows(int rows)
@@ -107,10 +121,10 @@ sealed class HypergraphSuite : IBenchSuite
 
     BenchResult[] Measure(Func<string, string> file)
     {
-        var tenth = Shards(_count / 10);
-        Load(file("warm"), tenth);
+        Load(file("warm"), Shards(10_000));
+        var (small, grown) = (Cost(file("tenth"), _count), Cost(file("grown"), 10 * _count));
         var shards = Shards(_count);
-        var (large, small) = (Load(file("all"), shards), Load(file("tenth"), tenth));
+        var large = Load(file("all"), shards);
         using var index = new GraphIndex(file("all"));
         var check = Seconds(() => index.Follow(shards.All));
         using var byHand = new SqliteConnection($"Data Source={file("all")};Mode=ReadOnly;Pooling=False");
@@ -121,9 +135,10 @@ sealed class HypergraphSuite : IBenchSuite
             () => Look(
                 index, (source, person) => source.Match(person, Named, null, Term.DefaultGraph).First().Object.Bytes),
             () => Look(index, (source, person) => source.Match(null, null, person, Term.DefaultGraph).Count()));
-        var joins = Interleaved.Medians(60 * Rounds, () => JoinByHand(byHand), () => Join(index));
+        var (knows, named) = (IdOf(byHand, Knows), IdOf(byHand, Named));
+        var joins = Interleaved.Medians(60 * Rounds, () => JoinByHand(byHand, knows, named), () => Join(index));
         var sql = new BenchResult("bgp-3-by-hand", 1000 * joins[0], "ms");
-        var early = new BenchResult("load-tenth", 1e7 * (small.Vertices + small.Edges) / (2 * _count), "µs");
+        var early = new BenchResult("load-tenth", small, "µs");
         return
         [
             new BenchResult("vertices", _count / large.Vertices, "/s").AtLeast(150_000),
@@ -131,8 +146,7 @@ sealed class HypergraphSuite : IBenchSuite
             new BenchResult("point-lookups", Lookups / lookups[0], "/s").AtLeast(100_000),
             new BenchResult("incident-lookups", Lookups / lookups[1], "/s").AtLeast(90_000),
             sql, new BenchResult("bgp-3", 1000 * joins[1], "ms").To(sql).AtMost(3),
-            early, new BenchResult("load-growth", 1e6 * (large.Vertices + large.Edges) / (2 * _count), "µs").To(early)
-                .AtMost(1.3),
+            early, new BenchResult("load-growth", grown, "µs").To(early).AtMost(1.3),
             new("check-after-start", 2 * _count / check, "/s"),
             new("disk-per-statement", new FileInfo(file("all")).Length / (2.0 * _count), "B"),
             .. Memory(),

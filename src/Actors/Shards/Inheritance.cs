@@ -1,14 +1,14 @@
 using Akka.Actor;
 using QuilActors.Actors.Net;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Hypergraph.Handover;
+using QuilActors.Protocols.Hypergraph.Changeover;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>A shard did not do its part in a handover; the step is tried again.</summary>
-sealed class HandoverException(string message) : Exception(message);
+/// <summary>A shard did not do its part in a changeover; the step is tried again.</summary>
+sealed class ChangeoverException(string message) : Exception(message);
 
 /// <summary>Fills a node's new shards from its old ones, page by page; see <see cref="Heritage"/>. All of it may be
 /// done twice. One call at a time.</summary>
@@ -75,7 +75,7 @@ sealed class Inheritance(
             {
                 var reply = await ReadAsync<PastReply>(parent, new GetPast(parent, lastCuts![parent], count));
                 if (!ShardPast.TryRead(reply.Page, out var page))
-                    throw new HandoverException($"shard {parent} told no past");
+                    throw new ChangeoverException($"shard {parent} told no past");
                 (count, total, hlc) = (count + (uint)page!.Ops.Count, reply.Total, Math.Max(hlc, page.Hlc));
                 begun = page.Ends.Count > 0 && page.Begun < begun ? page.Begun : begun;
                 var ops = page.Ops.ToLookup(op => to.ShardOf(op.Key.Id.Data));
@@ -92,7 +92,7 @@ sealed class Inheritance(
         var reply = await ReadAsync<BatchesReply>(
             parent, new GetBatches(parent, author, done + 1, ReplicationLimits.PageBytesMax));
         if (reply.Batches.Count == 0)
-            throw new HandoverException($"shard {parent} has begun anew");
+            throw new ChangeoverException($"shard {parent} has begun anew");
         var ops = reply.Batches.SelectMany(static bytes => PlainBatchCodec.Read(bytes.Span).Ops).ToList();
         foreach (var heir in ops.GroupBy(op => to.ShardOf(op.Key.Id.Data)))
         {
@@ -110,13 +110,13 @@ sealed class Inheritance(
         var response = await AskAsync<SendResponse>(shard, new RemoteRequest(Bytes32.Zero, request));
         return HgReply.TryRead(response.Payload, out var reply) && reply is T wanted
             ? wanted
-            : throw new HandoverException($"shard {shard} refused: {(reply as HgRefused)?.Reason}");
+            : throw new ChangeoverException($"shard {shard} refused: {(reply as HgRefused)?.Reason}");
     }
 
     async Task<T> AskAsync<T>(uint shard, object question)
         => await region.Ask<object>(new ToShard(shard, question), Deadlines.Files) switch
         {
             T answer => answer,
-            var other => throw new HandoverException($"shard {shard}: {(other as ShardFailed)?.Reason}"),
+            var other => throw new ChangeoverException($"shard {shard}: {(other as ShardFailed)?.Reason}"),
         };
 }

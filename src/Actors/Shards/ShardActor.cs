@@ -6,6 +6,7 @@ using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Hypergraph.Changeover;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Ports;
@@ -90,6 +91,8 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     static Instant Now => Clock.Now(Context.System);
 
     Bytes32 Own => _settings.Signer.PublicKey;
+
+    bool LacksBase => _placement.Generation > 0 && !Heritage.HasBase(_replica.Versions);
 
     static ShardReplica ReplicaOf(ShardSettings settings, uint shard)
     {
@@ -259,6 +262,8 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             return;
         }
         var next = BatchPage.SelectNext(_replica, batches, out var standing);
+        if (AreOutlived(next, from))
+            (next, standing) = ([], BatchStanding.NotAuthorised);
         if (next.Count == 0)
         {
             Answer(Sender, standing switch
@@ -272,6 +277,11 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         }
         _errands.Find(next, Sender);
     }
+
+    // Nothing is forgotten before all that the members carry is here. Who is none may bring back what was.
+    bool AreOutlived(List<Batch> batches, Bytes32 from)
+        => batches.Exists(static batch => batch.Carries) && !_members.Contains(from)
+            && Heritage.IsOutlived(_replica.Past);
 
     // Journals what is still next of these, applies it, then goes on.
     void Take(IReadOnlyList<Batch> batches, Action<BatchStanding> then)
@@ -340,14 +350,16 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
 
     void OnPulled(Pulled message)
     {
-        if (message.Reply is HgRefused { Code: HgRefusal.Past } && _past.Newest is { } entry)
+        if (message.Reply is HgRefused { Code: HgRefusal.Past } && (_past.Newest is not null || LacksBase))
         {
-            _errands.CopyPast(message.Pull, entry, Gatherer(entry.Cut));
+            // The first entry of a new shard may need this node's signature, and that needs the base.
+            _errands.CopyPast(message.Pull, _past.Newest, Gatherer(_past.Newest?.Cut ?? Heritage.Base));
             return;
         }
         var batches = new List<Batch>();
         if (message.Reply is not BatchesReply { Batches.Count: > 0 } reply
-            || !BatchPage.TryRead(reply.Batches, _name, _placement, _settings.Rules, out batches, out _))
+            || !BatchPage.TryRead(reply.Batches, _name, _placement, _settings.Rules, out batches, out _)
+            || AreOutlived(batches, message.Pull.Peer))
         {
             _plan.OnPullFailed(message.Pull.Peer, Now);
             Pump();
@@ -380,7 +392,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             _feed.TellGone(before);
             _feed.Flush(Context.Parent);
             Context.Parent.Tell(new ShardStatus(_name.Number, _replica.Versions));
-            _links.OnJournalled(_replica.Versions[Own]);
+            _links.OnBegunAnew(_replica.Versions[Own]);
             foreach (var member in _members)
                 _links.OnHolds(member, _plan.VersionsOf(member)[Own]);
             then();
@@ -567,8 +579,10 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             _replica.State.SetForeign(message.Key, message.Visible);
             _feed.Flush(Context.Parent);
         });
-        Command<FindStandings>(message
-            => Sender.Tell(new BlobStandings([.. message.Hashes.Select(_holds.StandingOf)], _replica.Begun)));
+        // Any blob may be one of the base that is still to come.
+        Command<FindStandings>(message => Sender.Tell(new BlobStandings(
+            [.. message.Hashes.Select(hash => LacksBase ? BlobStanding.Held : _holds.StandingOf(hash))],
+            _replica.Begun)));
         Command<FindHolders>(message => Sender.Tell(new AtomHolders(_name.Number,
             [.. message.Keys.Select(key => ShardViews.HoldersOf(_replica, _plan, _links, _members, Own, key))])));
         Command<GetShardInfo>(_ => Sender.Tell(

@@ -68,12 +68,13 @@ sealed class ShardErrands(
 
     /// <summary>Gets the shard as the chain's newest entry has it, with its blobs; answer: <see cref="PastCopied"/>.
     /// </summary>
-    public void CopyPast(Pull pull, EntryProposal entry, PastGatherer gatherer)
+    /// <param name="entry">Null for the base of a shard that has none yet: the peer is believed.</param>
+    public void CopyPast(Pull pull, EntryProposal? entry, PastGatherer gatherer)
         => _ = CopyAsync(pull, entry, gatherer).PipeTo(shard, failure: _ => new PastCopied(pull, null, null));
 
-    async Task<PastCopied> CopyAsync(Pull pull, EntryProposal entry, PastGatherer gatherer)
+    async Task<PastCopied> CopyAsync(Pull pull, EntryProposal? entry, PastGatherer gatherer)
     {
-        var (peer, cut, count) = (pull.Peer, entry.Cut, 0);
+        var (peer, cut, count) = (pull.Peer, gatherer.Versions, 0);
         var failed = new PastCopied(pull, null, null);
         while (await client.AskAsync(peer, new GetPast(replica.Shard.Number, cut, (uint)count)) is PastReply reply
             && ShardPast.TryRead(reply.Page, out var page) && page!.Versions.Equals(cut)
@@ -92,7 +93,8 @@ sealed class ShardErrands(
             var isSigned = await gatherer.RunAsync(() =>
             {
                 gatherer.Add(page);
-                return isLast && EntryDesk.IsOf(entry, replica.Shard, gatherer.Atoms.Root(settings.Rules));
+                return isLast
+                    && (entry is null || EntryDesk.IsOf(entry, replica.Shard, gatherer.Atoms.Root(settings.Rules)));
             });
             if (isLast)
                 return new PastCopied(pull, page with { Ops = OpSequence.Of([]) }, isSigned ? gatherer : null);

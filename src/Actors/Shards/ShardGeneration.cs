@@ -16,6 +16,8 @@ sealed class ShardGeneration : IDisposable
 
     public static readonly TimeSpan FailureWindow = TimeSpan.FromMinutes(1);
 
+    public static readonly TimeSpan RestartAfter = TimeSpan.FromSeconds(1);
+
     readonly IActorContext _context;
     readonly ShardHost[] _hosts;
     readonly VersionVector?[] _held;
@@ -104,8 +106,9 @@ sealed class ShardGeneration : IDisposable
 
     /// <summary>It stops by itself when the journal refused a write. The third time within a minute it stays stopped. A
     /// lost lease is no failure of the shard: it waits for the next one.</summary>
-    /// <returns>Whether it is to be started again after a while.</returns>
-    public bool OnStopped(uint shard, Instant now)
+    /// <param name="isFilled">It does not serve yet, and all wait for it: it is never given up.</param>
+    /// <returns>When it is to be started again; null for not.</returns>
+    public TimeSpan? OnStopped(uint shard, Instant now, bool isFilled)
     {
         OnHeld(shard, null);
         // What it was told before it had read its journal is gone with it too.
@@ -118,10 +121,12 @@ sealed class ShardGeneration : IDisposable
         if (isMoved)
             this[shard].Start();
         else if (_stops.Count(stop => stop.Shard == shard) < FailuresMax)
-            return true;
+            return RestartAfter;
+        else if (isFilled)
+            return FailureWindow;
         else
             ShardLog.Stopped(_context, shard);
-        return false;
+        return null;
     }
 
     /// <summary>Ends all for good. Each lease is given back when its actor has stopped.</summary>

@@ -29,13 +29,13 @@ static class ShardLog
     public static void ContentIncomplete(IActorContext context, ShardName shard, string reason)
         => context.GetLogger().Warning("shard {0}: its content cannot be hashed: {1}", shard.Number, reason);
 
-    public static void HandoverBegins(IActorContext context, ShardPlacement from, ShardPlacement to)
+    public static void ChangeoverBegins(IActorContext context, ShardPlacement from, ShardPlacement to)
         => context.GetLogger().Info("{0} shards are filled from the {1} that serve", to.ShardCount, from.ShardCount);
 
-    public static void HandoverWaits(IActorContext context, string reason)
+    public static void ChangeoverWaits(IActorContext context, string reason)
         => context.GetLogger().Info("the split or merge of the shards waits: {0}", reason);
 
-    public static void HandedOver(IActorContext context, ShardPlacement to)
+    public static void ChangedOver(IActorContext context, ShardPlacement to)
         => context.GetLogger().Info("shards {0} to {1} serve now", to.First, to.First + to.ShardCount - 1);
 
     public static void NotSwept(IActorContext context, string reason)

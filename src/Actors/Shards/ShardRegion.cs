@@ -5,7 +5,7 @@ using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Hypergraph.Handover;
+using QuilActors.Protocols.Hypergraph.Changeover;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Wire;
 
@@ -13,14 +13,12 @@ namespace QuilActors.Actors.Shards;
 
 /// <summary>/user/shards: all shards of an application at this node. It routes by shard number, answers other replicas'
 /// questions about versions, runs the rounds of consistent reads, and tells the shards about peers and frames. Each
-/// shard is a child by its number; <c>blobs</c> keeps the ciphertexts, and <c>handover</c> says which shards there are.
+/// shard is a child by its number; <c>blobs</c> keeps the ciphertexts, and <c>changeover</c> says which shards there are.
 /// </summary>
 public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash, IInspectable
 {
     /// <summary>Of a head that is still worth a proposal.</summary>
     static readonly TimeSpan HeadAgeMax = TimeSpan.FromSeconds(30);
-
-    static readonly TimeSpan RestartAfter = TimeSpan.FromSeconds(1);
 
     readonly ShardSettings _settings;
     readonly IActorRef _blobs;
@@ -31,10 +29,10 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
 
     /// <summary>Places of shards that were split or merged, until their actors have stopped.</summary>
     readonly Dictionary<uint, ShardHost> _ending = [];
-    IActorRef _handover = ActorRefs.Nobody;
+    IActorRef _changeover = ActorRefs.Nobody;
     ShardGeneration? _serving;
     ShardGeneration? _next;
-    HandoverStage _stage = HandoverStage.Copying;
+    ChangeoverStage _stage = ChangeoverStage.Copying;
     ReplicaRing _ring;
     ulong _head;
 
@@ -48,8 +46,8 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         _rounds = new RegionRounds(settings, Context, () => (Now, _ring),
             time => Timers.StartSingleTimer(nameof(NextRound), new NextRound(), time));
         _wish = new ShardWish(settings);
-        StartHandover();
-        Handover();
+        StartChangeover();
+        Changeover();
         Receive<object>(_ => _serving is null, _ => Stash.Stash());
         Requests();
         Reads();
@@ -101,14 +99,15 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
     ShardGeneration? Of(uint shard)
         => _serving?.Placement.Has(shard) == true ? _serving : _next?.Placement.Has(shard) == true ? _next : null;
 
-    void StartHandover() => _handover = Context.WatchWith(
-        Context.ActorOf(HandoverActor.Props(_settings, _ring.Known), "handover"), new HandoverStopped());
+    void StartChangeover() => _changeover = Context.WatchWith(
+        Context.ActorOf(ChangeoverActor.Props(_settings, _ring.Known), "changeover"), new ChangeoverStopped());
 
     // Which shards there are.
-    void Handover()
+    void Changeover()
     {
-        Receive<HandoverStopped>(_ => Timers.StartSingleTimer("handover", new HandoverDue(), RestartAfter));
-        Receive<HandoverDue>(_ => StartHandover());
+        Receive<ChangeoverStopped>(_
+            => Timers.StartSingleTimer("changeover", new ChangeoverDue(), ShardGeneration.RestartAfter));
+        Receive<ChangeoverDue>(_ => StartChangeover());
         Receive<ServeShards>(message => Serve(message.Placement));
         Receive<PrepareShards>(message =>
         {
@@ -145,7 +144,7 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         if (_serving?.Placement == placement)
             return;
         var before = _serving;
-        (_serving, _next, _stage) = (_next ?? Start(placement), null, HandoverStage.Copying);
+        (_serving, _next, _stage) = (_next ?? Start(placement), null, ChangeoverStage.Copying);
         foreach (var subscriber in before?.Subscribers.All ?? [])
             Now.Subscribers.Add(subscriber);
         Retire(before);
@@ -236,8 +235,9 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         {
             if (_ending.Remove(message.Shard, out var host))
                 host.Dispose();
-            if (Of(message.Shard)?.OnStopped(message.Shard, Clock.Now(Context.System)) == true)
-                Timers.StartSingleTimer($"start {message.Shard}", new StartAgain(message.Shard), RestartAfter);
+            if (Of(message.Shard) is { } shards
+                && shards.OnStopped(message.Shard, Clock.Now(Context.System), shards == _next) is { } later)
+                Timers.StartSingleTimer($"start {message.Shard}", new StartAgain(message.Shard), later);
             _rounds.OnStopped(message.Shard);
         });
         Receive<StartAgain>(message => Of(message.Shard)?[message.Shard].Start());
@@ -257,12 +257,12 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         Receive<SetMembers>(message =>
         {
             _ring = new ReplicaRing(_settings.Signer.PublicKey, message);
-            foreach (var child in (IActorRef[])[_blobs, _claims, _handover])
+            foreach (var child in (IActorRef[])[_blobs, _claims, _changeover])
                 child.Tell(message);
             foreach (var shards in Both)
                 shards.Tell(message);
         });
-        Receive<ShardPlan>(plan => _handover.Tell(_wish.Plan = plan));
+        Receive<ShardPlan>(plan => _changeover.Tell(_wish.Plan = plan));
         Receive<HeadChanged>(OnHead);
         Receive<ChainRecovered>(message => Now.Entries.Replace(message.Entries));
         Receive<ShardEntryList>(OnEntries);
@@ -335,7 +335,9 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
             _ = RegionQueries.AtomsAsync([.. asked.Select(one => Now[one].Actor)], message).PipeTo(Sender);
         });
         Receive<GetShardChange>(_ => Sender.Tell(_wish.Tell(Now.Placement, _stage, _head)));
-        Receive<ChangeShards>(message => _ = _wish.AskAsync(message.IsSplit, _wish.Tell(Now.Placement, _stage, _head),
+        Receive<ChangeShards>(message => _ = ShardWish.MeasureAsync(Self, message).PipeTo(Self, Sender,
+            failure: _ => new ShardWish.Measured(message.IsSplit, new ShardsStay("the shards are busy", "try again"))));
+        Receive<ShardWish.Measured>(message => _ = _wish.AskAsync(message, _wish.Tell(Now.Placement, _stage, _head),
             _ring.Members.Contains(_settings.Signer.PublicKey), _head).PipeTo(Sender));
     }
 
@@ -364,13 +366,13 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
     HgReply Stage(uint generation, Bytes32 asker)
     {
         if (generation < Now.Placement.Generation)
-            return new StageReply(HandoverStage.Settled, HasYours: false);
+            return new StageReply(ChangeoverStage.Settled, HasYours: false);
         if (Both.FirstOrDefault(one => one.Placement.Generation == generation) is not { } shards)
-            return new StageReply(HandoverStage.Copying, HasYours: false);
+            return new StageReply(ChangeoverStage.Copying, HasYours: false);
         if (_wish.Plan is not { } plan || shards.Recovered < shards.Placement.ShardCount)
             return new HgRefused(HgRefusal.Unavailable, "starting");
         return new StageReply(
-            shards != Now ? _stage : plan.HasSettled(generation) ? HandoverStage.Settled : HandoverStage.Serving,
+            shards != Now ? _stage : plan.HasSettled(generation) ? ChangeoverStage.Settled : ChangeoverStage.Serving,
             shards.Placement.Numbers.Any(one => shards.HeldBy(one)![asker] > 0));
     }
 
@@ -380,7 +382,7 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
 
     sealed record NextRound;
 
-    sealed record HandoverStopped;
+    sealed record ChangeoverStopped;
 
-    sealed record HandoverDue;
+    sealed record ChangeoverDue;
 }

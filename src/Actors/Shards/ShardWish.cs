@@ -1,9 +1,11 @@
+using Akka.Actor;
 using QuilActors.Actors.Chain;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Hypergraph.Handover;
+using QuilActors.Protocols.Hypergraph.Changeover;
 using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Shards;
 
@@ -16,19 +18,33 @@ sealed class ShardWish(ShardSettings settings)
     /// <summary>From there until it is executed, generously.</summary>
     const ulong ExecutedFrames = 16;
 
+    /// <summary>Of the disk for an atom's second copy, in the journal and on the shelves, generously.</summary>
+    const long AtomBytes = 1 << 10;
+
     (ShardPlacement Goal, ulong Until)? _asked;
 
     /// <summary>The newest word of the chain; null where nobody has ever asked for other shards.</summary>
     public ShardPlan? Plan { get; set; }
 
+    /// <summary>Once begun it cannot be taken back, and until its end deleting makes no room.</summary>
+    public static async Task<Measured> MeasureAsync(IActorRef region, ChangeShards wish)
+    {
+        var needed = AtomBytes * (await region.Ask<ShardList>(new GetShards(), Deadlines.Replica)).Items
+            .Sum(static shard => shard.Atoms);
+        var disk = await region.Ask<DiskSpace>(new GetDiskSpace(), Deadlines.Replica);
+        return new(wish.IsSplit, !(disk.Free < needed) ? null : new ShardsStay(
+            $"the new shards need {(needed >> 20) + 1} MiB beside the old ones, and {disk.Free >> 20} are free",
+            "make room on the disks of all members"));
+    }
+
     /// <param name="now">The shards that serve.</param>
-    /// <param name="stage">Of the handover, if one is under way.</param>
-    public ShardChange Tell(ShardPlacement now, HandoverStage stage, ulong head)
+    /// <param name="stage">Of the changeover, if one is under way.</param>
+    public ShardChange Tell(ShardPlacement now, ChangeoverStage stage, ulong head)
     {
         if (Plan is { Placement: var goal } && goal.Generation > now.Generation)
         {
             return new(now, goal, !Plan.IsDecided ? ShardChangeStep.Closing
-                : stage == HandoverStage.Copying ? ShardChangeStep.Copying : ShardChangeStep.Switching);
+                : stage == ChangeoverStage.Copying ? ShardChangeStep.Copying : ShardChangeStep.Switching);
         }
         if (Plan?.Placement == now && Plan.Known.Wanted is { } bits)
             return new(now, Behind(now, bits), Plan.IsFinal ? ShardChangeStep.Closing : ShardChangeStep.Asked);
@@ -40,12 +56,12 @@ sealed class ShardWish(ShardSettings settings)
     }
 
     /// <returns><see cref="ShardChange"/> or <see cref="ShardsStay"/>.</returns>
-    public async Task<object> AskAsync(bool isSplit, ShardChange state, bool isMember, ulong head)
+    public async Task<object> AskAsync(Measured wish, ShardChange state, bool isMember, ulong head)
     {
-        var (now, bits) = (state.Now, state.Now.ShardBits + (isSplit ? 1 : -1));
+        var (now, bits) = (state.Now, state.Now.ShardBits + (wish.IsSplit ? 1 : -1));
         if (state.Step is not (ShardChangeStep.Steady or ShardChangeStep.Settling) && state.Goal.ShardBits == bits)
             return state;
-        if (Refuse(state, bits, isMember, head) is { } refused)
+        if ((Refuse(state, bits, isMember, head) ?? wish.Lack) is { } refused)
             return refused;
         var goal = Behind(now, bits);
         var request = new Request(settings.Filter, (byte)RequestKind.Reshard, head,
@@ -70,4 +86,7 @@ sealed class ShardWish(ShardSettings settings)
             : bits > ConsensusLimits.ShardBitsMax
                 ? new($"{state.Now.ShardCount} shards are the most", "`quil shard merge` makes half as many")
             : null;
+
+    /// <param name="Lack">Null when this node has the room.</param>
+    public sealed record Measured(bool IsSplit, ShardsStay? Lack);
 }

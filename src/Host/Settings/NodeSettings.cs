@@ -118,8 +118,11 @@ public sealed record OsSettings(int Replicas);
 
 public sealed record FilesSettings(GarbageSettings Gc)
 {
-    public Actors.Os.FilesQuota Quota { get; init; } = new();
+    public QuotaSettings Quota { get; init; } = new(null, null);
 }
+
+/// <inheritdoc cref="Actors.Os.FilesQuota"/>
+public sealed record QuotaSettings(long? Bytes, long? Objects);
 
 /// <param name="Grace">How long blocks of deleted and overwritten objects stay for those who read them.</param>
 public sealed record GarbageSettings(TimeSpan Grace);

@@ -1,9 +1,10 @@
+using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Event;
+using QuilActors.Actors;
 using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Shards;
 using QuilActors.Host.Settings;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Storage.Graphs;
@@ -15,10 +16,12 @@ namespace QuilActors.Host.Setup;
 static class GraphSetup
 {
     public static GraphDatabase Open(
-        string data, QuerySettings settings, Genesis genesis, IActorRef shards, ActorSystem system)
-        => new(Path.Combine(data, "index"), new RegionAtoms(shards, genesis.Placement),
-            new GraphSettings(LimitsOf(settings), settings.AtOnce), TimeProvider.System,
-            line => system.Log.Warning("{0}", line))
+        string data, QuerySettings settings, NodePorts ports, IActorRef shards, ActorSystem system)
+        => new(Path.Combine(data, "index"), new RegionAtoms(shards, ports.Genesis.Placement),
+            new GraphSettings(LimitsOf(settings), settings.AtOnce)
+            {
+                Salt = HMACSHA256.HashData(ports.ClusterKey.Span, "qa/hg/index/v1"u8)[..16],
+            }, TimeProvider.System, line => system.Log.Warning("{0}", line))
         { Services = () => ReadTableAsync(system) };
 
     static async Task<TableView?> ReadTableAsync(ActorSystem system)

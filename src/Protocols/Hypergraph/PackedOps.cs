@@ -93,6 +93,25 @@ static class PackedOps
         return true;
     }
 
+    /// <summary>The body of a plain record behind which the next op gives a register its value, without making objects
+    /// of them; null for all other ops.</summary>
+    public static ReadOnlyMemory<byte>? BodyWith(ReadOnlyMemory<byte> packed, AtomWords words, Bytes32 property)
+    {
+        var reader = new CanonicalReader(packed.Span);
+        if ((reader.U8() & ~IsAddressed) != (byte)OpCode.Add)
+            return null;
+        reader.U64();
+        words.Value(ref reader);
+        words.Type(ref reader);
+        var length = reader.Bytes(int.MaxValue).Length;
+        var body = packed.Slice(packed.Length - reader.Remaining - length, length);
+        if (reader.U8() != ((byte)OpCode.Set | HasMore))
+            return null;
+        reader.U64();
+        words.Value(ref reader);
+        return words.Value(ref reader) == property ? body : default(ReadOnlyMemory<byte>?);
+    }
+
     static Op Read(ref CanonicalReader reader, AtomKey key, AtomWords words)
     {
         var head = reader.U8();

@@ -1,4 +1,4 @@
-using QuilActors.Protocols.Hypergraph.Handover;
+using QuilActors.Protocols.Hypergraph.Changeover;
 using QuilActors.Protocols.Hypergraph.Shelves;
 using QuilActors.Protocols.Wire;
 
@@ -70,7 +70,8 @@ public sealed class ShardReplica
     public IReadOnlyCollection<Bytes32> Writers { get; set; } = [];
 
     /// <summary>Begins anew with a past instead of all that was known up to there. Own and others' batches that go on
-    /// from it stay.</summary>
+    /// from it stay, but for those that carry: who gets a past although it has a base was no member for a while, and
+    /// the members have long had all that these could bring.</summary>
     /// <param name="past">With all its ops, or with the last of them.</param>
     /// <param name="atoms">What the others add up to. It is the replica's from now on.</param>
     public void Begin(ShardPast past, AtomMap? atoms = null)
@@ -79,6 +80,7 @@ public sealed class ShardReplica
         var batches = _logs.SelectMany(log => log.Value.End > versions[log.Key]
             ? log.Value.Between(Math.Max(versions[log.Key], log.Value.Start), log.Value.End)
             : []).ToList();
+        var isLate = Heritage.HasBase(Versions) && Heritage.IsOutlived(versions);
         _logs.Clear();
         _cuts.Clear();
         (_leaving, _content) = (null, null);
@@ -91,7 +93,7 @@ public sealed class ShardReplica
         State.Begin(_past.Atoms);
         foreach (var batch in batches.Select(static logged => logged.Read()))
         {
-            if (batch.Sequence == Versions[batch.Author] + 1
+            if (batch.Sequence == Versions[batch.Author] + 1 && !(isLate && batch.Carries)
                 && batch.Previous == (_logs.GetValueOrDefault(batch.Author)?.EndHash ?? Bytes32.Zero))
                 Apply(batch);
         }

@@ -6,21 +6,21 @@ namespace QuilActors.Protocols.Os;
 
 /// <summary>An atom as queries see it.</summary>
 /// <param name="Place">The hash of its key.</param>
-/// <param name="Atom">Null when they do not see it.</param>
+/// <param name="Atom">Null when they do not see it, and for a statement.</param>
 public readonly record struct ShownAtom(Bytes32 Place, AtomHistory? Atom)
 {
+    /// <summary>The body of a statement that is true; see <see cref="Statements"/>. There may be millions.</summary>
+    public ReadOnlyMemory<byte> Statement { get; init; }
+
+    public bool IsShown => Atom is not null || !Statement.IsEmpty;
+
     /// <summary>No two atoms have one in common.</summary>
-    public IEnumerable<Quad> Quads => Atom?.Content switch
-    {
-        null => [],
-        { TypeIri: Statements.Type } content => Statements.Read(content) is { } quad ? [quad] : [],
-        _ => FileTriples.Of(Atom),
-    };
+    public IEnumerable<Quad> Quads => Atom is not null ? FileTriples.Of(Atom)
+        : Statements.Read(Statement.Span) is { } quad ? [quad] : [];
 
     /// <summary>Another one whenever <see cref="Quads"/> may be others. What a statement says follows from its place.
     /// </summary>
-    public long Mark => Atom is null or { Content.TypeIri: Statements.Type } ? 0
-        : Atom.Ops.Aggregate(0L, static (mark, op) => mark ^ (long)op.Hash.Prefix);
+    public long Mark => Atom is null ? 0 : Atom.Ops.Aggregate(0L, static (mark, op) => mark ^ (long)op.Hash.Prefix);
 }
 
 /// <summary>All shards at one moment, as graphs: the statements of users, and files by <see cref="FileTriples"/>. Atoms
@@ -31,25 +31,21 @@ public sealed class GraphView(ShardPlacement placement, IReadOnlyList<AtomMap> s
 {
     public ShardPlacement Placement => placement;
 
+    /// <summary>Also those that were deleted lately.</summary>
+    public long StatementCount => shards.Sum(static atoms => (long)atoms.StatementCount);
+
     IReadOnlyList<AtomMap> Shards => shards;
 
     /// <summary>By place, so in the same order however they are divided among shards.</summary>
     public IEnumerable<ShownAtom> All()
     {
-        var heads = new PriorityQueue<IEnumerator<AtomChange>, Bytes32>();
-        foreach (var atoms in shards.Select(static atoms => atoms.Since(null).GetEnumerator()))
-            Next(atoms);
-        while (heads.TryDequeue(out var atoms, out var place))
+        var heads = new PriorityQueue<IEnumerator<ShownAtom>, Bytes32>(shards.Select(atoms => Of(atoms).GetEnumerator())
+            .Where(static atoms => atoms.MoveNext()).Select(static atoms => (atoms, atoms.Current.Place)));
+        while (heads.TryPeek(out var atoms, out _))
         {
-            if (Show(place, atoms.Current.Now) is { Atom: not null } shown)
-                yield return shown;
-            Next(atoms);
-        }
-
-        void Next(IEnumerator<AtomChange> atoms)
-        {
-            if (atoms.MoveNext())
-                heads.Enqueue(atoms, atoms.Current.Place);
+            yield return atoms.Current;
+            if (atoms.MoveNext()) heads.DequeueEnqueue(atoms, atoms.Current.Place);
+            else heads.Dequeue();
         }
     }
 
@@ -82,8 +78,32 @@ public sealed class GraphView(ShardPlacement placement, IReadOnlyList<AtomMap> s
 
     AtomHistory? Find(AtomKey key) => shards[placement.IndexOf(placement.ShardOf(key.Id.Data))].Find(key);
 
+    IEnumerable<ShownAtom> Of(AtomMap atoms)
+    {
+        var some = new List<ShownAtom>();
+        foreach (var end in atoms.Top.Parts(-1))
+        {
+            some.Clear();
+            foreach (var atom in end.Atoms(atoms.Words))
+            {
+                var place = AtomMap.PlaceOf(atom.Key);
+                var shown = atom.Traits.HasFlag(AtomTraits.IsStatement)
+                    && PackedOps.BodyWith(atom.Ops, atoms.Words, Statements.Stated) is { } body
+                    ? new ShownAtom(place, null) { Statement = body }
+                    : Show(place, atom.Read(atoms.Words));
+                if (shown.IsShown)
+                    some.Add(shown);
+            }
+            some.Sort(static (one, other) => one.Place.CompareTo(other.Place));
+            foreach (var shown in some)
+                yield return shown;
+        }
+    }
+
     ShownAtom Show(Bytes32 place, AtomHistory? atom)
-        => new(place, atom is { IsAlive: true, Content: { } content } && IsShown(atom, content) ? atom : null);
+        => atom is not { IsAlive: true, Content: { } content } || !IsShown(atom, content) ? new(place, null)
+            : content.TypeIri == Statements.Type ? new(place, null) { Statement = content.Body }
+            : new(place, atom);
 
     // A File that was deleted or overwritten lives on for its readers, but no name means it. Versions are shown.
     bool IsShown(AtomHistory atom, AtomContent content) => content.TypeIri switch

@@ -9,7 +9,12 @@ namespace QuilActors.Storage.Graphs;
 
 /// <param name="Limits">Of each request.</param>
 /// <param name="AtOnce">Requests that run; each may take its whole budget of memory.</param>
-public sealed record GraphSettings(QueryLimits Limits, int AtOnce = 4);
+public sealed record GraphSettings(QueryLimits Limits, int AtOnce = 4)
+{
+    /// <summary>Of the numbers of terms; no user may know it. Nodes with the same give unordered rows in one order.
+    /// </summary>
+    public byte[]? Salt { get; init; }
+}
 
 /// <summary>How many statements an update wrote, whether or not they were so before.</summary>
 public sealed record Stored(long Inserted, long Deleted);
@@ -48,7 +53,7 @@ public sealed class GraphDatabase : IAsyncDisposable
         (Folder, Limits, Time) = (Path.GetFullPath(folder), settings.Limits, time);
         (_shards, _turns) = (shards, new Gate(settings.AtOnce));
         Shares = new UserShares(Math.Max(1, settings.AtOnce / 2));
-        _index = new IndexKeeper(Path.Combine(Folder, "graphs.db"), ViewAsync, time, warn);
+        _index = new IndexKeeper(Path.Combine(Folder, "graphs.db"), ViewAsync, time, warn, settings.Salt);
     }
 
     public string Folder { get; }

@@ -9,21 +9,31 @@ namespace QuilActors.Storage.Graphs;
 /// disposes it after any failure; its snapshots are read beside that, and may outlive it.</summary>
 public sealed class GraphIndex : IDisposable
 {
+    /// <summary>A new file is written from beginning to end, and sorts are fastest in the processor's cache.</summary>
+    const int BuilderCacheBytes = 2 << 20;
     const int WriterCacheBytes = 48 << 20;
     const int ReaderCacheBytes = 24 << 20;
 
+    /// <summary>So many new statements, and half as many as there are, are written sooner with all others into a new
+    /// file than each to its place in this one.</summary>
+    const int ManyStatements = 5_000;
+
     readonly Stack<IndexConnection> _readers = [];
-    readonly IndexConnection _writer;
     readonly string _path;
     readonly bool _isTrusted;
+    readonly byte[] _salt;
+    IndexConnection _writer;
+    TermNumbers? _numbers;
     GraphView? _shown;
+    int _snapshots;
     bool _isClosed;
 
     /// <param name="path">Made if it is not there.</param>
     /// <param name="isTrusted">This process has checked the file before.</param>
-    public GraphIndex(string path, bool isTrusted = false)
+    /// <param name="salt">For a new file; a secret, wherever users write.</param>
+    public GraphIndex(string path, bool isTrusted = false, byte[]? salt = null)
     {
-        (_path, _isTrusted) = (Path.GetFullPath(path), isTrusted);
+        (_path, _isTrusted, _salt) = (Path.GetFullPath(path), isTrusted, salt ?? [0]);
         if (!File.Exists(_path))
             Create(_path);
         _writer = new IndexConnection(_path, SqliteOpenMode.ReadWrite, WriterCacheBytes);
@@ -51,11 +61,25 @@ public sealed class GraphIndex : IDisposable
     /// <returns>How many atoms it had otherwise.</returns>
     public long Follow(GraphView view, CancellationToken cancel = default)
     {
+        long held;
+        using (cancel.Register(_writer.Interrupt))
+        {
+            _numbers ??= IndexSchema.Open(_writer, check: !_isTrusted);
+            held = _shown?.StatementCount ?? (_numbers is null ? 0 : _writer.Run("SELECT count(*) FROM atoms") ?? 0);
+        }
+        var isNew = _numbers is null
+            || (view.StatementCount - held >= Math.Max(ManyStatements, held / 2) && Volatile.Read(ref _snapshots) == 0);
+        if (isNew)
+            BeginAnew();
         using var interrupt = cancel.Register(_writer.Interrupt);
-        var writer = new IndexWriter(_writer, cancel);
-        if (_shown is null)
-            IndexSchema.Bring(_writer, check: !_isTrusted);
-        if (_shown?.Placement == view.Placement) writer.Apply(view.Since(_shown));
+        using var writer = new IndexWriter(_writer, _numbers!, _path, cancel);
+        if (isNew)
+        {
+            writer.Fill(view);
+            IndexSchema.Complete(_writer);
+            _writer.Cache(WriterCacheBytes);
+        }
+        else if (_shown?.Placement == view.Placement) writer.Apply(view.Since(_shown));
         else writer.Compare(view);
         _writer.Execute("PRAGMA shrink_memory");
         _shown = view;
@@ -71,7 +95,9 @@ public sealed class GraphIndex : IDisposable
         reader ??= new IndexConnection(_path, SqliteOpenMode.ReadOnly, ReaderCacheBytes);
         try
         {
-            return new IndexSnapshot(reader, TakeBack);
+            var snapshot = new IndexSnapshot(reader, _numbers!, TakeBack);
+            Interlocked.Increment(ref _snapshots);
+            return snapshot;
         }
         catch (SqliteException)
         {
@@ -83,8 +109,22 @@ public sealed class GraphIndex : IDisposable
     public void Dispose()
     {
         lock (_readers)
-        {
             _isClosed = true;
+        CloseAll();
+    }
+
+    void BeginAnew()
+    {
+        CloseAll();
+        Create(_path);
+        _writer = new IndexConnection(_path, SqliteOpenMode.ReadWrite, BuilderCacheBytes);
+        _numbers = IndexSchema.Begin(_writer, _salt);
+    }
+
+    void CloseAll()
+    {
+        lock (_readers)
+        {
             while (_readers.TryPop(out var reader))
                 reader.Dispose();
         }
@@ -97,6 +137,7 @@ public sealed class GraphIndex : IDisposable
         {
             if (!_isClosed && reader.TryEndTransaction()) _readers.Push(reader);
             else reader.Dispose();
+            Interlocked.Decrement(ref _snapshots);
         }
     }
 }

@@ -23,7 +23,7 @@ sealed class IndexConnection : IDisposable
         {
             _connection.Open();
             Check(raw.sqlite3_busy_timeout(_connection.Handle, BusyMillisecondsMax));
-            Execute($"PRAGMA cache_size = -{cacheBytes >> 10}");
+            Cache(cacheBytes);
         }
         catch (SqliteException)
         {
@@ -32,7 +32,8 @@ sealed class IndexConnection : IDisposable
         }
     }
 
-    public long LastRowId => raw.sqlite3_last_insert_rowid(_connection.Handle);
+    /// <summary>Pages that it keeps; a sort takes as much again.</summary>
+    public void Cache(int bytes) => Execute($"PRAGMA cache_size = -{bytes >> 10}");
 
     /// <summary>Any number of statements, not kept.</summary>
     public void Execute(string sql) => Check(raw.sqlite3_exec(_connection.Handle, sql));
@@ -81,6 +82,11 @@ sealed class IndexConnection : IDisposable
             connection.Check(raw.sqlite3_bind_blob(statement, parameter, bytes));
             return this;
         }
+
+        public void With(int parameter, long number)
+            => connection.Check(raw.sqlite3_bind_int64(statement, parameter, number));
+
+        public void WithNull(int parameter) => connection.Check(raw.sqlite3_bind_null(statement, parameter));
 
         public bool Next() => connection.Check(raw.sqlite3_step(statement)) == raw.SQLITE_ROW;
 

@@ -11,7 +11,8 @@ namespace QuilActors.Storage.Graphs;
 /// <param name="view">What the shards hold now.</param>
 /// <param name="time">For the closing.</param>
 /// <param name="warn">Gets a line when a file is replaced.</param>
-sealed class IndexKeeper(string path, Func<Task<GraphView>> view, TimeProvider time, Action<string> warn)
+/// <param name="salt">See <see cref="GraphSettings.Salt"/>.</param>
+sealed class IndexKeeper(string path, Func<Task<GraphView>> view, TimeProvider time, Action<string> warn, byte[]? salt)
     : IAsyncDisposable
 {
     public static readonly TimeSpan IdleMax = TimeSpan.FromMinutes(10);
@@ -81,12 +82,14 @@ sealed class IndexKeeper(string path, Func<Task<GraphView>> view, TimeProvider t
         try
         {
             _end.Token.ThrowIfCancellationRequested();
+            if (isReplaced)
+                salt = System.Security.Cryptography.RandomNumberGenerator.GetBytes(16);
             if (isReplaced || !File.Exists(path))
             {
                 Close();
                 GraphIndex.Create(path);
             }
-            _index ??= new GraphIndex(path, _isTrusted);
+            _index ??= new GraphIndex(path, _isTrusted, salt);
             _index.Follow(shown, _end.Token);
             _isTrusted = true;
             _idle?.Dispose();

@@ -1,10 +1,8 @@
-using System.Text;
-using QuilActors.Protocols.Hypergraph.Rdf;
-
 namespace QuilActors.Storage.Graphs;
 
-/// <summary>The tables of the index. <c>terms</c> numbers each term, <c>quads</c> has the statements by those numbers
-/// in an order for every pattern, and <c>atoms</c> says which quads came from which atom in which state.</summary>
+/// <summary>The tables of the index. <c>terms</c> has each term by its number, and as number 0 the salt of
+/// <see cref="TermNumbers"/>; <c>quads</c> has the statements by those numbers in an order for every pattern, and
+/// <c>atoms</c> says which quads came from which atom in which state.</summary>
 static class IndexSchema
 {
     /// <summary>A file of another one is built anew.</summary>
@@ -12,46 +10,63 @@ static class IndexSchema
 
     public const long DefaultGraph = 0;
 
-    /// <summary>Apart from the tables: in a new file one sort at the end is faster than keeping them all along.
-    /// </summary>
-    public const string Orders = """
-        CREATE INDEX IF NOT EXISTS by_predicate ON quads(p, o, s, g);
-        CREATE INDEX IF NOT EXISTS by_object ON quads(o, s, p, g);
-        CREATE INDEX IF NOT EXISTS by_graph ON quads(g, p, o, s) WHERE g > 0;
+    public const string Term = "SELECT packed FROM terms WHERE id = ?";
+
+    /// <summary>Apart from the tables: one sort at the end is faster than keeping them all along.</summary>
+    const string Orders = """
+        CREATE INDEX by_predicate ON quads(p, o, s, g);
+        CREATE INDEX by_object ON quads(o, s, p, g);
+        CREATE INDEX by_graph ON quads(g, p, o, s) WHERE g > 0;
         """;
 
     const string Tables = """
-        CREATE TABLE terms(id INTEGER PRIMARY KEY, packed BLOB NOT NULL UNIQUE);
+        CREATE TABLE terms(id INTEGER PRIMARY KEY, packed BLOB NOT NULL);
         CREATE TABLE quads(s INTEGER, p INTEGER, o INTEGER, g INTEGER, PRIMARY KEY(s, p, o, g)) WITHOUT ROWID;
         CREATE TABLE atoms(place BLOB PRIMARY KEY, mark INTEGER NOT NULL, quads BLOB NOT NULL) WITHOUT ROWID;
         """;
 
-    /// <summary>Makes the tables of a new file, or looks at those that are there.</summary>
-    /// <param name="connection">The one that writes.</param>
-    /// <param name="check">Read all of it. Each term and quad is there twice, so one wrong bit shows.</param>
-    /// <exception cref="InvalidDataException">It cannot be used.</exception>
-    public static void Bring(IndexConnection connection, bool check)
+    // A commit that a power cut takes back is made again from the shards.
+    const string InUse = """
+        PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA journal_size_limit = 8388608;
+        """;
+
+    /// <summary>Begins an empty file. It has no log and no version until <see cref="Complete"/>.</summary>
+    public static TermNumbers Begin(IndexConnection connection, byte[] salt)
     {
-        // A commit that a power cut takes back is made again from the shards.
-        connection.Execute("""
-            PRAGMA page_size = 8192; PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL;
-            PRAGMA synchronous = NORMAL; PRAGMA journal_size_limit = 8388608;
+        connection.Execute($"""
+            PRAGMA page_size = 8192; PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = OFF;
+            PRAGMA synchronous = OFF; {Tables}
             """);
-        if (connection.Run("SELECT 1 FROM sqlite_schema") is null)
-        {
-            connection.Execute($"BEGIN; {Tables} PRAGMA user_version = {Version}; COMMIT;");
-            return;
-        }
-        if (connection.Run("PRAGMA user_version") is not Version and var other)
-            throw new InvalidDataException($"it is of version {other}, not {Version}");
-        if (check && connection.Run("SELECT integrity_check = 'ok' FROM pragma_integrity_check") != 1)
-            throw new InvalidDataException("its pages contradict each other");
-        connection.Execute(Orders);
+        connection.Open("INSERT INTO terms VALUES (0, ?)").With(1, salt).Finish();
+        return new TermNumbers(salt);
     }
 
-    /// <summary>As bytes, since the texts of SQLite end at U+0000 for some of its functions.</summary>
-    public static byte[] Pack(Term term) => Encoding.UTF8.GetBytes(term.Pack());
+    public static void Complete(IndexConnection connection)
+        => connection.Execute($"{Orders} PRAGMA user_version = {Version}; {InUse}");
 
-    public static long? Find(IndexConnection connection, ReadOnlySpan<byte> packed)
-        => connection.Open("SELECT id FROM terms WHERE packed = ?").With(1, packed).Finish();
+    /// <summary>Looks at a file that is there.</summary>
+    /// <param name="connection">The one that writes.</param>
+    /// <param name="check">Read all of it. Each quad is there thrice and each term has its hash, so one wrong bit
+    /// shows.</param>
+    /// <returns>Null for one that was never completed.</returns>
+    /// <exception cref="InvalidDataException">It cannot be used.</exception>
+    public static TermNumbers? Open(IndexConnection connection, bool check)
+    {
+        var version = connection.Run("PRAGMA user_version");
+        if (version != Version)
+            return version == 0 ? null : throw new InvalidDataException($"it is of version {version}, not {Version}");
+        connection.Execute(InUse);
+        if (check && connection.Run("SELECT integrity_check = 'ok' FROM pragma_integrity_check") != 1)
+            throw new InvalidDataException("its pages contradict each other");
+        using var terms = connection.Open("SELECT id, packed FROM terms ORDER BY id");
+        if (!terms.Next() || terms.Number(0) != 0)
+            throw new InvalidDataException("it has no salt");
+        var numbers = new TermNumbers(terms.Bytes(1).ToArray());
+        while (check && terms.Next())
+        {
+            if (numbers.Of(terms.Bytes(1)) != terms.Number(0))
+                throw new InvalidDataException("a term has another number than its own");
+        }
+        return numbers;
+    }
 }

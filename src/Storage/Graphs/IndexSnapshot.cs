@@ -20,12 +20,13 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
 
     readonly Dictionary<Term, long> _numbers = [];
     readonly Dictionary<long, Term> _terms = [];
+    readonly TermNumbers _numbering;
     readonly Action<IndexConnection> _giveBack;
     IndexConnection? _connection;
 
-    internal IndexSnapshot(IndexConnection connection, Action<IndexConnection> giveBack)
+    internal IndexSnapshot(IndexConnection connection, TermNumbers numbering, Action<IndexConnection> giveBack)
     {
-        (_connection, _giveBack) = (connection, giveBack);
+        (_connection, _numbering, _giveBack) = (connection, numbering, giveBack);
         // A transaction has its snapshot from its first read on.
         connection.Run("BEGIN");
         connection.Run("SELECT 1 FROM terms");
@@ -76,7 +77,7 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
     {
         if (_terms.TryGetValue(number, out var term))
             return term;
-        using var row = Connection.Open("SELECT packed FROM terms WHERE id = ?", number);
+        using var row = Connection.Open(IndexSchema.Term, number);
         term = (row.Next() ? Term.Unpack(Encoding.UTF8.GetString(row.Bytes(0))) : null)
             ?? throw new InvalidDataException($"term {number} is missing");
         return Remember(_terms, number, term, term);
@@ -125,5 +126,12 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
         => term.Source == this ? term.Number
             : term.IsDefaultGraph ? IndexSchema.DefaultGraph
             : _numbers.TryGetValue(term, out var number) ? number
-            : Remember(_numbers, term, IndexSchema.Find(Connection, IndexSchema.Pack(term)) ?? Unknown, term);
+            : Remember(_numbers, term, Find(TermNumbers.Pack(term)), term);
+
+    long Find(byte[] packed)
+    {
+        var number = _numbering.Of(packed);
+        using var row = Connection.Open(IndexSchema.Term, number);
+        return row.Next() && row.Bytes(0).SequenceEqual(packed) ? number : Unknown;
+    }
 }

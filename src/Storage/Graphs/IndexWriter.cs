@@ -1,4 +1,5 @@
-using QuilActors.Protocols.Hypergraph.Rdf;
+using System.Buffers;
+using System.Runtime.InteropServices;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
 
@@ -6,54 +7,48 @@ namespace QuilActors.Storage.Graphs;
 
 /// <summary>Brings the index to what the shards hold, in transactions of sorted rows. Each leaves it true to its table
 /// of atoms, so whatever ends the work, the next comparison finds what is left to do.</summary>
-sealed class IndexWriter(IndexConnection connection, CancellationToken cancel)
+/// <param name="path">Of the index; what is sorted lies beside it meanwhile.</param>
+sealed class IndexWriter(IndexConnection connection, TermNumbers numbers, string path, CancellationToken cancel)
+    : IDisposable
 {
     const int BatchQuadsMax = 100_000;
-    const int KnownBytesMax = 24 << 20;
+    const int QuadBytes = 4 * sizeof(long);
 
-    readonly List<Numbered> _added = [];
+    static readonly IndexRows.Table Terms = new("terms", 2), Quads = new("quads", 4), Atoms = new("atoms", 3);
+
+    readonly SortedSpill _terms = new(path + "-terms");
+    readonly SortedSpill _quads = new(path + "-quads");
+    readonly IndexRows _atoms = new(connection, Atoms);
+    readonly ArrayBufferWriter<byte> _ofAtom = new();
     readonly HashSet<long> _released = [];
-    readonly Dictionary<Term, long> _known = [];
-    long _knownBytes;
+
+    /// <summary>Numbers of terms that were met lately, by their lowest bits: most statements share some.</summary>
+    readonly long[] _met = new long[4096];
+    bool _isNew;
+    int _added;
     int _removed;
 
     /// <summary>Atoms whose rows were written or removed.</summary>
     public long Changed { get; private set; }
 
+    public void Dispose()
+    {
+        _terms.Dispose();
+        _quads.Dispose();
+    }
+
     /// <summary>Takes in atoms that may have changed.</summary>
     public void Apply(IEnumerable<ShownAtom> atoms) => Write(atoms.Select(atom => (atom, MarkOf(atom))));
 
     /// <summary>The same where nothing is known of the file: its atoms are held against all that there are.</summary>
-    public void Compare(GraphView view)
-    {
-        Write(Beside(view.All()));
-        connection.Execute(IndexSchema.Orders);
-    }
+    public void Compare(GraphView view) => Write(Beside(view.All()));
 
-    // Only these bytes are in the file once, so they carry a checksum.
-    static byte[] Encode(List<Numbered> quads)
+    /// <summary>The same for an empty file, in one transaction: each table is written from its beginning to its end.
+    /// </summary>
+    public void Fill(GraphView view)
     {
-        using var bytes = new MemoryStream();
-        using var writer = new BinaryWriter(bytes);
-        foreach (var (s, p, o, g) in quads)
-        {
-            foreach (var number in (ReadOnlySpan<long>)[s, p, o, g])
-                writer.Write7BitEncodedInt64(number);
-        }
-        writer.Write(Checksum.Of(bytes.GetBuffer().AsSpan(0, (int)bytes.Length)));
-        return bytes.ToArray();
-    }
-
-    static IEnumerable<Numbered> Decode(byte[] bytes)
-    {
-        // A CRC that is followed by itself comes to zero.
-        if (Checksum.Of(bytes) != 0)
-            throw new InvalidDataException("the quads of an atom have another checksum");
-        using var reader = new BinaryReader(new MemoryStream(bytes));
-        while (reader.BaseStream.Position < bytes.Length - sizeof(uint))
-            yield return new Numbered(Next(), Next(), Next(), Next());
-
-        long Next() => reader.Read7BitEncodedInt64();
+        _isNew = true;
+        Write(view.All().Select(static atom => (atom, (long?)null)));
     }
 
     void Write(IEnumerable<(ShownAtom Atom, long? Stored)> atoms)
@@ -62,14 +57,14 @@ sealed class IndexWriter(IndexConnection connection, CancellationToken cancel)
         foreach (var (atom, stored) in atoms)
         {
             cancel.ThrowIfCancellationRequested();
-            if (stored == (atom.Atom is null ? null : atom.Mark))
+            if (stored == (atom.IsShown ? atom.Mark : null))
                 continue;
             Changed++;
             if (stored is not null)
                 Remove(atom);
-            if (atom.Atom is not null)
+            if (atom.IsShown)
                 Add(atom);
-            if (_added.Count + _removed < BatchQuadsMax)
+            if (_isNew || _added + _removed < BatchQuadsMax)
                 continue;
             Commit();
             connection.Run("BEGIN");
@@ -127,11 +122,41 @@ sealed class IndexWriter(IndexConnection connection, CancellationToken cancel)
 
     void Add(ShownAtom atom)
     {
-        List<Numbered> quads = [.. atom.Quads.Select(quad => new Numbered(
-            NumberOf(quad.Subject), NumberOf(quad.Predicate), NumberOf(quad.Object), NumberOf(quad.Graph)))];
-        _added.AddRange(quads);
-        connection.Open("INSERT INTO atoms(mark, place, quads) VALUES (?, ?, ?)", atom.Mark)
-            .With(2, atom.Place.ToArray()).With(3, Encode(quads)).Finish();
+        _ofAtom.ResetWrittenCount();
+        if (!atom.Statement.IsEmpty)
+        {
+            // The version, then the terms as they are packed.
+            var reader = new CanonicalReader(atom.Statement.Span[1..]);
+            Add([Note(reader.Bytes(int.MaxValue)), Note(reader.Bytes(int.MaxValue)), Note(reader.Bytes(int.MaxValue)),
+                Note(reader.Bytes(int.MaxValue))]);
+        }
+        else
+        {
+            foreach (var (s, p, o, g) in atom.Quads)
+                Add([.. new[] { s, p, o, g }.Select(term => Note(TermNumbers.Pack(term)))]);
+        }
+        // Only these bytes are in the file once, so they carry a checksum.
+        var checksum = Checksum.Of(_ofAtom.WrittenSpan);
+        _ofAtom.Write(MemoryMarshal.AsBytes([checksum]));
+        Span<byte> place = stackalloc byte[Bytes32.Length];
+        atom.Place.CopyTo(place);
+        _atoms.Add(place).Add(atom.Mark).Add(_ofAtom.WrittenSpan);
+    }
+
+    void Add(ReadOnlySpan<long> quad)
+    {
+        _added++;
+        _quads.Add(quad[0], MemoryMarshal.AsBytes(quad[1..]));
+        _ofAtom.Write(MemoryMarshal.AsBytes(quad));
+    }
+
+    long Note(ReadOnlySpan<byte> packed)
+    {
+        var number = numbers.Of(packed);
+        ref var met = ref _met[number & (_met.Length - 1)];
+        if (number != IndexSchema.DefaultGraph && met != number)
+            _terms.Add(met = number, packed);
+        return number;
     }
 
     void Remove(ShownAtom atom)
@@ -139,49 +164,74 @@ sealed class IndexWriter(IndexConnection connection, CancellationToken cancel)
         byte[] quads;
         using (var row = At("SELECT quads FROM atoms WHERE place = ?", atom))
             quads = row.Next() ? row.Bytes(0).ToArray() : [];
+        // A CRC that is followed by itself comes to zero.
+        if (quads.Length % QuadBytes != sizeof(uint) || Checksum.Of(quads) != 0)
+            throw new InvalidDataException("the quads of an atom have another checksum");
         At("DELETE FROM atoms WHERE place = ?", atom).Finish();
-        foreach (var (s, p, o, g) in Decode(quads))
+        for (var at = 0; at + QuadBytes < quads.Length; at += QuadBytes, _removed++)
         {
-            connection.Run("DELETE FROM quads WHERE s = ? AND p = ? AND o = ? AND g = ?", s, p, o, g);
-            _released.UnionWith([s, p, o, g]);
-            _removed++;
+            var quad = MemoryMarshal.Cast<byte, long>(quads.AsSpan(at, QuadBytes));
+            connection.Run("DELETE FROM quads WHERE s = ? AND p = ? AND o = ? AND g = ?", quad);
+            _released.UnionWith(quad.ToArray());
         }
-    }
-
-    long NumberOf(Term term)
-    {
-        if (term.IsDefaultGraph)
-            return IndexSchema.DefaultGraph;
-        if (_known.TryGetValue(term, out var number))
-            return number;
-        if ((_knownBytes += term.Bytes) > KnownBytesMax)
-            ForgetNumbers();
-        var packed = IndexSchema.Pack(term);
-        if (IndexSchema.Find(connection, packed) is { } found)
-            return _known[term] = found;
-        connection.Open("INSERT INTO terms(packed) VALUES (?)").With(1, packed).Finish();
-        return _known[term] = connection.LastRowId;
-    }
-
-    void ForgetNumbers()
-    {
-        _known.Clear();
-        _knownBytes = 0;
     }
 
     void Commit()
     {
-        _added.Sort();
-        foreach (var (s, p, o, g) in _added)
-            connection.Run("INSERT OR IGNORE INTO quads VALUES (?, ?, ?, ?)", s, p, o, g);
-        _added.Clear();
+        _atoms.Flush();
+        WriteTerms();
+        var rows = new IndexRows(connection, Quads);
+        _quads.Drain((subject, rest) =>
+        {
+            cancel.ThrowIfCancellationRequested();
+            var others = MemoryMarshal.Cast<byte, long>(rest);
+            rows.Add(subject).Add(others[0]).Add(others[1]).Add(others[2]);
+        });
+        rows.Flush();
+        _added = 0;
         if (_removed > 0)
             DropUnusedTerms();
         connection.Run("COMMIT");
     }
 
+    void WriteTerms()
+    {
+        var (rows, last, lastBytes) = (new IndexRows(connection, Terms), 0L, new ArrayBufferWriter<byte>());
+        _terms.Drain((number, packed) =>
+        {
+            cancel.ThrowIfCancellationRequested();
+            if (number == last)
+            {
+                RequireSame(packed, lastBytes.WrittenSpan);
+                return;
+            }
+            last = number;
+            lastBytes.ResetWrittenCount();
+            lastBytes.Write(packed);
+            if (_isNew || !IsStored(number, packed))
+                rows.Add(number).Add(packed);
+        });
+        rows.Flush();
+    }
+
+    bool IsStored(long number, ReadOnlySpan<byte> packed)
+    {
+        using var row = connection.Open(IndexSchema.Term, number);
+        var isStored = row.Next();
+        if (isStored)
+            RequireSame(packed, row.Bytes(0));
+        return isStored;
+    }
+
+    static void RequireSame(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other)
+    {
+        if (!one.SequenceEqual(other))
+            throw new InvalidDataException("two terms have one number");
+    }
+
     void DropUnusedTerms()
     {
+        _released.Remove(IndexSchema.DefaultGraph);
         foreach (var number in _released.Order())
         {
             connection.Run("""
@@ -194,11 +244,6 @@ sealed class IndexWriter(IndexConnection connection, CancellationToken cancel)
         connection.Execute("PRAGMA incremental_vacuum");
         _released.Clear();
         _removed = 0;
-        ForgetNumbers();
-    }
-
-    readonly record struct Numbered(long S, long P, long O, long G) : IComparable<Numbered>
-    {
-        public int CompareTo(Numbered other) => (S, P, O, G).CompareTo((other.S, other.P, other.O, other.G));
+        Array.Clear(_met);
     }
 }

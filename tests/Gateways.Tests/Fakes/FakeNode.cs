@@ -244,6 +244,12 @@ sealed class FakeNode : IAsyncDisposable
             Receive<GetShards>(_ => Sender.Tell(new ShardList([new ShardInfo(
                 3, Hash(33), 40, 40, 20 << 20, 20_480, Hash(34), Hash(35), 2, [], [Hash(1), Hash(2), Hash(3)],
                 7)])));
+            static Protocols.Hypergraph.ShardPlacement Of(int bits, uint generation)
+                => new(Hash(1), bits, generation);
+            Receive<GetShardChange>(_ => Sender.Tell(new ShardChange(Of(2, 0), Of(2, 0), ShardChangeStep.Steady)));
+            Receive<ChangeShards>(wish => Sender.Tell(wish.IsSplit
+                ? new ShardChange(Of(2, 0), Of(3, 1), ShardChangeStep.Asked)
+                : new ShardsStay("not now", "later")));
             Receive<ListAtoms>(question => Sender.Tell(new AtomList([.. Enumerable.Range(0, 5).Take(question.Limit)
                 .Select(i => new AtomInfo(3, "vertex", Hash(i), "urn:quilactors:os#Block", 0, true, 0,
                     new Dictionary<string, string> { ["BlockNumber"] = $"{i}" }))], false)));

@@ -76,24 +76,26 @@ public sealed class GossipInteropTests
     [InlineData("v2", 64)]
     [InlineData("v3", 900)]
     [InlineData("v2", 900)]
-    public async Task I1_a_thousand_large_signed_messages_each_way_arrive_once(string stack, int kibibytes)
+    public async Task I1_large_signed_messages_each_way_arrive_once(string stack, int kibibytes)
     {
+        // A thousand of the largest take js minutes.
+        var count = kibibytes > 64 && Environment.GetEnvironmentVariable("QUIL_SOAK") != "1" ? Messages / 10 : Messages;
         await using var js = await JsPeer.StartAsync(stack, "--topic", Topic, "--quiet");
         await using var node = new GossipNode(2, dial: js.Address);
         node.Join(Topic);
         await node.MeshAsync(Topic, 1);
         await js.WaitAsync("subs", e => e.GetProperty("peer").GetString() == node.Id.ToString());
         await Task.WhenAll(FromJsAsync(), ToJsAsync());
-        Assert.Equal(Messages, (await SummaryAsync(js)).GetProperty("received").GetInt32());
-        Assert.Equal((Messages, Messages), (node.Count, node.Distinct));
+        Assert.Equal(count, (await SummaryAsync(js)).GetProperty("received").GetInt32());
+        Assert.Equal((count, count), (node.Count, node.Distinct));
 
         // In portions, since js keeps in memory what it cannot send yet.
         async Task FromJsAsync()
         {
             var portion = 16 * 1024 / kibibytes;
-            for (var sent = 0; sent < Messages; sent += portion)
+            for (var sent = 0; sent < count; sent += portion)
             {
-                var n = Math.Min(portion, Messages - sent);
+                var n = Math.Min(portion, count - sent);
                 await js.CommandAsync(new { cmd = "publish", topic = Topic, n, size = kibibytes << 10 });
                 await node.ReceiveAsync(sent + n);
             }
@@ -101,7 +103,7 @@ public sealed class GossipInteropTests
 
         async Task ToJsAsync()
         {
-            for (ulong i = 0; i < Messages; i++)
+            for (ulong i = 0; i < (ulong)count; i++)
             {
                 var published = await node.PublishAsync(Topic, Payload(i, kibibytes << 10));
                 if (published.Recipients != 1)

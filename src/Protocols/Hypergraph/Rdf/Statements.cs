@@ -66,10 +66,14 @@ public static class Statements
 
     /// <summary>Null unless it is the one record that a statement of a user has.</summary>
     public static Quad? Read(AtomContent content)
+        => content is { Kind: AtomKind.Vertex, AddressMode: AddressMode.Content, Id.Segment: 0, Incarnation: 0 }
+            && content.Salt == 0 ? Read(content.Body.Span) : null;
+
+    /// <summary>The same of its body alone.</summary>
+    public static Quad? Read(ReadOnlySpan<byte> body)
     {
-        var reader = new CanonicalReader(content.Body.Span);
-        return content is { Kind: AtomKind.Vertex, AddressMode: AddressMode.Content, Id.Segment: 0, Incarnation: 0 }
-            && content.Salt == 0 && reader.U8() == Version
+        var reader = new CanonicalReader(body);
+        return reader.U8() == Version
             && Read(ref reader) is { } subject && Read(ref reader) is { } predicate && Read(ref reader) is { } value
             && Read(ref reader) is { } graph && reader.Complete
             && new Quad(subject, predicate, value, graph) is var quad && IsValid(quad) && IsUsers(quad)

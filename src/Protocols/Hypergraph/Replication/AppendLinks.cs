@@ -50,6 +50,20 @@ public sealed class AppendLinks
         Settle();
     }
 
+    /// <summary>The own log ends here now, maybe before its end so far. Writes behind that have failed.</summary>
+    public void OnBegunAnew(ulong sequence)
+    {
+        foreach (var lost in _waiters.Where(waiter => waiter.Sequence > sequence).ToList())
+        {
+            _waiters.Remove(lost);
+            _outcomes.Enqueue(new MajorityOutcome(lost.Ticket, false));
+        }
+        foreach (var link in _links.Values)
+            link.Held = Math.Min(link.Held, sequence);
+        Journalled = sequence;
+        Settle();
+    }
+
     /// <summary>A write waits until a majority holds <paramref name="sequence"/>.</summary>
     public void Wait(long ticket, ulong sequence, Instant deadline)
     {

@@ -1,6 +1,6 @@
 using QuilActors.Crypto.Sodium;
 using QuilActors.Protocols.Frames;
-using QuilActors.Protocols.Hypergraph.Handover;
+using QuilActors.Protocols.Hypergraph.Changeover;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph.Replication;

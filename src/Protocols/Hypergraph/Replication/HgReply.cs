@@ -1,5 +1,5 @@
 using System.Buffers;
-using QuilActors.Protocols.Hypergraph.Handover;
+using QuilActors.Protocols.Hypergraph.Changeover;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph.Replication;
@@ -42,11 +42,11 @@ public abstract record HgReply
             9 => new HgRefused((HgRefusal)reader.U8(), reader.Text(ReplicationLimits.ReasonBytesMax)),
             10 => new ClaimReply(ReadFlag(ref reader)),
             11 => new PastReply(reader.U32(), reader.Bytes(ReplicationLimits.BatchBytesMax).ToArray()),
-            12 => new StageReply((HandoverStage)reader.U8(), ReadFlag(ref reader)),
+            12 => new StageReply((ChangeoverStage)reader.U8(), ReadFlag(ref reader)),
             _ => null,
         };
         if (read is HgRefused { Code: < HgRefusal.Malformed or > HgRefusal.Past }
-            or StageReply { Stage: < HandoverStage.Copying or > HandoverStage.Settled })
+            or StageReply { Stage: < ChangeoverStage.Copying or > ChangeoverStage.Settled })
             reader.Fail();
         reply = reader.Complete ? read : null;
         return reply is not null;
@@ -187,7 +187,7 @@ public sealed record PastReply(uint Total, ReadOnlyMemory<byte> Page) : HgReply
 
 /// <param name="Stage">Of the member that answers.</param>
 /// <param name="HasYours">One of its new shards has a batch of the asker.</param>
-public sealed record StageReply(HandoverStage Stage, bool HasYours) : HgReply
+public sealed record StageReply(ChangeoverStage Stage, bool HasYours) : HgReply
 {
     internal override void Write(ref CanonicalWriter writer)
     {

@@ -1,7 +1,7 @@
 using FsCheck;
 using FsCheck.Fluent;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Hypergraph.Handover;
+using QuilActors.Protocols.Hypergraph.Changeover;
 using QuilActors.Protocols.Hypergraph.Replication;
 
 namespace QuilActors.Protocols.Tests.Hypergraph.Replication;
@@ -26,7 +26,7 @@ public sealed class HgMessageTests
         new BatchesReply([new byte[] { 1 }]), new BlobReply(new byte[] { 2 }), new BlobStored(),
         new EntrySigned(new byte[64]), new EntryBehind(Vector), new HgRefused(HgRefusal.Fork, "two histories"),
         new ClaimReply(true), new ClaimReply(false),
-        new PastReply(7, new byte[] { 3 }), new StageReply(HandoverStage.Quiet, true),
+        new PastReply(7, new byte[] { 3 }), new StageReply(ChangeoverStage.Quiet, true),
     ];
 
     [Fact]

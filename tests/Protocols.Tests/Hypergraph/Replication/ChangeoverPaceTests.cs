@@ -1,8 +1,8 @@
-using QuilActors.Protocols.Hypergraph.Handover;
+using QuilActors.Protocols.Hypergraph.Changeover;
 
 namespace QuilActors.Protocols.Tests.Hypergraph.Replication;
 
-public sealed class HandoverPaceTests
+public sealed class ChangeoverPaceTests
 {
     /// <summary>Of five members. Stages by their first letters; T is Settled.</summary>
     [Theory]
@@ -21,9 +21,9 @@ public sealed class HandoverPaceTests
     public void A_member_goes_on_with_a_majority_and_waits_a_while_for_the_rest(
         char own, string others, int seconds, char next)
     {
-        Assert.Equal(Stage(next), HandoverPace.Next(
+        Assert.Equal(Stage(next), ChangeoverPace.Next(
             Stage(own), [.. others.Select(Stage)], needed: 2, TimeSpan.FromSeconds(seconds)));
 
-        static HandoverStage Stage(char letter) => (HandoverStage)" CRQST".IndexOf(letter, StringComparison.Ordinal);
+        static ChangeoverStage Stage(char letter) => (ChangeoverStage)" CRQST".IndexOf(letter, StringComparison.Ordinal);
     }
 }

@@ -1,6 +1,6 @@
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Hypergraph.Handover;
+namespace QuilActors.Protocols.Hypergraph.Changeover;
 
 /// <summary>What a new shard gets of the old ones. Its <i>base</i> is their atoms at their last entries: the same at
 /// all members, so it is a past, and counts as one batch of a log that nobody writes. What came behind those entries
@@ -11,8 +11,15 @@ public static class Heritage
     const int BytesMax = 512 << 10;
     const int OpsMax = 4096;
 
+    /// <summary>The cut of a base alone.</summary>
+    public static VersionVector Base { get; } = VersionVector.Of([(Bytes32.Zero, 1)]);
+
     /// <summary>Whether a base is among these.</summary>
     public static bool HasBase(VersionVector versions) => versions[Bytes32.Zero] > 0;
+
+    /// <summary>Whether a replica with this past may have forgotten what removed the atoms of ops that are carried.
+    /// </summary>
+    public static bool IsOutlived(VersionVector past) => HasBase(past) && !past.Equals(Base);
 
     /// <summary>Some ops of a shard's base.</summary>
     public static ShardPast Page(ShardName heir, ulong hlc, Instant begun, IEnumerable<Op> ops)

@@ -1,7 +1,7 @@
-namespace QuilActors.Protocols.Hypergraph.Handover;
+namespace QuilActors.Protocols.Hypergraph.Changeover;
 
 /// <summary>How far a member is with a new generation of shards. The numbers are on the wire.</summary>
-public enum HandoverStage : byte
+public enum ChangeoverStage : byte
 {
     /// <summary>It serves the old ones, and has not all of them in the new ones yet.</summary>
     Copying = 1,
@@ -22,7 +22,7 @@ public enum HandoverStage : byte
 /// <summary>When a member takes the next step. A majority of the old shards and one of the new shards never exist at
 /// the same time, so any pace is safe; this one has all members change over together, with no write open, so that no
 /// request fails.</summary>
-public static class HandoverPace
+public static class ChangeoverPace
 {
     /// <summary>For a member that answers and is still copying.</summary>
     public static readonly TimeSpan CopyingMax = TimeSpan.FromMinutes(10);
@@ -34,15 +34,15 @@ public static class HandoverPace
     /// <param name="others">Of those who answered.</param>
     /// <param name="needed">Others that make a majority.</param>
     /// <param name="waited">Since it is at its stage.</param>
-    public static HandoverStage Next(
-        HandoverStage own, IReadOnlyList<HandoverStage> others, int needed, TimeSpan waited)
+    public static ChangeoverStage Next(
+        ChangeoverStage own, IReadOnlyList<ChangeoverStage> others, int needed, TimeSpan waited)
     {
         var isLed = others.Any(other => other > own);
-        if (!others.Any(static other => other >= HandoverStage.Serving)
-            && others.Count(static other => other >= HandoverStage.Ready) < needed)
-            return HandoverStage.Ready;
+        if (!others.Any(static other => other >= ChangeoverStage.Serving)
+            && others.Count(static other => other >= ChangeoverStage.Ready) < needed)
+            return ChangeoverStage.Ready;
         // One that was left behind is not waited for a second time.
         var isWaitedFor = others.Any(other => other == own - 1);
-        return isLed || !isWaitedFor || waited >= (own == HandoverStage.Ready ? CopyingMax : QuietMax) ? own + 1 : own;
+        return isLed || !isWaitedFor || waited >= (own == ChangeoverStage.Ready ? CopyingMax : QuietMax) ? own + 1 : own;
     }
 }

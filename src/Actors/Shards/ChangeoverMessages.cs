@@ -1,6 +1,6 @@
 using Akka.Actor;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Hypergraph.Handover;
+using QuilActors.Protocols.Hypergraph.Changeover;
 
 namespace QuilActors.Actors.Shards;
 
@@ -42,7 +42,7 @@ public enum ShardChangeStep
 /// <param name="Step">How far it is.</param>
 public sealed record ShardChange(ShardPlacement Now, ShardPlacement Goal, ShardChangeStep Step);
 
-// From the actor of the handover to the region. Each may come again.
+// From the actor of the changeover to the region. Each may come again.
 
 /// <summary>These shards serve from now on, and all others end.</summary>
 sealed record ServeShards(ShardPlacement Placement);
@@ -54,7 +54,7 @@ sealed record PrepareShards(ShardPlacement Placement);
 sealed record HoldWrites(bool IsHeld);
 
 /// <summary>What other members are told of this one.</summary>
-sealed record StageReached(HandoverStage Stage);
+sealed record StageReached(ChangeoverStage Stage);
 
 /// <summary>The shards that serve take in nothing any more, and no read is answered from them. It is passed on to
 /// each.</summary>

@@ -13,13 +13,13 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Tests.Shards;
 
 /// <summary>Splits and merges, with the test in the place of the chain.</summary>
-public sealed class HandoverTests : IDisposable
+public sealed class ChangeoverTests : IDisposable
 {
     const int Said = 600;
 
     static readonly ShardPlacement First = new(Vocabulary.App, 2);
 
-    readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("quil-handover-");
+    readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("quil-changeover-");
     readonly CancellationTokenSource _limit = new(TimeSpan.FromMinutes(3));
     readonly ChainProbe _chain = new();
     readonly Dictionary<Bytes32, ShardCommit> _entries = [];
@@ -48,7 +48,7 @@ public sealed class HandoverTests : IDisposable
 
         using var end = new CancellationTokenSource();
         var writing = WriteAsync(end.Token);
-        await HandOverAsync(next);
+        await ChangeOverAsync(next);
         await end.CancelAsync();
         string[] keys = [.. (await writing).Concat(["kept", "late"]).Order(StringComparer.Ordinal)];
         await GoOnAsync(async () => await cluster[2].CountEventsAsync($"{First.App}/3") == 0);
@@ -72,13 +72,13 @@ public sealed class HandoverTests : IDisposable
         await cluster[0].UploadAsync("docs", "late", [4]);
         await cluster[0].StopAsync();
         cluster[2].Start();
-        await HandOverAsync(next);
+        await ChangeOverAsync(next);
         await RequireAsync(cluster[2], ["gone", "kept", "late"], Said);
 
         await cluster[2].AskAsync<ObjectDeleted>(new DeleteObject("docs", "late"));
         await SettleAsync(next);
         cluster[0].Start();
-        await HandOverAsync(next);
+        await ChangeOverAsync(next);
         await RequireAsync(cluster[0], ["gone", "kept"], Said);
     }
 
@@ -91,15 +91,72 @@ public sealed class HandoverTests : IDisposable
         var placement = First;
         foreach (var bits in (int[])[1, 2])
         {
-            await HandOverAsync(placement = await CloseAsync(placement, bits));
+            await ChangeOverAsync(placement = await CloseAsync(placement, bits));
             await SettleAsync(placement);
         }
         await cluster[0].AskAsync<ObjectDeleted>(new DeleteObject("docs", "gone"));
         cluster[2].Start();
-        await HandOverAsync(placement);
+        await ChangeOverAsync(placement);
         var reading = RequireAsync(cluster[2], ["kept"], Said);
         await GoOnAsync(() => Task.FromResult(reading.IsCompleted));
         await reading;
+    }
+
+    [Fact]
+    public async Task Of_two_members_one_loses_its_disk_before_the_first_entries_which_both_must_sign()
+    {
+        await using var cluster = _cluster = new TestCluster(2, chain: _chain);
+        await FillAsync();
+        var next = await CloseAsync(First, 1);
+        await cluster[1].StopAsync();
+        cluster[1].LoseDisk();
+        cluster[1].Start();
+        await ChangeOverAsync(next);
+        await SettleAsync(next);
+        await RequireAsync(cluster[1], ["gone", "kept"], Said);
+    }
+
+    [Fact]
+    public async Task What_an_evicted_member_carried_and_never_sent_brings_nothing_back()
+    {
+        await using var cluster = _cluster = new TestCluster(3, chain: _chain);
+        await FillAsync();
+        var next = await CloseAsync(First, 3);
+        await cluster[2].UploadAsync("docs", "late", [4]);
+        // It hears how far the others are, who have no new shards yet that would take its batches.
+        var first = _plan!;
+        await GoOnAsync(async () =>
+        {
+            cluster[2].Shards.Tell(first with { IsFinal = true }, ActorRefs.NoSender);
+            return (await cluster[2].AskShardsAsync<ShardChange>(new GetShardChange())).Step
+                == ShardChangeStep.Switching;
+        });
+        await cluster[2].StopAsync();
+        await ChangeOverAsync(next);
+        await SettleAsync(next);
+
+        var evicted = new SetMembers([.. cluster.Members.Take(2)], [cluster.Members[2]], []);
+        foreach (var node in Up)
+            node.Shards.Tell(evicted, ActorRefs.NoSender);
+        var name = AtomKey.Vertex(First.App, Vocabulary.ObjectAddress("docs", "late"));
+        await cluster[0].AskAsync<ObjectDeleted>(new DeleteObject("docs", "late"));
+        var shard = next.ShardOf(name.Id.Data);
+        await GoOnAsync(async () =>
+        {
+            return (await Task.WhenAll(Up.Select(node => node.AskShardsAsync<AtomMap>(new GetAtomMap(shard)))))
+                .All(atoms => atoms.Find(name) is null);
+        });
+
+        cluster[2].Start();
+        cluster[2].Shards.Tell(evicted, ActorRefs.NoSender);
+        await ChangeOverAsync(next);
+        var reading = RequireAsync(cluster[2], ["gone", "kept"], Said);
+        await GoOnAsync(() => Task.FromResult(reading.IsCompleted));
+        await reading;
+        foreach (var node in Up)
+            node.Shards.Tell(new SetMembers(cluster.Members), ActorRefs.NoSender);
+        await SayAsync(Said, Said, through: 2);
+        await RequireAsync(cluster[0], ["gone", "kept"], 2 * Said);
     }
 
     [Fact]
@@ -112,7 +169,7 @@ public sealed class HandoverTests : IDisposable
         await FillAsync();
         var next = await CloseAsync(First, 3);
         await cluster[0].UploadAsync("docs", "late", [4]);
-        await HandOverAsync(next);
+        await ChangeOverAsync(next);
         Assert.Equal(2 + 4, machines!.Given);
         await machines.KillAsync();
         await RequireAsync(cluster[0], ["gone", "kept", "late"], Said);
@@ -135,7 +192,7 @@ public sealed class HandoverTests : IDisposable
         await SayAsync(0, Said);
     }
 
-    Task SayAsync(int first, int count) => new RegionAtoms(_cluster[0].Shards, First).WriteAsync(
+    Task SayAsync(int first, int count, int through = 0) => new RegionAtoms(_cluster[through].Shards, First).WriteAsync(
         [.. Enumerable.Range(first, count).SelectMany(static number => Statements.Insert(Statements.ContentOf(
             Vocabulary.App, new Quad(Term.Iri("urn:a"), Term.Iri("urn:p"), Term.Literal($"{number}")))))]);
 
@@ -159,7 +216,7 @@ public sealed class HandoverTests : IDisposable
         return next;
     }
 
-    Task HandOverAsync(ShardPlacement next)
+    Task ChangeOverAsync(ShardPlacement next)
     {
         _plan = _plan! with { IsFinal = true };
         return GoOnAsync(async () => (await Task.WhenAll(Up.Select(

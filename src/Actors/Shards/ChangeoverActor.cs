@@ -6,16 +6,16 @@ using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Hypergraph.Handover;
+using QuilActors.Protocols.Hypergraph.Changeover;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>/user/shards/handover: says which generation of shards serves at this node, takes the node to the one that
+/// <summary>/user/shards/changeover: says which generation of shards serves at this node, takes the node to the one that
 /// the chain has decided on, and erases the old one. Journal: <see cref="ShardsKept"/>. A node that ends before the new
 /// shards serve begins again with the old ones.</summary>
-sealed class HandoverActor : NumberedJournal, IWithTimers, IInspectable
+sealed class ChangeoverActor : NumberedJournal, IWithTimers, IInspectable
 {
     /// <summary>Ops of a round of carrying that leave little for the last one, while writes wait.</summary>
     const int FewOps = 8_192;
@@ -36,7 +36,7 @@ sealed class HandoverActor : NumberedJournal, IWithTimers, IInspectable
     ShardPlan? _plan;
     ReplicaRing _ring;
     Inheritance? _work;
-    HandoverStage _stage;
+    ChangeoverStage _stage;
     Instant _since;
     string _hindrance = "";
     int _rounds;
@@ -47,7 +47,7 @@ sealed class HandoverActor : NumberedJournal, IWithTimers, IInspectable
     /// number them from 1 again. Null until a majority was heard.</summary>
     bool? _isRobbed;
 
-    HandoverActor(ShardSettings settings, SetMembers members)
+    ChangeoverActor(ShardSettings settings, SetMembers members)
     {
         (_settings, _first) = (settings, settings.Placement());
         (_kept, _ring) = (new ShardsKept(_first.First, []), new ReplicaRing(Own, members));
@@ -74,7 +74,7 @@ sealed class HandoverActor : NumberedJournal, IWithTimers, IInspectable
         Command<Status.Failure>(failure =>
         {
             if (failure.Cause.Message != _hindrance)
-                ShardLog.HandoverWaits(Context, _hindrance = failure.Cause.Message);
+                ShardLog.ChangeoverWaits(Context, _hindrance = failure.Cause.Message);
             Pause(RetryAfter);
         });
     }
@@ -90,7 +90,7 @@ sealed class HandoverActor : NumberedJournal, IWithTimers, IInspectable
     ShardPlacement Serving => _first.Around(_kept.Serving);
 
     public static Props Props(ShardSettings settings, SetMembers members)
-        => NodeProps.Of(() => new HandoverActor(settings, members));
+        => NodeProps.Of(() => new ChangeoverActor(settings, members));
 
     public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
     {
@@ -104,10 +104,10 @@ sealed class HandoverActor : NumberedJournal, IWithTimers, IInspectable
         if (_isAtWork)
             return;
         if (_work is { } work)
-            Run(PollAsync(work, _ring.Others, _stage == HandoverStage.Quiet));
+            Run(PollAsync(work, _ring.Others, _stage == ChangeoverStage.Quiet));
         else if (_plan is { IsDecided: true, Placement: var next } plan && next.Generation > Serving.Generation)
             Keep(_kept with { Others = [.. _kept.Others.Union([next.First])] }, () => Begin(plan));
-        // Later ones are those of a handover that a restart has broken off.
+        // Later ones are those of a changeover that a restart has broken off.
         else if (_kept.Others.Where(first => first < _kept.Serving).ToArray() is [var old, ..])
             Run(ShardEraser.EraseAsync(Context, _settings, _first.Around(old)));
     }
@@ -120,9 +120,9 @@ sealed class HandoverActor : NumberedJournal, IWithTimers, IInspectable
             : null;
         _work = new Inheritance(_region, _settings.Rules, from, plan.Placement, cuts);
         (_rounds, _isRobbed, _isClosed, _hindrance) = (0, null, false, "");
-        ShardLog.HandoverBegins(Context, from, plan.Placement);
+        ShardLog.ChangeoverBegins(Context, from, plan.Placement);
         _region.Tell(new PrepareShards(plan.Placement));
-        Reach(HandoverStage.Copying);
+        Reach(ChangeoverStage.Copying);
         Pause(LookEvery);
     }
 
@@ -141,35 +141,35 @@ sealed class HandoverActor : NumberedJournal, IWithTimers, IInspectable
     {
         var (work, waited) = (_work!, Now - _since);
         var needed = (_ring.Members.Count / 2) + 1 - (_ring.Members.Contains(Own) ? 1 : 0);
-        HandoverStage[] others = [.. polled.Others.Select(static reply => reply.Stage)];
+        ChangeoverStage[] others = [.. polled.Others.Select(static reply => reply.Stage)];
         if (others.Length >= needed)
             _isRobbed ??= !polled.HasOwn && polled.Others.Any(static reply => reply.HasYours);
         // The chain's word is as good as a member's, and the only one that a stranger gets.
         if (_plan!.HasSettled(work.To.Generation))
-            others = [.. others, HandoverStage.Settled];
-        var isSettled = others.Contains(HandoverStage.Settled);
+            others = [.. others, ChangeoverStage.Settled];
+        var isSettled = others.Contains(ChangeoverStage.Settled);
         // Behind their first entries the members may have forgotten what removed the atoms of these ops.
-        var carries = !isSettled && _isRobbed == false;
-        var next = _stage == HandoverStage.Copying ? _stage
-            : _isClosed ? HandoverStage.Serving
-            : HandoverPace.Next(_stage, others, needed, waited);
-        if (_stage == HandoverStage.Quiet && polled.OpenWrites == 0)
-            _region.Tell(new StageReached(HandoverStage.Quiet));
-        else if (next == HandoverStage.Serving && !_isClosed && waited < HandoverPace.QuietMax)
-            next = HandoverStage.Quiet;
+        var carries = !isSettled && _isRobbed == false && _ring.Members.Contains(Own);
+        var next = _stage == ChangeoverStage.Copying ? _stage
+            : _isClosed ? ChangeoverStage.Serving
+            : ChangeoverPace.Next(_stage, others, needed, waited);
+        if (_stage == ChangeoverStage.Quiet && polled.OpenWrites == 0)
+            _region.Tell(new StageReached(ChangeoverStage.Quiet));
+        else if (next == ChangeoverStage.Serving && !_isClosed && waited < ChangeoverPace.QuietMax)
+            next = ChangeoverStage.Quiet;
         if (_isRobbed is null && !isSettled)
         {
             Pause(RetryAfter);
             return;
         }
-        if (next == HandoverStage.Serving)
+        if (next == ChangeoverStage.Serving)
         {
             _isClosed = true;
             _region.Tell(new CloseShards());
         }
         else if (next != _stage)
             Reach(next);
-        Run(CarryAsync(work, _stage == HandoverStage.Copying ? Now : null, carries));
+        Run(CarryAsync(work, _stage == ChangeoverStage.Copying ? Now : null, carries));
     }
 
     static async Task<Carried> CarryAsync(Inheritance work, Instant? copies, bool carries)
@@ -188,22 +188,22 @@ sealed class HandoverActor : NumberedJournal, IWithTimers, IInspectable
             {
                 _work = null;
                 _region.Tell(new ServeShards(to));
-                ShardLog.HandedOver(Context, to);
+                ShardLog.ChangedOver(Context, to);
                 Pause(RetryAfter);
             });
             return;
         }
-        if (_stage == HandoverStage.Copying && (carried.Ops < FewOps || ++_rounds == RoundsMax))
-            Reach(HandoverStage.Ready);
-        Pause(_stage == HandoverStage.Quiet ? HurryEvery : LookEvery);
+        if (_stage == ChangeoverStage.Copying && (carried.Ops < FewOps || ++_rounds == RoundsMax))
+            Reach(ChangeoverStage.Ready);
+        Pause(_stage == ChangeoverStage.Quiet ? HurryEvery : LookEvery);
     }
 
     // Others hear of Quiet once no write is open.
-    void Reach(HandoverStage stage)
+    void Reach(ChangeoverStage stage)
     {
         (_stage, _since) = (stage, Now);
-        _region.Tell(new HoldWrites(stage == HandoverStage.Quiet));
-        if (stage != HandoverStage.Quiet)
+        _region.Tell(new HoldWrites(stage == ChangeoverStage.Quiet));
+        if (stage != ChangeoverStage.Quiet)
             _region.Tell(new StageReached(stage));
     }
 
@@ -236,7 +236,7 @@ sealed class HandoverActor : NumberedJournal, IWithTimers, IInspectable
     sealed record Carried(long Ops);
 }
 
-/// <summary>Journal of the handover: the generations of shards that a node has, each by its first number.</summary>
+/// <summary>Journal of the changeover: the generations of shards that a node has, each by its first number.</summary>
 /// <param name="Serving">It has served no later one.</param>
 /// <param name="Others">Those that are being filled, or are to be erased.</param>
 sealed record ShardsKept(uint Serving, IReadOnlyList<uint> Others) : ICanonical<ShardsKept>
