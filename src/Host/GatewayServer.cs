@@ -130,6 +130,8 @@ public sealed class GatewayServer : IAsyncDisposable
             S3Gateway.Configure(options);
             listen(options);
         });
+        // What is read ahead of a body that waits for its turn: else a megabyte for each connection.
+        builder.WebHost.UseSockets(static sockets => sockets.MaxReadBufferSize = 128 << 10);
         return builder.Build();
     }
 

@@ -53,6 +53,30 @@ public sealed class ClusterTests
             await Quil(machines, leader, "fs", "rb", bucket);
     }
 
+    [Os.ClientFact("[ \"$QUIL_SOAK\" = 1 ]")]
+    public async Task Shards_are_split_on_all_machines_while_clients_write_and_the_next_leader_has_the_new_ones()
+    {
+        await using var machines = new MachineProcesses(3);
+        foreach (var one in machines.All)
+            one.Start();
+        var leader = await machines.WaitForLeader(3);
+        await machines.WaitForShards(leader, "0,1,2,3", machines: 3);
+        await Quil(machines, leader, "fs", "mb", "kept");
+        using var end = new CancellationTokenSource();
+        var client = WriteAndReadAsync(machines, 0, end.Token);
+        await Quil(machines, leader, "shard", "split");
+        await end.CancelAsync();
+        var stored = await client;
+        var shards = string.Join(',', Enumerable.Range(13_000, 8));
+        await machines.WaitForShards(leader, shards, machines: 3);
+
+        await leader.KillAsync(default);
+        var next = await machines.WaitForLeader(2);
+        await machines.WaitForShards(next, shards, machines: 2);
+        foreach (var name in Enumerable.Range(0, stored).Where(static i => i % 10 == 0).Select(static i => $"0-{i}"))
+            Assert.Equal(name, await S3Curl.RunAsync([], machines.Key, $"{next.Layout.GatewayUrl}/kept/{name}"));
+    }
+
     [PostgresFact]
     public async Task Of_two_machines_either_goes_on_alone_and_both_after_a_restart_of_the_database()
     {
