@@ -34,7 +34,7 @@ static class IndexSchema
     public static TermNumbers Begin(IndexConnection connection, byte[] salt)
     {
         connection.Execute($"""
-            PRAGMA page_size = 8192; PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = OFF;
+            PRAGMA page_size = 4096; PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = OFF;
             PRAGMA synchronous = OFF; {Tables}
             """);
         connection.Open("INSERT INTO terms VALUES (0, ?)").With(1, salt).Finish();

@@ -12,8 +12,6 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
     /// <summary>Longer terms are seldom met twice.</summary>
     const int KnownBytesMax = 512;
 
-    const long Unknown = -1;
-
     static readonly string[] Matches = ForEach(static from => $"SELECT s, p, o {from}");
     static readonly string[] Counts = ForEach(static from => $"SELECT count(*) FROM (SELECT 1 {from} LIMIT ?)");
     static readonly string[] InGraphs = ForEach(static from => $"SELECT DISTINCT g {from} AND +g > 0");
@@ -126,12 +124,5 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
         => term.Source == this ? term.Number
             : term.IsDefaultGraph ? IndexSchema.DefaultGraph
             : _numbers.TryGetValue(term, out var number) ? number
-            : Remember(_numbers, term, Find(TermNumbers.Pack(term)), term);
-
-    long Find(byte[] packed)
-    {
-        var number = _numbering.Of(packed);
-        using var row = Connection.Open(IndexSchema.Term, number);
-        return row.Next() && row.Bytes(0).SequenceEqual(packed) ? number : Unknown;
-    }
+            : Remember(_numbers, term, _numbering.Of(TermNumbers.Pack(term)), term);
 }

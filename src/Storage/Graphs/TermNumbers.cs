@@ -4,8 +4,9 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Storage.Graphs;
 
-/// <summary>The number of a term in the index is 62 bits of its hash, so writing a statement asks nothing. Users do not
-/// know the salt; two terms with one number all the same are damage, and the next file has another salt.</summary>
+/// <summary>The number of a term in the index is 62 bits of its hash, so neither writing nor asking looks it up.
+/// Users do not know the salt. Two stored terms with one number all the same are damage, and the next file has another
+/// salt; a term that is only asked for is taken for one of ten million stored ones once in 10^11 times.</summary>
 sealed class TermNumbers(byte[] salt)
 {
     /// <summary>As bytes, since the texts of SQLite end at U+0000 for some of its functions.</summary>
