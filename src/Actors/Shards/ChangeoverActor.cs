@@ -12,9 +12,9 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>/user/shards/changeover: says which generation of shards serves at this node, takes the node to the one that
-/// the chain has decided on, and erases the old one. Journal: <see cref="ShardsKept"/>. A node that ends before the new
-/// shards serve begins again with the old ones.</summary>
+/// <summary>/user/shards/changeover: says which generation of shards serves at this node, takes the node to the one
+/// that the chain has decided on, and erases the old one. Journal: <see cref="ShardsKept"/>. A node that ends before
+/// the new shards serve begins again with the old ones.</summary>
 sealed class ChangeoverActor : NumberedJournal, IWithTimers, IInspectable
 {
     /// <summary>Ops of a round of carrying that leave little for the last one, while writes wait.</summary>

@@ -13,8 +13,8 @@ namespace QuilActors.Actors.Shards;
 
 /// <summary>/user/shards: all shards of an application at this node. It routes by shard number, answers other replicas'
 /// questions about versions, runs the rounds of consistent reads, and tells the shards about peers and frames. Each
-/// shard is a child by its number; <c>blobs</c> keeps the ciphertexts, and <c>changeover</c> says which shards there are.
-/// </summary>
+/// shard is a child by its number; <c>blobs</c> keeps the ciphertexts, and <c>changeover</c> says which shards there
+/// are.</summary>
 public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash, IInspectable
 {
     /// <summary>Of a head that is still worth a proposal.</summary>

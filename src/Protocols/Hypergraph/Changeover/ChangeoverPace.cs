@@ -43,6 +43,7 @@ public static class ChangeoverPace
             return ChangeoverStage.Ready;
         // One that was left behind is not waited for a second time.
         var isWaitedFor = others.Any(other => other == own - 1);
-        return isLed || !isWaitedFor || waited >= (own == ChangeoverStage.Ready ? CopyingMax : QuietMax) ? own + 1 : own;
+        var patience = own == ChangeoverStage.Ready ? CopyingMax : QuietMax;
+        return isLed || !isWaitedFor || waited >= patience ? own + 1 : own;
     }
 }

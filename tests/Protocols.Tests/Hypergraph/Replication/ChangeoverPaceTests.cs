@@ -24,6 +24,7 @@ public sealed class ChangeoverPaceTests
         Assert.Equal(Stage(next), ChangeoverPace.Next(
             Stage(own), [.. others.Select(Stage)], needed: 2, TimeSpan.FromSeconds(seconds)));
 
-        static ChangeoverStage Stage(char letter) => (ChangeoverStage)" CRQST".IndexOf(letter, StringComparison.Ordinal);
+        static ChangeoverStage Stage(char letter) =>
+            (ChangeoverStage)" CRQST".IndexOf(letter, StringComparison.Ordinal);
     }
 }
