@@ -167,15 +167,16 @@ sealed class BlobFiles : IDisposable
     {
         for (var tries = 1; ; tries++)
         {
-            Directory.CreateDirectory(Path.GetDirectoryName(place)!);
             try
             {
+                Directory.CreateDirectory(Path.GetDirectoryName(place)!);
                 File.Move(temporary, place, overwrite: true);
                 return;
             }
-            catch (DirectoryNotFoundException) when (tries < NameTriesMax)
+            catch (IOException) when (tries < NameTriesMax)
             {
-                // The last blob of the folder was deleted just then, and the folder with it.
+                // The last blob of the folder was deleted just then, and the folder with it. Where that was between
+                // making it and looking at it, .NET says that a file is in the way.
             }
         }
     }

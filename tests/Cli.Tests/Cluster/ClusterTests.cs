@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using QuilActors.Cli.Shell;
 using QuilActors.Cli.Up;
 using QuilActors.Host.Setup;
 using QuilActors.Shared.JournalTck;
@@ -18,12 +19,12 @@ public sealed class ClusterTests
         foreach (var one in machines.All)
             one.Start();
         var first = await machines.WaitForLeader(3);
-        await Quil(machines, first, "fs", "mb", "kept");
+        await Bucket(machines, first, "mb", "kept");
 
         await first.KillAsync(default);
         var second = await machines.WaitForLeader(2);
         Assert.NotEqual(first, second);
-        await Quil(machines, second, "fs", "rb", "kept");
+        await Bucket(machines, second, "rb", "kept");
 
         // One that comes an hour later is as one that was killed and comes back.
         first.Start();
@@ -45,12 +46,12 @@ public sealed class ClusterTests
         var leader = await machines.WaitForLeader(3);
         await machines.WaitForShards(leader, "0,1,2,3", machines: 3);
         foreach (var bucket in buckets)
-            await Quil(machines, leader, "fs", "mb", bucket);
+            await Bucket(machines, leader, "mb", bucket);
 
         await machines.All.First(one => one != leader).KillAsync(default);
         await machines.WaitForShards(leader, "0,1,2,3", machines: 2);
         foreach (var bucket in buckets)
-            await Quil(machines, leader, "fs", "rb", bucket);
+            await Bucket(machines, leader, "rb", bucket);
     }
 
     [Os.ClientFact("[ \"$QUIL_SOAK\" = 1 ]")]
@@ -61,7 +62,7 @@ public sealed class ClusterTests
             one.Start();
         var leader = await machines.WaitForLeader(3);
         await machines.WaitForShards(leader, "0,1,2,3", machines: 3);
-        await Quil(machines, leader, "fs", "mb", "kept");
+        await Bucket(machines, leader, "mb", "kept");
         using var end = new CancellationTokenSource();
         var client = WriteAndReadAsync(machines, 0, end.Token);
         await Quil(machines, leader, "shard", "split");
@@ -91,7 +92,7 @@ public sealed class ClusterTests
         Assert.NotNull(await S3Curl.RunAsync(
             [], machines.Key, "--retry", "9", "--retry-all-errors", "-X", "PUT", $"{url}/kept"));
         await (await machines.WaitForLeader(2)).KillAsync(default);
-        await Quil(machines, await machines.WaitForLeader(1), "fs", "rb", "kept");
+        await Bucket(machines, await machines.WaitForLeader(1), "rb", "kept");
     }
 
     [PostgresFact]
@@ -101,7 +102,7 @@ public sealed class ClusterTests
         foreach (var one in machines.All)
             one.Start();
         var leader = await machines.WaitForLeader(3);
-        await Quil(machines, leader, "fs", "mb", "kept");
+        await Bucket(machines, leader, "mb", "kept");
         var large = Path.Combine(machines.Layout.Home, "large");
         await File.WriteAllBytesAsync(large, new byte[LargeBytes]);
         Assert.NotNull(await S3Curl.RunAsync(
@@ -188,6 +189,19 @@ public sealed class ClusterTests
             }
             return null;
         }
+    }
+
+    /// <summary>Makes or removes a bucket once the shards have started, which takes as long as the machines did: on a
+    /// busy host longer than a request waits.</summary>
+    static async Task Bucket(MachineProcesses machines, ChildNode leader, string verb, string name)
+    {
+        var context = new CliContext(
+            TextWriter.Null, TextWriter.Null, variable => variable == "QUIL_HOME" ? machines.Layout.Home : null);
+        string[] list = ["--node", $"n1/{leader.Layout.Name}", "--timeout", "60", "fs", "ls"];
+        using var tick = new PeriodicTimer(TimeSpan.FromMilliseconds(250));
+        while (await CommandTree.RunAsync(context, list) == ExitCode.Unavailable)
+            await tick.WaitForNextTickAsync(machines.Limit.Token);
+        await Quil(machines, leader, "fs", verb, name);
     }
 
     /// <summary>Asks a machine as a user does.</summary>
