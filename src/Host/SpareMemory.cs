@@ -4,18 +4,32 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Host;
 
 /// <summary>Gives back to the machine what a start or a burst of uploads has left. The runtime would keep it for a next
-/// burst, which may never come.</summary>
+/// burst, which may never come. During a burst it has the middle generation collected before that grows large.
+/// </summary>
 public sealed class SpareMemory : IDisposable
 {
+    /// <summary>The runtime lets it reach 100 MiB while writes come in, nearly all of it garbage, and its limit cannot
+    /// be set in the program's own files.</summary>
+    const long MiddleBytesMax = 12 << 20;
+
     static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(30);
 
     readonly Timer _timer;
     long _allocated;
     long _kept;
+    volatile bool _isDisposed;
 
-    public SpareMemory() => _timer = new Timer(_ => Look(), null, LookEvery, LookEvery);
+    public SpareMemory()
+    {
+        _timer = new Timer(_ => Look(), null, LookEvery, LookEvery);
+        _ = new Bait(this);
+    }
 
-    public void Dispose() => _timer.Dispose();
+    public void Dispose()
+    {
+        _isDisposed = true;
+        _timer.Dispose();
+    }
 
     /// <summary>Whether it is time to look through all memory, which stops the process for up to a second per GiB in
     /// use: the node does little, and an eighth of what it has has come since the last time.</summary>
@@ -36,5 +50,20 @@ public sealed class SpareMemory : IDisposable
         }
         NativeHeap.Trim();
         _allocated = allocated;
+    }
+
+    void OnCollected()
+    {
+        if (_isDisposed)
+            return;
+        if (GC.GetGCMemoryInfo().GenerationInfo[1].SizeAfterBytes > MiddleBytesMax)
+            GC.Collect(1);
+        _ = new Bait(this);
+    }
+
+    /// <summary>Garbage from its birth, so it hears of the next collection.</summary>
+    sealed class Bait(SpareMemory owner)
+    {
+        ~Bait() => owner.OnCollected();
     }
 }

@@ -49,7 +49,7 @@ public readonly record struct AtomKey(AtomKind Kind, AtomId Id) : IComparable<At
 
     public int CompareTo(AtomKey other)
     {
-        var order = Kind.CompareTo(other.Kind);
+        var order = (int)Kind - (int)other.Kind;
         return order == 0 ? Id.CompareTo(other.Id) : order;
     }
 

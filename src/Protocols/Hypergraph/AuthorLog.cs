@@ -20,6 +20,13 @@ sealed class AuthorLog(ulong start, Bytes32 startHash)
     public LoggedBatch? this[ulong sequence]
         => sequence > Start && sequence <= End ? Batches[(int)(sequence - Start) - 1] : null;
 
+    /// <summary>The one before it has been sent to the others by now, if they keep up.</summary>
+    public void Add(Batch batch)
+    {
+        Batches.LastOrDefault()?.Shrink();
+        Batches.Add(new LoggedBatch(batch));
+    }
+
     public Bytes32 HashOf(ulong sequence) => sequence == Start ? startHash : this[sequence]!.Hash;
 
     public List<LoggedBatch> Between(ulong after, ulong to)
@@ -36,7 +43,9 @@ sealed class AuthorLog(ulong start, Bytes32 startHash)
 /// <summary>A batch that somebody may still ask for: in memory at first, later in a file.</summary>
 sealed class LoggedBatch(Batch batch)
 {
-    object _where = batch;
+    const int ManyOps = 256;
+
+    volatile object _where = batch;
     long _offset;
 
     public Bytes32 Hash { get; } = batch.Hash;
@@ -50,16 +59,30 @@ sealed class LoggedBatch(Batch batch)
     public bool MayChangeBlobs { get; } = batch.Ops.Any(
         static op => op.Body is RemoveAtom or AddAtom { Content.TypeIri: not Statements.Type });
 
-    public bool IsInMemory => _where is Batch;
+    public bool IsInMemory => _where is not IAtomFile;
+
+    /// <summary>Its canonical form. Any thread may ask.</summary>
+    public ReadOnlyMemory<byte> Bytes => _where is ReadOnlyMemory<byte> kept ? kept : Read().Bytes;
 
     public Batch Read()
     {
-        if (_where is not IAtomFile file)
-            return (Batch)_where;
+        var where = _where;
+        if (where is not IAtomFile file)
+            return where as Batch ?? Parse(((ReadOnlyMemory<byte>)where).Span)!;
         var bytes = new byte[Length];
         file.Read(_offset, bytes);
-        return Batch.TryRead(bytes, out var read, out _) && read!.Hash == Hash ? read : throw file.Damaged();
+        return Parse(bytes) ?? throw file.Damaged();
     }
 
-    public void MoveTo(IAtomFile file, long offset) => (_where, _offset) = (file, offset);
+    /// <summary>One of many ops keeps only its bytes, a third of its objects.</summary>
+    public void Shrink()
+    {
+        if (_where is Batch { Ops.Count: >= ManyOps } whole)
+            _where = whole.Bytes;
+    }
+
+    public void MoveTo(IAtomFile file, long offset) => (_offset, _where) = (offset, file);
+
+    Batch? Parse(ReadOnlySpan<byte> bytes)
+        => Batch.TryRead(bytes, out var read, out _) && read!.Hash == Hash ? read : null;
 }

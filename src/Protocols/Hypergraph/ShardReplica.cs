@@ -142,7 +142,7 @@ public sealed class ShardReplica
         Invariant.Require(batch.Sequence == Versions[batch.Author] + 1, "batches of an author are applied in order");
         if (!_logs.TryGetValue(batch.Author, out var log))
             _logs.Add(batch.Author, log = new AuthorLog(0, Bytes32.Zero));
-        log.Batches.Add(new LoggedBatch(batch));
+        log.Add(batch);
         Versions = Versions.With(batch.Author, batch.Sequence);
         foreach (var op in batch.Ops)
         {

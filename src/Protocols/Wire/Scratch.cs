@@ -11,12 +11,16 @@ static class Scratch
     [ThreadStatic]
     static ArrayBufferWriter<byte>? _idle;
 
+    /// <summary>For who writes one thing into another.</summary>
+    [ThreadStatic]
+    static ArrayBufferWriter<byte>? _second;
+
     /// <summary>An empty buffer, the caller's until <see cref="Return"/>; one that is never returned costs its
     /// memory.</summary>
     public static ArrayBufferWriter<byte> Rent()
     {
         var buffer = _idle ?? new ArrayBufferWriter<byte>(FirstBytes);
-        _idle = null;
+        (_idle, _second) = (_second, null);
         return buffer;
     }
 
@@ -25,7 +29,7 @@ static class Scratch
         if (buffer.Capacity > KeptBytesMax)
             return;
         buffer.ResetWrittenCount();
-        _idle = buffer;
+        (_idle, _second) = (buffer, _idle);
     }
 
     /// <summary>What was written, and the buffer returned.</summary>

@@ -5,13 +5,13 @@ namespace QuilActors.Protocols.Hypergraph.Shelves;
 public sealed class Shelving
 {
     readonly ISchemaRules _rules;
-    readonly (LoggedBatch Logged, Batch Batch, long Offset)[] _batches;
+    readonly (LoggedBatch Logged, long Offset)[] _batches;
     IAtomFile? _batchFile;
 
     internal Shelving(ShardPast past, AtomMap atoms, IEnumerable<LoggedBatch> batches, ISchemaRules rules)
     {
         (Past, Before, _rules) = (past, atoms, rules);
-        _batches = [.. batches.Select(static logged => (logged, logged.Read(), 0L))];
+        _batches = [.. batches.Select(static logged => (logged, 0L))];
     }
 
     /// <summary>Where the logs ended, without ops.</summary>
@@ -31,7 +31,7 @@ public sealed class Shelving
             // A file of their own: they are needed for a shorter time.
             var output = create();
             foreach (ref var batch in _batches.AsSpan())
-                batch.Offset = output.Append(batch.Batch.Bytes.Span);
+                batch.Offset = output.Append(batch.Logged.Bytes.Span);
             output.Complete();
             _batchFile = output.File;
         }
@@ -40,7 +40,7 @@ public sealed class Shelving
 
     internal void MoveBatches()
     {
-        foreach (var (logged, _, offset) in _batches)
+        foreach (var (logged, offset) in _batches)
             logged.MoveTo(_batchFile!, offset);
     }
 }
