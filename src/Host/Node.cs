@@ -134,8 +134,7 @@ public sealed class Node : IAsyncDisposable
             Genesis = genesis,
             Transport = transport,
             Blobs = cluster?.Disks.Blobs ?? disk,
-            // Shards that move between machines would find shelves of long ago.
-            Shelves = cluster is null ? new ShelfFolder(Path.Combine(settings.Node.Data, "index", "shelves")) : null,
+            Shelves = ShelfFolder.In(settings.Node.Data),
             Leases = leases,
             ClusterKey = SecretFile.ReadKey(settings.Node.ClusterKeyFile),
             GarbageGrace = settings.Files.Gc.Grace,

@@ -23,8 +23,8 @@ public sealed record FarLease(ShardId Shard, long Epoch, string Owner, Cancellat
 }
 
 /// <summary>Stands in the place of a shard whose actor runs on another machine: what is told to it goes there, and what
-/// the shard wants of this node is done here. It knows the shard's atoms, so that who subscribed to them has them in
-/// memory.</summary>
+/// the shard wants of this node is done here. It knows the shard's atoms, so that queries and who subscribed to them
+/// have them on this machine.</summary>
 sealed class FarShard : ReceiveActor, IInspectable
 {
     readonly AtomMirror _mirror = new();
@@ -33,13 +33,20 @@ sealed class FarShard : ReceiveActor, IInspectable
     readonly IActorRef _blobs;
     readonly FarLease _lease;
     readonly LineTalk _talk;
+    readonly MirrorShelves? _shelves;
     readonly uint _shard;
+    int _pagesTaken;
     bool _isWhole;
 
     FarShard(ShardSettings settings, FarLease lease, IActorRef blobs)
     {
         (_settings, _lease, _blobs, _shard) = (settings, lease, blobs, (uint)lease.Shard.Number);
         _talk = new LineTalk(lease.Line);
+        var self = Self;
+        // Who finds a file damaged ends the line, and the shard tells all again.
+        if (settings.Shelves is { } store)
+            _shelves = new MirrorShelves(store, settings, _shard, _mirror, () => self.Tell(new LineEnded()));
+        Receive<MirrorShelved>(OnShelved);
         Receive<LineWord>(word =>
         {
             if (_talk.Hear(word) is var (message, ticket))
@@ -76,7 +83,11 @@ sealed class FarShard : ReceiveActor, IInspectable
 
     protected override void PreStart() => _lease.Line.Tell(new LineOwner(Self));
 
-    protected override void PostStop() => _talk.End();
+    protected override void PostStop()
+    {
+        _talk.End();
+        _shelves?.Dispose();
+    }
 
     // A line that was misunderstood ends, and with it this actor.
     protected override void PreRestart(Exception reason, object message)
@@ -120,15 +131,17 @@ sealed class FarShard : ReceiveActor, IInspectable
     {
         var before = _mirror.Atoms;
         var changed = _mirror.Take(seen.Gone, seen.Atoms.Ops);
+        _shelves?.OnChanged(seen.Atoms.Ops.Length + (long)seen.Gone.Count * AtomKey.Length, Self);
         if (_isWhole)
         {
             // Of those that are gone the last word is that they are not alive.
-            var facts = seen.Gone.Select(key => Fact(before.Find(key)) is { Alive: true } fact
-                    ? fact with { Alive = false, Register = null }
-                    : null)
-                .Concat(changed.Select(key => Fact(_mirror.Atoms.Find(key))));
-            foreach (var subscriber in _subscribers)
-                Tell(subscriber.Subscriber, facts);
+            foreach (var to in _subscribers)
+            {
+                Tell(to.Subscriber, seen.Gone.Select(key => Fact(before.Find(key), to) is { Alive: true } fact
+                        ? fact with { Alive = false, Register = null }
+                        : null)
+                    .Concat(changed.Select(key => Fact(_mirror.Atoms.Find(key), to))));
+            }
         }
         else if (seen.IsWhole)
         {
@@ -136,6 +149,28 @@ sealed class FarShard : ReceiveActor, IInspectable
             foreach (var subscriber in _subscribers)
                 TellAll(subscriber);
         }
+        else
+        {
+            _pagesTaken++;
+            AskForMore();
+        }
+    }
+
+    void OnShelved(MirrorShelved done)
+    {
+        _shelves!.OnShelved(done, Self);
+        if (done.Fault is { } fault)
+            ShardLog.NotShelved(Context, new ShardName(_settings.App, _shard), fault);
+        AskForMore();
+        // Who keeps the old form keeps its memory and its files.
+        foreach (var subscriber in _isWhole ? _subscribers : [])
+            Tell(subscriber.Subscriber, []);
+    }
+
+    void AskForMore()
+    {
+        for (; _pagesTaken > 0 && _shelves?.IsBehind != true; _pagesTaken--)
+            _talk.Say(new MoreAtoms(), Self);
     }
 
     void TellAll(SubscribeAtoms to)
@@ -152,5 +187,6 @@ sealed class FarShard : ReceiveActor, IInspectable
         subscriber.Tell(new AtomsChanged(_shard, pages.LastOrDefault() ?? [], _mirror.Atoms));
     }
 
-    AtomFact? Fact(AtomHistory? atom) => AtomFact.Of(_shard, atom, _settings.Rules);
+    AtomFact? Fact(AtomHistory? atom, SubscribeAtoms to)
+        => to.WithStatements || atom is not { IsStatement: true } ? AtomFact.Of(_shard, atom, _settings.Rules) : null;
 }

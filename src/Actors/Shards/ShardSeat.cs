@@ -9,8 +9,11 @@ namespace QuilActors.Actors.Shards;
 /// <summary>Has a shard's actor run on this machine for a node that runs on another one. What the actor tells its
 /// parent, the network, the chain and the keeper of blobs goes there, to its <see cref="FarShard"/>; blobs themselves
 /// it reads from the machines' disks.</summary>
-sealed class ShardSeat : ReceiveActor, IWithTimers, IDisposable
+sealed class ShardSeat : ReceiveActor, IWithTimers, IWithUnboundedStash, IDisposable
 {
+    /// <summary>Pages of atoms that are on their way at once, when the node is told all.</summary>
+    const int PagesAhead = 4;
+
     /// <summary>For answers that the shard's actor gave before its end. One that failed gives none.</summary>
     static readonly TimeSpan LastAnswers = TimeSpan.FromSeconds(1);
 
@@ -20,6 +23,10 @@ sealed class ShardSeat : ReceiveActor, IWithTimers, IDisposable
     readonly ShardHost _host;
     readonly LineTalk _talk;
     readonly IActorRef _line;
+    readonly ShardPlacement _placement;
+    IEnumerator<AtomHistory[]>? _pages;
+    bool _hasBegun;
+    bool _serves;
 
     ShardSeat(ShardSettings settings, uint shard, IActorRef line)
     {
@@ -28,6 +35,7 @@ sealed class ShardSeat : ReceiveActor, IWithTimers, IDisposable
         var self = Self;
         _host = new ShardHost(Context, settings.Leases, new ShardId((int)shard), "shard",
             lease => ShardActor.Props(_settings, shard, lease, self));
+        _placement = settings.For(shard).Placement();
         Receive<LeaseNotice>(OnLease);
         Receive<ActorEnded>(_ =>
         {
@@ -42,9 +50,16 @@ sealed class ShardSeat : ReceiveActor, IWithTimers, IDisposable
                 return;
             if (message is WriteOps && ticket != 0)
                 _writes.Add(ticket);
-            if (ShardWords.IsQuestion(message)) LineTalk.Ask(_host.Actor, message, ticket, Self);
+            if (message is FrameReached)
+                OnServing();
+            if (message is MoreAtoms) TellPage();
+            else if (ShardWords.IsQuestion(message)) LineTalk.Ask(_host.Actor, message, ticket, Self);
             else _host.Tell(message);
         });
+        Receive<LineEnded>(_ => Context.Stop(Self));
+        Receive<ReadBlob>(message => _ = ReadAsync(Self, message).PipeTo(Sender));
+        // What the shard says after its atoms stays behind them.
+        Receive<object>(_ => _pages is not null, _ => Stash.Stash());
         Receive<LineAnswer>(answer =>
         {
             _talk.Answer(answer);
@@ -53,14 +68,14 @@ sealed class ShardSeat : ReceiveActor, IWithTimers, IDisposable
             Timers.Cancel(nameof(SeatEnded));
             Self.Tell(new SeatEnded());
         });
-        Receive<LineEnded>(_ => Context.Stop(Self));
         Receive<AtomsChanged>(OnAtoms);
         Receive<AtomsTold>(_ => _talk.Say(new AtomsSeen([], Past([]), IsWhole: true), Self));
-        Receive<ReadBlob>(message => _ = ReadAsync(Self, message).PipeTo(Sender));
         ReceiveAny(message => _talk.Say(message, Sender));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
+
+    public IStash Stash { get; set; } = null!;
 
     public static Props Props(ShardSettings settings, uint shard, IActorRef line)
         => NodeProps.Of(() => new ShardSeat(settings, shard, line));
@@ -90,8 +105,38 @@ sealed class ShardSeat : ReceiveActor, IWithTimers, IDisposable
         _line.Tell(new ShardTaken(((LeaseTaken)notice).Lease.Epoch));
     }
 
+    // The node deletes the shelves of shards that were split or merged only on its own machine.
+    void OnServing()
+    {
+        if (!_serves)
+            _settings.Shelves?.RemoveBefore(_placement.First);
+        _serves = true;
+    }
+
+    void TellPage()
+    {
+        if (_pages is null)
+            return;
+        if (_pages.MoveNext())
+        {
+            _talk.Say(new AtomsSeen([], Past(_pages.Current.SelectMany(static atom => atom.Ops)), false), Self);
+            return;
+        }
+        _pages = null;
+        Stash.UnstashAll();
+    }
+
     void OnAtoms(AtomsChanged message)
     {
+        if (!_hasBegun)
+        {
+            // The first facts are of all atoms, which may be millions: they go as fast as the node takes them.
+            _pages = message.Atoms?.All().Chunk(AtomFeed.FactsMax).GetEnumerator();
+            _hasBegun = _pages is not null;
+            for (var i = 0; i < PagesAhead; i++)
+                TellPage();
+            return;
+        }
         _changed.UnionWith(message.Facts.Select(static fact => fact.Content.Key));
         _changed.UnionWith(message.Gone);
         if (message.Atoms is not { } atoms)

@@ -15,6 +15,9 @@ namespace QuilActors.Actors.Shards;
 /// <param name="IsWhole">All that there is to tell was told.</param>
 sealed record AtomsSeen(IReadOnlyList<AtomKey> Gone, ShardPast Atoms, bool IsWhole);
 
+/// <summary>To a shard that runs elsewhere, until it has told all: there is room for one more page.</summary>
+sealed record MoreAtoms;
+
 /// <summary>From the machine of a shard: its actor has stopped.</summary>
 sealed record SeatEnded;
 
@@ -59,6 +62,7 @@ static class ShardWords
         typeof(FrameReached), typeof(EntryCommitted), typeof(WatchAtom), typeof(WatchAgain), typeof(AtomVisibility),
         typeof(ShardStatus), typeof(ShardRecovered), typeof(BlobsReleased), typeof(SweepSoon), typeof(AtomsSeen),
         typeof(SeatEnded), typeof(LeaveShard), typeof(CloseShards), typeof(ShardStanding), typeof(Inherited),
+        typeof(MoreAtoms),
     ];
 
     static readonly RecordCodec[] Codecs = [.. All.Select(RecordCodec.Of)];

@@ -10,6 +10,7 @@ using QuilActors.Storage.Events;
 using QuilActors.Storage.Journal;
 using QuilActors.Storage.Ports;
 using QuilActors.Storage.Postgres;
+using QuilActors.Storage.Shelves;
 
 namespace QuilActors.Host.Cluster;
 
@@ -119,8 +120,8 @@ sealed class MachineShards(NodeSettings settings, MachineSelf self, IBlobStore b
         _ends.Push(async () => await system.Terminate());
         system.LogTo(new MachineLog(log));
         NodeSupervisor.RegisterCodecs(system);
-        return system.ActorOf(
-            ShardHall.Props(ShardSettings.Of(identity, genesis, blobs, new ToldLeases(leases, self))), "shards");
+        var shards = ShardSettings.Of(identity, genesis, blobs, new ToldLeases(leases, self));
+        return system.ActorOf(ShardHall.Props(shards with { Shelves = ShelfFolder.In(settings.Node.Data) }), "shards");
     }
 
     async Task EndAsync()

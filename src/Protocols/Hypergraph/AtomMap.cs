@@ -89,6 +89,10 @@ public sealed class AtomMap
         }
     }
 
+    /// <summary>These atoms, made of another form of an earlier map.</summary>
+    internal AtomMap Onto(AtomMap earlier, AtomMap same)
+        => same.With(Since(earlier).Select(static change => KeyValuePair.Create(change.Key, change.Now)));
+
     internal PackedAtom? FindPacked(AtomKey key) => Top.Find(PlaceOf(key), key, Words);
 
     /// <summary>Atoms whose <see cref="PlaceOf"/> begins so: one, as good as always.</summary>

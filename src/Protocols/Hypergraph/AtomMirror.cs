@@ -20,4 +20,7 @@ public sealed class AtomMirror
         Atoms = Atoms.With(known);
         return changed;
     }
+
+    /// <summary>What it had earlier is there in another form; what came since is added to that.</summary>
+    public void Adopt(AtomMap earlier, AtomMap same) => Atoms = Atoms.Onto(earlier, same);
 }

@@ -83,8 +83,7 @@ public sealed class ShardState
     /// <summary>Takes the same atoms in another form.</summary>
     /// <param name="earlier">What the atoms were a while ago.</param>
     /// <param name="same">Those in the other form.</param>
-    internal void Adopt(AtomMap earlier, AtomMap same)
-        => Atoms = same.With(Atoms.Since(earlier).Select(static change => KeyValuePair.Create(change.Key, change.Now)));
+    internal void Adopt(AtomMap earlier, AtomMap same) => Atoms = Atoms.Onto(earlier, same);
 
     /// <summary>Drops all that is known of an atom, which is then as one that never was. Edges that have it as a member
     /// stay.</summary>

@@ -13,6 +13,9 @@ public interface IShelfStore
 
     /// <summary>Deletes the files of a shard that is no more.</summary>
     void Remove(uint shard);
+
+    /// <summary>The same for all shards with lower numbers.</summary>
+    void RemoveBefore(uint shard);
 }
 
 /// <summary>The files of one shard. One that no list names goes when nobody has it any more. Any thread may call.

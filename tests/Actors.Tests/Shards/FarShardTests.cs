@@ -1,5 +1,7 @@
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os;
 
 namespace QuilActors.Actors.Tests.Shards;
@@ -64,6 +66,41 @@ public sealed class FarShardTests
         await using var _ = machines;
         await WriteAsync(cluster[0], "some");
         Assert.Null(await Record.ExceptionAsync(() => machines!.SeatLateAndLeaveAsync(1)));
+    }
+
+    /// <summary>More pages than are sent at once, and both machines come back to shelves of earlier times.</summary>
+    [Fact]
+    public async Task Large_shards_are_on_the_shelves_of_both_machines_wherever_they_run()
+    {
+        const int Round = 4_000;
+        var folder = Directory.CreateTempSubdirectory("quil-shelves-");
+        TestMachines? machines = null;
+        await using (var cluster = new TestCluster(
+            1, spread: node => machines ??= new TestMachines(node), shelves: folder.FullName))
+        {
+            await using var _ = machines;
+            var node = cluster[0];
+            var shards = new RegionAtoms(node.Shards, new ShardPlacement(Vocabulary.App, 2));
+            await WriteAsync(node, "some");
+            foreach (var (turn, isSpread) in new[] { true, false, true, false, true }.Index())
+            {
+                machines!.IsSpread = isSpread;
+                machines.Move();
+                foreach (var some in Enumerable.Range(turn * Round, Round).Chunk(1_000))
+                    await shards.WriteAsync([.. some.SelectMany(Say)]);
+                await shards.SyncAsync();
+                Assert.Equal((turn + 1) * Round, (await shards.ViewAsync()).All()
+                    .SelectMany(static atom => atom.Quads).Count(static quad => quad.Subject.Text == "urn:a"));
+            }
+            await CheckAsync(node, "some");
+            Assert.InRange(machines!.Given, 6, 8);
+            Assert.All((string[])[node.Shelves!, node.Shelves + "-second"], static root
+                => Assert.NotEmpty(Directory.GetFiles(Path.Combine(root, "1"), "*.atoms")));
+        }
+        folder.Delete(recursive: true);
+
+        static OpBody[] Say(int number) => Statements.Insert(Statements.ContentOf(
+            Vocabulary.App, new Quad(Term.Iri("urn:a"), Term.Iri("urn:p"), Term.Literal($"{number}"))));
     }
 
     static async Task WriteAsync(TestNode node, string bucket)

@@ -6,6 +6,7 @@ using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Machines;
 using QuilActors.Storage.Ports;
+using QuilActors.Storage.Shelves;
 
 namespace QuilActors.Actors.Tests.Shards;
 
@@ -31,6 +32,8 @@ sealed class TestMachines : IShardPlacement, IAsyncDisposable
         {
             Signer = node.Signer,
             Blobs = node.Blobs,
+            Shelves = node.Shelves is null ? null : new ShelfFolder(node.Shelves + "-second"),
+            LooseBytes = 64 << 10,
             Leases = node.Leases,
             Net = ActorRefs.Nobody,
             Members = [node.Signer.PublicKey],
