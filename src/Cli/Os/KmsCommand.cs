@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
+using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Cli.Os;
 
@@ -19,6 +20,8 @@ sealed class KmsCommand(CliContext context) : ServiceCommand(context, "kms")
         var signature = Word("signature", "its file, as bytes or base64");
         var spec = Text("--spec", "SYMMETRIC_DEFAULT if not said; ECC_NIST_P256, ECC_ED25519, RSA_2048, HMAC_256, ...");
         var usage = Text("--usage", "of a key pair: SIGN_VERIFY if not said, ENCRYPT_DECRYPT or KEY_AGREEMENT");
+        var user = Word("user", "as `quil access ls` names it");
+        var allow = Text("--allow", "operations, as Encrypt,Decrypt; else all that compute with the key");
         return Verb.Group("kms", "Keys that encrypt and sign, also for KMS clients",
             Of("ls", "All keys", run => run.ListAsync("DescribeKeys", "Keys", Column("ID", "KeyId"),
                 Column("NAMES", "Aliases"), Column("SPEC", "KeySpec"), Column("STATE", "KeyState"),
@@ -46,6 +49,12 @@ sealed class KmsCommand(CliContext context) : ServiceCommand(context, "kms")
                 key["Pem"] = PemEncoding.WriteString("PUBLIC KEY", Convert.FromBase64String($"{key["PublicKey"]}"));
                 run.Show(key, "Pem");
             }, _key),
+            Of("share", "Lets a user work with a key, by a grant",
+                run => ShareAsync(run, run.Get(user), run.Get(allow)), _key, user, allow),
+            Of("shares", "The grants of a key", async run => run.List(await GrantsAsync(run, null),
+                new("USER", grant => $"{grant["GranteePrincipal"]}".Split('/')[^1]), Column("OPERATIONS", "Operations"),
+                Column("CONTEXT", "Constraints")), _key),
+            Of("unshare", "Revokes a user's grants", run => UnshareAsync(run, run.Get(user)), _key, user),
             Order("rotate", "Encrypts with new material from now on", "RotateKeyOnDemand", "rotated"),
             Order("disable", "Stops all use of a key", "DisableKey", "disabled"),
             Order("enable", "Allows it again", "EnableKey", "enabled"),
@@ -89,6 +98,48 @@ sealed class KmsCommand(CliContext context) : ServiceCommand(context, "kms")
                 _ => "SIGN_VERIFY",
             },
         }))["KeyMetadata"]!, "KeyId");
+
+    async Task ShareAsync(ServiceRun run, string user, string? allowed)
+    {
+        allowed ??= "DescribeKey," + $"{(await DescribeAsync(run))["KeyUsage"]}" switch
+        {
+            "SIGN_VERIFY" => "Sign,Verify,GetPublicKey",
+            "GENERATE_VERIFY_MAC" => "GenerateMac,VerifyMac",
+            "KEY_AGREEMENT" => "DeriveSharedSecret,GetPublicKey",
+            _ => "Encrypt,Decrypt,ReEncryptFrom,ReEncryptTo,GenerateDataKey,GenerateDataKeyWithoutPlaintext,"
+                + "GenerateDataKeyPair,GenerateDataKeyPairWithoutPlaintext,GetPublicKey",
+        };
+        await run.DoAsync("CreateGrant", In(run, new()
+        {
+            ["Name"] = "quil",
+            ["GranteePrincipal"] = user,
+            ["Operations"] = allowed.Split(',').ToJson(one => one.Trim().Split(':')[^1]),
+        }), $"shared with {user}");
+    }
+
+    async Task UnshareAsync(ServiceRun run, string user)
+    {
+        var grants = await GrantsAsync(run, user);
+        if (grants.Count == 0)
+            throw new CliException(ExitCode.NotFound, "NotFound", $"{user} has no grant", "see `quil kms shares KEY`");
+        foreach (var grant in grants)
+            await run.CallAsync("RevokeGrant", In(run, new() { ["GrantId"] = $"{grant["GrantId"]}" }));
+        run.Say($"revoked; what the policies of {user} and of the key allow stays");
+    }
+
+    async Task<List<JsonNode>> GrantsAsync(ServiceRun run, string? user)
+    {
+        var (all, marker) = (new List<JsonNode>(), (string?)null);
+        do
+        {
+            var page = await run.CallAsync(
+                "ListGrants", In(run, new() { ["GranteePrincipal"] = user, ["Marker"] = marker }));
+            all.AddRange(ServiceRun.Items(page["Grants"]));
+            marker = (string?)page["NextMarker"];
+        }
+        while (marker is not null);
+        return all;
+    }
 
     /// <summary>A file of any size is hashed here; Ed25519 needs the message itself.</summary>
     async Task<JsonObject> SignedAsync(ServiceRun run)

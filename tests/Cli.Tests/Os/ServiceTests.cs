@@ -173,6 +173,12 @@ public sealed class ServiceTests(RunningNetwork network, Xunit.Abstractions.ITes
         await Quil($"kms sign verbs {file} --out {file}.sig");
         await Quil($"kms verify verbs {file} {file}.sig --node n2");
         await Quil($"kms verify verbs {file}.sig {file}.sig", ExitCode.Integrity);
+        await Quil("kms share verbs nobody", ExitCode.Usage);
+        await Quil("access create signer");
+        await Quil("kms share verbs signer");
+        Assert.Contains("Sign", await Quil("kms shares verbs --node n2"), StringComparison.Ordinal);
+        await Quil("kms unshare verbs signer");
+        await Quil("kms unshare verbs signer", ExitCode.NotFound);
 
         var token = await Quil("lease acquire verbs --ttl 1h");
         await Quil("lease acquire verbs --node n2", ExitCode.Conflict);

@@ -166,6 +166,17 @@ def access():
     assert (gone["Errors"][0]["Code"], gone["Deleted"]) == ("AccessDenied", [{"Key": "own/a"}])
     refused("403 AccessDenied", client("sqs", 0, key).list_queues)
     refused("403 AccessDeniedException", client("kms", 0, key).create_key)
+    kms, theirs = client("kms"), client("kms", 1, key)
+    secret = dict(KeyId=kms.create_key()["KeyMetadata"]["KeyId"])
+    grant = kms.create_grant(GranteePrincipal=user["Arn"], Operations=["Encrypt", "RetireGrant"], **secret)
+    assert kms.list_grants(**secret)["Grants"][0]["GranteePrincipal"] == user["Arn"]
+    blob = theirs.encrypt(Plaintext=b"x", **secret)["CiphertextBlob"]
+    refused("403 AccessDeniedException", theirs.decrypt, CiphertextBlob=blob)
+    theirs.retire_grant(GrantToken=grant["GrantToken"])
+    refused("403 AccessDeniedException", theirs.encrypt, Plaintext=b"x", **secret)
+    kms.put_key_policy(PolicyName="default", Policy=json.dumps({"Statement": {
+        "Effect": "Allow", "Principal": {"AWS": user["Arn"]}, "Action": "kms:Decrypt", "Resource": "*"}}), **secret)
+    assert theirs.decrypt(CiphertextBlob=blob)["Plaintext"] == b"x"
     refused("403 SignatureDoesNotMatch", client("sts", 0, {**key, "SecretAccessKey": "x"}).get_caller_identity)
     iam.delete_access_key(UserName=name, AccessKeyId=key["AccessKeyId"])
     time.sleep(3.1)  # What is promised; a slow machine only waits longer.

@@ -15,12 +15,12 @@ sealed class PolicyCondition
     /// <summary>Keys that say who asks, or from where.</summary>
     static readonly string[] Fixing = ["aws:sourceip", "aws:username", "aws:principalarn", "aws:principalaccount"];
 
-    static readonly string[] Keys =
+    public static readonly string[] OfS3 =
     [
         .. Fixing, "aws:securetransport", "aws:referer", "aws:useragent", "aws:currenttime", "aws:epochtime",
         "s3:prefix", "s3:delimiter", "s3:max-keys", "s3:versionid", "s3:if-match", "s3:if-none-match", "s3:x-amz-acl",
         "s3:x-amz-copy-source", "s3:x-amz-metadata-directive", "s3:x-amz-storage-class", "s3:x-amz-content-sha256",
-        "s3:x-amz-server-side-encryption", "s3:x-amz-server-side-encryption-aws-kms-key-id",
+        "s3:x-amz-server-side-encryption", "s3:x-amz-server-side-encryption-aws-kms-key-id", TagKey,
     ];
 
     readonly string _test;
@@ -28,16 +28,17 @@ sealed class PolicyCondition
     readonly bool _isOptional;
     readonly IReadOnlyList<string> _values;
 
-    PolicyCondition(string test, string key, IReadOnlyList<string> values)
+    PolicyCondition(string test, string key, IReadOnlyList<string> values, string[] known)
     {
         _isOptional = test.EndsWith(IfExists, StringComparison.Ordinal);
         test = _isOptional ? test[..^IfExists.Length] : test;
         _isNegated = test.Contains("Not", StringComparison.Ordinal);
         (_test, _values) = (test.Replace("Not", "", StringComparison.Ordinal), values);
         var lower = key.ToLowerInvariant();
-        // The name of a tag keeps its case.
-        Key = lower.StartsWith(TagKey, StringComparison.Ordinal) ? TagKey + key[TagKey.Length..]
-            : Keys.Contains(lower) ? lower
+        // The name of a tag, or of a pair of a context, keeps its case.
+        var front = Array.Find(known, one => one[^1] is '/' or ':' && lower.StartsWith(one, StringComparison.Ordinal));
+        Key = front is not null ? front + key[front.Length..]
+            : known.Contains(lower) ? lower
             : throw new Refusal(Refusal.Invalid, $"the condition key {key} is not supported");
         if (!IsOperator(test))
             throw new Refusal(Refusal.Invalid, $"the condition operator {test} is not supported");
@@ -58,12 +59,12 @@ sealed class PolicyCondition
         _ => false,
     };
 
-    public static PolicyCondition[] ReadAll(Input block) =>
+    public static PolicyCondition[] ReadAll(Input block, string[] known) =>
     [
         .. from test in block.Names
            let keys = block.Object(test)
            from key in keys.Names
-           select new PolicyCondition(test, key, keys.Texts(key)),
+           select new PolicyCondition(test, key, keys.Texts(key), known),
     ];
 
     /// <param name="given">What the request has under the key; null for nothing.</param>

@@ -22,6 +22,10 @@ sealed class Users(Turn turn, Input input)
     public static IEnumerable<Policy> PoliciesOf(Turn turn, string user)
         => turn.Get<UserRow>(KeyOf(user))?.Policies.Values.Select(Policy.Parse) ?? [];
 
+    /// <summary>By its name or its ARN.</summary>
+    public static UserRow? Find(Turn turn, string user) => turn.Get<UserRow>(KeyOf(
+        user.StartsWith(turn.Account.Arn("iam", UserPrefix), StringComparison.Ordinal) ? user.Split('/')[^1] : user));
+
     /// <summary>Changes with every user, key and policy: who holds a connection open asks again only then.</summary>
     public static long Version(Turn turn) => turn.Get<long>(VersionKey);
 

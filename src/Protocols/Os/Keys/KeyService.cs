@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Os.Keys;
@@ -21,7 +22,7 @@ sealed class KeyService(Turn turn, Input input)
 {
     public const string Alarm = "key", Lend = "LendKey", Keep = "KeepKey", Prefix = "key/";
 
-    const string AliasPrefix = "alias/";
+    const string AliasPrefix = "alias/", PolicyName = "default";
     const int KeysMax = 100_000, AliasesEachMax = 50, VersionsOnDemandMax = 1_000, DescriptionCharsMax = 8_192;
     const long DayMs = 86_400_000;
 
@@ -42,7 +43,7 @@ sealed class KeyService(Turn turn, Input input)
         "DescribeKey" => new() { ["KeyMetadata"] = View(Key(action)) },
         "ListKeys" => List(action, "Keys", Prefix,
             (KeyRow key) => new() { ["KeyId"] = key.Id, ["KeyArn"] = ArnOf(key) }),
-        "DescribeKeys" => List<KeyRow>("DescribeKey", "Keys", Prefix, Summary),
+        "DescribeKeys" => List<KeyRow>("DescribeKey", "Keys", Prefix, Summary, key => Allows(key, "DescribeKey", [])),
         "EnableKey" => Save(Kept(Key(action)) with { State = KeyRow.Enabled }),
         "DisableKey" => Save(Kept(Key(action)) with { State = KeyRow.Disabled }),
         "UpdateKeyDescription"
@@ -65,10 +66,12 @@ sealed class KeyService(Turn turn, Input input)
         "ListAliases" when input.Has("KeyId") => Whole("Aliases",
             AliasesOf(Key(action)).ToJson(name => View(turn.Get<AliasRow>(name)!))),
         "ListAliases" => List<AliasRow>(action, "Aliases", AliasPrefix, View),
-        "GetKeyPolicy" when Key(action) is var _ => new() { ["PolicyName"] = "default", ["Policy"] = OnlyPolicy() },
-        "ListKeyPolicies" when Key(action) is var _ => Whole("PolicyNames", new JsonArray("default")),
-        "ListGrants" when Key(action) is var _ => Whole("Grants", []),
-        "PutKeyPolicy" or "CreateGrant" or "RevokeGrant" or "RetireGrant" => throw NoPolicies(),
+        "GetKeyPolicy" => new() { ["Policy"] = PolicyOf(Key(action)).Text, ["PolicyName"] = PolicyName },
+        "PutKeyPolicy" => PutPolicy(Key(action)),
+        "ListKeyPolicies" when Key(action) is var _ => Whole("PolicyNames", new JsonArray(PolicyName)),
+        "ListGrants" => new Grants(turn, Key(action)).List(input),
+        "CreateGrant" => CreateGrant(Find(input.Required("KeyId"))),
+        "RevokeGrant" or "RetireGrant" => EndGrant(action),
         _ => throw Refusal.UnknownAction(action),
     };
 
@@ -76,7 +79,7 @@ sealed class KeyService(Turn turn, Input input)
     /// </summary>
     public JsonObject LendKey()
     {
-        var key = Key(input.Required("For"));
+        var key = Key(input.Required("For"), context: input.Map("Context", KeyWork.ContextCharsMax));
         if (input.Text("Expected") is { } expected && Find(expected).Id != key.Id)
             throw new Refusal("IncorrectKeyException", "the ciphertext is of another key");
         var version = input.Number("Version", 0, uint.MaxValue) ?? key.Version;
@@ -95,8 +98,6 @@ sealed class KeyService(Turn turn, Input input)
     {
         turn.Permit("kms:CreateKey", "*");
         turn.RequireFewer(Prefix, KeysMax, "keys");
-        if (input.Has("Policy"))
-            throw NoPolicies();
         if (input.Text("Origin") is not (null or "AWS_KMS") || input.Flag("MultiRegion"))
             throw new Refusal("UnsupportedOperationException", "keys are made here, for this network alone");
         var (spec, usage) = KeySpec.Asked(input);
@@ -107,11 +108,10 @@ sealed class KeyService(Turn turn, Input input)
         // Ours: a key and its name, both or neither.
         if (input.Has("AliasName"))
             ChangeAlias("CreateAlias", key.Id);
+        if (input.Has("Policy"))
+            PutPolicy(key);
         return new() { ["KeyMetadata"] = View(key) };
     }
-
-    static Refusal NoPolicies() => new(
-        "UnsupportedOperationException", "keys have no policies or grants of their own; give a policy to the user");
 
     static string MaterialOf(KeyRow key) => $"key-material/{key.Id}/";
 
@@ -127,12 +127,6 @@ sealed class KeyService(Turn turn, Input input)
 
     string ArnOf(KeyRow key) => turn.Account.Arn("kms", Prefix + key.Id);
 
-    /// <summary>It leaves all to the policies of users.</summary>
-    string OnlyPolicy() => $$"""
-        {"Version":"2012-10-17","Statement":[{"Effect":"Allow",
-        "Principal":{"AWS":"{{turn.Account.Arn("iam", "root")}}"},"Action":"kms:*","Resource":"*"}]}
-        """;
-
     public IEnumerable<string> AliasesOf(KeyRow key)
         => turn.Rows.Under(NamesOf(key.Id)).Select(row => row.Key[NamesOf(key.Id).Length..]);
 
@@ -147,12 +141,52 @@ sealed class KeyService(Turn turn, Input input)
             => text.StartsWith(front, StringComparison.Ordinal) ? text[front.Length..] : text;
     }
 
-    KeyRow Key(string action, string? name = null)
+    KeyRow Key(string action, string? name = null, Dictionary<string, string>? context = null)
     {
         var key = Find(name ?? input.Required("KeyId"));
-        turn.Permit("kms:" + action, ArnOf(key));
-        return key;
+        return Allows(key, action, context ?? []) ? key : throw Denied(key, action);
     }
+
+    bool Allows(KeyRow key, string action, Dictionary<string, string> context)
+        => new KeyPolicy(turn, key).Allows(action, context, () => new Grants(turn, key).Allow(action, context));
+
+    Refusal Denied(KeyRow key, string action) => new(Refusal.Denied,
+        Policy.Denial(turn.User, "kms:" + action, ArnOf(key)) + ", as the key's own policy and its grants stand");
+
+    KeyPolicy PolicyOf(KeyRow key) => input.Text("PolicyName") is null or PolicyName ? new KeyPolicy(turn, key)
+        : throw new Refusal("NotFoundException", $"a key has one policy, named {PolicyName}");
+
+    JsonObject PutPolicy(KeyRow key)
+    {
+        PolicyOf(key).Put(input);
+        return [];
+    }
+
+    JsonObject CreateGrant(KeyRow key)
+    {
+        var grants = new Grants(turn, key);
+        var wanted = grants.Read(input);
+        if (!new KeyPolicy(turn, key).Allows("CreateGrant", wanted.Context, () => grants.MayPassOn(wanted)))
+            throw Denied(key, "CreateGrant");
+        Usable(key);
+        return NotDry(grants.Create(wanted));
+    }
+
+    JsonObject EndGrant(string action)
+    {
+        var (name, id) = action == "RetireGrant" && input.Text("GrantToken") is { } token
+            ? Grants.Named(token) : (input.Required("KeyId"), input.Required("GrantId"));
+        var key = action == "RevokeGrant" ? Key(action, name) : Find(name);
+        var grants = new Grants(turn, key);
+        var grant = grants.Find(id);
+        if (action == "RetireGrant"
+            && !new KeyPolicy(turn, key).Allows(action, grant.Context, () => grants.MayRetire(grant)))
+            throw Denied(key, action);
+        grants.Remove(grant);
+        return NotDry([]);
+    }
+
+    JsonObject NotDry(JsonObject output) => input.Flag("DryRun") ? throw KeyWork.DryRun() : output;
 
     KeyRow Rotating(string action) => Usable(Key(action)) is { Spec: KeySpec.Symmetric } key ? key
         : throw new Refusal("UnsupportedOperationException", "only symmetric keys for encryption rotate");
@@ -188,6 +222,8 @@ sealed class KeyService(Turn turn, Input input)
             turn.Remove(row);
         turn.Discard(NamesOf(key.Id));
         turn.Discard(MaterialOf(key));
+        new KeyPolicy(turn, key).Remove();
+        new Grants(turn, key).RemoveAll();
         turn.Show(Resources.Key, key.Id, null);
     }
 
@@ -232,10 +268,10 @@ sealed class KeyService(Turn turn, Input input)
         return [];
     }
 
-    JsonObject List<T>(string right, string field, string prefix, Func<T, JsonObject> view)
+    JsonObject List<T>(string right, string field, string prefix, Func<T, JsonObject> view, Func<T, bool>? shown = null)
     {
         turn.Permit("kms:" + right, "*");
-        var (items, next) = turn.Page<T>(prefix, input.Text("Marker"), input.Number("Limit", 1, 1_000) ?? 100);
+        var (items, next) = turn.Page(prefix, input.Text("Marker"), input.Number("Limit", 1, 1_000) ?? 100, shown);
         return new() { [field] = items.ToJson(view), ["NextMarker"] = next, ["Truncated"] = next is not null };
     }
 

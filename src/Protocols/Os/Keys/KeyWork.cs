@@ -16,6 +16,8 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
 {
     public const int InputBytesMax = 256 << 10;
 
+    internal const int ContextCharsMax = 8_192;
+
     const int PlainBytesMax = 4_096, CipherBytesMax = 6_144, RandomBytesMax = 1_024;
 
     readonly Input _input = Input.Parse(call.Input);
@@ -28,7 +30,7 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
         "GenerateRandom" => ([], _ => Answer.Of(Random())),
         "Encrypt" => With(key => Encrypt(key, _input.Bytes("Plaintext", PlainBytesMax))),
         "Decrypt" => ([BorrowToOpen(call.Action, "")], answers => Done(Decrypt(answers[0]))),
-        "ReEncrypt" => ([BorrowToOpen("ReEncryptFrom", "Source"), Borrow("ReEncryptTo", "DestinationKeyId")],
+        "ReEncrypt" => ([BorrowToOpen("ReEncryptFrom", "Source"), Borrow("ReEncryptTo", "Destination")],
             answers => Done(ReEncrypt(answers[0], Lent(answers[1])))),
         "GenerateDataKey" or "GenerateDataKeyWithoutPlaintext" => With(DataKey),
         "GenerateDataKeyPair" or "GenerateDataKeyPairWithoutPlaintext" => With(DataKeyPair),
@@ -49,6 +51,8 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
     internal static Refusal NoCiphertext() => new("InvalidCiphertextException",
         "the ciphertext was changed, or is of another encryption context, or of no key that is here");
 
+    internal static Refusal DryRun() => new("DryRunOperationException", "the request would have succeeded");
+
     static string Text(byte[] bytes) => Convert.ToBase64String(bytes);
 
     static LentKey Lent(Answer answer)
@@ -64,7 +68,7 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
                 $"the key is for {key.Usage} with {string.Join(", ", key.Spec.AlgorithmsFor(key.Usage))}");
 
     (Call[], Func<Answer[], Answer>) With(Func<LentKey, JsonObject> work)
-        => ([Borrow(call.Action, "KeyId")], answers => Done(Lent(answers[0]), work));
+        => ([Borrow(call.Action, "")], answers => Done(Lent(answers[0]), work));
 
     Answer Done(LentKey key, Func<LentKey, JsonObject> work)
     {
@@ -73,8 +77,7 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
         return Done(output);
     }
 
-    Answer Done(JsonObject output) => _input.Flag("DryRun")
-        ? throw new Refusal("DryRunOperationException", "the request would have succeeded") : Answer.Of(output);
+    Answer Done(JsonObject output) => _input.Flag("DryRun") ? throw DryRun() : Answer.Of(output);
 
     string ArnOf(LentKey key) => account.Arn("kms", "key/" + key.Id);
 
@@ -82,17 +85,24 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
 
     Call Inner(string action, JsonObject input) => Call.Of(Call.Inner, action, input) with { User = call.User };
 
-    Call Borrow(string action, string field)
-        => Inner(KeyService.Lend, new() { ["For"] = action, ["KeyId"] = _input.Required(field) });
-
     /// <param name="side">In front of the names of fields.</param>
+    Call Borrow(string action, string side, JsonObject? which = null)
+    {
+        var wish = which ?? new() { ["KeyId"] = _input.Required(side + "KeyId") };
+        wish["For"] = action;
+        // Policies and grants may ask for it, but only where the ciphertext is bound to it.
+        if (Grants.Sealing.Contains(action))
+            wish["Context"] = JsonNode.Parse(_input.Object(side + "EncryptionContext").ToString());
+        return Inner(KeyService.Lend, wish);
+    }
+
     Call BorrowToOpen(string action, string side)
     {
         if (CipherOf(side) != KeySpec.Symmetric)
-            return Borrow(action, side + "KeyId");
+            return Borrow(action, side);
         var (id, version) = KeyBlob.KeyOf(_input.Bytes("CiphertextBlob", CipherBytesMax));
-        return Inner(KeyService.Lend, new()
-        { ["For"] = action, ["KeyId"] = id, ["Version"] = version, ["Expected"] = _input.Text(side + "KeyId") });
+        return Borrow(action, side, new()
+        { ["KeyId"] = id, ["Version"] = version, ["Expected"] = _input.Text(side + "KeyId") });
     }
 
     void Permit()
@@ -118,7 +128,8 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
     string CipherOf(string side) => _input.Text(side + "EncryptionAlgorithm") ?? KeySpec.Symmetric;
 
     Dictionary<string, string> ContextOf(LentKey key, string side)
-        => _input.Map(side + "EncryptionContext", 8_192) is var context && context.Count > 0 && key.Spec.IsPair
+        => _input.Map(side + "EncryptionContext", ContextCharsMax) is var context
+            && context.Count > 0 && key.Spec.IsPair
             ? throw Input.Wrong("EncryptionContext", "absent for an asymmetric key") : context;
 
     string Seal(LentKey key, byte[] plain, string side = "")

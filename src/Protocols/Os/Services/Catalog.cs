@@ -70,6 +70,7 @@ static class Catalog
 [JsonSerializable(typeof(Redrive))]
 [JsonSerializable(typeof(KeyRow))]
 [JsonSerializable(typeof(AliasRow))]
+[JsonSerializable(typeof(GrantRow))]
 [JsonSerializable(typeof(UserRow))]
 [JsonSerializable(typeof(AccessKeyRow))]
 [JsonSerializable(typeof(LeaseRow))]

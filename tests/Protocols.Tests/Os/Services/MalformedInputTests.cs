@@ -25,6 +25,11 @@ public sealed class MalformedInputTests
         {"AliasName":"alias/k","KeyId":"alias/k","KeySpec":"ECC_NIST_P256","KeyUsage":"KEY_AGREEMENT",
          "KeyAgreementAlgorithm":"ECDH","PublicKey":"AAAA","Tags":[{"TagKey":"a","TagValue":"b"}]}
         """)]
+    [InlineData("kms", "CreateKey PutKeyPolicy CreateGrant ListGrants RetireGrant RevokeGrant Encrypt", """
+        {"AliasName":"alias/k","KeyId":"alias/k","GranteePrincipal":"u","Operations":["Encrypt"],"GrantId":"a",
+         "Constraints":{"EncryptionContextSubset":{"a":"b"}},"GrantToken":"a_b","EncryptionContext":{"a":"b"},
+         "Policy":"{\"Statement\":{\"Effect\":\"Allow\",\"Principal\":\"*\",\"Action\":\"*\",\"Resource\":\"*\"}}"}
+        """)]
     [InlineData("iam", "CreateUser PutUserPolicy GetUserPolicy DeleteAccessKey ListUsers", """
         {"UserName":"u","PolicyName":"p","PolicyDocument":"{}","AccessKeyId":"k","Marker":"p"}
         """)]

@@ -1,0 +1,77 @@
+using System.Globalization;
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Services;
+
+namespace QuilActors.Protocols.Os.Keys;
+
+/// <summary>Who may do what with one key. A Deny of the key's policy or of the user's wins. Else it takes an Allow of
+/// the key's policy for that user, or a grant, or an Allow of the user's own where the key's policy allows the account.
+/// The root key may do all, so no key can be locked for good.</summary>
+sealed class KeyPolicy(Turn turn, KeyRow key)
+{
+    const int CharsMax = 32 << 10;
+    const string ContextKey = "kms:encryptioncontext:";
+
+    static readonly string[] Keys =
+    [
+        "aws:username", "aws:principalarn", "aws:principalaccount", "kms:calleraccount", "aws:currenttime",
+        "aws:epochtime", ContextKey,
+    ];
+
+    /// <summary>Until one is put, it leaves all to the policies of users.</summary>
+    public string Text => turn.Get<string>(Row) ?? $$"""
+        {"Version":"2012-10-17","Statement":[{"Effect":"Allow",
+        "Principal":{"AWS":"{{turn.Account.Arn("iam", "root")}}"},"Action":"kms:*","Resource":"*"}]}
+        """;
+
+    string Row => "key-policy/" + key.Id;
+
+    string Arn => turn.Account.Arn("kms", KeyService.Prefix + key.Id);
+
+    public void Put(Input input)
+    {
+        var text = input.Required("Policy", CharsMax);
+        try
+        {
+            if (!Read(text).IsOf(turn.Account.Number))
+                throw Input.Wrong("a principal", $"of this network's account, {turn.Account.Number}");
+        }
+        catch (Refusal wrong)
+        {
+            throw new Refusal("MalformedPolicyDocumentException", wrong.Message);
+        }
+        turn.RequireRoom();
+        turn.Put(Row, text);
+    }
+
+    public void Remove() => turn.Remove(Row);
+
+    /// <param name="action">Without the name of the service.</param>
+    /// <param name="context">Of the encryption; empty where there is none.</param>
+    /// <param name="isGranted">Asked last.</param>
+    public bool Allows(string action, IReadOnlyDictionary<string, string> context, Func<bool> isGranted)
+    {
+        if (turn.User == Call.Root)
+            return true;
+        var access = new AccessRequest(turn.User, "kms:" + action, Arn, name => ValueOf(name, context));
+        var (rules, own) = (Read(Text).All, Policy.Judge(Users.PoliciesOf(turn, turn.User), access.Action, Arn));
+        if (own == Ruling.Allow
+            && !rules.Exists(rule => rule.Statement.Allows && rule.Applies(access with { User = Call.Root })))
+            own = Ruling.Silent;
+        var ruling = rules.Where(rule => rule.Applies(access)).Select(rule => rule.Statement.Ruling).Append(own).Max();
+        return ruling == Ruling.Allow || (ruling == Ruling.Silent && isGranted());
+    }
+
+    PolicyRules Read(string text) => new(
+        text, new PolicyScope("kms", "Decrypt", Keys, resource => Statement.Matches(resource, Arn), "*, the key"));
+
+    string? ValueOf(string name, IReadOnlyDictionary<string, string> context) => name switch
+    {
+        "aws:username" => turn.User,
+        "aws:principalarn" => turn.Account.Arn("iam", "user/" + turn.User),
+        "aws:principalaccount" or "kms:calleraccount" => turn.Account.Number,
+        "aws:currenttime" => Labels.Time(turn.Now),
+        "aws:epochtime" => (turn.Now / 1000).ToString(CultureInfo.InvariantCulture),
+        _ => context.GetValueOrDefault(name[ContextKey.Length..]),
+    };
+}
