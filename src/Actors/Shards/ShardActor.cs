@@ -36,6 +36,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     readonly WriteGroup _writes;
     BlobHolds _holds;
     Instant? _wake;
+    Instant _pausedUntil;
     bool _isCommitting;
     bool _isLeaving;
     bool _isClosed;
@@ -103,7 +104,12 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
 
     BlobHolds Holds() => new(_replica.State, _settings.Rules, isCommitted: _settings.Chain is not null);
 
-    protected override void OnShelved() => _feed.TellAnew();
+    protected override void OnShelved()
+    {
+        _feed.TellAnew();
+        _pausedUntil = default;
+        Pump();
+    }
 
     void Recovered()
     {
@@ -158,6 +164,8 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         Persist(next.Batch, journalled =>
         {
             Applied(journalled);
+            if (PauseAfter(journalled) is { Ticks: > 0 } pause)
+                _pausedUntil = Now + pause;
             foreach (var sender in next.Senders)
             {
                 _links.Wait(
@@ -436,7 +444,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             _errands.Ask(pull);
         while (_plan.TryTakeOutcome(out var outcome))
             _askers.Answer(outcome);
-        if (!_isCommitting && _writes.Deadline is { } due && (_askers.Writers == 0 || due <= now))
+        if (!_isCommitting && _writes.Deadline is { } due && (_askers.Writers == 0 || due <= now) && _pausedUntil <= now)
         {
             // Behind the writes that have come already.
             _isCommitting = true;
@@ -450,7 +458,8 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     void Arm(Instant now)
     {
         Instant? next = null;
-        foreach (var deadline in (Instant?[])[_links.Deadline, _plan.DeadlineAfter(now), _writes.Deadline])
+        var write = _writes.Deadline is not null && _pausedUntil > now ? _pausedUntil : _writes.Deadline;
+        foreach (var deadline in (Instant?[])[_links.Deadline, _plan.DeadlineAfter(now), write])
             next = deadline is { } other && (next is null || other < next) ? other : next;
         // Most deadlines are met: a timer that rings for nothing costs less than a new one at each step.
         if (next is not { } due || _wake <= due)

@@ -150,6 +150,9 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
         throw new InvalidDataException("its atoms in the index are of another journal: it is made anew from this one");
     }
 
+    /// <inheritdoc cref="ShardShelves.PauseAfter"/>
+    protected TimeSpan PauseAfter(Batch batch) => _shelves?.PauseAfter(batch.Length) ?? TimeSpan.Zero;
+
     protected PastGatherer Gatherer(VersionVector cut) => new(cut, _shelves?.Files, _settings);
 
     /// <summary>Journals a past in place of all events before, and begins with it. No command comes in between.

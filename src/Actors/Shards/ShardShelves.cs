@@ -22,6 +22,11 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
     /// <summary>So many more after files could not be written.</summary>
     const int FaultFrames = 60;
 
+    /// <summary>For as many bytes as go to the shelves at once, when as many wait already.</summary>
+    static readonly TimeSpan Brake = TimeSpan.FromSeconds(8);
+
+    static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(1);
+
     readonly long _looseMax = settings.LooseBytesMax;
     (long Event, VersionVector Versions)? _proposed;
     long? _confirmed;
@@ -46,6 +51,11 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
 
     /// <summary>So many bytes of ops were applied or forgotten.</summary>
     public void OnChanged(long bytes) => (_loose, _unlisted, _quiet) = (_loose + bytes, _unlisted + bytes, 0);
+
+    /// <summary>How long the next write waits after one of so many bytes. Large files take many seconds to merge, and
+    /// all that comes meanwhile stays in memory.</summary>
+    public TimeSpan PauseAfter(long bytes) => _writing is null || _loose < _looseMax ? TimeSpan.Zero
+        : PauseMax * Math.Min(1, Brake / PauseMax * Math.Pow((double)_loose / _looseMax, 2) * bytes / _looseMax);
 
     /// <summary>While the journal is read, and no answer can be heard.</summary>
     /// <returns>Why it failed; null when it did not.</returns>
