@@ -14,7 +14,8 @@ sealed class ScheduleCommand(CliContext context) : ServiceCommand(context, "sche
 
     public Command Build()
     {
-        var queue = new Option<string>("--queue") { Description = "gets a message at each slot", Required = true };
+        var queue = Text("--queue", "gets a message at each slot");
+        var topic = Text("--topic", "or this one of MQTT does, like sns/NAME");
         var body = Text("--message", "its text; else the time of the slot");
         return Verb.Group("schedule", "Messages at set times, also for Scheduler clients",
             Of("create", "Makes a schedule", async run => await run.DoAsync("CreateSchedule", In(run, new()
@@ -23,10 +24,10 @@ sealed class ScheduleCommand(CliContext context) : ServiceCommand(context, "sche
                 ["ScheduleExpressionTimezone"] = run.Get(_zone),
                 ["Target"] = new JsonObject
                 {
-                    ["Arn"] = await run.QueueArnAsync(run.Get(queue)!),
+                    ["Arn"] = await TargetAsync(run, run.Get(queue), run.Get(topic)),
                     ["Input"] = run.Get(body) ?? "<aws.scheduler.scheduled-time>",
                 },
-            }), "scheduled"), _name, _expression, queue, body, _zone),
+            }), "scheduled"), _name, _expression, queue, topic, body, _zone),
             Of("ls", "Schedules and their next slots", run => run.ListAsync("ListSchedules", "Schedules",
                 new("SCHEDULE", one => $"{one["GroupName"]}/{one["Name"]}"), Column("WHEN", "ScheduleExpression"),
                 Column("STATE", "State"), Column("NEXT", "NextSlot"), Column("LAST FAULT", "LastFault"))),
@@ -34,6 +35,14 @@ sealed class ScheduleCommand(CliContext context) : ServiceCommand(context, "sche
             Turn("disable", "Stops its firing", "DISABLED"), Turn("enable", "Lets it fire again", "ENABLED"),
             Of("rm", "Deletes one", run => run.DoAsync("DeleteSchedule", In(run, []), "deleted"), _name), Next());
     }
+
+    static async Task<string> TargetAsync(ServiceRun run, string? queue, string? topic) => (queue, topic) switch
+    {
+        ({ } name, null) => await run.QueueArnAsync(name),
+        (null, { } name) when name.Split('/') is ["sns", var last] => $"arn:aws:sns:{Account.Region}:"
+            + $"{(await run.CallAsync("GetCallerIdentity", [], "sts"))["Account"]}:{last}",
+        _ => throw new CliException(ExitCode.Usage, "Usage", "say one target", "--queue NAME, or --topic sns/NAME"),
+    };
 
     JsonObject In(ServiceRun run, JsonObject input)
     {

@@ -166,6 +166,8 @@ public sealed class ServiceTests(RunningNetwork network, Xunit.Abstractions.ITes
         await Quil("queue purge nothing", ExitCode.NotFound);
         await Quil("schedule create verbs at(2026-01-01T00:00) --queue verbs.fifo --zone Mars", ExitCode.Usage);
         await Quil("schedule create verbs at(2099-01-01T00:00:00) --queue verbs.fifo");
+        await Quil("schedule create told at(2099-01-01T00:00:00)", ExitCode.Usage);
+        await Quil("schedule create told at(2099-01-01T00:00:00) --topic sns/told");
         await Quil("schedule disable verbs --node n2");
         Assert.Contains("DISABLED", await Quil("schedule show verbs"), StringComparison.Ordinal);
 

@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json.Nodes;
+using QuilActors.Protocols.Os.Mqtt;
 using QuilActors.Protocols.Os.Queues;
 using QuilActors.Protocols.Os.Services;
 
@@ -35,6 +37,13 @@ sealed record Target(string Arn, string Body, string? Group, string? DeadLetters
         Content.Token(target.Object("SqsParameters"), "MessageGroupId"), target.Object("DeadLetterConfig").Text("Arn"),
         target.Object("RetryPolicy").Number("MaximumRetryAttempts", 0, 185) ?? 185,
         target.Object("RetryPolicy").Number("MaximumEventAgeInSeconds", 60, 86_400) ?? 86_400);
+
+    /// <summary>The topic of MQTT that stands for one of SNS; null for a queue.</summary>
+    public static string? TopicOf(string arn) => arn.Split(':') is [_, _, "sns", _, _, var name] ? "sns/" + name : null;
+
+    /// <summary>What it takes to send there.</summary>
+    public static (string Action, string Resource) RightFor(Account account, string arn)
+        => TopicOf(arn) is { } topic ? ("iot:Publish", account.Arn("iot", "topic/" + topic)) : ("sqs:SendMessage", arn);
 }
 
 /// <summary>A slot's message and the step to the next slot are one turn, so each slot fires once, whatever happens to
@@ -54,7 +63,7 @@ static class Firing
         var fault = isOld ? new Refusal("MaximumEventAgeExceeded", "the slot is older than the retry policy allows")
             : TrySend(turn, schedule, target, target.Arn, []);
         // Only a lack of room passes by itself.
-        if (fault?.Code == Refusal.OverLimit && schedule.Tries < target.RetriesMax)
+        if (fault?.Code is Refusal.OverLimit or Refusal.Unavailable && schedule.Tries < target.RetriesMax)
         {
             var seconds = Math.Min(RetrySecondsMax, 1 << Math.Min(schedule.Tries, 10));
             Save(turn, schedule with { Tries = schedule.Tries + 1, Due = turn.Now + (seconds * 1_000) });
@@ -112,10 +121,9 @@ static class Firing
 
     static Refusal? TrySend(Turn turn, ScheduleRow schedule, Target target, string arn, MessageAttribute[] attributes)
     {
-        if (!turn.Allows(schedule.User, "sqs:SendMessage", arn))
+        var (action, resource) = Target.RightFor(turn.Account, arn);
+        if (!turn.Allows(schedule.User, action, resource))
             return new Refusal(Refusal.Denied, $"the user {schedule.User} may not send to {arn}");
-        if (QueueRow.OfArn(turn, arn) is not { } queue)
-            return new Refusal("QueueDoesNotExist", $"there is no queue {arn}");
         var id = Convert.ToHexStringLower(IdOf(schedule, schedule.Slot!.Value).AsSpan(0, 16));
         var body = new StringBuilder(target.Body).Replace("<aws.scheduler.schedule-arn>", ArnOf(turn, schedule.Path))
             .Replace("<aws.scheduler.scheduled-time>", TimeOf(schedule.Slot.Value))
@@ -123,6 +131,14 @@ static class Firing
             .Replace("<aws.scheduler.attempt-number>", $"{schedule.Tries + 1}");
         try
         {
+            if (Target.TopicOf(arn) is { } topic)
+            {
+                var message = new JsonObject { ["Topic"] = topic, ["Text"] = body.ToString() };
+                new IpcService(turn, Input.Parse(Answer.Utf8(message))).Run("Publish");
+                return null;
+            }
+            var queue = QueueRow.OfArn(turn, arn)
+                ?? throw new Refusal("QueueDoesNotExist", $"there is no queue {arn}");
             new MessageCalls(turn, queue).Send(
                 new Content(body.ToString(), attributes, [], "scheduler", queue.IsFifo ? id : null),
                 target.Group ?? (queue.IsFifo ? schedule.Name : null), null);

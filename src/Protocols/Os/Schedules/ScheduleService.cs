@@ -68,16 +68,22 @@ sealed class ScheduleService(Turn turn, Input input)
         : double.TryParse(text, CultureInfo.InvariantCulture, out var seconds) && seconds is >= 0 and < SecondsMax
             ? (long)(seconds * 1_000) : throw Input.Wrong(name, "seconds since 1970, before the year 2200");
 
+    void RequireTarget(string arn, string service)
+    {
+        var (front, isQueue) = (turn.Account.Arn(service, ""), service == "sqs");
+        if (!arn.StartsWith(front, StringComparison.Ordinal)
+            || !Input.IsName(arn[front.Length..], isQueue ? 80 : 256, Marks))
+            throw Input.Wrong("a target", $"a {(isQueue ? "queue" : "topic")} of this network, {front}NAME");
+        var (action, resource) = Target.RightFor(turn.Account, arn);
+        turn.Permit(action, resource);
+    }
+
     JsonObject Save(ScheduleRow? old)
     {
         var (target, window) = (Target.Read(input.Object("Target")), input.Object("FlexibleTimeWindow"));
-        var queues = turn.Account.Arn("sqs", "");
-        foreach (var arn in (string[])[target.Arn, target.DeadLetters ?? target.Arn])
-        {
-            if (!arn.StartsWith(queues, StringComparison.Ordinal) || !Input.IsName(arn[queues.Length..], 80, Marks))
-                throw Input.Wrong("a target", $"a queue of this network, {queues}NAME");
-            turn.Permit("sqs:SendMessage", arn);
-        }
+        RequireTarget(target.Arn, Target.TopicOf(target.Arn) is null ? "sqs" : "sns");
+        if (target.DeadLetters is { } deadLetters)
+            RequireTarget(deadLetters, "sqs");
         if (input.Object("Target").ToString().Length > Target.CharsMax)
             throw Input.Wrong("Target", $"at most {Target.CharsMax} characters");
         if (Time("StartDate") > Time("EndDate"))
@@ -107,7 +113,7 @@ sealed class ScheduleService(Turn turn, Input input)
             ["osx:scheduleName"] = schedule.Path,
             ["os:TaskSchedule"] = schedule.Expression,
             ["osx:state"] = schedule.State,
-            ["osx:targetQueue"] = target.Arn[queues.Length..],
+            ["osx:targetQueue"] = Target.TopicOf(target.Arn) ?? target.Arn.Split(':')[^1],
         });
         return Saved(schedule);
     }

@@ -139,7 +139,8 @@ static class ServiceTriples
             => isRetained ? one.Name : Publication.Decode(new Broker(turn).BytesOf(one.Post)).Topic;
     }
 
-    static Term? QueueOf(string? arn) => arn is null ? null : Shown.IriOf(Queue, arn.Split(':')[^1]);
+    static Term? QueueOf(string? arn)
+        => arn is null || Target.TopicOf(arn) is not null ? null : Shown.IriOf(Queue, arn.Split(':')[^1]);
 
     static Term? Time(long at) => at == 0 ? null : Term.OfTime(at);
 

@@ -40,6 +40,32 @@ public sealed class DeliveryTests
     }
 
     [Fact]
+    public void A_schedule_sends_each_slot_to_a_topic_for_who_may_publish_there()
+    {
+        var (reader, scheduler) = (Connect(), _world.Admin with { Service = "scheduler" });
+        reader.Subscribe(1, "sns/#");
+        var schedule = new
+        {
+            Name = "s",
+            ScheduleExpression = "rate(1 minute)",
+            Target = new { Arn = _world.Table.Account.Arn("sns", "tick"), Input = "now" },
+        };
+        var iam = scheduler with { Service = "iam" };
+        iam.Do("CreateUser", new { UserName = "u" });
+        iam.Do("PutUserPolicy", new
+        {
+            UserName = "u",
+            PolicyName = "p",
+            PolicyDocument = """{"Statement":{"Effect":"Allow","Action":["scheduler:*","sqs:*"],"Resource":"*"}}""",
+        });
+        (scheduler with { User = "u" }).Refuses("AccessDenied", "CreateSchedule", schedule);
+        scheduler.Do("CreateSchedule", schedule);
+        scheduler.Skip(150);
+        Assert.Equal(["now", "now"], reader.Texts);
+        Assert.All(reader.Messages, static message => Assert.Equal("sns/tick", message.Topic));
+    }
+
+    [Fact]
     public void Properties_aliases_and_the_options_of_a_subscription_hold()
     {
         var (writer, reader) = (Connect(), Connect());
