@@ -14,6 +14,7 @@ using QuilActors.Actors.Systems;
 using QuilActors.Actors.Topics;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors;
 
@@ -47,6 +48,8 @@ public static class NodeSupervisor
             Author = ports.Identity.PublicKey,
             Members = ports.Genesis.MemberKeys,
             GarbageGrace = ports.GarbageGrace,
+            Frames = (Instant.FromUnixMilliseconds(ports.Genesis.TimeMs),
+                TimeSpan.FromMilliseconds(ports.Genesis.Profile.SlotMilliseconds)),
             Quota = ports.Quota,
             ClusterKey = ports.ClusterKey,
             RandomBytes = ports.RandomBytes,

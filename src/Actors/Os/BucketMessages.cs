@@ -25,6 +25,9 @@ public sealed record HeadBucket(string Bucket)
     /// need not ask the others.</summary>
     public bool MayLag { get; init; }
 
+    /// <inheritdoc cref="GetStaleness"/>
+    public bool IsEventual { get; init; }
+
     public static TimeSpan LagMax => TimeSpan.FromSeconds(1);
 }
 
@@ -85,7 +88,18 @@ public sealed record SetBucket(string Bucket, BucketSetting Setting, string? Tex
 public sealed record BucketSet(string Bucket);
 
 /// <summary>Asks for all buckets. Answer: <see cref="BucketList"/>.</summary>
-public sealed record ListBuckets;
+public sealed record ListBuckets
+{
+    /// <inheritdoc cref="GetStaleness"/>
+    public bool IsEventual { get; init; }
+}
+
+/// <summary>An eventual read is answered from what this node has, without asking the others. This asks how old that is.
+/// </summary>
+public sealed record GetStaleness;
+
+/// <param name="Frames">Slots since the node last caught up with a majority; null while it reads its journal.</param>
+public sealed record Staleness(long? Frames);
 
 /// <summary>All buckets by the UTF-8 bytes of their names.</summary>
 public sealed record BucketList(IReadOnlyList<BucketInfo> Items);

@@ -59,6 +59,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         Receive<GetStorageUse>(_garbage.Forward);
         Receive<GetFilesStatus>(_
             => Sender.Tell(new FilesStatus((ulong)_catalog.ObjectCount, _catalog.BucketCount)));
+        Receive<GetStaleness>(_ => TellStaleness());
         Buckets();
         Uploads();
         Parts();
@@ -160,7 +161,8 @@ public sealed class FilesManager : ReceiveActor, IInspectable
                 && _catalog.TryGetBucket(message.Bucket, out _) && _catalog.RulesOf(message.Bucket).Policy is null)
                 Sender.Tell(BucketOps.InfoOf(_catalog, message.Bucket));
             else
-                InBucket(message.Bucket, sender => sender.Tell(BucketOps.InfoOf(_catalog, message.Bucket)));
+                InBucket(message.Bucket, sender => sender.Tell(BucketOps.InfoOf(_catalog, message.Bucket)),
+                    message.IsEventual);
         });
         Receive<SetBucket>(message => InBucket(message.Bucket, sender =>
         {
@@ -168,7 +170,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             if (answer is OpBody op) Write([op], sender, new BucketSet(message.Bucket));
             else sender.Tell(answer);
         }));
-        Receive<ListBuckets>(_ => AfterSync(sender => sender.Tell(
+        Receive<ListBuckets>(message => Read(message.IsEventual, sender => sender.Tell(
             new BucketList([.. _catalog.Buckets().Select(row => BucketOps.InfoOf(_catalog, row.Name))]))));
     }
 
@@ -247,7 +249,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     void Objects()
     {
         Receive<HeadObject>(message => WithFile(message.Bucket, message.Key, message.Version,
-            static (_, info, sender) => sender.Tell(info)));
+            static (_, info, sender) => sender.Tell(info), message.IsEventual));
         Receive<ReadBlock>(message =>
         {
             if (!TryRead(message, Sender))
@@ -257,9 +259,10 @@ public sealed class FilesManager : ReceiveActor, IInspectable
                         Fail(FilesError.NoSuchKey, "this version of the object is gone, or has no such block", sender);
                 });
         });
-        Receive<ListObjects>(message => List(message.Bucket, missing => ObjectLists.Of(_catalog, message, missing)));
-        Receive<ListVersions>(message
-            => List(message.Keys.Bucket, missing => ObjectLists.Of(_catalog, message, missing)));
+        Receive<ListObjects>(message
+            => List(message.Bucket, missing => ObjectLists.Of(_catalog, message, missing), message.IsEventual));
+        Receive<ListVersions>(message => List(
+            message.Keys.Bucket, missing => ObjectLists.Of(_catalog, message, missing), message.Keys.IsEventual));
         Receive<ScanVersions>(message => List(message.Bucket, missing => _catalog.ListVersions(
             message.Bucket, message.Prefix, "", message.After, FilesLimits.ListItemsMax, missing)));
         Receive<StatObject>(message => WithFile(message.Bucket, message.Key, message.Version, Stat));
@@ -388,13 +391,13 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         return true;
     }
 
-    void List(string bucket, Func<List<Bytes32>, object> pageOf) => InBucket(bucket, sender =>
+    void List(string bucket, Func<List<Bytes32>, object> pageOf, bool isEventual = false) => InBucket(bucket, sender =>
     {
         var missing = new List<Bytes32>();
         var page = pageOf(missing);
         if (missing.Count == 0) sender.Tell(page);
         else AfterSync(_ => sender.Tell(pageOf([])), sender);
-    });
+    }, isEventual);
 
     void Stat(FileRow file, ObjectInfo info, IActorRef sender)
     {
@@ -412,12 +415,13 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             () => _catalog.StateOf(change.Bucket, change.Key, change.Version, (change as NameChange.Put)?.File), sender,
             state => sender.Tell(new NameFound(state, (_settings.Author, Clock.Now(Context.System), ++_tickets))));
 
-    void WithFile(string bucket, string key, string? version, Action<FileRow, ObjectInfo, IActorRef> then)
+    void WithFile(string bucket, string key, string? version,
+        Action<FileRow, ObjectInfo, IActorRef> then, bool isEventual = false)
         => InBucket(bucket, sender => WithState(() => _catalog.StateOf(bucket, key, version), sender, state =>
         {
             if (state.Object is { } file) then(file, ObjectInfos.Of(file, state.Rules, state.Meant!.IsLatest), sender);
             else sender.Tell(ObjectInfos.Absent(bucket, key, version, state));
-        }));
+        }), isEventual);
 
     // The name's File was journalled by a majority before the name: after one more round it is here.
     void WithState(Func<NameState> find, IActorRef sender, Action<NameState> then)
@@ -426,7 +430,24 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         else AfterSync(_ => then(find()), sender);
     }
 
-    void InBucket(string bucket, Action<IActorRef> then) => AfterSync(sender => IfBucket(bucket, sender, then));
+    void InBucket(string bucket, Action<IActorRef> then, bool isEventual = false)
+        => Read(isEventual, sender => IfBucket(bucket, sender, then));
+
+    void Read(bool isEventual, Action<IActorRef> then)
+    {
+        if (isEventual && _atoms.Known.AreHeard) then(Sender);
+        else AfterSync(then);
+    }
+
+    void TellStaleness()
+    {
+        var (now, (begun, slot)) = (Clock.Now(Context.System), _settings.Frames);
+        var age = now - (_syncedAt > begun ? _syncedAt : begun);
+        Sender.Tell(new Staleness(_atoms.Known.AreHeard ? Math.Max(0, age.Ticks / slot.Ticks) : null));
+        // For those who ask next.
+        if (age >= slot / 2 && _waiting.Count == 0)
+            AfterSync(static _ => { }, ActorRefs.Nobody);
+    }
 
     void IfBucket(string bucket, IActorRef sender, Action<IActorRef> then)
     {

@@ -26,6 +26,9 @@ public sealed record FilesSettings
     /// <summary>How long the blocks of a deleted or overwritten object stay for those who read it.</summary>
     public TimeSpan GarbageGrace { get; init; } = TimeSpan.FromMinutes(10);
 
+    /// <summary>When the chain began, and how long a frame takes: the age of an answer is told in frames.</summary>
+    public (Instant Begun, TimeSpan Slot) Frames { get; init; } = (default, TimeSpan.FromSeconds(1));
+
     public FilesQuota Quota { get; init; } = new();
 
     /// <summary>32 secret bytes, the same at every node: object keys are sealed under it.</summary>

@@ -51,6 +51,9 @@ public sealed record HeadObject(string Bucket, string Key)
 {
     /// <summary>The id of a version; null for the current object.</summary>
     public string? Version { get; init; }
+
+    /// <inheritdoc cref="GetStaleness"/>
+    public bool IsEventual { get; init; }
 }
 
 /// <summary>Replaces the tags of an object. Answer: <see cref="TagsSet"/> after a majority has journalled it.</summary>
@@ -123,7 +126,11 @@ public sealed record ObjectDeleted(string Bucket, string Key)
 /// <param name="Delimiter">Keys that have it after the prefix are rolled up; may be empty.</param>
 /// <param name="StartAfter">Only keys (and rolled-up prefixes) behind it; may be empty.</param>
 /// <param name="Max">Items and prefixes together, 0 to 1,000.</param>
-public sealed record ListObjects(string Bucket, string Prefix, string Delimiter, string StartAfter, int Max);
+public sealed record ListObjects(string Bucket, string Prefix, string Delimiter, string StartAfter, int Max)
+{
+    /// <inheritdoc cref="GetStaleness"/>
+    public bool IsEventual { get; init; }
+}
 
 /// <summary>A page of a listing. To go on, ask again with StartAfter = <paramref name="NextStartAfter"/>.</summary>
 public sealed record ObjectPage(

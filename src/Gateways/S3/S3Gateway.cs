@@ -20,7 +20,8 @@ public sealed class S3Gateway
 
     /// <summary>Headers of every answer.</summary>
     static readonly HashSet<string> _common = new(
-        ["x-amz-request-id", "x-amz-id-2", "server", "vary"], StringComparer.OrdinalIgnoreCase);
+        ["x-amz-request-id", "x-amz-id-2", "server", "vary", S3Consistency.AgeHeader],
+        StringComparer.OrdinalIgnoreCase);
 
     readonly S3Settings _settings;
     readonly FilesClient _files;
@@ -151,6 +152,7 @@ public sealed class S3Gateway
         var admission = request.Method is "GET" or "HEAD" ? _reads : _writes;
         using var pass = await EnterAsync(admission, signed!.AccessKeyId, request);
         await _operations.Cors.AllowAsync(request);
+        request = await S3Consistency.AsAskedAsync(request, found.Name, _files);
         request = await _operations.Rights.AdmitAsync(request.WithHeadersOfUrl(), found.Name);
         await found.Run(_operations, request, signed);
     }

@@ -87,7 +87,8 @@ sealed class S3Listings(S3Settings settings, FilesClient files)
 
     static ListObjects Question(S3Request request, string startAfter)
         => new(request.Bucket, request.Item("prefix"), request.Item("delimiter"), startAfter, Math.Min(
-            request.Number("max-keys", 0, int.MaxValue, FilesLimits.ListItemsMax), FilesLimits.ListItemsMax));
+            request.Number("max-keys", 0, int.MaxValue, FilesLimits.ListItemsMax), FilesLimits.ListItemsMax))
+        { IsEventual = request.IsEventual };
 
     static void WriteHead(
         XmlWriter xml, S3Request request, ObjectPage page, int max, Func<string, string> encode)

@@ -27,6 +27,9 @@ sealed record S3Request(
     /// <summary>Nobody signed it.</summary>
     public bool IsAnonymous { get; init; }
 
+    /// <summary>It is answered from what this node has.</summary>
+    public bool IsEventual { get; init; }
+
     /// <summary>The number of the network's account.</summary>
     public string Account { get; init; } = "";
 
@@ -64,7 +67,7 @@ sealed record S3Request(
         : VersionIds.IsId(version) ? version
         : throw new S3Exception(new S3Error("NoSuchVersion", 404, $"there is no version '{version}'"));
 
-    public HeadObject Head() => new(Bucket, Key) { Version = Version() };
+    public HeadObject Head() => new(Bucket, Key) { Version = Version(), IsEventual = IsEventual };
 
     /// <summary>The same client about another object.</summary>
     public S3Request About(string bucket, string key, string? version) => this with

@@ -157,7 +157,7 @@ sealed class S3Rights(FilesClient files)
     {
         try
         {
-            var asked = new HeadBucket(request.Bucket) { MayLag = mayLag };
+            var asked = new HeadBucket(request.Bucket) { MayLag = mayLag, IsEventual = request.IsEventual };
             return (await files.AskAsync<BucketInfo>(asked, request.Aborted)).Rules;
         }
         catch (FilesException absent) when (absent.Error == FilesError.NoSuchBucket)

@@ -82,6 +82,28 @@ public sealed class FilesTests
     }
 
     [Fact]
+    public async Task An_eventual_read_needs_no_majority_also_after_a_start()
+    {
+        await using var cluster = new TestCluster(3);
+        var node = cluster[0];
+        await node.AskAsync<BucketCreated>(new CreateBucket("docs"));
+        await node.UploadAsync("docs", "k", [1, 2]);
+        Assert.InRange((await node.AskAsync<Staleness>(new GetStaleness())).Frames!.Value, 0, 86_400);
+        for (var i = 0; i < 3; i++)
+            await cluster[i].StopAsync();
+        node.Start();
+        long? age = null;
+        while (age is null)
+            age = (await node.AskAsync<Staleness>(new GetStaleness())).Frames;
+        Assert.InRange(age.Value, 86_400, long.MaxValue);
+        var info = await node.AskAsync<ObjectInfo>(new HeadObject("docs", "k") { IsEventual = true });
+        Assert.Equal([1, 2], (await node.AskAsync<BlockRead>(new ReadBlock(info, 0))).Plaintext.ToArray());
+        Assert.Single((await node.AskAsync<BucketList>(new ListBuckets { IsEventual = true })).Items);
+        Assert.Single(
+            (await node.AskAsync<ObjectPage>(new ListObjects("docs", "", "", "", 9) { IsEventual = true })).Items);
+    }
+
+    [Fact]
     public async Task Buckets_are_made_once_and_removed_when_empty()
     {
         await using var cluster = new TestCluster(3);

@@ -233,6 +233,28 @@ public class ObjectTests : DocsBucketTests
         Assert.Equal("404 NoSuchKey", await Client.TryAsync("GET", "/docs/cut"));
     }
 
+    [Theory]
+    [InlineData("GET", "/docs/f", 200)]
+    [InlineData("HEAD", "/docs/none", 404)]
+    [InlineData("HEAD", "/docs", 200)]
+    [InlineData("GET", "/docs?list-type=2", 200)]
+    [InlineData("GET", "/", 200)]
+    public async Task Who_asks_for_it_gets_an_old_answer_with_its_age(string method, string target, int status)
+    {
+        using var stored = await Client.SendAsync("PUT", "/docs/f", Random(9));
+        Server.Files.Fault = static message => message switch
+        {
+            GetStaleness => new Staleness(7),
+            HeadBucket { IsEventual: false } or HeadObject { IsEventual: false } or ListBuckets { IsEventual: false }
+                or ListObjects { IsEventual: false } => new FilesFailed(FilesError.NoQuorum, "alone"),
+            _ => null,
+        };
+        using var strong = await Client.SendAsync(method, target);
+        using var old = await Client.SendAsync(method, target, null, ("x-quil-consistency", "Eventual"));
+        Assert.Equal((503, status), ((int)strong.StatusCode, (int)old.StatusCode));
+        Assert.Equal("7", old.Headers.GetValues("x-quil-stale-frames").Single());
+    }
+
     [Fact]
     public async Task A_failure_while_storing_is_told_and_leaves_no_object()
     {
