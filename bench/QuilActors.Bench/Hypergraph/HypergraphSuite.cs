@@ -12,7 +12,7 @@ namespace QuilActors.Bench.Hypergraph;
 /// from 100,000 statements to a million, or from a million to ten.</summary>
 sealed class HypergraphSuite : IBenchSuite
 {
-    const int Lookups = 20_000;
+    const int Lookups = 100_000;
     const int JoinRows = 1000;
     const int Rounds = 5;
 
@@ -124,7 +124,13 @@ sealed class HypergraphSuite : IBenchSuite
         Load(file("warm"), Shards(10_000));
         var (small, grown) = (Cost(file("tenth"), _count), Cost(file("grown"), 10 * _count));
         var shards = Shards(_count);
-        var large = Load(file("all"), shards);
+        var loads = Enumerable.Range(0, Rounds).Select(_ =>
+        {
+            GraphIndex.Create(file("all"));
+            return Load(file("all"), shards);
+        }).ToList();
+        var large = (Vertices: Interleaved.Median([.. loads.Select(static one => one.Vertices)]),
+            Edges: Interleaved.Median([.. loads.Select(static one => one.Edges)]));
         using var index = new GraphIndex(file("all"));
         var check = Seconds(() => index.Follow(shards.All));
         using var byHand = new SqliteConnection($"Data Source={file("all")};Mode=ReadOnly;Pooling=False");
