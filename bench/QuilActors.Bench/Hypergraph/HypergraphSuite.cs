@@ -122,7 +122,20 @@ sealed class HypergraphSuite : IBenchSuite
     BenchResult[] Measure(Func<string, string> file)
     {
         Load(file("warm"), Shards(10_000));
-        var (small, grown) = (Cost(file("tenth"), _count), Cost(file("grown"), 10 * _count));
+        return [.. Speeds(file), .. Growth(file), .. Memory()];
+    }
+
+    /// <summary>The small load runs before and after the large one, which takes minutes.</summary>
+    BenchResult[] Growth(Func<string, string> file)
+    {
+        var (before, grown) = (Cost(file("tenth"), _count), Cost(file("grown"), 10 * _count));
+        GC.Collect();
+        var early = new BenchResult("load-tenth", (before + Cost(file("tenth"), _count)) / 2, "µs");
+        return [early, new BenchResult("load-growth", grown, "µs").To(early).AtMost(1.3)];
+    }
+
+    BenchResult[] Speeds(Func<string, string> file)
+    {
         var shards = Shards(_count);
         var loads = Enumerable.Range(0, Rounds).Select(_ =>
         {
@@ -144,7 +157,6 @@ sealed class HypergraphSuite : IBenchSuite
         var (knows, named) = (IdOf(byHand, Knows), IdOf(byHand, Named));
         var joins = Interleaved.Medians(60 * Rounds, () => JoinByHand(byHand, knows, named), () => Join(index));
         var sql = new BenchResult("bgp-3-by-hand", 1000 * joins[0], "ms");
-        var early = new BenchResult("load-tenth", small, "µs");
         return
         [
             new BenchResult("vertices", _count / large.Vertices, "/s").AtLeast(150_000),
@@ -152,10 +164,8 @@ sealed class HypergraphSuite : IBenchSuite
             new BenchResult("point-lookups", Lookups / lookups[0], "/s").AtLeast(100_000),
             new BenchResult("incident-lookups", Lookups / lookups[1], "/s").AtLeast(90_000),
             sql, new BenchResult("bgp-3", 1000 * joins[1], "ms").To(sql).AtMost(3),
-            early, new BenchResult("load-growth", grown, "µs").To(early).AtMost(1.3),
             new("check-after-start", 2 * _count / check, "/s"),
             new("disk-per-statement", new FileInfo(file("all")).Length / (2.0 * _count), "B"),
-            .. Memory(),
         ];
     }
 
