@@ -86,7 +86,7 @@ sealed class FarShard : ReceiveActor, IInspectable
     protected override void PostStop()
     {
         _talk.End();
-        _shelves?.Dispose();
+        _shelves?.Close();
     }
 
     // A line that was misunderstood ends, and with it this actor.

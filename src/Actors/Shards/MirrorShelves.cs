@@ -10,7 +10,7 @@ sealed record MirrorShelved(AtomMap Before, AtomMap? After, Exception? Fault);
 
 /// <summary>Puts the atoms of a shard that runs elsewhere into files, where its shelves would be. No list names them:
 /// they last as long as the line. Part of the <see cref="FarShard"/>.</summary>
-sealed class MirrorShelves : IDisposable
+sealed class MirrorShelves
 {
     readonly IShelfStore _store;
     readonly IShelfFiles _files;
@@ -30,7 +30,7 @@ sealed class MirrorShelves : IDisposable
     /// <summary>Atoms come faster than they are written.</summary>
     public bool IsBehind => _loose >= _settings.LooseBytesMax;
 
-    public void Dispose()
+    public void Close()
     {
         _files.Dispose();
         _store.Remove(_shard);
