@@ -86,7 +86,7 @@ public sealed class GossipInteropTests
         await node.MeshAsync(Topic, 1);
         await js.WaitAsync("subs", e => e.GetProperty("peer").GetString() == node.Id.ToString());
         await Task.WhenAll(FromJsAsync(), ToJsAsync());
-        Assert.Equal(count, (await SummaryAsync(js, count)).GetProperty("received").GetInt32());
+        Assert.Equal(count, (await SummaryAsync(node, js, count)).GetProperty("received").GetInt32());
         Assert.Equal((count, count), (node.Count, node.Distinct));
 
         // In portions, since js keeps in memory what it cannot send yet.
@@ -124,7 +124,7 @@ public sealed class GossipInteropTests
         await node.ReceiveAsync(Messages);
         for (ulong i = 0; i < Messages; i++)
             Assert.Equal(1, (await node.PublishAsync(Topic, Payload(i))).Recipients);
-        var summary = await SummaryAsync(js, Messages);
+        var summary = await SummaryAsync(node, js, Messages);
         Assert.Equal(Messages, summary.GetProperty("received").GetInt32());
         Assert.Equal(Messages, node.Count);
         Assert.Equal(Messages, node.Distinct);
@@ -135,14 +135,10 @@ public sealed class GossipInteropTests
     }
 
     /// <summary>Asks until js has them all, and once more: none may come twice.</summary>
-    static async Task<JsonElement> SummaryAsync(JsPeer js, int count)
+    static async Task<JsonElement> SummaryAsync(GossipNode node, JsPeer js, int count)
     {
-        for (var end = DateTime.UtcNow + GossipNode.Deadline; DateTime.UtcNow < end;)
-        {
-            await js.CommandAsync(new { cmd = "summary" });
-            if (js.Last("summary") is var summary && summary.GetProperty("received").GetInt32() >= count)
-                break;
-        }
+        if (await js.WaitForMessagesAsync(count) is var received && received < count)
+            Assert.Fail($"{received} of {count} messages came; {await node.DescribeAsync()}; js said: {js.Said}");
         await js.CommandAsync(new { cmd = "summary" });
         return js.Last("summary");
     }

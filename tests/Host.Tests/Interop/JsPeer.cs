@@ -66,7 +66,8 @@ sealed class JsPeer : IAsyncDisposable
     }
 
     /// <summary>What it said so far, for the message of a failed test.</summary>
-    public string Said => string.Join('\n', _seen);
+    public string Said
+        => string.Join('\n', _seen.Where(e => e.GetProperty("ev").GetString() is not ("ok" or "summary")));
 
     /// <summary>The newest event of that name among those read so far.</summary>
     public JsonElement Last(string name) => _seen.Last(e => e.GetProperty("ev").GetString() == name);
@@ -89,17 +90,20 @@ sealed class JsPeer : IAsyncDisposable
     }
 
     /// <summary>Waits until it has received so many messages, and fails if it has more.</summary>
-    public async Task ReceivedAsync(int messages)
+    public async Task ReceivedAsync(int messages) => Assert.Equal(messages, await WaitForMessagesAsync(messages));
+
+    /// <summary>How many it has received once it has so many, or no more come.</summary>
+    public async Task<int> WaitForMessagesAsync(int messages)
     {
         using var ticks = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
-        for (var end = DateTime.UtcNow + Deadline; ;)
+        for (var (before, end) = (-1, DateTime.MaxValue); ; await ticks.WaitForNextTickAsync())
         {
             await CommandAsync(new { cmd = "summary" });
             var received = Last("summary").GetProperty("received").GetInt32();
-            if (received == messages)
-                return;
-            Assert.True(received < messages && DateTime.UtcNow < end, $"{received} of {messages} messages came");
-            await ticks.WaitForNextTickAsync();
+            if (received > before)
+                (before, end) = (received, DateTime.UtcNow + Deadline / 3);
+            if (received >= messages || DateTime.UtcNow > end)
+                return received;
         }
     }
 
