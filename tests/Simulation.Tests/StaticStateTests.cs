@@ -25,6 +25,7 @@ public sealed class StaticStateTests
         ["EventSerializer._written"] = "a count that one call on a thread reads before and after",
         ["RecordCodec.Known"] = "how types are written, which follows from the code alone",
         ["Scratch._idle"] = "an empty buffer of a thread",
+        ["Scratch._second"] = "another one",
         ["VirtualSystems.Settings"] = "settings that were read, equal for all",
         ["VirtualSystems._starting"] = "the host of the system that this thread is starting",
     };

@@ -444,7 +444,8 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             _errands.Ask(pull);
         while (_plan.TryTakeOutcome(out var outcome))
             _askers.Answer(outcome);
-        if (!_isCommitting && _writes.Deadline is { } due && (_askers.Writers == 0 || due <= now) && _pausedUntil <= now)
+        if (!_isCommitting && _pausedUntil <= now
+            && _writes.Deadline is { } due && (_askers.Writers == 0 || due <= now))
         {
             // Behind the writes that have come already.
             _isCommitting = true;

@@ -38,7 +38,8 @@ sealed class S3Operations(
         const int BucketsMax = 10_000;
         var max = request.Number("max-buckets", 1, BucketsMax, BucketsMax);
         var (prefix, after) = (request.Item("prefix"), S3Listings.ReadToken(request.Item("continuation-token")));
-        var list = await files.AskAsync<BucketList>(new ListBuckets { IsEventual = request.IsEventual }, request.Aborted);
+        var list = await files.AskAsync<BucketList>(
+            new ListBuckets { IsEventual = request.IsEventual }, request.Aborted);
         var found = list.Items.Where(bucket => string.CompareOrdinal(bucket.Name, after) > 0
             && bucket.Name.StartsWith(prefix, StringComparison.Ordinal)).Take(max + 1).ToArray();
         await S3Xml.SendAsync(request.Http, S3Xml.Build("ListAllMyBucketsResult", xml =>
