@@ -47,6 +47,9 @@ try {
   await submit({ name: "browser", queue: "browser.fifo" });
   await press("disable", row("default/browser"));
   await row("default/browser").getByText("never").waitFor();
+  await press("new schedule");
+  await submit({ name: "bell", topic: "sns/bell" });
+  await row("default/bell").getByText("sns/bell").waitFor();
   await press("retain");
   await submit({ topic: "browser/state", message: markup });
   await row("browser/state").getByText(markup).waitFor();
@@ -57,6 +60,21 @@ try {
   await submit({ name: "visitor" });
   await press("allow", row("visitor"));
   await submit({});
+  await press("share", row("alias/browser"));
+  await submit({ user: "visitor", operations: "encrypt decrypt" });
+  await press("shares", row("alias/browser"));
+  await keys.getByText("visitor: Encrypt, Decrypt").waitFor();
+  await press("unshare", row("alias/browser"));
+  await submit({ user: "visitor" });
+  await press("shares", row("alias/browser"));
+  await keys.getByText("The key has no grant.").waitFor();
+  await press("policy", row("alias/browser"));
+  const policy = JSON.parse(await keys.locator("pre", { hasText: "Statement" }).textContent());
+  policy.Statement[0].Sid = "ByBrowser";
+  await press("set policy", row("alias/browser"));
+  await submit({ JSON: JSON.stringify(policy) });
+  await press("policy", row("alias/browser"));
+  await keys.getByText("ByBrowser").waitFor();
   await press("drop policy", row("visitor"));
   for (const width of [1400, 390]) {
     await page.setViewportSize({ width, height: 1000 });

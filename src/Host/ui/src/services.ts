@@ -1,6 +1,7 @@
 import "./services.css";
 import { el } from "./dom";
 import { group } from "./format";
+import { sharing } from "./key-sharing";
 import { Act, call, Listing, ServiceCard } from "./service-card";
 
 interface Queue { Name: string; Arn: string; Visible: number; InFlight: number; Delayed: number; DeadLetters?: string }
@@ -120,6 +121,9 @@ const signing = (KeyId: string): Act[] => [
   },
 ];
 
+const usualOf = (spec: string) => spec === symmetric ? "Encrypt, Decrypt, GenerateDataKey"
+  : spec.startsWith("HMAC") ? "GenerateMac, VerifyMac" : "Sign, Verify, GetPublicKey";
+
 const keys: Listing<Key> = {
   title: "Keys", from: ["kms/DescribeKeys", "Keys"], empty: "There is no key yet.",
   columns: ["key", "spec", "state", "version"],
@@ -137,26 +141,35 @@ const keys: Listing<Key> = {
       ...when(/^(ECC|RSA)/.test(KeySpec), show("public key", "kms/GetPublicKey", { KeyId }), ...signing(KeyId)),
       ...when(KeySpec === symmetric, ...encrypting(KeyId), order("rotate", "kms/RotateKeyOnDemand", { KeyId })),
       order("disable", "kms/DisableKey", { KeyId })),
+    ...when(KeyState !== "PendingDeletion", ...sharing(KeyId, `DescribeKey, ${usualOf(KeySpec)}`)),
     ...when(KeyState === "Disabled", order("enable", "kms/EnableKey", { KeyId })),
     KeyState === "PendingDeletion" ? order("restore", "kms/CancelKeyDeletion", { KeyId })
       : order("delete", "kms/ScheduleKeyDeletion", { KeyId }, "in 30 days all that it encrypted is lost"),
   ],
 };
 
+/** A queue by its name, or a topic as sns/NAME. */
+async function targetOf(name: string): Promise<string> {
+  return name.startsWith("sns/")
+    ? `arn:aws:sns:us-east-1:${await field("Account", "sts/GetCallerIdentity", {})}:${name.slice(4)}` : arnOf(name);
+}
+
 const schedules: Listing<Schedule> = {
   title: "Schedules", from: ["scheduler/ListSchedules", "Schedules"], empty: "There is no schedule yet.",
-  columns: ["schedule", "when", "queue", "next", "last fault"],
+  columns: ["schedule", "when", "target", "next", "last fault"],
   cells: one => [
     `${one.GroupName}/${one.Name}`, `${one.ScheduleExpression} ${one.ScheduleExpressionTimezone}`,
-    one.Target.Arn.split(":").pop(), one.NextSlot ? new Date(one.NextSlot).toLocaleString() : "never", one.LastFault,
+    one.Target.Arn.replace(/^arn:aws:sns:.*:/, "sns/").split(":").pop(),
+    one.NextSlot ? new Date(one.NextSlot).toLocaleString() : "never", one.LastFault,
   ],
   add: {
     name: "new schedule",
     fields: {
-      name: "", when: "rate(5 minutes)", zone: Intl.DateTimeFormat().resolvedOptions().timeZone, queue: "", message: "",
+      name: "", when: "rate(5 minutes)", zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
+      "queue, or topic as sns/bell": "", message: "",
     },
-    run: async (Name, ScheduleExpression, ScheduleExpressionTimezone, queue, Input) => call("scheduler/CreateSchedule",
-      { Name, ScheduleExpression, ScheduleExpressionTimezone, Target: { Arn: await arnOf(queue), Input } }),
+    run: async (Name, ScheduleExpression, ScheduleExpressionTimezone, to, Input) => call("scheduler/CreateSchedule",
+      { Name, ScheduleExpression, ScheduleExpressionTimezone, Target: { Arn: await targetOf(to), Input } }),
   },
   acts: ({ Name, GroupName, State }) => [
     show("show", "scheduler/GetSchedule", { Name, GroupName }),

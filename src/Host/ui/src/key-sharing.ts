@@ -1,0 +1,37 @@
+import { Act, call } from "./service-card";
+
+interface Grant { GrantId: string; GranteePrincipal: string; Operations: string[]; Constraints?: object }
+
+async function grantsOf(KeyId: string, GranteePrincipal?: string): Promise<Grant[]> {
+  // A key has no more grants than one page can have.
+  return (await call<{ Grants: Grant[] }>("kms/ListGrants", { KeyId, GranteePrincipal, Limit: 1000 })).Grants;
+}
+
+const line = ({ GranteePrincipal, Operations, Constraints }: Grant) =>
+  `${GranteePrincipal.split("/").pop()}: ${Operations.join(", ")}`
+  + (Constraints ? ` ${JSON.stringify(Constraints)}` : "");
+
+/** Who else may work with a key: its grants and its policy. `usual` are the operations that are offered first. */
+export const sharing = (KeyId: string, usual: string): Act[] => [
+  {
+    name: "share", fields: { user: "", operations: usual },
+    run: (GranteePrincipal, names) => call("kms/CreateGrant",
+      { KeyId, GranteePrincipal, Name: "quil", Operations: names.split(/[\s,]+/).filter(Boolean) }),
+  }, {
+    name: "shares", run: async () => (await grantsOf(KeyId)).map(line).join("\n") || "The key has no grant.",
+  }, {
+    name: "unshare", fields: { user: "" },
+    run: async user => {
+      // Without a name the list has the grants of all users.
+      const grants = user ? await grantsOf(KeyId, user) : [];
+      if (grants.length === 0)
+        throw new Error("Name a user who has a grant; \"shares\" lists them.");
+      for (const { GrantId } of grants)
+        await call("kms/RevokeGrant", { KeyId, GrantId });
+    },
+  }, {
+    name: "policy", run: async () => (await call<{ Policy: string }>("kms/GetKeyPolicy", { KeyId })).Policy,
+  }, {
+    name: "set policy", fields: { "policy, JSON": "" }, run: Policy => call("kms/PutKeyPolicy", { KeyId, Policy }),
+  },
+];
