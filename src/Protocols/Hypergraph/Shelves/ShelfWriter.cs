@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Hypergraph.Shelves;
 public sealed class ShelfWriter
 {
     /// <summary>Atoms of a shelf. It takes some 300 bytes of memory, and a hash of it reads 64 bytes of each.</summary>
-    const int AtomsMax = 256;
+    const int AtomsMax = 512;
 
     readonly AtomWords _words;
     readonly ISchemaRules _rules;
