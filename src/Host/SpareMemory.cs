@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Host;
 
 /// <summary>Gives back to the machine what a start or a burst of uploads has left. The runtime would keep it for a next
-/// burst, which may never come. During a burst it has the middle generation collected before that grows large.
+/// burst, which may never come. During a burst it has the older generations collected before they grow large.
 /// </summary>
 public sealed class SpareMemory : IDisposable
 {
@@ -17,6 +17,8 @@ public sealed class SpareMemory : IDisposable
     readonly Timer _timer;
     long _allocated;
     long _kept;
+    long _oldLeast;
+    long _lent;
     volatile bool _isDisposed;
 
     public SpareMemory()
@@ -39,6 +41,16 @@ public sealed class SpareMemory : IDisposable
     public static bool IsDue(long allocated, long committed, long kept)
         => allocated < 1L << 30 && committed - kept > Math.Max(16 << 20, committed / 8) && committed < 2L << 30;
 
+    /// <summary>Whether the oldest generation is collected now, before the runtime would: it has grown by a quarter,
+    /// and is small enough for a short stop.</summary>
+    /// <param name="bytes">Its size, with the large objects.</param>
+    /// <param name="least">The least since it was last collected here.</param>
+    public static bool IsOldDue(long bytes, long least)
+        => bytes - least > Math.Max(12 << 20, least / 4) && bytes < 256 << 20;
+
+    static long OldBytes(GCMemoryInfo info)
+        => info.GenerationInfo[2].SizeAfterBytes + info.GenerationInfo[3].SizeAfterBytes;
+
     void Look()
     {
         var allocated = GC.GetTotalAllocatedBytes() + LentBytes.Total;
@@ -56,8 +68,20 @@ public sealed class SpareMemory : IDisposable
     {
         if (_isDisposed)
             return;
-        if (GC.GetGCMemoryInfo().GenerationInfo[1].SizeAfterBytes > MiddleBytesMax)
+        var last = GC.GetGCMemoryInfo();
+        _oldLeast = Math.Min(_oldLeast, OldBytes(last));
+        // Large blocks would need the memory again at once.
+        var isLending = LentBytes.Total > _lent;
+        _lent = LentBytes.Total;
+        if (!isLending && IsOldDue(OldBytes(last), _oldLeast))
+        {
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+            _oldLeast = OldBytes(GC.GetGCMemoryInfo());
+        }
+        else if (last.GenerationInfo[1].SizeAfterBytes > MiddleBytesMax)
+        {
             GC.Collect(1);
+        }
         _ = new Bait(this);
     }
 
