@@ -99,23 +99,12 @@ sealed class KmsCommand(CliContext context) : ServiceCommand(context, "kms")
             },
         }))["KeyMetadata"]!, "KeyId");
 
-    async Task ShareAsync(ServiceRun run, string user, string? allowed)
+    Task ShareAsync(ServiceRun run, string user, string? allowed) => run.DoAsync("ShareKey", In(run, new()
     {
-        allowed ??= "DescribeKey," + $"{(await DescribeAsync(run))["KeyUsage"]}" switch
-        {
-            "SIGN_VERIFY" => "Sign,Verify,GetPublicKey",
-            "GENERATE_VERIFY_MAC" => "GenerateMac,VerifyMac",
-            "KEY_AGREEMENT" => "DeriveSharedSecret,GetPublicKey",
-            _ => "Encrypt,Decrypt,ReEncryptFrom,ReEncryptTo,GenerateDataKey,GenerateDataKeyWithoutPlaintext,"
-                + "GenerateDataKeyPair,GenerateDataKeyPairWithoutPlaintext,GetPublicKey",
-        };
-        await run.DoAsync("CreateGrant", In(run, new()
-        {
-            ["Name"] = "quil",
-            ["GranteePrincipal"] = user,
-            ["Operations"] = allowed.Split(',').ToJson(one => one.Trim().Split(':')[^1]),
-        }), $"shared with {user}");
-    }
+        ["Name"] = "quil",
+        ["GranteePrincipal"] = user,
+        ["Operations"] = allowed?.Split(',').ToJson(one => one.Trim().Split(':')[^1]),
+    }), $"shared with {user}");
 
     async Task UnshareAsync(ServiceRun run, string user)
     {
@@ -127,19 +116,8 @@ sealed class KmsCommand(CliContext context) : ServiceCommand(context, "kms")
         run.Say($"revoked; what the policies of {user} and of the key allow stays");
     }
 
-    async Task<List<JsonNode>> GrantsAsync(ServiceRun run, string? user)
-    {
-        var (all, marker) = (new List<JsonNode>(), (string?)null);
-        do
-        {
-            var page = await run.CallAsync(
-                "ListGrants", In(run, new() { ["GranteePrincipal"] = user, ["Marker"] = marker }));
-            all.AddRange(ServiceRun.Items(page["Grants"]));
-            marker = (string?)page["NextMarker"];
-        }
-        while (marker is not null);
-        return all;
-    }
+    Task<List<JsonNode>> GrantsAsync(ServiceRun run, string? user)
+        => run.AllAsync("ListGrants", "Grants", In(run, new() { ["GranteePrincipal"] = user }));
 
     /// <summary>A file of any size is hashed here; Ed25519 needs the message itself.</summary>
     async Task<JsonObject> SignedAsync(ServiceRun run)

@@ -41,6 +41,8 @@ sealed class ScheduleCommand(CliContext context) : ServiceCommand(context, "sche
         ({ } name, null) => await run.QueueArnAsync(name),
         (null, { } name) when name.Split('/') is ["sns", var last] => $"arn:aws:sns:{Account.Region}:"
             + $"{(await run.CallAsync("GetCallerIdentity", [], "sts"))["Account"]}:{last}",
+        (null, { } name) => throw new CliException(ExitCode.Usage, "Usage",
+            $"a schedule sends only to topics named sns/NAME, not to {name}", $"--topic sns/{name.Split('/')[^1]}"),
         _ => throw new CliException(ExitCode.Usage, "Usage", "say one target", "--queue NAME, or --topic sns/NAME"),
     };
 

@@ -39,16 +39,21 @@ sealed class ServiceRun(
 
     /// <summary>Prints all pages of a list.</summary>
     public async Task ListAsync(string action, string field, params Column<JsonNode>[] columns)
+        => List(await AllAsync(action, field, []), columns);
+
+    /// <summary>The items of all pages.</summary>
+    public async Task<List<JsonNode>> AllAsync(string action, string field, JsonObject input)
     {
         var (items, next) = (new List<JsonNode>(), (string?)null);
         do
         {
-            var page = await CallAsync(action, new() { ["NextToken"] = next, ["Marker"] = next });
+            (input["NextToken"], input["Marker"]) = (next, next);
+            var page = await CallAsync(action, input);
             items.AddRange(Items(page[field]));
             next = (string?)(page["NextToken"] ?? page["NextMarker"] ?? page["Marker"]);
         }
         while (next is not null);
-        List(items, columns);
+        return items;
     }
 
     public void List(IReadOnlyList<JsonNode> items, params Column<JsonNode>[] columns)

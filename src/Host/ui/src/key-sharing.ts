@@ -11,11 +11,11 @@ const line = ({ GranteePrincipal, Operations, Constraints }: Grant) =>
   `${GranteePrincipal.split("/").pop()}: ${Operations.join(", ")}`
   + (Constraints ? ` ${JSON.stringify(Constraints)}` : "");
 
-/** Who else may work with a key: its grants and its policy. `usual` are the operations that are offered first. */
-export const sharing = (KeyId: string, usual: string): Act[] => [
+/** Who else may work with a key: its grants and its policy. */
+export const sharing = (KeyId: string): Act[] => [
   {
-    name: "share", fields: { user: "", operations: usual },
-    run: (GranteePrincipal, names) => call("kms/CreateGrant",
+    name: "share", fields: { user: "", "operations (none: all that compute)": "" },
+    run: (GranteePrincipal, names) => call("kms/ShareKey",
       { KeyId, GranteePrincipal, Name: "quil", Operations: names.split(/[\s,]+/).filter(Boolean) }),
   }, {
     name: "shares", run: async () => (await grantsOf(KeyId)).map(line).join("\n") || "The key has no grant.",

@@ -121,9 +121,6 @@ const signing = (KeyId: string): Act[] => [
   },
 ];
 
-const usualOf = (spec: string) => spec === symmetric ? "Encrypt, Decrypt, GenerateDataKey"
-  : spec.startsWith("HMAC") ? "GenerateMac, VerifyMac" : "Sign, Verify, GetPublicKey";
-
 const keys: Listing<Key> = {
   title: "Keys", from: ["kms/DescribeKeys", "Keys"], empty: "There is no key yet.",
   columns: ["key", "spec", "state", "version"],
@@ -141,7 +138,7 @@ const keys: Listing<Key> = {
       ...when(/^(ECC|RSA)/.test(KeySpec), show("public key", "kms/GetPublicKey", { KeyId }), ...signing(KeyId)),
       ...when(KeySpec === symmetric, ...encrypting(KeyId), order("rotate", "kms/RotateKeyOnDemand", { KeyId })),
       order("disable", "kms/DisableKey", { KeyId })),
-    ...when(KeyState !== "PendingDeletion", ...sharing(KeyId, `DescribeKey, ${usualOf(KeySpec)}`)),
+    ...when(KeyState !== "PendingDeletion", ...sharing(KeyId)),
     ...when(KeyState === "Disabled", order("enable", "kms/EnableKey", { KeyId })),
     KeyState === "PendingDeletion" ? order("restore", "kms/CancelKeyDeletion", { KeyId })
       : order("delete", "kms/ScheduleKeyDeletion", { KeyId }, "in 30 days all that it encrypted is lost"),

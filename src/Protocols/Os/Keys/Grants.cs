@@ -40,6 +40,14 @@ sealed class Grants(Turn turn, KeyRow key)
 
     string Prefix => $"key-grant/{key.Id}/";
 
+    string[] Usual => key.Usage switch
+    {
+        "SIGN_VERIFY" => ["DescribeKey", "Sign", "Verify", "GetPublicKey"],
+        "GENERATE_VERIFY_MAC" => ["DescribeKey", "GenerateMac", "VerifyMac"],
+        "KEY_AGREEMENT" => ["DescribeKey", "DeriveSharedSecret", "GetPublicKey"],
+        _ => ["DescribeKey", .. Sealing, "GetPublicKey"],
+    };
+
     string? CallerId => Users.Find(turn, turn.User)?.Id;
 
     IEnumerable<GrantRow> Own => CallerId is { } id ? turn.All<GrantRow>($"{Prefix}{id}/") : [];
@@ -56,9 +64,11 @@ sealed class Grants(Turn turn, KeyRow key)
         => Own.Any(grant => grant.Operations.Contains("CreateGrant") && grant.Covers(wanted));
 
     /// <summary>The grant that is asked for; its users are looked up only by <see cref="Create"/>.</summary>
-    public GrantRow Read(Input input)
+    /// <param name="isShare">Unless operations are named, it has all that compute with the key.</param>
+    public GrantRow Read(Input input, bool isShare)
     {
-        var operations = input.Texts("Operations").Select(name => Array.Find(
+        var named = input.Texts("Operations");
+        var operations = (isShare && named.Count == 0 ? Usual.AsEnumerable() : named).Select(name => Array.Find(
             Operations, known => known.Equals(name, StringComparison.OrdinalIgnoreCase))).Distinct().ToArray();
         if (operations.Length == 0 || operations.Contains(null))
             throw Input.Wrong("Operations", $"some of {string.Join(", ", Operations)}");
@@ -126,7 +136,7 @@ sealed class Grants(Turn turn, KeyRow key)
 
     JsonObject View(GrantRow grant) => new()
     {
-        ["KeyId"] = turn.Account.Arn("kms", KeyService.Prefix + key.Id),
+        ["KeyId"] = KeyRow.ArnOf(turn.Account, key.Id),
         ["GrantId"] = grant.Id,
         ["Name"] = grant.Name,
         ["CreationDate"] = grant.Created / 1e3,

@@ -26,7 +26,7 @@ sealed class KeyPolicy(Turn turn, KeyRow key)
 
     string Row => "key-policy/" + key.Id;
 
-    string Arn => turn.Account.Arn("kms", KeyService.Prefix + key.Id);
+    string Arn => KeyRow.ArnOf(turn.Account, key.Id);
 
     public void Put(Input input)
     {
@@ -53,13 +53,19 @@ sealed class KeyPolicy(Turn turn, KeyRow key)
     {
         if (turn.User == Call.Root)
             return true;
-        var access = new AccessRequest(turn.User, "kms:" + action, Arn, name => ValueOf(name, context));
-        var (rules, own) = (Read(Text).All, Policy.Judge(Users.PoliciesOf(turn, turn.User), access.Action, Arn));
+        var own = Policy.Judge(Users.PoliciesOf(turn, turn.User), "kms:" + action, Arn);
+        // Most keys have no policy of their own, and nothing needs to be read for them.
+        var ruling = turn.Get<string>(Row) is not { } text ? own : Judge(Read(text).All, own,
+            new AccessRequest(turn.User, "kms:" + action, Arn, name => ValueOf(name, context)));
+        return ruling == Ruling.Allow || (ruling == Ruling.Silent && isGranted());
+    }
+
+    static Ruling Judge(List<PolicyRules.Rule> rules, Ruling own, AccessRequest access)
+    {
         if (own == Ruling.Allow
             && !rules.Exists(rule => rule.Statement.Allows && rule.Applies(access with { User = Call.Root })))
             own = Ruling.Silent;
-        var ruling = rules.Where(rule => rule.Applies(access)).Select(rule => rule.Statement.Ruling).Append(own).Max();
-        return ruling == Ruling.Allow || (ruling == Ruling.Silent && isGranted());
+        return rules.Where(rule => rule.Applies(access)).Select(rule => rule.Statement.Ruling).Append(own).Max();
     }
 
     PolicyRules Read(string text) => new(

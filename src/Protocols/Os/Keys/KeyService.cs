@@ -11,6 +11,8 @@ sealed record KeyRow(
 {
     public const string Enabled = "Enabled", Disabled = "Disabled", PendingDeletion = "PendingDeletion";
 
+    public static string ArnOf(Account account, string id) => account.Arn("kms", KeyService.Prefix + id);
+
     /// <summary>When its alarm stands: a key that is not enabled does not rotate.</summary>
     internal long Due => State == Enabled ? Rotation : Deletion;
 }
@@ -70,7 +72,9 @@ sealed class KeyService(Turn turn, Input input)
         "PutKeyPolicy" => PutPolicy(Key(action)),
         "ListKeyPolicies" when Key(action) is var _ => Whole("PolicyNames", new JsonArray(PolicyName)),
         "ListGrants" => new Grants(turn, Key(action)).List(input),
-        "CreateGrant" => CreateGrant(Find(input.Required("KeyId"))),
+        "CreateGrant" => CreateGrant(Find(input.Required("KeyId")), isShare: false),
+        // Ours: a grant that needs no list of operations.
+        "ShareKey" => CreateGrant(Find(input.Required("KeyId")), isShare: true),
         "RevokeGrant" or "RetireGrant" => EndGrant(action),
         _ => throw Refusal.UnknownAction(action),
     };
@@ -125,7 +129,7 @@ sealed class KeyService(Turn turn, Input input)
     static KeyRow Usable(KeyRow key) => Kept(key).State == KeyRow.Enabled ? key
         : throw new Refusal("DisabledException", $"the key {key.Id} is disabled");
 
-    string ArnOf(KeyRow key) => turn.Account.Arn("kms", Prefix + key.Id);
+    string ArnOf(KeyRow key) => KeyRow.ArnOf(turn.Account, key.Id);
 
     public IEnumerable<string> AliasesOf(KeyRow key)
         => turn.Rows.Under(NamesOf(key.Id)).Select(row => row.Key[NamesOf(key.Id).Length..]);
@@ -162,10 +166,10 @@ sealed class KeyService(Turn turn, Input input)
         return [];
     }
 
-    JsonObject CreateGrant(KeyRow key)
+    JsonObject CreateGrant(KeyRow key, bool isShare)
     {
         var grants = new Grants(turn, key);
-        var wanted = grants.Read(input);
+        var wanted = grants.Read(input, isShare);
         if (!new KeyPolicy(turn, key).Allows("CreateGrant", wanted.Context, () => grants.MayPassOn(wanted)))
             throw Denied(key, "CreateGrant");
         Usable(key);

@@ -79,7 +79,7 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
 
     Answer Done(JsonObject output) => _input.Flag("DryRun") ? throw DryRun() : Answer.Of(output);
 
-    string ArnOf(LentKey key) => account.Arn("kms", "key/" + key.Id);
+    string ArnOf(LentKey key) => KeyRow.ArnOf(account, key.Id);
 
     T Use<T>(LentKey key, Func<KeyPair, T> use) => shelf.Use(key.Spec, key.Material, use);
 

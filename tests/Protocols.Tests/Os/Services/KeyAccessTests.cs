@@ -93,6 +93,17 @@ public sealed class KeyAccessTests
     }
 
     [Fact]
+    public void A_share_without_operations_has_those_that_compute_and_needs_the_right_to_make_grants()
+    {
+        var wish = new { KeyId, GranteePrincipal = "bob" };
+        _cy.Refuses(Refusal.Denied, "ShareKey", wish);
+        _ann.Do("ShareKey", wish);
+        Assert.Equal((true, false), (Encrypts(_bob), Encrypts(_cy)));
+        _bob.Do("DescribeKey", new { KeyId });
+        _bob.Refuses(Refusal.Denied, "ShareKey", wish with { GranteePrincipal = "cy" });
+    }
+
+    [Fact]
     public void Who_passes_a_grant_on_gives_no_more_than_it_has()
     {
         _root.Do("CreateGrant", Grant("bob", new { EncryptionContextSubset = Ours }, "Encrypt", "CreateGrant"));
