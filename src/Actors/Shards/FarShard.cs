@@ -64,6 +64,9 @@ sealed class FarShard : ReceiveActor, IInspectable
         Receive<GetAtomMap>(_ => Sender.Tell(_isWhole
             ? _mirror.Atoms
             : new ShardFailed(ShardFault.Busy, $"shard {_shard} is moving to {_lease.Owner}")));
+        // The shard slows writes for its own disk, and knows nothing of this one.
+        Receive<WriteOps>(_ => _shelves?.Pace.IsOverrun == true, _ => Sender.Tell(
+            new ShardFailed(ShardFault.Busy, $"the disk of the leading machine is behind with shard {_shard}")));
         ReceiveAny(message =>
         {
             if (ShardWords.Has(message)) _talk.Say(message, Sender);
@@ -169,7 +172,7 @@ sealed class FarShard : ReceiveActor, IInspectable
 
     void AskForMore()
     {
-        for (; _pagesTaken > 0 && _shelves?.IsBehind != true; _pagesTaken--)
+        for (; _pagesTaken > 0 && _shelves?.Pace.IsFull != true; _pagesTaken--)
             _talk.Say(new MoreAtoms(), Self);
     }
 

@@ -17,18 +17,17 @@ sealed class MirrorShelves
     readonly ShardSettings _settings;
     readonly AtomMirror _mirror;
     readonly uint _shard;
-    long _loose;
     AtomMap? _writing;
 
     public MirrorShelves(IShelfStore store, ShardSettings settings, uint shard, AtomMirror mirror, Action onDamage)
     {
         (_store, _settings, _shard, _mirror) = (store, settings.For(shard), shard, mirror);
+        Pace = new ShelfPace(_settings.LooseBytesMax);
         store.Remove(shard);
         _files = store.Open(shard, onDamage);
     }
 
-    /// <summary>Atoms come faster than they are written.</summary>
-    public bool IsBehind => _loose >= _settings.LooseBytesMax;
+    public ShelfPace Pace { get; }
 
     public void Close()
     {
@@ -39,11 +38,11 @@ sealed class MirrorShelves
     /// <summary>So many bytes of ops came. Answer, if it is time: <see cref="MirrorShelved"/>.</summary>
     public void OnChanged(long bytes, IActorRef owner)
     {
-        _loose += bytes;
-        if (!IsBehind || _writing is not null)
+        Pace.Add(bytes);
+        if (!Pace.IsDue)
             return;
         var before = _writing = _mirror.Atoms;
-        _loose = 0;
+        Pace.Begin();
         _ = _files.RunAsync(() => ShelfWriter.Write(before, _settings.Rules, _files.Create())).PipeTo(owner,
             success: after => new MirrorShelved(before, after, null),
             failure: fault => new MirrorShelved(before, null, fault));
@@ -55,6 +54,7 @@ sealed class MirrorShelves
         if (done.Before != _writing)
             return;
         _writing = null;
+        Pace.End();
         if (done.After is { } same)
             _mirror.Adopt(done.Before, same);
         OnChanged(0, owner);

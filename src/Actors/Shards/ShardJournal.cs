@@ -150,8 +150,8 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
         throw new InvalidDataException("its atoms in the index are of another journal: it is made anew from this one");
     }
 
-    /// <inheritdoc cref="ShardShelves.PauseAfter"/>
-    protected TimeSpan PauseAfter(Batch batch) => _shelves?.PauseAfter(batch.Length) ?? TimeSpan.Zero;
+    /// <inheritdoc cref="ShelfPace.PauseAfter"/>
+    protected TimeSpan PauseAfter(Batch batch) => _shelves?.Pace.PauseAfter(batch.Length) ?? TimeSpan.Zero;
 
     protected PastGatherer Gatherer(VersionVector cut) => new(cut, _shelves?.Files, _settings);
 

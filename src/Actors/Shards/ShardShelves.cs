@@ -22,21 +22,16 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
     /// <summary>So many more after files could not be written.</summary>
     const int FaultFrames = 60;
 
-    /// <summary>For as many bytes as go to the shelves at once, when as many wait already.</summary>
-    static readonly TimeSpan Brake = TimeSpan.FromSeconds(8);
-
-    static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(1);
-
-    readonly long _looseMax = settings.LooseBytesMax;
     (long Event, VersionVector Versions)? _proposed;
     long? _confirmed;
     long? _proposing;
-    long _loose;
     long _unlisted;
     int _quiet;
     Shelving? _writing;
 
     public IShelfFiles Files => files;
+
+    public ShelfPace Pace { get; } = new(settings.LooseBytesMax);
 
     /// <summary>Atoms have gone to the shelves.</summary>
     public bool IsUsed { get; private set; }
@@ -50,20 +45,19 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
     public void OnFound(JournalMark mark) => (_confirmed, IsUsed) = (mark.Number, true);
 
     /// <summary>So many bytes of ops were applied or forgotten.</summary>
-    public void OnChanged(long bytes) => (_loose, _unlisted, _quiet) = (_loose + bytes, _unlisted + bytes, 0);
-
-    /// <summary>How long the next write waits after one of so many bytes. Large files take many seconds to merge, and
-    /// all that comes meanwhile stays in memory.</summary>
-    public TimeSpan PauseAfter(long bytes) => _writing is null || _loose < _looseMax ? TimeSpan.Zero
-        : PauseMax * Math.Min(1, Brake / PauseMax * Math.Pow((double)_loose / _looseMax, 2) * bytes / _looseMax);
+    public void OnChanged(long bytes)
+    {
+        Pace.Add(bytes);
+        (_unlisted, _quiet) = (_unlisted + bytes, 0);
+    }
 
     /// <summary>While the journal is read, and no answer can be heard.</summary>
     /// <returns>Why it failed; null when it did not.</returns>
     public Exception? WriteNow()
     {
-        if (_loose < _looseMax)
+        if (!Pace.IsFull)
             return null;
-        _loose = 0;
+        Pace.Begin();
         var done = Write(_writing = replica.Shelve(), null);
         OnShelved(done);
         return done.Fault;
@@ -73,7 +67,7 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
     /// <param name="mark">The newest event; null when that is not known.</param>
     public void Write(Func<JournalMark?> mark, IActorRef shard)
     {
-        if (_loose >= _looseMax && _writing is null)
+        if (Pace.IsDue)
             Begin(mark(), shard);
     }
 
@@ -91,7 +85,7 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
         if (++_quiet < QuietFrames || !IsUsed || _writing is not null || _proposed is not null
             || mark() is not { } newest)
             return;
-        if (_unlisted >= _looseMax / 16 || (saved >= _confirmed && newest.Number > _confirmed))
+        if (_unlisted >= settings.LooseBytesMax / 16 || (saved >= _confirmed && newest.Number > _confirmed))
             Begin(newest, shard);
     }
 
@@ -101,6 +95,7 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
         if (done.Work != _writing)
             return;
         (_writing, _proposing) = (null, null);
+        Pace.End();
         if (done.Work.After is not null)
         {
             replica.Adopt(done.Work);
@@ -115,7 +110,8 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
     void Begin(JournalMark? mark, IActorRef shard)
     {
         mark = _proposed is null ? mark : null;
-        (_proposing, _loose) = (mark?.Number, 0);
+        _proposing = mark?.Number;
+        Pace.Begin();
         _unlisted = mark is null ? _unlisted : 0;
         var work = _writing = replica.Shelve();
         _ = files.RunAsync(() => Write(work, mark)).PipeTo(shard, failure: fault => new Shelved(work, null, fault));

@@ -93,9 +93,9 @@ public sealed class FilesTests
             await cluster[i].StopAsync();
         node.Start();
         long? age = null;
-        while (age is null)
+        for (var asked = 0; age is null && asked < 1_000_000; asked++)
             age = (await node.AskAsync<Staleness>(new GetStaleness())).Frames;
-        Assert.InRange(age.Value, 86_400, long.MaxValue);
+        Assert.InRange(Assert.NotNull(age), 86_400, long.MaxValue);
         var info = await node.AskAsync<ObjectInfo>(new HeadObject("docs", "k") { IsEventual = true });
         Assert.Equal([1, 2], (await node.AskAsync<BlockRead>(new ReadBlock(info, 0))).Plaintext.ToArray());
         Assert.Single((await node.AskAsync<BucketList>(new ListBuckets { IsEventual = true })).Items);
