@@ -1,84 +1,85 @@
 using Akka.Actor;
 using QuilActors.Actors.Proving;
-using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Vdf;
 
 namespace QuilActors.Actors.Machines;
 
-/// <summary>Makes proofs for the machine that leads: a prover for each run, which ends with it, and when it is paused
-/// and nobody asks any more.</summary>
-public sealed class ProofServant : ReceiveActor
+/// <summary>Makes proofs for the machine that leads, each by a prover of its own, which is kept for the next one. A run
+/// that is paused ends when nobody asks any more.</summary>
+public sealed class ProofServant : ReceiveActor, IWithTimers
 {
     /// <summary>The same on all machines.</summary>
     public const string Name = "prover";
 
-    readonly Dictionary<(IActorRef, ulong), IActorRef> _runs = [];
+    /// <summary>A node has two runs at a time, and some more while it changes its mind.</summary>
+    const int IdleMax = 4;
+
+    /// <summary>Runs are shorter, and a prover that works tells of itself. To watch who asked would cost several
+    /// messages for each proof.</summary>
+    static readonly TimeSpan SilenceMax = TimeSpan.FromMinutes(1);
+
+    /// <summary>By their provers.</summary>
+    readonly Dictionary<IActorRef, Run> _runs = [];
+    readonly Stack<IActorRef> _idle = new();
+    readonly Props _prover;
 
     /// <param name="prover">Makes a prover; it speaks as <see cref="VdfProverActor"/> does.</param>
     public ProofServant(Props prover)
     {
-        Receive<ProofWanted>(wanted =>
+        _prover = prover;
+        Receive<ProofWanted>(OnWanted);
+        Receive<ProofSteered>(steered => ProverOf(new Run(Sender, steered.RunId))?.Tell(steered.Order switch
         {
-            var (asker, key) = (Sender, (Sender, wanted.RunId));
-            if (_runs.ContainsKey(key))
-                return;
-            if (!VdfProfile.TryFind(wanted.Profile, out var profile))
-            {
-                asker.Tell(new ProofEnded(wanted.RunId, ReadOnlyMemory<byte>.Empty));
-                return;
-            }
-            var start = new StartVdf(wanted.RunId, wanted.Challenge, wanted.Difficulty, profile);
-            _runs.Add(key, Context.Watch(Context.ActorOf(NodeProps.Of(() => new Run(prover, start, asker)))));
-        });
-        Receive<ProofSteered>(steered =>
+            ProofOrder.Pause => new PauseVdf(steered.RunId),
+            ProofOrder.Resume => new ResumeVdf(steered.RunId),
+            _ => new CancelVdf(steered.RunId),
+        }));
+        Receive<Run>(silent => ProverOf(silent)?.Tell(new CancelVdf(silent.Id)));
+        Receive<VdfProgressed>(told =>
         {
-            if (_runs.TryGetValue((Sender, steered.RunId), out var run))
-                run.Tell(steered);
+            var run = _runs[Sender];
+            Timers.StartSingleTimer(run, run, SilenceMax);
+            run.Asker.Tell(new ProofGoesOn(told.RunId, told.Progress.Position, told.Progress.Total,
+                (uint)told.Progress.PerSecond, told.Stage, told.IsPaused));
         });
-        Receive<Terminated>(ended =>
-        {
-            foreach (var (key, run) in _runs)
-            {
-                if (run.Equals(ended.ActorRef))
-                    _runs.Remove(key);
-            }
-        });
+        Receive<VdfDone>(done => End().Tell(new ProofEnded(done.RunId, done.Proof)));
+        Receive<VdfFailed>(failed => End().Tell(new ProofEnded(failed.RunId, ReadOnlyMemory<byte>.Empty)));
+        Receive<VdfCancelled>(_ => End());
     }
 
-    sealed class Run : ReceiveActor
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    IActorRef? ProverOf(Run run) => _runs.FirstOrDefault(one => one.Value == run).Key;
+
+    void OnWanted(ProofWanted wanted)
     {
-        /// <summary>Runs are shorter, and a prover that works tells of itself. To watch who asked would cost several
-        /// messages for each proof.</summary>
-        static readonly TimeSpan SilenceMax = TimeSpan.FromMinutes(1);
-
-        readonly Props _prover;
-        readonly StartVdf _start;
-        readonly IActorRef _asker;
-
-        public Run(Props prover, StartVdf start, IActorRef asker)
+        var run = new Run(Sender, wanted.RunId);
+        if (ProverOf(run) is not null)
+            return;
+        if (!VdfProfile.TryFind(wanted.Profile, out var profile))
         {
-            (_prover, _start, _asker) = (prover, start, asker);
-            var child = Context.ActorOf(_prover, "prover");
-            Context.SetReceiveTimeout(SilenceMax);
-            Receive<ProofSteered>(steered => child.Tell(steered.Order switch
-            {
-                ProofOrder.Pause => new PauseVdf(steered.RunId),
-                ProofOrder.Resume => new ResumeVdf(steered.RunId),
-                _ => new CancelVdf(steered.RunId),
-            }));
-            Receive<VdfProgressed>(told => _asker.Tell(new ProofGoesOn(told.RunId, told.Progress.Position,
-                told.Progress.Total, (uint)told.Progress.PerSecond, told.Stage, told.IsPaused)));
-            Receive<VdfDone>(done => End(done.Proof));
-            Receive<VdfFailed>(_ => End(ReadOnlyMemory<byte>.Empty));
-            Receive<VdfCancelled>(_ => Context.Stop(Self));
-            Receive<ReceiveTimeout>(_ => Context.Stop(Self));
-            child.Tell(_start);
+            Sender.Tell(new ProofEnded(wanted.RunId, ReadOnlyMemory<byte>.Empty));
+            return;
         }
-
-        void End(ReadOnlyMemory<byte> proof)
-        {
-            _asker.Tell(new ProofEnded(_start.RunId, proof));
-            Context.Stop(Self);
-        }
+        var prover = _idle.TryPop(out var idle) ? idle : Context.ActorOf(_prover);
+        _runs.Add(prover, run);
+        Timers.StartSingleTimer(run, run, SilenceMax);
+        prover.Tell(new StartVdf(wanted.RunId, wanted.Challenge, wanted.Difficulty, profile));
     }
+
+    /// <summary>The prover that speaks is free again.</summary>
+    /// <returns>Who asked for its run.</returns>
+    IActorRef End()
+    {
+        if (!_runs.Remove(Sender, out var run))
+            return ActorRefs.Nobody;
+        Timers.Cancel(run);
+        if (_idle.Count < IdleMax)
+            _idle.Push(Sender);
+        else
+            Context.Stop(Sender);
+        return run.Asker;
+    }
+
+    sealed record Run(IActorRef Asker, ulong Id);
 }

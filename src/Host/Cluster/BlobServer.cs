@@ -26,6 +26,10 @@ sealed class BlobServer(IBlobStore store)
     /// </summary>
     public const string Blobs = "/blobs/";
 
+    /// <summary>In the query of a blob that the other machine has just made and hashed. TLS keeps it whole on its way.
+    /// </summary>
+    public const string Own = "own";
+
     /// <summary>What was computed of blobs; its name stands behind it.</summary>
     public const string Notes = "/notes/";
 
@@ -68,6 +72,8 @@ sealed class BlobServer(IBlobStore store)
             return StatusCodes.Status400BadRequest;
         switch (http.Request.Method)
         {
+            case "PUT" when http.Request.Query.ContainsKey(Own):
+                return await TakeAsync(http, data => store.PutOwnAsync(hash, data));
             case "PUT":
                 return await TakeAsync(http, data => store.PutAsync(hash, data));
             case "GET":

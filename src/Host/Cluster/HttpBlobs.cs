@@ -15,6 +15,10 @@ sealed class HttpBlobs(HttpMessageInvoker http, Uri machine, TimeSpan patience) 
     public async ValueTask PutAsync(Bytes32 hash, ReadOnlyMemory<byte> data)
         => await AskAsync(HttpMethod.Put, PathOf(hash), static (_, _) => Task.FromResult(true), data);
 
+    public async ValueTask PutOwnAsync(Bytes32 hash, ReadOnlyMemory<byte> data)
+        => await AskAsync(
+            HttpMethod.Put, $"{PathOf(hash)}?{BlobServer.Own}", static (_, _) => Task.FromResult(true), data);
+
     public async ValueTask<bool> ContainsAsync(Bytes32 hash)
         => await AskAsync(HttpMethod.Head, PathOf(hash), static (_, _) => Task.FromResult(true));
 

@@ -28,6 +28,23 @@ public sealed class SharedProverTests : ProvingTest
         Expect<VdfIdle>();
     }
 
+    [Fact]
+    public void A_servant_goes_on_after_a_run_that_was_cancelled_or_refused()
+    {
+        var servant = Sys.ActorOf(NodeProps.Of(() => new ProofServant(Own)));
+        Tell(servant, new ProofWanted(1, Challenge, 100_000, Profile.Name));
+        Tell(servant, new ProofSteered(1, ProofOrder.Cancel));
+        Tell(servant, new ProofWanted(2, Challenge, Short, "none"));
+        Assert.Equal((2UL, true), Ended());
+        foreach (var run in (ulong[])[3, 4])
+        {
+            Tell(servant, new ProofWanted(run, Challenge, Short, Profile.Name));
+            Assert.Equal((run, false), Ended());
+        }
+
+        (ulong, bool) Ended() => Outcome<ProofEnded>() is var ended ? (ended.RunId, ended.Proof.IsEmpty) : default;
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -57,7 +74,7 @@ public sealed class SharedProverTests : ProvingTest
     T Outcome<T>()
     {
         object next;
-        while ((next = Expect<object>()) is VdfProgressed)
+        while ((next = Expect<object>()) is VdfProgressed or ProofGoesOn)
         {
             // It goes on.
         }

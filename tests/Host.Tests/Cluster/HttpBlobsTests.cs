@@ -63,6 +63,16 @@ public sealed class HttpBlobsTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_blob_of_the_own_node_is_checked_when_it_is_read_and_not_before()
+    {
+        var ((hash, data), (other, _)) = (Blob(1000), Blob(2000));
+        await _blobs.PutOwnAsync(hash, data);
+        Assert.Equal(data, await _blobs.GetAsync(hash));
+        await _blobs.PutOwnAsync(other, data);
+        await FailsAsync(BlobFault.Integrity, new ValueTask(_blobs.GetAsync(other).AsTask()));
+    }
+
+    [Fact]
     public async Task A_note_is_kept_and_read()
     {
         await _blobs.KeepNoteAsync("trees-1", new byte[] { 1, 2 });
