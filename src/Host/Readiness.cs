@@ -6,8 +6,8 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Host;
 
-/// <summary>Why a node should get no work although it follows its chain: no quorum, or a disk that is nearly full.
-/// </summary>
+/// <summary>Why a node should get no work although it follows its chain: shards that still start, no quorum, or a
+/// disk that is nearly full.</summary>
 /// <param name="self">This node's peer id.</param>
 /// <param name="disk">Free and all bytes of the disk that holds the data folder.</param>
 sealed class Readiness(AdminFeed feed, Genesis genesis, string self, Func<(long Free, long Total)> disk)
@@ -33,6 +33,8 @@ sealed class Readiness(AdminFeed feed, Genesis genesis, string self, Func<(long 
     public IReadOnlyList<string> Reasons()
     {
         var reasons = new List<string>();
+        if (!feed.AreShardsRead)
+            reasons.Add("the shards are starting");
         HashSet<string> members = feed.Members is not { } known ? _first
             : [.. known.Items.Where(static one => one.State == nameof(MemberState.Active)).Select(one => one.PeerId)];
         var present = HeardOf(feed.Peers, members) + (members.Contains(self) ? 1 : 0);

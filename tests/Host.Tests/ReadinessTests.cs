@@ -15,6 +15,7 @@ public sealed class ReadinessTests
     public async Task A_disk_with_5_percent_free_is_too_full(long total, long free, int reasons)
     {
         await using var node = new FakeNode();
+        await Until(() => node.Feed.AreShardsRead);
         var readiness = new Readiness(node.Feed, Of([]), "self", () => (free, total));
         Assert.Equal(reasons, readiness.Reasons().Count);
     }
@@ -23,16 +24,21 @@ public sealed class ReadinessTests
     public async Task A_majority_of_the_members_must_be_here()
     {
         await using var node = new FakeNode();
+        await Until(() => node.Feed.AreShardsRead);
         var self = node.Identity.PeerId.ToString();
         var alone = new Readiness(node.Feed, Of([node.Identity.PublicKey]), self, () => (1, 1));
         Assert.Empty(alone.Reasons());
         // The fake node is connected with the peers of two of these keys.
         var four = new Readiness(
             node.Feed, Of([node.Identity.PublicKey, .. new[] { 2, 3, 4 }.Select(FakeNode.Hash)]), self, () => (1, 1));
-        Assert.Equal(["no quorum: 1 of 4 members are here, 3 are needed"], four.Reasons());
         await Until(() => node.Feed.Peers.Count == 2);
         Assert.Empty(four.Reasons());
     }
+
+    [Fact]
+    public void A_node_that_has_heard_neither_shards_nor_members_says_both()
+        => Assert.Equal(["the shards are starting", "no quorum: 0 of 3 members are here, 2 are needed"],
+            new Readiness(new(), Of([.. new[] { 2, 3, 4 }.Select(FakeNode.Hash)]), "self", () => (1, 1)).Reasons());
 
     [Fact]
     public void A_member_that_cannot_be_heard_is_not_here()

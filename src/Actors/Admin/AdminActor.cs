@@ -82,7 +82,7 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
         Receive<FilesStatus>(answer =>
         {
             _asked.Remove(nameof(GetFilesStatus));
-            _files = answer;
+            (_files, _feed.AreShardsRead) = (answer, !answer.IsStarting);
         });
         Receive<HeadChanged>(fact =>
         {

@@ -9,6 +9,7 @@ namespace QuilActors.Actors.Admin;
 public sealed class AdminFeed
 {
     readonly TaskCompletionSource<string> _chainStopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    volatile bool _areShardsRead;
     volatile NodeStatus? _status;
     volatile EarningsView? _earnings;
     volatile IReadOnlyList<PeerView> _peers = [];
@@ -23,6 +24,13 @@ public sealed class AdminFeed
     {
         get => _status;
         internal set => _status = value;
+    }
+
+    /// <summary>Each shard has read its journal since the start, and files are known.</summary>
+    public bool AreShardsRead
+    {
+        get => _areShardsRead;
+        internal set => _areShardsRead = value;
     }
 
     /// <summary>Null until the ledger answered.</summary>

@@ -57,8 +57,8 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         Receive<CollectGarbage>(_garbage.Forward);
         Receive<ExpireObjects>(message => Lifecycle().Forward(message));
         Receive<GetStorageUse>(_garbage.Forward);
-        Receive<GetFilesStatus>(_
-            => Sender.Tell(new FilesStatus((ulong)_catalog.ObjectCount, _catalog.BucketCount)));
+        Receive<GetFilesStatus>(_ => Sender.Tell(new FilesStatus((ulong)_catalog.ObjectCount, _catalog.BucketCount)
+        { IsStarting = !_atoms.Known.AreHeard }));
         Receive<GetStaleness>(_ => TellStaleness());
         Buckets();
         Uploads();

@@ -6,4 +6,8 @@ public sealed record GetFilesStatus;
 
 /// <param name="Objects">Visible objects in all buckets.</param>
 /// <param name="Buckets">Buckets.</param>
-public sealed record FilesStatus(ulong Objects, int Buckets);
+public sealed record FilesStatus(ulong Objects, int Buckets)
+{
+    /// <summary>Some shard has not told yet what it holds: requests wait.</summary>
+    public bool IsStarting { get; init; }
+}
