@@ -12,9 +12,9 @@ sealed class ChunkTrees(IActorRef hasher)
     /// </summary>
     const int CutsMax = 5;
 
-    /// <summary>Blobs in the cuts kept beside the committed one, at 60 bytes each. The newest cut is kept whatever its
+    /// <summary>Blobs in the cuts kept beside the committed one, at 5 bytes each. The newest cut is kept whatever its
     /// size.</summary>
-    const int BlobsMax = 1 << 18;
+    const int BlobsMax = 1 << 21;
 
     /// <summary>Callers that wait for hashes; more get none.</summary>
     const int WaitersMax = 256;
@@ -24,7 +24,7 @@ sealed class ChunkTrees(IActorRef hasher)
     VersionVector _pinned = VersionVector.Empty;
 
     /// <summary>Blobs in the content that was hashed last.</summary>
-    public int BlobCount => _kept.Count == 0 ? 0 : _kept[^1].Tree.Layout.Blobs.Count;
+    public int BlobCount => _kept.Count == 0 ? 0 : _kept[^1].Tree.Layout.BlobCount;
 
     /// <summary>The committed cut is not dropped; what it covers is of no use any more.</summary>
     public void Pin(VersionVector cut)
@@ -69,7 +69,7 @@ sealed class ChunkTrees(IActorRef hasher)
         foreach (var kept in _kept.Where(kept => !kept.Cut.Equals(_pinned)))
         {
             cuts++;
-            blobs += kept.Tree.Layout.Blobs.Count;
+            blobs += kept.Tree.Layout.BlobCount;
         }
         return cuts > CutsMax || (cuts > 1 && blobs > BlobsMax);
     }

@@ -74,10 +74,8 @@ sealed class ContentHasher : ReceiveActor
         await RecallAsync();
         // One blob at a time; a new array for each would be a shard's whole content in garbage.
         byte[]? buffer = null;
-        foreach (var blob in message.Layout.Blobs)
+        foreach (var blob in _trees.Lacking(message.Layout))
         {
-            if (_trees.Has(blob))
-                continue;
             _new += ReadsOf(1, blob.Size);
             if (_fresh.Take(blob) is { } tree)
             {
@@ -91,7 +89,7 @@ sealed class ContentHasher : ReceiveActor
             _trees.Add(blob, BlobTrees.Hash(data));
         }
         var content = _trees.Build(message.Layout);
-        if (_new >= Math.Max(NewMin, ReadsOf(message.Layout.Blobs.Count, message.Layout.Bytes) / NewShare))
+        if (_new >= Math.Max(NewMin, ReadsOf(message.Layout.BlobCount, message.Layout.Bytes) / NewShare))
             await NoteAsync();
         return new ContentHashed(message.Cut, content, "");
     }

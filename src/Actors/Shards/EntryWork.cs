@@ -34,7 +34,7 @@ sealed class EntryWork(
     public void OnHead(ulong frame, bool isClosing)
     {
         var own = replica.Versions;
-        if (!Desk.OnHead(frame, own, _trees.BlobCount + replica.State.Atoms.StatementCount, isClosing)
+        if (!Desk.OnHead(frame, own, _trees.BlobCount, isClosing, replica.State.Atoms.StatementCount)
             || settings.Chain is null)
             return;
         Desk.OnSeen(own, frame);

@@ -58,7 +58,7 @@ sealed class StorageProver : ReceiveActor
     // Missing or damaged blocks are mended from another replica when they are read whole.
     async Task<Bytes32[]?> RunAsync(ChunkTree tree, ChunkRun run)
     {
-        var (blob, bytes) = (tree.Layout.Blobs[run.Blob], Run(tree.Layout, run));
+        var (blob, bytes) = (tree.Layout[run.Blob], Run(tree.Layout, run));
         return await LeavesAsync(StoredAsync) ?? await LeavesAsync(MendedAsync);
 
         async Task<Bytes32[]?> LeavesAsync(Func<BlobRef, long, Memory<byte>, Task<bool>> read)
@@ -72,7 +72,7 @@ sealed class StorageProver : ReceiveActor
 
     async Task<bool> ChunkAsync(ChunkLayout layout, ChunkRun run, int place, Bytes32 leaf)
     {
-        var (blob, bytes) = (layout.Blobs[run.Blob], Chunk(layout, run, place));
+        var (blob, bytes) = (layout[run.Blob], Chunk(layout, run, place));
         var offset = run.Run * (long)_run.Length + place * ChunkLayout.ChunkBytes;
         return await IsReadAsync(StoredAsync) || await IsReadAsync(MendedAsync);
 
@@ -81,7 +81,7 @@ sealed class StorageProver : ReceiveActor
     }
 
     Memory<byte> Run(ChunkLayout layout, ChunkRun run)
-        => _run.AsMemory(0, (int)Math.Min(_run.Length, layout.Blobs[run.Blob].Size - run.Run * (long)_run.Length));
+        => _run.AsMemory(0, (int)Math.Min(_run.Length, layout[run.Blob].Size - run.Run * (long)_run.Length));
 
     Memory<byte> Chunk(ChunkLayout layout, ChunkRun run, int place)
     {

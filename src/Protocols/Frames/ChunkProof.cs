@@ -16,16 +16,23 @@ public readonly record struct BlobOpening(uint First, MultiProof Chunks);
 /// <param name="Blobs">The opened ones, in order.</param>
 public sealed record ChunkProof(MultiProof List, IReadOnlyList<BlobOpening> Blobs)
 {
+    internal const int LeafBytes = 8 + Bytes32.Length;
+
     const int BlobBytesMin = 16;
 
     /// <summary>u32be first chunk || u32be chunks || root of its chunks.</summary>
     public static byte[] LeafOf(uint first, uint chunks, Bytes32 root)
     {
-        var leaf = new byte[8 + Bytes32.Length];
-        BinaryPrimitives.WriteUInt32BigEndian(leaf, first);
-        BinaryPrimitives.WriteUInt32BigEndian(leaf.AsSpan(4), chunks);
-        root.CopyTo(leaf.AsSpan(8));
+        var leaf = new byte[LeafBytes];
+        WriteLeaf(leaf, first, chunks, root);
         return leaf;
+    }
+
+    internal static void WriteLeaf(Span<byte> leaf, uint first, uint chunks, Bytes32 root)
+    {
+        BinaryPrimitives.WriteUInt32BigEndian(leaf, first);
+        BinaryPrimitives.WriteUInt32BigEndian(leaf[4..], chunks);
+        root.CopyTo(leaf[8..]);
     }
 
     /// <summary>The chunk root of an entry: H_qa/chunks(u32be blobs || root of their leaves).</summary>

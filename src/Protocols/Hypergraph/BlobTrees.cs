@@ -14,13 +14,18 @@ public sealed class BlobTrees
 
     const byte Version = 1;
 
+    // Those that no layout has asked for yet.
     readonly Dictionary<BlobRef, PrunedTree> _others = [];
+    PagedRows<NamedBlob>? _rows;
+    PagedRows<HashedBlob> _hashed = new();
     ChunkTree? _last;
 
-    // Places in the last content by the hashes of the blobs.
-    int[] _byHash = [];
-
-    public bool Has(BlobRef blob) => _others.ContainsKey(blob) || PlaceOf(blob) >= 0;
+    /// <summary>The blobs of a content that are not known yet; each may be added when it is named.</summary>
+    public IEnumerable<BlobRef> Lacking(ChunkLayout layout)
+    {
+        Follow(layout);
+        return Unhashed(layout).Select(row => layout.Rows[row].Blob).Where(blob => !_others.ContainsKey(blob));
+    }
 
     /// <param name="blob">Which.</param>
     /// <param name="tree">From <see cref="Hash"/>.</param>
@@ -43,36 +48,34 @@ public sealed class BlobTrees
     /// <summary>The hashes over a content, all blobs of which are known.</summary>
     public ChunkTree Build(ChunkLayout layout)
     {
-        var (tree, before) = (new ChunkTree(layout, [.. layout.Blobs.Select(Find)]), _last);
-        foreach (var blob in layout.Blobs)
-            _others.Remove(blob);
-        _last = tree;
-        _byHash = [.. Enumerable.Range(0, layout.Blobs.Count)];
-        Array.Sort([.. layout.Blobs.Select(static blob => blob.Hash.Prefix)], _byHash);
-        for (var place = 0; place < before?.Layout.Blobs.Count && _others.Count <= SpareMax; place++)
+        Follow(layout);
+        int[] rows = [.. Unhashed(layout)];
+        foreach (var row in rows)
         {
-            if (before.Layout.Blobs[place] is var blob && PlaceOf(blob) < 0)
-                _others[blob] = before.TreeOf(place);
+            var tree = _others[layout.Rows[row].Blob];
+            _hashed.Set(row, new HashedBlob(tree.Root, tree.Runs.Length > 1 ? tree : null));
         }
+        foreach (var row in rows)
+            _others.Remove(layout.Rows[row].Blob);
         if (_others.Count > SpareMax)
             _others.Clear();
         if (_others.Capacity > 2 * SpareMax)
             _others.TrimExcess();
-        return tree;
+        return _last = new ChunkTree(layout, _hashed);
     }
 
     /// <summary>The hashes over the last content, so that its blobs need not be read again: version u8, then of each
     /// blob its hash, u32 size, and the hashes of its runs.</summary>
     public byte[] ToArray()
     {
-        var count = _last?.Layout.Blobs.Count ?? 0;
+        var count = _last?.Layout.BlobCount ?? 0;
         var output = new ArrayBufferWriter<byte>(8 + count * 72);
         var writer = new CanonicalWriter(output);
         writer.U8(Version);
         writer.Count(count);
         for (var place = 0; place < count; place++)
         {
-            var blob = _last!.Layout.Blobs[place];
+            var blob = _last!.Layout[place];
             writer.B32(blob.Hash);
             writer.U32(blob.Size);
             foreach (var run in _last.TreeOf(place).Runs[..PrunedTree.RunsOf(ChunkLayout.ChunksOf(blob.Size))])
@@ -105,26 +108,16 @@ public sealed class BlobTrees
         return reader.Complete ? trees : [];
     }
 
-    PrunedTree Find(BlobRef blob)
-        => _others.TryGetValue(blob, out var tree) ? tree : _last!.TreeOf(PlaceOf(blob));
+    IEnumerable<int> Unhashed(ChunkLayout layout)
+        => layout.Order.Where(row => _hashed[row].Root.IsZero && layout.Rows[row].Blob.Size > 0);
 
-    int PlaceOf(BlobRef blob)
+    // The rows have other numbers after the shard has made its list anew.
+    void Follow(ChunkLayout layout)
     {
-        var (low, high, prefix) = (0, _byHash.Length, blob.Hash.Prefix);
-        while (low < high)
-        {
-            var middle = (low + high) / 2;
-            if (_last!.Layout.Blobs[_byHash[middle]].Hash.Prefix < prefix) low = middle + 1;
-            else high = middle;
-        }
-        for (; low < _byHash.Length; low++)
-        {
-            var found = _last!.Layout.Blobs[_byHash[low]];
-            if (found == blob)
-                return _byHash[low];
-            if (found.Hash.Prefix != prefix)
-                break;
-        }
-        return -1;
+        if (layout.Rows == _rows)
+            return;
+        for (var place = 0; _last?.Layout.Rows == _rows && place < _last?.Layout.BlobCount; place++)
+            _others[_last.Layout[place]] = _last.TreeOf(place);
+        (_rows, _hashed) = (layout.Rows, new PagedRows<HashedBlob>());
     }
 }

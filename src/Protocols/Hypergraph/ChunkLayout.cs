@@ -17,41 +17,66 @@ public sealed class ChunkLayout
     /// <summary>Bytes of a whole run.</summary>
     public const int RunBytes = PrunedTree.RunLeaves * ChunkBytes;
 
-    readonly BlobRef[] _blobs;
+    /// <summary>Of one in so many blobs the number of the first chunk is kept.</summary>
+    const int Stride = 16;
+
     readonly long[] _firstLeaf;
+    readonly long _leaves;
 
     /// <param name="blobs">In the order of their vertices' data addresses.</param>
     public ChunkLayout(IReadOnlyList<BlobRef> blobs)
+        : this(RowsOf(blobs), [.. Enumerable.Range(0, blobs.Count)])
     {
-        _blobs = [.. blobs];
-        _firstLeaf = new long[_blobs.Length + 1];
-        for (var i = 0; i < _blobs.Length; i++)
+    }
+
+    internal ChunkLayout(PagedRows<NamedBlob> rows, int[] order)
+    {
+        (Rows, Order, _firstLeaf) = (rows, order, new long[order.Length / Stride + 1]);
+        for (var i = 0; i < order.Length; i++)
         {
-            _firstLeaf[i + 1] = _firstLeaf[i] + ChunksOf(_blobs[i].Size);
-            Bytes += _blobs[i].Size;
+            var size = this[i].Size;
+            (_leaves, Bytes) = (_leaves + ChunksOf(size), Bytes + size);
+            if ((i + 1) % Stride == 0)
+                _firstLeaf[(i + 1) / Stride] = _leaves;
         }
     }
 
-    public IReadOnlyList<BlobRef> Blobs => _blobs;
+    public int BlobCount => Order.Length;
+
+    public IEnumerable<BlobRef> Blobs => Order.Select(row => Rows[row].Blob);
 
     public ulong Bytes { get; }
 
-    public uint LeafCount => checked((uint)_firstLeaf[^1]);
+    public uint LeafCount => checked((uint)_leaves);
+
+    /// <summary>Shared with the layouts of other cuts.</summary>
+    internal PagedRows<NamedBlob> Rows { get; }
+
+    /// <summary>The row of each blob.</summary>
+    internal int[] Order { get; }
+
+    public BlobRef this[int blobIndex] => Rows[Order[blobIndex]].Blob;
 
     public static uint ChunksOf(uint bytes) => (uint)((bytes + (long)ChunkBytes - 1) / ChunkBytes);
 
     /// <summary>Number of the first chunk of a blob.</summary>
-    public uint FirstLeaf(int blobIndex) => (uint)_firstLeaf[blobIndex];
+    public uint FirstLeaf(int blobIndex)
+    {
+        var first = _firstLeaf[blobIndex / Stride];
+        for (var i = blobIndex - blobIndex % Stride; i < blobIndex; i++)
+            first += ChunksOf(this[i].Size);
+        return (uint)first;
+    }
 
     /// <summary>Index of the blob with this chunk; the number of blobs behind the last chunk.</summary>
     public int BlobOf(uint leaf)
     {
         if (leaf >= LeafCount)
-            return _blobs.Length;
-        var at = Array.BinarySearch(_firstLeaf, leaf);
-        at = at >= 0 ? at : ~at - 1;
-        // Empty blobs right before it begin with the same number.
-        while (_firstLeaf[at + 1] == leaf)
+            return BlobCount;
+        var near = Array.BinarySearch(_firstLeaf, leaf);
+        near = near >= 0 ? near : ~near - 1;
+        var at = near * Stride;
+        for (var end = _firstLeaf[near]; (end += ChunksOf(this[at].Size)) <= leaf;)
             at++;
         return at;
     }
@@ -78,4 +103,12 @@ public sealed class ChunkLayout
     /// <summary>The leaf hash of a chunk, which knows its place in the blob.</summary>
     public static Bytes32 LeafHash(uint run, int place, ReadOnlySpan<byte> chunk)
         => ListRoot.LeafHash(run * PrunedTree.RunLeaves + (uint)place, chunk);
+
+    static PagedRows<NamedBlob> RowsOf(IEnumerable<BlobRef> blobs)
+    {
+        var rows = new PagedRows<NamedBlob>();
+        foreach (var blob in blobs)
+            rows.Add(new NamedBlob(default, 0, blob));
+        return rows;
+    }
 }

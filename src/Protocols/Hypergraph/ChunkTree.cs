@@ -4,27 +4,24 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
+/// <summary>The root over the chunks of a blob; zero while it is not known, and for an empty one.</summary>
+/// <param name="Large">Null for a single run, as nearly all of many blobs are: its root is all there is to keep.
+/// </param>
+readonly record struct HashedBlob(Bytes32 Root, PrunedTree? Large);
+
 /// <summary>The hashes over a shard's content at a cut: over each blob's chunks, and over the list of blobs. Their root
 /// is the ShardEntry's chunkRoot.</summary>
 public sealed class ChunkTree
 {
-    // Nearly all of many blobs are a single run, of which the root is all there is to keep.
-    readonly Bytes32[] _roots;
-    readonly Dictionary<int, PrunedTree> _large = [];
+    readonly PagedRows<HashedBlob> _blobs;
     readonly PrunedTree _list;
 
     /// <param name="layout">The content.</param>
-    /// <param name="blobs">The hashes over the chunks of each of its blobs.</param>
-    public ChunkTree(ChunkLayout layout, PrunedTree[] blobs)
+    /// <param name="blobs">The hashes over the chunks of its blobs, by its rows.</param>
+    internal ChunkTree(ChunkLayout layout, PagedRows<HashedBlob> blobs)
     {
-        Layout = layout;
-        _roots = [.. blobs.Select(static blob => blob.Root)];
-        for (var i = 0; i < blobs.Length; i++)
-        {
-            if (blobs[i].Runs.Length > 1)
-                _large.Add(i, blobs[i]);
-        }
-        var count = (uint)blobs.Length;
+        (Layout, _blobs) = (layout, blobs);
+        var count = (uint)layout.BlobCount;
         _list = new PrunedTree(count, [.. Enumerable.Range(0, PrunedTree.RunsOf(count))
             .Select(run => ListRoot.OfLeafHashes(Run(run)))]);
         Root = layout.LeafCount == 0 ? Bytes32.Zero : ChunkProof.RootOf(_list.LeafCount, _list.Root);
@@ -36,7 +33,8 @@ public sealed class ChunkTree
 
     /// <summary>The hashes over the chunks of one of its blobs.</summary>
     public PrunedTree TreeOf(int blob)
-        => _large.TryGetValue(blob, out var tree) ? tree : PrunedTree.OfRun(LeavesOf(blob), _roots[blob]);
+        => _blobs[Layout.Order[blob]] is var hashed && hashed.Large is { } tree ? tree
+            : PrunedTree.OfRun(LeavesOf(blob), hashed.Root);
 
     /// <summary>Whether these are the leaf hashes of a run of a blob's chunks.</summary>
     public bool Holds(ChunkRun run, ReadOnlySpan<Bytes32> leafHashes) => TreeOf(run.Blob).Holds(run.Run, leafHashes);
@@ -59,10 +57,19 @@ public sealed class ChunkTree
     }
 
     /// <summary>Leaf hashes of the list of blobs.</summary>
-    Bytes32[] Run(int run) => [.. Enumerable.Range(
-        run * PrunedTree.RunLeaves, Math.Min(PrunedTree.RunLeaves, _roots.Length - run * PrunedTree.RunLeaves))
-        .Select(blob => ListRoot.LeafHash(
-            (uint)blob, ChunkProof.LeafOf(Layout.FirstLeaf(blob), LeavesOf(blob), _roots[blob])))];
+    Bytes32[] Run(int run)
+    {
+        var from = run * PrunedTree.RunLeaves;
+        var (hashes, first) = (new Bytes32[Math.Min(PrunedTree.RunLeaves, Layout.BlobCount - from)],
+            Layout.FirstLeaf(from));
+        Span<byte> leaf = stackalloc byte[ChunkProof.LeafBytes];
+        for (var blob = from; blob < from + hashes.Length; first += LeavesOf(blob++))
+        {
+            ChunkProof.WriteLeaf(leaf, first, LeavesOf(blob), _blobs[Layout.Order[blob]].Root);
+            hashes[blob - from] = ListRoot.LeafHash((uint)blob, leaf);
+        }
+        return hashes;
+    }
 
-    uint LeavesOf(int blob) => ChunkLayout.ChunksOf(Layout.Blobs[blob].Size);
+    uint LeavesOf(int blob) => ChunkLayout.ChunksOf(Layout[blob].Size);
 }

@@ -28,18 +28,18 @@ sealed class ShardCut(VersionVector versions, AtomMap atoms, ISchemaRules rules)
     public ShardCut Without(IEnumerable<AtomKey> keys)
         => new(versions, atoms.With(keys.Select(static key => KeyValuePair.Create(key, (AtomHistory?)null))), rules);
 
-    /// <summary>The shard's content: blobs named by vertices that are alive at the cut, by data address.</summary>
-    public ChunkLayout Content()
+    /// <summary>Blobs named by vertices that are alive at the cut, in any order.</summary>
+    public IEnumerable<(AtomId Id, BlobRef Blob)> Blobs()
     {
-        var blobs = new List<(AtomId Id, BlobRef Blob)>();
         foreach (var atom in atoms.Top.Atoms(atoms.Words, AtomFilter.NoStatements))
         {
             if (atom.Key.Kind == AtomKind.Vertex && BlobOf(atom) is { } blob)
-                blobs.Add((atom.Key.Id, blob));
+                yield return (atom.Key.Id, blob);
         }
-        blobs.Sort(static (one, other) => one.Id.CompareTo(other.Id));
-        return new ChunkLayout([.. blobs.Select(static named => named.Blob)]);
     }
+
+    /// <summary>Null for a vertex that names none, or is not alive.</summary>
+    public BlobRef? BlobOf(AtomKey vertex) => atoms.FindPacked(vertex) is { } atom ? BlobOf(atom) : null;
 
     // There may be millions. Nearly all are one record, which is looked at where it is.
     BlobRef? BlobOf(PackedAtom atom)

@@ -31,15 +31,19 @@ public sealed class ShardReplica
     /// <summary>Cuts kept besides the past: the committed one, proposals under way, and one to spare.</summary>
     const int CutsMax = 4;
 
+    /// <summary>A root is asked for again when its entry has settled, some proposals later.</summary>
+    const int RootsMax = 16;
+
     /// <summary>Atoms that are forgotten together.</summary>
     const int LeavingMax = 32_768;
 
     readonly SortedDictionary<Bytes32, AuthorLog> _logs = [];
     readonly List<ShardCut> _cuts = [];
+    readonly List<(VersionVector Cut, Bytes32 Root)> _roots = [];
     readonly ISchemaRules _rules;
     ShardCut _past;
     WeakReference<ShardCut>? _searched;
-    (VersionVector Cut, ChunkLayout Layout)? _content;
+    ShardContent? _content;
     (VersionVector Until, IReadOnlyList<AtomHistory> Atoms)? _leaving;
 
     public ShardReplica(ShardName shard, ISchemaRules rules, Func<AtomKey, bool> isForeign)
@@ -83,6 +87,7 @@ public sealed class ShardReplica
         var isLate = Heritage.HasBase(Versions) && Heritage.IsOutlived(versions);
         _logs.Clear();
         _cuts.Clear();
+        _roots.Clear();
         (_leaving, _content) = (null, null);
         foreach (var end in past.Ends)
             _logs.Add(end.Author, new AuthorLog(end.Sequence, end.Hash));
@@ -198,7 +203,15 @@ public sealed class ShardReplica
 
     /// <summary>Commits to the atoms that are there at a cut.</summary>
     /// <exception cref="InvariantBrokenException">Not <see cref="Has"/>.</exception>
-    public Bytes32 RootAt(VersionVector cut) => At(cut).Root;
+    public Bytes32 RootAt(VersionVector cut)
+    {
+        if (Has(cut) && _roots.Find(known => known.Cut.Equals(cut)) is ({ }, var root))
+            return root;
+        if (_roots.Count == RootsMax)
+            _roots.RemoveAt(0);
+        _roots.Add((cut, At(cut).Root));
+        return _roots[^1].Root;
+    }
 
     /// <summary>Opens entries of the index at a cut that is here. That does not count as a use of the cut: the next one
     /// is still made from the newest.</summary>
@@ -209,11 +222,13 @@ public sealed class ShardReplica
     /// <exception cref="InvariantBrokenException">Not <see cref="Has"/>.</exception>
     public ChunkLayout ContentAt(VersionVector cut)
     {
-        if (_content is not var (earlier, layout) || !earlier.Covers(Past) || !cut.Covers(earlier)
-            || Between(earlier, cut).Any(static batch => batch.MayChangeBlobs))
-            layout = At(cut).Content();
-        _content = (cut, layout);
-        return layout;
+        Invariant.Require(Has(cut), "a cut is taken only of what is here");
+        _content ??= new ShardContent(At(cut));
+        var changed = Between(_content.Cut, cut).Concat(Between(cut, _content.Cut))
+            .Where(static batch => batch.MayChangeBlobs).SelectMany(static batch => batch.Read().Ops)
+            .Select(static op => op.Key).Where(static key => key.Kind == AtomKind.Vertex).Distinct();
+        _content.MoveTo(cut, changed.Select(key => (key.Id, At(cut).BlobOf(key))));
+        return _content.Layout;
     }
 
     /// <summary>The shard at a cut, all in memory.</summary>
@@ -248,6 +263,9 @@ public sealed class ShardReplica
     /// <summary>Lets go of the batches up to a cut that all members hold.</summary>
     public void Fold(VersionVector cut)
     {
+        // The next content is made from batches that stay.
+        if (_content?.Cut.Covers(cut) == false)
+            ContentAt(cut);
         _past = At(cut);
         _cuts.RemoveAll(kept => !kept.Versions.Covers(cut) || kept.Versions.Equals(cut));
         foreach (var (author, sequence) in cut.Entries)
@@ -324,8 +342,10 @@ public sealed class ShardReplica
         => new([.. cut.Entries.Select(entry => new LogEnd(entry.Author, entry.Sequence,
             _logs[entry.Author].HashOf(entry.Sequence)))], Clock.Last, Begun ?? default, OpSequence.Of([]));
 
+    /// <summary>The batches that the second cut has and the first has not.</summary>
     IEnumerable<LoggedBatch> Between(VersionVector from, VersionVector to)
-        => to.Entries.SelectMany(entry => _logs[entry.Author].Between(from[entry.Author], entry.Sequence));
+        => to.Entries.Where(entry => entry.Sequence > from[entry.Author])
+            .SelectMany(entry => _logs[entry.Author].Between(from[entry.Author], entry.Sequence));
 
     IEnumerable<Op> OpsBetween(VersionVector from, VersionVector to)
         => Between(from, to).SelectMany(static batch => batch.Read().Ops);

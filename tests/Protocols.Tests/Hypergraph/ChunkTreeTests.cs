@@ -65,10 +65,10 @@ public sealed class ChunkTreeTests
         byte[][] blobs = [Blob(63 * 1024, 0), Blob(66 * 1024, 1)];
         Hash(trees, blobs);
         byte[][] more = [Blob(5000, 99), .. blobs];
-        Assert.Equal([true, false, false], Layout(more).Blobs.Select(blob => !trees.Has(blob)));
+        Assert.Equal([Layout(more)[0]], trees.Lacking(Layout(more)));
         Assert.Equal(Hash(new BlobTrees(), more).Root, Hash(trees, more).Root);
         Assert.Equal(Hash(new BlobTrees(), blobs[1..]).Root, Hash(trees, blobs[1..]).Root);
-        Assert.All(Layout(more).Blobs, blob => Assert.True(trees.Has(blob)));
+        Assert.Empty(trees.Lacking(Layout(more)));
     }
 
     [Fact]
@@ -80,7 +80,7 @@ public sealed class ChunkTreeTests
             var root = Hash(trees, blobs).Root;
             foreach (var (blob, tree) in BlobTrees.Read(trees.ToArray()))
                 again.Add(blob, tree);
-            Assert.All(Layout(blobs).Blobs, blob => Assert.True(again.Has(blob)));
+            Assert.Empty(again.Lacking(Layout(blobs)));
             Assert.Equal(root, again.Build(Layout(blobs)).Root);
             var noted = trees.ToArray();
             Assert.Empty(BlobTrees.Read(noted.AsSpan(0, pair.Item2 % noted.Length)));
@@ -94,13 +94,14 @@ public sealed class ChunkTreeTests
         byte[][] blobs = [.. Enumerable.Range(0, 4100).Select(static seed => Blob(10, seed))];
         Hash(trees, blobs);
         Hash(trees, [blobs[0]]);
-        Assert.Equal([true, false], Layout(blobs[..2]).Blobs.Select(trees.Has));
+        Assert.Equal([Layout(blobs)[1]], trees.Lacking(Layout(blobs[..2])));
     }
 
     static ChunkTree Hash(BlobTrees trees, byte[][] blobs)
     {
         var layout = Layout(blobs);
-        foreach (var (blob, data) in layout.Blobs.Zip(blobs).Where(pair => !trees.Has(pair.First)))
+        var lacking = trees.Lacking(layout).ToHashSet();
+        foreach (var (blob, data) in layout.Blobs.Zip(blobs).Where(pair => lacking.Contains(pair.First)))
             trees.Add(blob, BlobTrees.Hash(data));
         return trees.Build(layout);
     }

@@ -131,7 +131,7 @@ public sealed class ShardReplicaTests
             all.Blobs);
         Assert.Equal(4u * 1025 + 1, all.LeafCount);
         Assert.Equal(4ul * ((1 << 20) + 16) + 26, all.Bytes);
-        Assert.Equal(4, replica.ContentAt(replica.Versions).Blobs.Count);
+        Assert.Equal(4, replica.ContentAt(replica.Versions).BlobCount);
         Assert.Equal(placement.ShardAddress(0), replica.Shard.Address);
 
         void Put(OpBody body, BlobRef? blob)

@@ -24,9 +24,12 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self, bool isHeir = false
     /// <summary>Frames between proposals of a shard that is being written.</summary>
     public const ulong BusyFrames = 2;
 
-    /// <summary>Blobs and statements for which proposals are one more frame apart, written or not: every replica makes
-    /// the list of blobs anew, and a few thousand new statements change the hashes of all shelves.</summary>
-    public const int BlobsPerFrame = 64 * 1024;
+    /// <summary>Blobs for which proposals are one more frame apart, written or not: every replica hashes the list of
+    /// blobs anew, and a few hundred new atoms change the hashes of most shelves.</summary>
+    public const int BlobsPerFrame = 8 * 1024;
+
+    /// <summary>The same for statements, which are in no list and come by thousands.</summary>
+    public const int StatementsPerFrame = 64 * 1024;
 
     /// <summary>The most that a large shard adds to the time between proposals.</summary>
     public const ulong LargeFramesMax = 60;
@@ -76,9 +79,10 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self, bool isHeir = false
     /// <summary>The head changed. True when this node shall propose <paramref name="own"/> now.</summary>
     /// <param name="frame">Number of the head.</param>
     /// <param name="own">What is here.</param>
-    /// <param name="blobs">Blobs and statements of the shard, roughly.</param>
+    /// <param name="blobs">Of the shard, roughly.</param>
     /// <param name="isClosing">The chain waits for the shard's last entry.</param>
-    public bool OnHead(ulong frame, VersionVector own, int blobs = 0, bool isClosing = false)
+    /// <param name="statements">Of the shard.</param>
+    public bool OnHead(ulong frame, VersionVector own, int blobs = 0, bool isClosing = false, int statements = 0)
     {
         if (isClosing && !_isClosing)
             (Open, _seen, _seenFrame) = (null, VersionVector.Empty, 0);
@@ -93,7 +97,7 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self, bool isHeir = false
         // The same again, or less than another member has proposed: only when that came to nothing.
         if (!own.Covers(_seen) || _seen.Equals(own))
             return frame >= _seenFrame + RepeatFrames;
-        var large = Math.Min((ulong)(blobs / BlobsPerFrame), LargeFramesMax);
+        var large = Math.Min((ulong)(blobs / BlobsPerFrame + statements / StatementsPerFrame), LargeFramesMax);
         return frame >= _seenFrame + large + (quiet ? 0 : BusyFrames);
     }
 
