@@ -122,7 +122,6 @@ public sealed class GatewayServer : IAsyncDisposable
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(logs);
         builder.Services.AddRoutingCore();
-        add?.Invoke(builder.Services);
         builder.Services.Configure<Microsoft.Extensions.Hosting.HostOptions>(
             options => options.ShutdownTimeout = farewell ?? TimeSpan.FromSeconds(5));
         builder.WebHost.UseKestrelCore().ConfigureKestrel(options =>
@@ -132,6 +131,7 @@ public sealed class GatewayServer : IAsyncDisposable
         });
         // What is read ahead of a body that waits for its turn: else a megabyte for each connection.
         builder.WebHost.UseSockets(static sockets => sockets.MaxReadBufferSize = 128 << 10);
+        add?.Invoke(builder.Services);
         return builder.Build();
     }
 

@@ -21,7 +21,10 @@ namespace QuilActors.Bench.Cluster;
 /// <summary>A node on several machines: processes on loopback, with a database of their own.</summary>
 sealed class ClusterSuite : IBenchSuite
 {
-    const int Network = 3, Rounds = 5, Proofs = 100, Blocks = 64, BlockBytes = 1 << 20, AtOnce = 8, Objects = 500;
+    const int Network = 3, Rounds = 5, Proofs = 10, Blocks = 64, BlockBytes = 1 << 20, AtOnce = 8, Objects = 500;
+
+    /// <summary>Many short ones: the speed of a shared processor changes by a tenth within seconds.</summary>
+    const int ProofTurns = 41, BlockTurns = 15;
 
     public string Name => "cluster";
 
@@ -74,7 +77,7 @@ sealed class ClusterSuite : IBenchSuite
             var here = Provers(own);
             var elsewhere = Provers(SharedProver.Props(own, cluster.ProveElsewhere));
             var rates = Interleaved.Rates(
-                Rounds, () => ProofLoad.Rate(elsewhere, Proofs), () => ProofLoad.Rate(here, Proofs));
+                ProofTurns, () => ProofLoad.Rate(elsewhere, Proofs), () => ProofLoad.Rate(here, Proofs));
             var local = new BenchResult("proofs-here", rates[1], "1/s");
             note($"proofs a second: {rates[0]:0} by the worker, {rates[1]:0} here");
             return [new BenchResult("proofs-remote", rates[0], "1/s").To(local).AtLeast(0.95), local];
@@ -93,7 +96,7 @@ sealed class ClusterSuite : IBenchSuite
     static BenchResult[] BlocksOf(MachineCluster cluster, Action<string> note)
     {
         var disks = cluster.Disks.Reachable();
-        var rates = Interleaved.Rates(Rounds, () => Store(disks[1].Store), () => Store(disks[0].Store));
+        var rates = Interleaved.Rates(BlockTurns, () => Store(disks[1].Store), () => Store(disks[0].Store));
         var local = new BenchResult("blocks-here", rates[1], "MB/s");
         note($"blocks: {rates[0]:0} MB/s to the worker, {rates[1]:0} MB/s here");
         return [new BenchResult("blocks-remote", rates[0], "MB/s").To(local).AtLeast(0.5), local];

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Net;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
@@ -57,7 +58,8 @@ sealed class MachineGateway : IAsyncDisposable
             {
                 OnConnection = _ => ValueTask.FromResult(certificate.ForServer()),
             };
-            var back = GatewayServer.Build(logs, options => options.Listen(streams, port => port.UseHttps(tls)));
+            var back = GatewayServer.Build(logs, options => options.Listen(streams, port => port.UseHttps(tls)),
+                static services => services.AddSingleton<IMemoryPoolFactory<byte>, LargeBuffers>());
             var blobs = new BlobServer(disk);
             back.Run(http => MachineStream.IsFor(MachineStream.Blobs, http)
                 ? blobs.HandleAsync(http)

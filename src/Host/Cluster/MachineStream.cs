@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Security;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
@@ -26,7 +25,7 @@ static class MachineStream
         try
         {
             await socket.ConnectAsync(machine, cancel);
-            var stream = new SslStream(new NetworkStream(socket, ownsSocket: true));
+            var stream = new BulkTlsStream(socket);
             var options = certificate.ForClient();
             options.TargetHost = purpose;
             await stream.AuthenticateAsClientAsync(options, cancel);

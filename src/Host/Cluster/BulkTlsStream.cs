@@ -1,0 +1,57 @@
+using System.Buffers;
+using System.Net.Security;
+using System.Net.Sockets;
+
+namespace QuilActors.Host.Cluster;
+
+/// <summary>TLS over a socket that gets the records of a large write in a few pieces. Each by itself would be a call to
+/// the system, and wake the reader, for every 16 KiB.</summary>
+sealed class BulkTlsStream(Socket socket) : SslStream(new Records(socket))
+{
+    const int RecordBytes = 16 << 10, PieceBytes = 256 << 10;
+
+    public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+        => buffer.Length <= RecordBytes
+            ? base.WriteAsync(buffer, cancellationToken)
+            : WriteLargeAsync(buffer, (Records)InnerStream, cancellationToken);
+
+    async ValueTask WriteLargeAsync(ReadOnlyMemory<byte> buffer, Records records, CancellationToken cancel)
+    {
+        var piece = records.Piece = ArrayPool<byte>.Shared.Rent(PieceBytes);
+        try
+        {
+            await base.WriteAsync(buffer, cancel);
+            await records.SendAsync(cancel);
+        }
+        finally
+        {
+            records.Piece = null;
+            ArrayPool<byte>.Shared.Return(piece);
+        }
+    }
+
+    sealed class Records(Socket socket) : NetworkStream(socket, ownsSocket: true)
+    {
+        int _filled;
+
+        /// <summary>Where they are gathered; null while each is sent at once.</summary>
+        public byte[]? Piece { get; set; }
+
+        public override async ValueTask WriteAsync(
+            ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            if (Piece is { } piece && _filled + buffer.Length > piece.Length)
+                await SendAsync(cancellationToken);
+            if (Piece is null || buffer.Length > Piece.Length)
+            {
+                await base.WriteAsync(buffer, cancellationToken);
+                return;
+            }
+            buffer.CopyTo(Piece.AsMemory(_filled));
+            _filled += buffer.Length;
+        }
+
+        public ValueTask SendAsync(CancellationToken cancel)
+            => base.WriteAsync(Piece.AsMemory(0, Interlocked.Exchange(ref _filled, 0)), cancel);
+    }
+}

@@ -1,0 +1,24 @@
+using System.Buffers;
+using Microsoft.AspNetCore.Connections;
+
+namespace QuilActors.Host.Cluster;
+
+/// <summary>Memory for the web server of the port between machines, where most bodies are blocks of 1 MiB. With its own
+/// pool it would read them from the socket 4 KiB at a time.</summary>
+sealed class LargeBuffers : IMemoryPoolFactory<byte>
+{
+    public MemoryPool<byte> Create(MemoryPoolOptions? options = null) => new Pool();
+
+    sealed class Pool : MemoryPool<byte>
+    {
+        public override int MaxBufferSize => 64 << 10;
+
+        public override IMemoryOwner<byte> Rent(int minBufferSize = -1)
+            => Shared.Rent(Math.Max(minBufferSize, MaxBufferSize));
+
+        protected override void Dispose(bool disposing)
+        {
+            // The memory is the shared pool's.
+        }
+    }
+}
