@@ -81,7 +81,8 @@ public sealed class ObjectChurn
     async Task<bool> AllAreWholeAsync()
     {
         var files = ((HouseView)_world.Core.First(node => node.IsUp).View!).Actors.Files;
-        foreach (var name in _names.SelectMany(name => name.AndBefore()))
+        // A change that was begun before the horizon may still end, and put another name in its place.
+        foreach (var name in _names.SelectMany(name => name.AndBefore()).ToList())
         {
             try
             {

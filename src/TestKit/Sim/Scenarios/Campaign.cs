@@ -27,28 +27,33 @@ public sealed class Campaign(Scenario scenario, ISimCatalog catalog)
         var results = new SortedDictionary<ulong, RunResult>();
         var begun = System.Diagnostics.Stopwatch.GetTimestamp();
         var (next, doubled) = (first, 0);
-        Exception? fault = null;
+        (ulong Seed, Exception Cause)? fault = null;
         var threads = Enumerable.Range(0, Math.Max(1, Jobs)).Select(_ => new Thread(Work, StackBytes)).ToArray();
         foreach (var thread in threads)
             thread.Start();
         foreach (var thread in threads)
             thread.Join();
-        if (fault is not null)
-            throw new InvalidOperationException($"a run ended by a fault of the simulation: {fault.Message}", fault);
+        if (fault is var (failed, cause))
+        {
+            throw new InvalidOperationException(
+                $"the run of seed {failed} ended by a fault of the simulation: {cause.Message}", cause);
+        }
         cancel.ThrowIfCancellationRequested();
         return new CampaignResult([.. results.Values], doubled, NeverHit(results.Values));
 
         void Work()
         {
-            try
+            while (TakeSeed() is { } seed)
             {
-                while (TakeSeed() is { } seed)
+                try
+                {
                     RunSeed(seed);
-            }
-            catch (Exception e)
-            {
-                lock (_gate)
-                    fault ??= e;
+                }
+                catch (Exception e)
+                {
+                    lock (_gate)
+                        fault ??= (seed, e);
+                }
             }
         }
 
