@@ -10,6 +10,8 @@ namespace QuilActors.Host;
 /// <summary>The log of a node: one JSON object per line with time, level, source and message.</summary>
 public sealed class NodeLog(TextWriter output) : ILogSink
 {
+    const int FramesMax = 12;
+
     static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     readonly Lock _gate = new();
@@ -24,6 +26,16 @@ public sealed class NodeLog(TextWriter output) : ILogSink
     /// <summary>A line before there are actors.</summary>
     public void Info(string message) => Write(DateTime.UtcNow.Ticks, "info", "quil", message, null);
 
+    /// <summary>All messages, the innermost calls and this program's own, each line once. Whole, a lost database
+    /// connection takes 30 kB, which collectors of logs cut or drop.</summary>
+    static string TextOf(Exception cause)
+    {
+        var frames = 0;
+        return string.Join('\n', cause.ToString().ReplaceLineEndings("\n").Split('\n').Distinct().Where(line
+            => !line.StartsWith("   at ", StringComparison.Ordinal) || ++frames <= FramesMax
+                || line.StartsWith($"   at {nameof(QuilActors)}.", StringComparison.Ordinal)));
+    }
+
     void Write(long utcTicks, string level, string source, string? message, Exception? cause)
     {
         using var line = new MemoryStream();
@@ -35,7 +47,7 @@ public sealed class NodeLog(TextWriter output) : ILogSink
             json.WriteString("source", source);
             json.WriteString("message", message);
             if (cause is not null)
-                json.WriteString("cause", cause.ToString());
+                json.WriteString("cause", TextOf(cause));
             json.WriteEndObject();
         }
         lock (_gate)
