@@ -78,7 +78,8 @@ sealed class Devnet(DevnetLayout layout, bool allowWrite, IReadOnlyList<string>?
 
     /// <summary>Starts a node that is down; one that runs is killed first. Done when it answers, or works for a while.
     /// </summary>
-    /// <exception cref="CliException">It ended at once. It stays down, and the others go on.</exception>
+    /// <exception cref="CliException">A port is taken, or it ended at once. It stays down, and the others go on.
+    /// </exception>
     public async Task RestartAsync(ChildNode node, CancellationToken cancel)
     {
         await _oneOrder.WaitAsync(cancel);
@@ -87,6 +88,13 @@ sealed class Devnet(DevnetLayout layout, bool allowWrite, IReadOnlyList<string>?
             lock (_downOnPurpose)
                 _downOnPurpose.Add(node);
             await node.KillAsync(cancel);
+            // On a busy machine the node itself would find out only after this order is answered.
+            if (node.Layout.Ports.Where(static one => !FreePort.Is(IPAddress.Loopback, one)).ToList() is [var port, ..])
+            {
+                throw new CliException(ExitCode.Usage, "NodeEnded",
+                    $"{node.Layout.Name} cannot listen at 127.0.0.1:{port}: it is in use by another program",
+                    "stop the program that holds it");
+            }
             node.Start();
             await WhileItStartsAsync(node);
             if (!node.IsRunning)
