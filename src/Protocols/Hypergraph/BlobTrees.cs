@@ -8,8 +8,7 @@ namespace QuilActors.Protocols.Hypergraph;
 /// so each is read and hashed once.</summary>
 public sealed class BlobTrees
 {
-    /// <summary>Blobs that may be known beside those of the content that was asked for last: other cuts have them.
-    /// </summary>
+    /// <summary>Blobs that may be known without a row: a later cut may have them.</summary>
     const int SpareMax = 4096;
 
     const byte Version = 1;

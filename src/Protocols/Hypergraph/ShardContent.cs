@@ -42,7 +42,6 @@ sealed class ShardContent
     /// <param name="changed">At least the vertices that name another blob there, or none; each once.</param>
     public void MoveTo(VersionVector cut, IEnumerable<(AtomId Id, BlobRef? Blob)> changed)
     {
-        Cut = cut;
         var edits = new List<(int Place, bool IsThere, int? Row)>();
         foreach (var (id, blob) in changed.OrderBy(static one => one.Id))
         {
@@ -55,6 +54,7 @@ sealed class ShardContent
             if (isThere)
                 _left[(id.Data, id.Segment)] = _order[place];
         }
+        Cut = cut;
         if (edits.Count == 0)
             return;
         _order = Edited(edits);
