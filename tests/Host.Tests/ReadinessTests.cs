@@ -36,9 +36,13 @@ public sealed class ReadinessTests
     }
 
     [Fact]
-    public void A_node_that_has_heard_neither_shards_nor_members_says_both()
-        => Assert.Equal(["the shards are starting", "no quorum: 0 of 3 members are here, 2 are needed"],
-            new Readiness(new(), Of([.. new[] { 2, 3, 4 }.Select(FakeNode.Hash)]), "self", () => (1, 1)).Reasons());
+    public async Task A_node_that_has_heard_neither_shards_nor_members_says_both_and_counts_itself()
+    {
+        await using var node = new FakeNode();
+        var four = new Readiness(new(), Of([node.Identity.PublicKey, .. new[] { 2, 3, 4 }.Select(FakeNode.Hash)]),
+            node.Identity.PeerId.ToString(), () => (1, 1));
+        Assert.Equal(["the shards are starting", "no quorum: 1 of 4 members are here, 3 are needed"], four.Reasons());
+    }
 
     [Fact]
     public void A_member_that_cannot_be_heard_is_not_here()
