@@ -38,6 +38,7 @@ public class DashboardTests
         Assert.Equal("really stop?", result.GetProperty("armed").GetString());
         Assert.InRange(result.GetProperty("actors").GetInt32(), 7, 100);
         Assert.Equal(12, result.GetProperty("linksBefore").GetInt32());
+        Assert.Equal("n1", result.GetProperty("nameOfBusy").GetString());
         AssertChain(result);
         Assert.Equal(
         [

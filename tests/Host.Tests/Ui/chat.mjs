@@ -1,16 +1,12 @@
 // Two people chat in headless Chromium, at n1 and n2 of a running network. Arguments: path of playwright-core, path of
 // the browser, the two addresses with their tokens, folder for pictures ("" for none). Ends with 0 when all holds.
 import assert from "node:assert/strict";
-import { createRequire } from "node:module";
+import { withBrowser } from "./browser.mjs";
 
-const [playwrightPath, browserPath, first, second, pictures] = process.argv.slice(2);
-const { chromium } = createRequire(import.meta.url)(playwrightPath);
-const browser = await chromium.launch({ executablePath: browserPath, args: ["--disable-background-networking"] });
+const [first, second, pictures] = process.argv.slice(4);
 const errors = [];
 
-async function open(address, options) {
-  const page = await (await browser.newContext(options)).newPage();
-  page.setDefaultTimeout(60_000);
+async function open(page, address) {
   page.on("pageerror", error => errors.push(String(error)));
   await page.goto(address);
   await page.waitForSelector("header .pill:not(:empty)");
@@ -26,9 +22,9 @@ async function say(page, text) {
   await page.press(".talk textarea", "Enter");
 }
 
-try {
-  const n1 = await open(first, { viewport: { width: 1300, height: 760 }, colorScheme: "dark" });
-  const n2 = await open(second, { viewport: { width: 390, height: 800 }, colorScheme: "light" });
+await withBrowser(async newPage => {
+  const n1 = await open(await newPage({ viewport: { width: 1300, height: 760 }, colorScheme: "dark" }), first);
+  const n2 = await open(await newPage({ viewport: { width: 390, height: 800 }, colorScheme: "light" }), second);
   await choose(n1, "n2");
   await choose(n2, "n1");
   const markup = "<img src=x onerror=alert(1)> Grüße";
@@ -68,6 +64,4 @@ try {
     await n2.screenshot({ path: `${pictures}/chat-phone.png`, fullPage: true });
   }
   assert.deepEqual(errors, []);
-} finally {
-  await browser.close();
-}
+});

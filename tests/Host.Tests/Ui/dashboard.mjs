@@ -1,15 +1,25 @@
 // Drives the dashboard in headless Chromium. Arguments: path of playwright-core, path of the browser, address with token,
 // folder for pictures ("" for none). Prints one JSON object; on standard input "advance" is answered by the test.
-import { createRequire } from "node:module";
+import { withBrowser } from "./browser.mjs";
 
-const [playwrightPath, browserPath, address, pictures] = process.argv.slice(2);
-const { chromium } = createRequire(import.meta.url)(playwrightPath);
-const browser = await chromium.launch({ executablePath: browserPath, args: ["--no-sandbox"] });
+const [address, pictures] = process.argv.slice(4);
 const result = { errors: [], requests: [] };
-const context = await browser.newContext({ viewport: { width: 1400, height: 1000 }, colorScheme: "dark" });
-const page = await context.newPage();
-page.setDefaultTimeout(20_000);
-try {
+
+/** A node that is busy refuses the first request of two kinds, and its events never come. */
+async function openBusy(page, address) {
+  const refusal = { status: 503, json: { error: { message: "the chain is being read" } } };
+  await page.route("**/api/v1/events", () => undefined);
+  for (const path of ["session", "token"])
+    await page.route(`**/api/v1/${path}`, route => route.fulfill(refusal), { times: 1 });
+  await page.goto(address);
+  await page.waitForSelector("header .pill:not(:empty)");
+  await page.waitForSelector(".note:empty", { state: "attached" });
+  await page.waitForSelector(".frame .huge:text-matches('^[0-9]')");
+  return page.textContent("header b");
+}
+
+await withBrowser(async newPage => {
+  const page = await newPage({ viewport: { width: 1400, height: 1000 }, colorScheme: "dark" });
   page.on("console", message => message.type() === "error" && result.errors.push(message.text()));
   page.on("pageerror", error => result.errors.push(String(error)));
   page.on("request", request => result.requests.push(new URL(request.url()).host));
@@ -128,10 +138,11 @@ try {
     result.tooWide = Math.max(result.tooWide, await tooWide());
     if (pictures) await page.screenshot({ path: `${pictures}/${name}-narrow.png`, fullPage: true });
   }
-} catch (error) {
-  process.stderr.write(JSON.stringify(result) + "\n");
-  throw error;
-} finally {
-  await browser.close();
-}
+  const token = await page.evaluate(async () => {
+    const { csrf } = await (await fetch("/api/v1/session")).json();
+    const answer = await fetch("/api/v1/session/token", { method: "POST", headers: { "x-quil-csrf": csrf } });
+    return (await answer.json()).token;
+  });
+  result.nameOfBusy = await openBusy(await newPage(), `${address.split("#")[0]}#token=${token}`);
+});
 process.stdout.write(JSON.stringify(result) + "\n");

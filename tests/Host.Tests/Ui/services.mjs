@@ -1,14 +1,11 @@
 // Uses the page of the services. Arguments: path of playwright-core, path of the browser, address with token, folder
 // for pictures ("" for none).
 import assert from "node:assert";
-import { createRequire } from "node:module";
+import { withBrowser } from "./browser.mjs";
 
-const [playwrightPath, browserPath, address, pictures] = process.argv.slice(2);
-const { chromium } = createRequire(import.meta.url)(playwrightPath);
-const browser = await chromium.launch({ executablePath: browserPath, args: ["--no-sandbox"] });
-try {
-  const page = await browser.newPage({ viewport: { width: 1400, height: 1000 }, colorScheme: "dark" });
-  page.setDefaultTimeout(60_000);
+const [address, pictures] = process.argv.slice(4);
+await withBrowser(async newPage => {
+  const page = await newPage({ viewport: { width: 1400, height: 1000 }, colorScheme: "dark" });
   const errors = [];
   page.on("pageerror", error => errors.push(String(error)));
   const press = (name, within = page) => within.getByRole("button", { name, exact: true }).click();
@@ -83,6 +80,4 @@ try {
     assert.ok(await page.evaluate(() => document.querySelector("main").scrollWidth <= innerWidth));
   }
   assert.deepEqual(errors, []);
-} finally {
-  await browser.close();
-}
+});

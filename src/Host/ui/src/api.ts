@@ -168,10 +168,10 @@ export async function lines<T>(path: string, signal: AbortSignal, onLine: (line:
 export async function openSession(): Promise<boolean> {
   const token = new URLSearchParams(location.hash.slice(1)).get("token");
   if (token !== null) {
-    // A token that was used before may belong to the session that this browser has. Without an answer it stays in the
-    // address, for the next try.
+    // A token that was used before may belong to the session that this browser has. One that was not refused stays in
+    // the address, for the next try.
     await post("session", { token }).catch(error => {
-      if (!(error instanceof ApiError))
+      if (!(error instanceof ApiError && error.status === 401))
         throw error;
     });
     history.replaceState(null, "", location.pathname);

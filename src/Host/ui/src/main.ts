@@ -1,4 +1,4 @@
-import { Actor, Earnings, Frame, MeshChange, openSession, session, Status } from "./api";
+import { Actor, Earnings, Frame, get, MeshChange, openSession, session, Status } from "./api";
 import { Actors } from "./actors";
 import { Chat } from "./chat";
 import { Consensus } from "./consensus";
@@ -33,6 +33,8 @@ class App {
   private readonly page = el("div", {});
   private readonly nav = el("nav");
   private readonly links = new Map<string, { link: HTMLElement; page: Page }>();
+  /** Why the last load failed; the next refresh tries again. */
+  private fault = "";
 
   constructor(root: HTMLElement) {
     const theme = el("button", { type: "button", title: "dark or light", "aria-label": "dark or light" }, "◐");
@@ -48,7 +50,7 @@ class App {
       "stroke-width": "2.4", "stroke-linejoin": "round",
     }));
     root.append(el("header", {}, logo, el("span", { class: "brand" }, "QuilActors"), this.nav,
-      el("span", { class: "grow" }), this.name, this.phase, theme), this.note, this.page);
+      this.name, this.phase, theme), this.note, this.page);
     this.addLink("/", "Overview", this.overview);
     this.addLink("/consensus", "Consensus", this.consensus);
     this.addLink("/earnings", "Earnings", this.earnings);
@@ -68,6 +70,7 @@ class App {
     // An address with a token that is given to this tab does not load the page anew, and another tab may be let in.
     while (!await this.hasSession())
       await new Promise(resolve => setTimeout(resolve, 2000));
+    this.tell("");
     if (session.hasCluster)
       this.addLink("/machines", "Machines", this.machines);
     this.show();
@@ -105,6 +108,8 @@ class App {
       return;
     // A machine that stands by answers for the machines, and for nothing else.
     void this.machines.load().catch(() => undefined);
+    if (this.fault !== "")
+      await this.load();
     if (this.note.textContent !== "")
       return;
     const parts = [
@@ -116,8 +121,13 @@ class App {
   }
 
   private async load(): Promise<void> {
-    for (const part of [this.overview.load(), this.actors.load(), this.mesh.load()])
-      await part.catch((error: Error) => this.tell(error.message));
+    const status = get<Status>("status").then(status => this.onStatus(status));
+    const parts = await Promise.allSettled([status, this.overview.load(), this.actors.load(), this.mesh.load()]);
+    const failure: Error | undefined = parts.find(part => part.status === "rejected")?.reason;
+    // What is said of the connection or of the session is not replaced.
+    if (this.note.textContent === "" || this.note.textContent === this.fault)
+      this.tell(failure?.message ?? "");
+    this.fault = failure?.message ?? "";
   }
 
   private onStatus(status: Status): void {

@@ -75,8 +75,8 @@ export class Overview {
 
   async load(): Promise<void> {
     const before = new Set(this.frames);
-    const [status, frames, earnings, history] = await Promise.all([
-      get<Status>("status"), get<Items<Frame>>(`frames?count=${framesShown}`), get<Earnings>("earnings"),
+    const [frames, earnings, history] = await Promise.all([
+      get<Items<Frame>>(`frames?count=${framesShown}`), get<Earnings>("earnings"),
       get<Items<EarningEntry>>("earnings/history?since=10m"), this.loadPeers(), this.loadObjects(),
       this.loadCoins(),
     ]);
@@ -91,7 +91,6 @@ export class Overview {
     const lost = history.items.filter(entry => entry.state === "reverted" && entry.units !== "0");
     this.reverted.set(quil(lost.reduce((sum, entry) => sum + BigInt(entry.units), 0n).toString()),
       lost.at(-1)?.reason ?? "no reorganisation took any earnings");
-    this.onStatus(status);
     this.onEarnings(earnings);
     this.addFrames([...frames.items, ...newer]);
   }
