@@ -14,9 +14,6 @@ sealed class Devnet(DevnetLayout layout, bool allowWrite, IReadOnlyList<string>?
     /// second Ctrl-C waits.</summary>
     static readonly TimeSpan StopSilence = TimeSpan.FromSeconds(10), StopPatience = TimeSpan.FromSeconds(20);
 
-    /// <summary>With a node that was started again: by then it has its ports, or has ended.</summary>
-    static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(20);
-
     readonly SemaphoreSlim _oneOrder = new(1, 1);
     readonly HashSet<ChildNode> _downOnPurpose = [];
 
@@ -25,12 +22,15 @@ sealed class Devnet(DevnetLayout layout, bool allowWrite, IReadOnlyList<string>?
     public IReadOnlyList<ChildNode> Nodes { get; } = [.. layout.Nodes
         .Select(n => new ChildNode(n, allowWrite, sets))];
 
+    /// <summary>With a node that was started again: by then it answers, has ended, or reads a long journal.</summary>
+    public TimeSpan StartPatience { get; init; } = TimeSpan.FromSeconds(20);
+
     /// <exception cref="SetupException">A port of the layout is taken.</exception>
     public static void RequireFreePorts(DevnetLayout layout)
     {
         foreach (var node in layout.Nodes)
         {
-            foreach (var port in layout.HasTls ? [.. node.Ports, node.TlsPort] : node.Ports)
+            foreach (var port in PortsOf(layout, node))
                 FreePort.Require(IPAddress.Loopback, port, $"{node.Name}", "choose others with --base-port N");
         }
     }
@@ -89,7 +89,8 @@ sealed class Devnet(DevnetLayout layout, bool allowWrite, IReadOnlyList<string>?
                 _downOnPurpose.Add(node);
             await node.KillAsync(cancel);
             // On a busy machine the node itself would find out only after this order is answered.
-            if (node.Layout.Ports.Where(static one => !FreePort.Is(IPAddress.Loopback, one)).ToList() is [var port, ..])
+            var taken = PortsOf(Layout, node.Layout).Where(static one => !FreePort.Is(IPAddress.Loopback, one));
+            if (taken.ToList() is [var port, ..])
             {
                 throw new CliException(ExitCode.Usage, "NodeEnded",
                     $"{node.Layout.Name} cannot listen at 127.0.0.1:{port}: it is in use by another program",
@@ -108,7 +109,10 @@ sealed class Devnet(DevnetLayout layout, bool allowWrite, IReadOnlyList<string>?
         }
     }
 
-    static async Task WhileItStartsAsync(ChildNode node)
+    static IEnumerable<int> PortsOf(DevnetLayout layout, NodeLayout node)
+        => layout.HasTls ? node.Ports.Append(node.TlsPort) : node.Ports;
+
+    async Task WhileItStartsAsync(ChildNode node)
     {
         using var enough = new CancellationTokenSource(StartPatience);
         using var tick = new PeriodicTimer(TimeSpan.FromMilliseconds(100));

@@ -63,6 +63,19 @@ public sealed class ControlServerTests : IDisposable
     }
 
     [Fact]
+    public async Task A_node_that_ends_at_its_restart_is_quoted()
+    {
+        var layout = RealNodes.FreeLayout(_home, 1);
+        DevnetSetup.Prepare(layout);
+        await File.AppendAllTextAsync(layout.Nodes[0].ConfigFile, "\nquil.gateway.listen = nowhere\n");
+        using var devnet = new Devnet(layout, allowWrite: false) { StartPatience = RunningNetwork.Patience };
+        var ended = await Assert.ThrowsAsync<CliException>(
+            () => devnet.RestartAsync(devnet.Nodes[0], CancellationToken.None));
+        Assert.StartsWith("n1 ended with exit code 2: ", ended.Message, StringComparison.Ordinal);
+        Assert.Null(devnet.FindCrashed());
+    }
+
+    [Fact]
     public async Task A_network_that_is_up_is_not_started_again_on_other_ports()
     {
         var layout = new DevnetLayout(_home, 1, 1);
