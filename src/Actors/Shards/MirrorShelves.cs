@@ -17,7 +17,6 @@ sealed class MirrorShelves
     readonly ShardSettings _settings;
     readonly AtomMirror _mirror;
     readonly uint _shard;
-    AtomMap? _writing;
 
     public MirrorShelves(IShelfStore store, ShardSettings settings, uint shard, AtomMirror mirror, Action onDamage)
     {
@@ -41,8 +40,8 @@ sealed class MirrorShelves
         Pace.Add(bytes);
         if (!Pace.IsDue)
             return;
-        var before = _writing = _mirror.Atoms;
-        Pace.Begin();
+        var before = _mirror.Atoms;
+        Pace.Begin(before);
         _ = _files.RunAsync(() => ShelfWriter.Write(before, _settings.Rules, _files.Create())).PipeTo(owner,
             success: after => new MirrorShelved(before, after, null),
             failure: fault => new MirrorShelved(before, null, fault));
@@ -50,11 +49,8 @@ sealed class MirrorShelves
 
     public void OnShelved(MirrorShelved done, IActorRef owner)
     {
-        // An earlier life of the actor began it.
-        if (done.Before != _writing)
+        if (!Pace.TryEnd(done.Before))
             return;
-        _writing = null;
-        Pace.End();
         if (done.After is { } same)
             _mirror.Adopt(done.Before, same);
         OnChanged(0, owner);

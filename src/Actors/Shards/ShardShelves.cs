@@ -27,7 +27,6 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
     long? _proposing;
     long _unlisted;
     int _quiet;
-    Shelving? _writing;
 
     public IShelfFiles Files => files;
 
@@ -57,8 +56,9 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
     {
         if (!Pace.IsFull)
             return null;
-        Pace.Begin();
-        var done = Write(_writing = replica.Shelve(), null);
+        var work = replica.Shelve();
+        Pace.Begin(work);
+        var done = Write(work, null);
         OnShelved(done);
         return done.Fault;
     }
@@ -82,7 +82,7 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
             files.Confirm();
             (_confirmed, _proposed) = (number, null);
         }
-        if (++_quiet < QuietFrames || !IsUsed || _writing is not null || _proposed is not null
+        if (++_quiet < QuietFrames || !IsUsed || Pace.IsWriting || _proposed is not null
             || mark() is not { } newest)
             return;
         if (_unlisted >= settings.LooseBytesMax / 16 || (saved >= _confirmed && newest.Number > _confirmed))
@@ -91,11 +91,9 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
 
     public void OnShelved(Shelved done)
     {
-        // An earlier life of the actor began it.
-        if (done.Work != _writing)
+        if (!Pace.TryEnd(done.Work))
             return;
-        (_writing, _proposing) = (null, null);
-        Pace.End();
+        _proposing = null;
         if (done.Work.After is not null)
         {
             replica.Adopt(done.Work);
@@ -111,9 +109,9 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
     {
         mark = _proposed is null ? mark : null;
         _proposing = mark?.Number;
-        Pace.Begin();
         _unlisted = mark is null ? _unlisted : 0;
-        var work = _writing = replica.Shelve();
+        var work = replica.Shelve();
+        Pace.Begin(work);
         _ = files.RunAsync(() => Write(work, mark)).PipeTo(shard, failure: fault => new Shelved(work, null, fault));
     }
 

@@ -52,6 +52,10 @@ sealed class BulkTlsStream(Socket socket) : SslStream(new Records(socket))
         }
 
         public ValueTask SendAsync(CancellationToken cancel)
-            => base.WriteAsync(Piece.AsMemory(0, Interlocked.Exchange(ref _filled, 0)), cancel);
+        {
+            var gathered = Piece.AsMemory(0, _filled);
+            _filled = 0;
+            return base.WriteAsync(gathered, cancel);
+        }
     }
 }

@@ -43,8 +43,6 @@ public sealed class ChunkLayout
 
     public int BlobCount => Order.Length;
 
-    public IEnumerable<BlobRef> Blobs => Order.Select(row => Rows[row].Blob);
-
     public ulong Bytes { get; }
 
     public uint LeafCount => checked((uint)_leaves);

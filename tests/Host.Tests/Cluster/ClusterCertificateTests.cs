@@ -28,6 +28,28 @@ public sealed class ClusterCertificateTests : IDisposable
     }
 
     [Fact]
+    public async Task Writes_of_any_size_arrive_whole_and_in_order_without_a_flush()
+    {
+        using var machine = Make("ours", "m1");
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        await socket.ConnectAsync(listener.LocalEndpoint);
+        await using var writer = new BulkTlsStream(socket);
+        await using var reader = new SslStream(new NetworkStream(await listener.AcceptSocketAsync(), ownsSocket: true));
+        await Task.WhenAll(
+            writer.AuthenticateAsClientAsync(machine.ForClient()),
+            reader.AuthenticateAsServerAsync(machine.ForServer()));
+        foreach (var size in (int[])[1, 16 << 10, (16 << 10) + 1, 256 << 10, 5, (1 << 20) + 3, 100])
+        {
+            var (sent, heard) = (new byte[size], new byte[size]);
+            new Random(size).NextBytes(sent);
+            await Task.WhenAll(writer.WriteAsync(sent).AsTask(), reader.ReadExactlyAsync(heard).AsTask());
+            Assert.Equal(sent, heard);
+        }
+    }
+
+    [Fact]
     public void A_file_that_others_can_read_or_that_lacks_something_is_refused_by_name()
     {
         using var made = Make("ours", "m1");

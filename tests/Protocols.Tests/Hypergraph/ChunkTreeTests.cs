@@ -101,7 +101,7 @@ public sealed class ChunkTreeTests
     {
         var layout = Layout(blobs);
         var lacking = trees.Lacking(layout).ToHashSet();
-        foreach (var (blob, data) in layout.Blobs.Zip(blobs).Where(pair => lacking.Contains(pair.First)))
+        foreach (var (blob, data) in Samples.BlobsOf(layout).Zip(blobs).Where(pair => lacking.Contains(pair.First)))
             trees.Add(blob, BlobTrees.Hash(data));
         return trees.Build(layout);
     }

@@ -13,6 +13,9 @@ static class Samples
 
     public static Bytes32 Bytes(byte value) => new(Enumerable.Repeat(value, 32).ToArray());
 
+    public static BlobRef[] BlobsOf(ChunkLayout layout)
+        => [.. Enumerable.Range(0, layout.BlobCount).Select(index => layout[index])];
+
     public static OpSigner Signer(byte seed) => new(Enumerable.Repeat(seed, 32).ToArray());
 
     public static AtomKey V(byte name) => AtomKey.Vertex(App, Bytes(name));

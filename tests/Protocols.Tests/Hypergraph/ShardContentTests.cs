@@ -32,7 +32,7 @@ public sealed class ShardContentTests
                 var fresh = Replica();
                 batches.ForEach(fresh.Apply);
                 var (expected, layout) = (fresh.ContentAt(cut), replica.ContentAt(cut));
-                Assert.Equal(expected.Blobs, layout.Blobs);
+                Assert.Equal(Samples.BlobsOf(expected), Samples.BlobsOf(layout));
                 Assert.Equal(Hash(new BlobTrees(), expected).Root, Hash(trees, layout).Root);
             }
         }).QuickCheckThrowOnFailure();
@@ -44,7 +44,7 @@ public sealed class ShardContentTests
         foreach (var some in Enumerable.Range(0, 5_000).Chunk(500))
             Write(replica, 0, some.Select(Add));
         var (all, first) = (replica.Versions, Hash(trees, replica.ContentAt(replica.Versions)));
-        var blobs = first.Layout.Blobs.ToArray();
+        var blobs = Samples.BlobsOf(first.Layout);
 
         Write(replica, 0, [Remove(0), Add(5_000)]);
         Assert.Equal([BlobOf(5_000)], trees.Lacking(replica.ContentAt(replica.Versions)));
@@ -57,7 +57,7 @@ public sealed class ShardContentTests
         Assert.Equal((100, 100), (few.BlobCount, few.Rows.Count));
         Assert.Empty(trees.Lacking(few));
         Assert.Equal(Hash(new BlobTrees(), few).Root, Hash(trees, few).Root);
-        Assert.Equal(blobs, first.Layout.Blobs);
+        Assert.Equal(blobs, Samples.BlobsOf(first.Layout));
     }
 
     [Fact]

@@ -128,7 +128,7 @@ public sealed class ShardReplicaTests
         Put(new RemoveAtom(blocks[2].Key, 0), null);
         var all = replica.ContentAt(before);
         Assert.Equal(blocks.OrderBy(block => block.Id.Data).Select(block => new OsSchema().BlobOf(block)!.Value),
-            all.Blobs);
+            Samples.BlobsOf(all));
         Assert.Equal(4u * 1025 + 1, all.LeafCount);
         Assert.Equal(4ul * ((1 << 20) + 16) + 26, all.Bytes);
         Assert.Equal(4, replica.ContentAt(replica.Versions).BlobCount);

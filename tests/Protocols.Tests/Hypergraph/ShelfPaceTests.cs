@@ -7,6 +7,7 @@ public sealed class ShelfPaceTests
     const long LooseMax = 1 << 20, Write = 16 << 10;
 
     readonly ShelfPace _pace = new(LooseMax);
+    readonly object _work = new();
 
     [Fact]
     public void Files_are_written_one_after_the_other_when_enough_waits()
@@ -15,20 +16,21 @@ public sealed class ShelfPaceTests
         Assert.False(_pace.IsDue);
         _pace.Add(1);
         Assert.Equal((true, TimeSpan.Zero), (_pace.IsDue, _pace.PauseAfter(Write)));
-        _pace.Begin();
+        _pace.Begin(_work);
         Assert.Equal(TimeSpan.Zero, _pace.PauseAfter(Write));
         _pace.Add(LooseMax);
         Assert.Equal((false, false), (_pace.IsDue, _pace.IsOverrun));
         _pace.Add(ShelfPace.OverrunBytes);
         Assert.Equal((false, true), (_pace.IsDue, _pace.IsOverrun));
-        _pace.End();
+        Assert.Equal((false, true), (_pace.TryEnd(new object()), _pace.IsOverrun));
+        Assert.True(_pace.TryEnd(_work));
         Assert.Equal((true, false, TimeSpan.Zero), (_pace.IsDue, _pace.IsOverrun, _pace.PauseAfter(Write)));
     }
 
     [Fact]
     public void A_merge_of_a_minute_leaves_at_most_three_times_as_much_in_memory_and_no_write_waits_long()
     {
-        _pace.Begin();
+        _pace.Begin(_work);
         var (spent, loose) = (TimeSpan.Zero, 0L);
         while (spent < TimeSpan.FromMinutes(1) && loose < 100 * LooseMax)
         {

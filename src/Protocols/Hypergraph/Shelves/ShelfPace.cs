@@ -14,25 +14,35 @@ public sealed class ShelfPace(long looseMax)
     static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(1);
 
     long _loose;
-    bool _isWriting;
+    object? _work;
+
+    public bool IsWriting => _work is not null;
 
     /// <summary>Enough waits for the next files.</summary>
     public bool IsFull => _loose >= looseMax;
 
-    public bool IsDue => IsFull && !_isWriting;
+    public bool IsDue => IsFull && !IsWriting;
 
     /// <summary>The disk is so far behind that pauses did not help.</summary>
-    public bool IsOverrun => _isWriting && _loose >= looseMax + OverrunBytes;
+    public bool IsOverrun => IsWriting && _loose >= looseMax + OverrunBytes;
 
     /// <summary>So many bytes of ops were applied or forgotten.</summary>
     public void Add(long bytes) => _loose += bytes;
 
     /// <summary>All that waits is being written.</summary>
-    public void Begin() => (_loose, _isWriting) = (0, true);
+    /// <param name="work">By which its end is known.</param>
+    public void Begin(object work) => (_loose, _work) = (0, work);
 
-    public void End() => _isWriting = false;
+    /// <returns>False for other work than that which was begun, as of an earlier life of the owner.</returns>
+    public bool TryEnd(object work)
+    {
+        if (!ReferenceEquals(work, _work))
+            return false;
+        _work = null;
+        return true;
+    }
 
     /// <summary>How long the next write waits after one of so many bytes.</summary>
-    public TimeSpan PauseAfter(long bytes) => !_isWriting || !IsFull ? TimeSpan.Zero
+    public TimeSpan PauseAfter(long bytes) => !IsWriting || !IsFull ? TimeSpan.Zero
         : PauseMax * Math.Min(1, Brake / PauseMax * Math.Pow((double)_loose / looseMax, 2) * bytes / looseMax);
 }
