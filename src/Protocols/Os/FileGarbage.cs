@@ -51,7 +51,7 @@ public sealed class FileGarbage(
 
     // Only asked for single files, and summed up. Nearly all files are settled: what their atoms say is all there is.
     readonly Dictionary<Bytes32, FileTrace> _files = [];
-    readonly SortedDictionary<Bytes32, Suspicion> _suspects = [];
+    readonly Dictionary<Bytes32, Suspicion> _suspects = [];
     readonly HashSet<Bytes32> _changed = [];
     (long Blocks, long Bytes) _settled;
 
@@ -112,8 +112,10 @@ public sealed class FileGarbage(
         _changed.Clear();
         if (_changed.Capacity > SpareMax)
             _changed.TrimExcess();
-        if (_files.Capacity > SpareMax && _files.Count < _files.Capacity / 4)
-            _files.TrimExcess();
+        if (_files.Capacity <= SpareMax || _files.Count >= _files.Capacity / 4)
+            return;
+        _files.TrimExcess();
+        _suspects.TrimExcess();
     }
 
     /// <summary>Whether some garbage has waited long enough, uploads under way left aside.</summary>
@@ -132,7 +134,7 @@ public sealed class FileGarbage(
     public IReadOnlyList<GarbageAtom> Take(Instant now, IReadOnlySet<Bytes32> open, int max, bool atOnce = false)
     {
         var due = new List<GarbageAtom>();
-        foreach (var (file, suspicion) in _suspects.ToList())
+        foreach (var (file, suspicion) in _suspects.ToList().OrderBy(static suspect => suspect.Key))
         {
             if (due.Count >= max)
                 break;
