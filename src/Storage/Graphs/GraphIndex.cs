@@ -30,10 +30,10 @@ public sealed class GraphIndex : IDisposable
 
     /// <param name="path">Made if it is not there.</param>
     /// <param name="isTrusted">This process has checked the file before.</param>
-    /// <param name="salt">For a new file; a secret, wherever users write.</param>
+    /// <param name="salt">16 bytes for a new file; a secret, wherever users write.</param>
     public GraphIndex(string path, bool isTrusted = false, byte[]? salt = null)
     {
-        (_path, _isTrusted, _salt) = (Path.GetFullPath(path), isTrusted, salt ?? [0]);
+        (_path, _isTrusted, _salt) = (Path.GetFullPath(path), isTrusted, salt ?? new byte[TermNumbers.SaltBytes]);
         if (!File.Exists(_path))
             Create(_path);
         _writer = new IndexConnection(_path, SqliteOpenMode.ReadWrite, WriterCacheBytes);

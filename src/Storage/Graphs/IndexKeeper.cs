@@ -83,7 +83,7 @@ sealed class IndexKeeper(string path, Func<Task<GraphView>> view, TimeProvider t
         {
             _end.Token.ThrowIfCancellationRequested();
             if (isReplaced)
-                salt = System.Security.Cryptography.RandomNumberGenerator.GetBytes(16);
+                salt = System.Security.Cryptography.RandomNumberGenerator.GetBytes(TermNumbers.SaltBytes);
             if (isReplaced || !File.Exists(path))
             {
                 Close();

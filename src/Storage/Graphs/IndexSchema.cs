@@ -6,7 +6,7 @@ namespace QuilActors.Storage.Graphs;
 static class IndexSchema
 {
     /// <summary>A file of another one is built anew.</summary>
-    public const int Version = 2;
+    public const int Version = 3;
 
     public const long DefaultGraph = 0;
 
@@ -59,7 +59,7 @@ static class IndexSchema
         if (check && connection.Run("SELECT integrity_check = 'ok' FROM pragma_integrity_check") != 1)
             throw new InvalidDataException("its pages contradict each other");
         using var terms = connection.Open("SELECT id, packed FROM terms ORDER BY id");
-        if (!terms.Next() || terms.Number(0) != 0)
+        if (!terms.Next() || terms.Number(0) != 0 || terms.Bytes(1).Length != TermNumbers.SaltBytes)
             throw new InvalidDataException("it has no salt");
         var numbers = new TermNumbers(terms.Bytes(1).ToArray());
         while (check && terms.Next())

@@ -16,8 +16,8 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
     static readonly string[] Counts = ForEach(static from => $"SELECT count(*) FROM (SELECT 1 {from} LIMIT ?)");
     static readonly string[] InGraphs = ForEach(static from => $"SELECT DISTINCT g {from} AND +g > 0");
 
-    readonly Dictionary<Term, long> _numbers = [];
     readonly Dictionary<long, Term> _terms = [];
+    readonly (Term? Term, long Number)[] _lastAt = new (Term?, long)[4];
     readonly TermNumbers _numbering;
     readonly Action<IndexConnection> _giveBack;
     IndexConnection? _connection;
@@ -78,7 +78,9 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
         using var row = Connection.Open(IndexSchema.Term, number);
         term = (row.Next() ? Term.Unpack(Encoding.UTF8.GetString(row.Bytes(0))) : null)
             ?? throw new InvalidDataException($"term {number} is missing");
-        return Remember(_terms, number, term, term);
+        if (_terms.Count == KnownMax)
+            _terms.Clear();
+        return term.Bytes <= KnownBytesMax ? _terms[number] = term : term;
     }
 
     public void Dispose()
@@ -98,14 +100,6 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
             _ => "INDEXED BY sqlite_autoindex_quads_1 WHERE 1",
         } + string.Concat("spog".Where((_, place) => (given >> place & 1) != 0).Select(c => $" AND {c} = ?"))))];
 
-    static TValue Remember<TKey, TValue>(Dictionary<TKey, TValue> known, TKey key, TValue value, Term term)
-        where TKey : notnull
-    {
-        if (known.Count == KnownMax)
-            known.Clear();
-        return term.Bytes <= KnownBytesMax ? known[key] = value : value;
-    }
-
     IndexConnection.Cursor Open(string[] statements, ReadOnlySpan<Term?> terms, int? limit = null)
     {
         Span<long> numbers = stackalloc long[5];
@@ -113,16 +107,21 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
         for (var place = 0; place < terms.Length; place++)
         {
             if (terms[place] is { } term)
-                (given, numbers[count++]) = (given | 1 << place, NumberOf(term));
+                (given, numbers[count++]) = (given | 1 << place, NumberOf(term, place));
         }
         if (limit is not null)
             numbers[count++] = limit.Value;
         return Connection.Open(statements[given], numbers[..count]);
     }
 
-    long NumberOf(Term term)
-        => term.Source == this ? term.Number
-            : term.IsDefaultGraph ? IndexSchema.DefaultGraph
-            : _numbers.TryGetValue(term, out var number) ? number
-            : Remember(_numbers, term, _numbering.Of(TermNumbers.Pack(term)), term);
+    // A pattern of a join names the same terms for each row.
+    long NumberOf(Term term, int place)
+    {
+        if (term.Source == this)
+            return term.Number;
+        ref var last = ref _lastAt[place];
+        if (!ReferenceEquals(last.Term, term))
+            last = (term, _numbering.Of(TermNumbers.Pack(term)));
+        return last.Number;
+    }
 }

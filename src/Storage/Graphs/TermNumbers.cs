@@ -9,9 +9,11 @@ namespace QuilActors.Storage.Graphs;
 /// salt; a term that is only asked for is taken for one of ten million stored ones once in 10^11 times.</summary>
 sealed class TermNumbers(byte[] salt)
 {
+    public const int SaltBytes = KeyedHash.KeyBytes;
+
     /// <summary>As bytes, since the texts of SQLite end at U+0000 for some of its functions.</summary>
     public static byte[] Pack(Term term) => Encoding.UTF8.GetBytes(term.Pack());
 
     public long Of(ReadOnlySpan<byte> packed)
-        => packed is [(byte)'<'] ? IndexSchema.DefaultGraph : (long)(JoinedHash.Of(salt, packed).Prefix >> 2) + 1;
+        => packed is [(byte)'<'] ? IndexSchema.DefaultGraph : (long)(KeyedHash.Of(salt, packed) >> 2) + 1;
 }

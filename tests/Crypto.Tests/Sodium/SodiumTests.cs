@@ -22,6 +22,16 @@ public sealed class SodiumTests
         Assert.Equal(signature, Ed25519.Sign(Ed25519.Expand(seed), [0x72]));
     }
 
+    /// <summary>Appendix A of the paper of Aumasson and Bernstein, and the first of their vectors.</summary>
+    [Theory]
+    [InlineData(15, 0xa129ca6149be45e5)]
+    [InlineData(0, 0x726fdb47dd0e0e31UL)]
+    public void SipHash_gives_the_published_sums(int length, ulong sum)
+    {
+        byte[] rising = [.. Enumerable.Range(0, SipHash.KeyBytes).Select(static i => (byte)i)];
+        Assert.Equal(sum, SipHash.Of(rising, rising.AsSpan(0, length)));
+    }
+
     [VectorFact("comms/rfc8032_ed25519.json")]
     public void Ed25519_follows_the_shared_vectors()
     {
