@@ -145,7 +145,10 @@ public sealed class Node : IAsyncDisposable
             Mix = settings.Mix with { Metrics = new MixMetrics(mixMeter) },
             RandomBytes = RandomNumberGenerator.GetBytes,
             VdfProver = cluster is null ? prover : SharedProver.Props(prover, cluster.ProveElsewhere),
-            VdfVerifiers = VdfVerifierPool.Props(vdf, VdfSetup.Verifiers(settings.Vdf.Verify, vdfMetrics)),
+            VdfVerifiers = VdfVerifierPool.Props(vdf, VdfSetup.Verifiers(settings.Vdf.Verify, vdfMetrics) with
+            {
+                Elsewhere = cluster is null ? null : cluster.CheckElsewhere,
+            }),
             Feed = feed,
             Net = Net(settings.P2p),
             Topics = settings.Gossip,

@@ -80,7 +80,8 @@ sealed class ClusterSuite : IBenchSuite
                 ProofTurns, () => ProofLoad.Rate(elsewhere, Proofs), () => ProofLoad.Rate(here, Proofs));
             var local = new BenchResult("proofs-here", rates[1], "1/s");
             note($"proofs a second: {rates[0]:0} by the worker, {rates[1]:0} here");
-            return [new BenchResult("proofs-remote", rates[0], "1/s").To(local).AtLeast(0.95), local];
+            return [new BenchResult("proofs-remote", rates[0], "1/s").To(local).AtLeast(0.95), local,
+                .. ChecksOf(cluster, system)];
         }
         finally
         {
@@ -91,6 +92,17 @@ sealed class ClusterSuite : IBenchSuite
         // A node has one for the master clock and one for its frames.
         IActorRef[] Provers(Props prover)
             => [system.ActorOf(ProofLoad.Of(prover)), system.ActorOf(ProofLoad.Of(prover))];
+    }
+
+    /// <summary>One thread of verifiers with the worker's help, against one alone.</summary>
+    static BenchResult[] ChecksOf(MachineCluster cluster, ActorSystem system)
+    {
+        var arithmetics = VdfArithmetics.Auto();
+        var alone = system.ActorOf(VdfVerifierPool.Props(arithmetics));
+        var helped = system.ActorOf(VdfVerifierPool.Props(arithmetics, new() { Elsewhere = cluster.CheckElsewhere }));
+        var rates = Interleaved.Rates(Rounds, () => CheckLoad.Rate(helped), () => CheckLoad.Rate(alone));
+        var local = new BenchResult("checks-here", rates[1], "1/s");
+        return [new BenchResult("checks-shared", rates[0], "1/s").To(local), local];
     }
 
     static BenchResult[] BlocksOf(MachineCluster cluster, Action<string> note)

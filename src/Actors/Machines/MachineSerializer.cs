@@ -14,6 +14,7 @@ public sealed class MachineSerializer(ExtendedActorSystem system) : SerializerWi
         Kind.Of<MachineReport>("report"), Kind.Of<LeaveMachines>("leave"),
         Kind.Of<ProofWanted>("proof-wanted"), Kind.Of<ProofSteered>("proof-steered"),
         Kind.Of<ProofGoesOn>("proof-goes-on"), Kind.Of<ProofEnded>("proof-ended"),
+        Kind.Of<CheckWanted>("check-wanted"), Kind.Of<CheckEnded>("check-ended"),
         Kind.Of<ShardWanted>("shard-wanted"), Kind.Of<ShardTaken>("shard-taken"), Kind.Of<ShardMoves>("shard-moves"),
         Kind.Of<LinePart>("line-part"), Kind.Of<LineClosed>("line-closed"),
     ];

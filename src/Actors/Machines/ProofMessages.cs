@@ -8,8 +8,8 @@ namespace QuilActors.Actors.Machines;
 public sealed record ProofWanted(ulong RunId, ReadOnlyMemory<byte> Challenge, uint Difficulty, string Profile)
     : IMachineMessage, ICanonical<ProofWanted>
 {
-    const int ChallengeMax = 4_096;
-    const int NameMax = 64;
+    internal const int ChallengeMax = 4_096;
+    internal const int NameMax = 64;
 
     public void Write(CanonicalWriter writer)
     {
@@ -64,7 +64,7 @@ public sealed record ProofGoesOn(ulong RunId, uint Position, uint Total, uint Pe
 /// <summary>The end of a run: its proof, or none.</summary>
 public sealed record ProofEnded(ulong RunId, ReadOnlyMemory<byte> Proof) : IMachineMessage, ICanonical<ProofEnded>
 {
-    const int ProofMax = 16_384;
+    internal const int ProofMax = 16_384;
 
     public void Write(CanonicalWriter writer)
     {
@@ -73,4 +73,30 @@ public sealed record ProofEnded(ulong RunId, ReadOnlyMemory<byte> Proof) : IMach
     }
 
     public static ProofEnded Read(ref CanonicalReader reader) => new(reader.U64(), reader.Bytes(ProofMax).ToArray());
+}
+
+/// <summary>Asks another machine to check a proof. Answer: <see cref="CheckEnded"/>.</summary>
+public sealed record CheckWanted(
+    ReadOnlyMemory<byte> Challenge, uint Difficulty, ReadOnlyMemory<byte> Proof, string Profile)
+    : IMachineMessage, ICanonical<CheckWanted>
+{
+    public void Write(CanonicalWriter writer)
+    {
+        writer.Bytes(Challenge.Span);
+        writer.U32(Difficulty);
+        writer.Bytes(Proof.Span);
+        writer.Text(Profile);
+    }
+
+    public static CheckWanted Read(ref CanonicalReader reader) => new(
+        reader.Bytes(ProofWanted.ChallengeMax).ToArray(), reader.U32(), reader.Bytes(ProofEnded.ProofMax).ToArray(),
+        reader.Text(ProofWanted.NameMax));
+}
+
+/// <param name="IsValid">False also for a proof that was not looked at.</param>
+public sealed record CheckEnded(bool IsValid) : IMachineMessage, ICanonical<CheckEnded>
+{
+    public void Write(CanonicalWriter writer) => writer.U8(IsValid ? (byte)1 : (byte)0);
+
+    public static CheckEnded Read(ref CanonicalReader reader) => new(reader.U8() == 1);
 }

@@ -8,13 +8,19 @@ namespace QuilActors.Actors.Proving;
 
 /// <summary>Checks proofs on threads of their own. Cheap rules are decided at once; deriving a discriminant and the
 /// algebra are separate work, and algebra goes first, also between the steps of a derivation, so a known challenge does
-/// not wait behind bogus ones. One derivation serves all who wait for its challenge.</summary>
+/// not wait behind bogus ones. One derivation serves all who wait for its challenge. What would wait behind others goes
+/// to other machines of the node, if there are any; nobody is blamed on their word, so all but a valid proof is checked
+/// here again.</summary>
 public sealed class VdfVerifierPool : ReceiveActor, IInspectable
 {
+    /// <summary>Requests for each thread that stay on this machine: the one at work, and the next.</summary>
+    const int NearPerWorker = 2;
+
     readonly VdfArithmetics _arithmetics;
     readonly VdfVerifierSettings _settings;
     readonly DiscriminantCache _cache;
     readonly DerivationBudget _budget;
+    readonly FarChecks _far;
     readonly Queue<VdfVerifierWorker.Check> _checks = new();
     readonly Queue<string> _derivations = new();
     readonly Dictionary<string, List<VerifyItem>> _waiting = new(StringComparer.Ordinal);
@@ -34,7 +40,9 @@ public sealed class VdfVerifierPool : ReceiveActor, IInspectable
         _settings = settings;
         _cache = new(settings.DiscriminantCache);
         _budget = new(settings.PeerBurst, settings.Refill);
+        _far = new(settings.Elsewhere);
         Receive<VerifyVdf>(OnVerify);
+        Receive<FarChecks.Ended>(OnFarEnded);
         Receive<VdfVerifierWorker.Derived>(OnDerived);
         Receive<VdfVerifierWorker.Checked>(OnChecked);
         Receive<Terminated>(OnTerminated);
@@ -57,6 +65,7 @@ public sealed class VdfVerifierPool : ReceiveActor, IInspectable
         ["busy workers"] = $"{_busy.Count}/{_settings.Workers}",
         ["known discriminants"] = $"{_cache.Count}",
         ["verdicts"] = $"{_verdicts}",
+        ["valid by other machines"] = $"{_far.Valid}",
         ["refused as busy"] = $"{_refused}",
     };
 
@@ -77,16 +86,28 @@ public sealed class VdfVerifierPool : ReceiveActor, IInspectable
         var shape = WesolowskiVerifier.CheckShape(
             request.Profile, request.Challenge.Span, request.Difficulty, request.Proof.Span);
         if (shape.Reason != VdfReject.None)
-        {
             Answer(item, shape);
-            return;
-        }
+        else if (_accepted < NearPerWorker * _settings.Workers || !_far.TryGive(item, Clock.Now(Context.System), Self))
+            Accept(item);
+    }
+
+    void OnFarEnded(FarChecks.Ended ended)
+    {
+        _far.OnEnded(ended, Clock.Now(Context.System));
+        if (ended.IsValid == true)
+            Answer(ended.Item, VdfVerdict.ValidElsewhere);
+        else
+            Accept(ended.Item);
+    }
+
+    void Accept(VerifyItem item)
+    {
         if (_accepted == _settings.Mailbox)
         {
             Refuse(item);
             return;
         }
-        if (_cache.Find(request.Profile, request.Challenge.Span) is { } known)
+        if (_cache.Find(item.Request.Profile, item.Request.Challenge.Span) is { } known)
         {
             _settings.Metrics?.Discriminant("hit");
             _checks.Enqueue(new(item, known));

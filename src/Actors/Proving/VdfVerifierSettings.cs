@@ -13,5 +13,8 @@ public sealed record VdfVerifierSettings(
 {
     public const int WorkersMax = 64;
 
+    /// <summary>Gets what would wait here; null where the node has one machine.</summary>
+    public CheckElsewhere? Elsewhere { get; init; }
+
     public TimeSpan Refill => PeerRefill ?? TimeSpan.FromSeconds(2);
 }

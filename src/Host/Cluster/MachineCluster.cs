@@ -37,20 +37,21 @@ public sealed class MachineCluster : IAsyncDisposable
     readonly string _listen;
     readonly Akka.Actor.Setup.Setup[] _setups;
     readonly Config _strategy;
-    readonly Props? _prover;
+    readonly (string Name, Props Props)[] _servants;
     readonly Stack<Func<ValueTask>> _ends;
     readonly CancellationTokenSource _end = new();
     readonly TaskCompletionSource _told = new(TaskCreationOptions.RunContinuationsAsynchronously);
     readonly Task _running;
     volatile ActorSystem _system;
     volatile MachineShards? _shards;
+    uint _checks;
     long _refused = -RefusalsEvery;
 
     MachineCluster(
         ClusterSettings settings, ClusterCertificate certificate, NodeLog log, SideLeaseSetup? side,
-        MachineRegister? register, Props? prover, Stack<Func<ValueTask>> ends)
+        MachineRegister? register, (string, Props)[] servants, Stack<Func<ValueTask>> ends)
     {
-        (Certificate, _log, _prover, _ends) = (certificate, log, prover, ends);
+        (Certificate, _log, _servants, _ends) = (certificate, log, servants, ends);
         _self = new MachineSelf(settings);
         _finder = new MachineFinder(settings, _self.Now().Address, register);
         _listen = settings.Listen.Address.ToString();
@@ -108,9 +109,9 @@ public sealed class MachineCluster : IAsyncDisposable
                 return ValueTask.CompletedTask;
             });
             var output = new NodeLog(log);
-            var prover = cluster.Roles.HasFlag(MachineRoles.Worker) ? VdfSetup.Servant(settings.Vdf) : null;
+            var servants = cluster.Roles.HasFlag(MachineRoles.Worker) ? VdfSetup.Servants(settings.Vdf) : [];
             if (settings.Journal.Store != JournalStoreSetting.Postgres)
-                return await new MachineCluster(cluster, certificate, output, null, null, prover, ends)
+                return await new MachineCluster(cluster, certificate, output, null, null, servants, ends)
                     .ListenAsync(settings);
             var identity = NodeKeys.Read(settings.Node.Name, settings.Node.KeyFile);
             var store = await StoreSetup.OpenToReadAsync(settings.Journal.Postgres, identity);
@@ -121,7 +122,7 @@ public sealed class MachineCluster : IAsyncDisposable
             ends.Push(leases.DisposeAsync);
             return await new MachineCluster(
                 cluster, certificate, output, new SideLeaseSetup(leases, register, self.Address), register,
-                prover, ends).ListenAsync(settings);
+                servants, ends).ListenAsync(settings);
         }
         catch (Exception e)
         {
@@ -140,13 +141,28 @@ public sealed class MachineCluster : IAsyncDisposable
     /// <summary>Has the machine make a proof that does least; see <see cref="BeginElsewhere"/>.</summary>
     internal IActorRef? ProveElsewhere(StartVdf start, IActorRef owner)
     {
-        var (system, state) = (_system, View.Now);
-        var worker = state.Machines.Where(one => one.IsReachable && one.Machine.Address != state.Self
-            && one.Machine.Roles.HasFlag(MachineRoles.Worker)).MinBy(static one => one.Machine.Load)?.Machine;
-        if (worker is null || system.WhenTerminated.IsCompleted)
+        var system = _system;
+        if (Workers(system).MinBy(static one => one.Load) is not { } worker)
             return null;
-        var address = AddressOf(Akka.Cluster.Cluster.Get(system).SelfAddress, worker.Address);
+        var address = AddressOf(system, worker);
         return system.ActorOf(NodeProps.Of(() => new ProofErrand(address, start, owner)));
+    }
+
+    /// <summary>Has the other machines check proofs, in turns; see <see cref="Actors.Proving.CheckElsewhere"/>.
+    /// </summary>
+    internal Task<bool>? CheckElsewhere(VerifyVdf request)
+    {
+        var system = _system;
+        return Workers(system) is [_, ..] workers
+            ? AskAsync(workers[Interlocked.Increment(ref _checks) % workers.Length])
+            : null;
+
+        async Task<bool> AskAsync(Machine worker)
+        {
+            var servant = new RootActorPath(AddressOf(system, worker)) / "user" / CheckServant.Name;
+            var wanted = new CheckWanted(request.Challenge, request.Difficulty, request.Proof, request.Profile.Name);
+            return (await system.ActorSelection(servant).Ask<CheckEnded>(wanted, CheckServant.Patience)).IsValid;
+        }
     }
 
     /// <summary>Has the shards of the node that runs here run on all machines.</summary>
@@ -157,8 +173,8 @@ public sealed class MachineCluster : IAsyncDisposable
         => new(new ToldLeases(leases, _self), View, shards, epoch, (machine, wanted, events) =>
         {
             var system = _system;
-            system.ActorSelection($"/user/{LineDoor.Name}").Tell(new OpenLine(
-                AddressOf(Akka.Cluster.Cluster.Get(system).SelfAddress, machine.Address), wanted, events));
+            system.ActorSelection($"/user/{LineDoor.Name}")
+                .Tell(new OpenLine(AddressOf(system, machine), wanted, events));
         });
 
     /// <summary>Leaves the others, so that they need not find out.</summary>
@@ -173,6 +189,15 @@ public sealed class MachineCluster : IAsyncDisposable
         await _running;
         await EndAsync(_ends);
         _end.Dispose();
+    }
+
+    /// <summary>The others that compute for this one and answer.</summary>
+    Machine[] Workers(ActorSystem system)
+    {
+        var state = View.Now;
+        return system.WhenTerminated.IsCompleted ? [] : [.. state.Machines.Where(static one => one.IsReachable)
+            .Select(static one => one.Machine)
+            .Where(one => one.Address != state.Self && one.Roles.HasFlag(MachineRoles.Worker))];
     }
 
     /// <returns>False: it is not let in.</returns>
@@ -268,8 +293,8 @@ public sealed class MachineCluster : IAsyncDisposable
         var ports = new MachinePorts { Self = _self.Now, Tell = Tell, Leave = () => _told.TrySetResult() };
         system.ActorOf(NodeProps.Of(() => new MachinesActor(ports)), MachinesActor.Name);
         system.ActorOf(NodeProps.Of(() => new LineDoor(Take)), LineDoor.Name);
-        if (_prover is { } prover)
-            system.ActorOf(NodeProps.Of(() => new ProofServant(prover)), ProofServant.Name);
+        foreach (var (name, props) in _servants)
+            system.ActorOf(props, name);
         return system;
     }
 
@@ -309,6 +334,9 @@ public sealed class MachineCluster : IAsyncDisposable
         else
             cluster.JoinSeedNodes(machines.Select(one => AddressOf(cluster.SelfAddress, one)).ToImmutableList());
     }
+
+    static Address AddressOf(ActorSystem system, Machine machine)
+        => AddressOf(Akka.Cluster.Cluster.Get(system).SelfAddress, machine.Address);
 
     static Address AddressOf(Address self, string address)
     {

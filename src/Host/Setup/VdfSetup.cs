@@ -1,4 +1,7 @@
+using Akka.Actor;
+using QuilActors.Actors.Machines;
 using QuilActors.Actors.Proving;
+using QuilActors.Actors.Systems;
 using QuilActors.Host.Settings;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Vdf;
@@ -28,12 +31,22 @@ static class VdfSetup
     public static VdfProverSettings Prover(VdfSettings settings, IBlobStore blobs, VdfMetrics metrics)
         => new(settings.Slice, settings.ProofWorkers, new(blobs), metrics);
 
-    /// <summary>Makes provers for another machine, which keeps what must outlive a crash itself.</summary>
+    /// <summary>The actors, by name, that make and check proofs for another machine. That one keeps what must outlive a
+    /// crash itself.</summary>
     /// <exception cref="SetupException">The path that is asked for cannot be used.</exception>
-    public static Akka.Actor.Props Servant(VdfSettings settings)
-        => VdfProverActor.Props(Arithmetics(settings), new(settings.Slice, settings.ProofWorkers));
+    public static (string Name, Props Props)[] Servants(VdfSettings settings)
+    {
+        var arithmetics = Arithmetics(settings);
+        var prover = VdfProverActor.Props(arithmetics, new(settings.Slice, settings.ProofWorkers));
+        var verifiers = VdfVerifierPool.Props(arithmetics, Verifiers(settings.Verify, null));
+        return
+        [
+            (ProofServant.Name, NodeProps.Of(() => new ProofServant(prover))),
+            (CheckServant.Name, NodeProps.Of(() => new CheckServant(verifiers))),
+        ];
+    }
 
-    public static VdfVerifierSettings Verifiers(VdfVerifySettings settings, VdfMetrics metrics)
+    public static VdfVerifierSettings Verifiers(VdfVerifySettings settings, VdfMetrics? metrics)
         => new(settings.Workers, settings.Mailbox, settings.DiscriminantCache, settings.PeerBurst, settings.PeerRefill,
             metrics);
 

@@ -7,6 +7,9 @@ public readonly struct VdfVerdict
 
     internal static VdfVerdict Valid => new(VdfReject.None) { IsValid = true };
 
+    /// <summary>Another machine of this node has found the proof valid.</summary>
+    public static VdfVerdict ValidElsewhere => Valid;
+
     /// <summary>A proof that was not looked at: the caller gave up or there is no room.</summary>
     /// <exception cref="ArgumentException">The reason says something about the proof.</exception>
     public static VdfVerdict NotChecked(VdfReject reason)

@@ -1,5 +1,8 @@
 using Akka.Actor;
+using QuilActors.Actors.Machines;
 using QuilActors.Actors.Proving;
+using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Vdf;
 using QuilActors.Protocols.Wire;
@@ -44,6 +47,62 @@ public sealed class VdfVerifierPoolTests : ProvingTest
         Assert.Equal(VdfReject.Busy, Expect<VdfVerified>().Verdict.Reason);
         for (var i = 0; i < limit; i++)
             Assert.Equal(VdfReject.NotOnDiscriminant, Expect<VdfVerified>().Verdict.Reason);
+    }
+
+    [Theory]
+    [InlineData("valid")]
+    [InlineData("not valid")]
+    [InlineData("silent")]
+    [InlineData("none")]
+    public void What_would_wait_goes_to_other_machines_whose_word_counts_only_for_a_proof(string answer)
+    {
+        var questions = 0;
+        var (pool, slow) = (Pool(new() { Elsewhere = Answer }), VdfProfile.QuilActors2048);
+        // No proof holds: who finds one valid has not looked at it here.
+        Tell(pool, [.. Enumerable.Range(0, 5).Select(
+            i => new VerifyVdf(new[] { (byte)i }, Difficulty, Shaped(slow), slow))]);
+        var verdicts = Enumerable.Range(0, 5).Select(_ => Expect<VdfVerified>().Verdict).ToList();
+        Assert.InRange(questions, 1, 3);
+        Assert.Equal(answer == "valid" ? questions : 0, verdicts.Count(static verdict => verdict.IsValid));
+        Assert.All(verdicts, static verdict => Assert.True(verdict.IsValid || verdict.IsInvalid));
+
+        Task<bool>? Answer(VerifyVdf request)
+        {
+            questions++;
+            return answer == "none" ? null
+                : answer == "silent" ? Task.FromException<bool>(new TimeoutException())
+                : Task.FromResult(answer == "valid");
+        }
+    }
+
+    [Fact]
+    public void Other_machines_get_a_bounded_number_none_that_a_peer_claims_and_none_after_a_silence()
+    {
+        var far = new FarChecks(static _ => new TaskCompletionSource<bool>().Task);
+        var item = new VerifyItem(new(Challenge, Difficulty, Shaped(Profile), Profile), ActorRefs.Nobody);
+        Assert.False(Give(item with { Request = item.Request with { From = Peer } }, 0));
+        Assert.Equal(FarChecks.OutMax, Enumerable.Range(0, 100).Count(_ => Give(item, 0)));
+        far.OnEnded(new(item, false), default);
+        Assert.Equal((true, false), (Give(item, 0), Give(item, 0)));
+        far.OnEnded(new(item, null), default);
+        Assert.Equal((false, true), (Give(item, 29), Give(item, 30)));
+
+        bool Give(VerifyItem one, int second)
+            => far.TryGive(one, default(Instant) + TimeSpan.FromSeconds(second), ActorRefs.Nobody);
+    }
+
+    [Fact]
+    public void A_servant_vouches_for_a_valid_proof_of_a_known_profile_only()
+    {
+        var servant = Sys.ActorOf(NodeProps.Of(() => new CheckServant(VdfVerifierPool.Props(Arithmetics, null))));
+        var wanted = new CheckWanted(Challenge, Difficulty, Prove(Challenge), Profile.Name);
+        Assert.Equal([true, false, false],
+            new[] { wanted, wanted with { Difficulty = 101 }, wanted with { Profile = "none" } }.Select(one =>
+            {
+                Assert.True(Canonical.TryRead<CheckWanted>(Canonical.ToArray(one), out var heard));
+                Tell(servant, heard);
+                return Expect<CheckEnded>().IsValid;
+            }));
     }
 
     [Fact]

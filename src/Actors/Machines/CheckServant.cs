@@ -1,0 +1,38 @@
+using Akka.Actor;
+using QuilActors.Actors.Proving;
+using QuilActors.Protocols.Vdf;
+
+namespace QuilActors.Actors.Machines;
+
+/// <summary>Checks delay proofs for the machine that leads.</summary>
+public sealed class CheckServant : ReceiveActor
+{
+    /// <summary>The same on all machines.</summary>
+    public const string Name = "verifier";
+
+    /// <summary>So long the machine that asks waits; then it checks the proof itself.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+
+    readonly IActorRef _pool;
+
+    /// <param name="pool">Makes verifiers; they speak as <see cref="VdfVerifierPool"/> does.</param>
+    public CheckServant(Props pool)
+    {
+        _pool = Context.ActorOf(pool, "pool");
+        Receive<CheckWanted>(OnWanted);
+    }
+
+    void OnWanted(CheckWanted wanted)
+    {
+        if (!VdfProfile.TryFind(wanted.Profile, out var profile))
+        {
+            Sender.Tell(new CheckEnded(IsValid: false));
+            return;
+        }
+        var request = new VerifyVdf(
+            wanted.Challenge, wanted.Difficulty, wanted.Proof, profile, Deadline: Clock.Now(Context.System) + Patience);
+        _ = _pool.Ask<VdfVerified>(request, Patience).PipeTo(Sender,
+            success: static verified => new CheckEnded(verified.Verdict.IsValid),
+            failure: static _ => new CheckEnded(IsValid: false));
+    }
+}
