@@ -1,0 +1,99 @@
+using System.Diagnostics;
+
+namespace QuilActors.Architecture.Tests;
+
+/// <summary>A copy of <c>./quil</c> in an empty checkout, with a <c>dotnet</c> that notes what it is asked.</summary>
+public sealed class LauncherTests : IDisposable
+{
+    const string Libraries = "src/Cli/bin/Release/net10.0/quil.deps.json";
+
+    const string Dotnet = $"""
+        #!/bin/sh
+        case $1 in
+          build)
+            echo "$*" >>builds
+            if [ -e broken ]; then echo 'A.cs(1,1): error CS1002'; exit 1; fi
+            mkdir -p "$(dirname {Libraries})" && touch {Libraries} ;;
+          test)
+            if [ -e crashes ] && [ "$2" = tests/Host.Tests ]; then exit 1; fi
+            echo 'Passed!  - Failed:     0, Passed:     2, Skipped:     1' ;;
+        esac
+        """;
+
+    readonly string _root = Directory.CreateTempSubdirectory("quil-test-").FullName;
+
+    public LauncherTests()
+    {
+        foreach (var folder in (string[])["src", "hocon", "eng", "bench", "samples", "tools", "tests/Crypto.Tests"])
+            Directory.CreateDirectory(At(folder));
+        foreach (var file in (string[])["Directory.Build.props", "Directory.Build.targets", "global.json", "src/A.cs"])
+            Write(file, DateTime.UnixEpoch);
+        File.Copy(Path.Combine(Repository.Root, "quil"), At("quil"));
+        File.WriteAllText(At("tools/dotnet"), Dotnet);
+        File.SetUnixFileMode(At("tools/dotnet"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
+    }
+
+    string[] Builds => File.ReadAllLines(At("builds"));
+
+    public void Dispose() => Directory.Delete(_root, recursive: true);
+
+    [Fact]
+    public void It_builds_once_and_again_after_a_build_that_was_broken_off_or_a_change()
+    {
+        Assert.Equal((0, 0, 1), (Run("status").Exit, Run("status").Exit, Builds.Length));
+        File.Delete(At(Libraries));
+        Assert.Equal((0, 0, 2), (Run("status").Exit, Run("status").Exit, Builds.Length));
+        Write("src/A.cs", DateTime.UtcNow.AddHours(1));
+        Assert.Equal((0, 3), (Run("status").Exit, Builds.Length));
+    }
+
+    [Fact]
+    public void A_build_that_fails_shows_its_errors_and_is_not_taken_for_done()
+    {
+        Write("broken", DateTime.UnixEpoch);
+        var (exit, said) = Run("status");
+        Assert.Equal(1, exit);
+        Assert.StartsWith("A.cs(1,1): error CS1002\nquil: the build failed\n", said, StringComparison.Ordinal);
+        File.Delete(At("broken"));
+        Assert.Equal((0, 2), (Run("status").Exit, Builds.Length));
+    }
+
+    [Fact]
+    public void Analyzers_run_before_the_tests_and_not_before_a_node()
+    {
+        Assert.Equal((0, 0), (Run("up").Exit, Run("test").Exit));
+        Assert.Equal([true, false],
+            Builds.Select(line => line.Contains("RunAnalyzers=false", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void The_last_line_sums_up_all_projects_and_one_that_crashed_counts_as_a_failure()
+    {
+        var (exit, said) = Run("test");
+        Assert.Equal((0, "12 passed, 0 failed, 6 skipped"), (exit, said.TrimEnd().Split('\n')[^1]));
+        Write("crashes", DateTime.UnixEpoch);
+        (exit, said) = Run("test");
+        Assert.Equal((1, "10 passed, 1 failed, 5 skipped"), (exit, said.TrimEnd().Split('\n')[^1]));
+    }
+
+    string At(string path) => Path.Combine(_root, path);
+
+    void Write(string path, DateTime changed)
+    {
+        File.WriteAllText(At(path), "");
+        File.SetLastWriteTimeUtc(At(path), changed);
+    }
+
+    (int Exit, string Said) Run(string command)
+    {
+        using var launcher = Process.Start(new ProcessStartInfo("bash", ["-c", $"bash quil {command} 2>&1"])
+        {
+            WorkingDirectory = _root,
+            RedirectStandardOutput = true,
+            Environment = { ["PATH"] = $"{At("tools")}:{Environment.GetEnvironmentVariable("PATH")}" },
+        })!;
+        var said = launcher.StandardOutput.ReadToEnd();
+        launcher.WaitForExit();
+        return (launcher.ExitCode, said);
+    }
+}
