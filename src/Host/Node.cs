@@ -248,7 +248,8 @@ public sealed class Node : IAsyncDisposable
             return new NodeEnd("the database restarted", StandsBy: true);
         return new NodeEnd(first == feed.ChainStopped
             ? $"the chain stopped: {await feed.ChainStopped}"
-            : "a part that it cannot do without failed", StandsBy: false) { IsForked = feed.IsForked };
+            : "a part that it cannot do without failed", StandsBy: false)
+        { IsForked = feed.IsForked };
     }
 
     static Handover? HandoverOf(StoreSetup store, TaskCompletionSource<string> moved)

@@ -25,12 +25,26 @@ public sealed partial class DependencyTests
     /// <summary>A folder of Protocols may use the folders of lower levels and its own.</summary>
     static readonly Dictionary<string, int> Levels = new()
     {
-        ["Wire"] = -1, ["Peers"] = 0, ["Commitments"] = 0,
-        ["Transport"] = 1, ["Discovery"] = 1, ["Transfer"] = 1, ["Vdf"] = 1,
-        ["Scoring"] = 1, ["Frames"] = 1, ["Mqtt"] = 1, ["Vm"] = 1,
-        ["BlossomSub"] = 2, ["Hypergraph"] = 2, ["Machines"] = 2, ["Ledger"] = 2, ["Comms"] = 2,
-        ["Consensus"] = 3, ["Oblivious"] = 3,
-        ["Os"] = 4, ["Admin"] = 4,
+        ["Wire"] = -1,
+        ["Peers"] = 0,
+        ["Commitments"] = 0,
+        ["Transport"] = 1,
+        ["Discovery"] = 1,
+        ["Transfer"] = 1,
+        ["Vdf"] = 1,
+        ["Scoring"] = 1,
+        ["Frames"] = 1,
+        ["Mqtt"] = 1,
+        ["Vm"] = 1,
+        ["BlossomSub"] = 2,
+        ["Hypergraph"] = 2,
+        ["Machines"] = 2,
+        ["Ledger"] = 2,
+        ["Comms"] = 2,
+        ["Consensus"] = 3,
+        ["Oblivious"] = 3,
+        ["Os"] = 4,
+        ["Admin"] = 4,
     };
 
     [Fact]

@@ -46,7 +46,7 @@ public sealed class PublicApiTests
     static bool IsVisible(MemberInfo member) => member switch
     {
         MethodBase m => !m.IsSpecialName && (m.IsPublic || m.IsFamily || m.IsFamilyOrAssembly) || m is ConstructorInfo
-            { IsPublic: true },
+        { IsPublic: true },
         FieldInfo f => f.IsPublic || f.IsFamily,
         PropertyInfo p => p.GetMethod is { } get && (get.IsPublic || get.IsFamily),
         EventInfo => true,

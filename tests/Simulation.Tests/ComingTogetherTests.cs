@@ -37,7 +37,8 @@ public sealed class ComingTogetherTests
         var catalog = new SimCatalog();
         var scenario = ScenarioReader.File(Path.Combine(AppContext.BaseDirectory, "sim", "idle.conf"), catalog) with
         {
-            Horizon = TimeSpan.FromMinutes(40), Keep = 100,
+            Horizon = TimeSpan.FromMinutes(40),
+            Keep = 100,
         };
         World? idle = null;
         var result = ScenarioRun.Execute(scenario, catalog, world => idle = world);

@@ -23,7 +23,8 @@ public sealed class GarbageTests
                 { name = nothing-left, within = 1 h }
               ]
             }
-            """, "churn.conf", new SimCatalog()) with { Seed = seed };
+            """, "churn.conf", new SimCatalog()) with
+        { Seed = seed };
         var (stored, deleted) = (0, 0);
         var result = ScenarioRun.Execute(scenario, new SimCatalog(), world =>
         {

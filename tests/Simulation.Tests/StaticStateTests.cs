@@ -36,7 +36,7 @@ public sealed class StaticStateTests
         var found =
             from assembly in Product
             from type in assembly.GetTypes()
-            // Neither lambdas, nor what the protobuf compiler writes: they hold what never changes.
+                // Neither lambdas, nor what the protobuf compiler writes: they hold what never changes.
             where !type.Name.StartsWith('<') && !type.Name.EndsWith("Reflection", StringComparison.Ordinal)
             from field in type.GetFields(Static)
             where !field.IsLiteral && (!field.IsInitOnly || CanChange(field.FieldType))

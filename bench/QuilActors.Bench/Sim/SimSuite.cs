@@ -76,7 +76,9 @@ sealed class SimSuite : IBenchSuite
         {
             Chain = HouseSettings.Profile with
             {
-                SlotMilliseconds = 20_000, PulseMilliseconds = 20_000, MinSpacingMilliseconds = 20_000,
+                SlotMilliseconds = 20_000,
+                PulseMilliseconds = 20_000,
+                MinSpacingMilliseconds = 20_000,
             },
             Heartbeat = TimeSpan.FromSeconds(5),
         });

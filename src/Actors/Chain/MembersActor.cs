@@ -204,7 +204,8 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
                 member.Member, member.Since, member.Silence, order.IndexOf(member.Address)))],
             [.. _known.Values.Where(op => op.Wish == MemberWish.Join && StateOf(op.Address)
                 is null or MemberState.Left or MemberState.Kicked).Select(op => op.PublicKey)],
-            OwnPlace.NeedsData(_aim, _state) && !_hasData) { Filter = _settings.Genesis.Filter };
+            OwnPlace.NeedsData(_aim, _state) && !_hasData)
+        { Filter = _settings.Genesis.Filter };
     }
 
     MemberState? StateOf(Bytes32 address) => _head?.State.Ring.Find(Bytes32.Zero, address)?.Member.State;

@@ -409,5 +409,6 @@ static class ChainViews
     /// <param name="final">Frames up to this number are final.</param>
     public static ChainFrame OldFrame(Frame frame, ulong final) => new(
         frame.Header, frame.Header.Selector(), frame.Body.Requests.Count, frame.Body.Work.Count,
-        Canonical.ToArray(frame).Length, null, null) { IsFinal = frame.Header.Number <= final };
+        Canonical.ToArray(frame).Length, null, null)
+    { IsFinal = frame.Header.Number <= final };
 }

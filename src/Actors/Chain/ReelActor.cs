@@ -274,7 +274,8 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
     ChainFrame Describe(FrameNode node, FrameHeader? parent) => new(
         node.Header, node.Selector, node.Frame.Body.Requests.Count, node.Frame.Body.Work.Count,
         Canonical.ToArray(node.Frame).Length, node.Reward.EmissionUnits,
-        parent is null ? null : node.Header.TimestampMs - parent.TimestampMs) { IsFinal = node.Number <= _final };
+        parent is null ? null : node.Header.TimestampMs - parent.TimestampMs)
+    { IsFinal = node.Number <= _final };
 
     sealed record ResumeJudging(Bytes32 Key);
 }

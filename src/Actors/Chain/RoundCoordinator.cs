@@ -369,7 +369,8 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
                 isLeading ? difficulty : 0, _perSecond, _profile.Secure, _notResumable),
             isLeading, _round.Made, _round.Followed,
             head is null ? [] : [.. head.State.Ring.Active(Bytes32.Zero).Select(member => member.Address)],
-            _round.Requests.Count) { Finality = _finality };
+            _round.Requests.Count)
+        { Finality = _finality };
     }
 
     sealed record TurnDue

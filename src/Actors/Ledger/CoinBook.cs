@@ -22,6 +22,7 @@ sealed class CoinBook(ConsensusProfile profile)
             _circulating = _coins.Aggregate(UInt128.Zero, static (sum, coin) => checked(sum + coin.Amount));
         }
         return new CoinList(state.ExecutedUpTo, [.. _byOwner[owner]],
-            state.Scores.GetValueOrDefault(owner)?.Confirmed ?? 0, _circulating) { Fees = profile.FeesAt(state) };
+            state.Scores.GetValueOrDefault(owner)?.Confirmed ?? 0, _circulating)
+        { Fees = profile.FeesAt(state) };
     }
 }

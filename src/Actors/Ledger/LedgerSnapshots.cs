@@ -38,8 +38,10 @@ sealed record LedgerSnapshot(
     }
 
     public static LedgerSnapshot Read(ref CanonicalReader reader)
-        => ReadReasons(ref reader, ReadFirst(ref reader) with { Confirmed = RewardsConfirmed.Read(ref reader) })
-            with { Reverted = reader.U128() };
+        => ReadReasons(ref reader, ReadFirst(ref reader) with { Confirmed = RewardsConfirmed.Read(ref reader) }) with
+        {
+            Reverted = reader.U128(),
+        };
 
     /// <summary>Version 2 did not count what was reverted: it is what the history says.</summary>
     public static LedgerSnapshot ReadSecond(ref CanonicalReader reader)

@@ -67,16 +67,16 @@ public sealed record ShardSettings
     /// <summary>Those of a node's shards, without network and chain.</summary>
     public static ShardSettings Of(
         NodeIdentity identity, Genesis genesis, IBlobStore blobs, IShardPlacement leases) => new()
-    {
-        Signer = new OpSigner(identity.Seed),
-        Blobs = blobs,
-        Leases = leases,
-        Net = ActorRefs.Nobody,
-        Members = genesis.MemberKeys,
-        Filter = genesis.Filter,
-        ShardBits = genesis.ShardBits,
-        App = genesis.App,
-    };
+        {
+            Signer = new OpSigner(identity.Seed),
+            Blobs = blobs,
+            Leases = leases,
+            Net = ActorRefs.Nobody,
+            Members = genesis.MemberKeys,
+            Filter = genesis.Filter,
+            ShardBits = genesis.ShardBits,
+            App = genesis.App,
+        };
 
     internal FreshTrees Fresh { get; } = new();
 

@@ -66,7 +66,8 @@ sealed class ControlServer : IAsyncDisposable
         }
         devnet.SetLinks(links with
         {
-            DelayMilliseconds = delay ?? links.DelayMilliseconds, LossPercent = loss ?? links.LossPercent,
+            DelayMilliseconds = delay ?? links.DelayMilliseconds,
+            LossPercent = loss ?? links.LossPercent,
         });
         return Results.NoContent();
     }

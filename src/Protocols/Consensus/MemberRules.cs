@@ -200,8 +200,10 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
                 return null;
             ring = ring.Without(gone.Address);
         }
-        moves = moves with { Admitted = admitted.RemoveRange(admitted.Where(pair => pair.Value == key)
-            .Select(pair => pair.Key)) };
+        moves = moves with
+        {
+            Admitted = admitted.RemoveRange(admitted.Where(pair => pair.Value == key).Select(pair => pair.Key)),
+        };
         return ring.With(ChainHashes.AddressOf(key), (shard, known) => RingMember.Of(new Member(
             shard, ChainHashes.AddressOf(key), key, frame, 0, MemberState.Joining, frame)) with
         {
@@ -221,7 +223,8 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
             JoinFrame = state == MemberState.Active && known.Member.State == MemberState.Joining
                 ? frame : known.Member.JoinFrame,
             Seniority = state is MemberState.Left or MemberState.Kicked ? 0 : known.Member.Seniority,
-        }) with { Since = frame, Silence = 0, MissRun = 0, Asked = Math.Max(asked, known.Asked) });
+        }) with
+        { Since = frame, Silence = 0, MissRun = 0, Asked = Math.Max(asked, known.Asked) });
 
     /// <param name="head">The newest frame that is known.</param>
     bool MayHave(MemberOp op, ChainState state, ulong head)

@@ -137,7 +137,7 @@ public sealed class GroupLawTests
         from m in Gen.Choose(0, int.MaxValue)
         from n in Gen.Choose(0, int.MaxValue)
         from small in Gen.Choose(0, 3)
-        // Small exponents give small first coefficients, hence common divisors.
+            // Small exponents give small first coefficients, hence common divisors.
         select (d, (BigInteger)(small == 0 ? m % 64 : m), (BigInteger)(small <= 1 ? n % 64 : n));
 
     static QuadraticForm Element(Discriminant d, BigInteger exponent)

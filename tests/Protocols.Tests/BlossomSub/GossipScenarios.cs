@@ -269,7 +269,9 @@ public class GossipScenarios
         // IDONTWANT would go first.
         var settings = new RouterSettings
         {
-            ForwardLaneBytesMax = 100_000, WindowBytes = 1, IDontWantBytesMin = int.MaxValue,
+            ForwardLaneBytesMax = 100_000,
+            WindowBytes = 1,
+            IDontWantBytesMin = int.MaxValue,
         };
         var bench = new RouterBench(settings, joined: Topic) { ConfirmsWrites = false };
         TestPeer slow = bench.Connect(subscribed: Topic), sender = bench.Connect(subscribed: Topic);

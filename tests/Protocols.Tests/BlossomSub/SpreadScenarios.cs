@@ -90,7 +90,10 @@ public class SpreadScenarios
             FloodPublish = true,
             KeyScore = new()
             {
-                KeyWeight = 1, MeshTimeWeight = 0, FirstDeliveriesWeight = 1, FirstDeliveriesDecay = 0.9997,
+                KeyWeight = 1,
+                MeshTimeWeight = 0,
+                FirstDeliveriesWeight = 1,
+                FirstDeliveriesDecay = 0.9997,
                 FirstDeliveriesCap = 100,
             },
             Score = new() { Thresholds = new(OpportunisticGraft: 1) },
@@ -339,7 +342,12 @@ public class SpreadScenarios
         hub.FollowsExchange = true;
         var leafSettings = new RouterSettings
         {
-            D = 4, Dlo = 3, Dhi = 5, Dscore = 3, Dout = 1, PeerExchange = true,
+            D = 4,
+            Dlo = 3,
+            Dhi = 5,
+            Dscore = 3,
+            Dout = 1,
+            PeerExchange = true,
             Score = new() { Thresholds = new(AcceptPeerExchange: 0) },
         };
         var masks = Enumerable.Range(0, 199).Select(i => Window(i % 63)).ToArray();

@@ -64,7 +64,8 @@ public sealed class RewardProfileTests
             new AcceptedProof(Prover(1), Prover(8), 1 << 29, 0, 9),
             new AcceptedProof(Prover(1), Prover(9), 1 << 29, 0, 9),
             new AcceptedProof(Prover(2), Prover(9), 1 << 29, 1, 9),
-        ], 1 << 30, 2) { Shards = 2 };
+        ], 1 << 30, 2)
+        { Shards = 2 };
         foreach (var profile in (string[])["v1.4.18", "v1.4.19"])
             Assert.Equal([1_200_000, 1_200_000, 1_200_000], PaidToAll(profile, work));
         Assert.Equal([8 * Emission.UnitsPerQuil, 2 * Emission.UnitsPerQuil, 0], PaidToAll("v2.0.1", work));

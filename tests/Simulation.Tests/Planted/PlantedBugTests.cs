@@ -39,7 +39,8 @@ public sealed class PlantedBugTests
         var catalog = new PlantedCatalog(isBroken: true);
         var scenario = PlantedCatalog.Scenario("asking") with
         {
-            Core = 4, Links = [(0, 1, Link.Hostile), (4, 3, Link.Wan), (0, 4, Link.Wan)],
+            Core = 4,
+            Links = [(0, 1, Link.Hostile), (4, 3, Link.Wan), (0, 4, Link.Wan)],
         };
         var found = Find(scenario, catalog);
         var (small, _) = Shrinker.Shrink(scenario with { Seed = found.Seed }, found, catalog);
@@ -63,7 +64,8 @@ public sealed class PlantedBugTests
     {
         var result = new Campaign(PlantedCatalog.Scenario(system), new PlantedCatalog(isBroken: false))
         {
-            Jobs = 1, Double = 0.5,
+            Jobs = 1,
+            Double = 0.5,
         }.Run(1, 10);
         Assert.Equal(0, result.ExitCode);
         Assert.True(result.Doubled > 0);

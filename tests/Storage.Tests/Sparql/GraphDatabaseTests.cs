@@ -42,8 +42,13 @@ public sealed class GraphDatabaseTests : IDisposable
             await AskAsync(first);
         }
         var bytes = await File.ReadAllBytesAsync(IndexFile);
-        bytes[damage switch { "page" => 2 * 4096, "letter" => bytes.AsSpan().IndexOf("needle"u8), "version" => 63,
-            _ => 0 }]
+        bytes[damage switch
+        {
+            "page" => 2 * 4096,
+            "letter" => bytes.AsSpan().IndexOf("needle"u8),
+            "version" => 63,
+            _ => 0
+        }]
             ^= (byte)(damage == "cut" ? 0 : 4);
         await File.WriteAllBytesAsync(IndexFile, damage == "cut" ? bytes[..10_000] : bytes);
         await using var graphs = Open();

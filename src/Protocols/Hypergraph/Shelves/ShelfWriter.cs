@@ -79,7 +79,8 @@ public sealed class ShelfWriter
         return kept == 0
             ? Shelve(Array.FindAll(rows, static row => row.Tag.Traits != AtomTraits.IsForgotten), bit, shelf.KnownRoot)
             : new AtomShelf([.. shelf.Layers.AsSpan(0, kept), ShelfLayer.Write(rows, _output)], AtomBucket.Empty,
-                shelf.Counts) { KnownRoot = shelf.KnownRoot };
+                shelf.Counts)
+            { KnownRoot = shelf.KnownRoot };
     }
 
     ShelfRow[] RowsOf(AtomNode node) => ReferenceEquals(node, AtomBucket.Empty) ? []

@@ -137,7 +137,8 @@ sealed class Planner(QueryRun run, Term? graph)
         return part switch
         {
             TriplePattern triple => new Step(() => "match " + _text.Of(triple, bound, _order.Count(triple)),
-                (row, scope) => Match(triple, row, scope)) { MakesRows = true },
+                (row, scope) => Match(triple, row, scope))
+            { MakesRows = true },
             PathPattern path
                 => new Step(() => "walk " + _text.Of(path), (row, scope) => new PathWalk(scope).Join(path, row)),
             GroupPattern group => Group(group, bound),
@@ -204,7 +205,8 @@ sealed class Planner(QueryRun run, Term? graph)
     {
         var table = new Table(values.Columns, values.Rows, run.Budget);
         return new Step(() => $"values {_text.Of(values.Columns)}  ({values.Rows.Count} given)",
-            (row, _) => table.Join(row)) { MakesRows = true };
+            (row, _) => table.Join(row))
+        { MakesRows = true };
     }
 
     // As the first step it runs once, and nothing need be held.
@@ -214,7 +216,8 @@ sealed class Planner(QueryRun run, Term? graph)
         var table = Table.Of(inner, select.Columns);
         return new Step(() => "subquery", (row, scope) => ReferenceEquals(row, run.Nothing)
             ? inner.Run(row, scope).Select(found => Rows.With(row, select.Columns, Rows.Pick(found, select.Columns)))
-            : table(scope).Join(row), inner) { MakesRows = true };
+            : table(scope).Join(row), inner)
+        { MakesRows = true };
     }
 
     /// <summary>Plans each EXISTS in an expression.</summary>
