@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
@@ -30,11 +31,17 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
     /// <summary>A command that runs the one behind it, as on another machine; empty for none.</summary>
     public IReadOnlyList<string> On { get; init; } = [];
 
-    public bool IsRunning => _process is { HasExited: false };
+    public bool IsRunning => Running is not null;
 
-    public int? ProcessId => IsRunning ? _process!.Id : null;
+    public int? ProcessId
+    {
+        get { lock (_gate) return Running?.Id; }
+    }
 
-    public int? ExitCode => _process is { HasExited: true } ended ? ended.ExitCode : null;
+    public int? ExitCode
+    {
+        get { lock (_gate) return _process is { HasExited: true } ended ? ended.ExitCode : null; }
+    }
 
     /// <summary>How often it was started.</summary>
     public int Starts { get; private set; }
@@ -58,9 +65,10 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
         {
             try
             {
-                return _process?.TotalProcessorTime ?? TimeSpan.Zero;
+                lock (_gate)
+                    return Running?.TotalProcessorTime ?? TimeSpan.Zero;
             }
-            catch (InvalidOperationException)
+            catch (Exception e) when (e is InvalidOperationException or Win32Exception)
             {
                 return TimeSpan.Zero; // It ended.
             }
@@ -70,6 +78,13 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
     public string LastErrors
     {
         get { lock (_gate) return string.Join('\n', _errors); }
+    }
+
+    /// <summary>Others look while it is started again: a process that is disposed, or not started yet, would throw.
+    /// </summary>
+    Process? Running
+    {
+        get { lock (_gate) return _process is { HasExited: false } ? _process : null; }
     }
 
     /// <summary>Why it ended by itself, in its own words.</summary>
@@ -87,11 +102,10 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
     /// watches its standard input.</summary>
     public void Start()
     {
-        _process?.Dispose();
-        _log?.Dispose();
-        _log = OpenLog();
         lock (_gate)
         {
+            _log?.Dispose();
+            _log = OpenLog();
             _errors.Clear();
             _lastLine = "";
         }
@@ -116,30 +130,30 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
         // Three nodes share a laptop. What the user has set counts.
         foreach (var (name, value) in Thrift)
             start.Environment.TryAdd(name, value);
-        _process = new Process { StartInfo = start };
-        _process.OutputDataReceived += (_, e) => Keep(e.Data, isError: false);
-        _process.ErrorDataReceived += (_, e) => Keep(e.Data, isError: true);
-        _process.Start();
+        var process = Process.Start(start)!;
+        process.OutputDataReceived += (_, e) => Keep(e.Data, isError: false);
+        process.ErrorDataReceived += (_, e) => Keep(e.Data, isError: true);
+        process.BeginOutputReadLine();
+        process.BeginErrorReadLine();
+        Replace(process);
         Starts++;
-        Tell(_links);
-        _process.BeginOutputReadLine();
-        _process.BeginErrorReadLine();
+        Tell(process, _links);
     }
 
     /// <summary>Sets what is wrong with its ways to the others, also when it is started again.</summary>
     public void SetLinks(string links)
     {
         _links = links;
-        if (IsRunning)
-            Tell(links);
+        if (Running is { } running)
+            Tell(running, links);
     }
 
-    void Tell(string links)
+    static void Tell(Process process, string links)
     {
         try
         {
-            _process!.StandardInput.WriteLine(links);
-            _process.StandardInput.Flush();
+            process.StandardInput.WriteLine(links);
+            process.StandardInput.Flush();
         }
         catch (IOException)
         {
@@ -150,7 +164,7 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
     /// <summary>SIGKILL: nothing is flushed, nothing said goodbye.</summary>
     public async Task KillAsync(CancellationToken cancel)
     {
-        if (_process is not { HasExited: false } running)
+        if (Running is not { } running)
             return;
         running.Kill();
         await running.WaitForExitAsync(cancel);
@@ -161,7 +175,7 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
     /// </summary>
     public async Task<bool> StopAsync(TimeSpan silence, TimeSpan most)
     {
-        if (_process is not { HasExited: false } running)
+        if (Running is not { } running)
             return true;
         running.StandardInput.Close();
         var clock = Stopwatch.StartNew();
@@ -183,7 +197,19 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
     public void Dispose()
     {
         _process?.Dispose();
-        _log?.Dispose();
+        lock (_gate)
+        {
+            _log?.Dispose();
+            _log = null;
+        }
+    }
+
+    void Replace(Process process)
+    {
+        Process? before;
+        lock (_gate)
+            (before, _process) = (_process, process);
+        before?.Dispose();
     }
 
     /// <summary>Null on a disk without room: the node itself may still run, to have something deleted.</summary>

@@ -70,8 +70,7 @@ public sealed class Update
         CreateCommand { Silent: false } create => changes => Create(GraphOf(create.TargetGraphName), changes),
         LoadCommand { Silent: false } => _ => throw new GraphException(GraphFault.Denied,
             "LOAD is refused: a node fetches nothing for a request", "download the file, and use `quil hg load`"),
-        _ => static _ => { }
-        ,
+        _ => (static _ => { }),
     };
 
     Action<Changes> Modify(Parsed? delete, Parsed? insert, Parsed? where = null, BaseModificationCommand? about = null)
