@@ -13,8 +13,9 @@ async function openBusy(page, address) {
     await page.route(`**/api/v1/${path}`, route => route.fulfill(refusal), { times: 1 });
   await page.goto(address);
   await page.waitForSelector("header .pill:not(:empty)");
+  // Without events only a second load brings the frames.
+  await page.waitForSelector(".frames tbody td b");
   await page.waitForSelector(".note:empty", { state: "attached" });
-  await page.waitForSelector(".frame .huge:text-matches('^[0-9]')");
   return page.textContent("header b");
 }
 
@@ -103,7 +104,7 @@ await withBrowser(async newPage => {
   if (pictures) await page.screenshot({ path: `${pictures}/actors-dark.png`, fullPage: true });
   await page.click("button[data-action='resume']");
   await page.waitForSelector("tr[data-path='/user/net'] .dot.running");
-  await page.waitForSelector(".letters tbody td:nth-child(2)", { timeout: 20_000 });
+  await page.waitForSelector(".letters tbody td:nth-child(2)");
   result.letter = await page.textContent(".letters tbody tr");
   await page.click("button[data-action='stop']");
   result.armed = await page.textContent("button[data-action='stop']");

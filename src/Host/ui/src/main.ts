@@ -35,6 +35,8 @@ class App {
   private readonly links = new Map<string, { link: HTMLElement; page: Page }>();
   /** Why the last load failed; the next refresh tries again. */
   private fault = "";
+  /** Under way: a node that is slow is not asked again and again meanwhile. */
+  private loads = 0;
 
   constructor(root: HTMLElement) {
     const theme = el("button", { type: "button", title: "dark or light", "aria-label": "dark or light" }, "◐");
@@ -108,7 +110,7 @@ class App {
       return;
     // A machine that stands by answers for the machines, and for nothing else.
     void this.machines.load().catch(() => undefined);
-    if (this.fault !== "")
+    if (this.fault !== "" && this.loads === 0)
       await this.load();
     if (this.note.textContent !== "")
       return;
@@ -121,8 +123,10 @@ class App {
   }
 
   private async load(): Promise<void> {
+    this.loads++;
     const status = get<Status>("status").then(status => this.onStatus(status));
     const parts = await Promise.allSettled([status, this.overview.load(), this.actors.load(), this.mesh.load()]);
+    this.loads--;
     const failure: Error | undefined = parts.find(part => part.status === "rejected")?.reason;
     // What is said of the connection or of the session is not replaced.
     if (this.note.textContent === "" || this.note.textContent === this.fault)
