@@ -10,8 +10,8 @@ public sealed class CheckServant : ReceiveActor
     /// <summary>The same on all machines.</summary>
     public const string Name = "verifier";
 
-    /// <summary>So long the machine that asks waits; then it checks the proof itself.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    /// <summary>Nobody waits longer. What waits here is bounded by the pool.</summary>
+    static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     readonly IActorRef _pool;
 

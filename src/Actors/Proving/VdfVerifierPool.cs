@@ -87,14 +87,14 @@ public sealed class VdfVerifierPool : ReceiveActor, IInspectable
             request.Profile, request.Challenge.Span, request.Difficulty, request.Proof.Span);
         if (shape.Reason != VdfReject.None)
             Answer(item, shape);
-        else if (_accepted < NearPerWorker * _settings.Workers || !_far.TryGive(item, Clock.Now(Context.System), Self))
+        else if (_accepted < NearPerWorker * _settings.Workers || !_far.TryGive(item, Self))
             Accept(item);
     }
 
     void OnFarEnded(FarChecks.Ended ended)
     {
-        _far.OnEnded(ended, Clock.Now(Context.System));
-        if (ended.IsValid == true)
+        _far.OnEnded(ended);
+        if (ended.IsValid)
             Answer(ended.Item, VdfVerdict.ValidElsewhere);
         else
             Accept(ended.Item);

@@ -34,6 +34,7 @@ public sealed class MachineCluster : IAsyncDisposable
     readonly NodeLog _log;
     readonly MachineSelf _self;
     readonly MachineFinder _finder;
+    readonly WorkerChecks _checks;
     readonly string _listen;
     readonly Akka.Actor.Setup.Setup[] _setups;
     readonly Config _strategy;
@@ -44,7 +45,6 @@ public sealed class MachineCluster : IAsyncDisposable
     readonly Task _running;
     volatile ActorSystem _system;
     volatile MachineShards? _shards;
-    uint _checks;
     long _refused = -RefusalsEvery;
 
     MachineCluster(
@@ -54,6 +54,7 @@ public sealed class MachineCluster : IAsyncDisposable
         (Certificate, _log, _servants, _ends) = (certificate, log, servants, ends);
         _self = new MachineSelf(settings);
         _finder = new MachineFinder(settings, _self.Now().Address, register);
+        _checks = new WorkerChecks(ServantOf);
         _listen = settings.Listen.Address.ToString();
         var ssl = new DotNettySslSetup(certificate.Own, suppressValidation: false, requireMutualAuthentication: true,
             (shown, _, peer, _, _) => certificate.IsOurs(shown) || IsRefused(peer));
@@ -67,6 +68,9 @@ public sealed class MachineCluster : IAsyncDisposable
 
     /// <summary>What is known of all machines, and which one leads.</summary>
     public ClusterView View { get; } = new();
+
+    /// <summary>With a worker that checks a proof; then it is checked here.</summary>
+    public TimeSpan CheckPatience { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>For streams between machines.</summary>
     public ClusterCertificate Certificate { get; }
@@ -150,20 +154,7 @@ public sealed class MachineCluster : IAsyncDisposable
 
     /// <summary>Has the other machines check proofs, in turns; see <see cref="Actors.Proving.CheckElsewhere"/>.
     /// </summary>
-    internal Task<bool>? CheckElsewhere(VerifyVdf request)
-    {
-        var system = _system;
-        return Workers(system) is [_, ..] workers
-            ? AskAsync(workers[Interlocked.Increment(ref _checks) % workers.Length])
-            : null;
-
-        async Task<bool> AskAsync(Machine worker)
-        {
-            var servant = new RootActorPath(AddressOf(system, worker)) / "user" / CheckServant.Name;
-            var wanted = new CheckWanted(request.Challenge, request.Difficulty, request.Proof, request.Profile.Name);
-            return (await system.ActorSelection(servant).Ask<CheckEnded>(wanted, CheckServant.Patience)).IsValid;
-        }
-    }
+    public Task<bool>? CheckElsewhere(VerifyVdf request) => _checks.Begin(request, Workers(_system), CheckPatience);
 
     /// <summary>Has the shards of the node that runs here run on all machines.</summary>
     /// <param name="leases">That the node takes itself.</param>
@@ -189,6 +180,12 @@ public sealed class MachineCluster : IAsyncDisposable
         await _running;
         await EndAsync(_ends);
         _end.Dispose();
+    }
+
+    ActorSelection ServantOf(Machine worker)
+    {
+        var system = _system;
+        return system.ActorSelection(new RootActorPath(AddressOf(system, worker)) / "user" / CheckServant.Name);
     }
 
     /// <summary>The others that compute for this one and answer.</summary>

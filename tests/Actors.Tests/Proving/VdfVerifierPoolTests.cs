@@ -76,19 +76,16 @@ public sealed class VdfVerifierPoolTests : ProvingTest
     }
 
     [Fact]
-    public void Other_machines_get_a_bounded_number_none_that_a_peer_claims_and_none_after_a_silence()
+    public void Other_machines_get_a_bounded_number_and_none_that_a_peer_claims()
     {
         var far = new FarChecks(static _ => new TaskCompletionSource<bool>().Task);
         var item = new VerifyItem(new(Challenge, Difficulty, Shaped(Profile), Profile), ActorRefs.Nobody);
-        Assert.False(Give(item with { Request = item.Request with { From = Peer } }, 0));
-        Assert.Equal(FarChecks.OutMax, Enumerable.Range(0, 100).Count(_ => Give(item, 0)));
-        far.OnEnded(new(item, false), default);
-        Assert.Equal((true, false), (Give(item, 0), Give(item, 0)));
-        far.OnEnded(new(item, null), default);
-        Assert.Equal((false, true), (Give(item, 29), Give(item, 30)));
+        Assert.False(Give(item with { Request = item.Request with { From = Peer } }));
+        Assert.Equal(FarChecks.OutMax, Enumerable.Range(0, 100).Count(_ => Give(item)));
+        far.OnEnded(new(item, IsValid: false));
+        Assert.Equal((true, false), (Give(item), Give(item)));
 
-        bool Give(VerifyItem one, int second)
-            => far.TryGive(one, default(Instant) + TimeSpan.FromSeconds(second), ActorRefs.Nobody);
+        bool Give(VerifyItem one) => far.TryGive(one, ActorRefs.Nobody);
     }
 
     [Fact]
