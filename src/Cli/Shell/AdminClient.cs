@@ -64,13 +64,10 @@ sealed class AdminClient : IDisposable
 
     /// <summary>The body of a GET, written to <paramref name="to"/> as it arrives.</summary>
     /// <exception cref="IOException">It broke off.</exception>
-    public async Task DownloadAsync(string path, Stream to, CancellationToken cancel)
-    {
-        using var answer = await SendAsync(HttpMethod.Get, path, null, cancel);
-        await CopyAsync(answer, to, cancel);
-    }
+    public Task DownloadAsync(string path, Stream to, CancellationToken cancel)
+        => ExchangeAsync(HttpMethod.Get, path, null, to, cancel);
 
-    /// <summary>The same for a request whose answer may take any time to begin.</summary>
+    /// <summary>The same for any request. Its answer may take any time to begin.</summary>
     public async Task ExchangeAsync(
         HttpMethod method, string path, HttpContent? body, Stream to, CancellationToken cancel)
     {
