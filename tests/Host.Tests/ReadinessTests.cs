@@ -2,6 +2,7 @@ using QuilActors.Gateways.Tests.Fakes;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Wire;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Host.Tests;
 
@@ -59,7 +60,7 @@ public sealed class ReadinessTests
     static async Task Until(Func<bool> holds)
     {
         using var tick = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var limit = new CancellationTokenSource(Hang.Limit);
         while (!holds())
             await tick.WaitForNextTickAsync(limit.Token);
     }

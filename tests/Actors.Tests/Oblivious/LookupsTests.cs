@@ -36,7 +36,7 @@ public sealed class LookupsTests : VirtualTest
 
 public sealed class FileLookupTests
 {
-    static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    static readonly TimeSpan Patience = Hang.Limit;
 
     [Fact]
     public async Task Both_ways_tell_the_same_of_files_as_they_come_change_and_go()

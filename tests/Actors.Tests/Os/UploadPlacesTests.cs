@@ -7,6 +7,7 @@ using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Actors.Tests.Os;
 
@@ -173,7 +174,7 @@ public sealed class UploadPlacesTests : IAsyncDisposable
     static Bytes32 Id(int number) => new(SHA256.HashData(BitConverter.GetBytes(number)));
 
     static async Task<T> AskAsync<T>(IActorRef files, object question)
-        => Assert.IsType<T>(await files.Ask<object>(question, TimeSpan.FromSeconds(60)));
+        => Assert.IsType<T>(await files.Ask<object>(question, Hang.Limit));
 
     /// <summary>Shards that hold one bucket and say yes to every write.</summary>
     sealed class WillingShards : ReceiveActor

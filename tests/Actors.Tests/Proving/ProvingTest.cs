@@ -3,13 +3,14 @@ using Akka.Actor;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Vdf;
 using QuilActors.Storage.Events;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Actors.Tests.Proving;
 
 /// <summary>A system per test with a parent that collects what its child tells it.</summary>
 public abstract class ProvingTest : IDisposable
 {
-    protected static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
+    protected static readonly TimeSpan Deadline = Hang.Limit;
 
     protected static readonly VdfProfile Profile = VdfProfile.Test256;
 

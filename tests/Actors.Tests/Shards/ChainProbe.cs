@@ -5,6 +5,7 @@ using QuilActors.Actors.Chain;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Wire;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Actors.Tests.Shards;
 
@@ -22,7 +23,7 @@ sealed class ChainProbe
 
     public async Task<ShardUpdate> NextAsync()
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var patience = new CancellationTokenSource(Hang.Limit);
         var request = await _requests.Reader.ReadAsync(patience.Token);
         Assert.Equal((byte)RequestKind.ShardUpdate, request.Kind);
         Assert.True(Canonical.TryRead<ShardUpdate>(request.Body.Span, out var update));

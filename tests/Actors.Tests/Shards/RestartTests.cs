@@ -8,6 +8,7 @@ using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 using QuilActors.TestKit;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Actors.Tests.Shards;
 
@@ -51,8 +52,8 @@ public sealed class RestartTests
             Members = [own.PublicKey, other.PublicKey],
             SyncDeadline = TimeSpan.FromHours(1),
         }), "shards");
-        var synced = shards.Ask<object>(new SyncShards(), TimeSpan.FromSeconds(60));
-        await isAsked.Task.WaitAsync(TimeSpan.FromSeconds(60));
+        var synced = shards.Ask<object>(new SyncShards(), Hang.Limit);
+        await isAsked.Task.WaitAsync(Hang.Limit);
         system.ActorSelection("/user/shards/0").Tell(PoisonPill.Instance);
         Assert.IsType<ShardsSynced>(await synced);
     }

@@ -12,6 +12,7 @@ using QuilActors.Storage.Events;
 using QuilActors.Storage.Ports;
 using QuilActors.Storage.Shelves;
 using QuilActors.TestKit;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Actors.Tests.Shards;
 
@@ -83,7 +84,7 @@ sealed class TestCluster : IAsyncDisposable
 
 sealed class TestNode(TestCluster cluster, OpSigner signer, TimeSpan writeDeadline)
 {
-    static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    static readonly TimeSpan Patience = Hang.Limit;
 
     MemoryJournal _journal = new();
     MemorySnapshots _snapshots = new();

@@ -9,13 +9,14 @@ using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Actors.Tests.Topics;
 
 /// <summary>One node: a system with /user/topics and a net made of mailboxes.</summary>
 sealed class TopicsNode : IDisposable
 {
-    public static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
+    public static readonly TimeSpan Deadline = Hang.Limit;
 
     readonly BlockingCollection<(object Message, IActorRef Sender)> _inbox = [];
 

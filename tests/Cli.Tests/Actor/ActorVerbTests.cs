@@ -5,6 +5,7 @@ using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Systems;
 using QuilActors.Cli.Shell;
 using QuilActors.Gateways.Tests.Fakes;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Cli.Tests.Actor;
 
@@ -193,7 +194,7 @@ public sealed class ActorVerbTests : IAsyncLifetime
     static async Task Until(Func<Task<bool>> holds)
     {
         using var tick = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var limit = new CancellationTokenSource(Hang.Limit);
         while (!await holds())
             await tick.WaitForNextTickAsync(limit.Token);
     }

@@ -3,6 +3,7 @@ using Akka.Actor;
 using QuilActors.Cli.Shell;
 using QuilActors.Gateways.Tests.Fakes;
 using QuilActors.Storage.Events;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Cli.Tests.Journal;
 
@@ -18,7 +19,7 @@ public sealed class JournalVerbTests : IAsyncLifetime, IDisposable
     {
         _server = await AdminServer.StartAsync(allowWrite: true);
         foreach (var number in (int[])[10, 20, 30])
-            await _server.Node.Counter.Ask<int>(number, TimeSpan.FromSeconds(20));
+            await _server.Node.Counter.Ask<int>(number, Hang.Limit);
     }
 
     public async Task DisposeAsync() => await _server.DisposeAsync();
@@ -76,7 +77,7 @@ public sealed class JournalVerbTests : IAsyncLifetime, IDisposable
             using var state = JsonDocument.Parse(output);
             Assert.Equal($"{sum}", state.RootElement.GetProperty("state")[0].GetProperty("value").GetString());
         }
-        Assert.Equal(70, await _server.Node.Counter.Ask<int>(10, TimeSpan.FromSeconds(20)));
+        Assert.Equal(70, await _server.Node.Counter.Ask<int>(10, Hang.Limit));
     }
 
     [Theory]

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using QuilActors.Cli.Up;
 using QuilActors.Host.Setup;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Cli.Tests.Up;
 
@@ -48,7 +49,7 @@ public sealed class ChildNodeTests : IDisposable
         File.CreateSymbolicLink(layout.Nodes[0].LogFile, "/dev/full");
         using var node = new ChildNode(layout.Nodes[0], allowWrite: false);
         using var sampler = new NodeSampler([node]);
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var limit = new CancellationTokenSource(Hang.Limit);
         node.Start();
         try
         {

@@ -8,6 +8,7 @@ using Akka.Event;
 using QuilActors.Actors.Admin;
 using QuilActors.Gateways.Tests.Fakes;
 using QuilActors.Protocols.Admin;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Gateways.Tests.Admin;
 
@@ -41,7 +42,7 @@ public class AdminGatewayTests : IAsyncLifetime
     static async Task<(string Id, string Type, JsonElement Data)> NextAsync(
         StreamReader reader, Func<string, JsonElement, bool> fits)
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var limit = new CancellationTokenSource(Hang.Limit);
         var (id, type) = ("", "");
         while (await reader.ReadLineAsync(limit.Token) is { } line)
         {
@@ -345,7 +346,7 @@ public class AdminGatewayTests : IAsyncLifetime
         await _server.Node.Admin.Ask<ActorIdentity>(new Identify(null));
         _server.Node.System.EventStream.Publish(new QuilActors.Actors.Chain.ChainStopped("a vote for two frames"));
         Assert.Equal("a vote for two frames",
-            await _server.Node.Feed.ChainStopped.WaitAsync(TimeSpan.FromSeconds(30)));
+            await _server.Node.Feed.ChainStopped.WaitAsync(Hang.Limit));
     }
 
     [Fact]
@@ -358,7 +359,7 @@ public class AdminGatewayTests : IAsyncLifetime
         _server.Node.System.Log.Info("not this");
         _server.Node.System.Log.Warning("but this");
         _server.Node.Advance();
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var limit = new CancellationTokenSource(Hang.Limit);
         Assert.Contains("\"class\":\"Unhandled\",\"recipient\":\"/user/net\"",
             await letters.ReadLineAsync(limit.Token), StringComparison.Ordinal);
         Assert.Contains("\"message\":\"but this\"", await logs.ReadLineAsync(limit.Token), StringComparison.Ordinal);

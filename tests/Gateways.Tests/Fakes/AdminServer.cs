@@ -16,6 +16,7 @@ using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Metrics;
 using QuilActors.Gateways.S3;
 using QuilActors.Protocols.Admin;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Gateways.Tests.Fakes;
 
@@ -65,7 +66,7 @@ sealed class AdminServer : IAsyncDisposable
             Feed = node.Feed,
             Views = new AdminViews(node.Settings),
             Files = new FilesClient((message, cancellation)
-                => node.Actors.Files.Ask<object>(message, TimeSpan.FromSeconds(30), cancellation)),
+                => node.Actors.Files.Ask<object>(message, Hang.Limit, cancellation)),
             Buffers = new BlockBuffers(16, TimeProvider.System),
             Metrics = metrics,
             Token = Token,
@@ -98,7 +99,7 @@ sealed class AdminServer : IAsyncDisposable
 
     static HttpClient ClientOf(Uri url)
     {
-        var client = new HttpClient { BaseAddress = url, Timeout = TimeSpan.FromSeconds(30) };
+        var client = new HttpClient { BaseAddress = url, Timeout = Hang.Limit };
         client.DefaultRequestHeaders.Authorization = new("Bearer", Token);
         return client;
     }

@@ -1,12 +1,13 @@
 using System.Net.Sockets;
 using System.Text;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Gateways.Tests.Fakes;
 
 /// <summary>One connection for several requests, as it looks on the wire.</summary>
 sealed class KeptConnection : IDisposable
 {
-    readonly CancellationTokenSource _limit = new(TimeSpan.FromSeconds(60));
+    readonly CancellationTokenSource _limit = new(Hang.Limit);
     readonly RawClient _signer;
     readonly TcpClient _client = new();
     readonly Uri _url;

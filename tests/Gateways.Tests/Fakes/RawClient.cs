@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using QuilActors.Gateways.SigV4;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Gateways.Tests.Fakes;
 
@@ -9,7 +10,7 @@ namespace QuilActors.Gateways.Tests.Fakes;
 sealed class RawClient(Uri url, Uri? server = null) : IDisposable
 {
     readonly Uri _server = server ?? url;
-    readonly CancellationTokenSource _limit = new(TimeSpan.FromSeconds(30));
+    readonly CancellationTokenSource _limit = new(Hang.Limit);
 
     public async Task<string> SendAsync(string method, string target, string body)
         => await TalkAsync(Head(method, target, body, body.Length), Encoding.ASCII.GetBytes(body));

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using QuilActors.Actors.Net;
 using QuilActors.Host.Tests.Net;
 using QuilActors.Protocols.Transport;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Host.Tests.Interop;
 
@@ -164,6 +165,6 @@ public sealed class TransportInteropTests
             made.TrySetResult(sink);
             return sink;
         }));
-        return made.Task.WaitAsync(TimeSpan.FromSeconds(30));
+        return made.Task.WaitAsync(Hang.Limit);
     }
 }

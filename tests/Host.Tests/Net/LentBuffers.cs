@@ -1,4 +1,5 @@
 using System.Buffers;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Host.Tests.Net;
 
@@ -19,7 +20,7 @@ sealed class LentBuffers : MemoryPool<byte>
                 _allBack = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
                 if (_lent == 0)
                     _allBack.SetResult();
-                return _allBack.Task.WaitAsync(TimeSpan.FromSeconds(30));
+                return _allBack.Task.WaitAsync(Hang.Limit);
             }
         }
     }

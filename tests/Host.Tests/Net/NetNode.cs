@@ -10,6 +10,7 @@ using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Transport;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Host.Tests.Net;
 
@@ -53,7 +54,7 @@ sealed class NetNode : IAsyncDisposable
     /// <summary>Asks for the peers until they fit.</summary>
     public async Task<PeerList> UntilAsync(Func<PeerList, bool> fits)
     {
-        using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var deadline = new CancellationTokenSource(Hang.Limit);
         using var ticks = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
         for (; ; )
         {
@@ -66,7 +67,7 @@ sealed class NetNode : IAsyncDisposable
     public void Tell(object message) => Net.Tell(message, Inbox.Ref);
 
     public async Task<PeerList> PeersAsync()
-        => await Net.Ask<PeerList>(new GetPeers(), TimeSpan.FromSeconds(30));
+        => await Net.Ask<PeerList>(new GetPeers(), Hang.Limit);
 
     public async ValueTask DisposeAsync()
     {
@@ -96,7 +97,7 @@ sealed class Inbox
     /// <summary>The next message of that type that fits, past or to come; it is taken out.</summary>
     public async Task<T> ExpectAsync<T>(Func<T, bool>? fits = null)
     {
-        using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var deadline = new CancellationTokenSource(Hang.Limit);
         for (var at = 0; ; at++)
         {
             if (at == _seen.Count)

@@ -7,6 +7,7 @@ using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Transport;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Host.Tests.Net;
 
@@ -14,7 +15,7 @@ namespace QuilActors.Host.Tests.Net;
 public sealed class PeerNetworkTests
 {
     const string Protocol = "/quilactors/test/1";
-    static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan Deadline = Hang.Limit;
 
     [Fact]
     public async Task Two_nodes_connect_identify_and_ping_each_other()

@@ -4,6 +4,7 @@ using QuilActors.Actors.Net;
 using QuilActors.Host.Net;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Host.Tests.Net;
 
@@ -168,7 +169,7 @@ public sealed class TcpTransportTests
         {
             await socket.ConnectAsync(IPAddress.Parse(address.Host), address.Port);
             await socket.SendAsync(Enumerable.Repeat((byte)'x', 200).ToArray());
-            using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(20));
+            using var deadline = new CancellationTokenSource(Hang.Limit);
             var buffer = new byte[100];
             while (await Ends(socket.ReceiveAsync(buffer, deadline.Token)) > 0)
                 continue;
@@ -188,7 +189,7 @@ public sealed class TcpTransportTests
             sockets.Add(new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp));
             await sockets[i].ConnectAsync(IPAddress.Parse(address.Host), address.Port);
         }
-        using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(20));
+        using var deadline = new CancellationTokenSource(Hang.Limit);
         Assert.True(await Ends(sockets[0].ReceiveAsync(new byte[100], deadline.Token)) > 0);
         Assert.True(await Ends(sockets[1].ReceiveAsync(new byte[100], deadline.Token)) > 0);
         Assert.Equal(0, await Ends(sockets[2].ReceiveAsync(new byte[100], deadline.Token)));
@@ -211,7 +212,7 @@ public sealed class TcpTransportTests
             await silent[i].ConnectAsync(IPAddress.Parse(address.Host), address.Port);
         }
         Assert.Equal(b.Transport.Self, (await a.DialAsync(address)).Remote);
-        using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(20));
+        using var deadline = new CancellationTokenSource(Hang.Limit);
         Assert.Equal("no handshake while others waited", await b.Refused.Reader.ReadAsync(deadline.Token));
         silent.ForEach(s => s.Dispose());
     }
@@ -307,7 +308,7 @@ public sealed class TcpTransportTests
             made.TrySetResult(sink);
             return sink;
         }));
-        return made.Task.WaitAsync(TimeSpan.FromSeconds(30));
+        return made.Task.WaitAsync(Hang.Limit);
     }
 
     static Protocols.Peers.Multiaddr Free()

@@ -6,6 +6,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using QuilActors.Actors.Net;
 using QuilActors.Protocols.Transport;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Host.Tests.Net;
 
@@ -112,7 +113,7 @@ public sealed class TlsTests
             made.TrySetResult(opened);
             return opened;
         }));
-        var sink = await made.Task.WaitAsync(TimeSpan.FromSeconds(30));
+        var sink = await made.Task.WaitAsync(Hang.Limit);
         Assert.Null(await sink.Closed);
         return sink;
     }

@@ -6,6 +6,7 @@ using QuilActors.Crypto.Sodium;
 using QuilActors.Host.Net;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Transport;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Host.Tests.Net;
 
@@ -49,17 +50,17 @@ sealed class TransportEnd : ITransportEvents, IAsyncDisposable
         var done = new TaskCompletionSource<IPeerConnection>(TaskCreationOptions.RunContinuationsAsynchronously);
         _dials[attempt] = done;
         Transport.Dial(address, attempt);
-        return done.Task.WaitAsync(TimeSpan.FromSeconds(30));
+        return done.Task.WaitAsync(Hang.Limit);
     }
 
     public async Task<IPeerConnection> AcceptAsync()
     {
-        using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var deadline = new CancellationTokenSource(Hang.Limit);
         return await Inbound.Reader.ReadAsync(deadline.Token);
     }
 
     public Task<string> ClosedAsync(IPeerConnection connection)
-        => Closed[connection.Id].Task.WaitAsync(TimeSpan.FromSeconds(30));
+        => Closed[connection.Id].Task.WaitAsync(Hang.Limit);
 
     public void OnConnection(IPeerConnection connection, long? attempt)
     {
@@ -135,10 +136,10 @@ sealed class SendingSink(IPeerStream stream, long bytesToSend, bool keep = true)
     public long ReceivedBytes { get; private set; }
 
     /// <summary>Null when both sides closed cleanly, else why not.</summary>
-    public Task<string?> Closed => _closed.Task.WaitAsync(TimeSpan.FromSeconds(60));
+    public Task<string?> Closed => _closed.Task.WaitAsync(Hang.Limit);
 
     /// <summary>The peer speaks the protocol.</summary>
-    public Task Opened => _opened.Task.WaitAsync(TimeSpan.FromSeconds(60));
+    public Task Opened => _opened.Task.WaitAsync(Hang.Limit);
 
     public static byte At(long position) => (byte)(position * 31 + (position >> 12));
 

@@ -4,6 +4,7 @@ using Akka.Persistence;
 using QuilActors.Actors.Systems;
 using QuilActors.Storage.Events;
 using QuilActors.Storage.Journal;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Storage.Tests.Journal;
 
@@ -11,7 +12,7 @@ namespace QuilActors.Storage.Tests.Journal;
 /// </summary>
 sealed class Counter : EventSourcedActor
 {
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan Patience = Hang.Limit;
 
     readonly TaskCompletionSource<string> _ended;
     IActorRef _asker = ActorRefs.Nobody;
