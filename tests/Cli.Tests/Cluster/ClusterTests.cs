@@ -1,8 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
+using QuilActors.Actors.Proving;
 using QuilActors.Cli.Shell;
 using QuilActors.Cli.Up;
+using QuilActors.Host.Cluster;
+using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Vdf;
 using QuilActors.Shared.JournalTck;
 
 namespace QuilActors.Cli.Tests.Cluster;
@@ -11,6 +15,28 @@ namespace QuilActors.Cli.Tests.Cluster;
 public sealed class ClusterTests
 {
     const int LargeBytes = 32 << 20;
+
+    /// <summary>This process is one machine, a worker the other; the node runs nowhere.</summary>
+    [PostgresFact]
+    public async Task A_worker_tells_a_valid_proof_from_another()
+    {
+        const uint Difficulty = 100;
+        await using var machines = new MachineProcesses(2, workers: 1);
+        machines.All[1].Start();
+        var settings = SettingsLoader.Read(
+            SettingsLoader.LoadTree([machines.All[0].Layout.ConfigFile], machines.Settings));
+        await using var cluster = await MachineCluster.StartAsync(settings, TextWriter.Null);
+        cluster.CheckPatience = TimeSpan.FromMinutes(3);
+        await cluster.View.WaitFor(
+            static state => state.Machines.Count(static one => one.IsReachable) == 2, machines.Limit.Token);
+
+        using var arithmetic = VdfArithmetics.Auto().Create();
+        var (profile, challenge) = (VdfProfile.Test256, new byte[32]);
+        var request = new VerifyVdf(
+            challenge, Difficulty, new WesolowskiProver(profile, arithmetic).Prove(challenge, Difficulty), profile);
+        Assert.True(await cluster.CheckElsewhere(request)!);
+        Assert.False(await cluster.CheckElsewhere(request with { Difficulty = Difficulty + 1 })!);
+    }
 
     [PostgresFact]
     public async Task Three_machines_are_one_node_that_outlives_any_of_them()
