@@ -147,7 +147,7 @@ public sealed class Node : IAsyncDisposable
             VdfProver = cluster is null ? prover : SharedProver.Props(prover, cluster.ProveElsewhere),
             VdfVerifiers = VdfVerifierPool.Props(vdf, VdfSetup.Verifiers(settings.Vdf.Verify, vdfMetrics) with
             {
-                Elsewhere = cluster is null ? null : cluster.CheckElsewhere,
+                Elsewhere = cluster is null ? null : one => cluster.CheckElsewhere(one, WorkerChecks.Patience),
             }),
             Feed = feed,
             Net = Net(settings.P2p),

@@ -17,6 +17,7 @@ public sealed class MachineSerializer(ExtendedActorSystem system) : SerializerWi
         Kind.Of<CheckWanted>("check-wanted"), Kind.Of<CheckEnded>("check-ended"),
         Kind.Of<ShardWanted>("shard-wanted"), Kind.Of<ShardTaken>("shard-taken"), Kind.Of<ShardMoves>("shard-moves"),
         Kind.Of<LinePart>("line-part"), Kind.Of<LineClosed>("line-closed"),
+        Kind.Of<FindHome>("find-home"), Kind.Of<HomeFound>("home-found"),
     ];
 
     /// <summary>The messages that may go to other machines.</summary>

@@ -1,3 +1,7 @@
+using System.Globalization;
+using Akka.Actor;
+using Akka.Cluster.Sharding;
+using Akka.Cluster.Tools.Singleton;
 using Akka.Configuration;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Machines;
@@ -30,6 +34,11 @@ public static class MachineSystem
               proto = "{{TypeOf<NoProtobuf>()}}"
               daemon-create = "{{TypeOf<NoRemoteActors>()}}"
               bytes = "{{TypeOf<NoBytes>()}}"
+              reliable-delivery = "{{TypeOf<NoDeliveries>()}}"
+              akka-system-msg = "{{TypeOf<OnlyWatches>()}}"
+              akka-containers = "{{TypeOf<OnlySelections>()}}"
+              akka-misc = "{{TypeOf<NoFailures>()}}"
+              akka-replicated-data = "{{TypeOf<HomesSerializer>()}}"
             }
             serialization-bindings."System.Object" = machines
           }
@@ -62,10 +71,21 @@ public static class MachineSystem
               keep-majority.role = {{RoleOf(MachineRoles.Network)}}
               lease-majority.role = {{RoleOf(MachineRoles.Network)}}
             }
+            sharding {
+              role = {{ShardHomes.Role}}
+              # The journal takes only the writes of who has a lease, and the coordinator has none.
+              state-store-mode = ddata
+              distributed-data.durable.keys = []
+              passivate-idle-entity-after = off
+              retry-interval = 500 ms
+              rebalance-interval = 2 s
+              buffer-size = 4096
+            }
+            singleton.hand-over-retry-interval = 300 ms
           }
         }
         {{NodeSystem.Dispatchers}}
-        """);
+        """).WithFallback(ClusterSharding.DefaultConfig()).WithFallback(ClusterSingleton.DefaultConfig());
 
     /// <summary>How a role is named among the members.</summary>
     public static string RoleOf(MachineRoles role) => role.ToString().ToLowerInvariant();
@@ -73,18 +93,34 @@ public static class MachineSystem
     /// <summary>The settings of one machine.</summary>
     /// <param name="self">The machine.</param>
     /// <param name="listen">The address that it takes connections at.</param>
-    public static Config SettingsOf(Machine self, string listen) => ConfigurationFactory.ParseString($$"""
-        akka.remote.dot-netty.tcp {
-          hostname = "{{listen}}"
-          port = {{self.Port}}
-          public-hostname = "{{self.Host}}"
-        }
-        akka.cluster.roles = [{{string.Join(", ", RolesOf(self.Roles))}}]
-        """).WithFallback(Common);
+    /// <param name="runsShards">Whether it may be the home of shards.</param>
+    public static Config SettingsOf(Machine self, string listen, bool runsShards = false)
+    {
+        string[] roles = runsShards ? [.. RolesOf(self.Roles), ShardHomes.Role] : [.. RolesOf(self.Roles)];
+        return ConfigurationFactory.ParseString($$"""
+            akka.remote.dot-netty.tcp {
+              hostname = "{{listen}}"
+              port = {{self.Port}}
+              public-hostname = "{{self.Host}}"
+            }
+            akka.cluster.roles = [{{string.Join(", ", roles)}}]
+            """).WithFallback(Common);
+    }
 
     /// <summary>The names of all that a machine does.</summary>
     public static IEnumerable<string> RolesOf(MachineRoles roles)
         => Enum.GetValues<MachineRoles>().Where(one => one != MachineRoles.None && roles.HasFlag(one)).Select(RoleOf);
+
+    /// <summary>Of the actor system of another machine.</summary>
+    public static Address AddressOf(ActorSystem system, Machine machine) => AddressOf(system, machine.Address);
+
+    /// <summary>The same by its <see cref="Machine.Address"/>.</summary>
+    public static Address AddressOf(ActorSystem system, string address)
+    {
+        var colon = address.LastIndexOf(':');
+        return ((ExtendedActorSystem)system).Provider.DefaultAddress.WithHost(address[..colon].Trim('[', ']'))
+            .WithPort(int.Parse(address[(colon + 1)..], CultureInfo.InvariantCulture));
+    }
 
     static string TypeOf<T>() => $"{typeof(T).FullName}, {typeof(T).Assembly.GetName().Name}";
 }

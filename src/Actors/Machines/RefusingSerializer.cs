@@ -41,3 +41,6 @@ public sealed class NoRemoteActors(ExtendedActorSystem system) : RefusingSeriali
 
 /// <summary>For plain bytes: they go as streams.</summary>
 public sealed class NoBytes(ExtendedActorSystem system) : RefusingSerializer(system, 4);
+
+/// <summary>For Akka.NET's reliable delivery.</summary>
+public sealed class NoDeliveries(ExtendedActorSystem system) : RefusingSerializer(system, 36);

@@ -23,7 +23,8 @@ sealed class FarChecks(CheckElsewhere? check)
         if (_out == OutMax || item.Request.From is not null || check?.Invoke(item.Request) is not { } answer)
             return false;
         _out++;
-        _ = answer.PipeTo(pool, success: isValid => new Ended(item, isValid), failure: _ => new Ended(item, false));
+        _ = answer.PipeTo(
+            pool, success: isValid => new Ended(item, isValid), failure: fault => new Ended(item, false, fault));
         return true;
     }
 
@@ -34,5 +35,5 @@ sealed class FarChecks(CheckElsewhere? check)
         Valid += ended.IsValid ? 1 : 0;
     }
 
-    internal sealed record Ended(VerifyItem Item, bool IsValid);
+    internal sealed record Ended(VerifyItem Item, bool IsValid, Exception? Fault = null);
 }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Vdf;
@@ -94,6 +95,8 @@ public sealed class VdfVerifierPool : ReceiveActor, IInspectable
     void OnFarEnded(FarChecks.Ended ended)
     {
         _far.OnEnded(ended);
+        if (ended.Fault is { } fault)
+            Context.GetLogger().Warning("no other machine could check a proof, so this one does: {0}", fault.Message);
         if (ended.IsValid)
             Answer(ended.Item, VdfVerdict.ValidElsewhere);
         else

@@ -72,14 +72,9 @@ sealed class AdminClient : IDisposable
         HttpMethod method, string path, HttpContent? body, Stream to, CancellationToken cancel)
     {
         using var answer = await WhileAliveAsync(SendAsync(Request(method, path, body), cancel), cancel);
-        await CopyAsync(await RequireSuccessAsync(answer, cancel), to, cancel);
-    }
-
-    async Task CopyAsync(HttpResponseMessage answer, Stream to, CancellationToken cancel)
-    {
-        await using var body = await answer.Content.ReadAsStreamAsync(cancel);
+        await using var from = await (await RequireSuccessAsync(answer, cancel)).Content.ReadAsStreamAsync(cancel);
         var buffer = new byte[CopyBufferBytes];
-        while (await WhileAliveAsync(body.ReadAsync(buffer, cancel).AsTask(), cancel) is > 0 and var count)
+        while (await WhileAliveAsync(from.ReadAsync(buffer, cancel).AsTask(), cancel) is > 0 and var count)
             await to.WriteAsync(buffer.AsMemory(0, count), cancel);
     }
 

@@ -29,6 +29,12 @@ public sealed class MachineCluster : IAsyncDisposable
     /// <summary>So long two clusters of one node are seen before the smaller one yields: a cut lasts less.</summary>
     const int TurnsToYield = 15;
 
+    /// <summary>Between two questions for the homes of the shards, while another machine leads.</summary>
+    const int TurnsToAsk = 3;
+
+    /// <summary>So long a machine that leaves waits for its shards to be handed off; then it gives them back.</summary>
+    static readonly TimeSpan HandOffMax = TimeSpan.FromSeconds(3);
+
     const long RefusalsEvery = 10_000;
 
     readonly NodeLog _log;
@@ -36,6 +42,7 @@ public sealed class MachineCluster : IAsyncDisposable
     readonly MachineFinder _finder;
     readonly WorkerChecks _checks;
     readonly string _listen;
+    readonly bool _hasDatabase;
     readonly Akka.Actor.Setup.Setup[] _setups;
     readonly Config _strategy;
     readonly (string Name, Props Props)[] _servants;
@@ -44,6 +51,7 @@ public sealed class MachineCluster : IAsyncDisposable
     readonly TaskCompletionSource _told = new(TaskCreationOptions.RunContinuationsAsynchronously);
     readonly Task _running;
     volatile ActorSystem _system;
+    volatile ShardHomes _homes;
     volatile MachineShards? _shards;
     long _refused = -RefusalsEvery;
 
@@ -61,16 +69,15 @@ public sealed class MachineCluster : IAsyncDisposable
         if (side is not null)
             side.View = View;
         _setups = side is null ? [ssl] : [ssl, side];
-        _strategy = StrategyOf(side is not null);
+        _hasDatabase = side is not null;
+        _strategy = StrategyOf(_hasDatabase);
         _system = Start();
+        _homes = new ShardHomes(_system, Take);
         _running = RunAsync(_system);
     }
 
     /// <summary>What is known of all machines, and which one leads.</summary>
     public ClusterView View { get; } = new();
-
-    /// <summary>With a worker that checks a proof; then it is checked here.</summary>
-    public TimeSpan CheckPatience { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>For streams between machines.</summary>
     public ClusterCertificate Certificate { get; }
@@ -148,31 +155,32 @@ public sealed class MachineCluster : IAsyncDisposable
         var system = _system;
         if (Workers(system).MinBy(static one => one.Load) is not { } worker)
             return null;
-        var address = AddressOf(system, worker);
+        var address = MachineSystem.AddressOf(system, worker);
         return system.ActorOf(NodeProps.Of(() => new ProofErrand(address, start, owner)));
     }
 
     /// <summary>Has the other machines check proofs, in turns; see <see cref="Actors.Proving.CheckElsewhere"/>.
     /// </summary>
-    public Task<bool>? CheckElsewhere(VerifyVdf request) => _checks.Begin(request, Workers(_system), CheckPatience);
+    /// <param name="request">The proof.</param>
+    /// <param name="patience">With a worker; then the proof is checked here.</param>
+    public Task<bool>? CheckElsewhere(VerifyVdf request, TimeSpan patience)
+        => _checks.Begin(request, Workers(_system), patience);
 
     /// <summary>Has the shards of the node that runs here run on all machines.</summary>
     /// <param name="leases">That the node takes itself.</param>
     /// <param name="shards">Those of its genesis.</param>
     /// <param name="epoch">Of its own lease.</param>
     internal SpreadPlacement Spread(IShardPlacement leases, ShardPlacement shards, long epoch)
-        => new(new ToldLeases(leases, _self), View, shards, epoch, (machine, wanted, events) =>
-        {
-            var system = _system;
-            system.ActorSelection($"/user/{LineDoor.Name}")
-                .Tell(new OpenLine(AddressOf(system, machine), wanted, events));
-        });
+        => new(new ToldLeases(leases, _self), View, shards, epoch, () => _homes);
 
     /// <summary>Leaves the others, so that they need not find out.</summary>
     public async ValueTask DisposeAsync()
     {
+        var homes = _homes;
+        await homes.LeaveAsync(HandOffMax);
         if (_shards is not null)
             await _shards.DisposeAsync();
+        await homes.EndAsync();
         // Its last requests go to the machine that took over.
         if (Gateway is not null)
             await Gateway.DisposeAsync();
@@ -185,17 +193,11 @@ public sealed class MachineCluster : IAsyncDisposable
     ActorSelection ServantOf(Machine worker)
     {
         var system = _system;
-        return system.ActorSelection(new RootActorPath(AddressOf(system, worker)) / "user" / CheckServant.Name);
+        return system.ActorSelection(
+            new RootActorPath(MachineSystem.AddressOf(system, worker)) / "user" / CheckServant.Name);
     }
 
-    /// <summary>The others that compute for this one and answer.</summary>
-    Machine[] Workers(ActorSystem system)
-    {
-        var state = View.Now;
-        return system.WhenTerminated.IsCompleted ? [] : [.. state.Machines.Where(static one => one.IsReachable)
-            .Select(static one => one.Machine)
-            .Where(one => one.Address != state.Self && one.Roles.HasFlag(MachineRoles.Worker))];
-    }
+    Machine[] Workers(ActorSystem system) => system.WhenTerminated.IsCompleted ? [] : [.. View.Now.Workers];
 
     /// <returns>False: it is not let in.</returns>
     bool IsRefused(string? peer)
@@ -278,12 +280,15 @@ public sealed class MachineCluster : IAsyncDisposable
             View.Tell(ClusterState.Alone);
             _log.Info("the other machines go on without this one; it joins them again");
             _system = system = Start();
+            _homes = new ShardHomes(system, Take);
         }
     }
 
     ActorSystem Start()
     {
-        var settings = _strategy.WithFallback(MachineSystem.SettingsOf(_self.Now(), _listen));
+        var self = _self.Now();
+        var settings = _strategy.WithFallback(
+            MachineSystem.SettingsOf(self, _listen, _hasDatabase && self.Roles.HasFlag(MachineRoles.Worker)));
         var system = ActorSystem.Create(MachineSystem.Name, ActorSystemSetup.Create(
             [BootstrapSetup.Create().WithConfig(settings), .. _setups]));
         system.LogTo(new MachineLog(_log));
@@ -315,11 +320,26 @@ public sealed class MachineCluster : IAsyncDisposable
                 (hasBegun, next) = (found.Count == 0, turn + TurnsToJoin);
                 Join(cluster, found);
             }
+            if (isMember && _hasDatabase)
+                FollowHomes(turn);
             var others = await _finder.SignOnAsync(isMember || hasBegun);
             apart = View.Now.YieldsTo(others) ? apart + 1 : 0;
             if (apart == TurnsToYield)
                 await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClusterLeavingReason.Instance);
             await Task.WhenAny(system.WhenTerminated, Task.Delay(Turn, _end.Token));
+        }
+    }
+
+    /// <summary>Who leads next knows the homes of the shards, also when their coordinator is lost with the leader.
+    /// </summary>
+    void FollowHomes(int turn)
+    {
+        _homes.Begin();
+        var state = View.Now;
+        if (turn % TurnsToAsk == 0 && state is { IsLeader: false, MayLead: true })
+        {
+            _ = _homes.FindAllAsync(
+                state.Machines.SelectMany(static one => ShardSpread.Read(one.Machine.Shards)), TurnsToAsk * Turn);
         }
     }
 
@@ -329,16 +349,7 @@ public sealed class MachineCluster : IAsyncDisposable
         if (machines.Count == 0)
             cluster.Join(cluster.SelfAddress);
         else
-            cluster.JoinSeedNodes(machines.Select(one => AddressOf(cluster.SelfAddress, one)).ToImmutableList());
-    }
-
-    static Address AddressOf(ActorSystem system, Machine machine)
-        => AddressOf(Akka.Cluster.Cluster.Get(system).SelfAddress, machine.Address);
-
-    static Address AddressOf(Address self, string address)
-    {
-        var colon = address.LastIndexOf(':');
-        return self.WithHost(address[..colon].Trim('[', ']'))
-            .WithPort(int.Parse(address[(colon + 1)..], System.Globalization.CultureInfo.InvariantCulture));
+            cluster.JoinSeedNodes(
+                machines.Select(one => MachineSystem.AddressOf(cluster.System, one)).ToImmutableList());
     }
 }

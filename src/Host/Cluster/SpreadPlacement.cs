@@ -7,8 +7,9 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host.Cluster;
 
-/// <summary>Has the shards of a node run on all its machines. Who runs one is said by its lease in the database; this
-/// one, at the machine that leads, only chooses whom to ask for it. See <see cref="ShardSpread"/>.</summary>
+/// <summary>Has each shard of a node run at its home, which Cluster Sharding gives it (<see cref="ShardHomes"/>). That
+/// gives another one only when the members have dropped a lost machine; until then the machine that leads stands in.
+/// Wherever a shard runs, it writes only under its lease in the database.</summary>
 sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
 {
     /// <summary>A machine has the lease by then, also one whose old holder froze.</summary>
@@ -17,36 +18,33 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
     /// <summary>A shard that no other machine has taken by then runs here, and moves later.</summary>
     static readonly TimeSpan OthersAskedFor = TimeSpan.FromSeconds(3);
 
-    static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan HomeSoughtFor = TimeSpan.FromSeconds(2);
+
+    static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(2);
 
     /// <summary>A machine that refused or broke off is not asked for so long.</summary>
     static readonly TimeSpan AvoidedFor = TimeSpan.FromSeconds(30);
 
-    /// <summary>Of so many shards one moves at a time: others wait for it.</summary>
-    const int ShardsPerMove = 16;
-
     readonly Lock _gate = new();
     readonly IShardPlacement _own;
     readonly ClusterView _view;
-    readonly Action<Machine, ShardWanted, LineEvents> _open;
+    readonly Func<ShardHomes> _homes;
     readonly long _epoch;
     readonly ShardPlacement _first;
     readonly Dictionary<int, Place> _places = [];
     readonly Dictionary<string, long> _avoided = [];
     readonly CancellationTokenSource _end = new();
     readonly Task _keeping;
-    IReadOnlyList<string> _settled = [];
 
     /// <param name="own">The leases that this machine takes itself.</param>
     /// <param name="view">Who is there.</param>
     /// <param name="shards">Those of the genesis.</param>
     /// <param name="epoch">Of the node's lease.</param>
-    /// <param name="open">Asks another machine.</param>
+    /// <param name="homes">Of this machine; others when it has joined anew.</param>
     public SpreadPlacement(
-        IShardPlacement own, ClusterView view, ShardPlacement shards, long epoch,
-        Action<Machine, ShardWanted, LineEvents> open)
+        IShardPlacement own, ClusterView view, ShardPlacement shards, long epoch, Func<ShardHomes> homes)
     {
-        (_own, _view, _epoch, _open, _first) = (own, view, epoch, open, shards);
+        (_own, _view, _epoch, _homes, _first) = (own, view, epoch, homes, shards);
         // Who led before and did not say that it ends was killed, or does not know yet that it leads no more.
         var now = view.Now;
         foreach (var one in now.Machines.Where(one => one.Machine.Epoch > 0 && one.Machine.Address != now.Self))
@@ -62,7 +60,10 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
             cancel.ThrowIfCancellationRequested();
             // Requests wait meanwhile: slow machines are not waited for one after the other.
             var isLate = Environment.TickCount64 - begun > OthersAskedFor.TotalMilliseconds;
-            var (machine, place) = Choose(shard.Number, isLate);
+            var machine = isLate ? null : await FarHomeAsync((uint)shard.Number);
+            var place = new Place(machine?.Address ?? _view.Now.Self, new CancellationTokenSource());
+            lock (_gate)
+                _places[shard.Number] = place;
             if (machine is null)
             {
                 try
@@ -108,15 +109,11 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
         var begun = new TaskCompletionSource<IActorRef>();
         var taken = new TaskCompletionSource<long?>(TaskCreationOptions.RunContinuationsAsynchronously);
         var lost = new CancellationTokenSource();
-        _open(machine, new ShardWanted((uint)shard.Number, _epoch, ShardHall.Words), new LineEvents
+        _ = _homes().OpenAsync(machine, new ShardWanted((uint)shard.Number, _epoch, ShardHall.Words), new LineEvents
         {
             Begun = begun.SetResult,
             Taken = epoch => taken.TrySetResult(epoch),
-            Moves = () =>
-            {
-                Avoid(machine.Address);
-                place.Moving.Cancel();
-            },
+            Moves = place.Moving.Cancel,
             Ended = () =>
             {
                 taken.TrySetResult(null);
@@ -140,33 +137,26 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
         return null;
     }
 
-    /// <returns>Null for this machine.</returns>
-    (Machine? Machine, Place Place) Choose(int shard, bool isLate)
+    /// <returns>Null when the shard runs here: at home, or for a home that is not to be had.</returns>
+    async Task<Machine?> FarHomeAsync(uint shard)
     {
-        var state = _view.Now;
+        var (state, homes) = (_view.Now, _homes());
+        var last = state.Machines.FirstOrDefault(one => one.Machine.Address == homes.Last(shard))?.Machine.Address;
+        // A home that is lost would not answer.
+        return !state.Workers.Any() || (last is not null && last != state.Self && Usable(last) is null)
+            ? null
+            : Usable(await homes.FindAsync(shard, HomeSoughtFor));
+    }
+
+    /// <summary>Another machine, if it may be asked.</summary>
+    Machine? Usable(string? address)
+    {
+        var machine = _view.Now.Workers.FirstOrDefault(one => one.Address == address);
         lock (_gate)
-        {
-            _places.Remove(shard);
-            var shards = _first.Around((uint)shard);
-            var chosen = isLate ? state.Self : ShardSpread.Plan(
-                [.. PlacesOf(shards).Select(static one => one?.Machine)],
-                Candidates(state))[shards.IndexOf((uint)shard)];
-            var place = _places[shard] = new Place(chosen, new CancellationTokenSource());
-            return (state.Machines.FirstOrDefault(one => one.Machine.Address == chosen && chosen != state.Self)
-                ?.Machine, place);
-        }
+            return machine is null || _avoided.GetValueOrDefault(machine.Address) > Environment.TickCount64
+                ? null
+                : machine;
     }
-
-    /// <summary>This one last: it has the rest of the node too.</summary>
-    IReadOnlyList<string> Candidates(ClusterState state)
-    {
-        var now = Environment.TickCount64;
-        return [.. state.Machines.Where(one => one.IsReachable && one.Machine.Roles.HasFlag(MachineRoles.Worker))
-            .Select(static one => one.Machine.Address)
-            .Where(address => address != state.Self && _avoided.GetValueOrDefault(address) <= now), state.Self];
-    }
-
-    Place?[] PlacesOf(ShardPlacement shards) => [.. shards.Numbers.Select(one => _places.GetValueOrDefault((int)one))];
 
     void Avoid(string machine)
     {
@@ -181,35 +171,39 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
             return ReferenceEquals(_places.GetValueOrDefault(shard), place) && _places.Remove(shard);
     }
 
-    /// <summary>Moves shards when machines came, a few at a time.</summary>
+    /// <summary>Brings the shards to their homes that run elsewhere, a few at a time.</summary>
     async Task KeepAsync()
     {
         while (!_end.IsCancellationRequested)
         {
             await Task.WhenAny(Task.Delay(LookEvery, _end.Token));
-            foreach (var place in Misplaced())
+            var places = Running();
+            var finding = _homes().FindAllAsync(places.Keys, HomeSoughtFor);
+            await ((Task)finding.WaitAsync(_end.Token)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (_end.IsCancellationRequested)
+                return;
+            var homes = await finding;
+            foreach (var (_, place) in places.Where(one => IsAway(one.Value, homes[ShardSpread.GroupOf(one.Key)]))
+                .Take(ShardSpread.MovesAtOnce(places.Count)))
                 await place.Moving.CancelAsync();
         }
     }
 
-    IReadOnlyList<Place> Misplaced()
+    bool IsAway(Place place, string? home)
+        => home != place.Machine && (home == _view.Now.Self || Usable(home) is not null);
+
+    /// <summary>None while one moves, or while they are split or merged, when there are two generations.</summary>
+    Dictionary<uint, Place> Running()
     {
-        var state = _view.Now;
+        var isMember = _view.Now.IsMember;
         lock (_gate)
         {
-            var machines = Candidates(state);
-            var isSettled = machines.SequenceEqual(_settled);
-            _settled = machines;
-            if (!isSettled || !state.IsMember || _places.Count == 0)
+            if (!isMember || _places.Count == 0 || _places.Values.Any(static one => one.Moving.IsCancellationRequested))
                 return [];
-            // Nor while they are split or merged, when there are two generations.
             var shards = _first.Around((uint)_places.Keys.First());
-            Place[] places = [.. PlacesOf(shards).OfType<Place>()];
-            if (places.Length != _places.Count || places.Length != shards.ShardCount)
-                return [];
-            return [.. ShardSpread.Plan([.. places.Select(static place => place.Machine)], machines).Zip(places)
-                .Where(static one => one.First != one.Second.Machine).Select(static one => one.Second)
-                .Take(1 + places.Length / ShardsPerMove)];
+            return _places.Count == shards.ShardCount && _places.Keys.All(one => shards.Has((uint)one))
+                ? _places.ToDictionary(static one => (uint)one.Key, static one => one.Value)
+                : [];
         }
     }
 

@@ -10,6 +10,9 @@ namespace QuilActors.Host.Cluster;
 /// <param name="servantOf">The <see cref="CheckServant"/> of a machine.</param>
 sealed class WorkerChecks(Func<Machine, ActorSelection> servantOf)
 {
+    /// <summary>With a worker that checks a proof; then it is checked here.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+
     readonly Lock _gate = new();
     readonly WorkerTurns _turns = new();
 

@@ -47,6 +47,9 @@ public sealed record ShardPlacement
     /// <summary>From 0 on, of one that it <see cref="Has"/>.</summary>
     public int IndexOf(uint shard) => (int)(shard - First);
 
+    /// <summary>The same as <see cref="IndexOf"/>, of any generation with at most 1,000 shards.</summary>
+    public static uint IndexIn(uint shard) => shard % PerBit;
+
     /// <summary>The generation that has a shard: this one, or one that is not the first.</summary>
     public ShardPlacement Around(uint shard)
         => Has(shard) ? this : new(App, (int)(shard % PerGeneration / PerBit), shard / PerGeneration);

@@ -26,6 +26,11 @@ public sealed record ClusterState(string Self, IReadOnlyList<MachineState> Machi
     public Machine? Leader => Machines.Where(static one => one is { IsReachable: true, Machine.Epoch: > 0 })
         .Select(static one => one.Machine).MaxBy(static machine => machine.Epoch);
 
+    /// <summary>The others that compute for the node and answer.</summary>
+    public IEnumerable<Machine> Workers => Machines.Where(static one => one.IsReachable)
+        .Select(static one => one.Machine)
+        .Where(one => one.Address != Self && one.Roles.HasFlag(MachineRoles.Worker));
+
     /// <summary>Whether this machine leads.</summary>
     public bool IsLeader => IsMember && Leader?.Address == Self;
 

@@ -22,6 +22,9 @@ public sealed record Machine : ICanonical<Machine>
     /// <summary>Bytes of a name.</summary>
     public const int NameMax = 64;
 
+    /// <summary>Bytes of an <see cref="Address"/>.</summary>
+    public const int AddressMax = HostMax + 8;
+
     const int HostMax = 255;
     const int ShardsMax = 64 << 10;
 

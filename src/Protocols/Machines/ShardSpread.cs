@@ -1,42 +1,54 @@
 using System.Globalization;
+using System.Numerics;
+using QuilActors.Protocols.Hypergraph;
 
 namespace QuilActors.Protocols.Machines;
 
-/// <summary>Which machine runs which shard: each as many as the others, and no shard moves without need.</summary>
+/// <summary>Which machine is the home of which shard. Homes are given to groups, of which 2^d shards use the first
+/// 2^d. Each machine has as many of the first 2, 4, 8 ... groups as the others, so the shards are spread evenly after
+/// any split or merge too. The same question gives the same answer.</summary>
 public static class ShardSpread
 {
-    /// <summary>The same question gives the same answer.</summary>
-    /// <param name="places">Where each shard runs now, by its number; null for one that runs nowhere.</param>
-    /// <param name="machines">Those that may run shards, at least one. Where some get one more, the first ones do.
-    /// </param>
-    /// <returns>Where each shard is to run.</returns>
-    public static IReadOnlyList<string> Plan(IReadOnlyList<string?> places, IReadOnlyList<string> machines)
+    /// <summary>So that the homes of all fit into one message between machines.</summary>
+    const uint Groups = 256;
+
+    /// <summary>Of so many shards one moves at a time: writes wait for it.</summary>
+    const int ShardsPerMove = 16;
+
+    /// <summary>The group whose home a shard has.</summary>
+    public static uint GroupOf(uint shard) => ShardPlacement.IndexIn(shard) % Groups;
+
+    /// <summary>Where a group goes that has no home.</summary>
+    /// <param name="group">Its number.</param>
+    /// <param name="homes">The groups of each machine, of which there is at least one.</param>
+    public static string HomeOf(uint group, IReadOnlyDictionary<string, uint[]> homes)
     {
-        var (share, rest) = Math.DivRem(places.Count, machines.Count);
-        var held = places.OfType<string>().CountBy(static place => place).ToDictionary();
-        var room = new Dictionary<string, int>();
-        // Who has one more already keeps it.
-        foreach (var machine in machines.OrderByDescending(machine => held.GetValueOrDefault(machine) > share))
-            room.Add(machine, room.Count < rest ? share + 1 : share);
-        var plan = new string?[places.Count];
-        for (var shard = 0; shard < plan.Length; shard++)
+        var machines = homes.OrderBy(static _ => 0);
+        for (var end = BitOperations.RoundUpToPowerOf2(group + 1); end <= Groups; end *= 2)
         {
-            if (places[shard] is { } place && room.GetValueOrDefault(place) > 0)
-            {
-                plan[shard] = place;
-                room[place]--;
-            }
+            var first = end;
+            machines = machines.ThenBy(one => one.Value.Count(other => other < first));
         }
-        for (var shard = 0; shard < plan.Length; shard++)
-        {
-            if (plan[shard] is not null)
-                continue;
-            var next = machines.MaxBy(machine => room[machine])!;
-            plan[shard] = next;
-            room[next]--;
-        }
-        return plan!;
+        return machines.ThenBy(static one => one.Key, StringComparer.Ordinal).First().Key;
     }
+
+    /// <summary>The groups that leave their homes next; none when all are where they may stay.</summary>
+    /// <param name="homes">The groups of each machine.</param>
+    public static IReadOnlyList<uint> Moves(IReadOnlyDictionary<string, uint[]> homes)
+    {
+        var atOnce = MovesAtOnce(homes.Values.Sum(static groups => groups.Length));
+        for (var end = 2u; end <= Groups && homes.Count > 1; end *= 2)
+        {
+            uint[] surplus = [.. Surplus([.. homes.OrderBy(static one => one.Key, StringComparer.Ordinal)
+                .Select(one => new Stack<uint>(one.Value.Where(group => group < end).Order()))]).Take(atOnce)];
+            if (surplus.Length > 0)
+                return surplus;
+        }
+        return [];
+    }
+
+    /// <summary>How many of so many shards may move at a time.</summary>
+    public static int MovesAtOnce(int shards) => 1 + shards / ShardsPerMove;
 
     /// <summary>Numbers for people: <c>0-3,7</c>.</summary>
     /// <param name="shards">Ascending.</param>
@@ -53,5 +65,28 @@ public static class ShardSpread
                 : string.Create(CultureInfo.InvariantCulture, $"{first}-{shards[i]}"));
         }
         return string.Join(',', runs);
+    }
+
+    /// <summary>The numbers that <see cref="Tell"/> was given; no more than there can be.</summary>
+    public static IEnumerable<uint> Read(string told) => told.Split(',').SelectMany(static run =>
+    {
+        var ends = run.Split('-');
+        return uint.TryParse(ends[0], CultureInfo.InvariantCulture, out var first)
+            && uint.TryParse(ends[^1], CultureInfo.InvariantCulture, out var last) && first <= last
+                ? Enumerable.Sequence(first, last, 1u)
+                : [];
+    }).Take(1 << ShardPlacement.ShardBitsMax);
+
+    /// <summary>From who has most to who has least, until they differ by one.</summary>
+    static IEnumerable<uint> Surplus(Stack<uint>[] homes)
+    {
+        while (true)
+        {
+            var (most, least) = (homes.MaxBy(static one => one.Count)!, homes.MinBy(static one => one.Count)!);
+            if (most.Count - least.Count < 2)
+                yield break;
+            least.Push(most.Pop());
+            yield return least.Peek();
+        }
     }
 }

@@ -8,6 +8,7 @@ using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Vdf;
 using QuilActors.Shared.JournalTck;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Cli.Tests.Cluster;
 
@@ -26,7 +27,6 @@ public sealed class ClusterTests
         var settings = SettingsLoader.Read(
             SettingsLoader.LoadTree([machines.All[0].Layout.ConfigFile], machines.Settings));
         await using var cluster = await MachineCluster.StartAsync(settings, TextWriter.Null);
-        cluster.CheckPatience = TimeSpan.FromMinutes(3);
         await cluster.View.WaitFor(
             static state => state.Machines.Count(static one => one.IsReachable) == 2, machines.Limit.Token);
 
@@ -34,8 +34,8 @@ public sealed class ClusterTests
         var (profile, challenge) = (VdfProfile.Test256, new byte[32]);
         var request = new VerifyVdf(
             challenge, Difficulty, new WesolowskiProver(profile, arithmetic).Prove(challenge, Difficulty), profile);
-        Assert.True(await cluster.CheckElsewhere(request)!);
-        Assert.False(await cluster.CheckElsewhere(request with { Difficulty = Difficulty + 1 })!);
+        Assert.True(await cluster.CheckElsewhere(request, Hang.Limit)!);
+        Assert.False(await cluster.CheckElsewhere(request with { Difficulty = Difficulty + 1 }, Hang.Limit)!);
     }
 
     [PostgresFact]

@@ -4,6 +4,7 @@ using QuilActors.Cli.Shell;
 using QuilActors.Cli.Up;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Machines;
 using QuilActors.Shared.JournalTck;
 
 namespace QuilActors.Cli.Tests.Cluster;
@@ -15,6 +16,9 @@ sealed class MachineProcesses : IAsyncDisposable
     static readonly TimeSpan Most = TimeSpan.FromMinutes(8);
 
     const int PortsOfMachine = 100;
+
+    /// <summary>Each set of machines has ports of its own, also before it listens.</summary>
+    static int _portsGiven;
 
     readonly string _home = Directory.CreateTempSubdirectory("quil-test-").FullName;
 
@@ -98,11 +102,7 @@ sealed class MachineProcesses : IAsyncDisposable
             seen = [.. (await AskAsync(asked)).Select(static one => one.Shards)];
         }
         while (seen.Length != machines || seen.Contains("")
-            || string.Join(',', seen.SelectMany(Numbers).Order()) != shards);
-
-        static IEnumerable<int> Numbers(string told) => told.Split(',').Select(static run => run.Split('-')
-            .Select(static one => int.Parse(one, System.Globalization.CultureInfo.InvariantCulture)).ToArray())
-            .SelectMany(static run => Enumerable.Range(run[0], run[^1] - run[0] + 1));
+            || string.Join(',', seen.SelectMany(ShardSpread.Read).Order()) != shards);
     }
 
     public async ValueTask DisposeAsync()
@@ -119,8 +119,10 @@ sealed class MachineProcesses : IAsyncDisposable
 
     static int FreePorts(int machines)
     {
-        for (var port = 26_000; ; port += PortsOfMachine * machines)
+        var ports = PortsOfMachine * machines;
+        while (true)
         {
+            var port = 26_000 + (Interlocked.Add(ref _portsGiven, ports) - ports) % 5_000;
             try
             {
                 for (var i = 0; i < machines; i++)

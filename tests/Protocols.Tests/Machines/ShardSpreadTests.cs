@@ -1,43 +1,87 @@
+using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Machines;
 
 namespace QuilActors.Protocols.Tests.Machines;
 
 public sealed class ShardSpreadTests
 {
-    /// <summary>Each step: the machines that are there, the shards that moved, and where all are then.</summary>
+    /// <summary>Each step: the machines that are there, the groups that got a home, and where all are then.</summary>
     [Theory]
-    [InlineData("a: 4 aaaa; ba: 2 aabb; cba: 1 acbb; ba: 1 aabb; a: 2 aaaa")]
-    [InlineData("cba: 4 ccba; cb: 1 ccbb; b: 2 bbbb; dcb: 2 bbdc")]
-    [InlineData("ba: 5 bbaba; cba: 1 bbaca")]
-    [InlineData("edcba: 2 ed; cba: 2 cb")]
-    public void Shards_are_spread_evenly_and_none_moves_without_need(string script)
+    [InlineData("a: 4 aaaa; ba: 2 abab; cba: 1 abcb; ba: 1 abab; a: 2 aaaa")]
+    [InlineData("cba: 4 abca; cb: 2 cbcb; b: 2 bbbb; dcb: 2 bcbd")]
+    [InlineData("edcba: 2 ab; edc: 2 cd")]
+    public void Groups_are_spread_evenly_and_few_move(string script)
     {
-        IReadOnlyList<string?>? places = null;
+        string?[]? homes = null;
         foreach (var step in script.Split("; "))
         {
-            var (machines, end) = (step.Split(':')[0], step.Split(' ')[^1]);
-            places ??= new string?[end.Length];
-            var plan = ShardSpread.Plan(places, [.. machines.Select(static name => $"{name}")]);
-            var moved = plan.Zip(places).Count(static one => one.First != one.Second);
-            Assert.Equal(step, $"{machines}: {moved} {string.Concat(plan)}");
-            Assert.Equal(plan, ShardSpread.Plan(plan, [.. machines.Select(static name => $"{name}")]));
-            places = plan;
+            var machines = step.Split(':')[0];
+            homes ??= new string?[step.Split(' ')[^1].Length];
+            var given = Settle(homes, [.. machines.Select(static name => $"{name}")]);
+            Assert.Equal(step, $"{machines}: {given} {string.Concat(homes)}");
         }
     }
 
     [Fact]
-    public void Ten_thousand_shards_are_spread_over_a_hundred_machines()
+    public void Whatever_machines_come_and_go_any_number_of_shards_is_spread_evenly()
     {
-        string[] machines = [.. Enumerable.Range(0, 101).Select(static i => $"m{i}")];
-        var plan = ShardSpread.Plan(new string?[10_000], machines[..100]);
-        Assert.All(plan.CountBy(static place => place), static one => Assert.Equal(100, one.Value));
-        var next = ShardSpread.Plan(plan, machines);
-        Assert.Equal(10_000 / 101, plan.Zip(next).Count(static one => one.First != one.Second));
+        var (random, homes) = (new Random(14), new string?[256]);
+        for (var round = 0; round < 40; round++)
+        {
+            string[] machines = ["m", .. Enumerable.Range(0, 9).Where(_ => random.Next(3) > 0).Select(i => $"m{i}")];
+            Assert.InRange(Settle(homes, machines), 0, 2 * homes.Length);
+            for (var shards = 1; shards <= homes.Length; shards *= 2)
+            {
+                int[] counts = [.. machines.Select(one => homes.Take(shards).Count(home => home == one))];
+                Assert.InRange(counts.Max() - counts.Min(), 0, 1);
+            }
+        }
     }
+
+    [Theory]
+    [InlineData(2, 0)]
+    [InlineData(3, 1)]
+    [InlineData(8, 199_999)]
+    public void The_shards_of_any_generation_use_the_first_groups(int bits, uint generation) => Assert.Equal(
+        Enumerable.Range(0, 1 << bits).Select(static one => (uint)one),
+        new ShardPlacement(default, bits, generation).Numbers.Select(ShardSpread.GroupOf));
 
     [Theory]
     [InlineData("", new int[0])]
     [InlineData("2", new[] { 2 })]
     [InlineData("0-3,7,9-10", new[] { 0, 1, 2, 3, 7, 9, 10 })]
-    public void People_read_runs_of_numbers(string text, int[] shards) => Assert.Equal(text, ShardSpread.Tell(shards));
+    public void People_read_runs_of_numbers(string text, int[] shards)
+    {
+        Assert.Equal(text, ShardSpread.Tell(shards));
+        Assert.Equal(shards.Select(static one => (uint)one), ShardSpread.Read(text));
+    }
+
+    [Theory]
+    [InlineData("x,3-1,-,1-", 0)]
+    [InlineData("0-4294967295", 65_536)]
+    public void What_a_machine_tells_wrongly_is_no_endless_work(string text, int shards)
+        => Assert.Equal(shards, ShardSpread.Read(text).Count());
+
+    /// <summary>As the coordinator does, until nothing moves.</summary>
+    /// <returns>How often a group got a home.</returns>
+    static int Settle(string?[] homes, string[] machines)
+    {
+        var given = 0;
+        var homeless = Groups().Where(group => !machines.Contains(homes[group])).ToList();
+        do
+        {
+            homeless.ForEach(group => homes[group] = null);
+            homeless.ForEach(group => homes[group] = ShardSpread.HomeOf(group, ByMachine()));
+            given += homeless.Count;
+            Assert.InRange(given, 0, 4 * homes.Length);
+            homeless = [.. ShardSpread.Moves(ByMachine())];
+        }
+        while (homeless.Count > 0);
+        return given;
+
+        IEnumerable<uint> Groups() => Enumerable.Range(0, homes.Length).Select(static one => (uint)one);
+
+        Dictionary<string, uint[]> ByMachine() => machines.ToDictionary(
+            static one => one, one => Groups().Where(group => homes[group] == one).ToArray());
+    }
 }

@@ -1,0 +1,99 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Cluster.Sharding;
+using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Machines;
+
+namespace QuilActors.Actors.Machines;
+
+/// <summary>This machine's part in Cluster Sharding: a region where it has the <see cref="Role"/>, else a proxy. It
+/// begins when it is first used. Thread-safe.</summary>
+/// <param name="system">See <see cref="MachineSystem"/>.</param>
+/// <param name="take">Gets the wish of another machine for a shard that is at home here, and this end of its line.
+/// </param>
+public sealed class ShardHomes(ActorSystem system, Action<ShardWanted, IActorRef> take)
+{
+    /// <summary>Of the members that run shards: workers with the node's database.</summary>
+    public const string Role = "shards";
+
+    readonly Lock _gate = new();
+    readonly Dictionary<uint, string> _last = [];
+    Task<IActorRef>? _region;
+
+    /// <summary>Takes part from now on, unless it does.</summary>
+    public void Begin() => _ = RegionAsync();
+
+    /// <summary>What <see cref="FindAsync"/> heard last.</summary>
+    public string? Last(uint shard)
+    {
+        lock (_gate)
+            return _last.GetValueOrDefault(ShardSpread.GroupOf(shard));
+    }
+
+    /// <returns>The address of a machine. Null when none said so in time: the shard is handed off, or its home or the
+    /// coordinator is on a machine that is lost and not dropped yet.</returns>
+    public async Task<string?> FindAsync(uint shard, TimeSpan patience)
+    {
+        var asking = AskAsync(shard, patience);
+        await ((Task)asking.WaitAsync(patience)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return asking.IsCompletedSuccessfully ? await asking : null;
+    }
+
+    /// <summary>The same for many. The region here keeps what it learns, and then needs no coordinator for them.
+    /// </summary>
+    /// <returns>By <see cref="ShardSpread.GroupOf"/>.</returns>
+    public async Task<IReadOnlyDictionary<uint, string?>> FindAllAsync(IEnumerable<uint> shards, TimeSpan patience)
+        => (await Task.WhenAll(shards.DistinctBy(ShardSpread.GroupOf)
+            .Select(async shard => (ShardSpread.GroupOf(shard), await FindAsync(shard, patience))))).ToDictionary();
+
+    /// <summary>Asks the home of a shard, which was found at <paramref name="machine"/>, to run it.</summary>
+    public async Task OpenAsync(Machine machine, ShardWanted wanted, LineEvents events)
+        => system.ActorSelection($"/user/{LineDoor.Name}")
+            .Tell(new OpenLine(await RegionAsync(), MachineSystem.AddressOf(system, machine), wanted, events));
+
+    /// <summary>Has the shards that are at home here handed off to others, and waits for that some time.</summary>
+    public async Task LeaveAsync(TimeSpan patience)
+    {
+        if (Started() is { } region)
+        {
+            await ((Task)(await region).GracefulStop(patience, GracefulShutdown.Instance))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <summary>Ends what <see cref="LeaveAsync"/> left, so that the cluster does not wait for it.</summary>
+    public async Task EndAsync()
+    {
+        if (Started() is { } region)
+            (await region).Tell(PoisonPill.Instance);
+    }
+
+    Task<IActorRef>? Started()
+    {
+        lock (_gate)
+            return _region is { IsCompletedSuccessfully: true } && !system.WhenTerminated.IsCompleted ? _region : null;
+    }
+
+    async Task<string> AskAsync(uint shard, TimeSpan patience)
+    {
+        // Akka.NET's own Ask: the answer comes from another machine, which needs a path for it.
+        var found = await Futures.Ask<HomeFound>(await RegionAsync(), new FindHome(shard), patience);
+        lock (_gate)
+            return _last[ShardSpread.GroupOf(shard)] = found.Address;
+    }
+
+    Task<IActorRef> RegionAsync()
+    {
+        lock (_gate)
+            return _region is null or { IsFaulted: true } or { IsCanceled: true } ? _region = Task.Run(Start) : _region;
+    }
+
+    Task<IActorRef> Start()
+    {
+        var cluster = Cluster.Get(system);
+        var (self, taker) = (Machine.AddressOf(cluster.SelfAddress.Host ?? "", cluster.SelfAddress.Port ?? 0), take);
+        return ClusterSharding.Get(system).StartAsync("hypergraph", NodeProps.Of(() => new ShardHome(self, taker)),
+            ClusterShardingSettings.Create(system), new ShardHome.Numbers(), new EvenHomes(cluster),
+            new ShardHome.HandOff());
+    }
+}
