@@ -38,11 +38,11 @@ public sealed partial class DependencyTests
         ["Vm"] = 1,
         ["BlossomSub"] = 2,
         ["Hypergraph"] = 2,
-        ["Machines"] = 2,
         ["Ledger"] = 2,
         ["Comms"] = 2,
         ["Consensus"] = 3,
         ["Oblivious"] = 3,
+        ["Machines"] = 3,
         ["Os"] = 4,
         ["Admin"] = 4,
     };

@@ -99,7 +99,8 @@ sealed class ClusterSuite : IBenchSuite
     {
         var arithmetics = VdfArithmetics.Auto();
         var alone = system.ActorOf(VdfVerifierPool.Props(arithmetics));
-        var helped = system.ActorOf(VdfVerifierPool.Props(arithmetics, new() { Elsewhere = cluster.CheckElsewhere }));
+        var helped = system.ActorOf(VdfVerifierPool.Props(
+            arithmetics, new() { Elsewhere = one => cluster.CheckElsewhere(one, WorkerChecks.Patience) }));
         var rates = Interleaved.Rates(Rounds, () => CheckLoad.Rate(helped), () => CheckLoad.Rate(alone));
         var local = new BenchResult("checks-here", rates[1], "1/s");
         return [new BenchResult("checks-shared", rates[0], "1/s").To(local), local];

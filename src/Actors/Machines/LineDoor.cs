@@ -10,8 +10,8 @@ namespace QuilActors.Actors.Machines;
 /// <param name="Events">Told what becomes of the line.</param>
 public sealed record OpenLine(ICanTell To, Address Machine, ShardWanted Wanted, LineEvents Events);
 
-/// <summary>Where a machine begins lines for shards. One that fails ends: its shard starts again. It also takes those of
-/// a leader of an earlier version, which asks no <see cref="ShardHome"/>.</summary>
+/// <summary>Where a machine begins lines for shards. One that fails ends: its shard starts again. It also takes those
+/// of a leader of an earlier version, which asks no <see cref="ShardHome"/>.</summary>
 public sealed class LineDoor : ReceiveActor
 {
     /// <summary>The same on all machines.</summary>

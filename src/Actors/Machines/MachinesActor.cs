@@ -27,6 +27,7 @@ public sealed class MachinesActor : ReceiveActor, IWithTimers
 
     readonly Cluster _cluster = Cluster.Get(Context.System);
     readonly Dictionary<string, Machine> _reports = [];
+    readonly Dictionary<Address, MachineLag> _lags = [];
     readonly MachinePorts _ports;
     readonly string _self;
     ClusterState _told = ClusterState.Alone;
@@ -42,6 +43,11 @@ public sealed class MachinesActor : ReceiveActor, IWithTimers
             _reports[report.Machine.Address] = report.Machine;
             Look();
         });
+        Receive<ActorIdentity>(answer =>
+        {
+            if (answer is { MessageId: long asked, Subject.Path.Address: { } address })
+                _lags.GetValueOrDefault(address)?.OnAnswered(new TimeSpan(asked), Now);
+        });
         Receive<LeaveMachines>(_ => _ports.Leave());
         Receive<AskToLeave>(ask => TryFind(ask.Machine, member => Place(member).Tell(new LeaveMachines())));
         Receive<Drop>(drop => TryFind(drop.Machine, member => _cluster.Down(member.Address)));
@@ -51,6 +57,8 @@ public sealed class MachinesActor : ReceiveActor, IWithTimers
 
     /// <summary>Has this machine tell of itself at once.</summary>
     public static object TellNow => Turn.Instance;
+
+    static TimeSpan Now => Context.System.Scheduler.HighResMonotonicClock;
 
     protected override void PreStart()
     {
@@ -74,7 +82,13 @@ public sealed class MachinesActor : ReceiveActor, IWithTimers
     {
         var report = new MachineReport(_ports.Self());
         foreach (var member in _cluster.State.Members.Where(member => !member.Address.Equals(_cluster.SelfAddress)))
+        {
             Place(member).Tell(report);
+            // Akka.NET answers this one itself, when the actor has read all before it.
+            Place(member).Tell(new Identify(Now.Ticks));
+            _lags.TryAdd(member.Address, new MachineLag());
+            _lags[member.Address].OnAsked(Now);
+        }
         Self.Tell(report);
     }
 
@@ -84,11 +98,16 @@ public sealed class MachinesActor : ReceiveActor, IWithTimers
         var members = state.Members.Where(static one => one.Status is MemberStatus.Up).ToList();
         foreach (var gone in _reports.Keys.Except(state.Members.Select(static one => AddressOf(one.Address))).ToList())
             _reports.Remove(gone);
+        foreach (var gone in _lags.Keys.Except(state.Members.Select(static one => one.Address)).ToList())
+            _lags.Remove(gone);
         // Who is no member has no say of the others.
         _told = members.All(member => !member.Address.Equals(_cluster.SelfAddress))
             ? ClusterState.Alone
-            : ClusterState.Of(_self, members
-                .Select(member => new MachineState(Known(member), !state.Unreachable.Contains(member))));
+            : ClusterState.Of(_self, members.Select(member
+                => new MachineState(Known(member), !state.Unreachable.Contains(member))
+                {
+                    Lag = _lags.GetValueOrDefault(member.Address)?.At(Now) ?? default,
+                }));
         _ports.Tell(_told);
     }
 

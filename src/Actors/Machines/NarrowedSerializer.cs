@@ -7,9 +7,9 @@ using Akka.Util;
 
 namespace QuilActors.Actors.Machines;
 
-/// <summary>Stands before a serializer of Akka.NET that remoting needs, and lets only those of its messages through that
-/// machines send each other. For the others it would load a type by its name from the wire: their own, or that of an
-/// exception in them.</summary>
+/// <summary>Stands before a serializer of Akka.NET that remoting needs, and lets only those of its messages through
+/// that machines send each other. For the others it would load a type by its name from the wire: their own, or that of
+/// an exception in them.</summary>
 /// <param name="system">The actor system.</param>
 /// <param name="inner">The serializer that it stands for; the bytes are those of that one.</param>
 public abstract class NarrowedSerializer(ExtendedActorSystem system, Serializer inner)
@@ -50,7 +50,7 @@ public sealed class OnlySelections(ExtendedActorSystem system)
     : NarrowedSerializer(system, new MessageContainerSerializer(system))
 {
     protected override object? Read(Serializer serializer, byte[] bytes, string manifest)
-        => manifest.Length == 0 ? serializer.FromBinary(bytes, typeof(ActorSelectionMessage)) : null;
+        => manifest.Length == 0 ? serializer.FromBinary<ActorSelectionMessage>(bytes) : null;
 }
 
 /// <summary>Akka.NET's small messages, but for a <see cref="Status.Failure"/>.</summary>

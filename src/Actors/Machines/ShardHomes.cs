@@ -85,15 +85,15 @@ public sealed class ShardHomes(ActorSystem system, Action<ShardWanted, IActorRef
     Task<IActorRef> RegionAsync()
     {
         lock (_gate)
-            return _region is null or { IsFaulted: true } or { IsCanceled: true } ? _region = Task.Run(Start) : _region;
+            return _region is null or { IsFaulted: true } or { IsCanceled: true } ? _region = StartAsync() : _region;
     }
 
-    Task<IActorRef> Start()
+    async Task<IActorRef> StartAsync()
     {
         var cluster = Cluster.Get(system);
         var (self, taker) = (Machine.AddressOf(cluster.SelfAddress.Host ?? "", cluster.SelfAddress.Port ?? 0), take);
-        return ClusterSharding.Get(system).StartAsync("hypergraph", NodeProps.Of(() => new ShardHome(self, taker)),
-            ClusterShardingSettings.Create(system), new ShardHome.Numbers(), new EvenHomes(cluster),
-            new ShardHome.HandOff());
+        return await ClusterSharding.Get(system).StartAsync("hypergraph",
+            NodeProps.Of(() => new ShardHome(self, taker)), ClusterShardingSettings.Create(system),
+            new ShardHome.Numbers(), new EvenHomes(cluster), new ShardHome.HandOff());
     }
 }

@@ -8,6 +8,7 @@ static class ClusterCommand
 {
     public static Command Build(CliContext context) => Verb.Group("cluster", "Machines that are a node together",
         Ls(context),
+        Moves(context),
         Change(context, "leave", "Ends a machine's process once another one has what it did", "leaves"),
         Change(context, "down", "Takes out a machine that does not answer", "is taken out"));
 
@@ -22,7 +23,21 @@ static class ClusterCommand
                 new("SHARDS", m => m.Shards.Length == 0 ? "-" : m.Shards),
                 new("CPU", m => m.Load.ToString("P0", CultureInfo.InvariantCulture), Right: true),
                 new("MEMORY", m => Units.Bytes(m.MemoryBytes), Right: true),
+                new("LAG", m => m.IsSelf ? "-" : Lag(m.LagSeconds), Right: true),
                 new("ADDRESS", m => m.Address)));
+
+    static Command Moves(CliContext context) => Verb.Ask(context, "moves",
+        "When the node and its shards went to other machines", async (_, admin, print, cancel)
+            => print.List((await admin.GetAsync("cluster/moves", AdminJson.Default.MachineMoves, cancel)).Items,
+                AdminJson.Default.MachineMove,
+                new("TIME", m => InstantConverter.ToText(m.Time)),
+                new("WHAT", m => m.Shards.Length == 0 ? "the node" : $"shard {m.Shards}"),
+                new("FROM", m => m.From),
+                new("TO", m => m.To)));
+
+    static string Lag(double seconds) => seconds < 1
+        ? string.Create(CultureInfo.InvariantCulture, $"{seconds * 1000:0} ms")
+        : string.Create(CultureInfo.InvariantCulture, $"{seconds:0.0} s");
 
     static Command Change(CliContext context, string name, string description, string done)
     {

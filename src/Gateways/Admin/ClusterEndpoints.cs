@@ -5,9 +5,11 @@ namespace QuilActors.Gateways.Admin;
 
 /// <summary>The machines that are this node together, for the admin edge.</summary>
 /// <param name="State">What this machine knows of them.</param>
+/// <param name="Moves">What it has seen go from one to another, the newest first.</param>
 /// <param name="Leave">Asks the machine of that name to end in its own time.</param>
 /// <param name="Drop">Takes one out that does not answer.</param>
-public sealed record ClusterAccess(Func<ClusterState> State, Action<string> Leave, Action<string> Drop);
+public sealed record ClusterAccess(
+    Func<ClusterState> State, Func<IReadOnlyList<MachineMove>> Moves, Action<string> Leave, Action<string> Drop);
 
 /// <summary>Machines of the node: any of them answers.</summary>
 sealed class ClusterEndpoints(ClusterAccess? cluster, bool allowWrite) : ICommandPalette
@@ -19,6 +21,8 @@ sealed class ClusterEndpoints(ClusterAccess? cluster, bool allowWrite) : IComman
     public IReadOnlyList<PaletteCommand> Commands =>
     [
         PaletteCommand.Get("quil cluster ls", "cluster", ListAsync),
+        PaletteCommand.Get("quil cluster moves", "cluster/moves", http => AdminReply.JsonAsync(
+            http, new ItemList<MachineMove>([.. Cluster.Moves()]), AdminJson.Default.MachineMoves)),
         PaletteCommand.Change("quil cluster leave", HttpMethods.Post, "cluster/leave", LeaveAsync),
         PaletteCommand.Change("quil cluster down", HttpMethods.Post, "cluster/down", DropAsync),
     ];
@@ -43,6 +47,7 @@ sealed class ClusterEndpoints(ClusterAccess? cluster, bool allowWrite) : IComman
             Started = one.Machine.Started,
             Load = one.Machine.Load / 1000.0,
             MemoryBytes = one.Machine.MemoryBytes,
+            LagSeconds = one.Lag.TotalSeconds,
         })]), AdminJson.Default.Machines);
     }
 

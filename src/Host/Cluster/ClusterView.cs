@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Machines;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Host.Cluster;
 
@@ -6,6 +7,7 @@ namespace QuilActors.Host.Cluster;
 public sealed class ClusterView
 {
     readonly Lock _gate = new();
+    readonly MoveLog _moves = new();
     ClusterState _now = ClusterState.Alone;
     TaskCompletionSource _changed = New();
 
@@ -21,6 +23,13 @@ public sealed class ClusterView
 
     /// <summary>The machine that is the node now, where others reach it; null while there is none.</summary>
     public Machine? Leader => Now.Leader;
+
+    /// <inheritdoc cref="MoveLog.Moves"/>
+    public IReadOnlyList<MachineMove> Moves()
+    {
+        lock (_gate)
+            return _moves.Moves;
+    }
 
     /// <summary>The first state from now on that fits.</summary>
     /// <exception cref="OperationCanceledException">It was cancelled.</exception>
@@ -51,6 +60,7 @@ public sealed class ClusterView
         lock (_gate)
         {
             _now = state;
+            _moves.OnState(state, new Instant(DateTime.UtcNow.Ticks));
             told = _changed;
             _changed = New();
         }

@@ -95,7 +95,7 @@ public sealed class MachineCluster : IAsyncDisposable
     public Machine Self => _self.Now();
 
     /// <summary>For the admin edge.</summary>
-    internal ClusterAccess Access => new(() => View.Now, machine => Ask(new AskToLeave(machine)),
+    internal ClusterAccess Access => new(() => View.Now, View.Moves, machine => Ask(new AskToLeave(machine)),
         machine => Ask(new Drop(machine)));
 
     /// <summary>Completes when this machine was told to leave: its process shall end.</summary>

@@ -4,8 +4,8 @@ using QuilActors.Protocols.Machines;
 
 namespace QuilActors.Host.Cluster;
 
-/// <summary>What the node's log has of its machines. Each try to reach one that is away would be a page of it:
-/// that it is away is told once.</summary>
+/// <summary>What the node's log has of its machines. Each try to reach one that is away, or the coordinator of
+/// the shards on it, would be a page of it: that it is away is told once.</summary>
 sealed class MachineLog(ILogSink log) : ILogSink
 {
     public void Write(LogEvent logEvent)
@@ -14,7 +14,9 @@ sealed class MachineLog(ILogSink log) : ILogSink
             && !logEvent.LogSource.Contains("/system/transports", StringComparison.Ordinal)
             && !logEvent.LogSource.StartsWith("remoting", StringComparison.Ordinal)
             && !logEvent.LogSource.Contains("joinSeedNodeProcess", StringComparison.Ordinal)
-            && logEvent.LogLevel() >= LogLevel.WarningLevel)
+            && logEvent.LogLevel() >= (logEvent.LogSource.Contains("/system/sharding", StringComparison.Ordinal)
+                ? LogLevel.ErrorLevel
+                : LogLevel.WarningLevel))
             log.Write(logEvent);
     }
 

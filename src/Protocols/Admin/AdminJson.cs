@@ -44,6 +44,7 @@ namespace QuilActors.Protocols.Admin;
 [JsonSerializable(typeof(ShardPlanView))]
 [JsonSerializable(typeof(ItemList<ShardView>), TypeInfoPropertyName = "Shards")]
 [JsonSerializable(typeof(ItemList<MachineView>), TypeInfoPropertyName = "Machines")]
+[JsonSerializable(typeof(ItemList<Machines.MachineMove>), TypeInfoPropertyName = "MachineMoves")]
 [JsonSerializable(typeof(MachineRequest))]
 [JsonSerializable(typeof(MoveRequest))]
 [JsonSerializable(typeof(MoveView))]

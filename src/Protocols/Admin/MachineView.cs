@@ -31,6 +31,9 @@ public sealed record MachineView
     public double Load { get; init; }
 
     public long MemoryBytes { get; init; }
+
+    /// <summary>How long it takes to answer the machine that is asked, or has been silent; 0 for that one.</summary>
+    public double LagSeconds { get; init; }
 }
 
 /// <summary>Names a machine: <c>POST /api/v1/cluster/leave</c> and <c>/down</c>, and what they answer.</summary>

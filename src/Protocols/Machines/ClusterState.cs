@@ -71,6 +71,9 @@ public sealed record ClusterState(string Self, IReadOnlyList<MachineState> Machi
 /// <param name="IsReachable">Whether it answers.</param>
 public sealed record MachineState(Machine Machine, bool IsReachable)
 {
+    /// <summary>See <see cref="MachineLag"/>; none for the machine that sees it.</summary>
+    public TimeSpan Lag { get; init; }
+
     internal bool IsLike(MachineState other) => IsReachable == other.IsReachable
         && Machine with { Load = 0, MemoryBytes = 0 } == other.Machine with { Load = 0, MemoryBytes = 0 };
 }

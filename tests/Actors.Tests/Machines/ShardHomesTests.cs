@@ -72,6 +72,7 @@ public sealed class ShardHomesTests : IAsyncLifetime
         var machine = new Machine { Name = "m", Host = "127.0.0.1", Port = 0, Roles = MachineRoles.Network };
         var system = ActorSystem.Create(MachineSystem.Name, ConfigurationFactory.ParseString("""
             akka.remote.dot-netty.tcp.enable-ssl = off
+            akka.coordinated-shutdown.run-by-actor-system-terminate = off
             akka.cluster.failure-detector.acceptable-heartbeat-pause = 3 minutes
             akka.cluster.sharding.rebalance-interval = 200 ms
             """).WithFallback(MachineSystem.SettingsOf(machine, "127.0.0.1", runsShards)));

@@ -6,6 +6,7 @@ using QuilActors.Cli.Up;
 using QuilActors.Host.Cluster;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Vdf;
 using QuilActors.Shared.JournalTck;
 using QuilActors.Tests.Shared;
@@ -74,8 +75,13 @@ public sealed class ClusterTests
         foreach (var bucket in buckets)
             await Bucket(machines, leader, "mb", bucket);
 
-        await machines.All.First(one => one != leader).KillAsync(default);
+        var killed = machines.All.First(one => one != leader);
+        await killed.KillAsync(default);
         await machines.WaitForShards(leader, "0,1,2,3", machines: 2);
+        using var admin = AdminClient.ForSocket(leader.Layout.AdminSocket, Hang.Limit);
+        Assert.Contains((await admin.GetAsync("cluster/moves", AdminJson.Default.MachineMoves, default)).Items,
+            move => move.From == killed.Layout.Name && move.Shards.Length > 0);
+        Assert.All(await machines.AskAsync(leader), static one => Assert.Equal(one.IsSelf, one.LagSeconds == 0));
         foreach (var bucket in buckets)
             await Bucket(machines, leader, "rb", bucket);
     }

@@ -42,10 +42,13 @@ public class DashboardTests
         AssertChain(result);
         Assert.Equal(
         [
-            "m1 | leads | network, worker | 3 | – | 5 % | 130.0 MiB | 10.0.0.1:8602",
-            "<img src=x onerror=alert(2)> | stands by | network, worker | – | – | 0 % | 130.0 MiB | 10.0.0.2:8602",
-            "m3 | does not answer | network, worker | – | – | – | – | 10.0.0.3:8602",
+            "m1 | leads | network, worker | 3 | – | 5 % | 130.0 MiB | – | 10.0.0.1:8602",
+            "<img src=x onerror=alert(2)> | stands by | network, worker | – | – | 0 % | 130.0 MiB | 0 ms"
+                + " | 10.0.0.2:8602",
+            "m3 | does not answer | network, worker | – | – | – | – | 7.5 s | 10.0.0.3:8602",
         ], result.GetProperty("machines").EnumerateArray().Select(row => row.GetString()));
+        Assert.Equal(["shard 1,3 | m3 | <img src=x onerror=alert(2)>", "the node | m3 | m1"],
+            result.GetProperty("moves").EnumerateArray().Select(row => row.GetString()));
         Assert.InRange(result.GetProperty("tooWide").GetInt32(), int.MinValue, 0);
         Assert.Equal([running.Server.AdminUrl.Authority], result.GetProperty("requests").EnumerateArray()
             .Select(host => host.GetString()).Distinct());

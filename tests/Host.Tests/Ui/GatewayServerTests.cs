@@ -83,8 +83,11 @@ sealed class RunningNode : IAsyncDisposable, IAccessKeys
     [
         new(MachineOf("m1", "10.0.0.1") with { Epoch = 3, Load = 52 }, IsReachable: true),
         new(MachineOf("<img src=x onerror=alert(2)>", "10.0.0.2"), IsReachable: true),
-        new(MachineOf("m3", "10.0.0.3"), IsReachable: false),
+        new(MachineOf("m3", "10.0.0.3"), IsReachable: false) { Lag = TimeSpan.FromSeconds(7.5) },
     ]);
+
+    static MachineMove[] Moves =>
+        [new(default, "1,3", "m3", "<img src=x onerror=alert(2)>"), new(default, "", "m3", "m1")];
 
     public string Socket => Path.Combine(_folder.FullName, "quil.sock");
 
@@ -96,7 +99,7 @@ sealed class RunningNode : IAsyncDisposable, IAccessKeys
             running._context = AdminServer.ContextOf(running.Node, running._meter) with
             {
                 AllowWrite = true,
-                Cluster = new(() => Machines, static _ => { }, static _ => { }),
+                Cluster = new(() => Machines, static () => Moves, static _ => { }, static _ => { }),
             };
             running._s3 = new S3Gateway(new S3Settings(), running._context.Files, running, () => false,
                 TimeProvider.System, new GatewayMetrics(running._meter), NullLogger<S3Gateway>.Instance);

@@ -113,7 +113,9 @@ await withBrowser(async newPage => {
   await page.click("nav a[href='/machines']");
   await page.waitForSelector(".machines tbody tr:nth-child(3)");
   result.machines = await page.locator(".machines tbody tr").evaluateAll(rows => rows.map(row =>
-    [...row.cells].filter((_, at) => at !== 7).map(cell => cell.textContent).join(" | ")));
+    [...row.cells].filter((_, at) => at !== 8).map(cell => cell.textContent).join(" | ")));
+  result.moves = await page.locator(".moves tbody tr").evaluateAll(rows => rows.map(row =>
+    [...row.cells].slice(1).map(cell => cell.textContent).join(" | ")));
   if (pictures) await page.screenshot({ path: `${pictures}/machines-light.png` });
   await page.click("nav a[href='/']");
   await page.reload();

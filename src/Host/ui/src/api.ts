@@ -115,8 +115,9 @@ export interface Score {
 }
 export interface Machine {
   name: string; address: string; roles: string[]; state: string; epoch: number; started: string; load: number;
-  memoryBytes: number; shards: string;
+  memoryBytes: number; shards: string; isSelf: boolean; lagSeconds: number;
 }
+export interface MachineMove { time: string; shards: string; from: string; to: string }
 export interface Items<T> { items: T[] }
 
 export class ApiError extends Error {

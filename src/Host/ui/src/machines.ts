@@ -1,4 +1,4 @@
-import { get, Items, Machine } from "./api";
+import { get, Items, Machine, MachineMove } from "./api";
 import { card, el, table } from "./dom";
 import { bytes, dayAndTime, group } from "./format";
 
@@ -8,21 +8,30 @@ const states: Record<string, [string, string]> = {
   away: ["does not answer", "failed"],
 };
 
+function lag(seconds: number): string {
+  return seconds < 1 ? `${Math.round(seconds * 1000)} ms` : `${seconds.toFixed(1)} s`;
+}
+
 /** The machines that are the node together. */
 export class Machines {
   readonly root = el("main");
   private readonly machines = table(
-    ["machine", "state", "roles", "epoch", "shards", "load", "memory", "runs since", "address"],
+    ["machine", "state", "roles", "epoch", "shards", "load", "memory", "lag", "runs since", "address"],
     "No machine is a member yet.");
+  private readonly moves = table(["time", "what", "from", "to"], "Nothing has moved since this machine started.");
 
   constructor() {
-    this.root.append(card("Machines", "machines", this.machines.root));
+    this.root.append(card("Machines", "machines", this.machines.root), card("Moves", "moves", this.moves.root));
   }
 
   async load(): Promise<void> {
     if (!this.root.isConnected)
       return;
-    this.machines.rows((await get<Items<Machine>>("cluster")).items.map(machine => {
+    const [machines, moves] = await Promise.all(
+      [get<Items<Machine>>("cluster"), get<Items<MachineMove>>("cluster/moves")]);
+    this.moves.rows(moves.items.map(
+      move => [dayAndTime(move.time), move.shards ? `shard ${move.shards}` : "the node", move.from, move.to]));
+    this.machines.rows(machines.items.map(machine => {
       const [state, dot] = states[machine.state] ?? [machine.state, ""];
       // What one that does not answer told last is no longer so.
       const now = (value: string) => machine.state === "away" ? "–" : value;
@@ -30,8 +39,8 @@ export class Machines {
         el("b", {}, machine.name), el("span", {}, el("span", { class: `dot ${dot}` }), state),
         machine.roles.join(", "), machine.epoch === 0 ? "–" : group(machine.epoch),
         now(machine.shards || "–"),
-        now(`${Math.round(machine.load * 100)} %`), now(bytes(machine.memoryBytes)), now(dayAndTime(machine.started)),
-        machine.address,
+        now(`${Math.round(machine.load * 100)} %`), now(bytes(machine.memoryBytes)),
+        machine.isSelf ? "–" : lag(machine.lagSeconds), now(dayAndTime(machine.started)), machine.address,
       ];
     }));
   }
