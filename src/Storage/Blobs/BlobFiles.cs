@@ -42,7 +42,11 @@ sealed class BlobFiles : IDisposable
         await _writers.WaitAsync();
         try
         {
-            await Task.Run(() => Write(hash, data, isReadSoon));
+            // On a thread of its own: writers that wait for the disk would hold all of a small machine's pool, and the
+            // next blocks could not be received meanwhile.
+            await Task.Factory.StartNew(() => Write(hash, data, isReadSoon), CancellationToken.None,
+                TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
+                TaskScheduler.Default);
         }
         finally
         {
