@@ -66,9 +66,9 @@ public sealed class MachineLine : ReceiveActor, IWithTimers
     }
 
     /// <summary>The end of the machine that asks.</summary>
-    public MachineLine(OpenLine open)
-        : this(open.Machine, open.Events)
-        => open.To.Tell(open.Wanted, Self);
+    public MachineLine(ActorSelection machine, ShardWanted wanted, LineEvents events)
+        : this(machine.Anchor.Path.Address, events)
+        => machine.Tell(wanted, Self);
 
     /// <summary>The end of the machine that is asked.</summary>
     public MachineLine(IActorRef asker, LineEvents events)

@@ -78,6 +78,8 @@ public static class MachineSystem
               distributed-data.durable.keys = []
               passivate-idle-entity-after = off
               retry-interval = 500 ms
+              # A write waits for all machines, and is not sent again to one that had not begun yet.
+              updating-state-timeout = 2 s
               rebalance-interval = 2 s
               buffer-size = 4096
             }

@@ -1,74 +1,31 @@
 using System.Globalization;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
-using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Machines;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Machines;
 
-/// <summary>A shard as an entity of Cluster Sharding. Its machine runs the shard for the one that leads, until it is
-/// handed off.</summary>
+/// <summary>A shard as an entity of Cluster Sharding. The machine that leads has the shard run where this actor is, and
+/// a hand-off waits until it runs there no more.</summary>
 sealed class ShardHome : ReceiveActor
 {
-    readonly HashSet<IActorRef> _lines = [];
-    bool _isHandedOff;
-
     /// <param name="machine">The address of this one.</param>
-    /// <param name="take">Gets the wish of another machine and this end of its line.</param>
-    public ShardHome(string machine, Action<ShardWanted, IActorRef> take)
+    /// <param name="shard">Its number.</param>
+    public ShardHome(string machine, uint shard)
     {
         Receive<FindHome>(_ => Sender.Tell(new HomeFound(machine)));
-        Receive<ShardWanted>(wanted =>
-        {
-            var asker = Sender;
-            // The home came here while the wish was on its way; who leads needs no line to itself.
-            if (asker.Path.Address.HasLocalScope || _isHandedOff)
-            {
-                asker.Tell(new LineClosed());
-                return;
-            }
-            var line = Context.Watch(Context.ActorOf(NodeProps.Of(() => new MachineLine(asker, new LineEvents()))));
-            _lines.Add(line);
-            take(wanted, line);
-        });
-        Receive<HandOff>(_ =>
-        {
-            _isHandedOff = true;
-            foreach (var line in _lines)
-                line.Tell(new ShardMoves());
-            EndIfDone();
-        });
-        Receive<Terminated>(ended =>
-        {
-            _lines.Remove(ended.ActorRef);
-            EndIfDone();
-        });
+        Receive<HandOff>(_ => Context.ActorSelection($"/user/{LineDoor.Name}").Tell(new GiveBack(shard), Self));
+        Receive<GiveBack>(_ => Context.Stop(Self));
     }
 
-    protected override SupervisorStrategy SupervisorStrategy()
-        => new OneForOneStrategy(static _ => Directive.Stop);
-
-    void EndIfDone()
-    {
-        if (_isHandedOff && _lines.Count == 0)
-            Context.Stop(Self);
-    }
-
-    /// <summary>The machine that leads is asked to close the line, which it does when the shard has ended its writes.
-    /// </summary>
     internal sealed record HandOff;
 
     /// <summary>A shard of the hypergraph is an entity, and its group what Cluster Sharding calls a shard.</summary>
     internal sealed class Numbers : IMessageExtractor
     {
-        public string? EntityId(object message) => message switch
-        {
-            FindHome find => find.Shard.ToString(CultureInfo.InvariantCulture),
-            ShardWanted wanted => wanted.Shard.ToString(CultureInfo.InvariantCulture),
-            _ => null,
-        };
+        public string? EntityId(object message) => (message as FindHome)?.Shard.ToString(CultureInfo.InvariantCulture);
 
         public object EntityMessage(object message) => message;
 

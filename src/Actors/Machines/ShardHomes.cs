@@ -1,3 +1,4 @@
+using System.Globalization;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
@@ -9,9 +10,7 @@ namespace QuilActors.Actors.Machines;
 /// <summary>This machine's part in Cluster Sharding: a region where it has the <see cref="Role"/>, else a proxy. It
 /// begins when it is first used. Thread-safe.</summary>
 /// <param name="system">See <see cref="MachineSystem"/>.</param>
-/// <param name="take">Gets the wish of another machine for a shard that is at home here, and this end of its line.
-/// </param>
-public sealed class ShardHomes(ActorSystem system, Action<ShardWanted, IActorRef> take)
+public sealed class ShardHomes(ActorSystem system)
 {
     /// <summary>Of the members that run shards: workers with the node's database.</summary>
     public const string Role = "shards";
@@ -19,6 +18,7 @@ public sealed class ShardHomes(ActorSystem system, Action<ShardWanted, IActorRef
     readonly Lock _gate = new();
     readonly Dictionary<uint, string> _last = [];
     Task<IActorRef>? _region;
+    volatile bool _isLeaving;
 
     /// <summary>Takes part from now on, unless it does.</summary>
     public void Begin() => _ = RegionAsync();
@@ -34,6 +34,9 @@ public sealed class ShardHomes(ActorSystem system, Action<ShardWanted, IActorRef
     /// coordinator is on a machine that is lost and not dropped yet.</returns>
     public async Task<string?> FindAsync(uint shard, TimeSpan patience)
     {
+        // A region does not end while it holds questions.
+        if (_isLeaving)
+            return null;
         var asking = AskAsync(shard, patience);
         await ((Task)asking.WaitAsync(patience)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return asking.IsCompletedSuccessfully ? await asking : null;
@@ -47,14 +50,14 @@ public sealed class ShardHomes(ActorSystem system, Action<ShardWanted, IActorRef
             .Select(async shard => (ShardSpread.GroupOf(shard), await FindAsync(shard, patience))))).ToDictionary();
 
     /// <summary>Asks the home of a shard, which was found at <paramref name="machine"/>, to run it.</summary>
-    public async Task OpenAsync(Machine machine, ShardWanted wanted, LineEvents events)
+    public void Open(Machine machine, ShardWanted wanted, LineEvents events)
         => system.ActorSelection($"/user/{LineDoor.Name}")
-            .Tell(new OpenLine(await RegionAsync(), MachineSystem.AddressOf(system, machine), wanted, events));
+            .Tell(new OpenLine(MachineSystem.AddressOf(system, machine), wanted, events));
 
     /// <summary>Has the shards that are at home here handed off to others, and waits for that some time.</summary>
     public async Task LeaveAsync(TimeSpan patience)
     {
-        if (Started() is { } region)
+        if (Leave() is { } region)
         {
             await ((Task)(await region).GracefulStop(patience, GracefulShutdown.Instance))
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -64,12 +67,14 @@ public sealed class ShardHomes(ActorSystem system, Action<ShardWanted, IActorRef
     /// <summary>Ends what <see cref="LeaveAsync"/> left, so that the cluster does not wait for it.</summary>
     public async Task EndAsync()
     {
-        if (Started() is { } region)
+        if (Leave() is { } region)
             (await region).Tell(PoisonPill.Instance);
     }
 
-    Task<IActorRef>? Started()
+    /// <returns>The region, if there is one.</returns>
+    Task<IActorRef>? Leave()
     {
+        _isLeaving = true;
         lock (_gate)
             return _region is { IsCompletedSuccessfully: true } && !system.WhenTerminated.IsCompleted ? _region : null;
     }
@@ -91,9 +96,12 @@ public sealed class ShardHomes(ActorSystem system, Action<ShardWanted, IActorRef
     async Task<IActorRef> StartAsync()
     {
         var cluster = Cluster.Get(system);
-        var (self, taker) = (Machine.AddressOf(cluster.SelfAddress.Host ?? "", cluster.SelfAddress.Port ?? 0), take);
+        var self = Machine.AddressOf(cluster.SelfAddress.Host ?? "", cluster.SelfAddress.Port ?? 0);
         return await ClusterSharding.Get(system).StartAsync("hypergraph",
-            NodeProps.Of(() => new ShardHome(self, taker)), ClusterShardingSettings.Create(system),
-            new ShardHome.Numbers(), new EvenHomes(cluster), new ShardHome.HandOff());
+            entity => HomeAt(self, uint.Parse(entity, CultureInfo.InvariantCulture)),
+            ClusterShardingSettings.Create(system), new ShardHome.Numbers(), new EvenHomes(cluster),
+            new ShardHome.HandOff());
+
+        static Props HomeAt(string machine, uint shard) => NodeProps.Of(() => new ShardHome(machine, shard));
     }
 }

@@ -72,7 +72,7 @@ public sealed class MachineCluster : IAsyncDisposable
         _hasDatabase = side is not null;
         _strategy = StrategyOf(_hasDatabase);
         _system = Start();
-        _homes = new ShardHomes(_system, Take);
+        _homes = new ShardHomes(_system);
         _running = RunAsync(_system);
     }
 
@@ -177,7 +177,8 @@ public sealed class MachineCluster : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         var homes = _homes;
-        await homes.LeaveAsync(HandOffMax);
+        if (View.Now.Workers.Any())
+            await homes.LeaveAsync(HandOffMax);
         if (_shards is not null)
             await _shards.DisposeAsync();
         await homes.EndAsync();
@@ -260,6 +261,9 @@ public sealed class MachineCluster : IAsyncDisposable
     {
         foreach (var line in MachineLog.Changes(View.Now, state))
             _log.Info(line);
+        // At once: the coordinator of the shards waits for every member.
+        if (_hasDatabase && state.IsMember && !View.Now.IsMember)
+            _ = Task.Run(() => _homes.Begin());
         View.Tell(state);
         _shards?.Tell(state);
     }
@@ -280,7 +284,7 @@ public sealed class MachineCluster : IAsyncDisposable
             View.Tell(ClusterState.Alone);
             _log.Info("the other machines go on without this one; it joins them again");
             _system = system = Start();
-            _homes = new ShardHomes(system, Take);
+            _homes = new ShardHomes(system);
         }
     }
 
@@ -325,7 +329,10 @@ public sealed class MachineCluster : IAsyncDisposable
             var others = await _finder.SignOnAsync(isMember || hasBegun);
             apart = View.Now.YieldsTo(others) ? apart + 1 : 0;
             if (apart == TurnsToYield)
+            {
+                await _homes.EndAsync();
                 await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClusterLeavingReason.Instance);
+            }
             await Task.WhenAny(system.WhenTerminated, Task.Delay(Turn, _end.Token));
         }
     }

@@ -8,15 +8,21 @@ namespace QuilActors.Host.Cluster;
 /// the shards on it, would be a page of it: that it is away is told once.</summary>
 sealed class MachineLog(ILogSink log) : ILogSink
 {
+    /// <summary>Of Cluster Sharding, in Akka.NET's words.</summary>
+    static readonly string[] _tries =
+    [
+        "Trying to register to coordinator", "No coordinator found", "Requested shard homes",
+        "unable to get an initial state", "unable to update a distributed state",
+    ];
+
     public void Write(LogEvent logEvent)
     {
         if (!logEvent.LogSource.Contains("/system/endpointManager", StringComparison.Ordinal)
             && !logEvent.LogSource.Contains("/system/transports", StringComparison.Ordinal)
             && !logEvent.LogSource.StartsWith("remoting", StringComparison.Ordinal)
             && !logEvent.LogSource.Contains("joinSeedNodeProcess", StringComparison.Ordinal)
-            && logEvent.LogLevel() >= (logEvent.LogSource.Contains("/system/sharding", StringComparison.Ordinal)
-                ? LogLevel.ErrorLevel
-                : LogLevel.WarningLevel))
+            && logEvent.LogLevel() >= LogLevel.WarningLevel
+            && !Array.Exists(_tries, text => $"{logEvent.Message}".Contains(text, StringComparison.Ordinal)))
             log.Write(logEvent);
     }
 

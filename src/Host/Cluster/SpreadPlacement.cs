@@ -20,10 +20,10 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
 
     static readonly TimeSpan HomeSoughtFor = TimeSpan.FromSeconds(2);
 
-    static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(2);
+    /// <summary>When the last one is lost: the coordinator answers at once, or after many seconds.</summary>
+    static readonly TimeSpan NewHomeSoughtFor = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>A machine that refused or broke off is not asked for so long.</summary>
-    static readonly TimeSpan AvoidedFor = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(2);
 
     readonly Lock _gate = new();
     readonly IShardPlacement _own;
@@ -32,7 +32,7 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
     readonly long _epoch;
     readonly ShardPlacement _first;
     readonly Dictionary<int, Place> _places = [];
-    readonly Dictionary<string, long> _avoided = [];
+    readonly AvoidedMachines _avoided = new();
     readonly CancellationTokenSource _end = new();
     readonly Task _keeping;
 
@@ -48,9 +48,11 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
         // Who led before and did not say that it ends was killed, or does not know yet that it leads no more.
         var now = view.Now;
         foreach (var one in now.Machines.Where(one => one.Machine.Epoch > 0 && one.Machine.Address != now.Self))
-            Avoid(one.Machine.Address);
+            Avoid(one.Machine);
         _keeping = KeepAsync();
     }
+
+    static TimeSpan Now => TimeSpan.FromMilliseconds(Environment.TickCount64);
 
     public async ValueTask<Lease> Acquire(ShardId shard, CancellationToken cancel)
     {
@@ -60,10 +62,13 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
             cancel.ThrowIfCancellationRequested();
             // Requests wait meanwhile: slow machines are not waited for one after the other.
             var isLate = Environment.TickCount64 - begun > OthersAskedFor.TotalMilliseconds;
-            var machine = isLate ? null : await FarHomeAsync((uint)shard.Number);
+            var machine = isLate ? null : await FarHomeAsync((uint)shard.Number).WaitAsync(cancel);
             var place = new Place(machine?.Address ?? _view.Now.Self, new CancellationTokenSource());
             lock (_gate)
+            {
+                cancel.ThrowIfCancellationRequested();
                 _places[shard.Number] = place;
+            }
             if (machine is null)
             {
                 try
@@ -109,17 +114,17 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
         var begun = new TaskCompletionSource<IActorRef>();
         var taken = new TaskCompletionSource<long?>(TaskCreationOptions.RunContinuationsAsynchronously);
         var lost = new CancellationTokenSource();
-        _ = _homes().OpenAsync(machine, new ShardWanted((uint)shard.Number, _epoch, ShardHall.Words), new LineEvents
+        _homes().Open(machine, new ShardWanted((uint)shard.Number, _epoch, ShardHall.Words), new LineEvents
         {
             Begun = begun.SetResult,
             Taken = epoch => taken.TrySetResult(epoch),
             Moves = place.Moving.Cancel,
             Ended = () =>
             {
-                taken.TrySetResult(null);
                 // It was not given back: the machine broke off.
                 if (Leave(shard.Number, place))
-                    Avoid(machine.Address);
+                    Avoid(machine);
+                taken.TrySetResult(null);
                 lost.Cancel();
             },
         });
@@ -127,25 +132,28 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
         taken.TrySetResult(null);
         if (await taken.Task is { } epoch)
         {
+            lock (_gate)
+                _avoided.OnTaken(machine);
             return new FarLease(shard, epoch, machine.Name, lost.Token)
             { Line = await begun.Task, Moving = place.Moving.Token };
         }
-        if (begun.Task.IsCompleted)
-            (await begun.Task).Tell(new CloseLine());
-        Avoid(machine.Address);
-        Leave(shard.Number, place);
+        _ = CloseAsync(begun.Task);
+        if (Leave(shard.Number, place) && !cancel.IsCancellationRequested)
+            Avoid(machine);
         return null;
+
+        // Also a line that has not begun yet: the other machine would keep the lease for it.
+        static async Task CloseAsync(Task<IActorRef> line) => (await line).Tell(new CloseLine());
     }
 
     /// <returns>Null when the shard runs here: at home, or for a home that is not to be had.</returns>
     async Task<Machine?> FarHomeAsync(uint shard)
     {
         var (state, homes) = (_view.Now, _homes());
-        var last = state.Machines.FirstOrDefault(one => one.Machine.Address == homes.Last(shard))?.Machine.Address;
-        // A home that is lost would not answer.
-        return !state.Workers.Any() || (last is not null && last != state.Self && Usable(last) is null)
-            ? null
-            : Usable(await homes.FindAsync(shard, HomeSoughtFor));
+        if (!state.Workers.Any())
+            return null;
+        var isLost = homes.Last(shard) is { } last && last != state.Self && Usable(last) is null;
+        return Usable(await homes.FindAsync(shard, isLost ? NewHomeSoughtFor : HomeSoughtFor));
     }
 
     /// <summary>Another machine, if it may be asked.</summary>
@@ -153,15 +161,13 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
     {
         var machine = _view.Now.Workers.FirstOrDefault(one => one.Address == address);
         lock (_gate)
-            return machine is null || _avoided.GetValueOrDefault(machine.Address) > Environment.TickCount64
-                ? null
-                : machine;
+            return machine is null || _avoided.Has(machine, Now) ? null : machine;
     }
 
-    void Avoid(string machine)
+    void Avoid(Machine machine)
     {
         lock (_gate)
-            _avoided[machine] = Environment.TickCount64 + (long)AvoidedFor.TotalMilliseconds;
+            _avoided.OnFailed(machine, Now);
     }
 
     /// <returns>False when it was left before.</returns>

@@ -62,7 +62,7 @@ public sealed class ShardHomesTests : IAsyncLifetime
     {
         var begun = new TaskCompletionSource<IActorRef>(TaskCreationOptions.RunContinuationsAsynchronously);
         var moves = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await from.Homes.OpenAsync(home.Machine, new ShardWanted(shard, 1, 0),
+        from.Homes.Open(home.Machine, new ShardWanted(shard, 1, 0),
             new LineEvents { Begun = begun.SetResult, Moves = () => moves.TrySetResult() });
         return (await begun.Task.WaitAsync(Hang.Limit), moves.Task);
     }
@@ -84,11 +84,11 @@ public sealed class ShardHomesTests : IAsyncLifetime
             _taken.Writer.TryWrite($"{machine.Address} {wanted.Shard}");
         };
         system.ActorOf(Props.Create(() => new LineDoor(take)), LineDoor.Name);
-        var member = new Member(system, machine, new ShardHomes(system, take));
+        var member = new Member(system, machine, new ShardHomes(system));
         _members.Add(member);
         cluster.JoinSeedNodes([MachineSystem.AddressOf(
             system, _members.First(static one => !one.System.WhenTerminated.IsCompleted).Machine)]);
-        member.Homes.Begin();
+        cluster.RegisterOnMemberUp(member.Homes.Begin);
         return member;
     }
 

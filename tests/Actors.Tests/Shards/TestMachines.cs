@@ -117,9 +117,8 @@ sealed class TestMachines : IShardPlacement, IAsyncDisposable
         var taken = new TaskCompletionSource<FarLease?>(TaskCreationOptions.RunContinuationsAsynchronously);
         var lost = new CancellationTokenSource();
         IActorRef line = ActorRefs.Nobody;
-        var second = ((ExtendedActorSystem)_second).Provider.DefaultAddress;
         _first.ActorSelection($"/user/{LineDoor.Name}").Tell(new OpenLine(
-            _first.ActorSelection(new RootActorPath(second) / "user" / LineDoor.Name), second,
+            ((ExtendedActorSystem)_second).Provider.DefaultAddress,
             new ShardWanted((uint)shard.Number, 1, ShardHall.Words), new LineEvents
             {
                 Begun = one => line = one,
