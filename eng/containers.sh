@@ -105,9 +105,9 @@ check_cluster() {
   say 'every machine answers'
   # Without its database the node waits.
   kill_each n1:8700 m2:8800 m3:8600 postgres:none
-  compose up -d --scale worker=2 >/dev/null 2>&1 || fail 'docker compose up --scale worker=2'
-  wait_for 120 'the workers do not join' has_machines 5
-  say 'two workers joined'
+  compose up -d --scale worker=4 >/dev/null 2>&1 || fail 'docker compose up --scale worker=4'
+  wait_for 300 'the workers do not join' has_machines 7
+  say 'four workers joined'
   compose down --volumes --timeout 40 >/dev/null 2>&1
 }
 
