@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Dispatch.SysMsg;
@@ -37,9 +38,9 @@ public abstract class NarrowedSerializer(ExtendedActorSystem system, Serializer 
 public sealed class OnlyWatches(ExtendedActorSystem system)
     : NarrowedSerializer(system, new SystemMessageSerializer(system))
 {
-    static readonly Dictionary<string, Type> _known =
+    static readonly FrozenDictionary<string, Type> _known =
         new[] { typeof(Watch), typeof(Unwatch), typeof(DeathWatchNotification) }
-            .ToDictionary(static type => type.TypeQualifiedName());
+            .ToFrozenDictionary(static type => type.TypeQualifiedName());
 
     protected override object? Read(Serializer serializer, byte[] bytes, string manifest)
         => _known.TryGetValue(manifest, out var type) ? serializer.FromBinary(bytes, type) : null;

@@ -67,7 +67,7 @@ await withBrowser(async newPage => {
   await page.waitForSelector(".payments .link");
   result.payment = await page.textContent(".payments tbody tr");
   await page.waitForSelector(".plots .chart:nth-child(3) canvas");
-  result.assumed = await page.textContent(".supply p");
+  result.assumed = await page.textContent(".supply p:has-text('Assumed')");
   if (pictures) await page.screenshot({ path: `${pictures}/earnings-dark.png`, fullPage: true });
   await page.click("nav a[href='/members']");
   await page.waitForSelector(".members tbody tr:nth-child(3)");
