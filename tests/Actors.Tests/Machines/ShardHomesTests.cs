@@ -44,6 +44,17 @@ public sealed class ShardHomesTests : IAsyncLifetime
         await UntilAsync(third, second, third, second, third);
     }
 
+    /// <summary>The coordinator gives no home before the other machine has its state, which is one message.</summary>
+    [Fact]
+    public async Task Ten_thousand_shards_have_homes_on_two_machines()
+    {
+        var (first, second) = (Join(runsShards: true), Join(runsShards: true));
+        Assert.NotNull(await second.Homes.FindAsync(0, Hang.Limit));
+        var found = await second.Homes.FindAllAsync(Enumerable.Sequence(0u, 9_999u, 1u), Hang.Limit);
+        Assert.Equal(256, found.Count);
+        Assert.All(found.Values, home => Assert.True(home == first.Machine.Address || home == second.Machine.Address));
+    }
+
     static async Task UntilAsync(Member asker, params Member[] homes)
     {
         using var limit = new CancellationTokenSource(Hang.Limit);
