@@ -71,11 +71,11 @@ sealed record FrameAppended(Frame Frame, FramePulses Pulses, bool IsHead) : ICan
     {
         Frame.Write(writer);
         Pulses.Write(writer);
-        writer.U8(IsHead ? (byte)1 : (byte)0);
+        writer.Flag(IsHead);
     }
 
     public static FrameAppended Read(ref CanonicalReader reader)
-        => new(Frame.Read(ref reader), FramePulses.Read(ref reader), reader.U8() != 0);
+        => new(Frame.Read(ref reader), FramePulses.Read(ref reader), reader.Flag());
 
     public static FrameAppended ReadFirst(ref CanonicalReader reader)
         => new(Frame.Read(ref reader), FramePulses.None, IsHead: false);
@@ -98,11 +98,11 @@ sealed record ProposalAppended(Bytes32 Parent, long Row, FramePulses Pulses, boo
         writer.B32(Parent);
         writer.I64(Row);
         Pulses.Write(writer);
-        writer.U8(IsHead ? (byte)1 : (byte)0);
+        writer.Flag(IsHead);
     }
 
     public static ProposalAppended Read(ref CanonicalReader reader)
-        => new(reader.B32(), reader.I64(), FramePulses.Read(ref reader), reader.U8() != 0);
+        => new(reader.B32(), reader.I64(), FramePulses.Read(ref reader), reader.Flag());
 }
 
 /// <summary>Journal of the chain: the head changed to another branch.</summary>

@@ -25,7 +25,7 @@ sealed record LedgerSnapshot(
     {
         writer.B32(Last);
         writer.U128(Emitted);
-        writer.U8(Newest is null ? (byte)0 : (byte)1);
+        writer.Flag(Newest is not null);
         Newest?.Write(writer);
         WriteUnits(writer, Accrued);
         writer.Count(History.Count);
@@ -59,7 +59,7 @@ sealed record LedgerSnapshot(
     public static LedgerSnapshot ReadFirst(ref CanonicalReader reader)
     {
         var (last, emitted) = (reader.B32(), reader.U128());
-        var newest = reader.U8() == 0 ? null : EmissionComputed.Read(ref reader);
+        var newest = reader.Flag() ? EmissionComputed.Read(ref reader) : null;
         var accrued = ReadUnits(ref reader);
         var history = reader.List(RewardLedger.HistoryMax, EntryBytesMin, static (ref r) => ReadEntry(ref r));
         return new LedgerSnapshot(

@@ -47,7 +47,7 @@ public sealed class HomesSerializer(ExtendedActorSystem system) : SerializerWith
     public override object FromBinary(byte[] bytes, string manifest)
     {
         if (manifest != Name)
-            throw new SerializationException($"another machine sent an object by its type's name, '{manifest}'");
+            throw RefusingSerializer.Refusal(manifest);
         using var from = new BinaryReader(new MemoryStream(bytes));
         var writer = new UniqueAddress(Address.Parse(from.ReadString()), (int)from.ReadInt64());
         var (time, kind) = (from.ReadInt64(), from.ReadString());

@@ -62,12 +62,12 @@ public sealed record LinePart(ulong Number, bool IsLast, ReadOnlyMemory<byte> By
     public void Write(CanonicalWriter writer)
     {
         writer.U64(Number);
-        writer.U8(IsLast ? (byte)1 : (byte)0);
+        writer.Flag(IsLast);
         writer.Bytes(Bytes.Span);
     }
 
     public static LinePart Read(ref CanonicalReader reader)
-        => new(reader.U64(), reader.U8() == 1, reader.Bytes(BytesMax).ToArray());
+        => new(reader.U64(), reader.Flag(), reader.Bytes(BytesMax).ToArray());
 }
 
 /// <summary>Something whole that was, or is to be, said on a line.</summary>

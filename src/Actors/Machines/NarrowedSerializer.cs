@@ -28,7 +28,7 @@ public abstract class NarrowedSerializer(ExtendedActorSystem system, Serializer 
 
     /// <exception cref="SerializationException">Machines do not send that.</exception>
     public override object FromBinary(byte[] bytes, string manifest) => Read(inner, bytes, manifest ?? "")
-        ?? throw new SerializationException($"another machine sent an object by its type's name, '{manifest}'");
+        ?? throw RefusingSerializer.Refusal(manifest);
 
     /// <returns>Null for what is not let through.</returns>
     protected abstract object? Read(Serializer serializer, byte[] bytes, string manifest);

@@ -54,11 +54,11 @@ public sealed record ProofGoesOn(ulong RunId, uint Position, uint Total, uint Pe
         writer.U32(Total);
         writer.U32(PerSecond);
         writer.U8((byte)Stage);
-        writer.U8(IsPaused ? (byte)1 : (byte)0);
+        writer.Flag(IsPaused);
     }
 
     public static ProofGoesOn Read(ref CanonicalReader reader) => new(
-        reader.U64(), reader.U32(), reader.U32(), reader.U32(), (VdfStage)reader.U8(), reader.U8() == 1);
+        reader.U64(), reader.U32(), reader.U32(), reader.U32(), (VdfStage)reader.U8(), reader.Flag());
 }
 
 /// <summary>The end of a run: its proof, or none.</summary>
@@ -96,7 +96,7 @@ public sealed record CheckWanted(
 /// <param name="IsValid">False also for a proof that was not looked at.</param>
 public sealed record CheckEnded(bool IsValid) : IMachineMessage, ICanonical<CheckEnded>
 {
-    public void Write(CanonicalWriter writer) => writer.U8(IsValid ? (byte)1 : (byte)0);
+    public void Write(CanonicalWriter writer) => writer.Flag(IsValid);
 
-    public static CheckEnded Read(ref CanonicalReader reader) => new(reader.U8() == 1);
+    public static CheckEnded Read(ref CanonicalReader reader) => new(reader.Flag());
 }

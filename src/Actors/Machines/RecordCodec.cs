@@ -43,7 +43,7 @@ sealed class RecordCodec
         yield return One("u64", static (w, v) => w.U64(v), static (ref r) => r.U64());
         yield return One("i64", static (w, v) => w.I64(v), static (ref r) => r.I64());
         yield return One("i32", static (w, v) => w.U32((uint)v), static (ref r) => (int)r.U32());
-        yield return One("flag", static (w, v) => w.U8(v ? (byte)1 : (byte)0), static (ref r) => r.U8() == 1);
+        yield return One("flag", static (w, v) => w.Flag(v), static (ref r) => r.Flag());
         yield return One("text", static (w, v) => w.Text(v), static (ref r) => r.Text(int.MaxValue));
         yield return One("b32", static (w, v) => w.B32(v), static (ref r) => r.B32());
         yield return One("span", static (w, v) => w.I64(v.Ticks), static (ref r) => new TimeSpan(r.I64()));
@@ -110,10 +110,10 @@ sealed class RecordCodec
 
     static RecordCodec Optional(RecordCodec inner) => new(inner.Form + "?", (writer, value) =>
     {
-        writer.U8(value is null ? (byte)0 : (byte)1);
+        writer.Flag(value is not null);
         if (value is not null)
             inner._write(writer, value);
-    }, (ref reader) => reader.U8() == 1 ? inner._read(ref reader) : null);
+    }, (ref reader) => reader.Flag() ? inner._read(ref reader) : null);
 
     static RecordCodec List(Type item)
     {

@@ -20,8 +20,10 @@ public abstract class RefusingSerializer(ExtendedActorSystem system, int identif
     public override byte[] ToBinary(object obj)
         => throw new SerializationException($"{obj.GetType()} may not leave this machine");
 
-    public override object FromBinary(byte[] bytes, string manifest)
-        => throw new SerializationException($"another machine sent an object by its type's name, '{manifest}'");
+    public override object FromBinary(byte[] bytes, string manifest) => throw Refusal(manifest);
+
+    internal static SerializationException Refusal(string? manifest)
+        => new($"another machine sent an object by its type's name, '{manifest}'");
 }
 
 /// <summary>For JSON.</summary>

@@ -2,6 +2,7 @@ using System.Globalization;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Sharding;
+using Akka.Event;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Machines;
 
@@ -20,7 +21,10 @@ public sealed class ShardHomes(ActorSystem system)
     Task<IActorRef>? _region;
     volatile bool _isLeaving;
 
-    /// <summary>Takes part from now on, unless it does.</summary>
+    /// <summary>Of the last start that failed; the same is not told twice.</summary>
+    string? _fault;
+
+    /// <summary>Takes part from now on, unless it does. Call it again and again: a start may fail.</summary>
     public void Begin() => _ = RegionAsync();
 
     /// <summary>What <see cref="FindAsync"/> heard last.</summary>
@@ -97,10 +101,18 @@ public sealed class ShardHomes(ActorSystem system)
     {
         var cluster = Cluster.Get(system);
         var self = Machine.AddressOf(cluster.SelfAddress.Host ?? "", cluster.SelfAddress.Port ?? 0);
-        return await ClusterSharding.Get(system).StartAsync("hypergraph",
-            entity => HomeAt(self, uint.Parse(entity, CultureInfo.InvariantCulture)),
-            ClusterShardingSettings.Create(system), new ShardHome.Numbers(), new EvenHomes(cluster),
-            new ShardHome.HandOff());
+        try
+        {
+            return await ClusterSharding.Get(system).StartAsync("hypergraph",
+                entity => HomeAt(self, uint.Parse(entity, CultureInfo.InvariantCulture)),
+                ClusterShardingSettings.Create(system), new ShardHome.Numbers(), new EvenHomes(cluster),
+                new ShardHome.HandOff());
+        }
+        catch (Exception fault) when (!_isLeaving && !system.WhenTerminated.IsCompleted && fault.Message != _fault)
+        {
+            system.Log.Warning("this machine gets no shards until a later try succeeds: {0}", _fault = fault.Message);
+            throw;
+        }
 
         static Props HomeAt(string machine, uint shard) => NodeProps.Of(() => new ShardHome(machine, shard));
     }

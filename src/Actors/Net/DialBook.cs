@@ -142,17 +142,21 @@ sealed class DialBook
         return entry.Source;
     }
 
-    internal void OnPeerConnected(PeerId peer, Instant now)
+    /// <param name="isInbound">Then dials to it go on. Two that dial each other at once both have the other's
+    /// connection before their own, and would be left with none.</param>
+    internal void OnPeerConnected(PeerId peer, Instant now, bool isInbound = false)
     {
         _connected.Add(peer);
         _silent.Remove(peer);
-        foreach (var entry in _entries.Where(entry => entry.Peer == peer).ToArray())
+        var entries = _entries.FindAll(entry => entry.Peer == peer);
+        foreach (var entry in entries)
         {
             entry.Rest.ConnectedAt = now;
-            Drop(entry);
-            if (entry.Wish is { } wish)
-                Finish(wish, null);
+            if (isInbound) entry.IsUseless = true;
+            else Drop(entry);
         }
+        foreach (var wish in entries.Select(static entry => entry.Wish).OfType<Wish>())
+            Finish(wish, null);
     }
 
     /// <summary>Its connections stay, and nothing comes over them.</summary>

@@ -133,7 +133,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         else
         {
             var now = Clock.Now(Context.System);
-            _state.Dials.OnPeerConnected(connection.Remote, now);
+            _state.Dials.OnPeerConnected(connection.Remote, now, connection.Direction == PeerDirection.Inbound);
             _infos.TryAdd(connection.Remote, new PeerInfo(
                 connection.Remote, [connection.RemoteAddress], connection.Direction, [], "", now, null)
             { Source = source });

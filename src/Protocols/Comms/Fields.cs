@@ -25,16 +25,6 @@ public static class Fields
         return reader.Complete ? value : throw new InvalidDataException($"a stored {typeof(T).Name} cannot be read");
     }
 
-    public static void Flag(this CanonicalWriter writer, bool value) => writer.U8(value ? (byte)1 : (byte)0);
-
-    public static bool Flag(this ref CanonicalReader reader)
-    {
-        var value = reader.U8();
-        if (value > 1)
-            reader.Fail();
-        return value == 1;
-    }
-
     /// <summary>Fails the reader unless the next byte is this version.</summary>
     public static void Version(this ref CanonicalReader reader, byte version)
     {

@@ -40,7 +40,7 @@ public abstract record SyncMessage
             9 => new GetMasters(reader.U64(), BoundedCount(ref reader)),
             10 => new MastersReply(
                 Canonical.ReadList<MasterFrame>(ref reader, FrameLimits.SyncFramesMax, MasterFrame.BytesMin)),
-            12 => new NotKept(reader.U8() != 0, reader.U64()),
+            12 => new NotKept(reader.Flag(), reader.U64()),
             13 => new GetStart(reader.B32(), reader.U32()),
             14 => StartPart.Read(ref reader),
             _ => null,
@@ -176,17 +176,12 @@ public sealed record WorkReply(WorkProof? Proof) : SyncMessage
 
     internal override void WriteContent(CanonicalWriter writer)
     {
-        writer.U8(Proof is null ? (byte)0 : (byte)1);
+        writer.Flag(Proof is not null);
         Proof?.Write(writer);
     }
 
     internal static WorkReply Read(ref CanonicalReader reader)
-    {
-        var present = reader.U8();
-        if (present > 1)
-            reader.Fail();
-        return new WorkReply(present == 1 ? WorkProof.Read(ref reader) : null);
-    }
+        => new(reader.Flag() ? WorkProof.Read(ref reader) : null);
 }
 
 /// <summary>Asks for pulses of the master clock.</summary>
@@ -220,7 +215,7 @@ public sealed record NotKept(bool IsOfPulses, ulong From) : SyncMessage
 
     internal override void WriteContent(CanonicalWriter writer)
     {
-        writer.U8(IsOfPulses ? (byte)1 : (byte)0);
+        writer.Flag(IsOfPulses);
         writer.U64(From);
     }
 }

@@ -84,7 +84,7 @@ public sealed record SetValue(AtomKey Atom, uint Inc, Bytes32 PropertyId, Value?
         Atom.Write(ref writer);
         writer.U32(Inc);
         writer.B32(PropertyId);
-        writer.U8(Value is null ? (byte)0 : (byte)1);
+        writer.Flag(Value is not null);
         Value?.Write(ref writer);
     }
 }

@@ -130,12 +130,7 @@ public sealed class Value : IEquatable<Value>
         var writer = new CanonicalWriter(body);
         switch (tag)
         {
-            case ValueTag.Bool:
-                var flag = reader.U8();
-                if (flag > 1)
-                    reader.Fail();
-                writer.U8(flag);
-                break;
+            case ValueTag.Bool: writer.Flag(reader.Flag()); break;
             case ValueTag.I8 or ValueTag.U8: writer.U8(reader.U8()); break;
             case ValueTag.I16 or ValueTag.U16: writer.U16(reader.U16()); break;
             case ValueTag.I32 or ValueTag.U32: writer.U32(reader.U32()); break;

@@ -130,7 +130,7 @@ public sealed record FileBody(
         writer.Text(body.Octet);
         writer.Text(body.Bucket);
         writer.U128(body.Md5);
-        writer.U8(body.IsMultipart ? (byte)1 : (byte)0);
+        writer.Flag(body.IsMultipart);
         writer.I64(body.CreatedMs);
         writer.Bytes(body.WrappedKey.Span);
         writer.Count(body.Attempts.Count);
@@ -154,7 +154,7 @@ public sealed record FileBody(
         var reader = new CanonicalReader(bytes);
         body = new FileBody(reader.Text(ObjectRules.KeyBytesMax), reader.U64(),
             reader.Text(ObjectRules.ContentTypeBytesMax), reader.Text(ObjectRules.BucketBytesMax), reader.U128(),
-            ReadFlag(ref reader), reader.I64(), reader.Bytes(ObjectKey.WrappedBytes).ToArray(),
+            reader.Flag(), reader.I64(), reader.Bytes(ObjectKey.WrappedBytes).ToArray(),
                 ReadAttempts(ref reader),
             ReadMetadata(ref reader));
         if (reader.Remaining > 0)
@@ -186,14 +186,6 @@ public sealed record FileBody(
 
     static UInt128 Total(IEnumerable<Attempt> attempts)
         => attempts.Aggregate(UInt128.Zero, (sum, attempt) => sum + attempt.Size);
-
-    static bool ReadFlag(ref CanonicalReader reader)
-    {
-        var flag = reader.U8();
-        if (flag > 1)
-            reader.Fail();
-        return flag == 1;
-    }
 
     static Attempt[] ReadAttempts(ref CanonicalReader reader)
         => reader.List(AttemptsMax, 24, static (ref r) => new Attempt(r.U128(), r.U64()));

@@ -20,6 +20,15 @@ public ref struct CanonicalReader(ReadOnlySpan<byte> input)
 
     public byte U8() => Take(1) is { IsEmpty: false } s ? s[0] : (byte)0;
 
+    /// <summary>u8 0 or 1; any other byte fails.</summary>
+    public bool Flag()
+    {
+        var value = U8();
+        if (value > 1)
+            Fail();
+        return value == 1;
+    }
+
     public ushort U16() => Take(2) is { IsEmpty: false } s ? BinaryPrimitives.ReadUInt16BigEndian(s) : (ushort)0;
 
     public uint U32() => Take(4) is { IsEmpty: false } s ? BinaryPrimitives.ReadUInt32BigEndian(s) : 0;

@@ -16,6 +16,8 @@ public readonly ref struct CanonicalWriter(IBufferWriter<byte> output)
         _output.Advance(1);
     }
 
+    public void Flag(bool value) => U8(value ? (byte)1 : (byte)0);
+
     public void U16(ushort value)
     {
         BinaryPrimitives.WriteUInt16BigEndian(_output.GetSpan(2), value);

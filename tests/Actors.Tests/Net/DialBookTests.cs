@@ -176,6 +176,21 @@ public sealed class DialBookTests
     }
 
     [Fact]
+    public void A_dial_goes_on_when_its_peer_comes_by_itself_and_its_failure_does_not_count()
+    {
+        var book = new DialBook();
+        book.Add(At(1).WithPeer(Peer), Start);
+        book.AddOnce(Once(At(2).WithPeer(Peer), At(3).WithPeer(Peer)), _asker, Start);
+        var dials = Enumerable.Range(0, 3).SelectMany(i => book.TakeDue(Start + i * NetLimits.DialHeadStart)).ToList();
+        Assert.Equal(3, dials.Count);
+        book.OnPeerConnected(Peer, Start, isInbound: true);
+        Assert.Empty(book.TakeUseless());
+        Assert.Null(Assert.Single(book.TakeOver()).Fault);
+        Assert.All(dials, dial => Assert.Null(book.OnFailed(dial.Attempt, Start, 0)));
+        Assert.Equal(0, book.InFlight);
+    }
+
+    [Fact]
     public void An_address_that_failed_rests_also_when_others_tell_it_again()
     {
         var book = new DialBook();

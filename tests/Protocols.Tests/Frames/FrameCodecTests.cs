@@ -116,6 +116,21 @@ public sealed class FrameCodecTests
         Assert.Null(SyncMessage.TryRead(bytes.AsSpan(0, bytes.Length - 1)));
     }
 
+    [Theory]
+    [MemberData(nameof(SyncMessages))]
+    public void A_sync_message_with_one_other_byte_is_refused_or_written_back_equal(SyncMessage message)
+    {
+        for (var at = 0; at < message.ToArray().Length; at++)
+        {
+            foreach (var other in (byte[])[0, 1, 2, 255])
+            {
+                var bytes = message.ToArray();
+                bytes[at] = other;
+                Assert.Equal(bytes, SyncMessage.TryRead(bytes)?.ToArray() ?? bytes);
+            }
+        }
+    }
+
     [Fact]
     public void More_frames_than_the_limit_cannot_be_asked_for()
     {

@@ -40,9 +40,9 @@ public abstract record HgReply
             7 => new EntrySigned(reader.Raw(64).ToArray()),
             8 => new EntryBehind(VersionVector.Read(ref reader)),
             9 => new HgRefused((HgRefusal)reader.U8(), reader.Text(ReplicationLimits.ReasonBytesMax)),
-            10 => new ClaimReply(ReadFlag(ref reader)),
+            10 => new ClaimReply(reader.Flag()),
             11 => new PastReply(reader.U32(), reader.Bytes(ReplicationLimits.BatchBytesMax).ToArray()),
-            12 => new StageReply((ChangeoverStage)reader.U8(), ReadFlag(ref reader)),
+            12 => new StageReply((ChangeoverStage)reader.U8(), reader.Flag()),
             _ => null,
         };
         if (read is HgRefused { Code: < HgRefusal.Malformed or > HgRefusal.Past }
@@ -53,14 +53,6 @@ public abstract record HgReply
     }
 
     internal abstract void Write(ref CanonicalWriter writer);
-
-    static bool ReadFlag(ref CanonicalReader reader)
-    {
-        var flag = reader.U8();
-        if (flag > 1)
-            reader.Fail();
-        return flag == 1;
-    }
 
     static Bytes32[] ReadHashes(ref CanonicalReader reader)
         => reader.List(HypergraphLimits.BlobsPerBatchMax, Bytes32.Length, static (ref r) => r.B32());
@@ -168,7 +160,7 @@ public sealed record ClaimReply(bool IsHeld) : HgReply
     internal override void Write(ref CanonicalWriter writer)
     {
         writer.U8(10);
-        writer.U8(IsHeld ? (byte)1 : (byte)0);
+        writer.Flag(IsHeld);
     }
 }
 
@@ -193,7 +185,7 @@ public sealed record StageReply(ChangeoverStage Stage, bool HasYours) : HgReply
     {
         writer.U8(12);
         writer.U8((byte)Stage);
-        writer.U8(HasYours ? (byte)1 : (byte)0);
+        writer.Flag(HasYours);
     }
 }
 
