@@ -8,7 +8,7 @@ using QuilActors.Storage.Sparql;
 namespace QuilActors.Bench.Hypergraph;
 
 /// <summary>The index and queries on it, in processor time and without journal or network. A vertex is a resource with
-/// a name, an edge a statement between two. There are 100,000 of each, or with QUIL_SOAK=1 a million. Growth is
+/// a name, an edge a statement between two. Four shards have 100,000 of each, or with QUIL_SOAK=1 a million. Growth is
 /// from 100,000 statements to a million, or from a million to ten.</summary>
 sealed class HypergraphSuite : IBenchSuite
 {
@@ -73,7 +73,7 @@ sealed class HypergraphSuite : IBenchSuite
     static double Cost(string path, int statements)
     {
         var (vertices, edges) = Load(path, Shards(statements / 2));
-        File.Delete(path);
+        GraphIndex.Delete(path);
         return 1e6 * (vertices + edges) / statements;
     }
 
@@ -85,15 +85,40 @@ sealed class HypergraphSuite : IBenchSuite
         RequireRows(query.Select(source).Count(row => Array.TrueForAll(row, term => term!.Text.Length > 0)));
     }
 
+    /// <summary>The join by hand has all rows in one table, where SQLite does it best.</summary>
+    static SqliteConnection AsOneFile(string[] shards, string path)
+    {
+        File.Copy(shards[0], path);
+        var connection = new SqliteConnection($"Data Source={path};Pooling=False");
+        connection.Open();
+        Run("PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF; PRAGMA cache_size = -262144");
+        foreach (var shard in shards[1..])
+        {
+            Run("""
+                ATTACH $shard AS shard; INSERT OR IGNORE INTO terms SELECT * FROM shard.terms;
+                INSERT INTO quads SELECT * FROM shard.quads; DETACH shard
+                """, shard);
+        }
+        Run("PRAGMA cache_size = -16384");
+        return connection;
+
+        void Run(string sql, string shard = "")
+        {
+            using var command = new SqliteCommand(sql, connection);
+            command.Parameters.AddWithValue("$shard", shard);
+            command.ExecuteNonQuery();
+        }
+    }
+
     static void JoinByHand(SqliteConnection connection, long knows, long named)
     {
         using var command = connection.CreateCommand();
         command.CommandText = $"""
-            SELECT a.packed, b.packed, c.packed, n.packed
+            SELECT a.packed, b.packed, c.packed, z.literal
             FROM quads x CROSS JOIN quads y CROSS JOIN quads z
-                CROSS JOIN terms a CROSS JOIN terms b CROSS JOIN terms c CROSS JOIN terms n
+                CROSS JOIN terms a CROSS JOIN terms b CROSS JOIN terms c
             WHERE x.p = {knows} AND y.s = x.o AND y.p = x.p AND z.s = y.o AND z.p = {named}
-                AND x.g = 0 AND y.g = 0 AND z.g = 0 AND a.id = x.s AND b.id = y.s AND c.id = z.s AND n.id = z.o
+                AND x.g = 0 AND y.g = 0 AND z.g = 0 AND a.id = x.s AND b.id = y.s AND c.id = z.s
             LIMIT {JoinRows}
             """;
         using var reader = command.ExecuteReader();
@@ -139,17 +164,14 @@ sealed class HypergraphSuite : IBenchSuite
         var shards = Shards(_count);
         var loads = Enumerable.Range(0, Rounds).Select(_ =>
         {
-            GraphIndex.Create(file("all"));
+            GraphIndex.Delete(file("all"));
             return Load(file("all"), shards);
         }).ToList();
         var large = (Vertices: Interleaved.Median([.. loads.Select(static one => one.Vertices)]),
             Edges: Interleaved.Median([.. loads.Select(static one => one.Edges)]));
         using var index = new GraphIndex(file("all"));
         var check = Seconds(() => index.Follow(shards.All));
-        using var byHand = new SqliteConnection($"Data Source={file("all")};Mode=ReadOnly;Pooling=False");
-        byHand.Open();
-        using (var cache = new SqliteCommand("PRAGMA cache_size = -24576", byHand))
-            cache.ExecuteNonQuery();
+        using var byHand = AsOneFile(Directory.GetFiles(file("all"), "*.db"), file("one.db"));
         var lookups = Interleaved.Medians(Rounds,
             () => Look(
                 index, (source, person) => source.Match(person, Named, null, Term.DefaultGraph).First().Object.Bytes),
@@ -165,7 +187,8 @@ sealed class HypergraphSuite : IBenchSuite
             new BenchResult("incident-lookups", Lookups / lookups[1], "/s").AtLeast(90_000),
             sql, new BenchResult("bgp-3", 1000 * joins[1], "ms").To(sql).AtMost(3),
             new("check-after-start", 2 * _count / check, "/s"),
-            new("disk-per-statement", new FileInfo(file("all")).Length / (2.0 * _count), "B"),
+            new("disk-per-statement",
+                new DirectoryInfo(file("all")).GetFiles().Sum(static one => one.Length) / (2.0 * _count), "B"),
         ];
     }
 

@@ -1,27 +1,12 @@
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os;
 
-/// <summary>An atom as queries see it.</summary>
-/// <param name="Place">The hash of its key.</param>
-/// <param name="Atom">Null when they do not see it, and for a statement.</param>
-public readonly record struct ShownAtom(Bytes32 Place, AtomHistory? Atom)
-{
-    /// <summary>The body of a statement that is true; see <see cref="Statements"/>. There may be millions.</summary>
-    public ReadOnlyMemory<byte> Statement { get; init; }
-
-    public bool IsShown => Atom is not null || !Statement.IsEmpty;
-
-    /// <summary>No two atoms have one in common.</summary>
-    public IEnumerable<Quad> Quads => Atom is not null ? FileTriples.Of(Atom)
-        : Statements.Read(Statement.Span) is { } quad ? [quad] : [];
-
-    /// <summary>Another one whenever <see cref="Quads"/> may be others. What a statement says follows from its place.
-    /// </summary>
-    public long Mark => Atom is null ? 0 : Atom.Ops.Aggregate(0L, static (mark, op) => mark ^ (long)op.Hash.Prefix);
-}
+/// <summary>A statement that has come to be true in a shard, or has ceased to.</summary>
+/// <param name="Shard">From 0 on.</param>
+/// <param name="Statement">Its body; see <see cref="Statements"/>.</param>
+public readonly record struct StatementChange(int Shard, ReadOnlyMemory<byte> Statement, bool IsTrue);
 
 /// <summary>All shards at one moment, as graphs: the statements of users, and files by <see cref="FileTriples"/>. Atoms
 /// of any other type are not shown. Immutable; the memory is the shards' own.</summary>
@@ -31,39 +16,53 @@ public sealed class GraphView(ShardPlacement placement, IReadOnlyList<AtomMap> s
 {
     public ShardPlacement Placement => placement;
 
-    /// <summary>Also those that were deleted lately.</summary>
-    public long StatementCount => shards.Sum(static atoms => (long)atoms.StatementCount);
+    /// <summary>Also those that are not shown.</summary>
+    public long AtomCount => shards.Sum(static atoms => (long)atoms.Count);
 
     IReadOnlyList<AtomMap> Shards => shards;
 
-    /// <summary>By place, so in the same order however they are divided among shards.</summary>
-    public IEnumerable<ShownAtom> All()
+    /// <summary>The bodies of a shard's statements; see <see cref="Statements"/>. No two atoms have one in common.
+    /// </summary>
+    /// <param name="shard">From 0 on.</param>
+    public IEnumerable<ReadOnlyMemory<byte>> All(int shard)
     {
-        var heads = new PriorityQueue<IEnumerator<ShownAtom>, Bytes32>(shards.Select(atoms => Of(atoms).GetEnumerator())
-            .Where(static atoms => atoms.MoveNext()).Select(static atoms => (atoms, atoms.Current.Place)));
-        while (heads.TryPeek(out var atoms, out _))
+        var words = shards[shard].Words;
+        foreach (var end in shards[shard].Top.Parts(-1))
         {
-            yield return atoms.Current;
-            if (atoms.MoveNext()) heads.DequeueEnqueue(atoms, atoms.Current.Place);
-            else heads.Dequeue();
+            foreach (var atom in end.Atoms(words))
+            {
+                // There may be millions of these.
+                if (atom.Traits.HasFlag(AtomTraits.IsStatement)
+                    && PackedOps.BodyWith(atom.Ops, words, Statements.Stated) is { } body)
+                {
+                    yield return body;
+                    continue;
+                }
+                foreach (var shown in Show(atom.Read(words)))
+                    yield return shown;
+            }
         }
     }
 
-    /// <summary>At least those that look otherwise than they did; one may come twice.</summary>
-    /// <param name="earlier">Of the same shards.</param>
-    public IEnumerable<ShownAtom> Since(GraphView earlier)
+    /// <summary>What makes an earlier view of the same shards this one, in this order. An atom may come twice.
+    /// </summary>
+    public IEnumerable<StatementChange> Since(GraphView earlier)
     {
-        for (var shard = 0; shard < shards.Count; shard++)
+        return Enumerable.Range(0, shards.Count).SelectMany(shard => shards[shard].Since(earlier.Shards[shard])
+            .SelectMany(change => Between(shard, change.Then, change.Now)
+                .Concat(OfFile(FileOf(change.Then))).Concat(OfFile(FileOf(change.Now)))));
+
+        // A file is shown while a name means it, which may be in another shard.
+        IEnumerable<StatementChange> OfFile(AtomKey? meant)
+            => meant is { } file ? Between(ShardOf(file), earlier.Find(file), Find(file)) : [];
+
+        IEnumerable<StatementChange> Between(int shard, AtomHistory? then, AtomHistory? now)
         {
-            foreach (var change in shards[shard].Since(earlier.Shards[shard]))
-            {
-                yield return Show(change.Place, change.Now);
-                foreach (var meant in (AtomKey?[])[FileOf(change.Then), FileOf(change.Now)])
-                {
-                    if (meant is { } file)
-                        yield return Show(AtomMap.PlaceOf(file), Find(file));
-                }
-            }
+            var (before, after) = (earlier.Show(then), Show(now));
+            return before.Length == after.Length
+                && before.Zip(after).All(static pair => pair.First.Span.SequenceEqual(pair.Second.Span)) ? []
+                : [.. before.Select(body => new StatementChange(shard, body, IsTrue: false)),
+                    .. after.Select(body => new StatementChange(shard, body, IsTrue: true))];
         }
     }
 
@@ -76,34 +75,14 @@ public sealed class GraphView(ShardPlacement placement, IReadOnlyList<AtomMap> s
     static AtomKey? FileOf(AtomHistory? name) => name is { IsAlive: true, Content.TypeIri: Vocabulary.ObjectName }
         && name.Get(Vocabulary.Current) is { Tag: ValueTag.AtomRef } file ? file.AsAtom() : null;
 
-    AtomHistory? Find(AtomKey key) => shards[placement.IndexOf(placement.ShardOf(key.Id.Data))].Find(key);
+    int ShardOf(AtomKey key) => placement.IndexOf(placement.ShardOf(key.Id.Data));
 
-    IEnumerable<ShownAtom> Of(AtomMap atoms)
-    {
-        var some = new List<ShownAtom>();
-        foreach (var end in atoms.Top.Parts(-1))
-        {
-            some.Clear();
-            foreach (var atom in end.Atoms(atoms.Words))
-            {
-                var place = AtomMap.PlaceOf(atom.Key);
-                var shown = atom.Traits.HasFlag(AtomTraits.IsStatement)
-                    && PackedOps.BodyWith(atom.Ops, atoms.Words, Statements.Stated) is { } body
-                    ? new ShownAtom(place, null) { Statement = body }
-                    : Show(place, atom.Read(atoms.Words));
-                if (shown.IsShown)
-                    some.Add(shown);
-            }
-            some.Sort(static (one, other) => one.Place.CompareTo(other.Place));
-            foreach (var shown in some)
-                yield return shown;
-        }
-    }
+    AtomHistory? Find(AtomKey key) => shards[ShardOf(key)].Find(key);
 
-    ShownAtom Show(Bytes32 place, AtomHistory? atom)
-        => atom is not { IsAlive: true, Content: { } content } || !IsShown(atom, content) ? new(place, null)
-            : content.TypeIri == Statements.Type ? new(place, null) { Statement = content.Body }
-            : new(place, atom);
+    ReadOnlyMemory<byte>[] Show(AtomHistory? atom)
+        => atom is not { IsAlive: true, Content: { } content } || !IsShown(atom, content) ? []
+            : content.TypeIri == Statements.Type ? [content.Body]
+            : [.. FileTriples.Of(atom).Select(Statements.BodyOf)];
 
     // A File that was deleted or overwritten lives on for its readers, but no name means it. Versions are shown.
     bool IsShown(AtomHistory atom, AtomContent content) => content.TypeIri switch

@@ -53,7 +53,7 @@ public sealed class GraphDatabase : IAsyncDisposable
         (Folder, Limits, Time) = (Path.GetFullPath(folder), settings.Limits, time);
         (_shards, _turns) = (shards, new Gate(settings.AtOnce));
         Shares = new UserShares(Math.Max(1, settings.AtOnce / 2));
-        _index = new IndexKeeper(Path.Combine(Folder, "graphs.db"), ViewAsync, time, warn, settings.Salt);
+        _index = new IndexKeeper(Folder, ViewAsync, time, warn, settings.Salt);
     }
 
     public string Folder { get; }

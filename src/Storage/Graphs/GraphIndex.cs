@@ -1,143 +1,167 @@
 using Microsoft.Data.Sqlite;
+using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
 using SQLitePCL;
 
 namespace QuilActors.Storage.Graphs;
 
-/// <summary>One SQLite file with the statements of all shards, so that a join is a lookup and not one for each shard.
-/// It holds nothing that they do not: it may be behind, ahead, of another node, or gone. One caller at a time, who
-/// disposes it after any failure; its snapshots are read beside that, and may outlive it.</summary>
-public sealed class GraphIndex : IDisposable
+/// <summary>The statements of all shards, in one SQLite file for each. A file holds nothing that its shard does not: it
+/// may be behind, ahead, of another node, damaged or gone, and is mended alone. One caller at a time, who disposes it
+/// after any failure; its snapshots are read beside that, and may outlive it.</summary>
+/// <param name="folder">Made if it is not there.</param>
+public sealed class GraphIndex(string folder) : IDisposable
 {
-    /// <summary>A new file is written from beginning to end, and sorts are fastest in the processor's cache.</summary>
-    const int BuilderCacheBytes = 2 << 20;
-    const int WriterCacheBytes = 48 << 20;
-    const int ReaderCacheBytes = 24 << 20;
+    const int ManyRows = 5_000;
 
-    /// <summary>So many new statements, and half as many as there are, are written sooner with all others into a new
-    /// file than each to its place in this one.</summary>
-    const int ManyStatements = 5_000;
-
-    readonly Stack<IndexConnection> _readers = [];
-    readonly string _path;
-    readonly bool _isTrusted;
-    readonly byte[] _salt;
-    IndexConnection _writer;
+    IndexFile?[] _files = [];
     TermNumbers? _numbers;
     GraphView? _shown;
     int _snapshots;
-    bool _isClosed;
 
-    /// <param name="path">Made if it is not there.</param>
-    /// <param name="isTrusted">This process has checked the file before.</param>
-    /// <param name="salt">16 bytes for a new file; a secret, wherever users write.</param>
-    public GraphIndex(string path, bool isTrusted = false, byte[]? salt = null)
-    {
-        (_path, _isTrusted, _salt) = (Path.GetFullPath(path), isTrusted, salt ?? new byte[TermNumbers.SaltBytes]);
-        if (!File.Exists(_path))
-            Create(_path);
-        _writer = new IndexConnection(_path, SqliteOpenMode.ReadWrite, WriterCacheBytes);
-    }
+    /// <summary>This process has checked the files before.</summary>
+    public bool IsTrusted { get; init; }
 
-    /// <summary>Whether a new file would mend it.</summary>
+    /// <summary>16 bytes, for when no file has one; a secret, wherever users write.</summary>
+    public byte[]? Salt { get; init; }
+
+    /// <summary>Gets a line for each file that is found damaged when it is opened.</summary>
+    public Action<string>? Warn { get; init; }
+
+    TermNumbers Numbers => _numbers ??= new TermNumbers(Salt ?? new byte[TermNumbers.SaltBytes]);
+
+    bool IsRead => Volatile.Read(ref _snapshots) > 0;
+
+    /// <summary>Whether new files would mend it.</summary>
     public static bool IsDamage(Exception fault) => fault is InvalidDataException or SqliteException
     {
         SqliteErrorCode: raw.SQLITE_CORRUPT or raw.SQLITE_NOTADB or raw.SQLITE_ERROR or raw.SQLITE_CONSTRAINT
             or raw.SQLITE_READONLY,
     };
 
-    /// <summary>An empty file in the place of what is there, for its owner alone.</summary>
-    public static void Create(string path)
+    /// <summary>Deletes the files of an index, also the one file of all shards that earlier versions had.</summary>
+    /// <param name="kept">Of these shards they stay.</param>
+    public static void Delete(string folder, ShardPlacement? kept = null)
     {
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        foreach (var ending in (string[])["", "-wal", "-shm", "-journal"])
-            File.Delete(path + ending);
-        File.WriteAllBytes(path, []);
-        if (!OperatingSystem.IsWindows())
-            File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        var names = kept?.Numbers.Select(NameOf).ToHashSet() ?? [];
+        foreach (var file in Directory.CreateDirectory(folder).GetFiles().Where(file
+            => file.Name.StartsWith("shard-", StringComparison.Ordinal)
+                ? !names.Contains(Path.ChangeExtension(file.Name, ".db"))
+                : file.Name.StartsWith("graphs.db", StringComparison.Ordinal)))
+            file.Delete();
     }
 
     /// <summary>Makes it show a view. From the second time on that takes as long as there are changes.</summary>
-    /// <returns>How many atoms it had otherwise.</returns>
+    /// <returns>How many rows it wrote or removed.</returns>
     public long Follow(GraphView view, CancellationToken cancel = default)
     {
-        long held;
-        using (cancel.Register(_writer.Interrupt))
-        {
-            _numbers ??= IndexSchema.Open(_writer, check: !_isTrusted);
-            held = _shown?.StatementCount ?? (_numbers is null ? 0 : _writer.Run("SELECT count(*) FROM atoms") ?? 0);
-        }
-        var isNew = _numbers is null
-            || (view.StatementCount - held >= Math.Max(ManyStatements, held / 2) && Volatile.Read(ref _snapshots) == 0);
-        if (isNew)
-            BeginAnew();
-        using var interrupt = cancel.Register(_writer.Interrupt);
-        using var writer = new IndexWriter(_writer, _numbers!, _path, cancel);
-        if (isNew)
-        {
-            writer.Fill(view);
-            IndexSchema.Complete(_writer);
-            _writer.Cache(WriterCacheBytes);
-        }
-        else if (_shown?.Placement == view.Placement) writer.Apply(view.Since(_shown));
-        else writer.Compare(view);
-        _writer.Execute("PRAGMA shrink_memory");
+        var earlier = _shown?.Placement == view.Placement ? _shown : null;
+        var changed = earlier is null ? Open(view, cancel) : Change(view, earlier, cancel);
+        if (changed > 0 && !IsRead)
+            Close(static file => file.IsHollow);
         _shown = view;
-        return writer.Changed;
+        return changed + Build(view, cancel);
     }
 
     /// <summary>Of the view that it followed last.</summary>
     public IndexSnapshot Snapshot()
     {
-        IndexConnection? reader;
-        lock (_readers)
-            _readers.TryPop(out reader);
-        reader ??= new IndexConnection(_path, SqliteOpenMode.ReadOnly, ReaderCacheBytes);
+        Interlocked.Increment(ref _snapshots);
+        return new IndexSnapshot(_files!, Numbers, () => Interlocked.Decrement(ref _snapshots));
+    }
+
+    public void Dispose() => Close(static _ => true);
+
+    /// <summary>So many rows are written sooner with all others into new files than each to its place.</summary>
+    internal static bool AreMany(long rows, long held) => rows >= Math.Max(ManyRows, held / 8);
+
+    static string NameOf(uint shard) => $"shard-{shard}.db";
+
+    string PathOf(GraphView view, int shard) => Path.Combine(folder, NameOf(view.Placement.First + (uint)shard));
+
+    long Open(GraphView view, CancellationToken cancel)
+    {
+        Dispose();
+        Delete(folder, view.Placement);
+        _files = new IndexFile?[view.Placement.ShardCount];
+        for (var shard = 0; shard < _files.Length; shard++)
+            Open(shard, PathOf(view, shard), cancel);
+        var writer = new IndexWriter(_files, Numbers, cancel);
+        var comparison = new IndexComparison(Numbers, writer, cancel);
+        for (var shard = 0; shard < _files.Length; shard++)
+        {
+            if (_files[shard] is { } file && !comparison.TryMend(file, view.All(shard)))
+                Close(shard);
+        }
+        writer.Commit();
+        return writer.Changed;
+    }
+
+    void Open(int shard, string path, CancellationToken cancel)
+    {
         try
         {
-            var snapshot = new IndexSnapshot(reader, _numbers!, TakeBack);
-            Interlocked.Increment(ref _snapshots);
-            return snapshot;
+            if (!File.Exists(path) || IsFit((_files[shard] = new IndexFile(path, _files.Length)).Writer, cancel))
+                return;
         }
-        catch (SqliteException)
+        catch (Exception fault) when (IsDamage(fault))
         {
-            reader.Dispose();
-            throw;
+            Warn?.Invoke($"the index {path} is built anew from its shard: {fault.Message}");
         }
+        Close(shard);
     }
 
-    public void Dispose()
+    bool IsFit(IndexConnection connection, CancellationToken cancel)
     {
-        lock (_readers)
-            _isClosed = true;
-        CloseAll();
+        cancel.ThrowIfCancellationRequested();
+        using var interrupt = cancel.Register(connection.Interrupt);
+        if (IndexSchema.Open(connection) is not { } numbers)
+            return false;
+        if (!IsTrusted)
+            IndexSchema.Check(connection, numbers);
+        return (_numbers ??= numbers).Salt.SequenceEqual(numbers.Salt);
     }
 
-    void BeginAnew()
+    long Change(GraphView view, GraphView earlier, CancellationToken cancel)
     {
-        CloseAll();
-        Create(_path);
-        _writer = new IndexConnection(_path, SqliteOpenMode.ReadWrite, BuilderCacheBytes);
-        _numbers = IndexSchema.Begin(_writer, _salt);
-    }
-
-    void CloseAll()
-    {
-        lock (_readers)
+        var areAllNew = !IsRead && AreMany(view.AtomCount - earlier.AtomCount, _files.Sum(static file => file!.Rows));
+        Close(file => areAllNew || !File.Exists(file.Path));
+        if (Array.TrueForAll(_files, static file => file is null))
+            return 0;
+        var writer = new IndexWriter(_files, Numbers, cancel);
+        foreach (var (shard, statement, isTrue) in view.Since(earlier))
         {
-            while (_readers.TryPop(out var reader))
-                reader.Dispose();
+            if (_files[shard] is not { } file) continue;
+            if (isTrue) writer.Add(file, statement.Span);
+            else writer.Remove(file, Numbers.RowOf(statement.Span));
         }
-        _writer.Dispose();
+        writer.Commit();
+        return writer.Changed;
     }
 
-    void TakeBack(IndexConnection reader)
+    /// <summary>The files that are not open.</summary>
+    long Build(GraphView view, CancellationToken cancel)
     {
-        lock (_readers)
+        if (Enumerable.Range(0, _files.Length).Where(shard => _files[shard] is null).ToList() is not [_, ..] shards)
+            return 0;
+        using var builder = new IndexBuilder(folder, _files.Length, Numbers, cancel);
+        shards.ForEach(shard => builder.Add(PathOf(view, shard), view.All(shard)));
+        foreach (var (shard, file) in shards.Zip(builder.Complete()))
+            IndexSchema.Complete((_files[shard] = file).Writer);
+        return shards.Sum(shard => _files[shard]!.Rows);
+    }
+
+    void Close(Func<IndexFile, bool> which)
+    {
+        for (var shard = 0; shard < _files.Length; shard++)
         {
-            if (!_isClosed && reader.TryEndTransaction()) _readers.Push(reader);
-            else reader.Dispose();
-            Interlocked.Decrement(ref _snapshots);
+            if (_files[shard] is { } file && which(file))
+                Close(shard);
         }
+    }
+
+    void Close(int shard)
+    {
+        _files[shard]?.Dispose();
+        _files[shard] = null;
     }
 }

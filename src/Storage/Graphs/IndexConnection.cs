@@ -13,17 +13,20 @@ sealed class IndexConnection : IDisposable
     const int BusyMillisecondsMax = 10_000;
 
     readonly Dictionary<string, Stack<sqlite3_stmt>> _spare = new(ReferenceEqualityComparer.Instance);
-    readonly SqliteConnection _connection;
+    readonly sqlite3 _connection;
 
-    public IndexConnection(string path, SqliteOpenMode mode, int cacheBytes)
+    static IndexConnection() => Batteries_V2.Init();
+
+    /// <param name="mode">SQLite's flag for reading, or for writing too.</param>
+    /// <param name="cacheBytes">Of the pages that it keeps.</param>
+    public IndexConnection(string path, int mode, int cacheBytes)
     {
-        _connection = new SqliteConnection(
-            new SqliteConnectionStringBuilder { DataSource = path, Mode = mode, Pooling = false }.ToString());
+        var opened = raw.sqlite3_open_v2(path, out _connection, mode | raw.SQLITE_OPEN_NOMUTEX, null);
         try
         {
-            _connection.Open();
-            Check(raw.sqlite3_busy_timeout(_connection.Handle, BusyMillisecondsMax));
-            Cache(cacheBytes);
+            Check(opened);
+            Check(raw.sqlite3_busy_timeout(_connection, BusyMillisecondsMax));
+            Execute($"PRAGMA cache_size = -{cacheBytes >> 10}");
         }
         catch (SqliteException)
         {
@@ -32,16 +35,13 @@ sealed class IndexConnection : IDisposable
         }
     }
 
-    /// <summary>Pages that it keeps; a sort takes as much again.</summary>
-    public void Cache(int bytes) => Execute($"PRAGMA cache_size = -{bytes >> 10}");
-
     /// <summary>Any number of statements, not kept.</summary>
-    public void Execute(string sql) => Check(raw.sqlite3_exec(_connection.Handle, sql));
+    public void Execute(string sql) => Check(raw.sqlite3_exec(_connection, sql));
 
-    public bool TryEndTransaction() => raw.sqlite3_exec(_connection.Handle, "ROLLBACK") == raw.SQLITE_OK;
+    public bool TryEndTransaction() => raw.sqlite3_exec(_connection, "ROLLBACK") == raw.SQLITE_OK;
 
     /// <summary>From any thread: the statement that runs fails.</summary>
-    public void Interrupt() => raw.sqlite3_interrupt(_connection.Handle);
+    public void Interrupt() => raw.sqlite3_interrupt(_connection);
 
     /// <param name="sql">A constant: it is found again by reference.</param>
     /// <param name="numbers">Its first parameters.</param>
@@ -50,7 +50,7 @@ sealed class IndexConnection : IDisposable
         if (!_spare.TryGetValue(sql, out var spare))
             _spare.Add(sql, spare = []);
         if (!spare.TryPop(out var statement))
-            Check(raw.sqlite3_prepare_v2(_connection.Handle, sql, out statement));
+            Check(raw.sqlite3_prepare_v2(_connection, sql, out statement));
         for (var i = 0; i < numbers.Length; i++)
             Check(raw.sqlite3_bind_int64(statement, i + 1, numbers[i]));
         return new Cursor(this, statement, spare);
@@ -69,7 +69,7 @@ sealed class IndexConnection : IDisposable
     int Check(int code)
     {
         if (code is not (raw.SQLITE_OK or raw.SQLITE_ROW or raw.SQLITE_DONE))
-            SqliteException.ThrowExceptionForRC(code, _connection.Handle);
+            SqliteException.ThrowExceptionForRC(code, _connection);
         return code;
     }
 

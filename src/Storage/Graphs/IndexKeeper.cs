@@ -7,13 +7,13 @@ namespace QuilActors.Storage.Graphs;
 
 /// <summary>Opens the index when a request needs it, brings it up to date for each, replaces a damaged one, and closes
 /// it when none has come for a while. Between requests nothing follows the shards.</summary>
-/// <param name="path">Of the file.</param>
+/// <param name="folder">Of its files.</param>
 /// <param name="view">What the shards hold now.</param>
 /// <param name="time">For the closing.</param>
 /// <param name="warn">Gets a line when a file is replaced.</param>
 /// <param name="salt">See <see cref="GraphSettings.Salt"/>.</param>
-sealed class IndexKeeper(string path, Func<Task<GraphView>> view, TimeProvider time, Action<string> warn, byte[]? salt)
-    : IAsyncDisposable
+sealed class IndexKeeper(
+    string folder, Func<Task<GraphView>> view, TimeProvider time, Action<string> warn, byte[]? salt) : IAsyncDisposable
 {
     public static readonly TimeSpan IdleMax = TimeSpan.FromMinutes(10);
 
@@ -23,16 +23,16 @@ sealed class IndexKeeper(string path, Func<Task<GraphView>> view, TimeProvider t
     ITimer? _idle;
     bool _isTrusted;
 
-    /// <summary>Counts the files: several requests may meet the same damage.</summary>
-    int _file;
+    /// <summary>Counts how often all was replaced: several requests may meet the same damage.</summary>
+    int _edition;
 
-    /// <summary>Runs something on a snapshot; once more on a new file, if it meets damage.</summary>
+    /// <summary>Runs something on a snapshot; once more on new files, if it meets damage.</summary>
     /// <param name="use">It must be fit to be repeated.</param>
     /// <param name="cancel">Ends the waiting. The work on the index goes on: the next request would need it too.
     /// </param>
     public async Task<T> UseAsync<T>(Func<IQuadSource, GraphView, Task<T>> use, CancellationToken cancel)
     {
-        for (int? damaged = null, file = null; ; damaged = file)
+        for (int? damaged = null, edition = null; ; damaged = edition)
         {
             try
             {
@@ -41,8 +41,8 @@ sealed class IndexKeeper(string path, Func<Task<GraphView>> view, TimeProvider t
                 using (await _gate.EnterAsync(cancel))
                 {
                     shown = await view();
-                    var isReplaced = damaged == _file;
-                    file = isReplaced ? ++_file : _file;
+                    var isReplaced = damaged == _edition;
+                    edition = isReplaced ? ++_edition : _edition;
                     snapshot = await OwnThread.Run(() => Follow(shown, isReplaced));
                 }
                 using (snapshot)
@@ -50,7 +50,7 @@ sealed class IndexKeeper(string path, Func<Task<GraphView>> view, TimeProvider t
             }
             catch (Exception fault) when (damaged is null && GraphIndex.IsDamage(fault))
             {
-                warn($"the index {path} is built anew from the shards: {fault.Message}");
+                warn($"the index in {folder} is built anew from the shards: {fault.Message}");
             }
             catch (Exception fault)
                 when (fault is SqliteException or InvalidDataException or IOException or UnauthorizedAccessException)
@@ -73,7 +73,7 @@ sealed class IndexKeeper(string path, Func<Task<GraphView>> view, TimeProvider t
                 ? new(GraphFault.DiskFull, "the disk has no room for the index or the answer",
                     "free space on the node's disk, or ask another node")
             : new(GraphFault.Unavailable, $"the index cannot be used: {fault.Message}",
-                $"see that {Path.GetDirectoryName(path)} can be written; it may be deleted");
+                $"see that {folder} can be written; it may be deleted");
 
     static GraphException Ending() => new(GraphFault.Unavailable, "the node is ending", "ask another node");
 
@@ -83,13 +83,12 @@ sealed class IndexKeeper(string path, Func<Task<GraphView>> view, TimeProvider t
         {
             _end.Token.ThrowIfCancellationRequested();
             if (isReplaced)
-                salt = System.Security.Cryptography.RandomNumberGenerator.GetBytes(TermNumbers.SaltBytes);
-            if (isReplaced || !File.Exists(path))
             {
+                salt = System.Security.Cryptography.RandomNumberGenerator.GetBytes(TermNumbers.SaltBytes);
                 Close();
-                GraphIndex.Create(path);
+                GraphIndex.Delete(folder);
             }
-            _index ??= new GraphIndex(path, _isTrusted, salt);
+            _index ??= new GraphIndex(folder) { IsTrusted = _isTrusted, Salt = salt, Warn = warn };
             _index.Follow(shown, _end.Token);
             _isTrusted = true;
             _idle?.Dispose();

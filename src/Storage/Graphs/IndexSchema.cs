@@ -1,72 +1,110 @@
+using System.Text;
+using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Graphs.Pages;
+
 namespace QuilActors.Storage.Graphs;
 
-/// <summary>The tables of the index. <c>terms</c> has each term by its number, and as number 0 the salt of
-/// <see cref="TermNumbers"/>; <c>quads</c> has the statements by those numbers in an order for every pattern, and
-/// <c>atoms</c> says which quads came from which atom in which state.</summary>
+/// <summary>The tables in the file of a shard. <c>quads</c> has its statements by the numbers of their terms, in an
+/// order for every pattern. <c>terms</c> has these terms, and as number 0 the salt of <see cref="TermNumbers"/>.
+/// <see cref="IndexBuilder"/> writes them without SQL, and changes with them.</summary>
 static class IndexSchema
 {
     /// <summary>A file of another one is built anew.</summary>
-    public const int Version = 3;
+    public const int Version = 4;
 
     public const long DefaultGraph = 0;
 
     public const string Term = "SELECT packed FROM terms WHERE id = ?";
 
-    /// <summary>Apart from the tables: one sort at the end is faster than keeping them all along.</summary>
-    const string Orders = """
+    public const string Rows = "SELECT s, p, o, g FROM quads INDEXED BY sqlite_autoindex_quads_1";
+
+    const string Tables = """
+        CREATE TABLE terms(id INTEGER PRIMARY KEY, packed BLOB NOT NULL);
+        CREATE TABLE quads(s INTEGER, p INTEGER, o INTEGER, g INTEGER, literal BLOB, PRIMARY KEY(s, p, o, g))
+            WITHOUT ROWID;
         CREATE INDEX by_predicate ON quads(p, o, s, g);
         CREATE INDEX by_object ON quads(o, s, p, g);
         CREATE INDEX by_graph ON quads(g, p, o, s) WHERE g > 0;
         """;
 
-    const string Tables = """
-        CREATE TABLE terms(id INTEGER PRIMARY KEY, packed BLOB NOT NULL);
-        CREATE TABLE quads(s INTEGER, p INTEGER, o INTEGER, g INTEGER, PRIMARY KEY(s, p, o, g)) WITHOUT ROWID;
-        CREATE TABLE atoms(place BLOB PRIMARY KEY, mark INTEGER NOT NULL, quads BLOB NOT NULL) WITHOUT ROWID;
-        """;
+    const string Unlogged = "PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF;";
 
     // A commit that a power cut takes back is made again from the shards.
     const string InUse = """
         PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA journal_size_limit = 8388608;
         """;
 
-    /// <summary>Begins an empty file. It has no log and no version until <see cref="Complete"/>.</summary>
-    public static TermNumbers Begin(IndexConnection connection, byte[] salt)
+    /// <summary>The object of a statement as it is packed, if it is a short literal; else nothing. It stands in its row
+    /// too, so that the value of a property is one lookup and not two.</summary>
+    public static ReadOnlySpan<byte> LiteralOf(ReadOnlySpan<byte> statement)
     {
-        connection.Execute($"""
-            PRAGMA page_size = 4096; PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = OFF;
-            PRAGMA synchronous = OFF; {Tables}
-            """);
-        connection.Open("INSERT INTO terms VALUES (0, ?)").With(1, salt).Finish();
-        return new TermNumbers(salt);
+        var terms = new CanonicalReader(statement[1..]);
+        terms.Bytes(int.MaxValue);
+        terms.Bytes(int.MaxValue);
+        return terms.Bytes(PageTree.KeyBlobBytesMax) is [not ((byte)'<' or (byte)'_'), ..] literal ? literal : default;
     }
 
+    /// <summary>Begins an empty file. It has no log and no version until <see cref="Complete"/>.</summary>
+    /// <returns>The first pages of its tables and orders, by their names.</returns>
+    public static Dictionary<string, uint> Begin(IndexConnection connection)
+    {
+        connection.Execute($"PRAGMA page_size = {PageFile.PageBytes}; PRAGMA auto_vacuum = NONE; {Unlogged} {Tables}");
+        using var trees = connection.Open("SELECT name, rootpage FROM sqlite_schema");
+        var roots = new Dictionary<string, uint>();
+        while (trees.Next())
+            roots.Add(Encoding.UTF8.GetString(trees.Bytes(0)), (uint)trees.Number(1));
+        return roots;
+    }
+
+    // The read opens the log, which only a writer that has it open takes away when it closes.
     public static void Complete(IndexConnection connection)
-        => connection.Execute($"{Orders} PRAGMA user_version = {Version}; {InUse}");
+        => connection.Execute($"{Unlogged} PRAGMA user_version = {Version}; {InUse} SELECT 1 FROM terms LIMIT 1");
 
     /// <summary>Looks at a file that is there.</summary>
     /// <param name="connection">The one that writes.</param>
-    /// <param name="check">Read all of it. Each quad is there thrice and each term has its hash, so one wrong bit
-    /// shows.</param>
     /// <returns>Null for one that was never completed.</returns>
     /// <exception cref="InvalidDataException">It cannot be used.</exception>
-    public static TermNumbers? Open(IndexConnection connection, bool check)
+    public static TermNumbers? Open(IndexConnection connection)
     {
         var version = connection.Run("PRAGMA user_version");
         if (version != Version)
             return version == 0 ? null : throw new InvalidDataException($"it is of version {version}, not {Version}");
         connection.Execute(InUse);
-        if (check && connection.Run("SELECT integrity_check = 'ok' FROM pragma_integrity_check") != 1)
+        using var salt = connection.Open(Term, 0);
+        return salt.Next() && salt.Bytes(0).Length == TermNumbers.SaltBytes
+            ? new TermNumbers(salt.Bytes(0).ToArray()) : throw new InvalidDataException("it has no salt");
+    }
+
+    /// <summary>Reads all of a file. Each quad is there thrice and each term has its hash, so one wrong bit shows.
+    /// </summary>
+    /// <exception cref="InvalidDataException">It is damaged.</exception>
+    public static void Check(IndexConnection connection, TermNumbers numbers)
+    {
+        // SQLite's full check would look up each row in each order.
+        var sums = Sums(connection, Rows);
+        if (connection.Run("SELECT quick_check = 'ok' FROM pragma_quick_check") != 1
+            || sums != Sums(connection, "SELECT s, p, o, g FROM quads INDEXED BY by_predicate")
+            || sums != Sums(connection, "SELECT s, p, o, g FROM quads INDEXED BY by_object")
+            || sums.Named != Sums(connection, "SELECT s, p, o, g FROM quads INDEXED BY by_graph WHERE g > 0").All)
             throw new InvalidDataException("its pages contradict each other");
-        using var terms = connection.Open("SELECT id, packed FROM terms ORDER BY id");
-        if (!terms.Next() || terms.Number(0) != 0 || terms.Bytes(1).Length != TermNumbers.SaltBytes)
-            throw new InvalidDataException("it has no salt");
-        var numbers = new TermNumbers(terms.Bytes(1).ToArray());
-        while (check && terms.Next())
+        using var terms = connection.Open(
+            "SELECT id, packed FROM terms WHERE id <> 0 UNION ALL SELECT o, literal FROM quads WHERE literal > x''");
+        while (terms.Next())
         {
             if (numbers.Of(terms.Bytes(1)) != terms.Number(0))
                 throw new InvalidDataException("a term has another number than its own");
         }
-        return numbers;
+    }
+
+    static (ulong All, ulong Named) Sums(IndexConnection connection, string order)
+    {
+        var (all, named) = (0ul, 0ul);
+        using var rows = connection.Open(order);
+        while (rows.Next())
+        {
+            var row = IndexRow.At(rows);
+            (all, named) = (all + row.Sum, named + (row.G == DefaultGraph ? 0 : row.Sum));
+        }
+        return (all, named);
     }
 }

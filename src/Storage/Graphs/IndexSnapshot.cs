@@ -1,33 +1,52 @@
 using System.Text;
+using Microsoft.Data.Sqlite;
 using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Storage.Graphs;
 
-/// <summary>The index as it was when this was made, whatever is written meanwhile. For one thread at a time; its terms
-/// can be read until it is disposed.</summary>
+/// <summary>The index as it was when this was made, whatever is written meanwhile. A lookup goes to the files whose
+/// filters let it. For one thread at a time; its terms can be read until it is disposed.</summary>
 public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
 {
-    const int KnownMax = 1 << 15;
+    /// <summary>Terms that were read lately, by the lowest bits of their numbers.</summary>
+    const int KnownMax = 1 << 12;
 
     /// <summary>Longer terms are seldom met twice.</summary>
     const int KnownBytesMax = 512;
 
     static readonly string[] Matches = ForEach(static from => $"SELECT s, p, o {from}");
+    static readonly string[] Values = ForEach(static from => $"SELECT s, p, o, literal {from}");
     static readonly string[] Counts = ForEach(static from => $"SELECT count(*) FROM (SELECT 1 {from} LIMIT ?)");
     static readonly string[] InGraphs = ForEach(static from => $"SELECT DISTINCT g {from} AND +g > 0");
 
-    readonly Dictionary<long, Term> _terms = [];
+    readonly (long Number, Term? Term)[] _terms = new (long, Term?)[KnownMax];
     readonly (Term? Term, long Number)[] _lastAt = new (Term?, long)[4];
     readonly TermNumbers _numbering;
-    readonly Action<IndexConnection> _giveBack;
-    IndexConnection? _connection;
+    readonly Action _end;
+    List<Part>? _parts;
 
-    internal IndexSnapshot(IndexConnection connection, TermNumbers numbering, Action<IndexConnection> giveBack)
+    /// <summary>The part of the last row, which has its terms.</summary>
+    int _last;
+
+    /// <param name="end">Called once, also when this cannot be made.</param>
+    internal IndexSnapshot(IReadOnlyList<IndexFile> files, TermNumbers numbering, Action end)
     {
-        (_connection, _numbering, _giveBack) = (connection, numbering, giveBack);
-        // A transaction has its snapshot from its first read on.
-        connection.Run("BEGIN");
-        connection.Run("SELECT 1 FROM terms");
+        (_parts, _numbering, _end) = (new(files.Count), numbering, end);
+        try
+        {
+            foreach (var file in files)
+            {
+                _parts.Add(new Part(file, file.TakeReader(), file.Filter));
+                // A transaction has its snapshot from its first read on.
+                _parts[^1].Reader.Run("BEGIN");
+                _parts[^1].Reader.Run("SELECT 1 FROM terms");
+            }
+        }
+        catch (SqliteException)
+        {
+            Dispose();
+            throw;
+        }
     }
 
     [Flags]
@@ -40,53 +59,57 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
         IsNamed = 16,
     }
 
-    IndexConnection Connection => _connection ?? throw new ObjectDisposedException(nameof(IndexSnapshot));
+    List<Part> Parts => _parts ?? throw new ObjectDisposedException(nameof(IndexSnapshot));
 
     public IEnumerable<Quad> Match(Term? subject, Term? predicate, Term? value, Term graph)
     {
-        using var rows = Open(Matches, [subject, predicate, value, graph]);
-        while (rows.Next())
+        var (lookup, isOfValues) = (LookupOf(subject, predicate, value, graph), subject is not null && value is null);
+        for (var part = Next(lookup, -1); part >= 0; part = Next(lookup, part))
         {
-            yield return new Quad(subject ?? new Term(this, rows.Number(0)),
-                predicate ?? new Term(this, rows.Number(1)), value ?? new Term(this, rows.Number(2)), graph);
+            using var rows = Open(isOfValues ? Values : Matches, lookup, part);
+            while (rows.Next())
+            {
+                _last = part;
+                var found = new Quad(subject ?? new Term(this, rows.Number(0)),
+                    predicate ?? new Term(this, rows.Number(1)), value ?? new Term(this, rows.Number(2)), graph);
+                if (isOfValues && rows.Bytes(3) is [_, ..] literal)
+                    Known(found.Object.Number) = (found.Object.Number, Unpack(literal));
+                yield return found;
+            }
         }
     }
 
     public IEnumerable<Term> Graphs(Term? subject = null, Term? predicate = null, Term? value = null)
-    {
-        if ((subject ?? predicate ?? value) is null)
-        {
-            const string Next = "SELECT g FROM quads INDEXED BY by_graph WHERE g > ? AND g > 0 ORDER BY g";
-            for (var last = IndexSchema.DefaultGraph; Connection.Run(Next, last) is { } next; last = next)
-                yield return new Term(this, next);
-            yield break;
-        }
-        using var rows = Open(InGraphs, [subject, predicate, value, null]);
-        while (rows.Next())
-            yield return new Term(this, rows.Number(0));
-    }
+        => ((subject ?? predicate ?? value) is null ? AllGraphs()
+            : GraphsWith(LookupOf(subject, predicate, value, null)).Distinct()).Select(graph => new Term(this, graph));
 
     // The default graph has no order of its own: counting in it alone could mean going through all others.
     public long Estimate(Term? subject, Term? predicate, Term? value, Term? graph, int enough)
-        => Open(Counts, [subject, predicate, value, graph is { IsDefaultGraph: false } ? graph : null], enough).Finish()
-            ?? 0;
+    {
+        var lookup = LookupOf(subject, predicate, value, graph is { IsDefaultGraph: false } ? graph : null);
+        var count = 0L;
+        for (var part = Next(lookup, -1); part >= 0 && count < enough; part = Next(lookup, part))
+            count += Open(Counts, lookup, part, enough - count).Finish() ?? 0;
+        return count;
+    }
 
     public Term Read(long number)
     {
-        if (_terms.TryGetValue(number, out var term))
-            return term;
-        using var row = Connection.Open(IndexSchema.Term, number);
-        term = (row.Next() ? Term.Unpack(Encoding.UTF8.GetString(row.Bytes(0))) : null)
-            ?? throw new InvalidDataException($"term {number} is missing");
-        if (_terms.Count == KnownMax)
-            _terms.Clear();
-        return term.Bytes <= KnownBytesMax ? _terms[number] = term : term;
+        ref var known = ref Known(number);
+        if (known.Number == number && known.Term is not null)
+            return known.Term;
+        var term = Stored(number) ?? throw new InvalidDataException($"term {number} is missing");
+        if (term.Bytes <= KnownBytesMax)
+            known = (number, term);
+        return term;
     }
 
     public void Dispose()
     {
-        if (Interlocked.Exchange(ref _connection, null) is { } connection)
-            _giveBack(connection);
+        if (Interlocked.Exchange(ref _parts, null) is not { } parts)
+            return;
+        parts.ForEach(static part => part.File.TakeBack(part.Reader));
+        _end();
     }
 
     /// <summary>The order is named: without statistics SQLite would take a graph for as telling as a subject.</summary>
@@ -100,28 +123,102 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
             _ => "INDEXED BY sqlite_autoindex_quads_1 WHERE 1",
         } + string.Concat("spog".Where((_, place) => (given >> place & 1) != 0).Select(c => $" AND {c} = ?"))))];
 
-    IndexConnection.Cursor Open(string[] statements, ReadOnlySpan<Term?> terms, int? limit = null)
+    static Term? Unpack(ReadOnlySpan<byte> packed) => Term.Unpack(Encoding.UTF8.GetString(packed));
+
+    ref (long Number, Term? Term) Known(long number) => ref _terms[number & (KnownMax - 1)];
+
+    /// <summary>Each file steps through its own, in one order.</summary>
+    IEnumerable<long> AllGraphs()
     {
-        Span<long> numbers = stackalloc long[5];
-        var (given, count) = (terms[^1] is { IsDefaultGraph: false } ? (int)Given.IsNamed : 0, 0);
-        for (var place = 0; place < terms.Length; place++)
+        const string After = "SELECT g FROM quads INDEXED BY by_graph WHERE g > ? AND g > 0 ORDER BY g";
+        var heads = new PriorityQueue<int, long>(Parts.Select(static (_, part) => (part, IndexSchema.DefaultGraph)));
+        for (var last = IndexSchema.DefaultGraph; heads.TryDequeue(out var part, out var graph); last = graph)
         {
-            if (terms[place] is { } term)
-                (given, numbers[count++]) = (given | 1 << place, NumberOf(term, place));
+            if (graph != last)
+                yield return graph;
+            if (Parts[part].Reader.Run(After, graph) is { } next)
+                heads.Enqueue(part, next);
+        }
+    }
+
+    IEnumerable<long> GraphsWith(Lookup lookup)
+    {
+        for (var part = Next(lookup, -1); part >= 0; part = Next(lookup, part))
+        {
+            using var rows = Open(InGraphs, lookup, part);
+            while (rows.Next())
+                yield return rows.Number(0);
+        }
+    }
+
+    Term? Stored(long number)
+    {
+        var parts = Parts;
+        for (var i = 0; i < parts.Count; i++)
+        {
+            var part = parts[(_last + i) % parts.Count];
+            if (!part.Filter.MayHave(number))
+                continue;
+            using var row = part.Reader.Open(IndexSchema.Term, number);
+            if (row.Next())
+                return Unpack(row.Bytes(0));
+        }
+        return null;
+    }
+
+    /// <summary>The first part behind another that may have a match; -1 for none.</summary>
+    int Next(in Lookup lookup, int after)
+    {
+        var parts = Parts;
+        for (var part = after + 1; part < parts.Count; part++)
+        {
+            if (parts[part].Filter.MayHave(lookup.First) && parts[part].Filter.MayHave(lookup.Second))
+                return part;
+        }
+        return -1;
+    }
+
+    IndexConnection.Cursor Open(string[] statements, in Lookup lookup, int part, long? limit = null)
+    {
+        Span<long> numbers = [lookup.Row.S, lookup.Row.P, lookup.Row.O, lookup.Row.G, 0];
+        var count = 0;
+        for (var place = 0; place < 4; place++)
+        {
+            if (((int)lookup.Given >> place & 1) != 0)
+                numbers[count++] = numbers[place];
         }
         if (limit is not null)
             numbers[count++] = limit.Value;
-        return Connection.Open(statements[given], numbers[..count]);
+        return Parts[part].Reader.Open(statements[(int)lookup.Given], numbers[..count]);
+    }
+
+    Lookup LookupOf(Term? subject, Term? predicate, Term? value, Term? graph)
+    {
+        var (s, p, o, g) = (NumberOf(subject, 0), NumberOf(predicate, 1), NumberOf(value, 2), NumberOf(graph, 3));
+        var named = g == IndexSchema.DefaultGraph ? null : g;
+        var given = (s is null ? 0 : Given.Subject) | (p is null ? 0 : Given.Predicate) | (o is null ? 0 : Given.Object)
+            | (g is null ? 0 : Given.Graph) | (named is null ? 0 : Given.IsNamed);
+        return new Lookup(given, new IndexRow(s ?? 0, p ?? 0, o ?? 0, g ?? 0),
+            Probe(s, TermFilter.Place.Subject, p) ?? Probe(named, TermFilter.Place.Graph, p) ?? default,
+            Probe(o, TermFilter.Place.Object, p) ?? Probe(p, TermFilter.Place.Predicate, null) ?? default);
+
+        static TermFilter.Probe? Probe(long? term, TermFilter.Place place, long? beside)
+            => term is null ? null : TermFilter.Probe.For(term.Value, place, beside);
     }
 
     // A pattern of a join names the same terms for each row.
-    long NumberOf(Term term, int place)
+    long? NumberOf(Term? term, int place)
     {
-        if (term.Source == this)
-            return term.Number;
+        if (term is null || term.Source == this)
+            return term?.Number;
         ref var last = ref _lastAt[place];
         if (!ReferenceEquals(last.Term, term))
-            last = (term, _numbering.Of(TermNumbers.Pack(term)));
+            last = (term, _numbering.Of(term));
         return last.Number;
     }
+
+    /// <param name="Filter">As it was then: a later one lacks rows that were removed since.</param>
+    sealed record Part(IndexFile File, IndexConnection Reader, TermFilter Filter);
+
+    readonly record struct Lookup(Given Given, IndexRow Row, TermFilter.Probe First, TermFilter.Probe Second);
 }

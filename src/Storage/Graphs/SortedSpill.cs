@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
@@ -7,22 +8,25 @@ namespace QuilActors.Storage.Graphs;
 /// a file, and those are merged.</summary>
 /// <param name="path">Of that file, which is gone when this is disposed.</param>
 /// <param name="runBytes">Held in memory; no record has a sixteenth of it.</param>
-sealed class SortedSpill(string path, int runBytes = 8 << 20) : IDisposable
+sealed class SortedSpill<TKey>(string path, int runBytes = 2 << 20) : IDisposable
+    where TKey : unmanaged, IComparable<TKey>
 {
-    const int HeadBytes = sizeof(long) + sizeof(int);
-
-    readonly List<long> _keys = [];
+    readonly List<TKey> _keys = [];
     readonly List<int> _starts = [];
     readonly List<(long Start, long End)> _runs = [];
     byte[] _bytes = new byte[4096];
     int _length;
     SafeFileHandle? _file;
 
-    public delegate void Taker(long key, ReadOnlySpan<byte> record);
+    public delegate void Taker(TKey key, ReadOnlySpan<byte> record);
+
+    static int KeyBytes => Unsafe.SizeOf<TKey>();
+
+    static int HeadBytes => KeyBytes + sizeof(int);
 
     public void Dispose() => _file?.Dispose();
 
-    public void Add(long key, ReadOnlySpan<byte> record)
+    public void Add(TKey key, ReadOnlySpan<byte> record = default)
     {
         if (_length + HeadBytes + record.Length > runBytes)
             Spill();
@@ -31,7 +35,7 @@ sealed class SortedSpill(string path, int runBytes = 8 << 20) : IDisposable
         _keys.Add(key);
         _starts.Add(_length);
         MemoryMarshal.Write(_bytes.AsSpan(_length), key);
-        MemoryMarshal.Write(_bytes.AsSpan(_length + sizeof(long)), record.Length);
+        MemoryMarshal.Write(_bytes.AsSpan(_length + KeyBytes), record.Length);
         record.CopyTo(_bytes.AsSpan(_length + HeadBytes));
         _length += HeadBytes + record.Length;
     }
@@ -45,7 +49,7 @@ sealed class SortedSpill(string path, int runBytes = 8 << 20) : IDisposable
             return;
         }
         Spill();
-        var heads = new PriorityQueue<Run, long>(_runs.Select(run => new Run(_file!, run.Start, run.End))
+        var heads = new PriorityQueue<Run, TKey>(_runs.Select(run => new Run(_file!, run.Start, run.End))
             .Where(static run => run.Next()).Select(static run => (run, run.Key)));
         _runs.Clear();
         while (heads.TryPeek(out var run, out var key))
@@ -56,7 +60,7 @@ sealed class SortedSpill(string path, int runBytes = 8 << 20) : IDisposable
         }
     }
 
-    static int LengthAt(ReadOnlySpan<byte> record) => HeadBytes + MemoryMarshal.Read<int>(record[sizeof(long)..]);
+    static int LengthAt(ReadOnlySpan<byte> record) => HeadBytes + MemoryMarshal.Read<int>(record[KeyBytes..]);
 
     void DrainMemory(Taker take)
     {
@@ -98,7 +102,7 @@ sealed class SortedSpill(string path, int runBytes = 8 << 20) : IDisposable
         byte[] _bytes = new byte[32 << 10];
         int _at, _length, _filled;
 
-        public long Key => MemoryMarshal.Read<long>(_bytes.AsSpan(_at));
+        public TKey Key => MemoryMarshal.Read<TKey>(_bytes.AsSpan(_at));
 
         public ReadOnlySpan<byte> Record => _bytes.AsSpan(_at + HeadBytes, _length - HeadBytes);
 

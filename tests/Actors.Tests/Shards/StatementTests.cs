@@ -8,7 +8,7 @@ using QuilActors.Storage.Sparql;
 
 namespace QuilActors.Actors.Tests.Shards;
 
-/// <summary>SPARQL on replicated shards. All nodes take turns with one index file, which must not matter.</summary>
+/// <summary>SPARQL on replicated shards. All nodes take turns with one index, which must not matter.</summary>
 public sealed class StatementTests : IDisposable
 {
     const string Values = "SELECT ?o { <urn:a> ?p ?o } ORDER BY ?o";

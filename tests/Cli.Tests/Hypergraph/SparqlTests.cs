@@ -26,7 +26,7 @@ public sealed class SparqlTests(RunningNetwork network)
                 await network.MustAsync("hg", "load", file, "--graph", "urn:loaded", "--skip", "299"));
             await network.MustAsync("hg", "load", file, "--graph", "urn:loaded");
             File.Delete(Assert.Single(
-                Directory.GetFiles(Path.Combine(network.Home, "n2"), "graphs.db", SearchOption.AllDirectories)));
+                Directory.GetFiles(Path.Combine(network.Home, "n2"), "shard-1.db", SearchOption.AllDirectories)));
         });
         Assert.Equal("n\r\n300\r\n", await network.MustAsync("hg", "query", Count, "--node", "n2", "--format", "CSV"));
         Assert.Equal(600, (await network.MustAsync("hg", "dump", "--graph", "urn:loaded")).Count(c => c == '\n'));

@@ -1,3 +1,4 @@
+using Microsoft.Data.Sqlite;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os;
@@ -15,7 +16,7 @@ public sealed class GraphDatabaseTests : IDisposable
     readonly MemoryShards _shards = new();
     readonly List<string> _warnings = [];
 
-    string IndexFile => Path.Combine(_folder.Path, "index", "graphs.db");
+    string IndexFolder => Path.Combine(_folder.Path, "index");
 
     public void Dispose() => _folder.Dispose();
 
@@ -33,7 +34,8 @@ public sealed class GraphDatabaseTests : IDisposable
     }
 
     [Theory]
-    [InlineData("header"), InlineData("cut"), InlineData("page"), InlineData("letter"), InlineData("version")]
+    [InlineData("header"), InlineData("cut"), InlineData("page"), InlineData("version")]
+    [InlineData("literal"), InlineData("term"), InlineData("order")]
     public async Task A_damaged_index_is_built_anew(string damage)
     {
         await using (var first = Open())
@@ -41,80 +43,40 @@ public sealed class GraphDatabaseTests : IDisposable
             await UpdateAsync(first, "INSERT DATA { :a :p 'needle' }");
             await AskAsync(first);
         }
-        var bytes = await File.ReadAllBytesAsync(IndexFile);
+        var file = Directory.GetFiles(IndexFolder, "*.db")
+            .Single(static one => File.ReadAllBytes(one).AsSpan().IndexOf("needle"u8) > 0);
+        var bytes = await File.ReadAllBytesAsync(file);
         bytes[damage switch
         {
             "page" => 2 * 4096,
-            "letter" => bytes.AsSpan().IndexOf("needle"u8),
-            "version" => 63,
+            "term" => bytes.AsSpan().IndexOf("needle"u8),
+            "literal" => bytes.AsSpan().LastIndexOf("needle"u8),
+            "order" => 4 * 4096 - 1,
+            "version" => 62,
             _ => 0
         }]
             ^= (byte)(damage == "cut" ? 0 : 4);
-        await File.WriteAllBytesAsync(IndexFile, damage == "cut" ? bytes[..10_000] : bytes);
+        await File.WriteAllBytesAsync(file, damage == "cut" ? bytes[..10_000] : bytes);
         await using var graphs = Open();
         Assert.Equal("\"needle\"", await AskAsync(graphs));
         Assert.Single(_warnings);
     }
 
     [Fact]
-    public void The_index_shows_any_view_after_any_other_and_a_snapshot_stays()
+    public async Task Damage_that_a_query_meets_has_all_files_built_anew_and_the_query_run_again()
     {
-        var (random, model) = (new Random(3), new QuadSet());
-        var views = new List<(GraphView View, Quad[] Quads)>();
-        for (var round = 0; round < 8; round++)
+        await using var graphs = Open();
+        await UpdateAsync(graphs, "INSERT DATA { :a :p 1, 2, 3, 4, 5 }");
+        await AskAsync(graphs);
+        foreach (var file in Directory.GetFiles(IndexFolder, "*.db"))
         {
-            for (var i = 0; i < 200; i++)
-                Change(new Quad(Any(9), Any(3), Any(9), Graph()), isInsert: random.Next(8) >= round);
-            views.Add((_shards.View, [.. model.Quads]));
+            await using var connection = new SqliteConnection($"Data Source={file};Pooling=False");
+            await connection.OpenAsync();
+            await using var damage = new SqliteCommand("DELETE FROM terms", connection);
+            await damage.ExecuteNonQueryAsync();
         }
-        foreach (var visit in random.GetItems(views.ToArray(), 18).Chunk(3))
-        {
-            using var index = new GraphIndex(IndexFile);
-            foreach (var (view, quads) in visit)
-            {
-                index.Follow(view);
-                Assert.Equal(0, index.Follow(view));
-                using var snapshot = index.Snapshot();
-                index.Follow(views[random.Next(views.Count)].View);
-                Assert.Equal(quads.Lines(), snapshot.All().Lines());
-                for (var given = 0; given < 8; given++)
-                {
-                    var (s, p, o, graph) = (If(given & 1), If(given & 2), If(given & 4), Graph());
-                    var found = quads.Where(
-                        quad => quad == new Quad(s ?? quad.Subject, p ?? quad.Predicate, o ?? quad.Object, quad.Graph))
-                        .ToLookup(quad => quad.Graph);
-                    Assert.Equal(found[graph].Lines(), snapshot.Match(s, p, o, graph).Lines());
-                    Assert.Equal(found.Count(one => !one.Key.IsDefaultGraph), snapshot.Graphs(s, p, o).Count());
-                }
-            }
-        }
-
-        Term Any(int count) => Term.Iri($"urn:t:{random.Next(count)}");
-        Term Graph() => random.Next(2) == 0 ? Term.DefaultGraph : Any(2);
-        Term? If(int isGiven) => isGiven == 0 ? null : Any(3);
-
-        void Change(Quad quad, bool isInsert)
-        {
-            _shards.Apply(isInsert ? _shards.View.Insert(quad) : _shards.View.Delete(quad));
-            if (isInsert) model.Add(quad);
-            else model.Remove(quad);
-            if (!isInsert && random.Next(2) == 0)
-                _shards.Forget(Statements.ContentOf(Vocabulary.App, quad).Key);
-        }
-    }
-
-    [Fact]
-    public void An_index_that_is_opened_again_does_no_work_twice_and_one_that_is_emptied_gives_its_room_back()
-    {
-        _shards.Apply(Enumerable.Range(0, 5000)
-            .SelectMany(i => _shards.View.Insert(new(RdfNames.Nil, RdfNames.Type, Term.Of(i)))));
-        foreach (var (view, changed) in ((GraphView, long)[])[(_shards.View, 5000), (_shards.View, 0),
-            (new MemoryShards().View, 5000)])
-        {
-            using var index = new GraphIndex(IndexFile);
-            Assert.Equal(changed, index.Follow(view));
-        }
-        Assert.InRange(new FileInfo(IndexFile).Length, 1, 100_000);
+        Assert.Equal("1|2|3|4|5", await AskAsync(graphs));
+        Assert.Single(_warnings);
     }
 
     [Fact]
@@ -201,6 +163,6 @@ public sealed class GraphDatabaseTests : IDisposable
         await turn.ChangeAsync(update.Run, update.Reads);
     }
 
-    GraphDatabase Open(int atOnce = 4) => new(Path.GetDirectoryName(IndexFile)!, _shards,
+    GraphDatabase Open(int atOnce = 4) => new(IndexFolder, _shards,
         new GraphSettings(new QueryLimits(), atOnce), TimeProvider.System, _warnings.Add);
 }

@@ -5,11 +5,12 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Tests.Sparql;
 
-/// <summary>The states of four shards, without journal and network.</summary>
-sealed class MemoryShards : IShardAtoms
+/// <summary>The states of shards, without journal and network.</summary>
+sealed class MemoryShards(int shardBits = 2, uint generation = 0) : IShardAtoms
 {
-    readonly ShardPlacement _placement = new(Vocabulary.App, 2);
-    readonly ShardState[] _states = [.. Enumerable.Range(0, 4).Select(_ => new ShardState { IsHeard = false })];
+    readonly ShardPlacement _placement = new(Vocabulary.App, shardBits, generation);
+    readonly ShardState[] _states =
+        [.. Enumerable.Range(0, 1 << shardBits).Select(_ => new ShardState { IsHeard = false })];
     ulong _stamp;
 
     /// <summary>So many more writes find a majority.</summary>
@@ -35,9 +36,9 @@ sealed class MemoryShards : IShardAtoms
         {
             var shard = _placement.ShardOf(op.Key.Id.Data);
             Assert.Equal(OpRefusal.None, StaticChecks.Check(op, _placement, shard, new OsSchema()));
-            _states[shard].Apply(Op.Cover(op, ++_stamp, default));
+            _states[_placement.IndexOf(shard)].Apply(Op.Cover(op, ++_stamp, default));
         }
     }
 
-    public void Forget(AtomKey key) => _states[_placement.ShardOf(key.Id.Data)].Forget(key);
+    public void Forget(AtomKey key) => _states[_placement.IndexOf(_placement.ShardOf(key.Id.Data))].Forget(key);
 }

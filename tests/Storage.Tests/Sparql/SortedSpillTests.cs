@@ -12,7 +12,7 @@ public sealed class SortedSpillTests
     public void All_come_back_by_their_keys_each_time_and_no_file_stays(int count, int bytesMax)
     {
         var (folder, random) = (Directory.CreateTempSubdirectory("quil-spill-"), new Random(count));
-        using (var spill = new SortedSpill(Path.Combine(folder.FullName, "runs"), runBytes: 1 << 20))
+        using (var spill = new SortedSpill<long>(Path.Combine(folder.FullName, "runs"), runBytes: 1 << 20))
         {
             for (var round = 0; round < 2; round++)
             {

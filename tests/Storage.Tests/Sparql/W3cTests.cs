@@ -172,7 +172,7 @@ public sealed class W3cTests(ITestOutputHelper output) : IDisposable
 
     IndexSnapshot Snapshot(MemoryShards shards)
     {
-        (_index ??= new GraphIndex(Path.Combine(_folder.Path, "graphs.db"))).Follow(shards.View);
+        (_index ??= new GraphIndex(_folder.Path)).Follow(shards.View);
         return _index.Snapshot();
     }
 

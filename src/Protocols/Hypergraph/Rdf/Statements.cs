@@ -96,7 +96,7 @@ public static class Statements
         _ => term.Language.Length > 0 ? LanguageTag.IsValid(term.Language) : Iris.IsValid(term.Datatype),
     };
 
-    static byte[] BodyOf(Quad quad)
+    internal static byte[] BodyOf(Quad quad)
     {
         var output = Scratch.Rent();
         var writer = new CanonicalWriter(output);

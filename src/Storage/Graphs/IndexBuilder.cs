@@ -1,0 +1,133 @@
+using System.Buffers;
+using System.Runtime.InteropServices;
+using QuilActors.Storage.Graphs.Pages;
+using SQLitePCL;
+
+namespace QuilActors.Storage.Graphs;
+
+/// <summary>Writes new files: their rows are sorted for each order, and laid into pages from beginning to end. The
+/// terms of all are sorted together, so that two with one number are met.</summary>
+/// <param name="folder">Of the index; what is sorted lies there meanwhile.</param>
+/// <param name="shards">Of the index.</param>
+sealed class IndexBuilder(string folder, int shards, TermNumbers numbers, CancellationToken cancel) : IDisposable
+{
+    /// <summary>Of all files, before they are written.</summary>
+    const int WaitingPages = 256, WaitingPagesMin = 8;
+
+    readonly SortedSpill<TermKey> _terms = new(Path.Combine(folder, "shard-terms"), runBytes: 8 << 20);
+    readonly SortedSpill<IndexRow> _bySubject = new(Path.Combine(folder, "shard-s"));
+    readonly SortedSpill<IndexRow> _byPredicate = new(Path.Combine(folder, "shard-p"));
+    readonly SortedSpill<IndexRow> _byObject = new(Path.Combine(folder, "shard-o"));
+    readonly SortedSpill<IndexRow> _byGraph = new(Path.Combine(folder, "shard-g"));
+    readonly List<Begun> _files = [];
+
+    /// <summary>Numbers of terms that were met lately, by their lowest bits: most statements share some.</summary>
+    readonly long[] _met = new long[4096];
+
+    public void Dispose()
+    {
+        foreach (var one in (IDisposable[])[_terms, _bySubject, _byPredicate, _byObject, _byGraph])
+            one.Dispose();
+        _files.ForEach(static file => file.Pages.Dispose());
+    }
+
+    /// <summary>Begins a file in the place of what is there.</summary>
+    public void Add(string path, IEnumerable<ReadOnlyMemory<byte>> statements)
+    {
+        IndexFile.Create(path);
+        Dictionary<string, uint> roots;
+        using (var empty = new IndexConnection(path, raw.SQLITE_OPEN_READWRITE, cacheBytes: 1 << 16))
+            roots = IndexSchema.Begin(empty);
+        var rows = Gather(statements);
+        var pages = new PageFile(path, Math.Max(WaitingPagesMin, WaitingPages / shards));
+        var file = new Begun(path, pages, new PageTree(pages, roots["terms"], hasRowids: true),
+            IndexFile.NewFilter(rows, shards), rows);
+        _files.Add(file);
+        Write(_bySubject, "quads", row =>
+        {
+            file.Filter.Add(row);
+            _byPredicate.Add(new IndexRow(row.P, row.O, row.S, row.G));
+            _byObject.Add(new IndexRow(row.O, row.S, row.P, row.G));
+            if (row.G != IndexSchema.DefaultGraph)
+                _byGraph.Add(new IndexRow(row.G, row.P, row.O, row.S));
+        });
+        Write(_byPredicate, "by_predicate");
+        Write(_byObject, "by_object");
+        Write(_byGraph, "by_graph");
+
+        void Write(SortedSpill<IndexRow> order, string name, Action<IndexRow>? also = null)
+        {
+            var (tree, last) = (new PageTree(pages, roots[name], hasRowids: false), default(IndexRow));
+            order.Drain((row, literal) =>
+            {
+                cancel.ThrowIfCancellationRequested();
+                if (row == last)
+                    return;
+                tree.Add([row.S, row.P, row.O, row.G], literal);
+                last = row;
+                also?.Invoke(row);
+            });
+            tree.Complete();
+        }
+    }
+
+    /// <summary>Ends and opens the files, in the order in which they were begun.</summary>
+    public IEnumerable<IndexFile> Complete()
+    {
+        WriteTerms();
+        foreach (var (path, pages, terms, filter, rows) in _files)
+        {
+            terms.Complete();
+            pages.Complete();
+            pages.Dispose();
+            yield return new IndexFile(path, shards) { Filter = filter, Rows = rows };
+        }
+    }
+
+    long Gather(IEnumerable<ReadOnlyMemory<byte>> statements)
+    {
+        var (rows, note) = (0L, (TermNumbers.Taker)Note);
+        Array.Clear(_met);
+        foreach (var statement in statements)
+        {
+            cancel.ThrowIfCancellationRequested();
+            _bySubject.Add(numbers.RowOf(statement.Span, note), IndexSchema.LiteralOf(statement.Span));
+            rows++;
+        }
+        return rows;
+    }
+
+    void Note(long number, ReadOnlySpan<byte> packed)
+    {
+        ref var met = ref _met[number & (_met.Length - 1)];
+        if (met != number)
+            _terms.Add(new TermKey(met = number, _files.Count), packed);
+    }
+
+    void WriteTerms()
+    {
+        _files.ForEach(file => file.Terms.Add(0, numbers.Salt));
+        var (last, lastBytes) = (default(TermKey), new ArrayBufferWriter<byte>());
+        _terms.Drain((key, packed) =>
+        {
+            cancel.ThrowIfCancellationRequested();
+            if (key.Number == last.Number)
+                TermNumbers.RequireSame(packed, lastBytes.WrittenSpan);
+            if (key == last)
+                return;
+            last = key;
+            lastBytes.ResetWrittenCount();
+            lastBytes.Write(packed);
+            _files[key.File].Terms.Add(key.Number, packed);
+        });
+    }
+
+    sealed record Begun(string Path, PageFile Pages, PageTree Terms, TermFilter Filter, long Rows);
+
+    [StructLayout(LayoutKind.Sequential, Pack = sizeof(int))]
+    readonly record struct TermKey(long Number, int File) : IComparable<TermKey>
+    {
+        public int CompareTo(TermKey other)
+            => Number != other.Number ? (Number < other.Number ? -1 : 1) : File - other.File;
+    }
+}

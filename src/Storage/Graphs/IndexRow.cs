@@ -1,0 +1,25 @@
+using System.Runtime.CompilerServices;
+
+namespace QuilActors.Storage.Graphs;
+
+/// <summary>A statement by the numbers of its terms. Rows sort as the table of quads has them.</summary>
+readonly record struct IndexRow(long S, long P, long O, long G) : IComparable<IndexRow>
+{
+    /// <summary>To be added up: two sets of rows have one sum only by a chance that nobody can steer.</summary>
+    public ulong Sum => Mix(Mix(Mix(Mix((ulong)S) + (ulong)P) + (ulong)O) + (ulong)G);
+
+    /// <summary>The columns of a cursor.</summary>
+    public static IndexRow At(IndexConnection.Cursor row)
+        => new(row.Number(0), row.Number(1), row.Number(2), row.Number(3));
+
+    /// <summary>No two values give the same.</summary>
+    public static ulong Mix(ulong value)
+    {
+        value = (value ^ (value >> 32)) * 0x9e3779b97f4a7c15;
+        return value ^ (value >> 29);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public int CompareTo(IndexRow other) => S != other.S ? (S < other.S ? -1 : 1)
+        : P != other.P ? (P < other.P ? -1 : 1) : O != other.O ? (O < other.O ? -1 : 1) : G.CompareTo(other.G);
+}

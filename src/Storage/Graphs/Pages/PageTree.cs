@@ -1,0 +1,174 @@
+using System.Buffers.Binary;
+
+namespace QuilActors.Storage.Graphs.Pages;
+
+/// <summary>Fills an empty B-tree of a <see cref="PageFile"/> with rows that come in its order, from the leaves up. No
+/// row is searched for and no page written twice, which SQLite's own inserts cannot be told.</summary>
+/// <param name="root">Its page, as <c>sqlite_schema</c> has it.</param>
+/// <param name="hasRowids">Else it is an index, or a table WITHOUT ROWID.</param>
+sealed class PageTree(PageFile file, uint root, bool hasRowids)
+{
+    /// <summary>With it a row of an index has its lengths in one byte each.</summary>
+    public const int KeyBlobBytesMax = 56;
+
+    const int PageBytes = PageFile.PageBytes, LinkBytes = sizeof(uint), VarintBytesMax = 9;
+
+    /// <summary>Of a row's record in its leaf; the rest is in a chain of pages.</summary>
+    const int LocalBytesMax = PageBytes - 35, LocalBytesMin = (PageBytes - 12) * 32 / 255 - 23;
+
+    /// <summary>Types of values in a record's head.</summary>
+    const byte Null = 0, EightBytes = 6, Zero = 8, EmptyBlob = 12;
+
+    /// <summary>The page that is being filled on each level, the leaf first.</summary>
+    readonly List<Page> _levels = [new(hasRowids, isLeaf: true)];
+    byte[] _cell = new byte[256];
+    long _lastRowid;
+
+    /// <summary>To an index.</summary>
+    /// <param name="numbers">At most 7.</param>
+    /// <param name="blob">One more column; it is left out, and so is NULL, where this is empty.</param>
+    public void Add(ReadOnlySpan<long> numbers, ReadOnlySpan<byte> blob)
+    {
+        var (cell, end) = (_cell, 2 + numbers.Length);
+        if (!blob.IsEmpty)
+            cell[end++] = (byte)(EmptyBlob + 2 * blob.Length);
+        cell[1] = (byte)(end - 1);
+        for (var i = 0; i < numbers.Length; i++)
+        {
+            cell[2 + i] = numbers[i] == 0 ? Zero : EightBytes;
+            BinaryPrimitives.WriteInt64BigEndian(cell.AsSpan(end), numbers[i]);
+            end += numbers[i] == 0 ? 0 : sizeof(long);
+        }
+        blob.CopyTo(cell.AsSpan(end));
+        cell[0] = (byte)((end += blob.Length) - 1);
+        var leaf = _levels[0];
+        if (!leaf.HasRoom(end))
+        {
+            // An index has each row once, in a leaf or between two.
+            var last = leaf.TakeLast();
+            AddAbove(1, file.Add(leaf.Finish(0)), last);
+        }
+        leaf.Add(cell.AsSpan(0, end));
+    }
+
+    /// <summary>To a table whose columns are its rowid and a blob.</summary>
+    public void Add(long rowid, ReadOnlySpan<byte> blob)
+    {
+        Span<byte> type = stackalloc byte[VarintBytesMax];
+        type = type[..Varint(type, EmptyBlob + 2 * (ulong)blob.Length)];
+        var recordBytes = 2 + type.Length + blob.Length;
+        if (_cell.Length < 2 * VarintBytesMax + recordBytes)
+            _cell = new byte[2 * (VarintBytesMax + recordBytes)];
+        var at = Varint(_cell, (ulong)recordBytes);
+        at += Varint(_cell.AsSpan(at), (ulong)rowid);
+        var record = _cell.AsSpan(at, recordBytes);
+        (record[0], record[1]) = ((byte)(2 + type.Length), Null);
+        type.CopyTo(record[2..]);
+        blob.CopyTo(record[(2 + type.Length)..]);
+        var end = at + (recordBytes <= LocalBytesMax ? recordBytes : Overflow(record));
+        var leaf = _levels[0];
+        if (!leaf.HasRoom(end))
+        {
+            Span<byte> last = stackalloc byte[VarintBytesMax];
+            AddAbove(1, file.Add(leaf.Finish(0)), last[..Varint(last, (ulong)_lastRowid)]);
+        }
+        leaf.Add(_cell.AsSpan(0, end));
+        _lastRowid = rowid;
+    }
+
+    public void Complete()
+    {
+        var below = 0u;
+        foreach (var page in _levels.SkipLast(1))
+            below = file.Add(page.Finish(below));
+        file.Replace(root, _levels[^1].Finish(below));
+    }
+
+    /// <summary>Seven bits a byte, the highest first; a ninth byte has eight.</summary>
+    static int Varint(Span<byte> output, ulong value)
+    {
+        var length = Math.Min(VarintBytesMax, (int)ulong.Log2(value) / 7 + 1);
+        var last = length == VarintBytesMax ? 8 : 7;
+        output[length - 1] = (byte)(value & ((1u << last) - 1));
+        value >>= last;
+        for (var at = length - 2; at >= 0; at--, value >>= 7)
+            output[at] = (byte)(value | 0x80);
+        return length;
+    }
+
+    /// <summary>Stores the end of a long record, and puts a link in its place.</summary>
+    /// <returns>How many of its bytes are for the leaf.</returns>
+    int Overflow(Span<byte> record)
+    {
+        const int Each = PageBytes - LinkBytes;
+        var local = LocalBytesMin + (record.Length - LocalBytesMin) % Each is <= LocalBytesMax and var filling
+            ? filling : LocalBytesMin;
+        var (first, page) = (file.Next, new byte[PageBytes]);
+        for (var at = local; at < record.Length; at += Each)
+        {
+            var isLast = at + Each >= record.Length;
+            BinaryPrimitives.WriteUInt32BigEndian(page, isLast ? 0 : PageFile.After(file.Next));
+            (isLast ? record[at..] : record.Slice(at, Each)).CopyTo(page.AsSpan(LinkBytes));
+            file.Add(page);
+        }
+        BinaryPrimitives.WriteUInt32BigEndian(record[local..], first);
+        return local + LinkBytes;
+    }
+
+    /// <param name="key">No row of that child comes after it.</param>
+    void AddAbove(int level, uint child, ReadOnlySpan<byte> key)
+    {
+        if (level == _levels.Count)
+            _levels.Add(new Page(hasRowids, isLeaf: false));
+        Span<byte> cell = stackalloc byte[LinkBytes + key.Length];
+        BinaryPrimitives.WriteUInt32BigEndian(cell, child);
+        key.CopyTo(cell[LinkBytes..]);
+        var page = _levels[level];
+        if (!page.HasRoom(cell.Length))
+        {
+            var last = page.TakeLast();
+            AddAbove(level + 1, file.Add(page.Finish(BinaryPrimitives.ReadUInt32BigEndian(last))), last[LinkBytes..]);
+        }
+        page.Add(cell);
+    }
+
+    /// <summary>A head, then where each cell begins; the cells lie at the end, the first one last.</summary>
+    sealed class Page(bool hasRowids, bool isLeaf)
+    {
+        const int CountAt = 3, ContentAt = 5, LastChildAt = 8;
+
+        readonly byte[] _bytes = new byte[PageBytes];
+        readonly int _headBytes = LastChildAt + (isLeaf ? 0 : LinkBytes);
+        int _count, _content = PageBytes, _lastBytes;
+
+        public bool HasRoom(int bytes) => _headBytes + (_count + 1) * sizeof(ushort) + bytes <= _content;
+
+        public void Add(ReadOnlySpan<byte> cell)
+        {
+            cell.CopyTo(_bytes.AsSpan(_content -= _lastBytes = cell.Length));
+            Write(_headBytes + _count++ * sizeof(ushort), _content);
+        }
+
+        /// <summary>Valid until the next <see cref="Add"/>.</summary>
+        public ReadOnlySpan<byte> TakeLast()
+        {
+            _count--;
+            return _bytes.AsSpan((_content += _lastBytes) - _lastBytes, _lastBytes);
+        }
+
+        /// <summary>The same; the page is empty afterwards.</summary>
+        /// <param name="lastChild">Nothing to a leaf.</param>
+        public ReadOnlySpan<byte> Finish(uint lastChild)
+        {
+            _bytes[0] = (byte)((hasRowids ? 5 : 2) + (isLeaf ? 8 : 0));
+            Write(CountAt, _count);
+            Write(ContentAt, _content);
+            if (!isLeaf)
+                BinaryPrimitives.WriteUInt32BigEndian(_bytes.AsSpan(LastChildAt), lastChild);
+            (_count, _content) = (0, PageBytes);
+            return _bytes;
+        }
+
+        void Write(int at, int value) => BinaryPrimitives.WriteUInt16BigEndian(_bytes.AsSpan(at), (ushort)value);
+    }
+}
