@@ -88,7 +88,7 @@ sealed class DialBook
         while (Next() is var (entry, at) && at <= now)
         {
             entry.IsFirst = Beside(entry) is null;
-            (entry.Attempt, entry.StartedAt, entry.IsUseless) = (++_lastAttempt, now, false);
+            (entry.Attempt, entry.StartedAt, entry.IsUseless, entry.IsStopped) = (++_lastAttempt, now, false, false);
             _underWay.Add(entry);
             due.Add((entry.Address, _lastAttempt));
         }
@@ -152,11 +152,12 @@ sealed class DialBook
         foreach (var entry in entries)
         {
             entry.Rest.ConnectedAt = now;
-            if (isInbound) entry.IsUseless = true;
-            else Drop(entry);
+            entry.IsUseless = true;
+            if (!isInbound)
+                Drop(entry);
         }
         foreach (var wish in entries.Select(static entry => entry.Wish).OfType<Wish>())
-            Finish(wish, null);
+            Finish(wish, null, stops: !isInbound);
     }
 
     /// <summary>Its connections stay, and nothing comes over them.</summary>
@@ -226,21 +227,22 @@ sealed class DialBook
     }
 
     /// <summary>Nobody waits for the wish any more.</summary>
-    void Finish(Wish wish, string? fault)
+    void Finish(Wish wish, string? fault, bool stops = true)
     {
         var rest = _entries.FindAll(entry => entry.Wish == wish);
         if (rest.Count == 0)
             return;
-        rest.ForEach(Drop);
+        if (stops)
+            rest.ForEach(Drop);
         _entries.RemoveAll(entry => entry.Wish == wish);
         _over.Enqueue((wish, fault));
     }
 
     void Drop(Entry entry)
     {
-        if (entry is not { Attempt: { } attempt, IsUseless: false })
+        if (entry is not { Attempt: { } attempt, IsStopped: false })
             return;
-        entry.IsUseless = true;
+        entry.IsUseless = entry.IsStopped = true;
         _useless.Enqueue(attempt);
     }
 
@@ -308,6 +310,8 @@ sealed class DialBook
 
         /// <summary>The peer was connected while this was under way.</summary>
         public bool IsUseless { get; set; }
+
+        public bool IsStopped { get; set; }
 
         /// <summary>What was good before, then what is near, then IPv6.</summary>
         public (bool, Reach, bool) Rank => (!Rest.WasReached, Address.Reach, Address.Kind == HostKind.Ip4);

@@ -52,9 +52,9 @@ public sealed class GraphView(ShardPlacement placement, IReadOnlyList<AtomMap> s
             .SelectMany(change => Between(shard, change.Then, change.Now)
                 .Concat(OfFile(FileOf(change.Then))).Concat(OfFile(FileOf(change.Now)))));
 
-        // A file is shown while a name means it, which may be in another shard.
+        // A file is shown while a name means it, which may be in another shard. A new one comes with its own.
         IEnumerable<StatementChange> OfFile(AtomKey? meant)
-            => meant is { } file ? Between(ShardOf(file), earlier.Find(file), Find(file)) : [];
+            => meant is { } file && earlier.Find(file) is { } then ? Between(ShardOf(file), then, Find(file)) : [];
 
         IEnumerable<StatementChange> Between(int shard, AtomHistory? then, AtomHistory? now)
         {

@@ -6,8 +6,9 @@ using SQLitePCL;
 namespace QuilActors.Storage.Graphs;
 
 /// <summary>The statements of all shards, in one SQLite file for each. A file holds nothing that its shard does not: it
-/// may be behind, ahead, of another node, damaged or gone, and is mended alone. One caller at a time, who disposes it
-/// after any failure; its snapshots are read beside that, and may outlive it.</summary>
+/// may be behind, ahead, of another node, gone, or found damaged when it is opened, and is then mended alone. One
+/// caller at a time, who disposes it after any failure; its snapshots are read beside that, and may outlive it.
+/// </summary>
 /// <param name="folder">Made if it is not there.</param>
 public sealed class GraphIndex(string folder) : IDisposable
 {

@@ -23,12 +23,18 @@ sealed class IndexBuilder(string folder, int shards, TermNumbers numbers, Cancel
 
     /// <summary>Numbers of terms that were met lately, by their lowest bits: most statements share some.</summary>
     readonly long[] _met = new long[4096];
+    bool _isWritten;
 
+    /// <summary>Files that are not whole go: the disk may be full of them.</summary>
     public void Dispose()
     {
         foreach (var one in (IDisposable[])[_terms, _bySubject, _byPredicate, _byObject, _byGraph])
             one.Dispose();
-        _files.ForEach(static file => file.Pages.Dispose());
+        foreach (var file in _isWritten ? [] : _files)
+        {
+            file.Pages.Dispose();
+            File.Delete(file.Path);
+        }
     }
 
     /// <summary>Begins a file in the place of what is there.</summary>
@@ -75,13 +81,14 @@ sealed class IndexBuilder(string folder, int shards, TermNumbers numbers, Cancel
     public IEnumerable<IndexFile> Complete()
     {
         WriteTerms();
-        foreach (var (path, pages, terms, filter, rows) in _files)
+        foreach (var file in _files)
         {
-            terms.Complete();
-            pages.Complete();
-            pages.Dispose();
-            yield return new IndexFile(path, shards) { Filter = filter, Rows = rows };
+            file.Terms.Complete();
+            file.Pages.Complete();
+            file.Pages.Dispose();
         }
+        _isWritten = true;
+        return _files.Select(file => new IndexFile(file.Path, shards) { Filter = file.Filter, Rows = file.Rows });
     }
 
     long Gather(IEnumerable<ReadOnlyMemory<byte>> statements)

@@ -3,57 +3,67 @@ using System.Runtime.InteropServices;
 namespace QuilActors.Storage.Graphs;
 
 /// <summary>Holds a file of which nothing is known against its shard. Both are summed up by ranges of subjects, and
-/// ranges with two sums are written again.</summary>
+/// only the rows of ranges with two sums are compared.</summary>
 sealed class IndexComparison(TermNumbers numbers, IndexWriter writer, CancellationToken cancel)
 {
-    const int RangeBits = 16;
+    const int RangeBits = 18;
+
+    /// <summary>Rows that are held for that, some 50 bytes each.</summary>
+    const int ComparedMax = 400_000;
 
     /// <param name="statements">Of the shard; read once or twice.</param>
     /// <returns>False, with the file left alone, where a new one is written sooner.</returns>
     public bool TryMend(IndexFile file, IEnumerable<ReadOnlyMemory<byte>> statements)
     {
-        var ranges = new Dictionary<long, (ulong Sum, long Rows)>();
+        var wrong = WrongRanges(file, statements);
+        if (wrong.Count == 0)
+            return true;
+        if (wrong.Values.Sum(static range => (long)range.Stored) > ComparedMax || GraphIndex.AreMany(
+            wrong.Values.Sum(static range => Math.Max(1L, Math.Abs(range.Wanted - range.Stored))), file.Rows))
+            return false;
+        var unwanted = wrong.Keys.Order().SelectMany(range => Stored(file, range)).ToHashSet();
         foreach (var statement in statements)
         {
-            var row = numbers.RowOf(statement.Span);
-            Count(row, row.Sum);
-            file.Rows++;
-        }
-        var rows = file.Rows;
-        file.Scan(row => Count(row, 0 - row.Sum));
-        var wrong = ranges.Where(static range => range.Value.Sum != 0).ToDictionary();
-        if (GraphIndex.AreMany(wrong.Values.Sum(static range => range.Rows), rows))
-            return false;
-        foreach (var range in wrong.Keys)
-            Stored(file, range).ForEach(row => writer.Remove(file, row));
-        foreach (var statement in wrong.Count == 0 ? [] : statements)
-        {
             cancel.ThrowIfCancellationRequested();
-            if (wrong.ContainsKey(RangeOf(numbers.RowOf(statement.Span))))
+            var row = numbers.RowOf(statement.Span);
+            if (wrong.ContainsKey(RangeOf(row)) && !unwanted.Remove(row))
                 writer.Add(file, statement.Span);
         }
+        foreach (var row in unwanted)
+            writer.Remove(file, row);
         return true;
-
-        void Count(IndexRow row, ulong sum)
-        {
-            cancel.ThrowIfCancellationRequested();
-            ref var range = ref CollectionsMarshal.GetValueRefOrAddDefault(
-                ranges, RangeOf(row), out _);
-            range = (range.Sum + sum, range.Rows + 1);
-        }
     }
 
-    static long RangeOf(IndexRow row) => row.S >> (TermNumbers.Bits - RangeBits);
+    static int RangeOf(IndexRow row) => (int)(row.S >> (TermNumbers.Bits - RangeBits));
 
-    // As a list: no cursor is open while the table is written.
-    static List<IndexRow> Stored(IndexFile file, long range)
+    static IEnumerable<IndexRow> Stored(IndexFile file, long range)
     {
         const string Between = IndexSchema.Rows + " WHERE s BETWEEN ? AND ?";
         const int Below = TermNumbers.Bits - RangeBits;
         using var rows = file.Writer.Open(Between, range << Below, range << Below | (1L << Below) - 1);
-        var found = new List<IndexRow>();
         while (rows.Next())
-            found.Add(IndexRow.At(rows));
-        return found;
+            yield return IndexRow.At(rows);
     }
+
+    Dictionary<int, Tally> WrongRanges(IndexFile file, IEnumerable<ReadOnlyMemory<byte>> statements)
+    {
+        var ranges = new Dictionary<int, Tally>();
+        foreach (var statement in statements)
+        {
+            var row = numbers.RowOf(statement.Span);
+            Count(row, new Tally(row.Sum, Wanted: 1, Stored: 0));
+            file.Rows++;
+        }
+        file.Scan(row => Count(row, new Tally(0 - row.Sum, Wanted: 0, Stored: 1)));
+        return ranges.Where(static range => range.Value.Sum != 0).ToDictionary();
+
+        void Count(IndexRow row, Tally more)
+        {
+            cancel.ThrowIfCancellationRequested();
+            ref var range = ref CollectionsMarshal.GetValueRefOrAddDefault(ranges, RangeOf(row), out _);
+            range = new Tally(range.Sum + more.Sum, range.Wanted + more.Wanted, range.Stored + more.Stored);
+        }
+    }
+
+    readonly record struct Tally(ulong Sum, int Wanted, int Stored);
 }

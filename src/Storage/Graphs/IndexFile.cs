@@ -14,6 +14,11 @@ sealed class IndexFile(string path, int shards) : IDisposable
 
     const int FilterBytes = 16 << 20;
 
+    const int LogBytes = 16 << 20;
+
+    /// <summary>Readers that stay open for the next snapshots.</summary>
+    const int SpareReaders = 256;
+
     /// <summary>Less than that is not worth a new file.</summary>
     const int FreePagesMax = 32;
 
@@ -62,6 +67,12 @@ sealed class IndexFile(string path, int shards) : IDisposable
         Filter = filter;
     }
 
+    public void BeginChange()
+    {
+        IndexSchema.LimitLog(Writer, LogBytes / shards);
+        Writer.Run("BEGIN");
+    }
+
     public IndexConnection TakeReader()
     {
         lock (_readers)
@@ -76,8 +87,10 @@ sealed class IndexFile(string path, int shards) : IDisposable
     {
         lock (_readers)
         {
-            if (!_isClosed && reader.TryEndTransaction()) _readers.Push(reader);
-            else reader.Dispose();
+            if (!_isClosed && _readers.Count * shards < SpareReaders && reader.TryEndTransaction())
+                _readers.Push(reader);
+            else
+                reader.Dispose();
         }
     }
 

@@ -30,9 +30,7 @@ static class IndexSchema
     const string Unlogged = "PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF;";
 
     // A commit that a power cut takes back is made again from the shards.
-    const string InUse = """
-        PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA journal_size_limit = 8388608;
-        """;
+    const string InUse = "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;";
 
     /// <summary>The object of a statement as it is packed, if it is a short literal; else nothing. It stands in its row
     /// too, so that the value of a property is one lookup and not two.</summary>
@@ -59,6 +57,10 @@ static class IndexSchema
     // The read opens the log, which only a writer that has it open takes away when it closes.
     public static void Complete(IndexConnection connection)
         => connection.Execute($"{Unlogged} PRAGMA user_version = {Version}; {InUse} SELECT 1 FROM terms LIMIT 1");
+
+    /// <summary>A longer log is written into the file, and cut to twice that.</summary>
+    public static void LimitLog(IndexConnection connection, int bytes) => connection.Execute(
+        $"PRAGMA wal_autocheckpoint = {bytes / PageFile.PageBytes}; PRAGMA journal_size_limit = {2 * bytes}");
 
     /// <summary>Looks at a file that is there.</summary>
     /// <param name="connection">The one that writes.</param>

@@ -20,13 +20,13 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
     static readonly string[] InGraphs = ForEach(static from => $"SELECT DISTINCT g {from} AND +g > 0");
 
     readonly (long Number, Term? Term)[] _terms = new (long, Term?)[KnownMax];
+
+    /// <summary>In the same way: the part in which a number was met.</summary>
+    readonly ushort[] _metIn = new ushort[KnownMax];
     readonly (Term? Term, long Number)[] _lastAt = new (Term?, long)[4];
     readonly TermNumbers _numbering;
     readonly Action _end;
     List<Part>? _parts;
-
-    /// <summary>The part of the last row, which has its terms.</summary>
-    int _last;
 
     /// <param name="end">Called once, also when this cannot be made.</param>
     internal IndexSnapshot(IReadOnlyList<IndexFile> files, TermNumbers numbering, Action end)
@@ -69,9 +69,8 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
             using var rows = Open(isOfValues ? Values : Matches, lookup, part);
             while (rows.Next())
             {
-                _last = part;
-                var found = new Quad(subject ?? new Term(this, rows.Number(0)),
-                    predicate ?? new Term(this, rows.Number(1)), value ?? new Term(this, rows.Number(2)), graph);
+                var found = new Quad(subject ?? Met(rows.Number(0), part),
+                    predicate ?? Met(rows.Number(1), part), value ?? Met(rows.Number(2), part), graph);
                 if (isOfValues && rows.Bytes(3) is [_, ..] literal)
                     Known(found.Object.Number) = (found.Object.Number, Unpack(literal));
                 yield return found;
@@ -80,18 +79,12 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
     }
 
     public IEnumerable<Term> Graphs(Term? subject = null, Term? predicate = null, Term? value = null)
-        => ((subject ?? predicate ?? value) is null ? AllGraphs()
-            : GraphsWith(LookupOf(subject, predicate, value, null)).Distinct()).Select(graph => new Term(this, graph));
+        => (subject ?? predicate ?? value) is null ? AllGraphs() : GraphsWith(subject, predicate, value);
 
     // The default graph has no order of its own: counting in it alone could mean going through all others.
     public long Estimate(Term? subject, Term? predicate, Term? value, Term? graph, int enough)
-    {
-        var lookup = LookupOf(subject, predicate, value, graph is { IsDefaultGraph: false } ? graph : null);
-        var count = 0L;
-        for (var part = Next(lookup, -1); part >= 0 && count < enough; part = Next(lookup, part))
-            count += Open(Counts, lookup, part, enough - count).Finish() ?? 0;
-        return count;
-    }
+        => Count(LookupOf(subject, predicate, value, graph is { IsDefaultGraph: false } ? graph : null), enough,
+            Parts.Count);
 
     public Term Read(long number)
     {
@@ -128,27 +121,48 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
     ref (long Number, Term? Term) Known(long number) => ref _terms[number & (KnownMax - 1)];
 
     /// <summary>Each file steps through its own, in one order.</summary>
-    IEnumerable<long> AllGraphs()
+    IEnumerable<Term> AllGraphs()
     {
         const string After = "SELECT g FROM quads INDEXED BY by_graph WHERE g > ? AND g > 0 ORDER BY g";
         var heads = new PriorityQueue<int, long>(Parts.Select(static (_, part) => (part, IndexSchema.DefaultGraph)));
         for (var last = IndexSchema.DefaultGraph; heads.TryDequeue(out var part, out var graph); last = graph)
         {
             if (graph != last)
-                yield return graph;
+                yield return Met(graph, part);
             if (Parts[part].Reader.Run(After, graph) is { } next)
                 heads.Enqueue(part, next);
         }
     }
 
-    IEnumerable<long> GraphsWith(Lookup lookup)
+    /// <summary>A graph comes with the first file that has a match in it: there may be too many to remember.</summary>
+    IEnumerable<Term> GraphsWith(Term? subject, Term? predicate, Term? value)
     {
+        var lookup = LookupOf(subject, predicate, value, null);
         for (var part = Next(lookup, -1); part >= 0; part = Next(lookup, part))
         {
             using var rows = Open(InGraphs, lookup, part);
             while (rows.Next())
-                yield return rows.Number(0);
+            {
+                var graph = Met(rows.Number(0), part);
+                if (Count(LookupOf(subject, predicate, value, graph), enough: 1, part) == 0)
+                    yield return graph;
+            }
         }
+    }
+
+    /// <param name="parts">So many of the first.</param>
+    long Count(in Lookup lookup, int enough, int parts)
+    {
+        var count = 0L;
+        for (var part = Next(lookup, -1); part >= 0 && part < parts && count < enough; part = Next(lookup, part))
+            count += Open(Counts, lookup, part, enough - count).Finish() ?? 0;
+        return count;
+    }
+
+    Term Met(long number, int part)
+    {
+        _metIn[number & (KnownMax - 1)] = (ushort)part;
+        return new Term(this, number);
     }
 
     Term? Stored(long number)
@@ -156,7 +170,7 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
         var parts = Parts;
         for (var i = 0; i < parts.Count; i++)
         {
-            var part = parts[(_last + i) % parts.Count];
+            var part = parts[(_metIn[number & (KnownMax - 1)] + i) % parts.Count];
             if (!part.Filter.MayHave(number))
                 continue;
             using var row = part.Reader.Open(IndexSchema.Term, number);

@@ -10,6 +10,9 @@ sealed class IndexWriter(IReadOnlyList<IndexFile?> files, TermNumbers numbers, C
     /// <summary>What a row or a term takes in a batch, besides its text.</summary>
     const int EntryBytes = 64;
 
+    /// <summary>Whether they have another term with the number of a new one.</summary>
+    const int FilesAskedMax = 8;
+
     static readonly IndexRows.Table Terms = new("terms", 2), Quads = new("quads", 5);
 
     readonly Dictionary<IndexFile, Batch> _batches = [];
@@ -74,7 +77,7 @@ sealed class IndexWriter(IReadOnlyList<IndexFile?> files, TermNumbers numbers, C
     void Write(IndexFile file, Batch batch)
     {
         var connection = file.Writer;
-        connection.Run("BEGIN");
+        file.BeginChange();
         foreach (var (s, p, o, g) in batch.Removed.Order())
         {
             cancel.ThrowIfCancellationRequested();
@@ -103,7 +106,8 @@ sealed class IndexWriter(IReadOnlyList<IndexFile?> files, TermNumbers numbers, C
             if (Has(file, number, packed))
                 continue;
             // One file that has this number says what it means in all.
-            _ = files.Any(other => other is not null && other != file && Has(other, number, packed));
+            _ = files.Where(other => other != file && other?.Filter.MayHave(number) == true).Take(FilesAskedMax)
+                .Any(other => Has(other!, number, packed));
             rows.Add(number).Add(packed);
         }
         rows.Flush();

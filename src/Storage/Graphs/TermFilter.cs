@@ -2,8 +2,8 @@ namespace QuilActors.Storage.Graphs;
 
 /// <summary>Says in memory that a file has nothing for a pattern. A statement lies in the shard of its hash, so without
 /// this each lookup would be one in every file. It is a Bloom filter in which all bits of a term are in one word: some
-/// for its place in a statement, and some for that place beside a predicate. Bits are only ever set, by one thread, so
-/// it stays true of earlier snapshots. Too many rows make it say "perhaps" more often.</summary>
+/// for the term, for its place in a statement, and for that place beside a predicate. Bits are only ever set, by one
+/// thread, so it stays true of earlier snapshots. Too many rows make it say "perhaps" more often.</summary>
 /// <param name="rows">That will be added at first.</param>
 /// <param name="bytesMax">Of its memory; it takes 8 for a row until then.</param>
 sealed class TermFilter(long rows, int bytesMax)
@@ -37,15 +37,7 @@ sealed class TermFilter(long rows, int bytesMax)
     public bool MayHave(Probe probe) => (WordOf(probe.Term) & probe.Bits) == probe.Bits;
 
     /// <summary>In any place.</summary>
-    public bool MayHave(long term)
-    {
-        for (var place = Place.Subject; place <= Place.Graph; place++)
-        {
-            if (MayHave(Probe.For(term, place, null)))
-                return true;
-        }
-        return false;
-    }
+    public bool MayHave(long term) => MayHave(Probe.For(term));
 
     void Set(Probe probe) => WordOf(probe.Term) |= probe.Bits;
 
@@ -55,13 +47,15 @@ sealed class TermFilter(long rows, int bytesMax)
     /// <summary>The same for all files. The default one asks for nothing.</summary>
     public readonly record struct Probe(long Term, ulong Bits)
     {
+        public static Probe For(long term) => new(term, Two((ulong)term << 52));
+
         public static Probe For(long term, Place place, long? predicate)
         {
             var hash = IndexRow.Mix((ulong)term + (ulong)place);
-            return new Probe(term, Three(hash) | (predicate is { } one ? Three(IndexRow.Mix(hash + (ulong)one)) : 0));
+            return new Probe(
+                term, For(term).Bits | Two(hash) | (predicate is { } one ? Two(IndexRow.Mix(hash + (ulong)one)) : 0));
         }
 
-        static ulong Three(ulong hash)
-            => 1ul << (int)(hash >> 58) | 1ul << (int)(hash >> 52) | 1ul << (int)(hash >> 46);
+        static ulong Two(ulong hash) => 1ul << (int)(hash >> 58) | 1ul << (int)(hash >> 52);
     }
 }

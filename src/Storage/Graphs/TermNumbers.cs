@@ -5,9 +5,9 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Storage.Graphs;
 
 /// <summary>The number of a term is 62 bits of its hash, in all files of the index, so neither writing nor asking looks
-/// it up. Users do not know the salt. Two stored terms with one number all the same are damage, and the next files have
-/// another salt; a term that is only asked for is taken for one of ten million stored ones once in 10^11 times.
-/// </summary>
+/// it up. Users do not know the salt. Of ten million terms two have one number in one index of 100,000. That is damage,
+/// and the next files have another salt; it can go unseen only between two files that were not written together. A term
+/// that is only asked for is taken for one of ten million stored ones once in 10^11 times.</summary>
 sealed class TermNumbers(byte[] salt)
 {
     public const int SaltBytes = KeyedHash.KeyBytes;

@@ -186,7 +186,10 @@ public sealed class DialBookTests
         book.OnPeerConnected(Peer, Start, isInbound: true);
         Assert.Empty(book.TakeUseless());
         Assert.Null(Assert.Single(book.TakeOver()).Fault);
-        Assert.All(dials, dial => Assert.Null(book.OnFailed(dial.Attempt, Start, 0)));
+        Assert.All(dials[1..], dial => Assert.Null(book.OnFailed(dial.Attempt, Start, 0)));
+        book.OnPeerConnected(Peer, Start);
+        Assert.Equal(dials[0].Attempt, Assert.Single(book.TakeUseless()));
+        Assert.Null(book.OnFailed(dials[0].Attempt, Start, 0));
         Assert.Equal(0, book.InFlight);
     }
 

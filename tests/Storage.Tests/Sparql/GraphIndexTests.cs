@@ -63,7 +63,7 @@ public sealed class GraphIndexTests : IDisposable
         var shards = With(new MemoryShards(), 0, 8000);
         Assert.Equal(8000, Reopen(shards.View));
         Assert.Equal(0, Reopen(shards.View));
-        Assert.InRange(Reopen(With(shards, 8000, 10).View), 10, 30);
+        Assert.Equal(10, Reopen(With(shards, 8000, 10).View));
         Assert.Equal(8010, Reopen(new MemoryShards().View));
         Assert.InRange(Files().Sum(static file => new FileInfo(file).Length), 1, 100_000);
     }
@@ -78,6 +78,32 @@ public sealed class GraphIndexTests : IDisposable
         using var snapshot = index.Snapshot();
         AssertHas(snapshot, 12_000);
         AssertSound();
+    }
+
+    [Fact]
+    public void The_logs_of_many_files_share_one_limit()
+    {
+        using var index = Open();
+        var shards = new MemoryShards(shardBits: 8);
+        var ofOne = Enumerable.Range(0, 20_000).Select(Numbered).Select(shards.View.Insert)
+            .Where(ops => shards.View.Placement.ShardOf(ops[0].Key.Id.Data) == 0).Take(40);
+        foreach (var ops in ofOne)
+        {
+            shards.Apply(ops);
+            index.Follow(shards.View);
+        }
+        Assert.InRange(new FileInfo(Path.Combine(_folder.Path, "shard-0.db-wal")).Length, 1, 128 << 10);
+        using var snapshot = index.Snapshot();
+        Assert.Equal(40, snapshot.All().Count());
+    }
+
+    [Fact]
+    public void A_build_that_breaks_off_leaves_no_file()
+    {
+        var view = With(new MemoryShards(), 0, 400).View;
+        using (var builder = new IndexBuilder(_folder.Path, 4, new TermNumbers(new byte[16]), default))
+            builder.Add(Path.Combine(_folder.Path, "shard-0.db"), view.All(0));
+        Assert.Empty(Directory.GetFiles(_folder.Path));
     }
 
     [Fact]
@@ -138,8 +164,8 @@ public sealed class GraphIndexTests : IDisposable
         for (var i = 0; i < 10_000; i++)
             filter.Add(new IndexRow(Number(i), Number(-1), Number(10_000 + i), IndexSchema.DefaultGraph));
         Assert.Equal((10_000, 10_000), (Passing(0, null), Passing(0, Number(-1))));
-        Assert.InRange(Passing(0, Number(-2)), 0, 500);
-        Assert.InRange(Passing(10_000, null), 0, 500);
+        Assert.InRange(Passing(0, Number(-2)), 0, 1000);
+        Assert.InRange(Passing(10_000, null), 0, 1000);
         Assert.InRange(Passing(20_000, Number(-1)), 0, 50);
 
         long Number(int term) => numbers.Of(Term.Of(term));
