@@ -49,17 +49,23 @@ sealed class HypergraphSuite : IBenchSuite
     /// <summary>Shards with the vertices, and the same with the edges too.</summary>
     static (GraphView Vertices, GraphView All) Shards(int count)
     {
-        ShardState[] states = [.. Enumerable.Range(0, 4).Select(_ => new ShardState { IsHeard = false })];
+        AtomMap[] shards = [.. Placement.Numbers.Select(static _ => AtomMap.Empty())];
         var random = new Random(1);
         return (With(number => new Quad(Person(number), Named, Term.Literal($"Person {number}"))),
             With(number => new Quad(Person(number), Knows, Person(random.Next(count)))));
 
         GraphView With(Func<int, Quad> statement)
         {
-            foreach (var op in Enumerable.Range(0, count)
-                .SelectMany(number => Statements.Insert(Statements.ContentOf(Placement.App, statement(number)))))
-                states[Placement.ShardOf(op.Key.Id.Data)].Apply(Op.Cover(op, 1, default));
-            return new GraphView(Placement, [.. states.Select(state => state.Atoms)]);
+            foreach (var some in Enumerable.Range(0, count).Select(statement).Chunk(20_000))
+            {
+                some.AsParallel().Select(static quad => Statements.ContentOf(Placement.App, quad))
+                    .GroupBy(static content => Placement.ShardOf(content.Key.Id.Data))
+                    .ForAll(shard => shards[shard.Key] = shards[shard.Key]
+                        .With(shard.SelectMany(Statements.Insert).Select(static op => Op.Cover(op, 1, default))));
+            }
+            // What making them left behind is not the cost of the index.
+            GC.Collect();
+            return new GraphView(Placement, [.. shards]);
         }
     }
 

@@ -15,6 +15,7 @@ sealed class SortedSpill<TKey>(string path, int runBytes = 2 << 20) : IDisposabl
     readonly List<int> _starts = [];
     readonly List<(long Start, long End)> _runs = [];
     byte[] _bytes = new byte[4096];
+    byte[]? _piece;
     int _length;
     SafeFileHandle? _file;
 
@@ -79,7 +80,7 @@ sealed class SortedSpill<TKey>(string path, int runBytes = 2 << 20) : IDisposabl
         if (!OperatingSystem.IsWindows())
             File.SetUnixFileMode(_file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         var start = _runs.Count == 0 ? 0 : _runs[^1].End;
-        var (end, piece, filled) = (start, new byte[runBytes / 16], 0);
+        var (end, piece, filled) = (start, _piece ??= new byte[runBytes / 16], 0);
         DrainMemory((_, whole) =>
         {
             if (filled + whole.Length > piece.Length)
