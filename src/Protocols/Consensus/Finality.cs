@@ -188,10 +188,24 @@ public sealed class Finality
         if (_line.Newest is not { } target || !_line.IsNews || !_line.Has(source)
             || target.Number <= source.Number || !_line.VotersBehind(source, out _).Has(_self))
             return null;
-        // Who lost its journal may have voted up to where the others are.
-        var isOpen = Own is null ? target.Number > _line.Began
+        var isOpen = Own is null ? MayBegin(source, target)
             : target.Number > Own.Target.Number && source.Number >= Own.Source.Number;
         return isOpen ? new Vote(_genesis.Filter, source, target, _self, default) : null;
+    }
+
+    /// <summary>Who lost its journal may have voted up to where the others are, and may not know yet what they have
+    /// justified: a vote from an older source would go around its own. So before it passes over a checkpoint it hears
+    /// where they vote from, or listens for as long as they take to.</summary>
+    bool MayBegin(Checkpoint source, Checkpoint target)
+    {
+        var voters = _line.VotersBehind(source, out _);
+        return target.Number > _line.Began && (target.Number == source.Number + Frames
+            || (!IsHonest(vote => vote.Source.Number > source.Number) && (target.Number - Frames > _line.Began
+                || IsHonest(vote => vote.Source == source && vote.Target == target))));
+
+        // More voted so than can be liars.
+        bool IsHonest(Predicate<Vote> like)
+            => _votes.Values.Count(all => all.Exists(like)) > voters.Count - voters.Needed;
     }
 
     /// <summary>The votes of others that led to a vote's source.</summary>

@@ -39,6 +39,44 @@ public sealed class FinalityTests
         """);
 
     [Fact]
+    public void A_first_vote_passes_over_no_checkpoint_that_the_others_may_have_justified() => Check(4,
+        """
+        old head 20 over 8a 16a
+        head 22 over
+        head 24 over 24a
+        frame 16a -> 24a by n2 n3
+        head 32 over 32a
+        frame 16a -> 24a by n4
+          justified 24a, final 16a
+          n1 votes 24a -> 32a
+        """);
+
+    [Fact]
+    public void A_first_vote_goes_the_way_of_more_members_than_can_lie() => Check(4,
+        """
+        old head 20 over 8a 16a
+        head 22 over
+        head 24 over 24a
+        vote n2 0 -> 24a
+          Accept
+        vote n3 0 -> 24a
+          Accept
+          n1 votes 0 -> 24a
+          justified 24a
+        """);
+
+    [Fact]
+    public void A_first_vote_waits_one_checkpoint_for_the_others_and_not_for_one_liar() => Check(4,
+        """
+        old head 20 over 8a 16a
+        head 22 over
+        head 24 over 24a
+        frame 16a -> 24a by n2
+        head 32 over 32a
+          n1 votes 0 -> 32a
+        """);
+
+    [Fact]
     public void Three_members_need_all_three_and_the_state_names_who_is_silent() => Check(3,
         """
         head 8 over 8a
@@ -139,12 +177,13 @@ public sealed class FinalityTests
         """);
 
     [Fact]
-    public void A_journal_without_votes_begins_at_the_next_checkpoint_once_the_head_is_news() => Check(3,
+    public void A_journal_without_votes_begins_once_a_checkpoint_came_while_the_head_was_news() => Check(3,
         """
         old head 20 over 8a 16a
         head 30 over 24a
         head 32 over 32a
-          n1 votes 0 -> 32a
+        head 40 over 40a
+          n1 votes 0 -> 40a
         """);
 
     [Fact]
