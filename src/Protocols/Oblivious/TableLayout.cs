@@ -1,5 +1,4 @@
 using QuilActors.Crypto.Oblivious;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Oblivious;

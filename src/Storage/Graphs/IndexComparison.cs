@@ -11,6 +11,8 @@ sealed class IndexComparison(TermNumbers numbers, IndexWriter writer, Cancellati
     /// <summary>Rows that are held for that, some 50 bytes each.</summary>
     const int ComparedMax = 400_000;
 
+    readonly Dictionary<int, Tally> _ranges = [];
+
     /// <param name="statements">Of the shard; read once or twice.</param>
     /// <returns>False, with the file left alone, where a new one is written sooner.</returns>
     public bool TryMend(IndexFile file, IEnumerable<ReadOnlyMemory<byte>> statements)
@@ -47,7 +49,7 @@ sealed class IndexComparison(TermNumbers numbers, IndexWriter writer, Cancellati
 
     Dictionary<int, Tally> WrongRanges(IndexFile file, IEnumerable<ReadOnlyMemory<byte>> statements)
     {
-        var ranges = new Dictionary<int, Tally>();
+        _ranges.Clear();
         foreach (var statement in statements)
         {
             var row = numbers.RowOf(statement.Span);
@@ -55,12 +57,12 @@ sealed class IndexComparison(TermNumbers numbers, IndexWriter writer, Cancellati
             file.Rows++;
         }
         file.Scan(row => Count(row, new Tally(0 - row.Sum, Wanted: 0, Stored: 1)));
-        return ranges.Where(static range => range.Value.Sum != 0).ToDictionary();
+        return _ranges.Where(static range => range.Value.Sum != 0).ToDictionary();
 
         void Count(IndexRow row, Tally more)
         {
             cancel.ThrowIfCancellationRequested();
-            ref var range = ref CollectionsMarshal.GetValueRefOrAddDefault(ranges, RangeOf(row), out _);
+            ref var range = ref CollectionsMarshal.GetValueRefOrAddDefault(_ranges, RangeOf(row), out _);
             range = new Tally(range.Sum + more.Sum, range.Wanted + more.Wanted, range.Stored + more.Stored);
         }
     }

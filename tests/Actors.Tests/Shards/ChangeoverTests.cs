@@ -180,8 +180,7 @@ public sealed class ChangeoverTests : IDisposable
         var page = await node.AskAsync<ObjectPage>(new ListObjects("docs", "", "", "", 1000));
         Assert.Equal(keys, page.Items.Select(static item => item.Key));
         Assert.Equal(new byte[2 * FilesLimits.BlockBytes], await node.ReadAsync("docs", "kept"));
-        Assert.Equal(statements, (await new RegionAtoms(node.Shards, First).ViewAsync()).All()
-            .SelectMany(static atom => atom.Quads).Count(static quad => quad.Subject.Text == "urn:a"));
+        Assert.Equal(statements, (await new RegionAtoms(node.Shards, First).ViewAsync()).CountAbout("urn:a"));
     }
 
     async Task FillAsync()

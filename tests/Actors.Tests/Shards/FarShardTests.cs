@@ -89,8 +89,7 @@ public sealed class FarShardTests
                 foreach (var some in Enumerable.Range(turn * Round, Round).Chunk(1_000))
                     await shards.WriteAsync([.. some.SelectMany(Say)]);
                 await shards.SyncAsync();
-                Assert.Equal((turn + 1) * Round, (await shards.ViewAsync()).All()
-                    .SelectMany(static atom => atom.Quads).Count(static quad => quad.Subject.Text == "urn:a"));
+                Assert.Equal((turn + 1) * Round, (await shards.ViewAsync()).CountAbout("urn:a"));
             }
             await CheckAsync(node, "some");
             Assert.InRange(machines!.Given, 6, 8);

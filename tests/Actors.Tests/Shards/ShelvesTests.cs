@@ -159,8 +159,7 @@ public sealed class ShelvesTests : IAsyncDisposable, IAsyncLifetime
             {
                 var shards = new RegionAtoms(Node.Shards, Placement);
                 await shards.SyncAsync();
-                Assert.Equal(count, (await shards.ViewAsync()).All().SelectMany(static atom => atom.Quads)
-                    .Count(static quad => quad.Subject.Text == "urn:a"));
+                Assert.Equal(count, (await shards.ViewAsync()).CountAbout("urn:a"));
                 break;
             }
             catch (Exception fault) when (tries < 5 && fault is GraphException or InvalidDataException)

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Table;
