@@ -190,7 +190,9 @@ public sealed class Finality
             return null;
         var isOpen = Own is null ? MayBegin(source, target)
             : target.Number > Own.Target.Number && source.Number >= Own.Source.Number;
-        return isOpen ? new Vote(_genesis.Filter, source, target, _self, default) : null;
+        var vote = new Vote(_genesis.Filter, source, target, _self, default);
+        // Frames and peers may tell of own votes that the journal has lost.
+        return isOpen && _votes.GetValueOrDefault(_self)?.Exists(vote.Contradicts) != true ? vote : null;
     }
 
     /// <summary>Who lost its journal may have voted up to where the others are, and may not know yet what they have
@@ -198,14 +200,14 @@ public sealed class Finality
     /// where they vote from, or listens for as long as they take to.</summary>
     bool MayBegin(Checkpoint source, Checkpoint target)
     {
-        var voters = _line.VotersBehind(source, out _);
+        var voters = _line.VotersBehind(target, out _);
         return target.Number > _line.Began && (target.Number == source.Number + Frames
             || (!IsHonest(vote => vote.Source.Number > source.Number) && (target.Number - Frames > _line.Began
                 || IsHonest(vote => vote.Source == source && vote.Target == target))));
 
         // More voted so than can be liars.
         bool IsHonest(Predicate<Vote> like)
-            => _votes.Values.Count(all => all.Exists(like)) > voters.Count - voters.Needed;
+            => _votes.Count(one => voters.Has(one.Key) && one.Value.Exists(like)) > voters.Count - voters.Needed;
     }
 
     /// <summary>The votes of others that led to a vote's source.</summary>

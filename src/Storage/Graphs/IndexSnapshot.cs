@@ -186,7 +186,8 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
         var parts = Parts;
         for (var part = after + 1; part < parts.Count; part++)
         {
-            if (parts[part].Filter.MayHave(lookup.First) && parts[part].Filter.MayHave(lookup.Second))
+            var filter = parts[part].Filter;
+            if (filter.MayHave(lookup.Subject) && filter.MayHave(lookup.Object) && filter.MayHave(lookup.Other))
                 return part;
         }
         return -1;
@@ -213,8 +214,8 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
         var given = (s is null ? 0 : Given.Subject) | (p is null ? 0 : Given.Predicate) | (o is null ? 0 : Given.Object)
             | (g is null ? 0 : Given.Graph) | (named is null ? 0 : Given.IsNamed);
         return new Lookup(given, new IndexRow(s ?? 0, p ?? 0, o ?? 0, g ?? 0),
-            Probe(s, TermFilter.Place.Subject, p) ?? Probe(named, TermFilter.Place.Graph, p) ?? default,
-            Probe(o, TermFilter.Place.Object, p) ?? Probe(p, TermFilter.Place.Predicate, null) ?? default);
+            Probe(s, TermFilter.Place.Subject, p) ?? default, Probe(o, TermFilter.Place.Object, p) ?? default,
+            Probe(named, TermFilter.Place.Graph, p) ?? Probe(p, TermFilter.Place.Predicate, null) ?? default);
 
         static TermFilter.Probe? Probe(long? term, TermFilter.Place place, long? beside)
             => term is null ? null : TermFilter.Probe.For(term.Value, place, beside);
@@ -234,5 +235,6 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
     /// <param name="Filter">As it was then: a later one lacks rows that were removed since.</param>
     sealed record Part(IndexFile File, IndexConnection Reader, TermFilter Filter);
 
-    readonly record struct Lookup(Given Given, IndexRow Row, TermFilter.Probe First, TermFilter.Probe Second);
+    readonly record struct Lookup(
+        Given Given, IndexRow Row, TermFilter.Probe Subject, TermFilter.Probe Object, TermFilter.Probe Other);
 }

@@ -77,6 +77,19 @@ public sealed class FinalityTests
         """);
 
     [Fact]
+    public void No_vote_goes_around_an_own_one_that_only_a_frame_tells_of() => Check(4,
+        """
+        old head 20 over 8a 16a
+        head 22 over
+        head 24 over 24a
+        frame 16a -> 24a by n1
+        head 32 over 32a
+        frame 16a -> 24a by n2 n3
+          justified 24a, final 16a
+          n1 votes 24a -> 32a
+        """);
+
+    [Fact]
     public void Three_members_need_all_three_and_the_state_names_who_is_silent() => Check(3,
         """
         head 8 over 8a
