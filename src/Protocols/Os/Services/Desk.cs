@@ -77,7 +77,7 @@ public sealed class Desk
         if (_clerk is not null)
             _clerk.Withdraw(_replica.Self, ticket);
         else if (_route is var (leader, term) && _sent.ContainsKey(ticket))
-            _output.Send(leader, new TableMessage.Withdraw(term, ticket));
+            _replica.Send(leader, new TableMessage.Withdraw(term, ticket));
         Reply(ticket, Answer.Unavailable("the request was given up"));
     }
 
@@ -88,7 +88,8 @@ public sealed class Desk
         switch (message)
         {
             case TableMessage.Forward forward when _clerk is not null && forward.Term == _log.Term
-                && _replica.Now.Ticks - forward.Stamp < TableLimits.Silence.Ticks:
+                && _replica.Now.Ticks - forward.Stamp
+                    < (TableLimits.Silence + TableLimits.TimeFor(forward.LoadBytes)).Ticks:
                 _clerk.Take(from, forward.Ticket, forward.Call);
                 break;
             case TableMessage.Forward late:
@@ -136,7 +137,7 @@ public sealed class Desk
     public void Flush()
     {
         Reroute();
-        if (_route is var (leader, term) && _held.Count > 0)
+        if (_route is var (leader, term) && _held.Count > 0 && !_replica.Doubts)
         {
             foreach (var (ticket, (call, since)) in _held.ToList())
             {
@@ -145,7 +146,7 @@ public sealed class Desk
                 if (_clerk is not null)
                     _clerk.Take(leader, ticket, call);
                 else
-                    _output.Send(leader, new TableMessage.Forward(term, _replica.Leader!.Value.Stamp, ticket, call));
+                    _replica.Send(leader, new TableMessage.Forward(term, _replica.Leader!.Value.Stamp, ticket, call));
             }
         }
         _clerk?.Work(_now, _replica.Now);
@@ -161,7 +162,7 @@ public sealed class Desk
         foreach (var ticket in _sent.Keys.ToList())
         {
             if (_clerk is null && _route is var (former, term))
-                _output.Send(former, new TableMessage.Withdraw(term, ticket));
+                _replica.Send(former, new TableMessage.Withdraw(term, ticket));
             Reply(ticket, Clerk.InDoubt);
         }
         _route = route;
@@ -173,7 +174,7 @@ public sealed class Desk
         if (node == _replica.Self)
             Reply(ticket, answer);
         else
-            _output.Send(node, new TableMessage.Answered(_log.Term, ticket, answer));
+            _replica.Send(node, new TableMessage.Answered(_log.Term, ticket, answer));
     }
 
     void Reply(long ticket, Answer answer)

@@ -9,7 +9,6 @@ sealed class Lead
 {
     readonly Replica _replica;
     readonly TableLog _log;
-    readonly Action<Bytes32, TableMessage> _send;
     readonly SortedDictionary<Bytes32, Follower> _followers = [];
     readonly SortedDictionary<string, Row> _changes = new(StringComparer.Ordinal);
     readonly Queue<Group> _groups = [];
@@ -20,9 +19,9 @@ sealed class Lead
     int _changedBytes;
     bool _areVotersConfirmed;
 
-    public Lead(Replica replica, TableLog log, Action<Bytes32, TableMessage> send)
+    public Lead(Replica replica, TableLog log)
     {
-        (_replica, _log, _send, Term, Rows, Since) = (replica, log, send, log.Term, log.Rows, replica.Now);
+        (_replica, _log, Term, Rows, Since) = (replica, log, log.Term, log.Rows, replica.Now);
         // Only an entry of its own term tells a leader that those of earlier ones stay.
         SetVoters(replica.Voters);
     }
@@ -69,7 +68,7 @@ sealed class Lead
             if (Next(follower) is not { } message)
                 continue;
             follower.Told = Now;
-            _send(key, message);
+            _replica.Send(key, message);
         }
     }
 
@@ -77,16 +76,32 @@ sealed class Lead
     {
         if (!_followers.TryGetValue(from, out var follower) || holds.Stamp <= follower.Answered)
             return;
-        (follower.Answered, follower.Holds, follower.Heard) = (holds.Stamp, holds.Position, Now);
+        (follower.Answered, follower.Holds) = (holds.Stamp, holds.Position);
+        Excuse(from, 0);
         if (holds.Stamp >= follower.Awaited && follower.Copy?.Place != holds.CopiedRows)
             follower.Copy = null;
+    }
+
+    /// <summary>So many bytes are on their way to or from a follower: it counts as heard while they may take.</summary>
+    public void Excuse(Bytes32 key, int bytes)
+    {
+        var until = Now + TableLimits.TimeFor(bytes);
+        if (_followers.TryGetValue(key, out var follower) && follower.Heard < until)
+            follower.Heard = until;
+    }
+
+    /// <summary>Before the work on a call: there is no heartbeat until it is done.</summary>
+    public void Announce(int bytes)
+    {
+        foreach (var key in _followers.Keys.Where(_ => bytes >= TableLimits.LargeBytes))
+            _replica.Send(key, new TableMessage.Busy(Term, bytes, IsForCall: false));
     }
 
     /// <summary>Brings the voters one step nearer to the members. False: another one should lead.</summary>
     /// <param name="stall">So long this node itself stood still, if it is positive.</param>
     public bool GoesOn(TimeSpan stall)
     {
-        foreach (var follower in _followers.Values.Where(_ => stall > TimeSpan.Zero))
+        foreach (var follower in _followers.Values.Where(one => stall > TimeSpan.Zero && one.Heard < Now))
             follower.Heard = follower.Heard + stall < Now ? follower.Heard + stall : Now;
         Meet();
         if (!IsMajority(_voters, true, IsHeard))

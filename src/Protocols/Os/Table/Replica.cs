@@ -18,6 +18,8 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
 
     (long Term, bool IsTrial, HashSet<Bytes32> Votes)? _campaign;
     TimeSpan _heard, _campaignAt, _ticked;
+    TimeSpan? _doubtedSince;
+    long _newestStamp;
 
     public Bytes32 Self => self;
 
@@ -28,8 +30,13 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
     /// <summary>Null unless this one leads.</summary>
     public Lead? Lead { get; private set; }
 
-    /// <summary>Another one that leads, and the stamp of its newest message.</summary>
+    /// <summary>Another one that leads, and the stamp of its newest message: later by the time that it has announced,
+    /// since no newer one can come meanwhile.</summary>
     public (Bytes32 Key, long Stamp)? Leader { get; private set; }
+
+    /// <summary>The <see cref="Leader"/> is silent, and the others are asked whether they hear it. What it was given
+    /// may still be answered.</summary>
+    public bool Doubts => Leader is not null && _doubtedSince is not null;
 
     /// <summary>They stand in the table itself, and count from the moment a replica has the row.</summary>
     public IReadOnlyList<Bytes32> Voters => log.Rows[VotersKey] is { } keys
@@ -38,6 +45,17 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
 
     public bool Knows(Bytes32 peer)
         => Members.Active.Contains(peer) || Members.Guests.Contains(peer) || Voters.Contains(peer);
+
+    /// <summary>Nothing overtakes a large message on its line, so it is announced.</summary>
+    public void Send(Bytes32 to, TableMessage message)
+    {
+        if (message.LoadBytes is >= TableLimits.LargeBytes and var bytes)
+        {
+            Lead?.Excuse(to, bytes);
+            send(to, new TableMessage.Busy(log.Term, bytes, message.IsOfCall));
+        }
+        send(to, message);
+    }
 
     public void On(Bytes32 from, TableMessage message)
     {
@@ -73,6 +91,13 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
             case TableMessage.Holds holds:
                 Lead?.On(from, holds);
                 break;
+            case TableMessage.Busy busy when Leader is var (leader, stamp) && leader == from:
+                Leader = (leader, Math.Max(stamp, _newestStamp + TableLimits.TimeFor(busy.Bytes).Ticks));
+                Hear(TableLimits.TimeFor(busy.Bytes));
+                break;
+            case TableMessage.Busy busy:
+                Lead?.Excuse(from, busy.Bytes);
+                break;
             case TableMessage.Resigned:
                 OnGone(from);
                 break;
@@ -85,7 +110,7 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
     {
         // On a busy machine it is this node that does not listen, not the others that are silent.
         (var stall, _ticked) = (Now - _ticked - (2 * TableLimits.Tick), Now);
-        if (stall > TimeSpan.Zero && Leader is not null)
+        if (stall > TimeSpan.Zero && Leader is not null && _heard < Now)
             _campaignAt += stall < Now - _heard ? stall : Now - _heard;
         if (Lead is { } lead)
         {
@@ -97,7 +122,8 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
         }
         else if (Now >= _campaignAt)
         {
-            Leader = null;
+            if (Now - (_doubtedSince ??= Now) >= TableLimits.Silence)
+                Leader = null;
             if (Voters.Contains(self))
                 Campaign(isTrial: true);
         }
@@ -115,9 +141,18 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
     void Follow(Bytes32 leader, long stamp)
     {
         Invariant.Require(Lead is null, "a term has one leader");
-        (Leader, _heard, _campaign) = ((leader, Math.Max(stamp, Leader?.Stamp ?? 0)), Now, null);
-        Wait(TableLimits.Election);
+        (_heard, _newestStamp) = Leader is null ? (Now, stamp) : (_heard, Math.Max(stamp, _newestStamp));
+        Leader = (leader, Math.Max(stamp, Leader?.Stamp ?? 0));
+        Hear(TimeSpan.Zero);
         Report(leader, stamp);
+    }
+
+    /// <summary>The leader counts as heard now, and for so long.</summary>
+    void Hear(TimeSpan excused)
+    {
+        (_heard, _campaign, _doubtedSince) = (_heard > Now + excused ? _heard : Now + excused, null, null);
+        Wait(TableLimits.Election);
+        _campaignAt += _heard - Now;
     }
 
     void Report(Bytes32 to, long stamp)
@@ -143,7 +178,10 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
         _campaign = (ballot.Term, isTrial, []);
         Wait(isTrial ? TableLimits.Heartbeat : TableLimits.Election);
         if (!isTrial)
+        {
+            Leader = null;
             log.Promise(ballot.Term, self);
+        }
         log.WhenStored(() =>
         {
             foreach (var voter in Voters.Where(voter => voter != self))
@@ -188,6 +226,6 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
         if (isTrial)
             Campaign(isTrial: false);
         else
-            Lead = new Lead(this, log, send);
+            Lead = new Lead(this, log);
     }
 }

@@ -29,6 +29,15 @@ public static class TableLimits
     /// <summary>A leader that no majority answers for so long gives up.</summary>
     public static readonly TimeSpan Silence = TimeSpan.FromSeconds(8);
 
+    /// <summary>So much keeps a heartbeat waiting on a slow line or a busy machine: it is announced.</summary>
+    public const int LargeBytes = 64 << 10;
+
+    /// <summary>What the slowest line or leader that is waited for does in a second.</summary>
+    public const int BytesPerSecondMin = 256 << 10;
+
+    /// <summary>How much longer a silence may last for so many bytes.</summary>
+    internal static TimeSpan TimeFor(int bytes) => TimeSpan.FromSeconds((double)bytes / BytesPerSecondMin);
+
     internal static List<T> OnePart<T>(IEnumerable<T> items, Func<T, int> bytesOf)
     {
         var bytes = 0;

@@ -34,7 +34,17 @@ public abstract record TableMessage(long Term)
     public const string ProtocolId = "/quilactors/table/1.0.0";
 
     /// <summary>Whether it carries a client's call or its answer, which wait behind the replicas' own words.</summary>
-    public bool IsOfCall => this is Forward or Withdraw or Answered;
+    public bool IsOfCall => this is Forward or Withdraw or Answered or Busy { IsForCall: true };
+
+    /// <summary>About the size of the rows, the call or the answer in it.</summary>
+    internal int LoadBytes => this switch
+    {
+        Append append => append.Entries.Sum(entry => entry.Bytes),
+        Copy copy => copy.Rows.Sum(row => row.Bytes),
+        Forward forward => forward.Call.Input.Length,
+        Answered answered => answered.Answer.Output.Length,
+        _ => 0,
+    };
 
     public byte[] Encode() => Fields.Join(writer =>
     {
@@ -59,6 +69,7 @@ public abstract record TableMessage(long Term)
             7 => new Withdraw(term, r.I64()),
             8 => new Answered(term, r.I64(), Answer.Read(ref r)),
             9 => new Resigned(term),
+            10 => new Busy(term, (int)Math.Min(r.U32(), TableLimits.MessageBytesMax), r.Flag()),
             _ => null,
         };
         return r.Complete ? message : null;
@@ -107,6 +118,19 @@ public abstract record TableMessage(long Term)
     internal sealed record Resigned(long Term) : TableMessage(Term)
     {
         private protected override void Write(CanonicalWriter writer) => writer.U8(9);
+    }
+
+    /// <summary>The sender is about to send or to work on so many bytes, and may be silent meanwhile. A replica that
+    /// does not know this message drops it.</summary>
+    /// <param name="IsForCall">It waits where the call or answer that it announces waits.</param>
+    internal sealed record Busy(long Term, int Bytes, bool IsForCall) : TableMessage(Term)
+    {
+        private protected override void Write(CanonicalWriter writer)
+        {
+            writer.U8(10);
+            writer.Count(Bytes);
+            writer.Flag(IsForCall);
+        }
     }
 
     /// <summary>A part of all rows as they were at a position.</summary>

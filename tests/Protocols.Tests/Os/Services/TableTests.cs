@@ -70,6 +70,53 @@ public sealed class TableTests
         Assert.Equal(term, world.Leader.Log.Term);
     }
 
+    /// <summary>JSON makes 3 MiB of these signs: ten seconds on each line, with no heartbeat between.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_largest_message_goes_over_slow_lines_and_deposes_nobody(bool isAtLeader)
+    {
+        var world = new TableWorld(3) { BytesPerSecond = 300_000 };
+        var (sqs, body) = (new Caller(world, "sqs"), string.Concat(Enumerable.Repeat("😀", 1 << 18)));
+        sqs.Do("CreateQueue", new { QueueName = "q" });
+        var term = world.Leader.Log.Term;
+        sqs = sqs with { Node = world.Nodes.First(node => (node == world.Leader) == isAtLeader) };
+
+        sqs.Do("SendMessage", new { QueueUrl = "q", MessageBody = body });
+
+        sqs = sqs with { Node = world.Nodes.First(node => node != world.Leader) };
+        Assert.Equal(body, $"{sqs.Do("ReceiveMessage", new { QueueUrl = "q" })["Messages"]![0]!["Body"]}");
+        Assert.All(world.Nodes, node => Assert.Equal(term, node.Log.Term));
+    }
+
+    [Fact]
+    public void A_leader_that_stands_still_over_a_large_call_is_waited_for_but_not_for_ever()
+    {
+        var world = new TableWorld(3);
+        var sqs = new Caller(world, "sqs");
+        sqs.Do("CreateQueue", new { QueueName = "q" });
+        var first = world.Leader;
+        // Refused, so that no entry is announced.
+        (sqs with { Node = first }).Ask("SendMessage", new { QueueUrl = "no", MessageBody = "".PadRight(1 << 20) });
+        first.Crash();
+
+        world.Run(6.5);
+        Assert.All(world.Nodes, node => Assert.Equal(first.Log.Term, node.Log.Term));
+        world.Run(5);
+        Assert.NotNull(world.Leader);
+    }
+
+    [Fact]
+    public void A_follower_that_alone_misses_the_leader_for_a_while_gives_up_no_call()
+    {
+        var world = new TableWorld(3);
+        new Caller(world, "task").Do("List");
+        var tasks = new Caller(world, "task") { Node = world.Nodes.First(node => node != world.Leader) };
+        tasks.Do("List");
+        tasks.Node.DeafUntil = world.Now + 7_000;
+        Assert.Equal("", tasks.Ask("Submit", new { Data = "x" }).Code);
+    }
+
     [Fact]
     public void Calls_that_come_together_are_one_entry_and_a_read_is_none()
     {

@@ -38,6 +38,9 @@ sealed class TableWorld
 
     public double Loss { get; set; }
 
+    /// <summary>Of each line, which then keeps the order; 0 for lines that take no time.</summary>
+    public int BytesPerSecond { get; set; }
+
     /// <summary>Milliseconds of the steady clocks.</summary>
     public long Now { get; private set; }
 
@@ -63,12 +66,16 @@ sealed class TableWorld
 
     public sealed class Node(TableWorld world, Bytes32 key) : IDeskOutput
     {
+        readonly Dictionary<Node, long> _lineFreeAt = [];
         long _deleted;
 
         public Bytes32 Key => key;
 
         /// <summary>Nodes hear those of their own side.</summary>
         public int Side { get; set; }
+
+        /// <summary>What is sent to it comes no sooner.</summary>
+        public long DeafUntil { get; set; }
 
         public Queue<TableEvent> Disk { get; } = [];
 
@@ -130,8 +137,12 @@ sealed class TableWorld
             var (other, bytes) = (world.Nodes.Single(node => node.Key == to), message.Encode());
             Assert.InRange(bytes.Length, 0, TableLimits.MessageBytesMax - 64);
             world.LaterCopyParts += message is TableMessage.Copy { Place: > 0 } ? 1 : 0;
-            if (other.Side == Side && world.Random.NextDouble() >= world.Loss)
-                world.After(Delay(), () => other.Do(desk => desk.On(key, TableMessage.Decode(bytes)!)));
+            if (other.Side != Side || world.Random.NextDouble() < world.Loss)
+                return;
+            var way = world.BytesPerSecond == 0 ? Delay() : (_lineFreeAt[other] = (1_000L * bytes.Length
+                / world.BytesPerSecond) + Math.Max(world.Now + 1, _lineFreeAt.GetValueOrDefault(other))) - world.Now;
+            world.After(Math.Max(way, other.DeafUntil - world.Now),
+                () => other.Do(desk => desk.On(key, TableMessage.Decode(bytes)!)));
         }
 
         public void Reply(long ticket, Answer answer)
