@@ -26,13 +26,15 @@ sealed class IndexKeeper(
     /// <summary>Counts how often all was replaced: several requests may meet the same damage.</summary>
     int _edition;
 
-    /// <summary>Runs something on a snapshot; once more on new files, if it meets damage.</summary>
+    /// <summary>Runs something on a snapshot; once more on new files, if it meets damage, and once more if a file was
+    /// deleted just then.</summary>
     /// <param name="use">It must be fit to be repeated.</param>
     /// <param name="cancel">Ends the waiting. The work on the index goes on: the next request would need it too.
     /// </param>
     public async Task<T> UseAsync<T>(Func<IQuadSource, GraphView, Task<T>> use, CancellationToken cancel)
     {
-        for (int? damaged = null, edition = null; ; damaged = edition)
+        var wasGone = false;
+        for (int? damaged = null, edition = null; ;)
         {
             try
             {
@@ -51,6 +53,12 @@ sealed class IndexKeeper(
             catch (Exception fault) when (damaged is null && GraphIndex.IsDamage(fault))
             {
                 warn($"the index in {folder} is built anew from the shards: {fault.Message}");
+                damaged = edition;
+            }
+            catch (Exception fault) when (!wasGone && fault is FileNotFoundException or DirectoryNotFoundException
+                or SqliteException { SqliteErrorCode: raw.SQLITE_CANTOPEN })
+            {
+                wasGone = true;
             }
             catch (Exception fault)
                 when (fault is SqliteException or InvalidDataException or IOException or UnauthorizedAccessException)

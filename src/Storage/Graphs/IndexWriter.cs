@@ -55,8 +55,6 @@ sealed class IndexWriter(IReadOnlyList<IndexFile?> files, TermNumbers numbers, C
 
     static bool Has(IndexFile file, long number, byte[] packed)
     {
-        if (!file.Filter.MayHave(number))
-            return false;
         using var row = file.Writer.Open(IndexSchema.Term, number);
         var isStored = row.Next();
         if (isStored)
@@ -103,11 +101,16 @@ sealed class IndexWriter(IReadOnlyList<IndexFile?> files, TermNumbers numbers, C
         foreach (var (number, packed) in batch.Terms.OrderBy(static term => term.Key))
         {
             cancel.ThrowIfCancellationRequested();
-            if (Has(file, number, packed))
+            if (file.Filter.MayHave(number) && Has(file, number, packed))
                 continue;
             // One file that has this number says what it means in all.
-            _ = files.Where(other => other != file && other?.Filter.MayHave(number) == true).Take(FilesAskedMax)
-                .Any(other => Has(other!, number, packed));
+            var asked = 0;
+            foreach (var other in files)
+            {
+                if (other != file && other?.Filter.MayHave(number) == true
+                    && (Has(other, number, packed) || ++asked == FilesAskedMax))
+                    break;
+            }
             rows.Add(number).Add(packed);
         }
         rows.Flush();

@@ -69,6 +69,19 @@ public sealed class GraphIndexTests : IDisposable
     }
 
     [Fact]
+    public async Task Files_that_are_deleted_just_before_they_are_read_are_built_again_for_that_request()
+    {
+        var view = With(new MemoryShards(), 0, 10).View;
+        // The keeper sets its timer between following the shards and opening the readers.
+        var time = new AtFirstTimer(() => GraphIndex.Delete(_folder.Path));
+        await using var keeper = new IndexKeeper(_folder.Path, () => Task.FromResult(view), time, _warnings.Add, null);
+
+        Assert.Equal(10, await keeper.UseAsync(static (quads, _) => Task.FromResult(quads.All().Count()), default));
+        Assert.Equal(2, time.Timers);
+        Assert.Empty(_warnings);
+    }
+
+    [Fact]
     public void A_file_that_grows_row_by_row_has_them_all()
     {
         using var index = Open();
@@ -219,5 +232,17 @@ public sealed class GraphIndexTests : IDisposable
     {
         using var index = Open();
         return index.Follow(view);
+    }
+
+    sealed class AtFirstTimer(Action action) : TimeProvider
+    {
+        public int Timers { get; private set; }
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            if (++Timers == 1)
+                action();
+            return base.CreateTimer(callback, state, dueTime, period);
+        }
     }
 }
