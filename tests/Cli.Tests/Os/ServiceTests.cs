@@ -224,12 +224,14 @@ public sealed class ServiceTests(RunningNetwork network, Xunit.Abstractions.ITes
             ("AWS_CONFIG_FILE", "/dev/null"), ("no_proxy", "127.0.0.1"), ("LC_ALL", "C.UTF-8")])
             start.Environment[name] = value;
         using var client = Process.Start(start)!;
-        using var limit = new CancellationTokenSource(RunningNetwork.Patience * (IsSoak ? 4 : 1));
+        // Longer than one step of a script may take, so that the script can say which it was.
+        using var limit = new CancellationTokenSource(RunningNetwork.Patience * (IsSoak ? 4 : 2));
         await using var late = limit.Token.Register(() => client.Kill(entireProcessTree: true));
         var errors = client.StandardError.ReadToEndAsync();
         await (meanwhile?.Invoke(client) ?? client.StandardOutput.ReadToEndAsync());
         await client.WaitForExitAsync();
-        Assert.True(client.ExitCode == 0, await errors);
+        Assert.True(client.ExitCode == 0,
+            $"{program} {(limit.IsCancellationRequested ? "took too long" : "failed")}: {await errors}");
     }
 }
 

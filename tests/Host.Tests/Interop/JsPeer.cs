@@ -35,7 +35,7 @@ sealed class JsPeer : IAsyncDisposable
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
         };
-        foreach (var argument in (string[])["peer.mjs", "--stack", stack, "--timeout", "170", .. flags])
+        foreach (var argument in (string[])["bundled/peer.mjs", "--stack", stack, "--timeout", "170", .. flags])
             start.ArgumentList.Add(argument);
         var peer = new JsPeer(Process.Start(start)!);
         var ready = await peer.WaitAsync("ready");

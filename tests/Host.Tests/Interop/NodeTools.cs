@@ -54,6 +54,8 @@ static class NodeTools
             return (null, "npm is not installed");
         if (npm.ExitCode != 0)
             return (null, "npm ci failed: " + npm.Output.Split('\n').FirstOrDefault(l => l.Length > 0));
+        if (Run("node", "bundle.mjs", target) is { ExitCode: not 0 } bundle)
+            throw new InvalidOperationException($"bundle.mjs failed: {bundle.Output}");
         File.WriteAllText(mark, "");
         return (target, null);
     }
