@@ -21,6 +21,7 @@ using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Scoring;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Gateways.Tests.Fakes;
 
@@ -52,6 +53,8 @@ sealed class FakeNode : IAsyncDisposable
             MemoryBytes = static () => 100 << 20,
         };
         Admin = System.ActorOf(AdminActor.Props(Settings, Actors, Feed), "admin");
+        // The guardian starts its children in turn and a moment later; until then no path finds them.
+        Admin.Ask<ActorIdentity>(new Identify(0), Hang.Limit).Wait();
     }
 
     /// <summary>What the wallet was told to do.</summary>
