@@ -53,7 +53,7 @@ sealed class IndexKeeper(
             catch (Exception fault) when (damaged is null && GraphIndex.IsDamage(fault))
             {
                 warn($"the index in {folder} is built anew from the shards: {fault.Message}");
-                damaged = edition;
+                damaged = edition ?? -1;
             }
             catch (Exception fault) when (!wasGone && fault is FileNotFoundException or DirectoryNotFoundException
                 or SqliteException { SqliteErrorCode: raw.SQLITE_CANTOPEN })

@@ -12,15 +12,20 @@ sealed class ReplicaLine(PeerId peer)
     /// <summary>Beyond it the newest are dropped; a call among them ends by its deadline.</summary>
     const int WaitingBytesMax = 96 << 20;
 
-    readonly Queue<byte[]> _own = [], _ofCalls = [];
+    readonly Queue<(byte[]? Announcement, byte[] Frame)> _own = [], _ofCalls = [];
+    byte[]? _announcement;
     IActorRef? _channel;
     int _waitingBytes, _laneBytes;
 
+    /// <summary>It waits for the next frame, and goes right before it or not at all.</summary>
+    public void Announce(byte[] frame) => _announcement = frame;
+
     public void Send(byte[] frame, bool isOfCall)
     {
+        (var announcement, _announcement) = (_announcement, null);
         if (_waitingBytes + frame.Length > WaitingBytesMax)
             return;
-        (isOfCall ? _ofCalls : _own).Enqueue(frame);
+        (isOfCall ? _ofCalls : _own).Enqueue((announcement, frame));
         _waitingBytes += frame.Length;
         Pump();
     }
@@ -40,11 +45,19 @@ sealed class ReplicaLine(PeerId peer)
 
     void Pump()
     {
-        while (_channel is not null && (_own.Count > 0 ? _own : _ofCalls) is var next && next.TryPeek(out var frame)
-            && (_laneBytes == 0 || _laneBytes + frame.Length <= TableLimits.PartBytes))
+        while (_channel is not null && (_own.Count > 0 ? _own : _ofCalls) is var queue && queue.TryPeek(out var next)
+            && (_laneBytes == 0 || _laneBytes + next.Frame.Length <= TableLimits.PartBytes))
         {
-            (_waitingBytes, _laneBytes) = (_waitingBytes - frame.Length, _laneBytes + frame.Length);
-            _channel.Tell(new SendFrame(peer, TableMessage.ProtocolId, next.Dequeue(), FramePriority.Own));
+            _waitingBytes -= queue.Dequeue().Frame.Length;
+            if (next.Announcement is not null)
+                Write(_channel, next.Announcement);
+            Write(_channel, next.Frame);
         }
+    }
+
+    void Write(IActorRef channel, byte[] frame)
+    {
+        _laneBytes += frame.Length;
+        channel.Tell(new SendFrame(peer, TableMessage.ProtocolId, frame, FramePriority.Own));
     }
 }

@@ -116,9 +116,12 @@ sealed class ServicesActor : Keeper
             _lines[peer] = line = new ReplicaLine(peer);
             _settings.Net.Tell(new OpenChannel(peer, [TableMessage.ProtocolId], Self));
         }
-        line.Send(_settings.Account.Wrap(
-            send.Message.Encode(), _settings.Ports.Identity.PeerId, _settings.Ports.RandomBytes.Invoke),
-            send.Message.IsOfCall);
+        var frame = _settings.Account.Wrap(
+            send.Message.Encode(), _settings.Ports.Identity.PeerId, _settings.Ports.RandomBytes.Invoke);
+        if (send.Message.AnnouncesNext)
+            line.Announce(frame);
+        else
+            line.Send(frame, send.Message.IsOfCall);
     }
 
     void OnFrame(FrameReceived frame)

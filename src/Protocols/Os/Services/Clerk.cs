@@ -83,7 +83,8 @@ sealed class Clerk(
     /// <returns>The topic that it waits for; null when it has its answer.</returns>
     string? Run(Errand errand)
     {
-        lead.Announce(errand.Call.Input.Length);
+        if (errand.Until is null)
+            lead.Announce(errand.Call.Input.Length);
         var turn = Begin(errand.Call);
         Answer answer;
         try

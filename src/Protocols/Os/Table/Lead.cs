@@ -94,7 +94,7 @@ sealed class Lead
     public void Announce(int bytes)
     {
         foreach (var key in _followers.Keys.Where(_ => bytes >= TableLimits.LargeBytes))
-            _replica.Send(key, new TableMessage.Busy(Term, bytes, IsForCall: false));
+            _replica.Send(key, new TableMessage.Busy(Term, bytes, IsOfNext: false));
     }
 
     /// <summary>Brings the voters one step nearer to the members. False: another one should lead.</summary>

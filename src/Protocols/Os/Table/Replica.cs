@@ -52,7 +52,7 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
         if (message.LoadBytes is >= TableLimits.LargeBytes and var bytes)
         {
             Lead?.Excuse(to, bytes);
-            send(to, new TableMessage.Busy(log.Term, bytes, message.IsOfCall));
+            send(to, new TableMessage.Busy(log.Term, bytes, IsOfNext: true));
         }
         send(to, message);
     }
@@ -141,18 +141,18 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
     void Follow(Bytes32 leader, long stamp)
     {
         Invariant.Require(Lead is null, "a term has one leader");
-        (_heard, _newestStamp) = Leader is null ? (Now, stamp) : (_heard, Math.Max(stamp, _newestStamp));
+        _newestStamp = Leader is null ? stamp : Math.Max(stamp, _newestStamp);
         Leader = (leader, Math.Max(stamp, Leader?.Stamp ?? 0));
         Hear(TimeSpan.Zero);
         Report(leader, stamp);
     }
 
-    /// <summary>The leader counts as heard now, and for so long.</summary>
+    /// <summary>The leader counts as heard now, and for so long. What it announced before is over.</summary>
     void Hear(TimeSpan excused)
     {
-        (_heard, _campaign, _doubtedSince) = (_heard > Now + excused ? _heard : Now + excused, null, null);
+        (_heard, _campaign, _doubtedSince) = (Now + excused, null, null);
         Wait(TableLimits.Election);
-        _campaignAt += _heard - Now;
+        _campaignAt += excused;
     }
 
     void Report(Bytes32 to, long stamp)

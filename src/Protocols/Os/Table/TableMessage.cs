@@ -34,7 +34,10 @@ public abstract record TableMessage(long Term)
     public const string ProtocolId = "/quilactors/table/1.0.0";
 
     /// <summary>Whether it carries a client's call or its answer, which wait behind the replicas' own words.</summary>
-    public bool IsOfCall => this is Forward or Withdraw or Answered or Busy { IsForCall: true };
+    public bool IsOfCall => this is Forward or Withdraw or Answered;
+
+    /// <summary>Whether it must go right before the next one to the same replica, with nothing between.</summary>
+    public bool AnnouncesNext => this is Busy { IsOfNext: true };
 
     /// <summary>About the size of the rows, the call or the answer in it.</summary>
     internal int LoadBytes => this switch
@@ -122,14 +125,14 @@ public abstract record TableMessage(long Term)
 
     /// <summary>The sender is about to send or to work on so many bytes, and may be silent meanwhile. A replica that
     /// does not know this message drops it.</summary>
-    /// <param name="IsForCall">It waits where the call or answer that it announces waits.</param>
-    internal sealed record Busy(long Term, int Bytes, bool IsForCall) : TableMessage(Term)
+    /// <param name="IsOfNext">They are those of its next message.</param>
+    internal sealed record Busy(long Term, int Bytes, bool IsOfNext) : TableMessage(Term)
     {
         private protected override void Write(CanonicalWriter writer)
         {
             writer.U8(10);
             writer.Count(Bytes);
-            writer.Flag(IsForCall);
+            writer.Flag(IsOfNext);
         }
     }
 

@@ -89,19 +89,22 @@ public sealed class TableTests
         Assert.All(world.Nodes, node => Assert.Equal(term, node.Log.Term));
     }
 
-    [Fact]
-    public void A_leader_that_stands_still_over_a_large_call_is_waited_for_but_not_for_ever()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_silent_leader_gets_more_time_for_a_large_call_only_until_it_has_spoken_again(bool hasSpoken)
     {
-        var world = new TableWorld(3);
+        var world = new TableWorld(3) { BytesPerSecond = 100_000_000 };
         var sqs = new Caller(world, "sqs");
         sqs.Do("CreateQueue", new { QueueName = "q" });
+        world.Run(1);
         var first = world.Leader;
-        // Refused, so that no entry is announced.
-        (sqs with { Node = first }).Ask("SendMessage", new { QueueUrl = "no", MessageBody = "".PadRight(1 << 20) });
+        first.Loses = message => !hasSpoken && message is not TableMessage.Busy { IsOfNext: false };
+        first.Submit(sqs.CallOf("SendMessage", new { QueueUrl = "q", MessageBody = "".PadRight(1 << 20) }), _ => { });
         first.Crash();
 
         world.Run(6.5);
-        Assert.All(world.Nodes, node => Assert.Equal(first.Log.Term, node.Log.Term));
+        Assert.Equal(hasSpoken, world.Leader is not null);
         world.Run(5);
         Assert.NotNull(world.Leader);
     }

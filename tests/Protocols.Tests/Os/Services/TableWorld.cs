@@ -77,6 +77,9 @@ sealed class TableWorld
         /// <summary>What is sent to it comes no sooner.</summary>
         public long DeafUntil { get; set; }
 
+        /// <summary>Which of its messages are lost.</summary>
+        public Func<TableMessage, bool> Loses { get; set; } = static _ => false;
+
         public Queue<TableEvent> Disk { get; } = [];
 
         public bool HasTrimmed => _deleted > 0;
@@ -137,7 +140,7 @@ sealed class TableWorld
             var (other, bytes) = (world.Nodes.Single(node => node.Key == to), message.Encode());
             Assert.InRange(bytes.Length, 0, TableLimits.MessageBytesMax - 64);
             world.LaterCopyParts += message is TableMessage.Copy { Place: > 0 } ? 1 : 0;
-            if (other.Side != Side || world.Random.NextDouble() < world.Loss)
+            if (other.Side != Side || Loses(message) || world.Random.NextDouble() < world.Loss)
                 return;
             var way = world.BytesPerSecond == 0 ? Delay() : (_lineFreeAt[other] = (1_000L * bytes.Length
                 / world.BytesPerSecond) + Math.Max(world.Now + 1, _lineFreeAt.GetValueOrDefault(other))) - world.Now;
