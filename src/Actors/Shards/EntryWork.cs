@@ -40,7 +40,8 @@ sealed class EntryWork(
         Desk.OnSeen(own, frame);
         WithTree(own, tree =>
         {
-            if (tree is not null)
+            // A later cut may have become the past while this one was hashed.
+            if (tree is not null && replica.Has(own))
                 Propose(new EntryProposal(Desk.EntryOf(replica.RootAt(own), tree, frame), own, frame));
         });
     }
