@@ -6,7 +6,7 @@ namespace QuilActors.Storage.Events;
 /// <param name="Message">The payload as its codec wrote it.</param>
 /// <param name="Identifier">The codec's number (1000 protobuf, 1001 canonical binary, 1002 string/int/long).</param>
 /// <param name="Manifest">Names the payload's type within the codec.</param>
-/// <param name="WriterUuid">The incarnation that wrote it; replay filters by it.</param>
+/// <param name="WriterUuid">Who wrote it; see <see cref="Writers"/>.</param>
 /// <param name="Tags">Tags for readers across ids; null or empty for none.</param>
 public sealed record JournalRow(
     long SequenceNumber,

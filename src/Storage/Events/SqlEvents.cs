@@ -30,6 +30,8 @@ sealed class SqlEvents : SqlWriteJournal
     {
         var guard = _stores.GuardOf(persistenceId);
         var check = new ReplayCheck(persistenceId, fromSequenceNr, guard);
+        // Akka.Persistence leaves out the events of a writer that comes back, so it is shown only one.
+        var isOneWriter = Writers.TakeTurns(persistenceId);
         var step = guard.Paced is null || max < long.MaxValue ? long.MaxValue : PacedEvents;
         for (var from = fromSequenceNr; ; from += step)
         {
@@ -37,7 +39,9 @@ sealed class SqlEvents : SqlWriteJournal
             await base.ReplayMessagesAsync(context, persistenceId, from, to, max, e =>
             {
                 check.On(e.SequenceNr, e.WriterGuid);
-                recoveryCallback(e);
+                recoveryCallback(isOneWriter
+                    ? e.Update(e.SequenceNr, persistenceId, e.IsDeleted, e.Sender, writerGuid: persistenceId)
+                    : e);
             });
             if (to == toSequenceNr)
                 return;

@@ -66,24 +66,38 @@ public sealed class ClusterTests
     [PostgresFact]
     public async Task Every_machine_runs_shards_and_others_take_over_those_of_one_that_is_killed()
     {
-        string[] buckets = [.. Enumerable.Range(0, 8).Select(static i => $"kept{i}")];
+        var buckets = new List<string>();
         await using var machines = new MachineProcesses(3);
-        foreach (var one in machines.All)
+        foreach (var one in machines.All.SkipLast(1))
             one.Start();
-        var leader = await machines.WaitForLeader(3);
-        await machines.WaitForShards(leader, "0,1,2,3", machines: 3);
-        foreach (var bucket in buckets)
-            await Bucket(machines, leader, "mb", bucket);
+        var leader = await machines.WaitForLeader(2);
+        await WriteOn(2);
 
-        var killed = machines.All.First(one => one != leader);
+        var killed = machines.All[^1];
+        killed.Start();
+        await WriteOn(3);
         await killed.KillAsync(default);
-        await machines.WaitForShards(leader, "0,1,2,3", machines: 2);
+        await WriteOn(2);
         using var admin = AdminClient.ForSocket(leader.Layout.AdminSocket, Hang.Limit);
         Assert.Contains((await admin.GetAsync("cluster/moves", AdminJson.Default.MachineMoves, default)).Items,
             move => move.From == killed.Layout.Name && move.Shards.Length > 0);
         Assert.All(await machines.AskAsync(leader), static one => Assert.Equal(one.IsSelf, one.LagSeconds == 0));
+
+        // A shard has gone from a machine and come back to it. The next start reads what it wrote in each place.
+        await leader.KillAsync(default);
+        var last = await machines.WaitForLeader(1);
         foreach (var bucket in buckets)
-            await Bucket(machines, leader, "rb", bucket);
+            await Bucket(machines, last, "rb", bucket);
+
+        async Task WriteOn(int count)
+        {
+            await machines.WaitForShards(leader, "0,1,2,3", count);
+            for (var i = 0; i < 12; i++)
+            {
+                buckets.Add($"kept{buckets.Count}");
+                await Bucket(machines, leader, "mb", buckets[^1]);
+            }
+        }
     }
 
     [Os.ClientFact("[ \"$QUIL_SOAK\" = 1 ]")]

@@ -91,7 +91,7 @@ sealed class MachineProcesses : IAsyncDisposable
             static list => string.Join(", ", list.Select(static one => $"{one.Name} {one.State}")))));
     }
 
-    /// <summary>Until so many machines, and no others, run these shards together.</summary>
+    /// <summary>Until so many machines, and no others, run these shards together, evenly spread.</summary>
     public async Task WaitForShards(ChildNode asked, string shards, int machines)
     {
         using var tick = new PeriodicTimer(TimeSpan.FromMilliseconds(250));
@@ -101,8 +101,10 @@ sealed class MachineProcesses : IAsyncDisposable
             await tick.WaitForNextTickAsync(Limit.Token);
             seen = [.. (await AskAsync(asked)).Select(static one => one.Shards)];
         }
-        while (seen.Length != machines || seen.Contains("")
+        while (seen.Length != machines || seen.Max(CountOf) > seen.Min(CountOf) + 1
             || string.Join(',', seen.SelectMany(ShardSpread.Read).Order()) != shards);
+
+        static int CountOf(string own) => ShardSpread.Read(own).Count();
     }
 
     public async ValueTask DisposeAsync()

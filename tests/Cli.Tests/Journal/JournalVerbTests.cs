@@ -127,6 +127,17 @@ public sealed class JournalVerbTests : IAsyncLifetime, IDisposable
         Assert.StartsWith("quil: 1 fault in the journal", error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("hg/ab/2", ExitCode.Ok)]
+    [InlineData("other", ExitCode.Integrity)]
+    public async Task Verify_lets_a_writer_come_back_to_a_shard_only(string id, int exit)
+    {
+        var codec = _server.Node.System.Events().CodecFor(7);
+        await _server.Node.Journal.Write([new StoredWrite(id, [.. ((string[])["m1", "m2", "m1"]).Select((writer, i)
+            => new JournalRow(i + 1, 1, codec.Encode(7), codec.Identifier, codec.Manifest, writer))], null, 0)]);
+        Assert.Equal(exit, (await Run("journal", "verify")).Exit);
+    }
+
     [Fact]
     public async Task Verify_names_a_snapshot_that_nobody_can_read()
     {

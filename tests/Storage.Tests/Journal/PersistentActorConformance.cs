@@ -97,6 +97,21 @@ public abstract class PersistentActorConformance : IAsyncLifetime
     }
 
     [StoreFact]
+    public async Task A_shard_that_returns_to_a_machine_keeps_what_it_writes_there()
+    {
+        const string Shard = "hg/ab/2";
+        var other = Counter.System(_store);
+        foreach (var (machine, number) in ((ActorSystem, long)[])[(_system, 1), (other, 20), (_system, 300)])
+        {
+            var actor = Counter.Start(machine, Shard).Actor;
+            await Ask(actor, new[] { number });
+            await actor.GracefulStop(Counter.Patience);
+        }
+        await other.Terminate();
+        Assert.Equal(321L, await Ask(Start(Shard), "sum"));
+    }
+
+    [StoreFact]
     public async Task An_event_without_codec_is_refused_and_its_actor_goes_on()
     {
         var actor = _system.ActorOf(Akka.Actor.Props.Create(() => new Anything()));

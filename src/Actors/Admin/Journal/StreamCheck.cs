@@ -4,7 +4,7 @@ using QuilActors.Storage.Events;
 namespace QuilActors.Actors.Admin.Journal;
 
 /// <summary>Whether one stream can be replayed: every event and snapshot decodes, numbers rise, no writer came back
-/// after another had taken over. A gap is no fault: a refused event leaves one.</summary>
+/// after another had taken over, but to a shard. A gap is no fault: a refused event leaves one.</summary>
 static class StreamCheck
 {
     /// <summary>Faults of one stream that are named; the rest is counted.</summary>
@@ -24,7 +24,7 @@ static class StreamCheck
             else if (last > 0)
                 gaps += row.SequenceNumber - last - 1;
             last = row.SequenceNumber;
-            if (row.WriterUuid != writer && !writers.Add(row.WriterUuid))
+            if (row.WriterUuid != writer && !writers.Add(row.WriterUuid) && !Writers.TakeTurns(stream.Id))
                 Fault($"event {last} is of writer {row.WriterUuid}, after {writer} had taken over");
             writer = row.WriterUuid;
             if (Unreadable(store, row.Identifier, row.Manifest, row.Message) is { } why)
