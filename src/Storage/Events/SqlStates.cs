@@ -1,4 +1,3 @@
-using System.Data.Common;
 using Akka.Configuration;
 using Akka.Event;
 using Akka.Persistence;
@@ -30,7 +29,7 @@ sealed class SqlStates : SqlSnapshotStore
                 return await base.LoadAsync(
                     persistenceId, new SnapshotSelectionCriteria(upTo, criteria.MaxTimeStamp), cancellationToken);
             }
-            catch (Exception e) when (e is not DbException)
+            catch (Exception e) when (JournalDatabase.CauseOf(e) is null)
             {
                 if ((await _table.List(persistenceId)).LastOrDefault(one => one.SequenceNumber <= upTo) is not { } bad)
                     throw;

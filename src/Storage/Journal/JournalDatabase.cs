@@ -113,7 +113,8 @@ public abstract class JournalDatabase
 
     protected abstract Task<DbConnection> Connect();
 
-    // Where the transaction could not be rolled back either, what happened first comes last.
-    static DbException? CauseOf(Exception e)
+    /// <summary>The fault of the database or the way to it; null for any other. Where the transaction could not be
+    /// rolled back either, what happened first comes last.</summary>
+    internal static DbException? CauseOf(Exception e)
         => e as DbException ?? (e is AggregateException { InnerExceptions: [.., var first] } ? CauseOf(first) : null);
 }

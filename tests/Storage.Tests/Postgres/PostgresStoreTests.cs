@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Npgsql;
 using QuilActors.Storage.Events;
 using QuilActors.Storage.Journal;
@@ -73,6 +74,26 @@ public sealed class PostgresStoreTests(PostgresDatabase database)
         Assert.Equal(WriteOutcome.Failed, failed[0].Outcome);
         Assert.StartsWith("postgres ", failed[0].Error, StringComparison.Ordinal);
         Assert.Equal([WriteResult.Stored], await store.Journal.Write([Rows.Write("a", Rows.Row(2))]));
+    }
+
+    [PostgresFact]
+    public async Task A_session_that_ended_is_not_taken_for_a_snapshot_that_cannot_be_read()
+    {
+        var address = await database.Fresh();
+        await using var store = await PostgresStore.Open(address);
+        var system = Counter.System(store.Database);
+        var actor = Counter.Start(system, "sum").Actor;
+        foreach (var message in (object[])[new long[] { 1, 2 }, "save", new long[] { 3 }, 2L])
+            await actor.Ask(message, Counter.Patience);
+        await actor.GracefulStop(Counter.Patience);
+        await PostgresDatabase.Execute(address, """
+            SELECT count(pg_terminate_backend(pid, 60000)) FROM pg_stat_activity
+            WHERE application_name = 'quil' AND pid <> pg_backend_pid()
+            """);
+        var failure = await Counter.Start(system, "sum").Failure.WaitAsync(Counter.Patience);
+        Assert.DoesNotContain("are deleted", failure, StringComparison.Ordinal);
+        Assert.Equal(6L, await Counter.Start(system, "sum").Actor.Ask("sum", Counter.Patience));
+        await system.Terminate();
     }
 
     [PostgresFact]
