@@ -238,12 +238,12 @@ sealed class MeshKeeper(RouterState state, Gossip gossip)
 
     /// <summary>Other good subscribers the pruned peer may turn to. The record of a peer has the addresses that we may
     /// know: it is not for peers from farther away.</summary>
-    IEnumerable<PeerInfo> Offer(Peer pruned, Key key)
+    IEnumerable<OfferedPeer> Offer(Peer pruned, Key key)
     {
         if (!Settings.PeerExchange || state.ScoreOf(pruned) < 0)
             return [];
         List<Peer> good = [.. state.Peers.SubscribersOf(key)
             .Where(p => p != pruned && p.Reach >= pruned.Reach && state.ScoreOf(p) >= 0)];
-        return state.Choose(good, Settings.PrunePeers).Select(p => new PeerInfo(p.Id.Bytes, p.SignedRecord));
+        return state.Choose(good, Settings.PrunePeers).Select(p => new OfferedPeer(p.Id.Bytes, p.SignedRecord));
     }
 }

@@ -163,8 +163,8 @@ sealed class MessagePath(
         }
         state.Gater.Validating();
         var entry = seen.Add(id, from.Id, key.ScoredNames, now);
-        var candidate = new Candidate(_validation.NextTicket(), entry, key, arrival);
-        entry.Candidate = candidate;
+        var candidate = new PendingMessage(_validation.NextTicket(), entry, key, arrival);
+        entry.Pending = candidate;
         if (arrival.View.Data.Length >= Settings.IDontWantBytesMin)
             gossip.SendIDontWant(key, id, from);
         if (arrival.Auth.Key is not { } publicKey)
@@ -183,11 +183,11 @@ sealed class MessagePath(
         state.Counters.Add(RouterCount.DuplicateMessage);
         state.Gater.Duplicate(arrival.From);
         state.Traffic.Count(key, Traffic.Duplicate);
-        var candidate = known.Candidate;
+        var candidate = known.Pending;
         var same = candidate is null || candidate.First.View.Raw.Span.SequenceEqual(arrival.View.Raw.Span);
         if (!same)
         {
-            if (candidate!.SignaturePending && candidate.Alternates.Count < Candidate.AlternatesMax)
+            if (candidate!.SignaturePending && candidate.Alternates.Count < PendingMessage.AlternatesMax)
                 candidate.Alternates = [.. candidate.Alternates, arrival];
             return;
         }
@@ -197,7 +197,7 @@ sealed class MessagePath(
         state.Scores.Duplicate(known, arrival.From, now);
     }
 
-    void ToValidators(Candidate candidate, Instant now)
+    void ToValidators(PendingMessage candidate, Instant now)
     {
         var view = candidate.First.View;
         if (Settings.ReplayCheck && Settings.Signed
@@ -210,7 +210,7 @@ sealed class MessagePath(
         }
         if (!_validation.TryAddForValidators(candidate))
         {
-            candidate.Seen.Candidate = null;
+            candidate.Seen.Pending = null;
             seen.Forget(candidate.Seen.Id);
             Throttle(candidate.First.From, candidate.Key, now);
             return;
@@ -220,7 +220,7 @@ sealed class MessagePath(
             candidate.Ticket, candidate.Key, arrival.Auth.Author, arrival.From, arrival.View.Data));
     }
 
-    void Accept(Candidate candidate, Instant now)
+    void Accept(PendingMessage candidate, Instant now)
     {
         var (key, id, delivery) = (candidate.Key, candidate.Seen.Id, candidate.Seen);
         var arrival = candidate.First;
@@ -244,7 +244,7 @@ sealed class MessagePath(
         }
     }
 
-    void Reject(Candidate candidate, string reason)
+    void Reject(PendingMessage candidate, string reason)
     {
         state.Scores.Rejected(candidate.Seen);
         CountReject(candidate.First.From, candidate.Key, reason);
@@ -280,10 +280,10 @@ sealed class MessagePath(
         state.Note(RouterNote.Throttled, from, key.Name, "validation is full");
     }
 
-    void Finish(Candidate candidate)
+    void Finish(PendingMessage candidate)
     {
         _validation.Remove(candidate);
-        candidate.Seen.Candidate = null;
+        candidate.Seen.Pending = null;
     }
 
     static byte[] Digest(in MessageView view) => SHA256.HashData(view.Raw.Span);

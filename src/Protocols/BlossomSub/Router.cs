@@ -340,7 +340,7 @@ public sealed class Router
         return changes;
     }
 
-    void TakeExchange(Peer peer, List<PeerInfo> offered)
+    void TakeExchange(Peer peer, List<OfferedPeer> offered)
     {
         if (!_state.Settings.PeerExchange || offered.Count == 0
             || _state.ScoreOf(peer) < _state.Scores.Thresholds.AcceptPeerExchange)

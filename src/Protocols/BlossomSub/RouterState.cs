@@ -112,7 +112,7 @@ sealed class RouterState(RouterSettings settings, PeerId self, Random random)
     }
 
     /// <summary>GRAFT, or PRUNE with a backoff: without room it is kept for a later heartbeat.</summary>
-    public void SendMeshControl(Peer peer, DeferredControl control, IEnumerable<PeerInfo> exchange)
+    public void SendMeshControl(Peer peer, DeferredControl control, IEnumerable<OfferedPeer> exchange)
     {
         var outbox = peer.OutboxOf(control.Key.Family);
         if (outbox is null)

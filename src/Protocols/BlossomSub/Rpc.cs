@@ -29,6 +29,6 @@ readonly record struct SubOpts(bool Subscribe, ReadOnlyMemory<byte> Key);
 sealed record IHave(ReadOnlyMemory<byte> Key, List<ReadOnlyMemory<byte>> Ids);
 
 /// <param name="BackoffSeconds">Null when absent.</param>
-sealed record Prune(ReadOnlyMemory<byte> Key, List<PeerInfo> Peers, ulong? BackoffSeconds);
+sealed record Prune(ReadOnlyMemory<byte> Key, List<OfferedPeer> Peers, ulong? BackoffSeconds);
 
-readonly record struct PeerInfo(ReadOnlyMemory<byte> PeerId, ReadOnlyMemory<byte> SignedRecord);
+readonly record struct OfferedPeer(ReadOnlyMemory<byte> PeerId, ReadOnlyMemory<byte> SignedRecord);

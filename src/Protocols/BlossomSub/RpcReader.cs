@@ -130,7 +130,7 @@ static class RpcReader
     {
         ReadOnlyMemory<byte> key = default;
         ulong? backoff = null;
-        var peers = new List<PeerInfo>();
+        var peers = new List<OfferedPeer>();
         var reader = new ProtoReader(bytes);
         while (reader.Next())
         {
@@ -145,7 +145,7 @@ static class RpcReader
         return !reader.Failed;
     }
 
-    static bool ReadPeerInfo(ReadOnlyMemory<byte> bytes, List<PeerInfo> peers)
+    static bool ReadPeerInfo(ReadOnlyMemory<byte> bytes, List<OfferedPeer> peers)
     {
         ReadOnlyMemory<byte> id = default, record = default;
         var reader = new ProtoReader(bytes);
@@ -156,7 +156,7 @@ static class RpcReader
             else if (reader.IsBytes(2))
                 record = reader.Bytes;
         }
-        peers.Add(new PeerInfo(id, record));
+        peers.Add(new OfferedPeer(id, record));
         return !reader.Failed;
     }
 }

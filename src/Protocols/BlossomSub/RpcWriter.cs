@@ -46,7 +46,7 @@ static class RpcWriter
     }
 
     /// <param name="backoffSeconds">Null leaves it out, as meshsub 1.0 wants.</param>
-    public static byte[] Prune(Key key, IEnumerable<PeerInfo> peers, ulong? backoffSeconds)
+    public static byte[] Prune(Key key, IEnumerable<OfferedPeer> peers, ulong? backoffSeconds)
     {
         var body = Scratch.Rent();
         var writer = new ProtoWriter(body);

@@ -12,7 +12,7 @@ sealed class Seen(MessageId id, PeerId first, IReadOnlyList<string> keys) : Deli
     public Instant Expires { get; set; }
 
     /// <summary>While the message is being checked.</summary>
-    public Candidate? Candidate { get; set; }
+    public PendingMessage? Pending { get; set; }
 
     /// <summary>The message itself while the <see cref="MessageCache"/> keeps it.</summary>
     public KeptBytes? Kept { get; set; }

@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.BlossomSub;
 /// <param name="firstTicket">Different after every restart: a verdict of an earlier life must not match.</param>
 sealed class Validation(RouterSettings settings, long firstTicket)
 {
-    readonly Dictionary<long, Candidate> _byTicket = [];
+    readonly Dictionary<long, PendingMessage> _byTicket = [];
     readonly Dictionary<Key, int> _withValidators = [];
     long _lastTicket = firstTicket;
     int _signatures;
@@ -16,9 +16,9 @@ sealed class Validation(RouterSettings settings, long firstTicket)
 
     public long NextTicket() => ++_lastTicket;
 
-    public Candidate? Find(long ticket) => _byTicket.GetValueOrDefault(ticket);
+    public PendingMessage? Find(long ticket) => _byTicket.GetValueOrDefault(ticket);
 
-    public void AddForSignature(Candidate candidate)
+    public void AddForSignature(PendingMessage candidate)
     {
         candidate.SignaturePending = true;
         _signatures++;
@@ -26,7 +26,7 @@ sealed class Validation(RouterSettings settings, long firstTicket)
     }
 
     /// <summary>False when the key's validators have too much already.</summary>
-    public bool TryAddForValidators(Candidate candidate)
+    public bool TryAddForValidators(PendingMessage candidate)
     {
         Remove(candidate);
         var count = _withValidators.GetValueOrDefault(candidate.Key);
@@ -38,7 +38,7 @@ sealed class Validation(RouterSettings settings, long firstTicket)
         return true;
     }
 
-    public void Remove(Candidate candidate)
+    public void Remove(PendingMessage candidate)
     {
         if (!_byTicket.Remove(candidate.Ticket))
             return;
@@ -51,6 +51,6 @@ sealed class Validation(RouterSettings settings, long firstTicket)
     }
 
     /// <summary>All candidates of keys that are not accepted any more, in the order of arrival.</summary>
-    public IReadOnlyList<Candidate> Where(Predicate<Key> predicate)
+    public IReadOnlyList<PendingMessage> Where(Predicate<Key> predicate)
         => [.. _byTicket.Values.Where(c => predicate(c.Key)).OrderBy(c => c.Ticket)];
 }

@@ -356,7 +356,7 @@ public class MeshScenarios
 
         bench.On(new RouterInput.Join(Topic));
         var stranger = new RouterBench(seed: 9).ConnectMany(40)[^1].Id;
-        var info = new PeerInfo(stranger.Bytes, new byte[] { 1 });
+        var info = new OfferedPeer(stranger.Bytes, new byte[] { 1 });
         pruned.Prune(Topic, 60, info);
         Assert.Empty(bench.EffectsOf<RouterEffect.Exchange>());
         bench.On(new RouterInput.ApplicationScored(pruned.Id, 5));

@@ -191,7 +191,7 @@ sealed class TestPeer(RouterBench bench, int number, WireVersion version)
 
     public void Graft(Key key) => Control(RpcWriter.Graft(key));
 
-    public void Prune(Key key, ulong? backoff, params PeerInfo[] peers)
+    public void Prune(Key key, ulong? backoff, params OfferedPeer[] peers)
         => Control(RpcWriter.Prune(key, peers, backoff));
 
     public void IHave(Key key, params MessageId[] ids) => Control(RpcWriter.IHave(key, ids));

@@ -211,7 +211,7 @@ public sealed class FuzzTests
         var key = BlossomSub.RouterBench.Topic;
         var whole = RpcWriter.Join(
             [RpcWriter.SubOpts(key, true)], [new byte[] { 0x0a, 2, 1, 2, 0x12, 3, 4, 5, 6, 0x22, 2, 0x71, 0x61 }],
-            [RpcWriter.Graft(key), RpcWriter.Prune(key, [new PeerInfo(Id.Bytes, new byte[] { 1 })], 60)]);
+            [RpcWriter.Graft(key), RpcWriter.Prune(key, [new OfferedPeer(Id.Bytes, new byte[] { 1 })], 60)]);
         Run(10, [whole, RpcWriter.Join([], [], [RpcWriter.IHave(key, [])]), []], input =>
         {
             if (!RpcReader.TryRead(input, out var rpc))

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Peers;
 namespace QuilActors.Protocols.BlossomSub;
 
 /// <summary>A message on its way from the wire to acceptance.</summary>
-sealed class Candidate(long ticket, Seen seen, Key key, Arrival first)
+sealed class PendingMessage(long ticket, Seen seen, Key key, Arrival first)
 {
     /// <summary>Copies with the same id and other bytes that wait for the first one's signature check: with an id that
     /// does not bind the data, a forged copy must not suppress the true one.</summary>
