@@ -28,6 +28,7 @@ public sealed partial class DependencyTests
         ["Wire"] = -1,
         ["Peers"] = 0,
         ["Commitments"] = 0,
+        ["Rollback"] = 0,
         ["Transport"] = 1,
         ["Discovery"] = 1,
         ["Transfer"] = 1,
