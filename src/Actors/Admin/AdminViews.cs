@@ -66,6 +66,7 @@ public sealed class AdminViews(AdminSettings settings)
         Aim = $"{standing.Aim}",
         State = standing.State is { } state ? $"{state}" : "None",
         Copies = standing.Copies,
+        IsVoter = standing.IsVoter,
         Filter = standing.Filter,
         Frame = standing.Head,
         Items = [.. standing.Members.OrderBy(one => one.Position < 0).ThenBy(one => one.Member.JoinFrame)

@@ -31,6 +31,9 @@ public sealed record MemberStanding(
     /// <summary>The chain.</summary>
     public Bytes32 Filter { get; init; }
 
+    /// <summary>Finality may still need this node's votes, even if it has paused.</summary>
+    public bool IsVoter { get; init; }
+
     /// <summary>While the chain is starting.</summary>
     public static MemberStanding None { get; } = new(MemberAim.Out, null, 0, [], [], false);
 }

@@ -146,9 +146,9 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
 
     /// <summary>The key of who wants to join and may. All members choose the same one, so that it gets enough of them.
     /// </summary>
-    Bytes32? Applicant(FrameNode head) => _known.Values.Where(op => op.Wish == MemberWish.Join && op.Address != Own
-        && MayJoin(op, StateOf(op.Address))).Select(op => (Bytes32?)op.PublicKey).FirstOrDefault(key
-            => MemberRules.IsWanted(Own, key!.Value, head));
+    Bytes32? Applicant(FrameNode head) => Admissions.Next(Own, _known.Values
+        .Where(op => op.Wish == MemberWish.Join && op.Address != Own && MayJoin(op, StateOf(op.Address)))
+        .Select(op => (op.PublicKey, IsInvited(op) && StateOf(op.Address) != MemberState.Kicked)), head);
 
     /// <summary>Who broke the rules is let in by hand only.</summary>
     bool MayJoin(MemberOp op, MemberState? state) => _admitted.Contains(op.PublicKey)
@@ -205,7 +205,7 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
             [.. _known.Values.Where(op => op.Wish == MemberWish.Join && StateOf(op.Address)
                 is null or MemberState.Left or MemberState.Kicked).Select(op => op.PublicKey)],
             OwnPlace.NeedsData(_aim, _state) && !_hasData)
-        { Filter = _settings.Genesis.Filter };
+        { Filter = _settings.Genesis.Filter, IsVoter = head is not null && MemberRules.IsVoter(Own, head.State) };
     }
 
     MemberState? StateOf(Bytes32 address) => _head?.State.Ring.Find(Bytes32.Zero, address)?.Member.State;

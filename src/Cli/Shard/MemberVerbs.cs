@@ -110,7 +110,8 @@ static class MemberVerbs
 
     // Who is out already is there, however it came to be.
     static bool IsThere(MembersView members, string state) => members.State == state
-        || (state == nameof(MemberState.Left) && members.State is "None" or nameof(MemberState.Evicted));
+        ? state == nameof(MemberState.Active) || !members.IsVoter
+        : state == nameof(MemberState.Left) && members.State is "None" or nameof(MemberState.Evicted);
 
     static string Step(MembersView members) => members.State switch
     {
@@ -118,6 +119,8 @@ static class MemberVerbs
             => "asks to be admitted; more than two thirds of the members must agree ...",
         _ when members.Copies => "copies what the members have ...",
         nameof(MemberState.Joining) => "has it all; the members learn of it once a frame with its word is final ...",
+        nameof(MemberState.Paused) when members.IsVoter
+            => "paused; keep it running until a checkpoint is final without its vote ...",
         nameof(MemberState.Leaving) => "takes part no more; waits until all know ...",
         _ => "sent; it counts once a frame with it is final ...",
     };

@@ -11,6 +11,9 @@ public sealed record MembersView
     /// <summary>What it is; see <see cref="MemberView.State"/>.</summary>
     public string State { get; init; } = "";
 
+    /// <summary>Finality may still need its votes. A paused node can be stopped once this is false.</summary>
+    public bool IsVoter { get; init; }
+
     /// <summary>It copies what the members have; then it takes part.</summary>
     public bool Copies { get; init; }
 

@@ -24,9 +24,29 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
         && signatures.Verify(op.PublicKey.ToArray(), op.SignedHash().ToArray(), op.Signature.Span);
 
     /// <summary>Whether a member's word for somebody is of use behind this frame.</summary>
-    public static bool IsWanted(Bytes32 sponsor, Bytes32 key, FrameNode head)
-        => head.State.Moves.Admitted.GetValueOrDefault(sponsor) != key
-            && IsStranger(head.State.Ring.Find(Bytes32.Zero, ChainHashes.AddressOf(key)));
+    public static bool IsWanted(Bytes32 sponsor, Bytes32 key, FrameNode head) => IsWanted(sponsor, key, head.State);
+
+    /// <summary>Sponsors are counted only when one is added. If they became a quorum because another member left, one
+    /// of them must repeat its admission.</summary>
+    static bool IsWanted(Bytes32 sponsor, Bytes32 key, ChainState state)
+        => IsStranger(state.Ring.Find(Bytes32.Zero, ChainHashes.AddressOf(key)))
+            && (state.Moves.Admitted.GetValueOrDefault(sponsor) != key || HasQuorum(state.Ring, state.Moves, key));
+
+    static bool HasQuorum(ProverRing ring, RingMoves moves, Bytes32 key)
+    {
+        var active = ring.Active(Bytes32.Zero);
+        return active.Count(one => moves.Admitted.GetValueOrDefault(one.Address) == key) >= Voter.Needed(active.Count);
+    }
+
+    /// <summary>Whether finality may still need this member's votes. The voters are those of a vote's source, so a
+    /// member that pauses or leaves is needed until a checkpoint without it is final.</summary>
+    internal static bool IsVoter(Bytes32 address, ChainState state)
+        => state.Ring.Find(Bytes32.Zero, address) is { } member && member.Member.State switch
+        {
+            MemberState.Active => true,
+            MemberState.Paused or MemberState.Leaving => state.Final < member.Since,
+            _ => false,
+        };
 
     /// <summary>The wishes that the frame behind this one includes, of those that are known.</summary>
     /// <param name="known">Signed ones.</param>
@@ -187,10 +207,8 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
     static ProverRing? Admit(ProverRing ring, ref RingMoves moves, Bytes32 sponsor, Bytes32 key, ulong frame)
     {
         moves = moves with { Admitted = moves.Admitted.SetItem(sponsor, key) };
-        var active = ring.Active(Bytes32.Zero);
         var admitted = moves.Admitted;
-        if (!IsStranger(ring.Find(Bytes32.Zero, ChainHashes.AddressOf(key)))
-            || active.Count(member => admitted.GetValueOrDefault(member.Address) == key) < Voter.Needed(active.Count))
+        if (!IsStranger(ring.Find(Bytes32.Zero, ChainHashes.AddressOf(key))) || !HasQuorum(ring, moves, key))
             return null;
         if (ring.All.Count >= ConsensusLimits.MembersMax)
         {
@@ -212,7 +230,7 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
         });
     }
 
-    static bool IsStranger(RingMember? member)
+    internal static bool IsStranger(RingMember? member)
         => member is null or { Member.State: MemberState.Left or MemberState.Kicked };
 
     static ProverRing Into(ProverRing ring, Bytes32 address, MemberState state, ulong frame, ulong asked = 0)
@@ -243,8 +261,7 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
             (MemberWish.ConfirmLeave, MemberState.Leaving) => true,
             (MemberWish.Pause, MemberState.Active) => true,
             (MemberWish.Resume, MemberState.Paused) => true,
-            (MemberWish.Admit, MemberState.Active) => state.Moves.Admitted.GetValueOrDefault(op.Address) != op.Subject
-                && IsStranger(state.Ring.Find(Bytes32.Zero, ChainHashes.AddressOf(op.Subject))),
+            (MemberWish.Admit, MemberState.Active) => IsWanted(op.Address, op.Subject, state),
             _ => false,
         };
     }
