@@ -35,6 +35,8 @@ public sealed record NodePorts
     /// <summary>How long the blocks of a deleted or overwritten object stay for those who read it.</summary>
     public TimeSpan GarbageGrace { get; init; } = TimeSpan.FromMinutes(10);
 
+    internal Shards.ScrubSettings Scrub { get; init; } = new();
+
     public Os.FilesQuota Quota { get; init; } = new();
 
     /// <summary>How much of the chain's past stays in the journal.</summary>

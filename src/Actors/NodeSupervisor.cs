@@ -99,5 +99,6 @@ public static class NodeSupervisor
             Net = net,
             Chain = consensus,
             Shelves = ports.Shelves,
+            Scrub = ports.Scrub,
         };
 }

@@ -36,7 +36,7 @@ static class FileReads
             : new FilesFailed(FilesError.Integrity, $"block {number} does not open under the object's key");
     }
 
-    /// <returns><see cref="ObjectStat"/>.</returns>
+    /// <returns><see cref="ObjectStat"/> or <see cref="FilesFailed"/>.</returns>
     public static async Task<object> StatAsync(
         ShardClient shards, FileRow file, ObjectInfo info, IReadOnlyList<BlockRow> blocks)
     {
@@ -50,8 +50,12 @@ static class FileReads
             for (var i = 0; i < rows.Length; i++)
                 holders[rows[i].Address] = found.Holders[i];
         }
+        // A member can have a block's atom without an intact copy of its bytes.
+        var answer = await shards.AskAsync(new LocateBlobs([.. blocks.Select(block => block.Body.Hash)]));
+        if (answer is not BlobsLocated copies)
+            return ShardClient.FailureOf(answer);
         return new ObjectStat(info, file.Address, file.Shard,
             [.. blocks.Select((block, i) => new BlockStat((uint)i, block.Address, block.Body.Size, block.Shard,
-                holders.GetValueOrDefault(block.Address) ?? []))]);
+                [.. (holders.GetValueOrDefault(block.Address) ?? []).Intersect(copies.Holders[block.Body.Hash])]))]);
     }
 }

@@ -30,14 +30,23 @@ static class BatchPage
         return true;
     }
 
-    /// <summary>Blobs that are fetched or handed over in one go.</summary>
+    /// <summary>Blobs that are handed over in one go.</summary>
     public const int BlobsMax = 64;
+
+    /// <summary>Blobs that are fetched in one go, if they are small.</summary>
+    public const int FetchedBlobsMax = 1024;
+
+    const long FetchedBytesMax = 64 << 20;
 
     /// <summary>The first batches, at least one, whose blobs are few enough to be fetched in one go.</summary>
     public static List<Batch> Head(List<Batch> batches)
     {
-        var blobs = 0;
-        return [.. batches.TakeWhile((batch, i) => (blobs += batch.Blobs.Count) <= BlobsMax || i == 0)];
+        var (blobs, bytes) = (0, 0L);
+        return [.. batches.TakeWhile((batch, i) =>
+        {
+            (blobs, bytes) = (blobs + batch.Blobs.Count, bytes + batch.Blobs.Sum(static blob => (long)blob.Size));
+            return i == 0 || (blobs <= FetchedBlobsMax && bytes <= FetchedBytesMax);
+        })];
     }
 
     /// <summary>Those that can be journalled now: the author's next one and its successors.</summary>

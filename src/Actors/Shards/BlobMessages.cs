@@ -23,16 +23,18 @@ sealed record ReadBlob(Bytes32 Hash)
 
 sealed record BlobBytes(Bytes32 Hash, ReadOnlyMemory<byte> Data);
 
-/// <summary>Which of these are not here. Answer: <see cref="BlobsMissing"/>.</summary>
+/// <summary>Which of these are neither here nor listed as missing. Answer: <see cref="BlobsMissing"/>.</summary>
 sealed record FindMissing(IReadOnlyList<Bytes32> Hashes);
 
 sealed record BlobsMissing(IReadOnlyList<Bytes32> Hashes);
 
 /// <summary>Get what is missing of these from other replicas, <paramref name="Peer"/> first. Answer:
-/// <see cref="BlobsFetched"/>; All is false when one could not be had.</summary>
+/// <see cref="BlobsFetched"/>.</summary>
 sealed record FetchBlobs(IReadOnlyList<Bytes32> Hashes, Bytes32 Peer);
 
-sealed record BlobsFetched(bool All);
+/// <param name="All">Each is stored, removed, or listed as missing because the peer lacks it too.</param>
+/// <param name="HasMore">The copy is making progress: ask again.</param>
+sealed record BlobsFetched(bool All, bool HasMore = false);
 
 /// <summary>Hand these over to a replica. Answer: <see cref="BlobsPushed"/>.</summary>
 sealed record PushBlobs(IReadOnlyList<Bytes32> Hashes, Bytes32 Peer);
@@ -59,3 +61,41 @@ sealed class SweepSoon
 /// <summary>To /user/shards/blobs (also by way of /user/shards): the room on the disk. Answer: a
 /// <see cref="Storage.Ports.DiskSpace"/>, or <see cref="ShardFailed"/>.</summary>
 sealed record GetDiskSpace;
+
+/// <summary>A question to /user/shards/blobs that /user/shards forwards.</summary>
+abstract record BlobQuery;
+
+/// <summary>Answer: <see cref="MissingBlockCount"/>, or <see cref="ShardFailed"/> until the blocks on the disk have
+/// been compared with the shards after a start.</summary>
+/// <param name="Among">Who must deny having a block before it counts as lost; null for all members and guests.</param>
+sealed record CountMissingBlocks(IReadOnlyList<Bytes32>? Among = null) : BlobQuery;
+
+/// <param name="Missing">Referenced blocks that are not here and that another node may still have.</param>
+sealed record MissingBlockCount(int Missing, int Lost);
+
+/// <summary>Answer: <see cref="BlockHealth"/>.</summary>
+sealed record GetBlockHealth : BlobQuery;
+
+/// <param name="Repaired">Since the start.</param>
+sealed record BlockHealth(int Missing, int Lost, long Repaired, ScrubProgress Scrub);
+
+/// <summary>Verifies the local copies and repairs the bad ones. Answer: <see cref="BlobsChecked"/> or
+/// <see cref="ShardFailed"/>.</summary>
+sealed record CheckBlobs(IReadOnlyList<Bytes32> Hashes) : BlobQuery;
+
+/// <param name="Missing">Not repaired yet; another node may have them.</param>
+sealed record BlobsChecked(
+    IReadOnlyList<Bytes32> Repaired, IReadOnlyList<Bytes32> Missing, IReadOnlyList<Bytes32> Lost);
+
+/// <summary>Asks each member which of these it has. Answer: <see cref="BlobsLocated"/> or <see cref="ShardFailed"/>.
+/// </summary>
+sealed record LocateBlobs(IReadOnlyList<Bytes32> Hashes) : BlobQuery;
+
+/// <param name="Holders">Consensus addresses, by the blob's hash.</param>
+sealed record BlobsLocated(ILookup<Bytes32, Bytes32> Holders);
+
+/// <summary>From the keeper through the region to every shard: all blocks that no active member has.</summary>
+sealed record BlobsUnheld(IReadOnlyList<Bytes32> Hashes);
+
+/// <summary>To the keeper: referenced blocks that seem to be missing or damaged here.</summary>
+sealed record BlobsSuspected(IReadOnlyList<Bytes32> Hashes);

@@ -26,6 +26,14 @@ sealed class ChunkTrees(IActorRef hasher)
     /// <summary>Blobs in the content that was hashed last.</summary>
     public int BlobCount => _kept.Count == 0 ? 0 : _kept[^1].Tree.Layout.BlobCount;
 
+    /// <summary>Drops all hashes, unless some are being computed.</summary>
+    public bool TryClear()
+    {
+        if (_waiting.Count == 0)
+            _kept.Clear();
+        return _waiting.Count == 0;
+    }
+
     /// <summary>The committed cut is not dropped; what it covers is of no use any more.</summary>
     public void Pin(VersionVector cut)
     {

@@ -136,7 +136,7 @@ sealed class ContentHasher : ReceiveActor
             if (await _store.GetAsync(hash, destination))
                 return true;
         }
-        catch (BlobStoreException e) when (e.Fault == BlobFault.Integrity)
+        catch (BlobStoreException)
         {
             // Mended below.
         }

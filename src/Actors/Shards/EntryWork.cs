@@ -18,6 +18,8 @@ sealed class EntryWork(
     readonly ChunkTrees _trees = new(hasher);
     readonly SortedSet<Bytes32> _agreeing = [];
     IReadOnlyList<Bytes32> _members = [];
+    HashSet<Bytes32> _unheld = [];
+    HashSet<Bytes32>? _nextUnheld;
 
     /// <summary>All members have come to the same entries as this one since it started, so they go by the same rules.
     /// </summary>
@@ -60,6 +62,15 @@ sealed class EntryWork(
         if (message.Tree is null)
             ShardLog.ContentIncomplete(context, replica.Shard, message.Reason);
         _trees.OnHashed(message);
+        ApplyUnheld();
+    }
+
+    /// <summary>Blocks that no member has are left out of the content. The members then sign an entry without them, so
+    /// the rest of the shard can still be committed and proved, and nobody is paid for what is lost.</summary>
+    public void OnUnheld(BlobsUnheld message)
+    {
+        _nextUnheld = _unheld.SetEquals(message.Hashes) ? null : [.. message.Hashes];
+        ApplyUnheld();
     }
 
     public void OnAnswered(EntryAnswered message)
@@ -119,6 +130,15 @@ sealed class EntryWork(
             => replyTo.Tell(new StorageMissing(challenge.Frame, challenge.Entry.ShardId, reason));
     }
 
+    void ApplyUnheld()
+    {
+        if (_nextUnheld is null || !_trees.TryClear())
+            return;
+        (_unheld, _nextUnheld) = (_nextUnheld, null);
+        if (Desk.Committed is { } entry)
+            WithTree(Desk.CommittedCut, tree => Desk.OnHashed(entry, tree));
+    }
+
     void Propose(EntryProposal proposal)
     {
         Desk.Propose(proposal, settings.Signer);
@@ -147,7 +167,7 @@ sealed class EntryWork(
 
     void WithTree(VersionVector cut, Action<ChunkTree?> then)
     {
-        if (replica.Has(cut)) _trees.With(cut, () => replica.ContentAt(cut), then);
+        if (replica.Has(cut)) _trees.With(cut, () => replica.ContentAt(cut).Without(_unheld), then);
         else then(null);
     }
 }

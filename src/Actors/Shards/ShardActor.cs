@@ -490,6 +490,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             _entries.OnCommitted(message);
         });
         Command<ContentHashed>(message => _entries.OnHashed(message, Context));
+        Command<BlobsUnheld>(_entries.OnUnheld);
         Command<EntryAnswered>(_entries.OnAnswered);
         Command<RequestAccepted>(_ => { });
         Command<RequestRefused>(message => ShardLog.UpdateRefused(Context, _name, message.Reason));

@@ -83,10 +83,9 @@ sealed class ShardErrands(
             count += page.Ops.Count;
             var named = page.Ops.Select(op => op.Body).OfType<AddAtom>()
                 .Select(add => settings.Rules.BlobOf(add.Content)).OfType<BlobRef>().Select(blob => blob.Hash);
-            foreach (var hashes in named.Distinct().Chunk(BatchPage.BlobsMax))
+            foreach (var hashes in named.Distinct().Chunk(BatchPage.FetchedBlobsMax))
             {
-                if (await blobs.Ask<object>(new FetchBlobs(hashes, peer), TransferDeadline)
-                    is not BlobsFetched { All: true })
+                if (!await FetchAsync(hashes, peer))
                     return failed;
             }
             var isLast = count >= reply.Total;
@@ -111,9 +110,19 @@ sealed class ShardErrands(
             shard.Tell(new PullReady(pull, batches, true));
             return;
         }
-        _ = blobs.Ask<object>(new FetchBlobs(hashes, pull.Peer), TransferDeadline)
-            .PipeTo(shard, success: answer => new PullReady(pull, batches, answer is BlobsFetched { All: true }),
+        _ = FetchAsync(hashes, pull.Peer)
+            .PipeTo(shard, success: hasBlobs => new PullReady(pull, batches, hasBlobs),
                 failure: _ => new PullReady(pull, batches, false));
+    }
+
+    async Task<bool> FetchAsync(Bytes32[] hashes, Bytes32 peer)
+    {
+        while (true)
+        {
+            var answer = await blobs.Ask<object>(new FetchBlobs(hashes, peer), TransferDeadline);
+            if (answer is not BlobsFetched { HasMore: true })
+                return answer is BlobsFetched { All: true };
+        }
     }
 
     static Bytes32[] BlobsOf(IReadOnlyList<Batch> batches)

@@ -179,7 +179,7 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
             case GetStage get:
                 Answer(Stage(get.Generation, from));
                 break;
-            case GetBlob or PutBlob:
+            case GetBlob or PutBlob or BlobsRequest:
                 _blobs.Forward(new RemoteRequest(from, request) { Lent = message.Lent });
                 break;
             case ClaimAtom or ReleaseAtom:
@@ -323,6 +323,8 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
             => shards.Placement.Numbers.Select(one => shards.IsUp(one) ? shards[one].Actor : null))], message)
             .PipeTo(Sender));
         Receive<GetDiskSpace>(_blobs.Forward);
+        Receive<BlobQuery>(_blobs.Forward);
+        Receive<BlobsUnheld>(message => Now.Tell(message));
         Receive<BlobsReleased>(_sweeper.Forward);
         Receive<SweepSoon>(_sweeper.Forward);
         Receive<FindHolders>(message => Read(message.Shard, message));

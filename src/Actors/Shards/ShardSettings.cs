@@ -78,6 +78,8 @@ public sealed record ShardSettings
             App = genesis.App,
         };
 
+    internal ScrubSettings Scrub { get; init; } = new();
+
     internal FreshTrees Fresh { get; } = new();
 
     /// <summary>The share of one shard.</summary>

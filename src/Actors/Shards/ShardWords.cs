@@ -62,7 +62,7 @@ static class ShardWords
         typeof(FrameReached), typeof(EntryCommitted), typeof(WatchAtom), typeof(WatchAgain), typeof(AtomVisibility),
         typeof(ShardStatus), typeof(ShardRecovered), typeof(BlobsReleased), typeof(SweepSoon), typeof(AtomsSeen),
         typeof(SeatEnded), typeof(LeaveShard), typeof(CloseShards), typeof(ShardStanding), typeof(Inherited),
-        typeof(MoreAtoms),
+        typeof(MoreAtoms), typeof(BlobsUnheld),
     ];
 
     static readonly RecordCodec[] Codecs = [.. All.Select(RecordCodec.Of)];

@@ -102,6 +102,9 @@ public sealed class ChunkLayout
     public static Bytes32 LeafHash(uint run, int place, ReadOnlySpan<byte> chunk)
         => ListRoot.LeafHash(run * PrunedTree.RunLeaves + (uint)place, chunk);
 
+    internal ChunkLayout Without(IReadOnlySet<Bytes32> hashes)
+        => hashes.Count == 0 ? this : new(Rows, [.. Order.Where(row => !hashes.Contains(Rows[row].Blob.Hash))]);
+
     static PagedRows<NamedBlob> RowsOf(IEnumerable<BlobRef> blobs)
     {
         var rows = new PagedRows<NamedBlob>();

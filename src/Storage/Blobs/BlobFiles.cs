@@ -14,6 +14,9 @@ sealed class BlobFiles : IDisposable
     const int WritersMax = 4;
     const int NameTriesMax = 8;
 
+    /// <summary>Windows renames, deletes or reads an open file only if every handle allows it.</summary>
+    const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
+
     readonly string _root;
     readonly string _temporary;
     readonly Func<long, Exception?> _lackOfRoom;
@@ -61,7 +64,11 @@ sealed class BlobFiles : IDisposable
     {
         try
         {
-            return await File.ReadAllBytesAsync(PathOf(hash));
+            await using var file = new FileStream(
+                PathOf(hash), FileMode.Open, FileAccess.Read, Shared, bufferSize: 0, useAsync: true);
+            var data = new byte[file.Length <= Array.MaxLength ? file.Length : 0];
+            await file.ReadExactlyAsync(data);
+            return data;
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -74,7 +81,7 @@ sealed class BlobFiles : IDisposable
     {
         try
         {
-            using var file = File.OpenHandle(PathOf(hash), options: FileOptions.Asynchronous);
+            using var file = File.OpenHandle(PathOf(hash), share: Shared, options: FileOptions.Asynchronous);
             var read = 0;
             while (read < destination.Length)
             {
@@ -152,7 +159,7 @@ sealed class BlobFiles : IDisposable
         var temporary = Path.Combine(_temporary, $"{hash}.{Interlocked.Increment(ref _temporaries)}");
         try
         {
-            using var file = File.OpenHandle(temporary, FileMode.CreateNew, FileAccess.Write);
+            using var file = File.OpenHandle(temporary, FileMode.CreateNew, FileAccess.Write, Shared);
             RandomAccess.Write(file, data.Span, 0);
             RandomAccess.FlushToDisk(file);
             Name(temporary, place);
@@ -196,9 +203,9 @@ sealed class BlobFiles : IDisposable
             File.SetLastWriteTimeUtc(place, TimeProvider.System.GetUtcNow().UtcDateTime);
             return true;
         }
-        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // It was deleted just then.
+            // It was deleted just then, or cannot be read: a new file takes its place.
             return false;
         }
     }

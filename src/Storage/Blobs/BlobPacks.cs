@@ -61,7 +61,15 @@ sealed class BlobPacks : IDisposable
     /// <returns>What went wrong; null when it is durable.</returns>
     public async Task<Exception?> PutAsync(Bytes32 hash, ReadOnlyMemory<byte> data)
     {
-        var isWhole = await ReadAsync(hash) is { } known && BlobPack.HasHash(hash, known);
+        var isWhole = false;
+        try
+        {
+            isWhole = await ReadAsync(hash) is { } known && BlobPack.HasHash(hash, known);
+        }
+        catch (IOException)
+        {
+            // A new record takes the place of one that cannot be read.
+        }
         return isWhole && Touch(hash) ? null : await StoreAsync(new Arrival(hash, data, Now, From: null));
     }
 

@@ -52,6 +52,16 @@ public sealed class BlobKeeperTests : VirtualTest
     }
 
     [Fact]
+    public void A_guest_does_not_count_its_own_copy()
+    {
+        _keeper.Tell(new SetMembers([Members[1], Members[2]], [Members[0]], []), TestActor);
+        _keeper.Tell(new StoreBlob(Hash, Data), TestActor);
+        Answer(Members[1], new BlobStored());
+        Answer(Members[2], new HgRefused(HgRefusal.DiskFull, ""));
+        Assert.Equal(ShardFault.NoQuorum, Expect<ShardFailed>().Fault);
+    }
+
+    [Fact]
     public void Without_a_majority_the_deadline_ends_it()
     {
         var start = Sys.Scheduler.MonotonicClock;

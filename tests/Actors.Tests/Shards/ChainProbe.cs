@@ -30,6 +30,8 @@ sealed class ChainProbe
         return update;
     }
 
+    public IEnumerable<ShardEntryCommitted> Committed => _entries.Values.Select(entry => entry.Committed);
+
     public bool TryNext(out Request? request) => _requests.Reader.TryRead(out request);
 
     /// <summary>Those who ask for the chain's entries get this one too.</summary>

@@ -146,7 +146,7 @@ public sealed class EntryTests
         return updates;
     }
 
-    static async Task ProvesAsync(TestNode node, ShardUpdate update, byte challenge)
+    internal static async Task ProvesAsync(TestNode node, ShardUpdate update, byte challenge)
     {
         var proved = Assert.IsType<StorageProved>(await AskAsync(node, update, challenge));
         var seed = StorageChallenge.SeedOf(new[] { challenge }, default, update.Entry.ShardId, Prover(node));

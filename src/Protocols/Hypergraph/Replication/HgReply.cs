@@ -43,6 +43,7 @@ public abstract record HgReply
             10 => new ClaimReply(reader.Flag()),
             11 => new PastReply(reader.U32(), reader.Bytes(ReplicationLimits.BatchBytesMax).ToArray()),
             12 => new StageReply((ChangeoverStage)reader.U8(), reader.Flag()),
+            30 => BlobsReply.Read(ref reader, bytes),
             _ => null,
         };
         if (read is HgRefused { Code: < HgRefusal.Malformed or > HgRefusal.Past }

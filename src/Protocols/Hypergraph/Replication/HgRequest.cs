@@ -45,6 +45,8 @@ public abstract record HgRequest
             9 => new GetPast(reader.U32(), VersionVector.Read(ref reader), reader.U32()),
             10 => new GetVersions(reader.U32()) is { Generation: > 0 } later ? later : null,
             11 => new GetStage(reader.U32()),
+            30 => GetBlobs.Read(ref reader),
+            31 => new OfferBlobs(BlobsRequest.ReadHashes(ref reader)),
             _ => null,
         };
         request = reader.Complete ? read : null;

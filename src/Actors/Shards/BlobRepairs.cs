@@ -1,0 +1,81 @@
+using Akka.Event;
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Hypergraph.Replication;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Shards;
+
+/// <summary>What one of the keeper's tasks found out.</summary>
+sealed record RepairReport(IReadOnlyList<BlobSearch> Searches)
+{
+    /// <summary>Local copies that were verified.</summary>
+    public IReadOnlyList<Bytes32> Intact { get; init; } = [];
+
+    /// <summary>Whether the shards need the blobs, as far as that is known.</summary>
+    public IReadOnlyList<(Bytes32 Hash, BlobStanding Standing)> Standings { get; init; } = [];
+}
+
+/// <summary>Records, logs and counts repairs and losses. Used in the keeper's turns only.</summary>
+sealed class BlobRepairs(ILoggingAdapter log)
+{
+    public MissingBlocks Missing { get; } = new();
+
+    public long Repaired { get; private set; }
+
+    public void Take(RepairReport report, TimeSpan now)
+    {
+        foreach (var hash in report.Intact)
+            Missing.Remove(hash);
+        foreach (var (hash, standing) in report.Standings)
+            Missing.OnStanding(hash, standing, now);
+        var unneeded = report.Standings.Where(static one => one.Standing != BlobStanding.Held)
+            .Select(static one => one.Hash).ToHashSet();
+        foreach (var search in report.Searches.Where(one => Missing.Contains(one.Hash) || !unneeded.Contains(one.Hash)))
+            Take(search, now);
+    }
+
+    /// <summary>The result of a report that was taken.</summary>
+    public BlobsChecked ResultOf(RepairReport report)
+    {
+        var bad = report.Searches.Select(static one => one.Hash).Where(Missing.Contains).ToLookup(Missing.IsLost);
+        var repaired = report.Searches.Where(static one => one.Outcome == SearchOutcome.Stored);
+        return new BlobsChecked([.. repaired.Select(static one => one.Hash)], [.. bad[false]], [.. bad[true]]);
+    }
+
+    void Take(BlobSearch search, TimeSpan now)
+    {
+        var (hash, wasHere) = (search.Hash, search.Damage != BlobDamage.None);
+        var damage = search.Damage switch
+        {
+            BlobDamage.Corrupt => "corrupt",
+            BlobDamage.Unreadable => "unreadable",
+            _ => "missing",
+        };
+        if (search.Outcome is SearchOutcome.Stored or SearchOutcome.Removed)
+        {
+            if ((Missing.Remove(hash) || wasHere) && search.Outcome == SearchOutcome.Stored)
+            {
+                Repaired++;
+                log.Warning("block {0} was {1} on this node and was repaired from member {2}; if this recurs, check "
+                    + "the disk", hash, damage, ChainHashes.AddressOf(search.Answered[^1]).ToShortString());
+            }
+            return;
+        }
+        var isNew = !Missing.Contains(hash);
+        if (isNew)
+            Missing.Add(hash, wasHere, now);
+        if (search.Outcome == SearchOutcome.NotStored)
+            Missing.OnNotStored(hash);
+        if (search.Outcome == SearchOutcome.NotFound && Missing.OnNotFound(hash, search.Answered, search.Denied))
+        {
+            log.Warning("block {0} is lost: it is {1} on this node and no other member has an intact copy; "
+                + "`quil fs check` names the object", hash, damage);
+        }
+        else if (isNew && search.Outcome != SearchOutcome.Open)
+        {
+            log.Warning("block {0} is {1} on this node and cannot be repaired yet: {2}", hash, damage,
+                search.Fault?.Message ?? "no member that answers has it");
+        }
+    }
+}

@@ -1,0 +1,53 @@
+using QuilActors.Actors.Os;
+using QuilActors.Actors.Shards;
+using QuilActors.Protocols.Frames;
+
+namespace QuilActors.Actors.Tests.Shards;
+
+public sealed class LostBlockTests
+{
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_lost_block_costs_a_rebuilt_node_one_object(bool isCompacted)
+    {
+        const int Others = 20, BlobBytes = 1 + 16;
+        var chain = new ChainProbe();
+        await using var cluster = new TestCluster(3, chain: chain);
+        await cluster[0].AskAsync<BucketCreated>(new CreateBucket("docs"));
+        var victim = await cluster[0].UploadAsync("docs", "victim", new byte[100_000]);
+        var block = Assert.Single(cluster[0].Blobs.Hashes);
+        for (var i = 0; i < Others; i++)
+            await cluster[0].UploadAsync("docs", $"{i}", [(byte)i]);
+        await cluster[1].ReadAsync("docs", "victim");
+        if (isCompacted)
+        {
+            await CommitsAsync(Others * BlobBytes + 100_016);
+            var settled = cluster.Frame + 30;
+            await PastTests.GoOnAsync(cluster, chain, () => Task.FromResult(cluster.Frame > settled));
+        }
+        await cluster[2].StopAsync();
+        cluster[2].LoseDisk();
+        cluster[0].Blobs.Damage(block);
+        cluster[1].Blobs.Lose(block);
+        cluster[2].Start();
+
+        var read = cluster[2].ReadAsync("docs", "7");
+        await PastTests.GoOnAsync(cluster, chain, async () => await cluster[2].CountEventsAsync() > 0);
+        Assert.Equal([7], await read);
+        for (var i = 0; i < 3; i++)
+            await cluster[i].AskAsync<FilesFailed>(new ReadBlock(victim, 0));
+        Assert.Empty((await cluster[2].AskAsync<ObjectStat>(new StatObject("docs", "victim"))).Blocks[0].Holders);
+
+        // The members commit and prove the rest of the shard.
+        await CommitsAsync(Others * BlobBytes);
+        foreach (var entry in chain.Committed.Where(one => one.Entry.LeafCount > 0))
+        {
+            await EntryTests.ProvesAsync(cluster[2], ShardUpdate.Assemble(entry.Entry, entry.BaseFrame, entry.Cut, [],
+                new SortedDictionary<Protocols.Wire.Bytes32, ReadOnlyMemory<byte>>()), 1);
+        }
+
+        Task CommitsAsync(long bytes) => PastTests.GoOnAsync(
+            cluster, chain, () => Task.FromResult(chain.Committed.Sum(one => (long)one.Entry.Bytes) == bytes));
+    }
+}
