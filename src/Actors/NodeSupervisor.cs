@@ -25,21 +25,20 @@ public static class NodeSupervisor
     public static NodeActors Start(ActorSystem system, NodePorts ports)
     {
         RegisterCodecs(system);
+        NetworkTime.Of(system).RequireQuorum();
         var net = system.ActorOf(PeerManager.Props(
             ports.Net with
             {
                 Signatures = ports.Signatures,
                 SilentAfter = PeerHearing.LimitOf(TimeSpan.FromMilliseconds(ports.Genesis.Profile.SlotMilliseconds)),
             }, ports.Transport, ports.Identity), "net");
-        system.ActorOf(ClockActor.Props(
-            net, ports.Genesis.MemberKeys.Select(key => PeerId.FromEd25519(key.ToArray())).ToHashSet(),
-            ports.Genesis.Profile.StampAheadMax), "clock");
         var topics = system.ActorOf(TopicsManager.Props(
             ports.Identity, ports.Topics with { Signatures = ports.Signatures }, net,
             unchecked((int)NodeChance.Of(system).Random.Next())), "topics");
         system.ActorOf(ScoresActor.Props(topics, ports.Topics.ScoresInterval), "scores");
         var verifiers = system.ActorOf(ports.VdfVerifiers, "verifiers");
         var consensus = system.ActorOf(ConsensusSupervisor.Props(Chain(ports, net, topics, verifiers)), "consensus");
+        system.ActorOf(ClockActor.Props(net, consensus, ports.Identity.PeerId, ports.Genesis), "clock");
         var shards = system.ActorOf(ShardRegion.Props(Shards(ports, net, consensus)), "shards");
         var files = OsSupervisor.Start(system, new FilesSettings
         {

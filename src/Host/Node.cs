@@ -284,6 +284,7 @@ public sealed class Node : IAsyncDisposable
             }
         });
         var rootKey = new RootAccessKey(AccessKey.Read(settings.Node.AccessKeyFile));
+        var time = new NetworkTimeProvider(_system!);
         var s3 = new S3Gateway(
             new S3Settings
             {
@@ -291,7 +292,7 @@ public sealed class Node : IAsyncDisposable
                 Limits = new AdmissionLimits { BodyBlocksMax = BodyBlocksMax },
             },
             files, rootKey,
-            () => IsLagging(ports), TimeProvider.System, new GatewayMetrics(meter), logs.CreateLogger<S3Gateway>())
+            () => IsLagging(ports, time), time, new GatewayMetrics(meter), logs.CreateLogger<S3Gateway>())
         { Services = ServicesClient.Of(actors.Files, new(ports.Genesis.Filter, ports.ClusterKey)) };
         var buffers = new BlockBuffers(BodyBlocksMax, TimeProvider.System);
         var graphs = GraphSetup.Open(settings.Node.Data, settings.Hg.Query, ports, actors.Shards, _system!);
@@ -366,8 +367,8 @@ public sealed class Node : IAsyncDisposable
         });
 
     /// <summary>The newest frame is over two slots old.</summary>
-    static bool IsLagging(NodePorts ports)
-        => ports.Feed.Status?.Head is not { } head || DateTime.UtcNow.Ticks - head.Timestamp.Ticks
+    static bool IsLagging(NodePorts ports, TimeProvider time)
+        => ports.Feed.Status?.Head is not { } head || time.GetUtcNow().UtcTicks - head.Timestamp.Ticks
             > 2 * ports.Genesis.Profile.SlotMilliseconds * TimeSpan.TicksPerMillisecond;
 
     static NetSettings Net(P2pSettings p2p) => new()

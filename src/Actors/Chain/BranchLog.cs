@@ -161,7 +161,8 @@ sealed class BranchLog : NumberedJournal, IWithTimers, IInspectable
         if (next?.First is not { } frame || next.Kept.Row > _trim!.Row || next.Event != _kept!.Event + 1)
             return;
         var bytes = _bytes + _trim.Bytes - _bytesBefore;
-        if (!_settings.Keep.LetsGo(bytes, frame, _trim.Head, Clock.Now(Context.System)))
+        // While the time is unknown, the frame counts as new.
+        if (!_settings.Keep.LetsGo(bytes, frame, _trim.Head, Clock.Agreed(Context.System) ?? frame.Timestamp))
             return;
         _next = next;
         DeleteMessages(_kept.Event);

@@ -105,7 +105,8 @@ sealed class FrameSync : ReceiveActor, IWithTimers, IInspectable
 
     void On<T>(Action<T> input) => Receive<T>(message =>
     {
-        var now = _sync.Now = Clock.Now(Context.System);
+        var now = _sync.Now = Clock.Steady(Context.System);
+        _sync.CalendarOffset = Clock.Now(Context.System) - now;
         input(message);
         while (_sync.TryTake(out var effect))
             CarryOut(effect);

@@ -163,7 +163,7 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         }
         if (!_nodes.ContainsKey(proof.Selector) && _early.Count < EarlyMax)
         {
-            _early.Add(new Early(proof, candidate.Ticket, Sender, Clock.Now(Context.System) + EarlyTime));
+            _early.Add(new Early(proof, candidate.Ticket, Sender, Clock.Steady(Context.System) + EarlyTime));
             Timers.StartSingleTimer(nameof(DropEarly), DropEarly.Instance, EarlyTime);
             return;
         }
@@ -172,7 +172,7 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
 
     void ForgetEarly()
     {
-        var now = Clock.Now(Context.System);
+        var now = Clock.Steady(Context.System);
         foreach (var early in _early.Where(early => early.Until <= now).ToArray())
         {
             _early.Remove(early);

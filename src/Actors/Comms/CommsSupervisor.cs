@@ -5,6 +5,7 @@ using QuilActors.Actors.Comms.Contacts;
 using QuilActors.Actors.Comms.Groups;
 using QuilActors.Actors.Comms.Identities;
 using QuilActors.Actors.Comms.Sessions;
+using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Identities;
@@ -29,6 +30,12 @@ sealed class CommsSupervisor : Keeper
     {
         (_ports, _vault, _node) = (ports, vault, node);
         Receive<IdentityInUse>(inUse => OnIdentity(inUse.Keys));
+        // Their deadlines were computed from the old time.
+        Receive<TimeStepped>(_ =>
+        {
+            if (_keys is { } keys)
+                RestartParts(keys);
+        });
         Receive<ContactList>(contacts =>
         {
             _contacts = contacts;
@@ -61,6 +68,7 @@ sealed class CommsSupervisor : Keeper
 
     protected override void PreStart()
     {
+        Context.System.EventStream.Subscribe(Self, typeof(TimeStepped));
         Keep(Identity, () => IdentityActor.Props(_vault, _node.Consensus, _ports.Genesis, _ports.Identity));
         Keep(Contacts, () => ContactsActor.Props(_vault, _node, Placement, _ports.Identity.PublicKey));
     }
@@ -78,6 +86,11 @@ sealed class CommsSupervisor : Keeper
         if (keys.Address == _keys?.Address)
             return;
         _keys = keys;
+        RestartParts(keys);
+    }
+
+    void RestartParts(IdentityKeys keys)
+    {
         var (self, settings) = (Self, _ports.Comms);
         foreach (var (name, props) in (ReadOnlySpan<(string, Func<Props>)>)[
             (PreKeys, () => PreKeyActor.Props(keys, _ports.Identity, _vault, _node, Placement)),

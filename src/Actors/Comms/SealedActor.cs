@@ -248,7 +248,7 @@ public abstract class SealedActor : EventSourcedActor, IWithTimers
             AskWrite();
         TimeForgetting();
         // The slot has made older events unreadable. Deleting them only wins room.
-        if (Now < _journal.KeepsUntil)
+        if ((Clock.Agreed(Context.System) ?? default) < _journal.KeepsUntil)
             return;
         _unreadableTo = _journal.First - 1;
         if (!HasPast)

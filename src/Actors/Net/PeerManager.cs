@@ -90,7 +90,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
 
     protected override void PreStart()
     {
-        var now = Clock.Now(Context.System);
+        var now = Clock.Steady(Context.System);
         _state.Renew((ulong)now.UnixMilliseconds);
         foreach (var address in _state.Settings.Bootstrap)
             _state.Dials.Add(address, now, PeerSource.Bootstrap);
@@ -109,7 +109,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
     protected override void PreRestart(Exception reason, object? message)
     {
         foreach (var peer in _sessions.Keys)
-            _state.Dials.OnPeerGone(peer, Clock.Now(Context.System), Chance());
+            _state.Dials.OnPeerGone(peer, Clock.Steady(Context.System), Chance());
         base.PreRestart(reason, message);
     }
 
@@ -128,14 +128,15 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
             connection.Close(Reason);
             if (up.Attempt is null)
                 _refused.Add(Reason);
-            _state.Dials.OnPeerGone(connection.Remote, Clock.Now(Context.System), Chance());
+            _state.Dials.OnPeerGone(connection.Remote, Clock.Steady(Context.System), Chance());
         }
         else
         {
-            var now = Clock.Now(Context.System);
+            var now = Clock.Steady(Context.System);
             _state.Dials.OnPeerConnected(connection.Remote, now, connection.Direction == PeerDirection.Inbound);
             _infos.TryAdd(connection.Remote, new PeerInfo(
-                connection.Remote, [connection.RemoteAddress], connection.Direction, [], "", now, null)
+                connection.Remote, [connection.RemoteAddress], connection.Direction, [], "",
+                Clock.Now(Context.System), null)
             { Source = source });
             _renewalsAtStart.TryAdd(connection.Remote, _renewals);
             _peers.Tell(new Attach(connection, source) { Replaces = _watch.SilentSession(connection.Remote) });
@@ -163,7 +164,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         connection.Close(connection.IsOwn ? "that is ourselves" : "another node has this node's key");
         if (connection.IsOwn)
             return;
-        _state.Dials.OnPeerGone(connection.Remote, Clock.Now(Context.System), Chance());
+        _state.Dials.OnPeerGone(connection.Remote, Clock.Steady(Context.System), Chance());
         _twin.OnMet(Context.System, connection.RemoteAddress);
         Timers.StartSingleTimer(nameof(TwinGone), new TwinGone(), NetLimits.TwinGoneAfter);
     }
@@ -174,7 +175,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         Context.GetLogger().Warning("{0} says that another node has this node's key, at {1}", told.By, told.At.Host);
         var address = told.At.WithPeer(_state.Identity.PeerId);
         _state.Dials.AddOnce(
-            new DialOnce(address, PeerSource.Exchange), ActorRefs.Nobody, Clock.Now(Context.System));
+            new DialOnce(address, PeerSource.Exchange), ActorRefs.Nobody, Clock.Steady(Context.System));
         Redial();
     }
 
@@ -191,7 +192,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
 
     void OnDialFailed(DialFailed failed)
     {
-        var now = Clock.Now(Context.System);
+        var now = Clock.Steady(Context.System);
         if (_state.Dials.OnFailed(failed.Attempt, now, Chance(), failed.Reason) is { } address)
         {
             Context.GetLogger().Debug("dial to {0}: {1}", address, failed.Reason);
@@ -212,7 +213,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         var info = changed.Info;
         _infos[info.Id] = info;
         _discovery.Tell(changed);
-        _state.Dials.Learn(info.Id, info.DialAddresses, Clock.Now(Context.System));
+        _state.Dials.Learn(info.Id, info.DialAddresses, Clock.Steady(Context.System));
         if (_state.TryLearn(info))
             Renew();
     }
@@ -226,7 +227,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         _infos.Remove(gone.Peer);
         _state.Observed.Forget(gone.Peer);
         _renewalsAtStart.Remove(gone.Peer);
-        _state.Dials.OnPeerGone(gone.Peer, Clock.Now(Context.System), Chance());
+        _state.Dials.OnPeerGone(gone.Peer, Clock.Steady(Context.System), Chance());
         Context.System.EventStream.Publish(new PeerDisconnected(gone.Peer));
         Redial();
     }
@@ -289,7 +290,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
 
     void OnConnectTo(ConnectTo connect)
     {
-        _state.Dials.Add(connect.Address, Clock.Now(Context.System));
+        _state.Dials.Add(connect.Address, Clock.Steady(Context.System));
         Redial();
     }
 
@@ -300,7 +301,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
             Sender.Tell(new DialEnded(address, null));
         else if (_infos.Count >= _state.Settings.PeersMax)
             Sender.Tell(new DialEnded(address, "too many peers"));
-        else if (_state.Dials.AddOnce(dial, Sender, Clock.Now(Context.System)) is { } fault)
+        else if (_state.Dials.AddOnce(dial, Sender, Clock.Steady(Context.System)) is { } fault)
             Sender.Tell(new DialEnded(address, fault));
         Redial();
     }
@@ -308,7 +309,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
     /// <summary>Carries out what the dial book has, and sets the one timer to when it has more.</summary>
     void Redial()
     {
-        var now = Clock.Now(Context.System);
+        var now = Clock.Steady(Context.System);
         foreach (var attempt in _state.Dials.TakeUseless())
             _state.Transport.StopDial(attempt);
         foreach (var (wish, fault) in _state.Dials.TakeOver())

@@ -166,7 +166,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers
     /// <summary>Taken seldom: a dial follows.</summary>
     void OnTwinTold(TwinTold told)
     {
-        var now = Clock.Now(Context.System);
+        var now = Clock.Steady(Context.System);
         if (now - _twinTold < NetLimits.TwinsInterval / 2 || Oldest is not { } oldest
             || !told.At.IsFor(oldest.RemoteAddress.Reach))
             return;
@@ -217,7 +217,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers
         var payload = new byte[PingProtocol.PayloadBytes];
         for (var at = 0; at < payload.Length; at += sizeof(ulong))
             BitConverter.TryWriteBytes(payload.AsSpan(at), _random.Next());
-        _pingSent = Clock.Now(Context.System);
+        _pingSent = Clock.Steady(Context.System);
         if (_ping?.TrySend(payload) == true)
             return;
         _ping?.GiveUp();
@@ -227,7 +227,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers
 
     void OnPong()
     {
-        _roundTrip = Clock.Now(Context.System) - _pingSent;
+        _roundTrip = Clock.Steady(Context.System) - _pingSent;
         if (_info is not null)
             _manager.Tell(new PeerInfoChanged(_info = _info with { RoundTrip = _roundTrip }));
     }
@@ -298,7 +298,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers
         }
         var protocol = request.Protocol;
         _responders.Add(new Responder(Context.System, request.Stream, protocol.ResponseBytesMax,
-            Clock.Now(Context.System) + NetLimits.ResponseDeadline));
+            Clock.Steady(Context.System) + NetLimits.ResponseDeadline));
         protocol.Handler.Tell(
             new RequestReceived(_peer, protocol.Id, request.Payload) { Lent = request.Lent }, _responders[^1]);
         if (!Timers.IsTimerActive(nameof(ResponseLate)))
@@ -307,7 +307,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers
 
     void OnResponseLate()
     {
-        var now = Clock.Now(Context.System);
+        var now = Clock.Steady(Context.System);
         foreach (var responder in _responders.TakeWhile(responder => responder.Deadline <= now))
             responder.Refuse("not answered in time");
         _responders.RemoveAll(static responder => responder.IsEnded);

@@ -47,12 +47,12 @@ sealed class PeerWatch(TimeSpan limit)
                 case Heard.Silent:
                     system.EventStream.Publish(new PeerSilent(peer));
                     _stalled[peer] = ear.InUse;
-                    dials.OnPeerSilent(peer, Clock.Now(system));
+                    dials.OnPeerSilent(peer, Clock.Steady(system));
                     isNews = true;
                     break;
                 case Heard.Again:
                     system.EventStream.Publish(new PeerHeard(peer));
-                    dials.OnPeerConnected(peer, Clock.Now(system));
+                    dials.OnPeerConnected(peer, Clock.Steady(system));
                     isNews = true;
                     break;
                 default:

@@ -21,14 +21,14 @@ sealed class TablesActor : ReceiveActor
         Receive<FindAtoms>(find => Answer(records.Find(find.Address)));
         Receive<ObliviousRequest>(request =>
         {
-            Answer(new ObliviousReply(server.Answer(request.Bytes, Clock.Now(Context.System))));
+            Answer(new ObliviousReply(server.Answer(request.Bytes, Clock.Steady(Context.System))));
             if (!_isWorkDue)
                 Self.Tell(new WorkDue());
             _isWorkDue = true;
         });
         Receive<WorkDue>(due =>
         {
-            _isWorkDue = server.Work(Clock.Now(Context.System));
+            _isWorkDue = server.Work(Clock.Steady(Context.System));
             if (_isWorkDue)
                 Self.Tell(due);
         });

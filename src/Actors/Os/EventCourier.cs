@@ -39,14 +39,14 @@ sealed class EventCourier : ReceiveActor, IWithTimers, IInspectable
         });
         Receive<Look>(_ => Next());
         // Another node may have sent what this one still has from before it was away.
-        Receive<ShardsSynced>(synced => _ = SendAsync(_outbox.Take(Now, EventsMax), Now)
+        Receive<ShardsSynced>(synced => _ = SendAsync(_outbox.Take(Now, EventsMax), Clock.Agreed(Context.System))
             .PipeTo(Self, failure: _ => RoundEnded.Failed));
         Receive<RoundEnded>(End);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    static Instant Now => Clock.Now(Context.System);
+    static Instant Now => Clock.Steady(Context.System);
 
     public static Props Props(FilesSettings settings, IActorRef services)
         => NodeProps.Of(() => new EventCourier(settings, services));
@@ -72,12 +72,13 @@ sealed class EventCourier : ReceiveActor, IWithTimers, IInspectable
             .PipeTo(Self, success: answer => answer is ShardsSynced ? answer : RoundEnded.Failed);
     }
 
-    async Task<RoundEnded> SendAsync(IReadOnlyList<(AtomKey Key, BucketEvent Event)> due, Instant now)
+    async Task<RoundEnded> SendAsync(IReadOnlyList<(AtomKey Key, BucketEvent Event)> due, Instant? now)
     {
         var answers = await Task.WhenAll(due.Select(
             one => _services.Ask<CallAnswered>(new MakeCall(one.Event.ToCall()), Deadlines.Shards)));
-        var over = due.Zip(answers).Where(pair => EventOutbox.IsOver(pair.First.Event, pair.Second.Answer, now))
-            .ToList();
+        // While the time is unknown, no event is dropped for its age.
+        var over = due.Zip(answers).Where(pair => EventOutbox.IsOver(pair.First.Event, pair.Second.Answer,
+            now ?? Instant.FromUnixMilliseconds(pair.First.Event.CreatedMs))).ToList();
         AtomKey[] keys = [.. over.Select(pair => pair.First.Key)];
         return await _shards.WriteAsync(FileCommit.Removals(keys)) is not null ? RoundEnded.Failed
             : new RoundEnded(keys, keys.Length == due.Count,

@@ -32,6 +32,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     readonly SortedDictionary<Bytes32, Bytes32> _written = [];
     readonly FinishedUploads _finished = new();
     readonly NameTurns _turns = new();
+    readonly TimeGate _timeGate = new(Context.System, Context.Self);
     readonly SortedDictionary<long, (IActorRef Sender, Action<IActorRef> Then, Instant Asked)> _waiting = [];
     FilesSettings _settings;
     ObjectCatalog _catalog;
@@ -94,6 +95,9 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     };
 
     protected override void PreStart() => _settings.Shards.Tell(new SubscribeAtoms(Self));
+
+    protected override bool AroundReceive(Receive receive, object message)
+        => _timeGate.Intercepts(message, Sender) || base.AroundReceive(receive, message);
 
     void OnAtoms(AtomsChanged message)
     {

@@ -72,7 +72,7 @@ sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    static Instant Now => Clock.Now(Context.System);
+    static Instant Now => Clock.Steady(Context.System);
 
     FileGarbage Garbage => _atoms.Now;
 

@@ -92,9 +92,16 @@ sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable, IDisposab
             Begin();
     }
 
-    void Begin() => _ = RoundAsync(_askers.Peek().At ?? Clock.Now(Context.System), _stopped.Token).PipeTo(Self,
-        success: answer => new RoundEnded(answer),
-        failure: e => new RoundEnded(new FilesFailed(FilesError.Busy, e.Message)));
+    void Begin()
+    {
+        if ((_askers.Peek().At ?? Clock.Agreed(Context.System)) is not { } at)
+        {
+            Self.Tell(new RoundEnded(TimeGate.Refusal));
+            return;
+        }
+        _ = RoundAsync(at, _stopped.Token).PipeTo(Self, success: answer => new RoundEnded(answer),
+            failure: e => new RoundEnded(new FilesFailed(FilesError.Busy, e.Message)));
+    }
 
     // What fails does not hold up the rest; the round is tried again soon.
     async Task<object> RoundAsync(Instant at, CancellationToken stopped)

@@ -75,7 +75,7 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
             Sender.Tell(new OpenFiles(
                 [.. _uploads.Values.Where(upload => upload.Result is null).Select(upload => upload.File)]));
             // What is given up now is garbage when the question comes again.
-            if (Idle(NowMs - (long)_idleMax.TotalMilliseconds) is { Count: > 0 } idle)
+            if (Idle() is { Count: > 0 } idle)
                 PersistAll(idle, OnStored);
         });
         Command<ListParts>(message =>
@@ -149,7 +149,7 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
     {
         if (_uploads.Count - _ended.Count >= OpenMax)
         {
-            var idle = Idle(NowMs - (long)_idleMax.TotalMilliseconds);
+            var idle = Idle();
             if (idle.Count == 0)
             {
                 Refuse(FilesError.Busy, $"{OpenMax} multipart uploads are open; complete or abort some");
@@ -166,8 +166,9 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
             });
     }
 
-    IReadOnlyList<UploadEvent> Idle(long sinceMs) => [.. _uploads.Values
-        .Where(upload => upload is { Result: null, IsCommitting: false } && upload.TouchedMs < sinceMs)
+    IReadOnlyList<UploadEvent> Idle() => Clock.Agreed(Context.System) is not { } now ? [] : [.. _uploads.Values
+        .Where(upload => upload is { Result: null, IsCommitting: false }
+            && upload.TouchedMs < (now - _idleMax).UnixMilliseconds)
         .Select(upload => new UploadEvent.Ended(upload.Opened.UploadId, ReadOnlyMemory<byte>.Empty))];
 
     void Begin(BeginPart message)

@@ -151,7 +151,7 @@ sealed class UploadActor : ReceiveActor, IDisposable
         // then, they catch up with meanwhile.
         var isOnly = _goal is UploadGoal.Whole && number == 0 && size < FilesLimits.BlockBytes;
         if (isOnly)
-            _only = (Clock.Now(Context.System), _shards.AskAsync(new SyncShards()));
+            _only = (Clock.Steady(Context.System), _shards.AskAsync(new SyncShards()));
         var content = isOnly ? null : FileAtoms.Block(_file, number, size, block);
         _blocks[number] = new Block(block.Hash, content?.Id.Data, size, IsStored: false, InFlight: true);
         _inFlight++;
@@ -201,7 +201,7 @@ sealed class UploadActor : ReceiveActor, IDisposable
             return;
         }
         var now = Clock.Now(Context.System);
-        if (_only is { } only && now - only.Since > NamedWithin)
+        if (_only is { } only && Clock.Steady(Context.System) - only.Since > NamedWithin)
         {
             Refuse(FilesError.NoSuchUpload, "the upload was idle for too long");
             return;

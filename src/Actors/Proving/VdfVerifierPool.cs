@@ -132,7 +132,7 @@ public sealed class VdfVerifierPool : ReceiveActor, IInspectable
             others.Add(item);
             return true;
         }
-        if (item.Request.From is { } peer && !_budget.TryTake(peer, Clock.Now(Context.System)))
+        if (item.Request.From is { } peer && !_budget.TryTake(peer, Clock.Steady(Context.System)))
         {
             _settings.Metrics?.Discriminant("refused");
             return false;

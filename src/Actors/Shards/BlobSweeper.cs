@@ -25,6 +25,7 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
 
     readonly IBlobStore _store;
     readonly IActorRef _region;
+    readonly OrphanWatch _orphans = new(UnnamedMax * 0.8);
     long _deleted;
 
     public BlobSweeper(IBlobStore store)
@@ -35,7 +36,7 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
         {
             foreach (var page in message.Hashes.Chunk(PageMax))
             {
-                if (!await DeleteAsync(page, []))
+                if (!await DeleteAsync(page, static (_, _) => false))
                 {
                     PlanSweep();
                     return;
@@ -67,12 +68,15 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
             try
             {
                 var stored = await _store.ListAsync((byte)first);
+                // Ages are measured on the wall clock. If that is wrong, the earlier of the two times keeps more.
+                var time = NetworkTime.Of(Context.System);
+                var (now, steady) = (time.Wall < time.Now ? time.Wall : time.Now, time.Steady);
                 foreach (var page in stored.Chunk(PageMax))
                 {
-                    var now = Clock.Now(Context.System);
-                    var storedAt = page.Where(blob => blob.Age >= UnnamedMax)
-                        .ToDictionary(blob => blob.Hash, blob => now - blob.Age);
-                    if (!await DeleteAsync([.. page.Select(blob => blob.Hash)], storedAt))
+                    // What is older than all that is known here may belong to a journal that was moved away.
+                    bool IsOrphan(int i, Instant? begun) => now - page[i].Age > begun
+                        && _orphans.Observe(page[i].Hash, page[i].Age, steady) && page[i].Age >= UnnamedMax;
+                    if (!await DeleteAsync([.. page.Select(blob => blob.Hash)], IsOrphan))
                     {
                         PlanSweep();
                         return;
@@ -84,12 +88,14 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
                 ShardLog.NotSwept(Context, e.Message);
             }
         }
+        _orphans.EndSweep();
     }
 
     /// <param name="hashes">Blobs that may go.</param>
-    /// <param name="storedAt">Of those that go also if no atom ever named them.</param>
+    /// <param name="isOrphan">Whether the blob at an index goes although no atom ever named it, given the time of the
+    /// oldest op in the shards.</param>
     /// <returns>False if not all shards answered, as while one is starting: nothing was deleted.</returns>
-    async Task<bool> DeleteAsync(Bytes32[] hashes, Dictionary<Bytes32, Instant> storedAt)
+    async Task<bool> DeleteAsync(Bytes32[] hashes, Func<int, Instant?, bool> isOrphan)
     {
         object answer;
         try
@@ -107,8 +113,7 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
             var isNeeded = standings.Items[i] switch
             {
                 BlobStanding.Gone => false,
-                // What is older than all that is known here may belong to a journal that was moved away.
-                BlobStanding.Unknown => !storedAt.TryGetValue(hashes[i], out var at) || !(at > standings.Begun),
+                BlobStanding.Unknown => !isOrphan(i, standings.Begun),
                 _ => true,
             };
             if (isNeeded)

@@ -83,7 +83,7 @@ sealed class ChangeoverActor : NumberedJournal, IWithTimers, IInspectable
 
     public override string PersistenceId => $"shards/{_settings.App}";
 
-    static Instant Now => Clock.Now(Context.System);
+    static Instant Now => Clock.Steady(Context.System);
 
     Bytes32 Own => _settings.Signer.PublicKey;
 
@@ -169,7 +169,7 @@ sealed class ChangeoverActor : NumberedJournal, IWithTimers, IInspectable
         }
         else if (next != _stage)
             Reach(next);
-        Run(CarryAsync(work, _stage == ChangeoverStage.Copying ? Now : null, carries));
+        Run(CarryAsync(work, _stage == ChangeoverStage.Copying ? Clock.Now(Context.System) : null, carries));
     }
 
     static async Task<Carried> CarryAsync(Inheritance work, Instant? copies, bool carries)

@@ -45,7 +45,7 @@ sealed class RegionRounds(
 
     ReplicaRing Ring => state().Ring;
 
-    Instant Now => Clock.Now(context.System);
+    Instant Now => Clock.Steady(context.System);
 
     public void Write(WriteOps write, IActorRef sender)
     {

@@ -89,7 +89,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
 
     public void WriteState(IBufferWriter<byte> to) => ShardViews.WriteLogs(_replica, new CanonicalWriter(to));
 
-    static Instant Now => Clock.Now(Context.System);
+    static Instant Now => Clock.Steady(Context.System);
 
     Bytes32 Own => _settings.Signer.PublicKey;
 
@@ -156,7 +156,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         _isCommitting = false;
         if (_isClosed)
             _writes.Refuse(new ShardFailed(ShardFault.Busy, "the shard was split or merged"));
-        if (_writes.TryTake(Now) is not { } next)
+        if (_writes.TryTake(Clock.Now(Context.System)) is not { } next)
         {
             Pump();
             return;

@@ -236,7 +236,7 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
             if (_ending.Remove(message.Shard, out var host))
                 host.Dispose();
             if (Of(message.Shard) is { } shards
-                && shards.OnStopped(message.Shard, Clock.Now(Context.System), shards == _next) is { } later)
+                && shards.OnStopped(message.Shard, Clock.Steady(Context.System), shards == _next) is { } later)
                 Timers.StartSingleTimer($"start {message.Shard}", new StartAgain(message.Shard), later);
             _rounds.OnStopped(message.Shard);
         });

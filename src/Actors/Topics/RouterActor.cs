@@ -49,7 +49,7 @@ sealed class RouterActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    static Instant Now => Clock.Now(Context.System);
+    static Instant Now => Clock.Steady(Context.System);
 
     protected override void PreStart()
     {
@@ -91,7 +91,8 @@ sealed class RouterActor : ReceiveActor, IWithTimers
             FlushSoon();
         });
         Receive<GetTopics>(_ => Sender.Tell(RouterLists.TopicsOf(_router)));
-        Receive<GetScores>(_ => Sender.Tell(RouterLists.ScoresOf(_router, Now)));
+        Receive<GetScores>(_ => Sender.Tell(
+            RouterLists.ScoresOf(_router, Now) with { At = Clock.Now(Context.System) }));
     }
 
     void ReceiveNet()

@@ -43,7 +43,7 @@ sealed class TopicActor : ReceiveActor, IWithTimers
 
     void OnCandidates(CandidatesArrived arrived)
     {
-        var deadline = Clock.Now(Context.System) + _timeout;
+        var deadline = Clock.Steady(Context.System) + _timeout;
         var wasEmpty = _byAge.Count == 0;
         foreach (var item in arrived.Items)
         {
@@ -92,7 +92,7 @@ sealed class TopicActor : ReceiveActor, IWithTimers
 
     void OnSweep()
     {
-        var now = Clock.Now(Context.System);
+        var now = Clock.Steady(Context.System);
         var silent = 0;
         while (_byAge.TryPeek(out var oldest) && (oldest.Deadline <= now || !_open.Contains(oldest.Ticket)))
         {

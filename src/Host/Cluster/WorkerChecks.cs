@@ -16,7 +16,7 @@ sealed class WorkerChecks(Func<Machine, ActorSelection> servantOf)
     readonly Lock _gate = new();
     readonly WorkerTurns _turns = new();
 
-    static Instant Now => new(DateTime.UtcNow.Ticks);
+    static Instant Now => Instant.FromUnixMilliseconds(Environment.TickCount64);
 
     /// <inheritdoc cref="CheckElsewhere"/>
     public Task<bool>? Begin(VerifyVdf request, IEnumerable<Machine> workers, TimeSpan patience)

@@ -213,7 +213,7 @@ sealed class TcpConnection : IPeerConnection, IConnectionEvents, IDisposable
     bool IsPeer(byte[] certificate)
     {
         lock (Gate)
-            return _core.OnCertificate(certificate, _transport.Now);
+            return _core.CheckCertificate(certificate, _transport.Now, _transport.Wall);
     }
 
     bool IsAgreed()

@@ -22,6 +22,7 @@ public sealed class TcpTransport : ITransport
     readonly HashSet<Task> _running = [];
     readonly List<Socket> _listeners = [];
     readonly Dictionary<long, CancellationTokenSource> _dials = [];
+    readonly (Instant At, long Timestamp) _started;
     readonly InboundRate _inboundRate;
     readonly PendingHandshakes<TcpConnection> _handshakes;
 
@@ -32,6 +33,7 @@ public sealed class TcpTransport : ITransport
     {
         Identity = identity;
         Time = time;
+        _started = (Wall, time.GetTimestamp());
         Settings = settings ?? new TcpSettings();
         _inboundRate = new InboundRate(Settings.InboundPerSecondMax);
         _handshakes = new PendingHandshakes<TcpConnection>(
@@ -56,7 +58,10 @@ public sealed class TcpTransport : ITransport
 
     internal TcpSettings Settings { get; }
 
-    internal Instant Now => new(Time.GetUtcNow().UtcTicks);
+    /// <summary>For deadlines: it does not step when the wall clock is set.</summary>
+    internal Instant Now => _started.At + Time.GetElapsedTime(_started.Timestamp);
+
+    internal Instant Wall => new(Time.GetUtcNow().UtcTicks);
 
     public void Start(ITransportEvents events)
     {

@@ -21,7 +21,7 @@ static class GraphSetup
             new GraphSettings(LimitsOf(settings), settings.AtOnce)
             {
                 Salt = HMACSHA256.HashData(ports.ClusterKey.Span, "qa/hg/index/v1"u8)[..16],
-            }, TimeProvider.System, line => system.Log.Warning("{0}", line))
+            }, new NetworkTimeProvider(system), line => system.Log.Warning("{0}", line))
         { Services = () => ReadTableAsync(system) };
 
     static async Task<TableView?> ReadTableAsync(ActorSystem system)

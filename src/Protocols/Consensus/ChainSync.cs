@@ -38,6 +38,9 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
     /// <summary>To be set before each input.</summary>
     public Instant Now { internal get; set; }
 
+    /// <summary>Added to <see cref="Now"/>, which times the deadlines, to compare it with timestamps.</summary>
+    internal TimeSpan CalendarOffset { get; set; }
+
     /// <summary>When <see cref="OnDeadline"/> is due.</summary>
     public Instant? Deadline => _run?.Deadline;
 

@@ -180,7 +180,10 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
             (_readySince, Deadline) = (null, null);
             return;
         }
-        _readySince ??= Now;
+        // Neither may stay in the future after the time has stepped back.
+        if (_readySince is null || _readySince > Now)
+            _readySince = Now;
+        _collectedAt = new[] { _collectedAt, Now + TimeSpan.FromMilliseconds(rules.Profile.CollectMilliseconds) }.Min();
         if (_turn is not { Opens: { } opens } turn)
         {
             // It was a member of the last head's state.

@@ -236,7 +236,8 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
         for (var i = 0; i < frames.Count; i++)
         {
             var isSpared = !drawn[i]
-                && SpotChecks.IsSettled(frames[i].Header, target.HeadNumber, sync.Now, sync.Profile, sync.ReelFrames);
+                && SpotChecks.IsSettled(
+                    frames[i].Header, target.HeadNumber, sync.Now + sync.CalendarOffset, sync.Profile, sync.ReelFrames);
             _toJudge.Enqueue((frames[i], isSpared));
             if (!isSpared)
                 _toExpect.Enqueue(frames[i].Header);

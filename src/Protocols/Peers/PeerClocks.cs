@@ -10,11 +10,21 @@ namespace QuilActors.Protocols.Peers;
 /// <param name="IsOff">By more than a clock may be.</param>
 public readonly record struct ClockVerdict(TimeSpan Ahead, int Peers, bool IsOff)
 {
+    /// <summary>How far the members' clocks differ when no majority agrees on the time; otherwise null.</summary>
+    internal TimeSpan? Dispute { get; init; }
+
+    /// <summary>Requests that need the time are refused. A node whose clock is merely outvoted still serves.</summary>
+    internal bool IsDisputed => Dispute is not null;
+
     /// <summary>For people; with the mend where one is needed.</summary>
     public string Text
     {
         get
         {
+            if (Dispute is { } spread)
+                return string.Create(
+                        CultureInfo.InvariantCulture, $"disputed: clocks differ by {spread.TotalSeconds:0} s")
+                    + " and no majority agrees, so writes and expiry are paused; set the members' clocks (NTP)";
             var others = Peers == 1 ? "1 peer" : $"{Peers} peers";
             if (!IsOff)
                 return Peers == 0 ? "not compared yet" : $"right, as {others} say";

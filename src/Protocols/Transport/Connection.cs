@@ -149,12 +149,15 @@ public sealed class Connection : IYamuxEvents, IDisposable
 
     /// <summary>The peer's one certificate, before the handshake of TLS is over. False, with <see cref="Fault"/>, when
     /// it proves no identity or another one than wanted: TLS must fail then.</summary>
-    public bool OnCertificate(ReadOnlySpan<byte> der, Instant now)
+    public bool OnCertificate(ReadOnlySpan<byte> der, Instant now) => CheckCertificate(der, now, now);
+
+    /// <param name="date">For the certificate's validity, where <paramref name="now"/> is a monotonic time.</param>
+    internal bool CheckCertificate(ReadOnlySpan<byte> der, Instant now, Instant date)
     {
         _now = now;
         if (State != ConnectionState.Tls)
             return false;
-        if (TlsCertificate.TryRead(der, now, out var key, out var fault))
+        if (TlsCertificate.TryRead(der, date, out var key, out var fault))
         {
             RemoteProcess = ConnectionIdentity.ProcessOf(der);
             return TryIdentify(key);

@@ -54,6 +54,21 @@ public sealed class BlobSweeperTests : VirtualTest
         Assert.Equal(0, _blobs.Count);
     }
 
+    [Fact]
+    public void An_unnamed_blob_goes_only_after_it_has_aged_on_the_monotonic_clock()
+    {
+        // It looks old at first sight, then the wall clock jumps again, and only then does it age normally.
+        foreach (var minutes in (int[])[50_000, 90_000, 90_010])
+        {
+            Assert.Equal(1, _blobs.Count);
+            _blobs.Age = TimeSpan.FromMinutes(minutes);
+            Awaiting(_region, TimeSpan.FromMinutes(11)).ExpectMsg<FindStandings>(TimeSpan.Zero);
+            _region.Reply(new BlobStandings([BlobStanding.Unknown], Instant.FromUnixMilliseconds(0)));
+            Run(TimeSpan.FromSeconds(1));
+        }
+        Assert.Equal(0, _blobs.Count);
+    }
+
     void Answer(BlobStanding standing)
     {
         var question = Awaiting(_region, TimeSpan.FromSeconds(10)).ExpectMsg<FindStandings>(TimeSpan.Zero);

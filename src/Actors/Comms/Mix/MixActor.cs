@@ -112,6 +112,7 @@ public sealed class MixActor : ReceiveActor, IWithTimers, IInspectable
 
     void On<T>(Action<T> handle) => Receive<T>(message =>
     {
+        _rounds.Rewind(Now);
         handle(message);
         GoOn();
     });

@@ -34,7 +34,7 @@ sealed class MixBatchActor : ReceiveActor, IWithTimers, IInspectable, IDisposabl
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    static Instant Now => Clock.Now(Context.System);
+    static Instant Now => Clock.Steady(Context.System);
 
     public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?> { ["phase"] = _state };
 

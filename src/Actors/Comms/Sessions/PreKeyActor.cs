@@ -91,8 +91,9 @@ sealed class PreKeyActor : SealedActor
     {
         // Newer than the last one, whatever the clock says.
         var issued = Math.Max(Now.UnixMilliseconds, _card?.IssuedMilliseconds + 1 ?? 0);
-        var card = Card.Issue(_identity.Name, _preKeys.Renew(_identity.PublicKey, Now), _identity.Seed.Span,
-            Instant.FromUnixMilliseconds(issued));
+        var agreed = Clock.Agreed(Context.System);
+        var bundle = _preKeys.Renew(_identity.PublicKey, agreed ?? Now, mayExpire: agreed is not null);
+        var card = Card.Issue(_identity.Name, bundle, _identity.Seed.Span, Instant.FromUnixMilliseconds(issued));
         if (card.Bundle.Key != _card?.Bundle.Key || card.Name != _card.Name)
         {
             (_card, _isPublished) = (card, false);

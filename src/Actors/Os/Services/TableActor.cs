@@ -133,7 +133,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         _isFlushAsked = true;
     });
 
-    void SayTime() => _desk.At(Clock.Now(Context.System), Steady);
+    void SayTime() => _desk.AtAgreed(Clock.Agreed(Context.System), Steady);
 
     void Flush()
     {

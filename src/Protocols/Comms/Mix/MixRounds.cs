@@ -151,6 +151,13 @@ public sealed class MixRounds(MixRules rules, TimeSpan awake, Entropy entropy, I
         (Epoch, _plan) = (null, null);
     }
 
+    /// <summary>After the time has stepped back, continues as if the node had just started.</summary>
+    internal void Rewind(Instant now)
+    {
+        if (!IsInBatch && RoundAt(now) is var round && _joined > round + _awakeRounds)
+            (_joined, _next, _last) = (round, round + 1, Math.Min(_last, round + _awakeRounds));
+    }
+
     long RoundAt(Instant now) => now.Ticks / rules.Round.Ticks;
 
     void StayUntil(long batch, Instant now)

@@ -48,11 +48,16 @@ public sealed class PreKeys
     public bool IsWornOut => _answered.Count >= HandshakesMax;
 
     /// <summary>Erases what has expired, makes a new prekey when it is time, and gives the newest.</summary>
-    public PreKeyBundle Renew(Bytes32 node, Instant now)
+    public PreKeyBundle Renew(Bytes32 node, Instant now) => Renew(node, now, mayExpire: true);
+
+    /// <param name="mayExpire">False while the time is unconfirmed: no key is erased for its age.</param>
+    internal PreKeyBundle Renew(Bytes32 node, Instant now, bool mayExpire)
     {
-        foreach (var old in _signed.Where(key => IsWornOut || now - key.Value.Made >= Life).ToList())
+        // A key from the future was made by a wrong clock, and would stay the newest until then.
+        bool IsExpired(Secret key) => mayExpire && (now - key.Made >= Life || key.Made - now >= RenewAfter);
+        foreach (var old in _signed.Where(key => IsWornOut || IsExpired(key.Value)).ToList())
             Erase(_signed, SignedPart, old.Key);
-        foreach (var old in _oneTime.Where(key => now - key.Value.Made >= Life).ToList())
+        foreach (var old in _oneTime.Where(key => IsExpired(key.Value)).ToList())
             Erase(_oneTime, OneTimePart, old.Key);
         foreach (var old in _answered.Where(one => !_signed.ContainsKey(one.Value)).ToList())
         {

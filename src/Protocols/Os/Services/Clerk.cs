@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Services;
@@ -15,11 +16,15 @@ sealed class Clerk(
     readonly Queue<Errand> _new = [];
     readonly SortedDictionary<string, List<Errand>> _polls = new(StringComparer.Ordinal);
     readonly SortedSet<string> _woken = new(StringComparer.Ordinal);
-    Instant _now;
+    Instant? _now;
     TimeSpan _steady;
+    TimeSpan? _unknownSince;
 
     public static Answer InDoubt { get; } = Answer.Unavailable(
         "no majority of the members confirmed the request; it may have been carried out or not");
+
+    /// <summary>Calls wait, in their order, while the time has been unknown only briefly.</summary>
+    bool AwaitsTime => _steady - _unknownSince < UnknownTime.WaitMax;
 
     public void Take(Bytes32 node, long ticket, Call call)
     {
@@ -42,10 +47,12 @@ sealed class Clerk(
             reply(errand.Node, errand.Ticket, InDoubt);
     }
 
-    public void OnTick(Instant now, TimeSpan steady)
+    public void OnTick(Instant? now, TimeSpan steady)
     {
-        (_now, _steady) = (now, steady);
-        for (var rung = 0; rung < AlarmsPerTickMax && !lead.IsCrowded && TryRing();)
+        SetTime(now, steady);
+        if (AwaitsTime)
+            return;
+        for (var rung = 0; now is not null && rung < AlarmsPerTickMax && !lead.IsCrowded && TryRing();)
             rung++;
         foreach (var (topic, polls) in _polls)
         {
@@ -55,17 +62,17 @@ sealed class Clerk(
         }
     }
 
-    public void Work(Instant now, TimeSpan steady)
+    public void Work(Instant? now, TimeSpan steady)
     {
-        (_now, _steady) = (now, steady);
+        SetTime(now, steady);
         if (lead.IsCrowded)
             lead.Flush();
-        while (!lead.IsCrowded && _new.TryDequeue(out var errand))
+        while (!AwaitsTime && !lead.IsCrowded && _new.TryDequeue(out var errand))
         {
             if (Run(errand) is { } topic && !_polls.TryAdd(topic, [errand]))
                 _polls[topic].Add(errand);
         }
-        while (_woken.Min is { } topic)
+        while (!AwaitsTime && _woken.Min is { } topic)
         {
             if (_polls.TryGetValue(topic, out var polls))
             {
@@ -77,6 +84,9 @@ sealed class Clerk(
         }
         lead.Flush();
     }
+
+    void SetTime(Instant? now, TimeSpan steady)
+        => (_now, _steady, _unknownSince) = (now, steady, now is null ? _unknownSince ?? steady : null);
 
     IEnumerable<Errand> Open() => _polls.Values.SelectMany(polls => polls).Concat(_new);
 
@@ -92,6 +102,10 @@ sealed class Clerk(
             answer = errand.IsWithdrawn ? InDoubt : Answer.Of(Catalog.Run(turn, errand.Call));
             if (answer.Output.Length > TableLimits.CallBytesMax || IsTooLarge(turn))
                 throw new Refusal(Refusal.Invalid, "the request or its answer is too large; ask for less at once");
+        }
+        catch (TimeUnknownException unknown)
+        {
+            (turn, answer) = (Begin(null), Answer.Unavailable(unknown.Message));
         }
         catch (Refusal refusal)
         {
@@ -136,7 +150,7 @@ sealed class Clerk(
 
     static bool IsTooLarge(Turn turn) => turn.Changes.Sum(change => change.Bytes) > TableLimits.CallBytesMax;
 
-    Turn Begin(Call? call) => new(lead.Rows, account, _now.UnixMilliseconds, entropy)
+    Turn Begin(Call? call) => new(lead.Rows, account, _now?.UnixMilliseconds, entropy)
     {
         User = call?.User ?? Call.Root,
         Origin = call?.Origin ?? "",

@@ -39,7 +39,7 @@ public sealed class Desk
     readonly SortedDictionary<long, TimeSpan> _sent = [];
     (Bytes32 Leader, long Term)? _route;
     Clerk? _clerk;
-    Instant _now;
+    Instant? _now;
 
     public Desk(Bytes32 self, TableLog log, Account account, Entropy entropy, Random random, IDeskOutput output)
     {
@@ -60,7 +60,11 @@ public sealed class Desk
 
     /// <param name="now">For the services.</param>
     /// <param name="steady">Of a clock that is never set, for waits.</param>
-    public void At(Instant now, TimeSpan steady) => (_now, _replica.Now) = (now, steady);
+    public void At(Instant now, TimeSpan steady) => AtAgreed(now, steady);
+
+    /// <param name="now">Null while no majority vouches for a time: no alarm rings, and no call may use the time.
+    /// </param>
+    internal void AtAgreed(Instant? now, TimeSpan steady) => (_now, _replica.Now) = (now, steady);
 
     /// <param name="ticket">Never used before by this node.</param>
     public void Submit(long ticket, Call call)

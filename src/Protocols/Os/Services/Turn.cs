@@ -10,8 +10,8 @@ namespace QuilActors.Protocols.Os.Services;
 
 /// <summary>One call's turn at the table: it sees its own changes, and all of them count or none. Services hold nothing
 /// else, indexes and timers neither, so a new leader has nothing to build up. Values are JSON.</summary>
-/// <param name="now">The leader's clock, in milliseconds since 1970.</param>
-sealed class Turn(Rows rows, Account account, long now, Entropy entropy)
+/// <param name="now">The agreed time in milliseconds since 1970; null while it is unknown.</param>
+sealed class Turn(Rows rows, Account account, long? now, Entropy entropy)
 {
     const string CounterKey = "counter";
 
@@ -21,7 +21,7 @@ sealed class Turn(Rows rows, Account account, long now, Entropy entropy)
 
     public Account Account => account;
 
-    public long Now => now;
+    public long Now => now ?? throw new TimeUnknownException();
 
     public string User { get; init; } = Call.Root;
 

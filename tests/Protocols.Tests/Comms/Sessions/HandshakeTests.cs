@@ -79,6 +79,14 @@ public sealed class HandshakeTests
     }
 
     [Fact]
+    public void An_unconfirmed_time_erases_no_prekey_and_its_own_is_withdrawn_later()
+    {
+        _b.PreKeys.Renew(default, Party.Start + (2 * PreKeys.Life), mayExpire: false);
+        Assert.Equal(_b.Bundle.Id, _b.PreKeys.Renew(default, Party.Start).Id);
+        Assert.Null(Answer(_a.Call(_b.Bundle)));
+    }
+
+    [Fact]
     public void A_prekey_is_renewed_after_a_week_and_erased_with_its_handshakes_after_thirty_days()
     {
         Assert.Equal(_b.Bundle.Id, _b.PreKeys.Renew(default, Party.Start + TimeSpan.FromDays(6)).Id);
