@@ -1,55 +1,58 @@
 using System.Reflection;
-using System.Text;
 
 namespace QuilActors.Architecture.Tests;
 
-/// <summary>The public surface of the rooms that others build on is written down; a change shows in review.
-/// QUIL_UPDATE_SNAPSHOTS=1 writes the files anew.</summary>
+/// <summary><c>PublicApi/Released</c> lists the API of the last release, and no test writes to it.
+/// <c>PublicApi/Unreleased</c> lists what was added since; QUIL_UPDATE_SNAPSHOTS=1 rewrites only that folder. At a
+/// release, append each unreleased file to the released one and delete it.</summary>
 public sealed class PublicApiTests
 {
+    public static TheoryData<string> Projects => new(Repository.Rooms
+        .Union(Directory.GetFiles(Folder("Released")).Select(path => Path.GetFileNameWithoutExtension(path))));
+
     [Theory]
-    [InlineData("Hocon")]
-    [InlineData("Engine")]
-    [InlineData("TestKit")]
-    public void Public_surface_equals_its_snapshot(string room)
+    [MemberData(nameof(Projects))]
+    public void The_released_api_is_unchanged(string project)
     {
-        var path = Path.Combine(Repository.Root, "tests", "Architecture.Tests", "PublicApi", $"{room}.txt");
-        var actual = Describe(Assembly.Load($"QuilActors.{room}"));
+        var (released, current) = (Read("Released", project), Current(project));
+        var types = released.Select(entry => entry.Type).ToHashSet();
+        // A new abstract or required member breaks the programs that implement or construct the type.
+        var obligations = current.Except(released).Where(entry
+            => types.Contains(entry.Type) && entry.Member.Split(' ')[0] is "abstract" or "required");
+        AssertNone("this breaks the released API; restore it, and add an overload or a default implementation",
+            released.Except(current), obligations);
+    }
+
+    [Theory]
+    [MemberData(nameof(Projects))]
+    public void Additions_are_recorded(string project)
+    {
+        var added = Current(project).Except(Read("Released", project)).ToList();
         if (Environment.GetEnvironmentVariable("QUIL_UPDATE_SNAPSHOTS") == "1")
         {
-            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-            File.WriteAllText(path, actual);
+            Directory.CreateDirectory(Folder("Unreleased"));
+            File.Delete(PathOf("Unreleased", project));
+            if (added.Count > 0)
+                File.WriteAllText(PathOf("Unreleased", project), ApiSurface.Format(added));
         }
-        Assert.True(File.Exists(path), $"{path} is missing; run once with QUIL_UPDATE_SNAPSHOTS=1");
-        var expected = File.ReadAllText(path).Split('\n').ToHashSet();
-        var found = actual.Split('\n').ToHashSet();
-        var changes = found.Except(expected).Select(l => "+ " + l).Concat(expected.Except(found).Select(l => "- " + l));
-        Assert.True(expected.SetEquals(found), string.Join('\n', changes.Prepend(
-            "the public surface changed; if wanted, run with QUIL_UPDATE_SNAPSHOTS=1 and review the diff")));
+        var recorded = Read("Unreleased", project);
+        AssertNone("the public API changed; if that is intended, run with QUIL_UPDATE_SNAPSHOTS=1 and review the diff",
+            recorded.Except(added), added.Except(recorded));
     }
 
-    static string Describe(Assembly assembly)
-    {
-        var text = new StringBuilder();
-        foreach (var type in assembly.GetExportedTypes().OrderBy(t => t.FullName, StringComparer.Ordinal))
-        {
-            text.Append(type.FullName).Append('\n');
-            const BindingFlags declared = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance
-                | BindingFlags.Static | BindingFlags.DeclaredOnly;
-            var members = type.GetMembers(declared).Where(IsVisible).Select(m => $"  {m.MemberType} {m}");
-            foreach (var member in members.Distinct().Order(StringComparer.Ordinal))
-                text.Append(member).Append('\n');
-        }
-        return text.ToString();
-    }
+    static HashSet<ApiEntry> Current(string project)
+        => ApiSurface.Of(Assembly.Load(project == "Cli" ? "quil" : $"QuilActors.{project}"));
 
-    static bool IsVisible(MemberInfo member) => member switch
+    static string Folder(string name) => Path.Combine(Repository.Root, "tests/Architecture.Tests/PublicApi", name);
+
+    static string PathOf(string folder, string project) => Path.Combine(Folder(folder), project + ".txt");
+
+    static HashSet<ApiEntry> Read(string folder, string project)
+        => File.Exists(PathOf(folder, project)) ? [.. ApiSurface.Parse(File.ReadLines(PathOf(folder, project)))] : [];
+
+    static void AssertNone(string message, IEnumerable<ApiEntry> removed, IEnumerable<ApiEntry> added)
     {
-        MethodBase m => !m.IsSpecialName && (m.IsPublic || m.IsFamily || m.IsFamilyOrAssembly) || m is ConstructorInfo
-        { IsPublic: true },
-        FieldInfo f => f.IsPublic || f.IsFamily,
-        PropertyInfo p => p.GetMethod is { } get && (get.IsPublic || get.IsFamily),
-        EventInfo => true,
-        _ => false,
-    };
+        string[] lines = [.. removed.Select(entry => $"- {entry}"), .. added.Select(entry => $"+ {entry}")];
+        Assert.True(lines.Length == 0, string.Join('\n', lines.Prepend(message)));
+    }
 }

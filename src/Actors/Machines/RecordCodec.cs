@@ -105,7 +105,7 @@ sealed class RecordCodec
 
     static RecordCodec OfCanonical<T>()
         where T : class, ICanonical<T>
-        => new(typeof(T).Name, static (writer, value) => ((T)value!).Write(writer), static (ref reader)
+        => new(RecordLabels.Of(typeof(T)), static (writer, value) => ((T)value!).Write(writer), static (ref reader)
             => T.Read(ref reader));
 
     static RecordCodec Optional(RecordCodec inner) => new(inner.Form + "?", (writer, value) =>
@@ -159,7 +159,7 @@ sealed class RecordCodec
         var fields = make.GetParameters().Select(parameter => type.GetProperty(parameter.Name!)
             ?? throw new NotSupportedException($"{type} has no field for '{parameter.Name}'")).ToArray();
         var codecs = fields.Select(static field => Of(field.PropertyType)).ToArray();
-        return new RecordCodec($"{type.Name}({string.Join(',', codecs.Select(static one => one.Form))})",
+        return new RecordCodec($"{RecordLabels.Of(type)}({string.Join(',', codecs.Select(static one => one.Form))})",
             (writer, value) =>
             {
                 for (var i = 0; i < fields.Length; i++)

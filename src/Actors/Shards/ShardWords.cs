@@ -67,10 +67,15 @@ static class ShardWords
 
     static readonly RecordCodec[] Codecs = [.. All.Select(RecordCodec.Of)];
 
-    /// <summary>Machines of two versions that say something else do not share shards.</summary>
-    public static ulong Form { get; } = BinaryPrimitives.ReadUInt64BigEndian(System.Security.Cryptography.SHA256
-        .HashData(Encoding.UTF8.GetBytes(string.Join(' ', All.Zip(Codecs, static (type, codec)
-            => type.Name + codec.Form)))));
+    /// <summary>The label and the field layout of each message.</summary>
+    public static IEnumerable<string> Layouts
+        => All.Zip(Codecs, static (type, codec) => RecordLabels.Of(type) + codec.Form);
+
+    /// <summary>The protocol version. Machines share shards only if theirs are equal.</summary>
+    public static ulong Form { get; } = HashOf(Layouts);
+
+    public static ulong HashOf(IEnumerable<string> layouts) => BinaryPrimitives.ReadUInt64BigEndian(
+        System.Security.Cryptography.SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(' ', layouts))));
 
     /// <summary>Whether it is on the list.</summary>
     public static bool Has(object message) => Array.IndexOf(All, message.GetType()) >= 0;

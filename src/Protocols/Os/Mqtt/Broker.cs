@@ -130,7 +130,7 @@ sealed class Broker(Turn turn)
         if (_counter is { } counter)
             turn.Put(BrokerRows.Counter, counter);
         if (Rows.CountUnder(BrokerRows.Jobs) > 0)
-            turn.SetAlarm(0, Alarm, nameof(BrokerRows.Jobs));
+            turn.SetAlarm(0, Alarm, BrokerRows.JobsAlarm);
     }
 
     void Change(long id, Session? session)

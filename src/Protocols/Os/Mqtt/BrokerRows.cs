@@ -8,6 +8,9 @@ static class BrokerRows
     public const string Clients = "mqtt/client/", Retained = "mqtt/retained/", Jobs = "mqtt/job/";
     public const string AllFlying = "mqtt/flying/", AllWaiting = "mqtt/waiting/";
 
+    /// <summary>The names of alarms, which are stored.</summary>
+    public const string HubAlarm = "Hub", SessionAlarm = "Session", RetainedAlarm = "Retained", JobsAlarm = "Jobs";
+
     /// <summary>Then the filter, a zero, and the session's number or the group's name.</summary>
     public const string Filters = "mqtt/filter/";
 

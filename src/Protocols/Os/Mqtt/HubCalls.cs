@@ -8,12 +8,13 @@ namespace QuilActors.Protocols.Os.Mqtt;
 /// <summary>What a hub asks of the table, in the JSON of the records below. No client reaches this service.</summary>
 static class HubCalls
 {
-    public const string Service = "mqtt-hub";
+    public const string Service = "mqtt-hub", BatchAction = "Batch", FetchAction = "Fetch";
 
     const string Field = "Value";
 
-    public static Call Of<T>(T input)
-        => new(Service, typeof(T).Name, Call.Root, "", JsonSerializer.SerializeToUtf8Bytes(input, TypeOf<T>()));
+    public static Call Of(Batch batch) => Of(BatchAction, batch);
+
+    public static Call Of(Fetch fetch) => Of(FetchAction, fetch);
 
     public static T Read<T>(Call call) => JsonSerializer.Deserialize(call.Input, TypeOf<T>())!;
 
@@ -26,6 +27,9 @@ static class HubCalls
             continue;
         return JsonSerializer.Deserialize(ref reader, TypeOf<T>())!;
     }
+
+    static Call Of<T>(string action, T input)
+        => new(Service, action, Call.Root, "", JsonSerializer.SerializeToUtf8Bytes(input, TypeOf<T>()));
 
     static JsonTypeInfo<T> TypeOf<T>() => (JsonTypeInfo<T>)RowJson.Default.GetTypeInfo(typeof(T))!;
 }

@@ -17,8 +17,8 @@ static class HubService
 
     public static JsonObject Run(Turn turn, Call call) => call.Action switch
     {
-        nameof(Batch) => HubCalls.Output(Run(new Broker(turn), HubCalls.Read<Batch>(call))),
-        nameof(Fetch) => HubCalls.Output(Run(new Broker(turn), HubCalls.Read<Fetch>(call))),
+        HubCalls.BatchAction => HubCalls.Output(Run(new Broker(turn), HubCalls.Read<Batch>(call))),
+        HubCalls.FetchAction => HubCalls.Output(Run(new Broker(turn), HubCalls.Read<Fetch>(call))),
         _ => throw Refusal.UnknownAction(call.Action),
     };
 
@@ -30,7 +30,7 @@ static class HubService
         if (left > 0)
         {
             turn.SetAlarm(turn.Now + left, Broker.Alarm,
-                string.Create(CultureInfo.InvariantCulture, $"{nameof(Hub)}/{hub}"));
+                string.Create(CultureInfo.InvariantCulture, $"{BrokerRows.HubAlarm}/{hub}"));
             return;
         }
         turn.Remove(BrokerRows.Hub(hub));

@@ -27,7 +27,7 @@ static class Routing
     /// <param name="post">Null for none.</param>
     public static void Retain(this Broker broker, string topic, Post? post)
     {
-        var (turn, key, alarm) = (broker.Turn, BrokerRows.Retained + topic, $"{nameof(BrokerRows.Retained)}/{topic}");
+        var (turn, key, alarm) = (broker.Turn, BrokerRows.Retained + topic, $"{BrokerRows.RetainedAlarm}/{topic}");
         if (turn.Get<Post>(key) is { } old)
         {
             turn.ClearAlarm(old.Expires, Broker.Alarm, alarm);
@@ -66,11 +66,11 @@ static class Routing
     public static void OnAlarm(Turn turn, string name)
     {
         var (broker, parts) = (new Broker(turn), name.Split('/', 2));
-        if (parts[0] == nameof(BrokerRows.Retained))
+        if (parts[0] == BrokerRows.RetainedAlarm)
             broker.Retain(parts[1], null);
-        else if (parts[0] == nameof(Session))
+        else if (parts[0] == BrokerRows.SessionAlarm)
             broker.Age(broker.Find(long.Parse(parts[1], CultureInfo.InvariantCulture))!);
-        else if (parts[0] == nameof(Hub))
+        else if (parts[0] == BrokerRows.HubAlarm)
             HubService.Watch(broker, long.Parse(parts[1], CultureInfo.InvariantCulture));
         broker.Work();
         broker.Finish();

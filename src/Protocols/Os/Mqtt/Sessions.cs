@@ -105,7 +105,7 @@ static class Sessions
 
     static void SetDue(this Broker broker, Session session, long due)
     {
-        var name = string.Create(CultureInfo.InvariantCulture, $"{nameof(Session)}/{session.Id}");
+        var name = string.Create(CultureInfo.InvariantCulture, $"{BrokerRows.SessionAlarm}/{session.Id}");
         broker.Turn.ClearAlarm(session.Due, Broker.Alarm, name);
         if (due != 0)
             broker.Turn.SetAlarm(due, Broker.Alarm, name);

@@ -87,7 +87,7 @@ sealed class MqttWorld
         });
 
         public void Ask(long ticket, Call call) => _tickets[ticket] = Node.Submit(call, answer => Do(hub
-            => hub.OnAnswer(ticket, call.Action == nameof(Batch) && ReceiptsLost > 0 && ReceiptsLost-- > 0
+            => hub.OnAnswer(ticket, call.Action == HubCalls.BatchAction && ReceiptsLost > 0 && ReceiptsLost-- > 0
                 ? Answer.Unavailable("lost") : answer)));
 
         public void Withdraw(long ticket) => Node.Do(desk => desk.Withdraw(_tickets[ticket]));

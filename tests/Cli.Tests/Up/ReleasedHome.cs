@@ -1,0 +1,104 @@
+using System.Formats.Tar;
+using System.IO.Compression;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+using QuilActors.Cli.Shell;
+using QuilActors.Cli.Tests.Cluster;
+using QuilActors.Cli.Up;
+using QuilActors.Host.Setup;
+using QuilActors.Tests.Shared;
+
+namespace QuilActors.Cli.Tests.Up;
+
+/// <summary>A temporary copy of a home in tests/Samples/SecondRelease, with the answers that were recorded for it.
+/// </summary>
+sealed class ReleasedHome : IDisposable
+{
+    public ReleasedHome(string name)
+    {
+        var parts = Directory.GetFiles(Path.Combine(AppContext.BaseDirectory, "SecondRelease"), name + ".tar.br.*");
+        using var packed = new MemoryStream([.. parts.Order(StringComparer.Ordinal).SelectMany(File.ReadAllBytes)]);
+        using var archive = new BrotliStream(packed, CompressionMode.Decompress);
+        TarFile.ExtractToDirectory(archive, Folder, overwriteFiles: false);
+        Expected = JsonNode.Parse(File.ReadAllText(PathOf("expected.json")))!;
+    }
+
+    public string Folder { get; } = Directory.CreateTempSubdirectory("quil-test-").FullName;
+
+    public JsonNode Expected { get; }
+
+    public string PathOf(string relative) => Path.Combine(Folder, relative);
+
+    public void Dispose() => Directory.Delete(Folder, recursive: true);
+
+    /// <summary>Starts the nodes, checks all recorded answers, and then runs <paramref name="more"/>.</summary>
+    public async Task RunAsync(string[] settings, Func<Task> more)
+    {
+        var layout = RealNodes.FreeLayout(Folder, Directory.GetDirectories(Folder, "n?").Length);
+        DevnetSetup.Prepare(layout);
+        using var devnet = new Devnet(layout, allowWrite: false, settings);
+        using var sampler = new NodeSampler(devnet.Nodes);
+        try
+        {
+            devnet.Start();
+            await RealNodes.WaitForFrames(sampler, (ulong)Expected["head"]!, RunningNetwork.Patience);
+            foreach (var one in Expected["admin"]!.AsArray())
+            {
+                var answer = await AskAsync($"n{one!["node"]}", $"{one["path"]}", one["body"]);
+                JsonAssert.Contains(one["answer"], JsonNode.Parse(answer), $"{one["path"]}");
+            }
+            foreach (var node in layout.Nodes)
+            {
+                await CheckStatementsAsync(node);
+                await CheckObjectsAsync(node, AccessKey.Read(layout.AccessKeyFile));
+            }
+            await more();
+        }
+        finally
+        {
+            await Task.WhenAll(devnet.Nodes.Select(node => node.KillAsync(CancellationToken.None)));
+        }
+    }
+
+    /// <summary>Repeats an admin request while the node is unavailable, or its answer lacks the awaited text.</summary>
+    public async Task<string> AskAsync(string node, string path, JsonNode? body = null, string awaited = "")
+    {
+        using var http = new HttpClient(UnixSocketHandler.To(PathOf($"{node}/quil.sock")));
+        using var limit = new CancellationTokenSource(RunningNetwork.Patience);
+        using var tick = new PeriodicTimer(TimeSpan.FromMilliseconds(250));
+        var url = new Uri("http://localhost/api/v1/" + path);
+        while (true)
+        {
+            using var content = new StringContent($"{body}", Encoding.UTF8, "application/json");
+            using var response = await (body is null ? http.GetAsync(url) : http.PostAsync(url, content));
+            var text = await response.Content.ReadAsStringAsync();
+            if (response.IsSuccessStatusCode && text.Contains(awaited, StringComparison.Ordinal))
+                return text;
+            Assert.True((int)response.StatusCode is 200 or 503 or 504 && !limit.IsCancellationRequested,
+                $"{node} {path}: {text}");
+            await tick.WaitForNextTickAsync();
+        }
+    }
+
+    static string HashOf(byte[] bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
+
+    async Task CheckStatementsAsync(NodeLayout node)
+    {
+        var lines = (await AskAsync(node.Name, "graphs?format=nq")).TrimEnd().Split('\n');
+        Assert.Equal((int)Expected["statements"]!["count"]!, lines.Length);
+        Assert.Equal((string?)Expected["statements"]!["sha256"],
+            HashOf(Encoding.UTF8.GetBytes(string.Join('\n', lines.Order(StringComparer.Ordinal)))));
+    }
+
+    async Task CheckObjectsAsync(NodeLayout node, AccessKey root)
+    {
+        foreach (var one in Expected["s3"]!.AsArray())
+        {
+            var (url, file) = ($"{node.GatewayUrl}/{one!["target"]}", PathOf("download"));
+            var key = one["key"] is { } user ? new AccessKey($"{user[0]}", $"{user[1]}") : root;
+            var isRead = await S3Curl.RunAsync([], key, "--retry", "5", "-o", file, url) is not null;
+            Assert.Equal((url, (string?)one["sha256"]), (url, isRead ? HashOf(File.ReadAllBytes(file)) : null));
+        }
+    }
+}

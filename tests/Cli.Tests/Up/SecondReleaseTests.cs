@@ -1,0 +1,154 @@
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
+using Npgsql;
+using QuilActors.Actors.Os;
+using QuilActors.Host;
+using QuilActors.Host.Setup;
+using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Os.Table;
+using QuilActors.Shared.JournalTck;
+using QuilActors.Storage.Shelves;
+using QuilActors.Tests.Shared;
+
+namespace QuilActors.Cli.Tests.Up;
+
+/// <summary>Everything that the second release stored can be read. See tests/Samples/SecondRelease.</summary>
+[Trait("speed", "slow")]
+public sealed class SecondReleaseTests
+{
+    const string Journal = "n1/data/journal.db";
+
+    [Fact]
+    public async Task Its_network_continues_from_snapshots_and_from_a_full_replay()
+    {
+        using var home = new ReleasedHome("sqlite");
+        // n1 starts as it was stored. n2 must compute the same roots from its events alone.
+        Directory.Delete(home.PathOf("n2/data/index"), recursive: true);
+        var path = home.PathOf("n2/data/journal.db");
+        var records = await ReadAsync(path);
+        Assert.NotEqual(0, records.RemoveAll(IsChainSnapshot));
+        File.Delete(path);
+        await using (var journal = StoppedJournal.Open(path))
+            await journal.ImportAsync(records.ToAsyncEnumerable(), default);
+
+        await home.RunAsync([], async () =>
+        {
+            foreach (var (to, seenAs) in ((string, string)[])[("n1", "n2"), ("club", "club")])
+            {
+                await home.AskAsync("n2", "chat/send", new JsonObject { ["with"] = to, ["text"] = "upgraded" });
+                await home.AskAsync("n1", $"chat/lines?with={seenAs}&after=0", awaited: "upgraded");
+            }
+        });
+    }
+
+    [PostgresFact]
+    public async Task Its_node_continues_from_a_postgres_journal()
+    {
+        using var home = new ReleasedHome("postgres");
+        using var server = PostgresServer.TryStart(out var why) ?? throw new InvalidOperationException(why);
+        await using (var source = NpgsqlDataSource.Create(server.ConnectionString))
+        await using (var command = source.CreateCommand(await File.ReadAllTextAsync(home.PathOf("journal.sql"))))
+            await command.ExecuteNonQueryAsync();
+        string[] settings =
+        [
+            "quil.journal.store=postgres", $"quil.journal.postgres.host={server.Folder}",
+            $"quil.journal.postgres.user={PostgresServer.User}", "quil.journal.postgres.database=postgres",
+        ];
+        await home.RunAsync(settings, () => RealNodes.Quil(home.Folder, "journal", "verify"));
+    }
+
+    [Fact]
+    public async Task Its_journal_has_the_snapshots_the_services_and_the_open_upload()
+    {
+        using var home = new ReleasedHome("sqlite");
+        var records = await ReadAsync(home.PathOf(Journal));
+        Assert.Contains(records, IsChainSnapshot);
+        Assert.Contains(records, record => record is { Manifest: "hg.past", IsSnapshot: true });
+        Assert.Contains(records, record => record.Manifest == "hg.kept");
+        CheckServices(home, records);
+        CheckUpload(home, records);
+    }
+
+    [Fact]
+    public async Task Its_export_has_the_services_and_the_open_upload()
+    {
+        using var home = new ReleasedHome("postgres");
+        await RealNodes.Quil(home.Folder,
+            "journal", "import", home.PathOf("export.jsonl"), "--file", home.PathOf(Journal), "--allow-write");
+        var records = await ReadAsync(home.PathOf(Journal));
+        CheckServices(home, records);
+        CheckUpload(home, records);
+    }
+
+    /// <summary>A running node would hide a failure here, because it rebuilds these files from its journal.</summary>
+    [Fact]
+    public void Its_lsm_files_are_readable()
+    {
+        using var home = new ReleasedHome("sqlite");
+        var manifests = new DirectoryInfo(home.PathOf("n1/data/index")).GetFiles("list", SearchOption.AllDirectories);
+        Assert.NotEmpty(manifests);
+        foreach (var manifest in manifests)
+        {
+            using var files = new ShelfFiles(manifest.DirectoryName!, () => Assert.Fail($"{manifest} is damaged"));
+            var atoms = files.TakeFound()!.Atoms;
+            Assert.NotEqual(0, atoms.StatementCount);
+            Assert.Equal(atoms.Count, atoms.All().Count());
+        }
+    }
+
+    static bool IsChainSnapshot(JournalRecord record)
+        => record.IsSnapshot && record.Id.StartsWith("chain/", StringComparison.Ordinal);
+
+    static async Task<List<JournalRecord>> ReadAsync(string path)
+    {
+        await using var journal = StoppedJournal.Open(path);
+        Assert.All(await journal.CheckAsync(default).ToListAsync(), check => Assert.Empty(check.Faults));
+        return await journal.ExportAsync(null, default).ToListAsync();
+    }
+
+    /// <summary>Uses the recorded time, at which nothing has expired.</summary>
+    static void CheckServices(ReleasedHome home, List<JournalRecord> records)
+    {
+        var account = new Account(GenesisSetup.Read(home.PathOf("genesis.json")).Filter,
+            SecretFile.ReadKey(home.PathOf("keys/cluster.key")));
+        var log = new TableLog(account.JournalKey(), RandomNumberGenerator.GetBytes);
+        foreach (var record in records.Where(record => record.Id == "os/table"))
+        {
+            Assert.True(Canonical.TryRead<TableEvent>(record.Payload, out var stored));
+            log.Replay(record.Number, stored);
+        }
+        foreach (var one in home.Expected["table"]!.AsArray())
+        {
+            var operation = $"{one!["operation"]}";
+            JsonAssert.Contains(one["answer"], Run(After(hours: 0), operation, one["input"]!.AsObject()), operation);
+        }
+
+        // The stored alarms fire, and the schedule still has the rights of its user.
+        var later = After(hours: 25);
+        while (Alarms.TakeDue(later) is var (kind, name))
+            Catalog.Ring(later, kind, name);
+        var received = Run(later, "sqs/ReceiveMessage", new() { ["QueueUrl"] = "ticks" });
+        Assert.Equal("tick", (string?)received["Messages"]?[0]?["Body"]);
+
+        Turn After(int hours) => new(
+            log.Rows, account, (long)home.Expected["time"]! + (hours * 3_600_000L), RandomNumberGenerator.GetBytes);
+
+        static JsonObject Run(Turn turn, string operation, JsonObject input)
+            => Answer.Of(Catalog.Run(turn, Call.Of(operation.Split('/')[0], operation.Split('/')[1], input))).Open();
+    }
+
+    static void CheckUpload(ReleasedHome home, List<JournalRecord> records)
+    {
+        var expected = home.Expected["upload"]!;
+        var events = records.Where(record => record.Manifest == "os.upload")
+            .Select(record => (UploadEvent)new UploadEventCodec().Decode(record.Payload))
+            .Where(one => one.UploadId.ToString() == (string?)expected["UploadId"]).ToList();
+        var upload = new MultipartUpload((UploadEvent.Opened)events[0]);
+        upload.Apply((UploadEvent.PartKept)Assert.Single(events.Skip(1)));
+        var part = Assert.Single(upload.List(0, 10).Items);
+        Assert.Equal(($"{expected["Key"]}", (ulong)expected["Size"]!, $"{expected["ETag"]}".Trim('"')),
+            (upload.Opened.Key, part.Size, Convert.ToHexStringLower(part.Md5)));
+    }
+}
