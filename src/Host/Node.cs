@@ -288,7 +288,8 @@ public sealed class Node : IAsyncDisposable
         var s3 = new S3Gateway(
             new S3Settings
             {
-                OwnerId = ports.Identity.Address.ToString(),
+                OwnerId = ports.Genesis.Filter.ToString(),
+                FormerOwnerId = ports.Identity.Address.ToString(),
                 Limits = new AdmissionLimits { BodyBlocksMax = BodyBlocksMax },
             },
             files, rootKey,

@@ -1,5 +1,6 @@
 using System.Text;
 using QuilActors.Actors.Admin;
+using QuilActors.Gateways.Services;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 
@@ -38,7 +39,12 @@ sealed class BucketEndpoints(AdminContext context) : ICommandPalette
         var text = Encoding.UTF8.GetString(bytes, 0, length);
         try
         {
-            BucketPolicy.Parse(text, NamedInRequest.Bucket(http)).RequireAccount(context.Services?.Account.Number);
+            text = await BucketPolicies.PrepareAsync(
+                text, NamedInRequest.Bucket(http), context.Services, http.RequestAborted);
+        }
+        catch (Refusal refusal) when (refusal.Code == Refusal.Unavailable)
+        {
+            throw new AdminException(503, AdminErrors.Unavailable, refusal.Message, "see `quil status`");
         }
         catch (Refusal wrong)
         {

@@ -91,7 +91,7 @@ sealed class S3BucketSettings(FilesClient files, Func<ServicesClient?> services)
         if (document.Setting == BucketSetting.Versioning)
             text = StatusOf(text);
         if (document.Setting == BucketSetting.Policy)
-            BucketPolicy.Parse(text, request.Bucket).RequireAccount(request.Account);
+            text = await BucketPolicies.PrepareAsync(text, request.Bucket, services(), request.Aborted);
         if (document.Setting == BucketSetting.Events)
             await TryQueuesAsync(request, text);
         await files.AskAsync<BucketSet>(new SetBucket(request.Bucket, document.Setting, text), request.Aborted);

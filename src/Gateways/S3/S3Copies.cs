@@ -16,9 +16,9 @@ sealed class S3Copies(
     public async Task CopyAsync(S3Request request)
     {
         S3Headers.RequirePlain(request);
-        var info = await SourceAsync(request);
         var replace = IsReplaced(request, "x-amz-metadata-directive");
         var replaceTags = IsReplaced(request, "x-amz-tagging-directive");
+        var info = await SourceAsync(request, copiesTags: !replaceTags);
         if (!replace && (info.Bucket, info.Key) == (request.Bucket, request.Key)
             && !request.Signed.Header(SourceHeader).Contains(VersionItem, StringComparison.Ordinal)
             && !request.Signed.Headers.ContainsKey(S3Encryption.Header))
@@ -87,7 +87,7 @@ sealed class S3Copies(
     };
 
     /// <summary>The object that is copied, if it is as the request wants it.</summary>
-    async Task<ObjectInfo> SourceAsync(S3Request request)
+    async Task<ObjectInfo> SourceAsync(S3Request request, bool copiesTags = false)
     {
         var (source, version) = (request.Signed.Header(SourceHeader), (string?)null);
         if (source.IndexOf(VersionItem, StringComparison.Ordinal) is > 0 and var mark)
@@ -102,8 +102,13 @@ sealed class S3Copies(
         ObjectInfo info;
         try
         {
-            info = await rights.FindAsync(
-                await rights.AdmitAsync(request.About(path[..slash], path[(slash + 1)..], version), "GetObject"));
+            var read = await rights.AdmitAsync(request.About(path[..slash], path[(slash + 1)..], version), "GetObject");
+            info = await rights.FindAsync(read);
+            if (copiesTags && S3Tags.Of(info).Count > 0)
+            {
+                S3Rights.RequireNotDenied(read, "GetObjectTagging", info);
+                S3Rights.RequireNotDenied(request, "PutObjectTagging");
+            }
         }
         catch (FilesException marker) when (marker.Error == FilesError.IsMarker)
         {

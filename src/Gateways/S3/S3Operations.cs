@@ -126,7 +126,8 @@ sealed class S3Operations(
             var document = await S3Xml.ReadAsync(body, request.Aborted);
             var grants = document.DocumentElement?.Child("AccessControlList")?.Children("Grant").ToArray()
                 ?? throw new S3Exception(S3Error.MalformedXml("AccessControlPolicy is needed"));
-            if (grants.Any(grant => grant.Child("Grantee")?.Text("ID") != settings.OwnerId))
+            if (grants.Any(grant => grant.Child("Grantee")?.Text("ID") is not { } id
+                || (id != settings.OwnerId && id != settings.FormerOwnerId)))
                 throw new S3Exception(S3Error.NoAccessControlLists());
         }
         await FindAsync(request);

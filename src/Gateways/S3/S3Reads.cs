@@ -53,6 +53,7 @@ sealed class S3Reads(FilesClient files, S3Rights rights, S3Encryption encryption
         var info = await rights.FindAsync(request);
         CheckConditions(request, info);
         request.Http.Response.Headers.LastModified = S3Headers.HttpTime(info.Modified);
+        S3Rights.RequireNotDenied(request, "GetObjectAttributes", info);
         S3Headers.WriteVersion(request.Http.Response, info.Version);
         var checksum = ObjectChecksum.Of(info.Metadata);
         await S3Xml.SendAsync(request.Http, S3Xml.Build("GetObjectAttributesResponse", xml =>

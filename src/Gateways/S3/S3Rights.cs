@@ -86,9 +86,26 @@ sealed class S3Rights(FilesClient files)
         if (request is { Rules.Policy: null, User: null })
             return !request.IsAnonymous;
         action = Versioned(request, action);
-        return request.Rules.Allows(OwnRuling(request, action), new AccessRequest(
-            request.IsAnonymous ? null : request.User?.User ?? Call.Root, "s3:" + action, ResourceOf(request),
-            key => ValueOf(request, key, info)));
+        return request.Rules.Allows(OwnRuling(request, action), AccessOf(request, action, info));
+    }
+
+    /// <summary>For a secondary action of an operation, which needs no Allow of its own.</summary>
+    /// <exception cref="S3Exception">A policy denies it.</exception>
+    public static void RequireNotDenied(S3Request request, string action, ObjectInfo? info = null)
+    {
+        var versioned = Versioned(request, action);
+        if (OwnRuling(request, versioned) == Ruling.Deny
+            || request.Rules.Policy?.Judge(AccessOf(request, versioned, info)) == Ruling.Deny)
+            throw Denied(request, action);
+    }
+
+    static AccessRequest AccessOf(S3Request request, string action, ObjectInfo? info)
+    {
+        var user = request.IsAnonymous ? null : request.User?.User ?? Call.Root;
+        return new AccessRequest(user, "s3:" + action, ResourceOf(request), key => ValueOf(request, key, info))
+        {
+            PredecessorDeleted = request.User?.PredecessorDeleted ?? 0,
+        };
     }
 
     static bool IsAbsent(FilesException failed)
@@ -117,7 +134,7 @@ sealed class S3Rights(FilesClient files)
     static string Versioned(S3Request request, string action)
         => request.Rules.Versioning != Versioning.Never && request.Item("versionId").Length > 0
             && action is "GetObject" or "DeleteObject" or "GetObjectAcl" or "PutObjectAcl" or "GetObjectTagging"
-                or "PutObjectTagging" or "DeleteObjectTagging"
+                or "PutObjectTagging" or "DeleteObjectTagging" or "GetObjectAttributes"
             ? action.Replace("Object", "ObjectVersion", StringComparison.Ordinal) : action;
 
     static string ResourceOf(S3Request request)

@@ -13,8 +13,11 @@ public sealed record S3Settings
     /// <summary>Hosts below which <c>{bucket}.{domain}</c> names a bucket.</summary>
     public IReadOnlyList<string> Domains { get; init; } = ["localhost"];
 
-    /// <summary>The owner that lists name: the account's address.</summary>
+    /// <summary>The owner of all buckets and objects, the same at every node.</summary>
     public string OwnerId { get; init; } = Bytes32.Zero.ToString();
+
+    /// <summary>The owner that earlier releases named at this node. A saved ACL may still name it.</summary>
+    internal string? FormerOwnerId { get; init; }
 
     /// <summary>Of GET and HEAD.</summary>
     public AdmissionLimits Limits { get; init; } = new();

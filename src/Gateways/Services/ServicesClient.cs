@@ -51,7 +51,7 @@ public sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> a
             throw Refusal.UnknownAction(action);
         if (input.Length > Call.InputBytesMax || origin.Length > Call.OriginCharsMax)
             throw Input.Wrong("the request", "shorter");
-        var call = new Call(service, action, signer.User, origin, input);
+        var call = new Call(service, action, signer.User, origin, input) { UserSerial = signer.Serial };
         var answer = service switch
         {
             "sts" when action == "GetCallerIdentity" => Answer.Of(signer.Identity(account)),
@@ -77,6 +77,10 @@ public sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> a
         _signers[accessKeyId] = (asked, signer);
         return signer;
     }
+
+    /// <summary>The current <see cref="Users.Version"/>.</summary>
+    internal async Task<long> AccessVersionAsync(CancellationToken cancel)
+        => (long)(await ask(Call.Of(Call.Inner, Users.GetVersion, []), cancel)).Open()["Version"]!;
 
     async Task<Answer> UseKeysAsync(Call call, Signer signer, CancellationToken cancel)
     {

@@ -33,7 +33,7 @@ sealed class ReleasedHome : IDisposable
     public void Dispose() => Directory.Delete(Folder, recursive: true);
 
     /// <summary>Starts the nodes, checks all recorded answers, and then runs <paramref name="more"/>.</summary>
-    public async Task RunAsync(string[] settings, Func<Task> more)
+    public async Task RunAsync(string[] settings, Func<DevnetLayout, Task> more)
     {
         var layout = RealNodes.FreeLayout(Folder, Directory.GetDirectories(Folder, "n?").Length);
         DevnetSetup.Prepare(layout);
@@ -53,7 +53,7 @@ sealed class ReleasedHome : IDisposable
                 await CheckStatementsAsync(node);
                 await CheckObjectsAsync(node, AccessKey.Read(layout.AccessKeyFile));
             }
-            await more();
+            await more(layout);
         }
         finally
         {

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Npgsql;
 using QuilActors.Actors.Os;
+using QuilActors.Cli.Tests.Cluster;
 using QuilActors.Host;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Admin;
@@ -33,8 +34,12 @@ public sealed class SecondReleaseTests
         await using (var journal = StoppedJournal.Open(path))
             await journal.ImportAsync(records.ToAsyncEnumerable(), default);
 
-        await home.RunAsync([], async () =>
+        await home.RunAsync([], async layout =>
         {
+            var acls = await Task.WhenAll(layout.Nodes.Select(node
+                => S3Curl.RunAsync([], AccessKey.Read(layout.AccessKeyFile), node.GatewayUrl + "/docs?acl=")));
+            Assert.Contains("<Owner>", Assert.Single(acls.Distinct()), StringComparison.Ordinal);
+            await CheckNamesakeAsync(home, layout.Nodes[1].GatewayUrl + "/docs/packed");
             foreach (var (to, seenAs) in ((string, string)[])[("n1", "n2"), ("club", "club")])
             {
                 await home.AskAsync("n2", "chat/send", new JsonObject { ["with"] = to, ["text"] = "upgraded" });
@@ -56,7 +61,7 @@ public sealed class SecondReleaseTests
             "quil.journal.store=postgres", $"quil.journal.postgres.host={server.Folder}",
             $"quil.journal.postgres.user={PostgresServer.User}", "quil.journal.postgres.database=postgres",
         ];
-        await home.RunAsync(settings, () => RealNodes.Quil(home.Folder, "journal", "verify"));
+        await home.RunAsync(settings, _ => RealNodes.Quil(home.Folder, "journal", "verify"));
     }
 
     [Fact]
@@ -96,6 +101,23 @@ public sealed class SecondReleaseTests
             Assert.NotEqual(0, atoms.StatementCount);
             Assert.Equal(atoms.Count, atoms.All().Count());
         }
+    }
+
+    /// <summary>A new user inherits nothing from a bucket policy that the release stored.</summary>
+    static async Task CheckNamesakeAsync(ReleasedHome home, string url)
+    {
+        var user = new JsonObject { ["UserName"] = "Ada" };
+        await RealNodes.Quil(home.Folder, "access", "rm", "Ada", "--timeout", "180");
+        await home.AskAsync("n1", "os/iam/CreateUser", user);
+        var made = JsonNode.Parse(await home.AskAsync("n1", "os/iam/CreateAccessKey", user))!["AccessKey"]!;
+        var key = new AccessKey($"{made["AccessKeyId"]}", $"{made["SecretAccessKey"]}");
+        Assert.Null(await S3Curl.RunAsync([], key, url));
+
+        var bucket = JsonNode.Parse(await home.AskAsync("n1", "bucket?name=docs"))!;
+        await File.WriteAllTextAsync(home.PathOf("policy"), $"{bucket["documents"]!["policy"]}");
+        await RealNodes.Quil(home.Folder, "fs", "policy", "docs", "--file", home.PathOf("policy"), "--timeout", "180");
+        Assert.NotNull(await S3Curl.RunAsync([], key, "--retry", "5", url));
+        JsonAssert.Contains(bucket, JsonNode.Parse(await home.AskAsync("n2", "bucket?name=docs")), "bucket");
     }
 
     static bool IsChainSnapshot(JournalRecord record)

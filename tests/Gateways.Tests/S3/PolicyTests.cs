@@ -36,6 +36,21 @@ public sealed class PolicyTests : DocsBucketTests
         Assert.Equal(403, await UnsignedAsync("GET", "/docs/open/a"));
     }
 
+    [Theory]
+    [InlineData("PutObjectTagging", "PUT", "/docs/b", "x-amz-tagging", "a=1")]
+    [InlineData("PutObjectTagging", "PUT", "/docs/b", "x-amz-copy-source", "docs/a")]
+    [InlineData("GetObjectTagging", "PUT", "/docs/b", "x-amz-copy-source", "docs/a")]
+    [InlineData("GetObjectAttributes", "GET", "/docs/a?attributes", "x-amz-object-attributes", "ETag")]
+    public async Task A_deny_of_a_secondary_action_refuses_the_request(
+        string action, string method, string target, string header, string value)
+    {
+        await Client.TryAsync("PUT", "/docs/a", [1], ("x-amz-tagging", "a=1"));
+        await Client.XmlAsync("PUT", "/docs?policy",
+            $$$"""{"Statement":{"Effect":"Deny","Principal":"*","Action":"s3:{{{action}}}","Resource":"*"}}""");
+        Assert.Equal("403 AccessDenied", await Client.TryAsync(method, target, [], (header, value)));
+        Assert.Equal("200", await Client.TryAsync("PUT", "/docs/b", [1]));
+    }
+
     [Fact]
     public async Task A_condition_sees_the_address_of_the_client_and_the_tags_of_the_object()
     {

@@ -15,6 +15,7 @@ public sealed class BucketPolicyTests
     [InlineData("Allow", Ann, "bob", Ruling.Allow, true)]
     [InlineData("Allow", Ann, null, Ruling.Silent, false)]
     [InlineData("Allow", Account, "ann", Ruling.Silent, false)]
+    [InlineData("Deny", Ann, "ANN", Ruling.Allow, false)]
     [InlineData("Deny", Account, "ann", Ruling.Allow, false)]
     [InlineData("Deny", All, Call.Root, Ruling.Allow, false)]
     [InlineData("Deny", Ann, Call.Root, Ruling.Allow, true)]
@@ -39,6 +40,7 @@ public sealed class BucketPolicyTests
     [InlineData("'StringNotEquals':{'s3:x-amz-acl':['a','b']}", "b", false)]
     [InlineData("'StringNotEquals':{'s3:x-amz-acl':['a','b']}", null, true)]
     [InlineData("'StringLike':{'s3:prefix':'${aws:username}/*'}", "ann/x", true)]
+    [InlineData("'StringNotEquals':{'aws:username':'Ann'}", "ann", false)]
     [InlineData("'Null':{'s3:prefix':'true'}", "", false)]
     [InlineData("'NumericLessThanEquals':{'s3:max-keys':10}", "9", true)]
     [InlineData("'NumericLessThanEquals':{'s3:max-keys':10}", "x", false)]
@@ -72,6 +74,20 @@ public sealed class BucketPolicyTests
     {
         Assert.Throws<Refusal>(() => BucketPolicy.Parse(BucketPolicy.PublicReading("docs2", ""), "docs"));
         Assert.Throws<Refusal>(() => Parse("Allow", Ann).RequireAccount("999999999999"));
+    }
+
+    [Theory]
+    [InlineData("Allow", "Principal", Ruling.Allow, Ruling.Silent)]
+    [InlineData("Deny", "NotPrincipal", Ruling.Silent, Ruling.Deny)]
+    [InlineData("Deny", "Principal", Ruling.Deny, Ruling.Deny)]
+    public void A_namesake_inherits_no_advantage(string effect, string element, Ruling named, Ruling namesake)
+    {
+        var document = $"{{'Statement':{{'Effect':'{effect}','{element}':{Ann},'Action':'*','Resource':'*'}}}}";
+        var stored = new StoredPolicy(document.Replace('\'', '"'), 7).Encode();
+        var access = new AccessRequest("ann", "s3:GetObject", "arn:aws:s3:::docs/a", _ => null);
+        Assert.Equal(named, BucketPolicy.Load(stored, "docs").Judge(access with { PredecessorDeleted = 7 }));
+        Assert.Equal(namesake, BucketPolicy.Load(stored, "docs").Judge(access with { PredecessorDeleted = 8 }));
+        Assert.Throws<Refusal>(() => BucketPolicy.Parse(stored, "docs"));
     }
 
     static BucketPolicy Parse(string effect, string principal, string more = "") => BucketPolicy.Parse(

@@ -8,7 +8,11 @@ namespace QuilActors.Protocols.Os.Access;
 /// <param name="Action">Like <c>s3:GetObject</c>.</param>
 /// <param name="Resource">An ARN.</param>
 /// <param name="Values">What it has under a condition key in lower case; null for nothing.</param>
-public sealed record AccessRequest(string? User, string Action, string Resource, Func<string, string?> Values);
+public sealed record AccessRequest(string? User, string Action, string Resource, Func<string, string?> Values)
+{
+    /// <summary>See <see cref="UserRow"/>.</summary>
+    internal long PredecessorDeleted { get; init; }
+}
 
 /// <summary>Who may do what with a bucket and its objects, also without a key. Beside what the policy of a user has,
 /// its statements name principals, and may have conditions.</summary>
@@ -23,8 +27,11 @@ public sealed class BucketPolicy
 
     readonly PolicyRules _read;
     readonly List<PolicyRules.Rule> _rules;
+    readonly long _version;
 
-    BucketPolicy(PolicyRules read) => (_read, _rules) = (read, read.All);
+    BucketPolicy(PolicyRules read, long version = 0) => (_read, _rules, _version) = (read, read.All, version);
+
+    internal PolicyRules Rules => _read;
 
     /// <summary>Whether it allows something to anybody from anywhere.</summary>
     public bool IsPublic => _rules.Exists(rule => rule.Statement.Allows && rule.Users.Contains(Everybody)
@@ -78,13 +85,26 @@ public sealed class BucketPolicy
         if (access.Action is "s3:GetBucketPolicy" or "s3:PutBucketPolicy" or "s3:DeleteBucketPolicy"
             && access.User is null or Call.Root)
             return access.User is not null;
-        var said = policy?._rules.Where(rule => rule.Applies(access)).Select(rule => rule.Statement.Ruling) ?? [];
-        return said.Append(access.User == Call.Root ? Ruling.Allow : own).Max() == Ruling.Allow;
+        Ruling[] both = [policy?.Judge(access) ?? Ruling.Silent, access.User == Call.Root ? Ruling.Allow : own];
+        return both.Max() == Ruling.Allow;
     }
 
     /// <summary>Whether it denies this to a user under some condition, or under all.</summary>
-    public bool MayDeny(string user, string action, string resource) => _rules.Exists(
-        rule => !rule.Statement.Allows && rule.IsAbout(user) && rule.Statement.Covers(action, resource, user));
+    public bool MayDeny(string user, string action, string resource) => MayDeny(user, 0, action, resource);
+
+    internal bool MayDeny(string user, long predecessorDeleted, string action, string resource)
+        => _rules.Exists(rule => !rule.Statement.Allows && rule.IsAbout(user, predecessorDeleted > _version)
+            && rule.Statement.Covers(action, resource, user));
+
+    internal Ruling Judge(AccessRequest access) => _rules.Where(rule => rule.Applies(access, _version))
+        .Select(rule => rule.Statement.Ruling).Append(Ruling.Silent).Max();
+
+    /// <summary>Reads a <see cref="StoredPolicy"/>.</summary>
+    internal static BucketPolicy Load(string stored, string bucket)
+    {
+        var (document, version) = StoredPolicy.Decode(stored);
+        return new BucketPolicy(Parse(document, bucket)._read, version);
+    }
 
     /// <summary>A network is one account; principals are judged by their names alone.</summary>
     /// <exception cref="Refusal">It names another one.</exception>

@@ -65,8 +65,8 @@ public sealed class GraphRights(Signer user)
         var arn = BucketPolicy.ArnOf(bucket);
         return Allows(List) && (rules.Versioning == Versioning.Never || Allows(ListVersions));
 
-        bool Allows(string action)
-            => user.Judge(action, arn) == Ruling.Allow && rules.Policy?.MayDeny(user.User, action, arn) != true;
+        bool Allows(string action) => user.Judge(action, arn) == Ruling.Allow
+            && rules.Policy?.MayDeny(user.User, user.PredecessorDeleted, action, arn) != true;
     }
 
     bool May(string action, Term graph)

@@ -10,6 +10,8 @@ public sealed class Policy
 
     readonly List<Statement> _statements = [];
 
+    internal IReadOnlyList<Statement> Statements => _statements;
+
     public static Policy Parse(string text)
     {
         try

@@ -71,7 +71,11 @@ sealed class PolicyCondition
     public bool Holds(string? given, string? user)
         => _test == "Null" ? _values.Any(value => bool.Parse(value) == given is null)
             : given is null ? _isOptional || _isNegated
-            : _values.Any(value => Statement.For(user, value) is { } own && Fits(own, given)) != _isNegated;
+            : _values.Any(value => Statement.For(user, value) is { } own && Fits(Folded(own), Folded(given)))
+                != _isNegated;
+
+    /// <summary>User names ignore case.</summary>
+    string Folded(string text) => Key is "aws:username" or "aws:principalarn" ? text.ToUpperInvariant() : text;
 
     static bool IsOperator(string test) => test is "StringEquals" or "StringNotEquals" or "StringEqualsIgnoreCase"
         or "StringNotEqualsIgnoreCase" or "StringLike" or "StringNotLike" or "ArnEquals" or "ArnNotEquals" or "ArnLike"

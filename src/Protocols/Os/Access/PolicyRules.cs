@@ -22,6 +22,8 @@ sealed class PolicyRules
 
     public List<Rule> All { get; }
 
+    public IEnumerable<Statement> Statements => All.Select(rule => rule.Statement);
+
     /// <summary>Whether all principals are of this account.</summary>
     public bool IsOf(string? number) => _accounts.All(account => account == number);
 
@@ -80,15 +82,28 @@ sealed class PolicyRules
 
     public sealed record Rule(Statement Statement, string[] Users, bool IsNotPrincipal, PolicyCondition[] Conditions)
     {
-        public bool Applies(AccessRequest access)
+        public IEnumerable<string> NamedUsers => Users.Where(user => user is not (Everybody or Call.Root));
+
+        /// <summary>Whether it is an advantage to be named: by an Allow, or as an exception to a Deny.</summary>
+        public bool Favors => Statement.Allows || IsNotPrincipal;
+
+        /// <param name="version">The access version at which the policy was written.</param>
+        public bool Applies(AccessRequest access, long version)
         {
             var user = access.User is Call.Root ? null : access.User;
-            return IsAbout(access.User) && Statement.Covers(access.Action, access.Resource, user)
+            return IsAbout(access.User, isNamesake: user is not null && access.PredecessorDeleted > version)
+                && Statement.Covers(access.Action, access.Resource, user)
                 && Array.TrueForAll(Conditions, condition => condition.Holds(access.Values(condition.Key), user));
         }
 
-        // To deny the account denies its users; to allow it leaves them to their own policies.
-        public bool IsAbout(string? user) => IsNotPrincipal != (Users.Contains(Everybody) || (user is not null
-            && (Users.Contains(user) || (!Statement.Allows && !IsNotPrincipal && Users.Contains(Call.Root)))));
+        /// <param name="isNamesake">The policy was written for an earlier user of this name.</param>
+        public bool IsAbout(string? user, bool isNamesake)
+        {
+            var isNamed = user is not null && !(isNamesake && Favors)
+                && Users.Contains(user, StringComparer.OrdinalIgnoreCase);
+            // To deny the account denies its users; to allow it leaves them to their own policies.
+            return IsNotPrincipal
+                != (isNamed || Users.Contains(Everybody) || (user is not null && !Favors && Users.Contains(Call.Root)));
+        }
     }
 }

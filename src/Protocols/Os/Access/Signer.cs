@@ -23,6 +23,13 @@ public sealed class Signer
 
     public string Secret { get; }
 
+    /// <summary>See <see cref="UserRow"/>.</summary>
+    internal long Serial { get; private init; }
+
+    internal long PredecessorDeleted { get; private init; }
+
+    internal IReadOnlyList<Policy> Policies => _policies;
+
     public static Signer Root(string secret) => new(Call.Root, "", secret, []);
 
     /// <summary>Null for an id that this network never gave out: a stranger's guesses cost the table nothing.</summary>
@@ -37,6 +44,10 @@ public sealed class Signer
     public static Signer? Of(Answer answer) => answer.Open() is { Count: > 0 } found
         ? new((string)found[nameof(User)]!, (string)found[nameof(UserId)]!, (string)found[nameof(Secret)]!,
             [.. found["Policies"]!.AsArray().Select(text => Policy.Parse((string)text!))])
+        {
+            Serial = (long?)found["Serial"] ?? 0,
+            PredecessorDeleted = (long?)found["PredecessorDeleted"] ?? 0,
+        }
         : null;
 
     /// <summary>Null when it is allowed, else why not.</summary>

@@ -26,8 +26,12 @@ sealed record Statement(bool Allows, IReadOnlyList<string> Actions, IReadOnlyLis
     public bool Covers(string action, string resource, string? user = null)
     {
         var upper = action.ToUpperInvariant();
+        // User names ignore case, so another spelling must not escape a Deny.
+        var ignoresCase = !Allows && upper.StartsWith("IAM:", StringComparison.Ordinal);
         return Actions.Any(pattern => Matches(pattern, upper)) != IsNotAction
-            && Resources.Any(pattern => For(user, pattern) is { } own && Matches(own, resource)) != IsNotResource;
+            && Resources.Any(pattern => For(user, pattern) is { } own && (ignoresCase
+                ? Matches(own.ToUpperInvariant(), resource.ToUpperInvariant())
+                : Matches(own, resource))) != IsNotResource;
     }
 
     /// <summary>The text with the user's name in it; null where it needs one and there is none.</summary>

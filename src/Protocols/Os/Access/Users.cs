@@ -4,17 +4,24 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Protocols.Os.Access;
 
-sealed record UserRow(string Name, string Id, long Created, Dictionary<string, string> Policies, string[] Keys);
+/// <param name="Serial">Tells the user from earlier and later ones of the same name. It is 0 for a user that an earlier
+/// release created, as it is in the rows that were stored for the user then.</param>
+/// <param name="PredecessorDeleted">The <see cref="Users.Version"/> at which the previous user of this name was
+/// deleted; 0 if there was none. An older key or bucket policy means that user.</param>
+sealed record UserRow(
+    string Name, string Id, long Created, Dictionary<string, string> Policies, string[] Keys, long Serial = 0,
+    long PredecessorDeleted = 0);
 
 sealed record AccessKeyRow(string Id, string User, string Secret, string Status, long Created);
 
 /// <summary>Users, their access keys and their inline policies: a part of IAM.</summary>
-sealed class Users(Turn turn, Input input)
+/// <param name="rightsChanged">Is called for a user who was deleted or whose policies changed.</param>
+sealed class Users(Turn turn, Input input, Action<UserRow>? rightsChanged = null)
 {
-    public const string KeyPrefix = "access-key/";
+    public const string KeyPrefix = "access-key/", GetVersion = "GetAccessVersion";
 
     const string UserPrefix = "user/", Marks = "+=,.@_-", Active = "Active";
-    const string VersionKey = "access-version";
+    const string VersionKey = "access-version", TombstonePrefix = "user-deleted/";
     const int UsersMax = 10_000, KeysMax = 2;
 
     string PolicyName => input.Name("PolicyName", 128, Marks);
@@ -28,6 +35,13 @@ sealed class Users(Turn turn, Input input)
 
     /// <summary>Changes with every user, key and policy: who holds a connection open asks again only then.</summary>
     public static long Version(Turn turn) => turn.Get<long>(VersionKey);
+
+    /// <summary>The <see cref="UserRow.Serial"/> of the caller; 0 for the root key.</summary>
+    public static long CallerSerial(Turn turn) => turn.Get<UserRow>(KeyOf(turn.User))?.Serial ?? 0;
+
+    /// <summary>False once the user is deleted, even if another one has the name now.</summary>
+    public static bool Exists(Turn turn, string name, long serial)
+        => name == Call.Root || turn.Get<UserRow>(KeyOf(name))?.Serial == serial;
 
     public JsonObject Run(string action) => action switch
     {
@@ -69,12 +83,16 @@ sealed class Users(Turn turn, Input input)
             {
                 ["User"] = user.Name,
                 ["UserId"] = user.Id,
+                ["Serial"] = user.Serial,
+                ["PredecessorDeleted"] = user.PredecessorDeleted,
                 ["Secret"] = key.Secret,
                 ["Policies"] = user.Policies.Values.ToJson(text => text),
             } : [];
 
     /// <summary>Names that differ in case are one user.</summary>
     static string KeyOf(string name) => UserPrefix + name.ToUpperInvariant();
+
+    static string TombstoneOf(string name) => TombstonePrefix + name.ToUpperInvariant();
 
     static Refusal NoSuch(string what) => new("NoSuchEntity", $"there is no {what}");
 
@@ -101,7 +119,9 @@ sealed class Users(Turn turn, Input input)
         if (turn.Rows[KeyOf(name)] is not null)
             throw new Refusal("EntityAlreadyExists", $"the user {name} exists");
         turn.RequireFewer(UserPrefix, UsersMax, "users");
-        var user = new UserRow(name, "AIDA" + Base32.Encode(turn.RandomBytes(10)).ToUpperInvariant(), turn.Now, [], []);
+        var user = new UserRow(name, "AIDA" + Base32.Encode(turn.RandomBytes(10)).ToUpperInvariant(), turn.Now, [], [],
+            Version(turn) + 1, Math.Max(turn.Get<long>(TombstoneOf(name)), turn.Get<long>(TombstonePrefix)));
+        turn.Remove(TombstoneOf(name));
         Save(user);
         return new() { ["User"] = View(user) };
     }
@@ -122,6 +142,10 @@ sealed class Users(Turn turn, Input input)
         if (user.Keys.Length + user.Policies.Count > 0)
             throw new Refusal("DeleteConflict", "delete the user's access keys and policies first");
         turn.Remove(KeyOf(user.Name));
+        turn.Put(VersionKey, Version(turn) + 1);
+        // Tombstones are bounded. Beyond the limit, one row without a name stands for every name.
+        turn.Put(TombstoneOf(turn.Rows.CountUnder(TombstonePrefix) < UsersMax ? user.Name : ""), Version(turn));
+        rightsChanged?.Invoke(user);
         return [];
     }
 
@@ -158,8 +182,8 @@ sealed class Users(Turn turn, Input input)
         var text = user.Policies[PolicyName] = input.Required("PolicyDocument", int.MaxValue).TrimStart('\uFEFF');
         if (user.Policies.Values.Sum(one => one.Length) > Policy.CharsMax)
             throw new Refusal(Refusal.OverLimit, $"the policies of a user have {Policy.CharsMax} characters at most");
-        Policy.Parse(text);
-        return Save(user);
+        DenyCheck.Require(Policy.Parse(text).Statements, turn.Account.Number, "MalformedPolicyDocument");
+        return SavePolicies(user);
     }
 
     JsonObject GetPolicy(UserRow user) => new()
@@ -171,7 +195,14 @@ sealed class Users(Turn turn, Input input)
     };
 
     JsonObject DeletePolicy(UserRow user)
-        => user.Policies.Remove(PolicyName) ? Save(user) : throw NoSuch($"policy {PolicyName}");
+        => user.Policies.Remove(PolicyName) ? SavePolicies(user) : throw NoSuch($"policy {PolicyName}");
+
+    JsonObject SavePolicies(UserRow user)
+    {
+        Save(user);
+        rightsChanged?.Invoke(user);
+        return [];
+    }
 
     JsonObject Save(UserRow user)
     {

@@ -62,7 +62,7 @@ public sealed class BucketRules
     public BucketRules(string bucket, IReadOnlyDictionary<Bytes32, string> settings)
     {
         _settings = settings;
-        Policy = Read(Vocabulary.Policy, text => BucketPolicy.Parse(text, bucket));
+        Policy = Read(Vocabulary.Policy, text => BucketPolicy.Load(text, bucket));
         AccessBlock = Read(Vocabulary.AccessBlock, AccessBlock.Parse);
         Lifecycle = Read(Vocabulary.Lifecycle, Lifecycle.Parse);
         Lock = Read(Vocabulary.Lock, ObjectLock.Parse);
@@ -93,7 +93,8 @@ public sealed class BucketRules
 
     public IReadOnlyList<Notification> Events { get; }
 
-    public string? TextOf(Bytes32 property) => _settings.GetValueOrDefault(property);
+    public string? TextOf(Bytes32 property) => !_settings.TryGetValue(property, out var text) ? null
+        : property == Vocabulary.Policy ? StoredPolicy.Decode(text).Document : text;
 
     /// <param name="own">What the policies of the user say.</param>
     /// <param name="access">What is asked.</param>
@@ -115,7 +116,7 @@ public sealed class BucketRules
                 : throw new Refusal("InvalidBucketState", "object lock needs versioning; enable that first");
         return text is null ? null
             : property == Vocabulary.Policy
-                ? BucketPolicy.Parse(text, bucket).IsPublic && AccessBlock is { RefusesPolicy: true }
+                ? BucketPolicy.Load(text, bucket).IsPublic && AccessBlock is { RefusesPolicy: true }
                     ? throw new Refusal(Refusal.Denied, "the public access block of the bucket refuses a public policy")
                     : text
             : property == Vocabulary.AccessBlock ? Valid(text, AccessBlock.Parse)
@@ -138,7 +139,7 @@ public sealed class BucketRules
     {
         try
         {
-            return TextOf(property) is { } text ? parse(text) : null;
+            return _settings.TryGetValue(property, out var text) ? parse(text) : null;
         }
         catch (Refusal)
         {

@@ -54,7 +54,9 @@ sealed class KeyPair : IDisposable
 
     public bool Verify(string algorithm, byte[] signed, byte[] signature) => _key switch
     {
-        RSA rsa => rsa.VerifyHash(signed, signature, HashOf(algorithm), PaddingOf(algorithm)),
+        // RFC 8017, 8.1.2 requires the length of the modulus. OpenSSL accepts a PSS signature without leading zeros.
+        RSA rsa => signature.Length == _spec.Bits / 8
+            && rsa.VerifyHash(signed, signature, HashOf(algorithm), PaddingOf(algorithm)),
         ECDsa curve => curve.VerifyHash(signed, signature, DSASignatureFormat.Rfc3279DerSequence),
         _ => Ed25519.Verify(Ed25519.PublicKeyFromSeed(Seed), signed, signature),
     };

@@ -19,12 +19,14 @@ sealed class KeyPolicy(Turn turn, KeyRow key)
     ];
 
     /// <summary>Until one is put, it leaves all to the policies of users.</summary>
-    public string Text => turn.Get<string>(Row) ?? $$"""
+    public string Text => Stored?.Document ?? $$"""
         {"Version":"2012-10-17","Statement":[{"Effect":"Allow",
         "Principal":{"AWS":"{{turn.Account.Arn("iam", "root")}}"},"Action":"kms:*","Resource":"*"}]}
         """;
 
     string Row => "key-policy/" + key.Id;
+
+    StoredPolicy? Stored => turn.Get<string>(Row) is { } text ? StoredPolicy.Decode(text) : null;
 
     string Arn => KeyRow.ArnOf(turn.Account, key.Id);
 
@@ -33,15 +35,20 @@ sealed class KeyPolicy(Turn turn, KeyRow key)
         var text = input.Required("Policy", CharsMax);
         try
         {
-            if (!Read(text).IsOf(turn.Account.Number))
+            var rules = Read(text);
+            if (!rules.IsOf(turn.Account.Number))
                 throw Input.Wrong("a principal", $"of this network's account, {turn.Account.Number}");
+            var named = rules.All.SelectMany(rule => rule.NamedUsers);
+            if (named.FirstOrDefault(name => Users.Find(turn, name) is null) is { } unknown)
+                throw new Refusal(Refusal.Invalid, $"there is no user {unknown}; create it or remove the principal");
+            DenyCheck.Require(rules.Statements, turn.Account.Number, Refusal.Invalid);
         }
         catch (Refusal wrong)
         {
             throw new Refusal("MalformedPolicyDocumentException", wrong.Message);
         }
         turn.RequireRoom();
-        turn.Put(Row, text);
+        turn.Put(Row, new StoredPolicy(text, Users.Version(turn)).Encode());
     }
 
     public void Remove() => turn.Remove(Row);
@@ -55,17 +62,21 @@ sealed class KeyPolicy(Turn turn, KeyRow key)
             return true;
         var own = Policy.Judge(Users.PoliciesOf(turn, turn.User), "kms:" + action, Arn);
         // Most keys have no policy of their own, and nothing needs to be read for them.
-        var ruling = turn.Get<string>(Row) is not { } text ? own : Judge(Read(text).All, own,
-            new AccessRequest(turn.User, "kms:" + action, Arn, name => ValueOf(name, context)));
+        var ruling = Stored is not { } stored ? own : Judge(Read(stored.Document).All, stored.Version, own,
+            new AccessRequest(turn.User, "kms:" + action, Arn, name => ValueOf(name, context))
+            {
+                PredecessorDeleted = Users.Find(turn, turn.User)?.PredecessorDeleted ?? long.MaxValue,
+            });
         return ruling == Ruling.Allow || (ruling == Ruling.Silent && isGranted());
     }
 
-    static Ruling Judge(List<PolicyRules.Rule> rules, Ruling own, AccessRequest access)
+    static Ruling Judge(List<PolicyRules.Rule> rules, long version, Ruling own, AccessRequest access)
     {
         if (own == Ruling.Allow
-            && !rules.Exists(rule => rule.Statement.Allows && rule.Applies(access with { User = Call.Root })))
+            && !rules.Exists(rule => rule.Statement.Allows && rule.Applies(access with { User = Call.Root }, version)))
             own = Ruling.Silent;
-        return rules.Where(rule => rule.Applies(access)).Select(rule => rule.Statement.Ruling).Append(own).Max();
+        return rules.Where(rule => rule.Applies(access, version))
+            .Select(rule => rule.Statement.Ruling).Append(own).Max();
     }
 
     PolicyRules Read(string text) => new(

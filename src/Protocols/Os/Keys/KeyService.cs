@@ -107,6 +107,8 @@ sealed class KeyService(Turn turn, Input input)
         var (spec, usage) = KeySpec.Asked(input);
         var key = new KeyRow(turn.NewId(), spec.Name, usage, input.Text("Description", DescriptionCharsMax) ?? "",
             KeyRow.Enabled, turn.Now, 1, Labels.Tagged([], Tags));
+        if (key.Tags.Count > 0)
+            turn.RequireNotDenied("kms:TagResource", ArnOf(key));
         turn.Put(MaterialOf(key) + key.Version, input.Bytes("Material", int.MaxValue));
         Save(key);
         // Ours: a key and its name, both or neither.

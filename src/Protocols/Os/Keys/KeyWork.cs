@@ -83,7 +83,8 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
 
     T Use<T>(LentKey key, Func<KeyPair, T> use) => shelf.Use(key.Spec, key.Material, use);
 
-    Call Inner(string action, JsonObject input) => Call.Of(Call.Inner, action, input) with { User = call.User };
+    Call Inner(string action, JsonObject input)
+        => Call.Of(Call.Inner, action, input) with { User = call.User, UserSerial = call.UserSerial };
 
     /// <param name="side">In front of the names of fields.</param>
     Call Borrow(string action, string side, JsonObject? which = null)

@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
 
@@ -20,6 +21,7 @@ sealed class Broker(Turn turn)
     readonly SortedSet<long> _changedSessions = [], _changedBacklogs = [];
     readonly List<(long Hub, Notice Notice)> _notices = [];
     readonly Dictionary<long, Notice> _open = [];
+    readonly Dictionary<(string, long), ClientRights> _rights = [];
     long? _counter;
     int _cost, _counted;
 
@@ -50,6 +52,16 @@ sealed class Broker(Turn turn)
 
     public Session? Find(long id)
         => _sessions.TryGetValue(id, out var known) ? known : _sessions[id] = turn.Get<Session>(BrokerRows.Session(id));
+
+    /// <summary>A deleted user has none.</summary>
+    public ClientRights RightsOf(Session session)
+    {
+        var (user, serial) = (session.User, session.UserSerial);
+        if (_rights.TryGetValue((user, serial), out var known))
+            return known;
+        Policy[] policies = Users.Exists(turn, user, serial) ? [.. Users.PoliciesOf(turn, user)] : [];
+        return _rights[(user, serial)] = new ClientRights(turn.Account, user == Call.Root ? null : policies);
+    }
 
     public void Save(Session session) => Change(session.Id, session);
 

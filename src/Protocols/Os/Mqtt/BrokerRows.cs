@@ -22,6 +22,9 @@ static class BrokerRows
 
     public static string Session(long session) => $"mqtt/session/{session:x12}";
 
+    /// <summary>The sessions of a user. One that an earlier release stored is added when it reconnects.</summary>
+    public static string SessionsOf(string user) => $"mqtt/user/{user}/";
+
     public static string Will(long session) => $"mqtt/will/{session:x12}";
 
     public static string Subscriptions(long session) => $"mqtt/own/{session:x12}/";
@@ -53,7 +56,7 @@ sealed record Notice(long Link, long Session, long From, Reason End = Reason.Suc
     public long To { get; set; }
 }
 
-sealed record Session(long Id, string ClientId, string User)
+sealed record Session(long Id, string ClientId, string User, long UserSerial = 0)
 {
     /// <summary>0 while the client is away.</summary>
     public long Hub { get; set; }
@@ -111,6 +114,9 @@ sealed record Subscription(byte Qos, bool NoLocal = false, bool KeepsRetain = fa
 
     /// <summary>0 unless it is shared.</summary>
     public long Group { get; init; }
+
+    /// <summary>It gets no messages until the user's policies allow it again.</summary>
+    public bool IsSuspended { get; init; }
 }
 
 /// <summary>A message at one place: retained, waiting or in flight.</summary>
@@ -148,10 +154,13 @@ enum JobKind
 
     /// <summary>Ends the connections of a hub that fell silent.</summary>
     Bury,
+
+    /// <summary>Applies the current rights of a user to the user's sessions.</summary>
+    Review,
 }
 
 /// <summary>Work that may be too much for one turn.</summary>
 /// <param name="Subject">The publisher's session, the subscriber's, the backlog's owner, or the hub.</param>
-/// <param name="Text">The topic or filter.</param>
+/// <param name="Text">The topic, the filter or the user.</param>
 /// <param name="From">The key at which it goes on.</param>
 sealed record Job(JobKind Kind, long Subject, string? Text = null, Post? Post = null, string? From = null);

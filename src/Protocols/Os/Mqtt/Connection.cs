@@ -17,7 +17,7 @@ sealed class Connection
     readonly PacketCodec _codec = new();
     readonly Outlet _outlet;
     Dictionary<ushort, string>? _aliases;
-    Signer? _signer;
+    ClientRights _rights;
     Stage _stage;
     string _clientId = "";
     uint _expirySeconds;
@@ -27,6 +27,7 @@ sealed class Connection
     public Connection(Hub hub, long link, IClientLine line)
     {
         (_hub, Link, _line) = (hub, link, line);
+        _rights = RightsOf(null);
         _outlet = new Outlet(line, _codec,
             (kind, number, then) => Order(new(kind, link) { Number = number }, then is null ? null : _ => then()),
             reason => hub.Output.Dropped(reason, 1));
@@ -87,8 +88,8 @@ sealed class Connection
     /// <param name="signer">Null: the key is revoked.</param>
     public void OnRights(Signer? signer)
     {
-        _signer = signer;
-        if (signer is null || !May("iot:Connect", "client/", _clientId))
+        _rights = RightsOf(signer);
+        if (!_rights.MayConnect(_clientId))
             End(Reason.NotAllowed, new(OrderKind.Disconnect, Link) { DropsWill = true });
     }
 
@@ -108,7 +109,7 @@ sealed class Connection
             }
         }
         if (IsOpen && _subscribing == 0)
-            _outlet.Pump(topic => May("iot:Receive", "topic/", topic));
+            _outlet.Pump(_rights.MayReceive);
         if (_stage != Stage.Ended && !_isReading && _hub.IsCrowded)
             _hub.WakeLater(this);
     }
@@ -133,8 +134,8 @@ sealed class Connection
         _line.Close();
     }
 
-    bool May(string action, string kind, string name) => _signer is { } signer
-        && (signer.User == Services.Call.Root || signer.Denial(action, _hub.Account.Arn("iot", kind + name)) is null);
+    ClientRights RightsOf(Signer? signer)
+        => new(_hub.Account, signer?.User == Services.Call.Root ? null : signer?.Policies ?? []);
 
     void OnFault()
     {
@@ -224,13 +225,12 @@ sealed class Connection
     void Greet(MqttConnectPacket connect, Signer signer)
     {
         var (will, isNamed) = (Packets.WillOf(connect), connect.ClientId.Length > 0);
-        (_signer, _clientId) = (signer, isNamed ? connect.ClientId : _hub.NewClientId());
+        (_rights, _clientId) = (RightsOf(signer), isNamed ? connect.ClientId : _hub.NewClientId());
         var refusal = !Topics.IsKey(_clientId, MqttLimits.ClientIdBytesMax)
             || !(isNamed || connect.CleanSession || _codec.IsVersion5) ? Reason.BadClientId
             : will is not null && !Packets.IsWellFormed(will) ? Reason.Malformed
             : will is not null && !Topics.IsName(will.Topic) ? Reason.BadTopic
-            : !May("iot:Connect", "client/", _clientId)
-                || (will is not null && !May("iot:Publish", "topic/", will.Topic)) ? Reason.NotAllowed
+            : !_rights.MayConnect(_clientId) || (will is not null && !_rights.MayPublish(will)) ? Reason.NotAllowed
             : Reason.Success;
         if (refusal != Reason.Success)
         {
@@ -244,7 +244,7 @@ sealed class Connection
         (_stage, _silentTicks) = (Stage.Greeted, 0);
         _silentTicksMax = connect.KeepAlivePeriod * MqttLimits.TicksPerSecond * 3 / 2;
         var greeting = new Greeting(_clientId, signer.User, connect.CleanSession, _expirySeconds,
-            connect.WillDelayInterval, _outlet.ReceiveMax);
+            connect.WillDelayInterval, _outlet.ReceiveMax, signer.Serial);
         Order(new(OrderKind.Connect, Link) { Greeting = greeting, Message = will?.Encode() }, reason =>
         {
             if (reason >= Reason.Failed)
@@ -276,7 +276,7 @@ sealed class Connection
             : qos > 0 && _codec.IsVersion5 && _unanswered >= MqttLimits.ReceiveMax ? Reason.TooManyInFlight
             : Reason.Success;
         var refusal = !Topics.IsName(message.Topic) ? Reason.BadTopic
-            : !May("iot:Publish", "topic/", message.Topic) ? Reason.NotAllowed : Reason.Success;
+            : !_rights.MayPublish(message) ? Reason.NotAllowed : Reason.Success;
         if (fault != Reason.Success)
         {
             End(fault);
@@ -306,7 +306,7 @@ sealed class Connection
         }
         _subscribing++;
         OrderEach(packet.TopicFilters, one => !Topics.IsFilter(one.Topic) ? (null, Reason.BadFilter)
-            : !May("iot:Subscribe", "topicfilter/", one.Topic) ? (null, Reason.NotAllowed)
+            : !_rights.MaySubscribe(one.Topic) ? (null, Reason.NotAllowed)
             : (new(OrderKind.Subscribe, Link)
             {
                 Filter = one.Topic,

@@ -34,16 +34,29 @@ static class Deliveries
         var next = Turn.Sorted(backlog.Served + 1);
         var members = broker.Rows.Under(live, next).Concat(
             broker.Rows.Under(live).TakeWhile(row => string.CompareOrdinal(row.Key, live + next) < 0));
+        var isEligible = broker.Eligibility(group, post);
         foreach (var member in backlog.Count > 0 ? [] : members.Select(Turn.Read<Subscription>))
         {
             broker.Look();
-            if (broker.Find(member.Session) is not { } session || !broker.HasRoom(session, ShareWindow(session)))
+            if (broker.Find(member.Session) is not { } session || !broker.HasRoom(session, ShareWindow(session))
+                || !isEligible(session))
                 continue;
             backlog.Served = session.Id;
             broker.Hand(session, post.For(member));
             return;
         }
         broker.Queue(group, post, isOnline);
+    }
+
+    /// <summary>Lets an idle member take the group's next message. A member is idle beside a backlog if it had to
+    /// leave a message to another one.</summary>
+    public static void WakeGroup(this Broker broker, long group)
+    {
+        if (broker.Rows.Under(BrokerRows.Waiting(group)).FirstOrDefault() is not { } next)
+            return;
+        var idle = broker.LiveMembers(group).Where(session => broker.HasRoom(session, ShareWindow(session)));
+        if (idle.FirstOrDefault(broker.Eligibility(group, Turn.Read<Post>(next))) is { } member)
+            broker.Defer(new Job(JobKind.Pump, member.Id));
     }
 
     public static Post For(this Post post, Subscription subscription) => post with
@@ -118,6 +131,21 @@ static class Deliveries
         return true;
     }
 
+    static IEnumerable<Session> LiveMembers(this Broker broker, long group)
+        => broker.Turn.All<Subscription>(BrokerRows.Live(group)).Select(member => broker.Find(member.Session)!);
+
+    /// <summary>Who may take a message of a group: the members that may receive it. If no connected member may, any one
+    /// takes it and its hub drops it, so that it does not block the group.</summary>
+    static Func<Session, bool> Eligibility(this Broker broker, long group, Post post)
+    {
+        string? topic = null;
+        bool? hasReceiver = null;
+        return session => MayReceive(session) || !(hasReceiver ??= broker.LiveMembers(group).Any(MayReceive));
+
+        bool MayReceive(Session session) => session.User == Call.Root
+            || broker.RightsOf(session).MayReceive(topic ??= Publication.Decode(broker.BytesOf(post)).Topic);
+    }
+
     static int ShareWindow(Session session) => Math.Min(session.ReceiveMax, MqttLimits.ReceiveMax);
 
     static bool HasRoom(this Broker broker, Session session, int window)
@@ -138,7 +166,13 @@ static class Deliveries
         {
             if (broker.IsSpent)
                 return false;
-            var post = broker.Dequeue(owner, broker.Rows.Under(BrokerRows.Waiting(owner)).First());
+            var row = broker.Rows.Under(BrokerRows.Waiting(owner)).First();
+            if (member is not null && !broker.Eligibility(owner, Turn.Read<Post>(row))(session))
+            {
+                broker.WakeGroup(owner);
+                break;
+            }
+            var post = broker.Dequeue(owner, row);
             if (post.HasExpired(broker.Turn.Now))
             {
                 broker.Expired++;

@@ -92,7 +92,8 @@ sealed record Order(OrderKind Kind, long Link)
 }
 
 sealed record Greeting(
-    string ClientId, string User, bool IsClean, uint ExpirySeconds, uint WillDelaySeconds, int ReceiveMax);
+    string ClientId, string User, bool IsClean, uint ExpirySeconds, uint WillDelaySeconds, int ReceiveMax,
+    long UserSerial = 0);
 
 /// <summary>Waits for notices. It changes nothing, so it may be lost or repeated.</summary>
 sealed record Fetch(long Hub, long After);

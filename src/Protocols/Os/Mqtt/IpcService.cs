@@ -38,7 +38,7 @@ sealed class IpcService(Turn turn, Input input)
                 _broker.Retain(Topic, null);
                 break;
             case "DeleteSession":
-                Delete(Session());
+                _broker.Delete(Session(), Reason.Removed);
                 break;
             case "Publish":
                 Publish();
@@ -68,15 +68,6 @@ sealed class IpcService(Turn turn, Input input)
 
     Session Session() => input.Required("ClientId") is var id && _broker.OfClient(id) is { } session
         ? session : throw new Refusal(NotFound, $"there is no session of the client {id}");
-
-    void Delete(Session session)
-    {
-        session.ExpirySeconds = 0;
-        if (session.IsOnline)
-            _broker.Detach(session, Reason.Removed);
-        else
-            _broker.End(session);
-    }
 
     void Publish()
     {

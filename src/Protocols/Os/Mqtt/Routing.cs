@@ -84,6 +84,7 @@ static class Routing
         JobKind.Pump => broker.Find(job.Subject) is not { } session || broker.TryPump(session) ? null : job,
         JobKind.Purge => broker.TryPurge(job.Subject) ? null : job,
         JobKind.Bury => HubService.TryBury(broker, job.Subject) ? null : job,
+        JobKind.Review => broker.Review(job),
         _ => throw new NotSupportedException($"jobs of kind {job.Kind} are of a newer version of this program"),
     };
 
@@ -106,7 +107,7 @@ static class Routing
                 var subscription = Turn.Read<Subscription>(row);
                 if (subscription.Group != 0)
                     broker.OfferToGroup(subscription.Group, post);
-                else if (!subscription.NoLocal || subscription.Session != job.Subject)
+                else if (!subscription.IsSuspended && (!subscription.NoLocal || subscription.Session != job.Subject))
                     broker.Offer(broker.Find(subscription.Session)!, post.For(subscription));
             }
         }
@@ -116,7 +117,8 @@ static class Routing
 
     static Job? Replay(this Broker broker, Job job)
     {
-        if (broker.Turn.Get<Subscription>(BrokerRows.Subscriptions(job.Subject) + job.Text) is not { } subscription)
+        if (broker.Turn.Get<Subscription>(BrokerRows.Subscriptions(job.Subject) + job.Text)
+            is not { IsSuspended: false } subscription)
             return null;
         var prefix = BrokerRows.Retained + Topics.Front(job.Text!);
         // What was retained since the subscription has its own job behind this one, and must not come twice.

@@ -1,4 +1,5 @@
 using System.Globalization;
+using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Os.Mqtt;
@@ -12,6 +13,10 @@ static class Sessions
     public static Reason Connect(this Broker broker, long hub, Order order)
     {
         var (turn, greeting) = (broker.Turn, order.Greeting!);
+        if (!Users.Exists(turn, greeting.User, greeting.UserSerial))
+            return Reason.NotAllowed;
+        if (broker.OfClient(greeting.ClientId) is { } stored)
+            broker.Review(stored);
         var session = broker.OfClient(greeting.ClientId);
         // What waits in a session was subscribed to under its owner's rights.
         if (session is not null && session.User != greeting.User && greeting.User != Call.Root)
@@ -28,7 +33,9 @@ static class Sessions
             session = null;
         }
         var isPresent = session is not null;
-        session ??= new Session(broker.Next(), greeting.ClientId, greeting.User);
+        session ??= new Session(broker.Next(), greeting.ClientId, greeting.User, greeting.UserSerial);
+        if (session.User != Call.Root)
+            turn.Mark(UserKey(session));
         broker.SetDue(session, 0);
         (session.Hub, session.Link, session.Since) = (hub, order.Link, turn.Now);
         session.ReceiveMax = greeting.ReceiveMax;
@@ -64,6 +71,15 @@ static class Sessions
         broker.Age(session);
     }
 
+    public static void Delete(this Broker broker, Session session, Reason reason)
+    {
+        session.ExpirySeconds = 0;
+        if (session.IsOnline)
+            broker.Detach(session, reason);
+        else
+            broker.End(session);
+    }
+
     /// <summary>Does what is due for a session that is away, and sets the alarm for the rest.</summary>
     public static void Age(this Broker broker, Session session)
     {
@@ -87,6 +103,7 @@ static class Sessions
         broker.Recall(session, isEnd: true);
         broker.SetDue(session, 0);
         broker.Turn.Remove(BrokerRows.Clients + session.ClientId);
+        broker.Turn.Remove(UserKey(session));
         broker.Turn.Discard(BrokerRows.Unreleased(session.Id));
         if (broker.BacklogOf(session.Id) != new Backlog())
             broker.Defer(new Job(JobKind.Purge, session.Id));
@@ -100,7 +117,9 @@ static class Sessions
         if (broker.Turn.Get<byte[]>(BrokerRows.Will(session.Id)) is not { } will)
             return;
         broker.Turn.Remove(BrokerRows.Will(session.Id));
-        broker.Defer(broker.Accept(will, Publication.Decode(will), session.Id));
+        var message = Publication.Decode(will);
+        if (broker.RightsOf(session).MayPublish(message))
+            broker.Defer(broker.Accept(will, message, session.Id));
     }
 
     static void SetDue(this Broker broker, Session session, long due)
@@ -112,6 +131,8 @@ static class Sessions
         session.Due = due;
         broker.Save(session);
     }
+
+    static string UserKey(Session session) => BrokerRows.SessionsOf(session.User) + Turn.Sorted(session.Id);
 
     static string LinkKey(Session session) => BrokerRows.Links(session.Hub) + Turn.Sorted(session.Link);
 }

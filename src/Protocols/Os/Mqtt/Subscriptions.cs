@@ -12,7 +12,8 @@ static class Subscriptions
         var isNew = broker.Rows[own + text] is null;
         if (isNew && (broker.Rows.CountUnder(own) >= MqttLimits.SubscriptionsMax || !broker.HasRoom()))
             return Reason.OverQuota;
-        var (index, subscription) = (IndexOf(session, text), wanted with { Session = session.Id });
+        var index = IndexOf(session, text);
+        var subscription = wanted with { Session = session.Id, IsSuspended = !broker.IsAllowed(session, text) };
         if (Topics.Split(text).Group is null)
         {
             turn.Put(own + text, subscription);
@@ -25,7 +26,7 @@ static class Subscriptions
         subscription = subscription with { Group = turn.Get<Subscription>(index)?.Group ?? broker.Next() };
         turn.Put(own + text, subscription);
         turn.Put(index, new Subscription(0) { Group = subscription.Group });
-        turn.Put(LiveKey(subscription), subscription);
+        broker.SetLive(subscription, !subscription.IsSuspended);
         if (isNew)
             broker.CountMember(session, subscription, 1);
         broker.Pump(session);
@@ -40,13 +41,29 @@ static class Subscriptions
         broker.Turn.Remove(key);
         if (subscription.Group != 0)
         {
-            broker.Turn.Remove(LiveKey(subscription));
+            broker.SetLive(subscription, false);
             if (broker.CountMember(session, subscription, -1) > 0)
                 return Reason.Success;
             broker.Defer(new Job(JobKind.Purge, subscription.Group));
         }
         broker.Turn.Remove(IndexOf(session, text));
         return Reason.Success;
+    }
+
+    /// <summary>Suspends or resumes a subscription according to the user's current rights.</summary>
+    public static void Reauthorize(this Broker broker, Session session, string text)
+    {
+        broker.Look();
+        var key = BrokerRows.Subscriptions(session.Id) + text;
+        var old = broker.Turn.Get<Subscription>(key)!;
+        var subscription = old with { IsSuspended = !broker.IsAllowed(session, text) };
+        if (subscription == old)
+            return;
+        broker.Turn.Put(key, subscription);
+        if (subscription.Group == 0)
+            broker.Turn.Put(IndexOf(session, text), subscription);
+        else
+            broker.SetLive(subscription, session.IsOnline && !subscription.IsSuspended);
     }
 
     public static IEnumerable<string> FiltersOf(this Broker broker, Session session)
@@ -56,21 +73,32 @@ static class Subscriptions
     }
 
     public static IEnumerable<Subscription> SharesOf(this Broker broker, Session session) => session.Shares == 0
-        ? [] : broker.Turn.All<Subscription>(BrokerRows.Subscriptions(session.Id) + Topics.Share);
+        ? [] : broker.Turn.All<Subscription>(BrokerRows.Subscriptions(session.Id) + Topics.Share)
+            .Where(subscription => !subscription.IsSuspended);
 
     /// <summary>Tells its groups that a session came or went.</summary>
     public static void Attend(this Broker broker, Session session)
     {
         foreach (var subscription in broker.SharesOf(session))
-        {
-            if (session.IsOnline)
-                broker.Turn.Put(LiveKey(subscription), subscription);
-            else
-                broker.Turn.Remove(LiveKey(subscription));
-        }
+            broker.SetLive(subscription, session.IsOnline);
     }
 
     public static bool HasRoom(this Broker broker) => broker.Rows.Bytes < broker.Turn.Account.BytesMax;
+
+    static bool IsAllowed(this Broker broker, Session session, string text)
+        => broker.RightsOf(session) is var rights && rights.MaySubscribe(text)
+            && (Topics.Split(text).Group is null || rights.MayReceiveAny);
+
+    static void SetLive(this Broker broker, Subscription member, bool isLive)
+    {
+        if (isLive)
+            broker.Turn.Put(LiveKey(member), member);
+        else if (broker.Rows[LiveKey(member)] is not null)
+        {
+            broker.Turn.Remove(LiveKey(member));
+            broker.WakeGroup(member.Group);
+        }
+    }
 
     static int CountMember(this Broker broker, Session session, Subscription subscription, int more)
     {

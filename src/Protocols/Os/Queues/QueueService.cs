@@ -23,7 +23,8 @@ sealed class QueueService(Turn turn, Input input)
             "CreateQueue" => Create(),
             "GetQueueUrl" => new() { ["QueueUrl"] = UrlOf(Find(action, input.Required("QueueName"))) },
             "ListQueues" => ListAll("QueueUrls", "ListQueues", queue => UrlOf(queue)),
-            "DescribeQueues" => ListAll("Queues", "GetQueueAttributes", Summary),
+            "DescribeQueues" => ListAll("Queues", "GetQueueAttributes", Summary,
+                queue => turn.Allows(turn.User, "sqs:GetQueueAttributes", ArnOf(queue.Name))),
             "ListDeadLetterSourceQueues" => ListSources(ArnOf(Queue().Name)),
             "DeleteQueue" => Delete(Queue()),
             "PurgeQueue" => Purge(Queue()),
@@ -86,8 +87,10 @@ sealed class QueueService(Turn turn, Input input)
             throw new Refusal("QueueDeletedRecently", "the name of a deleted queue is free after 60 seconds");
         turn.RequireFewer(QueueRow.Prefix, QueuesMax, "queues");
         turn.RequireRoom();
-        Retag(queue.With(turn, attributes),
-            tags => tags.Tagged(input.Map(input.Has("tags") ? "tags" : "Tags", Labels.ValueCharsMax)));
+        var given = input.Map(input.Has("tags") ? "tags" : "Tags", Labels.ValueCharsMax);
+        if (given.Count > 0)
+            turn.RequireNotDenied("sqs:TagQueue", ArnOf(name));
+        Retag(queue.With(turn, attributes), tags => tags.Tagged(given));
         return new() { ["QueueUrl"] = UrlOf(queue) };
     }
 
@@ -126,10 +129,10 @@ sealed class QueueService(Turn turn, Input input)
         return Save(queue with { Store = turn.NextNumber(), Purged = turn.Now });
     }
 
-    JsonObject ListAll(string field, string right, Func<QueueRow, JsonNode> view)
+    JsonObject ListAll(string field, string right, Func<QueueRow, JsonNode> view, Func<QueueRow, bool>? shown = null)
     {
         turn.Permit("sqs:" + right, ArnOf("*"));
-        var (queues, next) = Page(input.Text("QueueNamePrefix"), null);
+        var (queues, next) = Page(input.Text("QueueNamePrefix"), shown);
         return new() { [field] = queues.ToJson(view).UnlessEmpty(), ["NextToken"] = next };
     }
 

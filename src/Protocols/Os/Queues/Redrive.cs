@@ -1,14 +1,15 @@
 using System.Text.Json.Nodes;
+using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Os.Queues;
 
 /// <summary>The newest task that moves the messages of a dead-letter queue back, or to another queue.</summary>
 /// <param name="Number">Messages that came later have higher ones, and stay.</param>
-/// <param name="User">Who must be allowed to send where they go.</param>
+/// <param name="User">Who must be allowed to receive, delete and send each message.</param>
 sealed record Redrive(
     long Number, string User, string? Destination, long? PerSecond, long Started, long ToMove, long Moved,
-    string Status, string? Failure)
+    string Status, string? Failure, long UserSerial = 0)
 {
     public const string Alarm = "redrive";
 
@@ -18,6 +19,7 @@ sealed record Redrive(
     {
         var source = Find(turn, "StartMessageMoveTask", input.Required("SourceArn"));
         Find(turn, "ReceiveMessage", input.Required("SourceArn"));
+        Find(turn, "DeleteMessage", input.Required("SourceArn"));
         var target = input.Text("DestinationArn") is { Length: > 0 } arn ? Find(turn, "SendMessage", arn) : null;
         if (target is not null && (target.IsFifo != source.IsFifo || target.Id == source.Id))
             throw Input.Wrong("DestinationArn", "another queue of the same kind");
@@ -25,7 +27,7 @@ sealed record Redrive(
             throw new Refusal("UnsupportedOperation", "the messages of this queue are being moved already");
         var task = new Redrive(turn.NextNumber(), turn.User, target?.Name,
             input.Number("MaxNumberOfMessagesPerSecond", 1, 500), turn.Now, new Messages(turn, source).Count, 0,
-            Running, null);
+            Running, null, Users.CallerSerial(turn));
         turn.Put(KeyOf(source), task);
         turn.SetAlarm(turn.Now, Alarm, task.HandleIn(source));
         return new() { ["TaskHandle"] = task.HandleIn(source) };
@@ -70,7 +72,7 @@ sealed record Redrive(
             task = task with { Status = "COMPLETED" };
         else if (turn.Get<QueueRow>(QueueRow.Prefix + (task.Destination ?? message.Source)) is not { } target)
             task = task with { Status = "FAILED", Failure = "CouldNotDetermineMessageSource" };
-        else if (!turn.Allows(task.User, "sqs:SendMessage", turn.Account.Arn("sqs", target.Name)))
+        else if (!task.MayMove(turn, turn.Account.Arn("sqs", source.Name), turn.Account.Arn("sqs", target.Name)))
             task = task with { Status = "FAILED", Failure = Refusal.Denied };
         else
         {
@@ -80,6 +82,10 @@ sealed record Redrive(
         }
         turn.Put(KeyOf(source), task);
     }
+
+    bool MayMove(Turn turn, string source, string target) => Users.Exists(turn, User, UserSerial)
+        && turn.Allows(User, "sqs:ReceiveMessage", source) && turn.Allows(User, "sqs:DeleteMessage", source)
+        && turn.Allows(User, "sqs:SendMessage", target);
 
     string HandleIn(QueueRow source) => $"{Number}:{source.Name}";
 

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
+using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Mqtt;
 using QuilActors.Protocols.Os.Queues;
 using QuilActors.Protocols.Os.Services;
@@ -18,7 +19,8 @@ namespace QuilActors.Protocols.Os.Schedules;
 sealed record ScheduleRow(
     string Group, string Name, string User, string Expression, string Zone, long? Start, long? End, string State,
     long WindowMinutes, string AfterCompletion, string? Description, string Target, string? Token, long Created,
-    long Changed, long? Slot = null, long Due = 0, int Tries = 0, long Fired = 0, string? Fault = null)
+    long Changed, long? Slot = null, long Due = 0, int Tries = 0, long Fired = 0, string? Fault = null,
+    long UserSerial = 0)
 {
     public const string Prefix = "schedule/";
 
@@ -122,6 +124,8 @@ static class Firing
     static Refusal? TrySend(Turn turn, ScheduleRow schedule, Target target, string arn, MessageAttribute[] attributes)
     {
         var (action, resource) = Target.RightFor(turn.Account, arn);
+        if (!Users.Exists(turn, schedule.User, schedule.UserSerial))
+            return new Refusal(Refusal.Denied, $"the user {schedule.User} was deleted; save the schedule again");
         if (!turn.Allows(schedule.User, action, resource))
             return new Refusal(Refusal.Denied, $"the user {schedule.User} may not send to {arn}");
         var id = Convert.ToHexStringLower(IdOf(schedule, schedule.Slot!.Value).AsSpan(0, 16));

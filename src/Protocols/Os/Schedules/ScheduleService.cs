@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Os.Schedules;
@@ -102,7 +103,7 @@ sealed class ScheduleService(Turn turn, Input input)
                 ? window.RequiredNumber("MaximumWindowInMinutes", 1, 1_440) : 0,
             input.OneOf("ActionAfterCompletion", "NONE", "DELETE") ?? "NONE", input.Text("Description", 512),
             input.Object("Target").ToString(), old?.Token ?? Token, old?.Created ?? turn.Now, turn.Now,
-            Fired: old?.Fired ?? 0);
+            Fired: old?.Fired ?? 0, UserSerial: Users.CallerSerial(turn));
         // A slot that is due and not sent yet outlives a change that leaves the times as they are.
         var after = old is { Slot: { } owed } && (old.Expression, old.Zone) == (schedule.Expression, schedule.Zone)
             ? Math.Min(owed - 1, turn.Now) : turn.Now;

@@ -22,6 +22,9 @@ public sealed record Call(string Service, string Action, string User, string Ori
 
     public const int InputBytesMax = TableLimits.CallBytesMax, OriginCharsMax = 300;
 
+    /// <summary>The serial of the user who signed it. The call is refused once that user is deleted.</summary>
+    internal long? UserSerial { get; init; }
+
     public static Call Of(string service, string action, JsonObject input)
         => new(service, action, Root, "", Answer.Utf8(input));
 
@@ -30,13 +33,17 @@ public sealed record Call(string Service, string Action, string User, string Ori
         foreach (var name in (ReadOnlySpan<string>)[Service, Action, User, Origin])
             writer.Text(name);
         writer.Bytes(Input);
+        writer.I64(UserSerial ?? -1);
     }
 
     internal static Call Read(ref CanonicalReader reader)
     {
         const int Most = TableLimits.CallBytesMax;
         return new(reader.Text(Most), reader.Text(Most), reader.Text(Most), reader.Text(Most),
-            reader.Bytes(Most).ToArray());
+            reader.Bytes(Most).ToArray())
+        {
+            UserSerial = reader.I64() is >= 0 and var serial ? serial : null,
+        };
     }
 }
 

@@ -16,18 +16,22 @@ static class Catalog
     {
         if (call.Service == HubCalls.Service)
             return HubService.Run(turn, call);
+        // Gateways cache access keys, and a long poll can outlive its user.
+        if (call.UserSerial is { } serial && !Users.Exists(turn, call.User, serial))
+            throw new Refusal(Refusal.Denied, $"the user {call.User} was deleted");
         var input = Input.Parse(call.Input);
         return (call.Service, call.Action) switch
         {
             ("sqs", _) => new QueueService(turn, input).Run(call.Action),
             ("kms", _) => new KeyService(turn, input).Run(call.Action),
-            ("iam", _) => new Users(turn, input).Run(call.Action),
+            ("iam", _) => new Users(turn, input, user => SessionRights.OnChanged(turn, user)).Run(call.Action),
             ("lease", _) => new LeaseService(turn, input).Run(call.Action),
             ("task", _) => new TaskService(turn, input).Run(call.Action),
             ("scheduler", _) => new ScheduleService(turn, input).Run(call.Action),
             ("ipc", _) => new IpcService(turn, input).Run(call.Action),
             (Call.Inner, KeyService.Lend) => new KeyService(turn, input).LendKey(),
             (Call.Inner, KeyService.Keep) => new KeyService(turn, input).KeepKey(),
+            (Call.Inner, Users.GetVersion) => new() { ["Version"] = Users.Version(turn) },
             (Call.Inner, Signer.Find) => new Users(turn, input).FindSigner(),
             (Call.Inner, nameof(Resources.Pending)) => Resources.ListPending(turn),
             (Call.Inner, nameof(Resources.Done)) => Resources.Forget(turn, input),

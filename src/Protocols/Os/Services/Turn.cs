@@ -115,6 +115,13 @@ sealed class Turn(Rows rows, Account account, long? now, Entropy entropy)
             throw new Refusal(Refusal.Denied, Policy.Denial(User, action, resource));
     }
 
+    /// <summary>For a secondary action of a call, which needs no Allow of its own.</summary>
+    public void RequireNotDenied(string action, string resource)
+    {
+        if (Policy.Judge(Users.PoliciesOf(this, User), action, resource) == Ruling.Deny)
+            throw new Refusal(Refusal.Denied, Policy.Denial(User, action, resource));
+    }
+
     public void RequireRoom()
     {
         if (Rows.Bytes >= account.BytesMax)

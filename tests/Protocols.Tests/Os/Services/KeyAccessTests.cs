@@ -129,6 +129,21 @@ public sealed class KeyAccessTests
         Assert.Equal(0, _root.Node.Log.Rows.CountUnder("key"));
     }
 
+    [Fact]
+    public void A_key_policy_names_existing_users_in_any_case_and_allows_no_namesake()
+    {
+        object[] statements = [Say("Allow", "root", "*"), Say("Allow", "user/cy", "*"), Say("Deny", "user/ANN", "*")];
+        Put(statements);
+        Assert.Equal((true, false), (Encrypts(_cy), Encrypts(_ann)));
+        Assert.Equal(Document(statements), $"{_root.Do("GetKeyPolicy", new { KeyId })["Policy"]}");
+        _iam.Do("DeleteUser", new { UserName = "cy" });
+        _root.Refuses("MalformedPolicyDocumentException", "PutKeyPolicy", new { KeyId, Policy = Document(statements) });
+        _iam.Do("CreateUser", new { UserName = "cy" });
+        Assert.False(Encrypts(_cy));
+        Put(statements);
+        Assert.True(Encrypts(_cy));
+    }
+
     static string Document(params object[] statements) => JsonSerializer.Serialize(new { Statement = statements });
 
     static object Grant(string user, object? constraints, params string[] operations) => new

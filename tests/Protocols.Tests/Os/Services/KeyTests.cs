@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Os.Keys;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Tests.Os.Services;
@@ -8,6 +9,18 @@ public sealed class KeyTests
     const int Day = 86_400;
 
     readonly Caller _kms = new(new TableWorld(1), "kms");
+
+    [Fact]
+    public void An_rsa_signature_without_its_leading_zero_is_invalid()
+    {
+        const string Algorithm = "RSASSA_PSS_SHA_256";
+        var (spec, digest) = (KeySpec.Of("RSA_2048"), new byte[32]);
+        using var key = new KeyPair(spec, KeyPair.Make(spec, count => new byte[count]));
+        // The salt is random, so at least one signature in 256 begins with zero.
+        var signature = Enumerable.Range(0, 100_000).Select(_ => key.Sign(Algorithm, digest)).First(one => one[0] == 0);
+        Assert.True(key.Verify(Algorithm, digest, signature));
+        Assert.False(key.Verify(Algorithm, digest, signature[1..]));
+    }
 
     [Fact]
     public void Every_version_decrypts_and_no_changed_bit_or_context_does()
