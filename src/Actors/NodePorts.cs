@@ -26,6 +26,9 @@ public sealed record NodePorts
     /// <summary>Null: shards keep all atoms in memory.</summary>
     public IShelfStore? Shelves { get; init; }
 
+    /// <summary>Bytes of operations that the shards buffer before they flush them to <see cref="Shelves"/>.</summary>
+    internal long FlushBytes { get; init; } = Shards.ShardSettings.DefaultLooseBytes;
+
     /// <summary>Who may run which shard; its leases guard the journal's writes.</summary>
     public required IShardPlacement Leases { get; init; }
 

@@ -99,5 +99,6 @@ public static class NodeSupervisor
             Chain = consensus,
             Shelves = ports.Shelves,
             Scrub = ports.Scrub,
+            LooseBytes = ports.FlushBytes,
         };
 }

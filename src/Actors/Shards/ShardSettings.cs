@@ -10,6 +10,8 @@ namespace QuilActors.Actors.Shards;
 /// <summary>What /user/shards is built from.</summary>
 public sealed record ShardSettings
 {
+    internal const long DefaultLooseBytes = 12 << 20;
+
     /// <summary>The node's key: author of its batches, signer of entries.</summary>
     public required IOpSigner Signer { get; init; }
 
@@ -20,7 +22,7 @@ public sealed record ShardSettings
 
     /// <summary>Bytes of ops that all shards together take in before they go to the shelves. As objects they take about
     /// three times as much.</summary>
-    public long LooseBytes { get; init; } = 12 << 20;
+    public long LooseBytes { get; init; } = DefaultLooseBytes;
 
     /// <summary>Of one event with a past that came from another replica.</summary>
     public int PastEventBytes { get; init; } = 1 << 20;

@@ -8,6 +8,18 @@ public sealed class MemorySnapshots : ISnapshots, ISnapshotCatalog
     readonly Lock _gate = new();
     readonly Dictionary<string, SortedList<long, SnapshotRow>> _snapshots = new(StringComparer.Ordinal);
 
+    /// <summary>An independent store with the same snapshots.</summary>
+    internal MemorySnapshots Copy()
+    {
+        var copy = new MemorySnapshots();
+        lock (_gate)
+        {
+            foreach (var (id, rows) in _snapshots)
+                copy._snapshots.Add(id, new SortedList<long, SnapshotRow>(rows));
+        }
+        return copy;
+    }
+
     /// <inheritdoc />
     public ValueTask Save(SnapshotRow row)
     {

@@ -28,8 +28,10 @@ public sealed class SimBlobStore : IBlobStore
     public async ValueTask PutAsync(Bytes32 hash, ReadOnlyMemory<byte> data)
     {
         _given[hash] = _disk.Now;
-        if (_named.ContainsKey(hash))
+        if (IsIntact(hash))
             return;
+        if (WriteDelay > TimeSpan.Zero)
+            await _disk.DelayAsync(WriteDelay);
         if (!SHA256.HashData(data.Span).AsSpan().SequenceEqual(hash.ToArray()))
             throw new BlobStoreException(BlobFault.Integrity, $"the bytes do not have the hash {hash}");
         var file = $"blobs/{hash}";
@@ -112,6 +114,48 @@ public sealed class SimBlobStore : IBlobStore
 
     /// <inheritdoc />
     public ValueTask<byte[]?> NoteAsync(string name) => new(_notes.GetValueOrDefault(name));
+
+    /// <summary>Additional time that storing a blob takes.</summary>
+    internal TimeSpan WriteDelay { get; set; }
+
+    internal IEnumerable<Bytes32> Hashes => _named.Keys;
+
+    internal bool IsIntact(Bytes32 hash)
+        => _named.TryGetValue(hash, out var file) && new Bytes32(SHA256.HashData(_disk.Peek(file))) == hash;
+
+    /// <summary>Flips a bit of a blob, truncates it or deletes it.</summary>
+    internal void Damage(Bytes32 hash, SimRandom random)
+    {
+        var file = _named[hash];
+        var bytes = _disk.Peek(file);
+        switch (random.Below(3))
+        {
+            case 0:
+                _disk.Rot(file, random.Below(bytes.Length));
+                break;
+            case 1:
+                _disk.Replace(file, bytes[..random.Below(bytes.Length)]);
+                break;
+            default:
+                _named.Remove(hash);
+                _disk.Delete(file);
+                break;
+        }
+    }
+
+    /// <returns>Puts the current blobs and notes on the wiped disk.</returns>
+    internal Action Backup()
+    {
+        var blobs = _named.Select(blob => (blob.Key, blob.Value, _disk.Peek(blob.Value))).ToArray();
+        var notes = _notes.ToArray();
+        return () =>
+        {
+            foreach (var (hash, file, bytes) in blobs)
+                _disk.Replace(_named[hash] = file, bytes);
+            foreach (var (name, note) in notes)
+                _notes[name] = note;
+        };
+    }
 
     async Task<int> ReadAsync(string file, long offset, Memory<byte> destination)
     {

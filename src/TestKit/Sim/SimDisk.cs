@@ -114,6 +114,22 @@ public sealed class SimDisk
     /// <summary>Notes in the trace what is on its way to the disk, whatever becomes of it there.</summary>
     internal void Record(TraceName name, ulong hash) => _world.Record(_node.Index, TraceKind.Disk, name, hash);
 
+    /// <summary>A copy of a file's content, without latency or faults.</summary>
+    internal byte[] Peek(string file)
+    {
+        var bytes = new byte[LengthOf(file) ?? 0];
+        _files.GetValueOrDefault(file)?.Read(0, bytes);
+        return bytes;
+    }
+
+    /// <summary>Replaces a file durably, without latency or faults.</summary>
+    internal void Replace(string file, byte[] bytes)
+    {
+        var replacement = _files[file] = new SimFile();
+        replacement.Write(0, bytes);
+        replacement.Sync();
+    }
+
     internal bool Has(DiskFaultKind kind) => _faults[(int)kind] > 0;
 
     internal void Mend() => Array.Clear(_faults);

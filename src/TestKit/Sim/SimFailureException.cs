@@ -75,6 +75,8 @@ public sealed class SimFailureException : Exception
             text.AppendLine($"  {node.Name}: {world.Describe!(node)}");
         foreach (var barrier in world.Barriers.Where(barrier => !barrier.IsOpen))
             text.AppendLine($"  '{barrier.Name}' waits for {string.Join(", ", barrier.Missing)}");
+        foreach (var line in world.Explain?.Invoke() ?? [])
+            text.AppendLine(line);
         text.AppendLine($"faults so far: {Actions.Count}");
         foreach (var action in Actions.TakeLast(30))
             text.AppendLine($"  {action}");

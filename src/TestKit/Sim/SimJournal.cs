@@ -98,6 +98,18 @@ public sealed class SimJournal : IJournal
     internal IEnumerable<(string Id, int Events)> EventsNow
         => _streams.Select(stream => (stream.Key, stream.Value.Rows.Count));
 
+    /// <returns>Puts the events that are synced now on the wiped disk.</returns>
+    internal Action Backup()
+    {
+        var copies = _streams.ToDictionary(pair => pair.Key, pair => pair.Value.CopyUpTo(
+            _unsynced.Find(write => write.Stream == pair.Value)?.HighestBefore ?? pair.Value.Highest));
+        return () =>
+        {
+            foreach (var (id, copy) in copies)
+                _streams.Add(id, copy.CopyUpTo(copy.Highest));
+        };
+    }
+
     internal void Crash(CrashMode mode)
     {
         _life++;
@@ -226,6 +238,14 @@ public sealed class SimJournal : IJournal
         public long Highest { get; set; }
 
         public long Acknowledged { get; set; }
+
+        public Stream CopyUpTo(long highest)
+        {
+            var copy = new Stream { Highest = highest, Acknowledged = highest };
+            foreach (var row in Read(0, highest, long.MaxValue))
+                copy.Rows.Add(row.SequenceNumber, row);
+            return copy;
+        }
 
         /// <summary>The rows of these numbers as they are now.</summary>
         public JournalRow[] Read(long from, long to, long max)

@@ -26,6 +26,9 @@ public enum SimNodeState
     Wiped,
 }
 
+/// <summary>A copy of a node's disk. It can be restored any number of times.</summary>
+sealed record DiskBackup(TimeSpan TakenAt, Action Restore);
+
 /// <summary>One node: a disk, a clock and an address that stay, and a process that comes and goes.</summary>
 public sealed class SimNode
 {
@@ -49,6 +52,7 @@ public sealed class SimNode
         _leases = NewLeases();
         Snapshots = new SimSnapshots(Disk, Journal);
         Blobs = new SimBlobStore(Disk);
+        Shelves = new SimShelfStore(world, Disk);
         States = new RecoveredStates(world, this);
         Key = KeyOf(world, index);
     }
@@ -89,7 +93,7 @@ public sealed class SimNode
     /// <summary>It has gone for good.</summary>
     public bool IsRemoved { get; private set; }
 
-    /// <summary>How often its disk was wiped.</summary>
+    /// <summary>How often its disk was wiped or restored from a backup.</summary>
     public int Wipes { get; private set; }
 
     /// <summary>How often its process was started.</summary>
@@ -97,6 +101,8 @@ public sealed class SimNode
 
     /// <summary>Starts its actors.</summary>
     internal Action<SimNodeContext> Build { get; }
+
+    internal SimShelfStore Shelves { get; }
 
     internal NodeClock ClockState { get; }
 
@@ -144,8 +150,27 @@ public sealed class SimNode
 
     internal void Crash(CrashMode mode)
     {
-        if (Process is null)
+        if (Process is not null)
+            PowerOff(mode);
+    }
+
+    /// <summary>Takes a point-in-time copy of the disk, whether or not the node is running.</summary>
+    internal DiskBackup Backup()
+        => new(_world.Now, Journal.Backup() + Snapshots.Backup() + Blobs.Backup() + Shelves.Backup());
+
+    /// <summary>Kills the process, if there is one, and replaces the disk.</summary>
+    /// <param name="backup">A backup of this node; null for an empty disk.</param>
+    internal void ReplaceDisk(DiskBackup? backup)
+    {
+        PowerOff(CrashMode.WipeDisk);
+        if (backup is null)
             return;
+        backup.Restore();
+        State = SimNodeState.Down;
+    }
+
+    void PowerOff(CrashMode mode)
+    {
         End(mode == CrashMode.WipeDisk ? SimNodeState.Wiped : SimNodeState.Down);
         if (mode == CrashMode.WipeDisk)
         {
@@ -155,6 +180,7 @@ public sealed class SimNode
         }
         Disk.Crash(mode);
         Journal.Crash(mode);
+        Shelves.Crash(mode);
     }
 
     internal void Remove()

@@ -19,6 +19,13 @@ public sealed class SimSnapshots : ISnapshots
         disk.OnWipe += () => _stored = new MemorySnapshots();
     }
 
+    /// <returns>Puts the current snapshots on the wiped disk.</returns>
+    internal Action Backup()
+    {
+        var copy = _stored.Copy();
+        return () => _stored = copy.Copy();
+    }
+
     /// <inheritdoc />
     public async ValueTask Save(SnapshotRow row)
     {

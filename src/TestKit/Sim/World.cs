@@ -81,6 +81,15 @@ public sealed class World : IDisposable
     /// <summary>What reports say of a node; null for nothing.</summary>
     internal Func<SimNode, string?>? Describe { get; set; }
 
+    /// <summary>Additional lines for failure reports.</summary>
+    internal Func<IEnumerable<string>>? Explain { get; set; }
+
+    /// <summary>Why the condition that <see cref="Eventually"/> waits for is false; null if that is unknown.</summary>
+    internal string? Unmet { get; set; }
+
+    /// <summary>Receives every warning and error of the nodes.</summary>
+    internal Action<string>? OnWarning { get; set; }
+
     /// <summary>Called before each event with its number, when someone looks for one.</summary>
     public Action<World>? BeforeEvent { get; set; }
 
@@ -188,7 +197,7 @@ public sealed class World : IDisposable
     public World Eventually(string name, Func<World, bool> condition, TimeSpan within)
     {
         if (!RunUntil(() => condition(this), within))
-            Throw(SimFailureKind.EventuallyMissed, name, $"not within {within}");
+            Throw(SimFailureKind.EventuallyMissed, name, $"not within {within}{(Unmet is null ? "" : $": {Unmet}")}");
         return this;
     }
 
@@ -312,6 +321,7 @@ public sealed class World : IDisposable
         if (line.LogLevel() < LogLevel.WarningLevel)
             return;
         _log.Enqueue(Format(node, Now, line));
+        OnWarning?.Invoke(Format(node, Now, line));
         if (_log.Count > LogLinesMax)
             _log.Dequeue();
         Checks.OnLog(node, line);

@@ -112,7 +112,8 @@ public sealed class HouseNetwork
 
     /// <summary>Who joins later is no member of the chain: it follows, and dials the nodes before it.</summary>
     int[] DialsOf(int index)
-        => index < _dials.Length ? _dials[index] : [.. Enumerable.Range(1, _settings.Dials).Select(i => index - i)];
+        => index < _dials.Length ? _dials[index]
+            : [.. Enumerable.Range(1, Math.Min(index, _settings.Dials)).Select(i => index - i)];
 
     void Start(SimNodeContext context)
     {
@@ -165,6 +166,8 @@ public sealed class HouseNetwork
                     .WithPeer(_identities[other].PeerId))],
             },
         };
+        if (_settings.FlushBytes is { } flushBytes)
+            ports = ports with { Shelves = context.Node.Shelves, FlushBytes = flushBytes };
         ((Akka.Actor.ExtendedActorSystem)context.System).SystemActorOf(Keeper.Props(_world, context.Node), "keeper");
         context.Node.View = new HouseView(NodeSupervisor.Start(context.System, ports));
     }

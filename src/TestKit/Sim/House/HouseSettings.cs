@@ -70,6 +70,9 @@ public sealed record HouseSettings
     /// <summary>Whether nodes have queues, keys and the other services.</summary>
     internal bool HasServices { get; init; }
 
+    /// <summary>Bytes of operations after which the shards flush to LSM files; null keeps all in memory.</summary>
+    internal long? FlushBytes { get; init; }
+
     /// <summary>2^bits shards.</summary>
     public int ShardBits { get; init; }
 

@@ -71,6 +71,14 @@ public sealed class ScenarioRun : IDisposable
         where T : class
         => (T)_parts[typeof(T)];
 
+    /// <summary>Records a fault that was chosen during the run.</summary>
+    internal void RecordFault(string description)
+    {
+        var action = new FaultAction { At = World.Now, Verb = FaultVerb.Note, Text = description };
+        Actions = [.. Actions.Append(action).OrderBy(fault => fault.At)];
+        World.CountAction(action);
+    }
+
     /// <inheritdoc />
     public void Dispose() => World.Dispose();
 

@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Consensus;
+using QuilActors.TestKit.Sim.Durability;
 using QuilActors.TestKit.Sim.House;
 
 namespace QuilActors.TestKit.Sim.Scenarios;
@@ -33,12 +34,12 @@ public class SimCatalog : ISimCatalog
     public SimCatalog()
     {
         _systems.Add(House, run => run.Part(world => HouseNetwork.Build(
-            world, run.Scenario.Nodes, SettingsOf(run.Scenario) with
+            world, run.Scenario.Nodes, DurabilityCatalog.Adapt(run.Scenario, SettingsOf(run.Scenario) with
             {
                 Crypto = run.Scenario.Crypto,
                 ShardBits = run.Scenario.Workload.Count > 0 ? ShardBits : 0,
                 Newcomers = run.Scenario.Workload.Any(workload => workload.Kind == Members) ? 1 : 0,
-            })));
+            }))));
         _always.Add("builtin", _ => { });
         foreach (var (name, install) in HouseChecks.Always)
             _always.Add(name, run => install(Checks(run)));
@@ -61,6 +62,7 @@ public class SimCatalog : ISimCatalog
             => run.Part(world => new ShardTides(world)).Add(settings, run.Scenario.Horizon));
         AddAsked(ShardsSteady, run => run.Part<ShardTides>().AllAreSteady());
         AddAsked(CoinsAddUp, run => run.Part<CoinPayments>().AddUp());
+        DurabilityCatalog.Register(_workloads.Add, _always.Add, AddAsked, _sometimes.Add);
     }
 
     /// <summary>Fault points of the product, by name.</summary>

@@ -1,0 +1,99 @@
+using QuilActors.Actors.Chain;
+using QuilActors.Protocols.Frames;
+using QuilActors.TestKit.Sim.House;
+using QuilActors.TestKit.Sim.Scenarios;
+
+namespace QuilActors.TestKit.Sim.Durability;
+
+/// <summary>The scenario names of the checked clients, the incidents and their checks.</summary>
+static class DurabilityCatalog
+{
+    const string Chat = "chat", NobodyIsKicked = "nobody-is-kicked";
+
+    static readonly (string Kind, Action<ScenarioRun, WorkloadSettings> Add)[] Workloads =
+    [
+        ("objects", (run, settings) => Objects(run).AddObjects(settings)),
+        ("registers", (run, settings) => Objects(run).AddRegisters(settings)),
+        ("multipart", (run, settings) => Objects(run).AddMultipart(settings)),
+        ("buckets", (run, settings) => Objects(run).AddBuckets(settings)),
+        ("queue", (run, settings) => Services(run).AddQueue(settings)),
+        ("keys", (run, settings) => Services(run).AddKeys(settings)),
+        ("leases", (run, settings) => Services(run).AddLeases(settings)),
+        (Chat, (run, settings) => new ChatWorkload(Cluster.Of(run), IncidentsOf(run)).Add(settings)),
+        ("crashes", Incident(incidents => incidents.CrashAsync())),
+        ("partitions", Incident(incidents => incidents.PartitionAsync())),
+        ("wiped-disks", Incident(incidents => incidents.WipeAsync())),
+        ("restored-disks", Incident(incidents => incidents.RestoreAsync())),
+        ("damaged-blocks", Incident(incidents => incidents.DamageAsync())),
+        ("wrong-clocks", Incident(incidents => incidents.WrongClockAsync())),
+        ("member-changes", Incident(incidents => incidents.ChangeMembersAsync())),
+    ];
+
+    static readonly string[] HistoryCheckNames =
+    [
+        ObjectClient.Survive, ObjectClient.Intact, ObjectClient.WritesLinearizable, ObjectClient.ReadsLinearizable,
+        ObjectWorkloads.OneWinner, ServiceWorkloads.InOrder, ServiceWorkloads.KeysSurvive, ServiceWorkloads.TokensRise,
+        ChatWorkload.InOrder,
+    ];
+
+    static readonly string[] HitNames =
+    [
+        ObjectWorkloads.Stored, ObjectWorkloads.Swapped, ObjectWorkloads.Conflicted, ObjectWorkloads.Retried,
+        ObjectWorkloads.BucketKept, ObjectWorkloads.BucketGone, ObjectWorkloads.LifecycleRan,
+        ServiceWorkloads.Delivered, ServiceWorkloads.KeyUsed, ServiceWorkloads.Granted, ChatWorkload.Delivered,
+        SimShelfStore.Flushed, SimShelfStore.Merged, SimShelfStore.Reopened,
+        Incidents.Crashed, Incidents.Partitioned, Incidents.Wiped, Incidents.Restored, Incidents.StaleQuorum,
+        Incidents.Damaged, Incidents.ClockAhead, Incidents.ClockBehind, Incidents.Joined, Incidents.Paused,
+        Incidents.Left,
+    ];
+
+    public static void Register(
+        Action<string, Action<ScenarioRun, WorkloadSettings>> workload, Action<string, Action<ScenarioRun>> always,
+        Action<string, Func<ScenarioRun, bool>> eventually, Action<string, Action<ScenarioRun>> sometimes)
+    {
+        foreach (var (kind, add) in Workloads)
+            workload(kind, add);
+        // The workloads report these themselves, so there is nothing to install.
+        foreach (var name in HistoryCheckNames)
+            always(name, _ => { });
+        foreach (var name in HitNames)
+            sometimes(name, _ => { });
+        always(NobodyIsKicked, run => run.World.AlwaysOn<MemberStanding>(NobodyIsKicked,
+            (node, standing) => standing.State == MemberState.Kicked ? $"{node} was kicked" : null));
+        eventually("members-recover", run => Holds(run, Convergence.RecoveryAsync));
+        eventually("everything-reads-back", run => Holds(run, Convergence.AuditAsync));
+        eventually("replicas-agree", run => Holds(run, Convergence.ReplicasAsync));
+    }
+
+    /// <summary>With one of these workloads, nodes have the services and the LSM, and all dial each other. Two shards
+    /// and short storage proofs keep a seed cheap.</summary>
+    public static HouseSettings Adapt(Scenario scenario, HouseSettings settings)
+        => !scenario.Workload.Any(workload => Workloads.Any(known => known.Kind == workload.Kind)) ? settings
+            : settings with
+            {
+                HasServices = true,
+                Talks = scenario.Workload.Any(workload => workload.Kind == Chat),
+                FlushBytes = 8 << 10,
+                Dials = int.MaxValue,
+                ShardBits = 1,
+                Chain = settings.Chain with
+                {
+                    StorageSteps = 1,
+                    IndexSteps = 1,
+                    ChallengeFrames = 8,
+                    CheckpointFrames = 4,
+                },
+            };
+
+    static bool Holds(ScenarioRun run, Func<Cluster, Task<string?>> unmet)
+        => (run.World.Unmet = run.World.Await(() => unmet(Cluster.Of(run)), TimeSpan.FromMinutes(10))) is null;
+
+    static Action<ScenarioRun, WorkloadSettings> Incident(Func<Incidents, Task> incident)
+        => (run, settings) => IncidentsOf(run).Add(settings, incident);
+
+    static Incidents IncidentsOf(ScenarioRun run) => run.Part(_ => new Incidents(Cluster.Of(run)));
+
+    static ObjectWorkloads Objects(ScenarioRun run) => run.Part(_ => new ObjectWorkloads(Cluster.Of(run)));
+
+    static ServiceWorkloads Services(ScenarioRun run) => run.Part(_ => new ServiceWorkloads(Cluster.Of(run)));
+}
