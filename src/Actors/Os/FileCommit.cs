@@ -1,8 +1,8 @@
 using Akka.Actor;
-using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Buckets;
+using QuilActors.Protocols.Os.Intents;
 using QuilActors.Protocols.Os.Versions;
 using QuilActors.Protocols.Wire;
 
@@ -16,12 +16,34 @@ sealed record FindName(NameChange Change, bool IsSynced = false);
 
 /// <param name="State">What it finds.</param>
 /// <param name="Occasion">For a <see cref="NamePlanner"/>.</param>
-sealed record NameFound(NameState State, (Bytes32 Author, Instant Now, long Number) Occasion);
+sealed record NameFound(NameState State, (Bytes32 Author, Instant Now, long Number) Occasion)
+{
+    public required IntentView Intents { get; init; }
+
+    /// <summary>Tells the bucket from an earlier or later one of the same name.</summary>
+    public long BucketCreatedMs { get; init; }
+
+    /// <summary>The File of a put, if it has been written.</summary>
+    public FileRow? Own { get; init; }
+
+    public bool IsOwnRemoved { get; init; }
+}
 
 /// <summary>To the files manager: change a key. Changes of a key happen one after the other. Answer:
 /// <see cref="NameChanged"/> or <see cref="FilesFailed"/>.</summary>
-/// <inheritdoc cref="FindName"/>
-sealed record ChangeName(NameChange Change, bool IsSynced = false);
+/// <param name="Change">Which.</param>
+/// <param name="SyncedAt">The monotonic time at which a successful quorum read for this request began.</param>
+sealed record ChangeName(NameChange Change, TimeSpan? SyncedAt = null)
+{
+    public FileStaging? Staging { get; init; }
+}
+
+/// <summary>The File of a multipart upload. It is written only after all checks have passed, so that a refused
+/// completion leaves nothing behind and the next one may list other parts.</summary>
+/// <param name="BucketCreatedMs">Of the bucket in which the upload began, if known.</param>
+/// <param name="IsWritten">An earlier completion wrote it.</param>
+/// <param name="WriteAsync">Writes it if need be.</param>
+sealed record FileStaging(long? BucketCreatedMs, bool IsWritten, Func<Task<FilesFailed?>> WriteAsync);
 
 /// <param name="Plan">What was done, but for its leftovers.</param>
 /// <param name="Rules">Of the bucket.</param>
@@ -52,15 +74,13 @@ static class FileCommit
     /// <param name="blocks">Addresses of the blocks that are vertices.</param>
     /// <param name="condition">What must be true of the object that is replaced.</param>
     /// <param name="seen">The version for which it was true before.</param>
-    /// <param name="isSynced">See <see cref="FindName"/>.</param>
+    /// <param name="syncedAt">See <see cref="ChangeName"/>.</param>
     /// <returns><see cref="ObjectStored"/> or <see cref="FilesFailed"/>.</returns>
     public static async Task<object> RunAsync(
         ShardClient shards, IActorRef manager, FileTarget target, FileBody body, IReadOnlyList<Bytes32> blocks,
-        ObjectCondition condition, Bytes32? seen = null, bool isSynced = false)
+        ObjectCondition condition, Bytes32? seen = null, TimeSpan? syncedAt = null)
     {
         var file = new AddAtom(FileAtoms.File(target.File, body));
-        if (file.Content.Body.Length > HypergraphLimits.BodyBytesMax)
-            return new FilesFailed(FilesError.TooLarge, $"{body.Attempts.Count} parts are too many for one object");
         var put = new NameChange.Put(target.File, body, seen) { Condition = condition, Cause = target.Cause };
         var name = Vocabulary.ObjectAddress(target.Bucket, target.Key);
         if (blocks.Count == 0 && shards.ShardOf(file.Key.Id.Data) == shards.ShardOf(name))
@@ -72,14 +92,11 @@ static class FileCommit
             // Most refusals come here, before anything is written.
             if (!condition.IsNone && await CheckAsync(manager, put) is { } early)
                 return early;
-            OpBody[] atoms = blocks.Count == 0
-                ? [file]
-                : [file, .. FileAtoms.FileBlocks(target.File, blocks).Select(edge => new AddAtom(edge))];
-            if (await shards.WriteAsync(atoms) is { } failed)
+            if (await shards.WriteAsync(AtomsOf(file.Content, blocks)) is { } failed)
                 return failed;
         }
         return await MakeAsync(
-            shards, manager, new ChangeName(put, isSynced), static changed => new ObjectStored(changed.Info!));
+            shards, manager, new ChangeName(put, syncedAt), static changed => new ObjectStored(changed.Info!));
     }
 
     /// <summary>A change from its asking to the removal of what it leaves.</summary>
@@ -94,23 +111,10 @@ static class FileCommit
         return answerOf(changed);
     }
 
-    /// <summary>A change in the turn of its name at this node. One that depends on what it finds also holds the name at
-    /// a majority, so that no other node makes such a change between its check and its op.</summary>
-    public static async Task<object> ChangeAsync(ShardClient shards, IActorRef manager, ChangeName asked)
-    {
-        var change = asked.Change;
-        if (!NamePlanner.MustHold(change)
-            && await WriteAsync(shards, manager, new FindName(change, asked.IsSynced), isHeld: false) is { } done)
-            return done;
-        var answer = await shards.AskAsync(new HoldAtom(Vocabulary.ObjectAddress(change.Bucket, change.Key)));
-        if (answer is not AtomHeld held)
-            return ShardClient.FailureOf(answer);
-        var changed = (await WriteAsync(shards, manager, new FindName(change), isHeld: true))!;
-        return await shards.AskAsync(new LeaveAtom(held)) is AtomLeft { WasHeld: true } || changed is not NameChanged
-            ? changed
-            : new FilesFailed(change.Condition.IsNone ? FilesError.Busy : FilesError.ConditionRace,
-                "replicas were lost during the change; read the object again");
-    }
+    /// <summary>Adds a File and its hyperedges.</summary>
+    public static OpBody[] AtomsOf(AtomContent file, IReadOnlyList<Bytes32> blocks) => blocks.Count == 0
+        ? [new AddAtom(file)]
+        : [new AddAtom(file), .. FileAtoms.FileBlocks(file.Id.Data, blocks).Select(static edge => new AddAtom(edge))];
 
     /// <summary>Why a change may not be made; null when it may.</summary>
     public static FilesFailed? FailureOf(NameRefusal refusal) => refusal switch
@@ -139,27 +143,10 @@ static class FileCommit
         }
     }
 
-    /// <returns>Null where the name must be held first.</returns>
-    static async Task<object?> WriteAsync(ShardClient shards, IActorRef manager, FindName find, bool isHeld)
-    {
-        var answer = await AskAsync(manager, find);
-        if (answer is not NameFound(var state, var occasion))
-            return answer;
-        var plan = new NamePlanner(find.Change, state, isHeld, shards.Placement, occasion).Plan();
-        return plan.Refusal switch
-        {
-            NameRefusal.MustHold => null,
-            NameRefusal.None => (object?)await shards.WriteInOrderAsync(plan.Ops)
-                ?? new NameChanged(plan, state.Rules),
-            NameRefusal.NoObject when state.Object is null && find.Change is not NameChange.Delete
-                => ObjectInfos.Absent(find.Change.Bucket, find.Change.Key, find.Change.Version, state),
-            var refusal => FailureOf(refusal),
-        };
-    }
-
     static async Task<FilesFailed?> CheckAsync(IActorRef manager, NameChange.Put put)
         => await AskAsync(manager, new FindName(put)) switch
         {
+            NameFound { Intents.IsUndecided: true } => null,
             NameFound(var state, _) => state.Named == put.File || state.Own?.Mark is { IsNull: false } ? null
                 : FailureOf(NamePlanner.Check(put.Condition, state)),
             var failed => (FilesFailed)failed,

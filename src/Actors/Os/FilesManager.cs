@@ -5,6 +5,7 @@ using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Buckets;
+using QuilActors.Protocols.Os.Intents;
 using QuilActors.Protocols.Os.Versions;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
@@ -33,6 +34,10 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     readonly FinishedUploads _finished = new();
     readonly NameTurns _turns = new();
     readonly TimeGate _timeGate = new(Context.System, Context.Self);
+    readonly IntentGate _intents;
+
+    /// <summary>What each open upload has added to <see cref="_bytesHeld"/> since the last count.</summary>
+    readonly Dictionary<Bytes32, long> _uncounted = [];
     readonly SortedDictionary<long, (IActorRef Sender, Action<IActorRef> Then, Instant Asked)> _waiting = [];
     FilesSettings _settings;
     ObjectCatalog _catalog;
@@ -53,7 +58,13 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         _shards = new ShardClient(settings.Shards, settings.Placement);
         _multipart = Context.ActorOf(MultipartStore.Props(settings), "multipart");
         _garbage = Context.ActorOf(GarbageCollector.Props(settings, _multipart), "garbage");
-        Receive<AtomsChanged>(OnAtoms);
+        _intents = new IntentGate(Context, subject => _catalog.Intents.ViewOf(subject, _atoms.Known), NewWriter);
+        Receive<AtomsChanged>(message =>
+        {
+            OnAtoms(message);
+            _intents.OnAtomsChanged();
+        });
+        Receive<IntentGate.Tick>(_intents.OnTick);
         Receive<SyncEnded>(OnSynced);
         Receive<CollectGarbage>(_garbage.Forward);
         Receive<ExpireObjects>(message => Lifecycle().Forward(message));
@@ -91,6 +102,8 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         ["uploads remembered"] = _finished.Count,
         ["requests waiting"] = _waiting.Count,
         ["changes waiting"] = _turns.Waiting,
+        ["open intents"] = _catalog.Intents.Count,
+        ["requests waiting for intents"] = _intents.Count,
         ["settings"] = _settings,
     };
 
@@ -140,25 +153,15 @@ public sealed class FilesManager : ReceiveActor, IInspectable
                 Fail(FilesError.InvalidBucketName, $"'{message.Bucket}' is no bucket name");
                 return;
             }
-            AfterSync(sender =>
-            {
-                if (_catalog.TryGetBucket(message.Bucket, out _))
-                {
-                    Fail(FilesError.BucketAlreadyOwned, $"bucket '{message.Bucket}' exists", sender);
-                    return;
-                }
-                var now = Clock.Now(Context.System);
-                Write(BucketOps.Exists(_catalog, message.Bucket, now.UnixMilliseconds, message.HasLock), sender,
-                    new BucketCreated(message.Bucket, Instant.FromUnixMilliseconds(now.UnixMilliseconds)));
-            });
+            ChangeBucket(message.Bucket, message);
         });
-        Receive<DeleteBucket>(message => InBucket(message.Bucket, sender =>
-        {
-            if (_catalog.HasObjects(message.Bucket))
-                Fail(FilesError.BucketNotEmpty, $"bucket '{message.Bucket}' is not empty", sender);
-            else
-                Write(BucketOps.Exists(_catalog, message.Bucket, null), sender, new BucketDeleted(message.Bucket));
-        }));
+        Receive<DeleteBucket>(message => ChangeBucket(message.Bucket, message));
+        Receive<SetBucket>(message => ChangeBucket(message.Bucket, message));
+        Receive<PlanBucket>(plan => AfterSync(sender => _intents.When(
+            IntentSubject.Of(plan.Bucket), IntentWait.Readable, sender,
+            intents => sender.Tell(BucketWriter.Propose(plan, _catalog, intents, _settings.Placement)))));
+        Receive<ConfirmBucket>(message => AfterSync(sender => IfBucket(message.Bucket, IntentWait.Closed, sender,
+            _ => sender.Tell(BucketOps.InfoOf(_catalog, message.Bucket)))));
         Receive<HeadBucket>(message =>
         {
             if (message.MayLag && (Clock.Now(Context.System) - _syncedAt).Duration() < HeadBucket.LagMax
@@ -168,12 +171,6 @@ public sealed class FilesManager : ReceiveActor, IInspectable
                 InBucket(message.Bucket, sender => sender.Tell(BucketOps.InfoOf(_catalog, message.Bucket)),
                     message.IsEventual);
         });
-        Receive<SetBucket>(message => InBucket(message.Bucket, sender =>
-        {
-            var answer = BucketOps.Set(message, _catalog.RulesOf(message.Bucket));
-            if (answer is OpBody op) Write([op], sender, new BucketSet(message.Bucket));
-            else sender.Tell(answer);
-        }));
         Receive<ListBuckets>(message => Read(message.IsEventual, sender => sender.Tell(
             new BucketList([.. _catalog.Buckets().Select(row => BucketOps.InfoOf(_catalog, row.Name))]))));
     }
@@ -186,13 +183,18 @@ public sealed class FilesManager : ReceiveActor, IInspectable
                 Fail(FilesError.InvalidKey, $"a key has 1 to {FilesLimits.KeyBytesMax} bytes of UTF-8");
             else if (!ObjectRules.IsMetadata(message.Metadata) || !ObjectRules.IsContentType(message.ContentType))
                 Fail(FilesError.TooLarge, $"metadata has at most {FilesLimits.MetadataBytesMax} bytes");
-            else if (message.Condition.IsNone && !ObjectLock.IsAsked(message.Metadata)
+            else if (message.Condition.IsNone && !ObjectLock.IsAsked(message.Metadata) && !message.Multipart
                 && _catalog.TryGetBucket(message.Bucket, out _))
                 Begin(message, Sender);
             else
-                InBucket(message.Bucket, sender => Begin(message, sender));
+                InBucket(message.Bucket, sender => _intents.When(IntentSubject.Of(message.Bucket, message.Key),
+                    IntentWait.Decided, sender, _ => Begin(message, sender)));
         });
-        Receive<BytesHeld>(message => _bytesHeld = message.Bytes);
+        Receive<BytesHeld>(message =>
+        {
+            _bytesHeld = message.Bytes;
+            _uncounted.Clear();
+        });
         Receive<StoreBlock>(message =>
         {
             if (_settings.Quota.RefuseBytes(_bytesHeld, message.Plaintext.Length) is { } refused)
@@ -200,7 +202,12 @@ public sealed class FilesManager : ReceiveActor, IInspectable
                 Sender.Tell(refused);
                 return;
             }
-            _bytesHeld += message.Plaintext.Length;
+            if (_uploads.ContainsKey(message.UploadId))
+            {
+                var bytes = message.Plaintext.Length;
+                _bytesHeld += bytes;
+                _uncounted[message.UploadId] = _uncounted.GetValueOrDefault(message.UploadId) + bytes;
+            }
             ToUpload(message.UploadId, message);
         });
         Receive<KeepUpload>(message => ToUpload(message.UploadId, message));
@@ -213,6 +220,9 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         });
         Receive<UploadEnded>(message =>
         {
+            // An upload that is given up may have changed no atom, and then no new count follows.
+            if (_uncounted.Remove(message.UploadId, out var bytes) && message.Answer is null)
+                _bytesHeld -= bytes;
             if (message.Answer is { } answer)
                 _finished.Add(message.UploadId, answer);
             // Behind what was passed on to it before.
@@ -223,6 +233,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         {
             _uploads.Remove(message.UploadId);
             _written.Remove(message.UploadId);
+            _uncounted.Remove(message.UploadId);
         });
         Receive<GetOpenFiles>(_ => Sender.Tell(new OpenFiles([.. _written.Values])));
     }
@@ -235,7 +246,11 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             ? ObjectInfos.Of(file, _catalog.RulesOf(file.Body.Bucket))
             : ObjectInfos.Of(message.File, message.Body))));
         Receive<ListParts>(_multipart.Forward);
-        Receive<ListUploads>(message => InBucket(message.Bucket, sender => _multipart.Tell(message, sender)));
+        Receive<ListUploads>(message => InBucket(message.Bucket, sender =>
+        {
+            _multipart.Tell(new CurrentBucket(message.Bucket, CreatedMs(message.Bucket)));
+            _multipart.Tell(message, sender);
+        }));
         Receive<StartPart>(message =>
         {
             if (!ObjectKey.TryUnwrap(_settings.ClusterKey.Span, message.File, message.WrappedKey.Span, out var key))
@@ -299,10 +314,14 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             static changed => changed.Info!));
         Receive<FindName>(message =>
         {
-            if (message.IsSynced) IfBucket(message.Change.Bucket, Sender, sender => Find(message.Change, sender));
-            else InBucket(message.Change.Bucket, sender => Find(message.Change, sender));
+            if (message.IsSynced) Find(message.Change, Sender);
+            else AfterSync(sender => Find(message.Change, sender));
         });
-        Receive<ChangeName>(Change);
+        Receive<FindIntents>(message => AfterSync(
+            sender => _intents.When(message.Subject, IntentWait.Readable, sender, intents => sender.Tell(intents))));
+        Receive<ChangeName>(asked => InTurn(
+            asked.Change.Bucket, NamePlanner.TurnOf(asked.Change, _catalog.RulesOf(asked.Change.Bucket)),
+            () => new NameWriter(NewWriter(), asked).RunAsync()));
         Receive<TurnEnded>(message =>
         {
             message.Sender.Tell(message.Answer);
@@ -314,19 +333,22 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         => _ = FileCommit.MakeAsync(_shards, Self, new ChangeName(change), answerOf).PipeTo(Sender,
             failure: e => new FilesFailed(FilesError.Busy, e.Message));
 
-    void Change(ChangeName change)
+    FencedWriter NewWriter() => new(Context.System, _shards, Self, NewId());
+
+    void ChangeBucket(string bucket, object request) => InTurn(bucket, "",
+        () => BucketWriter.RunAsync(NewWriter(), new PlanBucket(bucket, request, Clock.Now(Context.System))));
+
+    void InTurn(string bucket, string turn, Func<Task<object>> change)
     {
-        var (sender, self, due) = (Sender, Self, Clock.Now(Context.System) + TurnMax);
-        var bucket = change.Change.Bucket;
-        var turn = NamePlanner.TurnOf(change.Change, _catalog.RulesOf(bucket));
+        var (sender, self, due) = (Sender, Self, Clock.Steady(Context.System) + TurnMax);
         if (!_turns.Enter(bucket, turn, Run))
             Fail(FilesError.Busy, $"{NameTurns.WaitingMax} changes wait for their names");
 
         void Run()
         {
-            var isLate = Clock.Now(Context.System) > due;
+            var isLate = Clock.Steady(Context.System) > due;
             _ = (isLate ? Task.FromResult<object>(new FilesFailed(FilesError.Busy, "others change the object"))
-                : FileCommit.ChangeAsync(_shards, self, change)).PipeTo(self,
+                : change()).PipeTo(self,
                     success: answer => new TurnEnded(bucket, turn, answer, sender),
                     failure: e => new TurnEnded(bucket, turn, new FilesFailed(FilesError.Busy, e.Message), sender));
         }
@@ -344,8 +366,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             sender.Tell(refused);
             return;
         }
-        if (_settings.Quota.Objects is not null && _catalog.CurrentFile(message.Bucket, message.Key) is null
-            && _settings.Quota.RefuseObject(_catalog.ObjectCount) is { } full)
+        if (RefuseObject(message.Bucket, message.Key) is { } full)
         {
             sender.Tell(full);
             return;
@@ -357,7 +378,8 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         if (message.Multipart)
         {
             _multipart.Tell(new OpenMultipart(uploadId, message.Bucket, message.Key, message.ContentType,
-                [.. message.Metadata.OrderBy(pair => pair.Key, Utf8Order.Instance)], wrapped), sender);
+                [.. message.Metadata.OrderBy(pair => pair.Key, Utf8Order.Instance)], wrapped,
+                CreatedMs(message.Bucket)), sender);
             return;
         }
         var target = new FileTarget(message.Bucket, message.Key, message.ContentType, message.Metadata, file, wrapped)
@@ -369,6 +391,13 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         if (Start(file, message.DataKey?.JoinedWith(key) ?? key, goal, uploadId, sender) is { } begun)
             sender.Tell(new UploadBegun(begun));
     }
+
+    FilesFailed? RefuseObject(string bucket, string key)
+        => _settings.Quota.Objects is not null && _catalog.CurrentFile(bucket, key) is null
+            ? _settings.Quota.RefuseObject(_catalog.ObjectCount)
+            : null;
+
+    long CreatedMs(string bucket) => _catalog.TryGetBucket(bucket, out var created) ? created : 0;
 
     Bytes32? Start(Bytes32 file, byte[] key, UploadGoal goal, Bytes32 id, IActorRef client)
     {
@@ -414,28 +443,48 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             failure: e => new FilesFailed(FilesError.Busy, e.Message));
     }
 
-    void Find(NameChange change, IActorRef sender)
-        => WithState(
-            () => _catalog.StateOf(change.Bucket, change.Key, change.Version, (change as NameChange.Put)?.File), sender,
-            state => sender.Tell(new NameFound(state, (_settings.Author, Clock.Now(Context.System), ++_tickets))));
+    void Find(NameChange change, IActorRef sender) => IfBucket(change.Bucket, IntentWait.Closed, sender, _ =>
+    {
+        var (created, own) = (CreatedMs(change.Bucket), (change as NameChange.Put)?.File);
+        WithState(IntentSubject.Of(change.Bucket, change.Key), IntentWait.Readable, sender,
+            () => _catalog.StateOf(change.Bucket, change.Key, change.Version, own), (state, intents) =>
+            {
+                var file = own is { } address ? _atoms.Known.Find(AtomKey.Vertex(Vocabulary.App, address)) : null;
+                sender.Tell((object?)(own is null ? null : RefuseObject(change.Bucket, change.Key))
+                    ?? new NameFound(state, (_settings.Author, Clock.Now(Context.System), ++_tickets))
+                    {
+                        Intents = intents,
+                        BucketCreatedMs = created,
+                        Own = file is null ? null : _catalog.File(file.Content.Id.Data),
+                        IsOwnRemoved = file is { Alive: false },
+                    });
+            });
+    });
 
     void WithFile(string bucket, string key, string? version,
         Action<FileRow, ObjectInfo, IActorRef> then, bool isEventual = false)
-        => InBucket(bucket, sender => WithState(() => _catalog.StateOf(bucket, key, version), sender, state =>
-        {
-            if (state.Object is { } file) then(file, ObjectInfos.Of(file, state.Rules, state.Meant!.IsLatest), sender);
-            else sender.Tell(ObjectInfos.Absent(bucket, key, version, state));
-        }), isEventual);
+        => InBucket(bucket, sender => WithState(IntentSubject.Of(bucket, key), WaitOf(isEventual), sender,
+            () => _catalog.StateOf(bucket, key, version), (state, _) =>
+            {
+                if (state.Object is { } file)
+                    then(file, ObjectInfos.Of(file, state.Rules, state.Meant!.IsLatest), sender);
+                else
+                    sender.Tell(ObjectInfos.Absent(bucket, key, version, state));
+            }), isEventual);
 
     // The name's File was journalled by a majority before the name: after one more round it is here.
-    void WithState(Func<NameState> find, IActorRef sender, Action<NameState> then)
-    {
-        if (find() is { IsMissing: false } state) then(state);
-        else AfterSync(_ => then(find()), sender);
-    }
+    void WithState(
+        IntentSubject key, IntentWait wait, IActorRef sender, Func<NameState> find, Action<NameState, IntentView> then)
+        => _intents.When(key, wait, sender, intents =>
+        {
+            if (find() is { IsMissing: false } state) then(state, intents);
+            else AfterSync(_ => _intents.When(key, wait, sender, later => then(find(), later)), sender);
+        });
+
+    static IntentWait WaitOf(bool isEventual) => isEventual ? IntentWait.Readable : IntentWait.Decided;
 
     void InBucket(string bucket, Action<IActorRef> then, bool isEventual = false)
-        => Read(isEventual, sender => IfBucket(bucket, sender, then));
+        => Read(isEventual, sender => IfBucket(bucket, WaitOf(isEventual), sender, then));
 
     void Read(bool isEventual, Action<IActorRef> then)
     {
@@ -453,11 +502,12 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             AfterSync(static _ => { }, ActorRefs.Nobody);
     }
 
-    void IfBucket(string bucket, IActorRef sender, Action<IActorRef> then)
-    {
-        if (_catalog.TryGetBucket(bucket, out _)) then(sender);
-        else Fail(FilesError.NoSuchBucket, $"there is no bucket '{bucket}'", sender);
-    }
+    void IfBucket(string bucket, IntentWait wait, IActorRef sender, Action<IActorRef> then)
+        => _intents.When(IntentSubject.Of(bucket), wait, sender, intents =>
+        {
+            if (_catalog.TryGetBucket(bucket, out _)) then(sender);
+            else Fail(FilesError.NoSuchBucket, $"there is no bucket '{bucket}'", sender);
+        });
 
     void AfterSync(Action<IActorRef> then, IActorRef? asker = null)
     {
@@ -482,14 +532,6 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         }
         _syncedAt = waiting.Asked;
         waiting.Then(waiting.Sender);
-    }
-
-    void Write(IEnumerable<OpBody> ops, IActorRef sender, object answer)
-    {
-        OpBody[] all = [.. ops];
-        _ = WriteAsync().PipeTo(sender, failure: e => new FilesFailed(FilesError.Busy, e.Message));
-
-        async Task<object> WriteAsync() => (object?)await _shards.WriteAsync(all) ?? answer;
     }
 
     void Complete(Bytes32 uploadId, object message)

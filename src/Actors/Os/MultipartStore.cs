@@ -2,7 +2,9 @@ using Akka.Actor;
 using Akka.Persistence;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Os.Versions;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 
@@ -12,7 +14,10 @@ namespace QuilActors.Actors.Os;
 /// <see cref="UploadBegun"/>.</summary>
 sealed record OpenMultipart(
     Bytes32 UploadId, string Bucket, string Key, string ContentType,
-    IReadOnlyList<KeyValuePair<string, string>> Metadata, ReadOnlyMemory<byte> WrappedKey);
+    IReadOnlyList<KeyValuePair<string, string>> Metadata, ReadOnlyMemory<byte> WrappedKey, long BucketCreatedMs);
+
+/// <summary>To the multipart store: uploads that began in an earlier bucket of this name are over.</summary>
+sealed record CurrentBucket(string Bucket, long CreatedMs);
 
 /// <summary>From the multipart store to its manager: a client may store a part; make the attempt and answer the client.
 /// </summary>
@@ -68,6 +73,16 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
         Command<BeginPart>(Begin);
         Command<KeepPart>(Keep);
         Command<CompleteMultipart>(Complete);
+        Command<RecordStep>(Record);
+        Command<CurrentBucket>(bucket =>
+        {
+            UploadEvent[] ended = [.. _uploads.Values
+                .Where(upload => upload is { Result: null, IsCommitting: false, Opened.BucketCreatedMs: { } created }
+                    && upload.Opened.Bucket == bucket.Bucket && created != bucket.CreatedMs)
+                .Select(static upload => new UploadEvent.Ended(upload.Opened.UploadId, ReadOnlyMemory<byte>.Empty))];
+            if (ended.Length > 0)
+                PersistAll(ended, OnStored);
+        });
         Command<CommitEnded>(Committed);
         Command<AbortUpload>(Abort);
         Command<GetOpenFiles>(_ =>
@@ -129,6 +144,13 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
             case UploadEvent.PartKept part:
                 _uploads[part.UploadId].Apply(part);
                 break;
+            case UploadEvent.Fixed chosen:
+                Invariant.Require(FileBody.TryRead(chosen.File.Span, out var file), "a fixed file body is readable");
+                _uploads[e.UploadId].Fixed = file;
+                break;
+            case UploadEvent.Staged:
+                _uploads[e.UploadId].IsStaged = true;
+                break;
             case UploadEvent.Ended { File.Length: 0 }:
                 _uploads.Remove(e.UploadId);
                 break;
@@ -159,7 +181,7 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
         }
         var sender = Sender;
         Persist(new UploadEvent.Opened(message.UploadId, message.Bucket, message.Key, message.ContentType,
-            message.Metadata, message.WrappedKey, NowMs), opened =>
+            message.Metadata, message.WrappedKey, NowMs, message.BucketCreatedMs), opened =>
             {
                 OnStored(opened);
                 sender.Tell(new UploadBegun(opened.UploadId));
@@ -186,8 +208,14 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
 
     void Keep(KeepPart message)
     {
-        if (Find(message.UploadId) is null)
+        if (Find(message.UploadId) is not { } upload)
             return;
+        if (upload.IsCommitting || upload.Fixed is not null)
+        {
+            if (upload.IsCommitting) Refuse(FilesError.Busy, "the upload is being completed");
+            else Sender.Tell(MultipartUpload.PartsAreFixed);
+            return;
+        }
         if (Vocabulary.ByteCount(message.Checksum) > CompletePart.ChecksumBytesMax)
         {
             Refuse(FilesError.TooLarge, $"checksums of a part have at most {CompletePart.ChecksumBytesMax} bytes");
@@ -206,7 +234,11 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
     {
         if (_uploads.GetValueOrDefault(message.UploadId) is { Result: { } done } ended)
         {
-            Context.Parent.Tell(new RepeatStored(ended.File, done), Sender);
+            if (message.Parts.All(static part => part.Md5.Length == 16)
+                && ETags.OfParts(message.Parts.Select(static part => ETags.Number(part.Md5))) == done.Md5)
+                Context.Parent.Tell(new RepeatStored(ended.File, done), Sender);
+            else
+                Refuse(FilesError.NoSuchUpload, "the upload was already completed with other parts");
             return;
         }
         if (Find(message.UploadId) is not { } upload)
@@ -226,28 +258,64 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
             Refuse(FilesError.TooLarge, "the notes are too long");
             return;
         }
-        upload.IsCommitting = true;
         var body = ObjectInfos.BodyOf(upload.Target, Clock.Now(Context.System),
             ETags.OfParts(parts.Select(part => part.Md5)), true,
             [.. parts.Select(part => new Attempt(part.Attempt, part.Size))], message.Notes);
-        var sender = Sender;
-        _ = FileCommit.RunAsync(_shards, Context.Parent, upload.Target with { Cause = message.Cause }, body,
-            [.. parts.SelectMany(part => part.Blocks)], message.Condition)
+        if (upload.Fixed?.Attempts.SequenceEqual(body.Attempts) == false)
+            Sender.Tell(MultipartUpload.PartsAreFixed);
+        else if (body.ToArray().Length > HypergraphLimits.BodyBytesMax)
+            Refuse(FilesError.TooLarge, $"{body.Attempts.Count} parts are too many for one object");
+        else
+            Commit(message, upload, upload.Fixed ?? body, [.. parts.SelectMany(part => part.Blocks)]);
+    }
+
+    void Commit(CompleteMultipart message, MultipartUpload upload, FileBody body, Bytes32[] blocks)
+    {
+        var (self, sender, file, isStaged) = (Self, Sender, upload.File, upload.IsStaged);
+        var completion = upload.Completion = new object();
+        var put = new NameChange.Put(file, body, null) { Condition = message.Condition, Cause = message.Cause };
+        var change = new ChangeName(put) { Staging = new(upload.Opened.BucketCreatedMs, isStaged, StageAsync) };
+        _ = FileCommit.MakeAsync(_shards, Context.Parent, change, static changed => new ObjectStored(changed.Info!))
             .PipeTo(Self, success: answer => new CommitEnded(message.UploadId, body, answer, sender),
                 failure: e => new CommitEnded(message.UploadId, body, new FilesFailed(FilesError.Busy, e.Message),
                     sender));
+
+        async Task<FilesFailed?> StageAsync() => isStaged ? null
+            : await RecordAsync(new UploadEvent.Fixed(message.UploadId, body.ToArray()))
+                ?? await _shards.WriteAsync(FileCommit.AtomsOf(FileAtoms.File(file, body), blocks))
+                ?? await RecordAsync(new UploadEvent.Staged(message.UploadId));
+
+        async Task<FilesFailed?> RecordAsync(UploadEvent step)
+            => await FileCommit.AskAsync(self, new RecordStep(completion, step)) as FilesFailed;
+    }
+
+    // A completion can outlive its deadline. By then the upload may have other parts, or be aborted.
+    void Record(RecordStep message)
+    {
+        if (_uploads.GetValueOrDefault(message.Step.UploadId)?.Completion != message.Completion)
+        {
+            Refuse(FilesError.Busy, "the completion timed out; repeat it");
+            return;
+        }
+        var sender = Sender;
+        Persist(message.Step, step =>
+        {
+            OnStored(step);
+            sender.Tell(step);
+        });
     }
 
     void Committed(CommitEnded message)
     {
         if (_uploads.TryGetValue(message.UploadId, out var upload))
-            upload.IsCommitting = false;
-        if (message.Answer is not ObjectStored || upload is null)
+            upload.Completion = null;
+        var isGone = message.Answer is FilesFailed { Error: FilesError.NoSuchUpload or FilesError.NoSuchBucket };
+        if ((message.Answer is not ObjectStored && !isGone) || upload is null)
         {
             message.Sender.Tell(message.Answer);
             return;
         }
-        Persist(new UploadEvent.Ended(message.UploadId, message.Body.ToArray()), ended =>
+        Persist(new UploadEvent.Ended(message.UploadId, isGone ? default : message.Body.ToArray()), ended =>
         {
             OnStored(ended);
             message.Sender.Tell(message.Answer);
@@ -280,6 +348,8 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
     }
 
     void Refuse(FilesError error, string message) => Sender.Tell(new FilesFailed(error, message));
+
+    sealed record RecordStep(object Completion, UploadEvent Step);
 
     sealed record CommitEnded(Bytes32 UploadId, FileBody Body, object Answer, IActorRef Sender);
 }

@@ -6,6 +6,9 @@ namespace QuilActors.Actors.Os;
 /// <summary>One multipart upload as its journal has it.</summary>
 sealed class MultipartUpload(UploadEvent.Opened opened)
 {
+    public static readonly FilesFailed PartsAreFixed = new(FilesError.InvalidPart,
+        "an interrupted completion has fixed the parts of this upload; repeat it unchanged, or start a new upload");
+
     readonly SortedDictionary<uint, UploadEvent.PartKept> _parts = [];
 
     public UploadEvent.Opened Opened => opened;
@@ -14,7 +17,16 @@ sealed class MultipartUpload(UploadEvent.Opened opened)
     public FileBody? Result { get; private set; }
 
     /// <summary>Its file is being made visible.</summary>
-    public bool IsCommitting { get; set; }
+    public bool IsCommitting => Completion is not null;
+
+    /// <summary>Identifies the completion that is running.</summary>
+    public object? Completion { get; set; }
+
+    /// <summary>See <see cref="UploadEvent.Fixed"/>.</summary>
+    public FileBody? Fixed { get; set; }
+
+    /// <summary>See <see cref="UploadEvent.Staged"/>.</summary>
+    public bool IsStaged { get; set; }
 
     /// <summary>When it was opened or got its newest part, in milliseconds since 1970.</summary>
     public long TouchedMs => Math.Max(opened.AtMs, _parts.Count == 0 ? 0 : _parts.Values.Max(part => part.AtMs));
@@ -30,15 +42,22 @@ sealed class MultipartUpload(UploadEvent.Opened opened)
 
     public void Complete(FileBody result)
     {
-        Result = result;
+        (Result, Fixed, IsStaged) = (result, null, false);
         _parts.Clear();
     }
 
     /// <summary>What it would be made of now.</summary>
     public IEnumerable<UploadEvent> Events()
-        => [opened, .. _parts.Values, .. Result is { } file
-            ? [new UploadEvent.Ended(opened.UploadId, file.ToArray())]
-            : Enumerable.Empty<UploadEvent>()];
+    {
+        List<UploadEvent> events = [opened, .. _parts.Values];
+        if (Fixed is not null)
+            events.Add(new UploadEvent.Fixed(opened.UploadId, Fixed.ToArray()));
+        if (IsStaged)
+            events.Add(new UploadEvent.Staged(opened.UploadId));
+        if (Result is not null)
+            events.Add(new UploadEvent.Ended(opened.UploadId, Result.ToArray()));
+        return events;
+    }
 
     public PartList List(uint after, int max)
     {

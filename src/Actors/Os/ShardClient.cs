@@ -35,6 +35,11 @@ sealed class ShardClient(IActorRef shards, ShardPlacement placement)
     public async Task<FilesFailed?> WriteInOrderAsync(IReadOnlyList<OpBody> ops)
         => await _routes.WriteInOrderAsync(ops, AskAsync) is { } failure ? FailureOf(failure) : null;
 
+    /// <summary>Writes in order, with timestamps in a range; see <see cref="WriteOps"/>.</summary>
+    /// <returns>Null on success, otherwise the shard's answer.</returns>
+    public Task<object?> WriteBetweenAsync(IReadOnlyList<OpBody> ops, ulong after, ulong limit = ulong.MaxValue)
+        => _routes.WriteInOrderAsync(ops, AskAsync, after, limit);
+
     public static FilesFailed FailureOf(object answer)
         => answer is ShardFailed failed
             ? new FilesFailed(failed.Fault switch

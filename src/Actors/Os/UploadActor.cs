@@ -48,7 +48,7 @@ sealed class UploadActor : ReceiveActor, IDisposable
     readonly BlockCipher _cipher;
     readonly ShardClient _shards;
     readonly SortedDictionary<uint, Block> _blocks = [];
-    (Instant Since, Task<object> Synced)? _only;
+    (Instant Since, TimeSpan SyncedAt, Task<object> Synced)? _only;
     int _inFlight;
     bool _committing;
     object? _result;
@@ -151,7 +151,8 @@ sealed class UploadActor : ReceiveActor, IDisposable
         // then, they catch up with meanwhile.
         var isOnly = _goal is UploadGoal.Whole && number == 0 && size < FilesLimits.BlockBytes;
         if (isOnly)
-            _only = (Clock.Steady(Context.System), _shards.AskAsync(new SyncShards()));
+            _only = (Clock.Steady(Context.System), Context.System.Scheduler.HighResMonotonicClock,
+                _shards.AskAsync(new SyncShards()));
         var content = isOnly ? null : FileAtoms.Block(_file, number, size, block);
         _blocks[number] = new Block(block.Hash, content?.Id.Data, size, IsStored: false, InFlight: true);
         _inFlight++;
@@ -246,7 +247,7 @@ sealed class UploadActor : ReceiveActor, IDisposable
                 };
                 var isSynced = _only is { Synced: var synced } && await synced is ShardsSynced;
                 return await FileCommit.RunAsync(
-                    _shards, manager, target, body, blocks, condition, seen, isSynced && condition.IsNone);
+                    _shards, manager, target, body, blocks, condition, seen, isSynced ? _only?.SyncedAt : null);
             default:
                 throw new System.Diagnostics.UnreachableException();
         }

@@ -10,12 +10,18 @@ abstract record UploadEvent(Bytes32 UploadId)
 {
     public sealed record Opened(
         Bytes32 UploadId, string Bucket, string Key, string ContentType,
-        IReadOnlyList<KeyValuePair<string, string>> Metadata, ReadOnlyMemory<byte> WrappedKey, long AtMs)
-        : UploadEvent(UploadId);
+        IReadOnlyList<KeyValuePair<string, string>> Metadata, ReadOnlyMemory<byte> WrappedKey, long AtMs,
+        long? BucketCreatedMs = null) : UploadEvent(UploadId);
 
     public sealed record PartKept(
         Bytes32 UploadId, uint Part, UInt128 Attempt, ulong Size, UInt128 Md5, long AtMs,
         IReadOnlyList<Bytes32> Blocks, string Checksum) : UploadEvent(UploadId);
+
+    /// <summary>A File with this body is about to be written, so the upload can never become another one.</summary>
+    public sealed record Fixed(Bytes32 UploadId, ReadOnlyMemory<byte> File) : UploadEvent(UploadId);
+
+    /// <summary>A majority has the File and its hyperedges. If they are missing later, they were removed.</summary>
+    public sealed record Staged(Bytes32 UploadId) : UploadEvent(UploadId);
 
     /// <summary>Completed, with the body of the File; or aborted, with none.</summary>
     public sealed record Ended(Bytes32 UploadId, ReadOnlyMemory<byte> File) : UploadEvent(UploadId);
@@ -90,6 +96,8 @@ sealed class UploadEventCodec : IEventCodec
                 }
                 writer.Bytes(opened.WrappedKey.Span);
                 writer.I64(opened.AtMs);
+                if (opened.BucketCreatedMs is { } created)
+                    writer.I64(created);
                 break;
             case UploadEvent.PartKept part:
                 writer.U8(part.Checksum.Length == 0 ? Part : CheckedPart);
@@ -110,6 +118,15 @@ sealed class UploadEventCodec : IEventCodec
                 writer.B32(ended.UploadId);
                 writer.Bytes(ended.File.Span);
                 break;
+            case UploadEvent.Fixed chosen:
+                writer.U8(5);
+                writer.B32(chosen.UploadId);
+                writer.Bytes(chosen.File.Span);
+                break;
+            case UploadEvent.Staged staged:
+                writer.U8(6);
+                writer.B32(staged.UploadId);
+                break;
             default:
                 throw new System.Diagnostics.UnreachableException();
         }
@@ -125,11 +142,14 @@ sealed class UploadEventCodec : IEventCodec
         {
             1 => new UploadEvent.Opened(id, reader.Text(ObjectRules.BucketBytesMax),
                 reader.Text(ObjectRules.KeyBytesMax), reader.Text(ObjectRules.ContentTypeBytesMax),
-                ReadMetadata(ref reader), reader.Bytes(ObjectKey.WrappedBytes).ToArray(), reader.I64()),
+                ReadMetadata(ref reader), reader.Bytes(ObjectKey.WrappedBytes).ToArray(), reader.I64(),
+                reader.Remaining > 0 ? reader.I64() : null),
             Part or CheckedPart => new UploadEvent.PartKept(id, reader.U32(), reader.U128(), reader.U64(),
                 reader.U128(), reader.I64(), ReadBlocks(ref reader),
                 number == CheckedPart ? reader.Text(CompletePart.ChecksumBytesMax) : ""),
             3 => new UploadEvent.Ended(id, reader.Bytes(FileBytesMax).ToArray()),
+            5 => new UploadEvent.Fixed(id, reader.Bytes(FileBytesMax).ToArray()),
+            6 => new UploadEvent.Staged(id),
             _ => null,
         };
         return reader.Complete && read is not null

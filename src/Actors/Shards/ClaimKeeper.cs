@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Net;
@@ -7,131 +8,195 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>To /user/shards: nobody else may change this atom under a condition until it is given back. Answer:
-/// <see cref="AtomHeld"/>, or <see cref="ShardFailed"/>: Busy when others had it all the time.</summary>
+/// <summary>To /user/shards: take the advisory lock on an atom. Answer: <see cref="AtomHeld"/>, or
+/// <see cref="ShardFailed"/>: Busy when others had it all the time.</summary>
 sealed record HoldAtom(Bytes32 Atom);
 
-sealed record AtomHeld(Bytes32 Atom, ulong Ticket, IReadOnlyList<Bytes32> Members);
+sealed record AtomHeld(Bytes32 Atom, ulong Ticket);
 
-/// <summary>To /user/shards: gives the atom back. Answer: <see cref="AtomLeft"/>.</summary>
+/// <summary>To /user/shards: release the lock. Answer: <see cref="AtomLeft"/>.</summary>
 sealed record LeaveAtom(AtomHeld Held);
 
-/// <param name="WasHeld">A majority says that nobody else had it meanwhile.</param>
-sealed record AtomLeft(bool WasHeld);
+sealed record AtomLeft;
 
-/// <summary>/user/shards/claims: this replica's <see cref="ClaimDesk"/>, and the way of this node's writers to the
-/// desks of a majority. All ask the members in one order, so that of several writers the first one gets on and the
-/// others hold nothing that it needs; they try again until <see cref="Deadlines.Claim"/>.</summary>
+/// <summary>/user/shards/claims: this replica's <see cref="ClaimDesk"/>, and the client through which this node's
+/// writers get and renew leases at a majority of the members. All ask the members in one order, so that one of several
+/// writers proceeds and the others retry until <see cref="Deadlines.Claim"/>. Slow members are asked last.</summary>
 sealed class ClaimKeeper : ReceiveActor, IInspectable
 {
-    static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(50);
+    /// <summary>How long the claim of a writer that died blocks others.</summary>
+    static readonly TimeSpan Lease = TimeSpan.FromSeconds(5);
+
+    static readonly TimeSpan RenewEvery = Lease / 4;
+    static readonly TimeSpan SlowAfter = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(40);
 
     readonly ClaimDesk _desk = new();
+    readonly ActorSystem _system = Context.System;
+    readonly IActorRef _self = Context.Self;
+    readonly ShardSettings _settings;
     readonly HgClient _client;
-    readonly TimeSpan _deadline;
     readonly Bytes32 _own;
-    IReadOnlyList<Bytes32> _members = [];
+    readonly Dictionary<AtomHeld, List<Asked>> _held = [];
+
+    /// <summary>Members that have not answered since they missed <see cref="SlowAfter"/>.</summary>
+    readonly ConcurrentDictionary<Bytes32, bool> _slow = new();
+    IReadOnlyList<Bytes32> _members;
     ulong _tickets;
 
     ClaimKeeper(ShardSettings settings)
     {
+        _settings = settings;
         _client = new HgClient(settings.Net, settings.RequestDeadline);
-        _deadline = settings.RequestDeadline;
         _own = settings.Signer.PublicKey;
-        SetMembers(settings.Members);
+        _members = settings.Members;
         // Tickets of a node that was started again are other ones.
-        _tickets = (ulong)Clock.Now(Context.System).Ticks;
-        Receive<SetMembers>(message => SetMembers(message.PublicKeys));
+        _tickets = (ulong)Clock.Now(_system).Ticks;
+        Receive<SetMembers>(message => _members = message.PublicKeys);
         Receive<RemoteRequest>(message => Sender.Tell(new SendResponse(Answer(message).Encode())));
-        Receive<HoldAtom>(message
-            => Try(new Attempt(message.Atom, ++_tickets, Clock.Now(Context.System) + Deadlines.Claim, Sender)));
+        Receive<HoldAtom>(message => Try(new Attempt(message.Atom, Now, Sender)));
         Receive<Attempt>(Try);
         Receive<AttemptEnded>(OnEnded);
-        Receive<LeaveAtom>(message => _ = LeaveAsync(Self, message.Held).PipeTo(Sender,
-            success: held => new AtomLeft(held > _members.Count / 2)));
+        Receive<Renew>(OnRenew);
+        Receive<LeaveAtom>(message =>
+        {
+            _held.Remove(message.Held, out var asked);
+            _ = LeaveAsync(message.Held, asked ?? []).PipeTo(Sender);
+            // Any answer restores a slow member's place in the order.
+            foreach (var member in _members.Where(_slow.ContainsKey))
+                _ = AskAsync(member, new ReleaseAtom(message.Held.Atom, message.Held.Ticket));
+        });
     }
+
+    Instant Now => Clock.Steady(_system);
 
     public static Props Props(ShardSettings settings) => NodeProps.Of(() => new ClaimKeeper(settings));
 
     public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
     {
         ["claims"] = _desk.Count,
+        ["slow members"] = _members.Count(_slow.ContainsKey),
     };
 
-    void SetMembers(IReadOnlyList<Bytes32> members) => _members = [.. members.Append(_own).Distinct().Order()];
-
-    ClaimReply Answer(RemoteRequest message)
+    ClaimReply Answer(RemoteRequest message) => message.Request switch
     {
-        var now = Clock.Now(Context.System);
-        return message.Request switch
-        {
-            ClaimAtom claim => new ClaimReply(_desk.TryClaim(claim.Atom, message.From, claim.Ticket, now)),
-            ReleaseAtom release => new ClaimReply(_desk.Release(release.Atom, message.From, release.Ticket, now)),
-            _ => throw new System.Diagnostics.UnreachableException(),
-        };
-    }
+        ClaimAtom claim => new ClaimReply(_desk.TryLease(claim.Atom, message.From, claim.Ticket, Now, Lease)),
+        ReleaseAtom release => new ClaimReply(_desk.Release(release.Atom, message.From, release.Ticket, Now)),
+        _ => throw new System.Diagnostics.UnreachableException(),
+    };
 
-    void Try(Attempt attempt) => _ = ClaimAsync(Self, attempt, _members).PipeTo(Self);
+    void Try(Attempt attempt) => _ = ClaimAsync(attempt, new AtomHeld(attempt.Atom, ++_tickets),
+        [.. _members.Order().OrderBy(_slow.ContainsKey)]).PipeTo(Self);
 
     void OnEnded(AttemptEnded message)
     {
-        var (attempt, held, isTaken) = message;
-        if (held is null && !isTaken)
-            attempt.Sender.Tell(new ShardFailed(ShardFault.NoQuorum, "no majority of the replicas answered"));
-        else if (Clock.Now(Context.System) > attempt.Deadline)
-            GiveUp(attempt, held);
-        else if (held is not null)
-            attempt.Sender.Tell(held);
-        else
-            Context.System.Scheduler.ScheduleTellOnce(RetryAfter, Self, attempt, Self);
-    }
-
-    // Who asked may be gone: what is held for nobody would stop all others.
-    void GiveUp(Attempt attempt, AtomHeld? held)
-    {
-        if (held is not null)
-            _ = LeaveAsync(Self, held);
-        attempt.Sender.Tell(new ShardFailed(ShardFault.Busy, "others change the object"));
-    }
-
-    async Task<AttemptEnded> ClaimAsync(IActorRef self, Attempt attempt, IReadOnlyList<Bytes32> members)
-    {
-        var held = new AtomHeld(attempt.Atom, attempt.Ticket, []);
-        foreach (var member in members)
+        var (attempt, claim, asked, isGranted) = message;
+        var waited = Now - attempt.Since;
+        // After the deadline the asker may be gone, and a claim that is held for nobody would block all others.
+        if (isGranted == true && waited <= Deadlines.Claim)
         {
-            var reply = await AskAsync(self, member, new ClaimAtom(attempt.Atom, attempt.Ticket));
-            if (reply is not ClaimReply { IsHeld: var isHeld })
-                continue;
-            if (!isHeld)
-            {
-                await LeaveAsync(self, held);
-                return new AttemptEnded(attempt, null, IsTaken: true);
-            }
-            held = held with { Members = [.. held.Members, member] };
-            if (held.Members.Count > members.Count / 2)
-                return new AttemptEnded(attempt, held, IsTaken: false);
+            _held.Add(claim, asked);
+            _system.Scheduler.ScheduleTellOnce(RenewEvery, Self, new Renew(claim, Now + ClaimDesk.HeldMax), Self);
+            attempt.Sender.Tell(claim);
+            return;
         }
-        await LeaveAsync(self, held);
-        return new AttemptEnded(attempt, null, IsTaken: false);
+        _ = LeaveAsync(claim, asked);
+        if (isGranted is null && waited >= _settings.QuorumDeadline)
+            attempt.Sender.Tell(new ShardFailed(ShardFault.NoQuorum,
+                $"no majority of the {_members.Count} replicas answered; see `quil node peers`"));
+        else if (waited > Deadlines.Claim)
+            attempt.Sender.Tell(new ShardFailed(ShardFault.Busy, "others change the object"));
+        else
+            // The jitter separates writers that disagree about the order of the members.
+            _system.Scheduler.ScheduleTellOnce(
+                RetryAfter + TimeSpan.FromMilliseconds((long)((_own.Prefix ^ _tickets) % 23)), Self, attempt, Self);
     }
 
-    /// <returns>How many still held it.</returns>
-    async Task<int> LeaveAsync(IActorRef self, AtomHeld held)
+    void OnRenew(Renew renew)
     {
-        var replies = await Task.WhenAll(held.Members.Select(member
-            => AskAsync(self, member, new ReleaseAtom(held.Atom, held.Ticket))));
-        return replies.Count(reply => reply is ClaimReply { IsHeld: true });
+        if (Now >= renew.Until)
+            _held.Remove(renew.Claim);
+        if (!_held.TryGetValue(renew.Claim, out var asked))
+            return;
+        _held[renew.Claim] = [.. asked.Select(one => one.Reply.IsCompleted ? Claim(one.Member, renew.Claim) : one)];
+        _system.Scheduler.ScheduleTellOnce(RenewEvery, Self, renew, Self);
     }
 
-    async Task<HgReply?> AskAsync(IActorRef self, Bytes32 member, HgRequest request)
+    async Task<AttemptEnded> ClaimAsync(Attempt attempt, AtomHeld claim, Bytes32[] members)
     {
-        if (member != _own)
-            return await _client.AskAsync(member, request);
-        var answer = await self.Ask<SendResponse>(new RemoteRequest(_own, request), _deadline);
-        return HgReply.TryRead(answer.Payload, out var reply) ? reply : null;
+        var (asked, pending, granted) = (new List<Asked>(), new List<Task>(), 0);
+        while (granted <= members.Length / 2)
+        {
+            List<Task> awaited = [];
+            if (asked.Count < members.Length)
+            {
+                asked.Add(Claim(members[asked.Count], claim));
+                pending.Add(asked[^1].Reply);
+                awaited.Add(_system.Delay(SlowAfter));
+            }
+            if (pending.Count == 0)
+                return new AttemptEnded(attempt, claim, asked, null);
+            awaited.InsertRange(0, pending);
+            if (await Task.WhenAny(awaited) is not Task<bool?> reply)
+            {
+                _slow[asked[^1].Member] = true;
+                continue;
+            }
+            pending.Remove(reply);
+            var isHeld = await reply;
+            if (isHeld == false)
+                return new AttemptEnded(attempt, claim, asked, false);
+            granted += isHeld == true ? 1 : 0;
+        }
+        return new AttemptEnded(attempt, claim, asked, true);
     }
 
-    sealed record Attempt(Bytes32 Atom, ulong Ticket, Instant Deadline, IActorRef Sender);
+    Asked Claim(Bytes32 member, AtomHeld claim)
+        => new(member, AskAsync(member, new ClaimAtom(claim.Atom, claim.Ticket)));
 
-    sealed record AttemptEnded(Attempt Attempt, AtomHeld? Held, bool IsTaken);
+    // Waits for the responsive members, so that this node's next writer does not run into the old claim.
+    async Task<AtomLeft> LeaveAsync(AtomHeld claim, List<Asked> asked)
+    {
+        var releases = asked.ToLookup(one => _slow.ContainsKey(one.Member), ReleaseAsync);
+        await Task.WhenAny(Task.WhenAll(releases[false]), _system.Delay(SlowAfter));
+        return new AtomLeft();
+
+        // A release must not overtake its claim.
+        async Task ReleaseAsync(Asked one)
+        {
+            if (await one.Reply != false)
+                await AskAsync(one.Member, new ReleaseAtom(claim.Atom, claim.Ticket));
+        }
+    }
+
+    /// <returns>Whether the claim is held there; null without an answer.</returns>
+    async Task<bool?> AskAsync(Bytes32 member, HgRequest request)
+    {
+        if (await (member == _own ? AskOwnAsync(request) : _client.AskAsync(member, request)) is not ClaimReply reply)
+            return null;
+        _slow.TryRemove(member, out _);
+        return reply.IsHeld;
+    }
+
+    async Task<HgReply?> AskOwnAsync(HgRequest request)
+    {
+        try
+        {
+            var answer = await _self.Ask<SendResponse>(new RemoteRequest(_own, request), _settings.RequestDeadline);
+            return HgReply.TryRead(answer.Payload, out var reply) ? reply : null;
+        }
+        catch (AskTimeoutException)
+        {
+            return null;
+        }
+    }
+
+    sealed record Asked(Bytes32 Member, Task<bool?> Reply);
+
+    sealed record Attempt(Bytes32 Atom, Instant Since, IActorRef Sender);
+
+    /// <summary>IsGranted is false when another writer has the atom, and null when no majority answered.</summary>
+    sealed record AttemptEnded(Attempt Attempt, AtomHeld Claim, List<Asked> Asked, bool? IsGranted);
+
+    sealed record Renew(AtomHeld Claim, Instant Until);
 }

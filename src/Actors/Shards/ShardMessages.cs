@@ -36,8 +36,12 @@ sealed record ShardFailed(ShardFault Fault, string Reason);
 
 /// <summary>To /user/shards: stamp, sign, journal and replicate these ops. Their blobs must be stored. Answer:
 /// <see cref="Written"/> after a majority has journalled them, <see cref="ShardFailed"/> or <see cref="ShardsAre"/>.
-/// </summary>
-sealed record WriteOps(uint Shard, IReadOnlyList<OpBody> Ops, IReadOnlyList<BlobRef> Blobs);
+/// The ops get timestamps above After and up to Limit; if it is too late for that, <see cref="RangePassed"/>.</summary>
+sealed record WriteOps(
+    uint Shard, IReadOnlyList<OpBody> Ops, IReadOnlyList<BlobRef> Blobs, ulong After = 0, ulong Limit = ulong.MaxValue);
+
+/// <summary>Nothing was written, because the shard's hybrid clock has reached this value.</summary>
+sealed record RangePassed(ulong Hlc);
 
 sealed record Written(uint Shard, ulong Sequence);
 

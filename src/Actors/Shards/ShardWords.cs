@@ -63,6 +63,7 @@ static class ShardWords
         typeof(ShardStatus), typeof(ShardRecovered), typeof(BlobsReleased), typeof(SweepSoon), typeof(AtomsSeen),
         typeof(SeatEnded), typeof(LeaveShard), typeof(CloseShards), typeof(ShardStanding), typeof(Inherited),
         typeof(MoreAtoms), typeof(BlobsUnheld),
+        typeof(RangePassed),
     ];
 
     static readonly RecordCodec[] Codecs = [.. All.Select(RecordCodec.Of)];

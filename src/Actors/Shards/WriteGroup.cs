@@ -36,6 +36,7 @@ sealed class WriteGroup(ShardSettings settings, ShardReplica replica)
             }
             Invariant.Require(refusal == OpRefusal.None, $"own ops pass the checks of all replicas, not {refusal}");
         }
+        replica.Clock.Observe(write.After);
         _writes.Enqueue((write, sender, now));
     }
 
@@ -49,7 +50,7 @@ sealed class WriteGroup(ShardSettings settings, ShardReplica replica)
     /// <summary>The next batch, of the first writes; null when there are none or they are refused.</summary>
     public (Batch Batch, IReadOnlyList<IActorRef> Senders)? TryTake(Instant now)
     {
-        var (writes, senders) = Take();
+        var (writes, senders) = Take(now);
         if (writes.Count == 0)
             return null;
         var batch = replica.Author(writes.SelectMany(write => write.Ops), writes.SelectMany(write => write.Blobs),
@@ -61,7 +62,7 @@ sealed class WriteGroup(ShardSettings settings, ShardReplica replica)
         return null;
     }
 
-    (List<WriteOps> Writes, List<IActorRef> Senders) Take()
+    (List<WriteOps> Writes, List<IActorRef> Senders) Take(Instant now)
     {
         var (writes, senders) = (new List<WriteOps>(), new List<IActorRef>());
         var (bytes, ops, blobs) = (0L, 0, 0);
@@ -72,9 +73,14 @@ sealed class WriteGroup(ShardSettings settings, ShardReplica replica)
             blobs += next.Write.Blobs.Count;
             if (writes.Count > 0 && (bytes > BytesMax || ops > OpsMax || blobs > BatchPage.BlobsMax))
                 break;
+            _writes.Dequeue();
+            if (replica.Clock.Peek(now) + (ulong)ops is var last && last > next.Write.Limit)
+            {
+                next.Sender.Tell(new RangePassed(last));
+                continue;
+            }
             writes.Add(next.Write);
             senders.Add(next.Sender);
-            _writes.Dequeue();
         }
         return (writes, senders);
     }

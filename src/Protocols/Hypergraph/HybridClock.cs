@@ -10,11 +10,10 @@ public sealed class HybridClock
 
     public void Observe(ulong hlc) => Last = Math.Max(Last, hlc);
 
-    public ulong Next(Instant now)
-    {
-        var physical = (ulong)Math.Max(0, now.UnixMilliseconds) << 16;
-        return Last = Math.Max(Last + 1, physical);
-    }
+    public ulong Next(Instant now) => Last = Peek(now);
+
+    /// <summary>What <see cref="Next"/> would return.</summary>
+    internal ulong Peek(Instant now) => Math.Max(Last + 1, (ulong)Math.Max(0, now.UnixMilliseconds) << 16);
 
     /// <summary>The milliseconds of a stamp.</summary>
     public static Instant TimeOf(ulong hlc) => Instant.FromUnixMilliseconds((long)(hlc >> 16));

@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os.Buckets;
+using QuilActors.Protocols.Os.Intents;
 using QuilActors.Protocols.Os.Versions;
 using QuilActors.Protocols.Wire;
 
@@ -57,6 +58,8 @@ public sealed class ObjectCatalog(Func<AtomKey, AtomFact?> known)
     readonly Dictionary<Bytes32, List<AtomContent>> _edges = [];
     readonly RemovedFiles _removed = new();
 
+    internal IntentIndex Intents { get; } = new();
+
     /// <summary>Takes what a shard says about an atom. Other types are ignored.</summary>
     public void Apply(AtomFact fact)
     {
@@ -91,6 +94,9 @@ public sealed class ObjectCatalog(Func<AtomKey, AtomFact?> known)
                 break;
             case Vocabulary.FileBlocks:
                 ApplyEdge(fact);
+                break;
+            case WriteIntent.Type:
+                Intents.Apply(fact);
                 break;
             default:
                 break;
@@ -289,6 +295,19 @@ public sealed class ObjectCatalog(Func<AtomKey, AtomFact?> known)
                 rolled is null || history.Count == 0 ? key : NameIndex.Later(key, rolled + NameIndex.Beyond), prefix);
         }
         return new VersionPage(rows, prefixes, false, "", "");
+    }
+
+    /// <summary>Every version in a bucket, including those whose File is missing.</summary>
+    internal IEnumerable<(string Key, Bytes32 File, bool IsNamed)> VersionsOf(string bucket)
+    {
+        if (!_names.TryGetValue(bucket, out var names))
+            yield break;
+        for (var key = names.NextAfter("", ""); key is not null; key = names.NextAfter(key, ""))
+        {
+            var history = names.HistoryOf(key);
+            for (var i = 0; i < history.Count; i++)
+                yield return (key, history[i].File, history[i].File == history.Named);
+        }
     }
 
     static string? RolledUp(string key, string prefix, string delimiter)

@@ -2,6 +2,7 @@ using System.Globalization;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os.Buckets;
+using QuilActors.Protocols.Os.Intents;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Versions;
 using QuilActors.Protocols.Wire;
@@ -18,7 +19,7 @@ public sealed class OsSchema : ISchemaRules
     ];
 
     static readonly Bytes32[] FileSettings =
-        [Vocabulary.Tags, Vocabulary.Version, Vocabulary.Retention, Vocabulary.LegalHold];
+        [Vocabulary.Tags, Vocabulary.Version, Vocabulary.Retention, Vocabulary.LegalHold, WriteIntent.Fenced];
 
     /// <summary>Whether a record has its type's form: body fields, and the address where it follows from
     /// them.</summary>
@@ -34,6 +35,7 @@ public sealed class OsSchema : ISchemaRules
             && BlockBody.TryRead(content.Body.Span, out _),
         Vocabulary.FileBlocks => IsFileBlocks(content),
         Vocabulary.BucketEvent => content.Kind == AtomKind.Vertex && BucketEvent.TryRead(content.Body.Span, out _),
+        WriteIntent.Type => content.Kind == AtomKind.Vertex && WriteIntent.TryRead(content.Body.Span, out _),
         Statements.Type => Statements.Read(content) is not null,
         _ => true,
     };
@@ -67,7 +69,8 @@ public sealed class OsSchema : ISchemaRules
 
     /// <summary>Each upload makes a File at an address of its own, and its blocks have it in theirs.</summary>
     public bool IsUsedOnce(string typeIri)
-        => typeIri is Vocabulary.File or Vocabulary.Block or Vocabulary.FileBlocks or Vocabulary.BucketEvent;
+        => typeIri is Vocabulary.File or Vocabulary.Block or Vocabulary.FileBlocks or Vocabulary.BucketEvent
+            or WriteIntent.Type;
 
     /// <summary>Fields and registers of an atom as pairs for people, in the vocabulary's words.</summary>
     public static IReadOnlyDictionary<string, string> Describe(AtomContent content, Func<Bytes32, Value?> register)

@@ -2,9 +2,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph.Replication;
 
-/// <summary>A replica's promises to writers who change an atom only if it is as they want it: one writer at a time has
-/// an atom. Whoever has the promises of a majority may check and write, because no other has one meanwhile. Promises
-/// are in memory only: a writer whose promise was lost hears of it when it gives it back.</summary>
+/// <summary>A replica's table of advisory locks: one writer at a time has an atom. It is in memory only, and serves to
+/// keep fenced writes from aborting each other.</summary>
 public sealed class ClaimDesk
 {
     /// <summary>A claim that nobody gives back ends after so long. A write under it takes seconds at most.</summary>
@@ -31,6 +30,15 @@ public sealed class ClaimDesk
         if (_claims.Count >= ClaimsMax && held is null)
             return false;
         _claims[atom] = new Claim(writer, ticket, now + HeldMax);
+        return true;
+    }
+
+    /// <summary>Grants or renews a claim that ends after the lease, on a monotonic clock.</summary>
+    internal bool TryLease(Bytes32 atom, Bytes32 writer, ulong ticket, Instant now, TimeSpan lease)
+    {
+        if (!TryClaim(atom, writer, ticket, now))
+            return false;
+        _claims[atom] = new Claim(writer, ticket, now + lease);
         return true;
     }
 
