@@ -218,6 +218,7 @@ sealed class ChainCodecs : IExtension
             persistence.Register(new CanonicalCodec<Vote>("qa.vote.cast/1"));
             persistence.Register(new CanonicalCodec<FinalityCertificate>("qa.checkpoint.justified/1"));
             persistence.Register(new CanonicalCodec<Evidence>("qa.breach.seen/1"));
+            persistence.Register(new CanonicalCodec<VoteFloor>("qa.vote.floor/1"));
             persistence.Register(new CanonicalCodec<FinalitySnapshot>("qa.finality.snapshot/1"));
             persistence.Register(new PackedCodec<VoterTrail>("qa.voters.trail/1"));
             persistence.Register(new CanonicalCodec<AimChanged>("qa.aim.changed/1"));

@@ -112,6 +112,9 @@ sealed record MeshReportsKnown(IReadOnlyList<MeshReport> Reports);
 /// <summary>The votes that frames may include, and the breaches that were proved; all of them.</summary>
 sealed record VotesKnown(IReadOnlyList<Vote> Votes, IReadOnlyList<Evidence> Breaches);
 
+/// <summary>What a learner waits for before it votes and leads again.</summary>
+sealed record LearnerWaits(string Reason);
+
 /// <summary>What members ask for, all of it.</summary>
 sealed record WishesKnown(IReadOnlyList<MemberOp> Wishes);
 

@@ -3,10 +3,13 @@ using Akka.Actor;
 using Akka.Persistence;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Ledger;
+using QuilActors.Actors.Net;
+using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Topics;
 using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 
@@ -14,18 +17,28 @@ namespace QuilActors.Actors.Chain;
 
 /// <summary>filter-&lt;id&gt;/finality: votes on the checkpoints of the head's branch, and learns from the votes of all
 /// which ones are final. Journal: own <see cref="Vote"/>s, each stored before it is sent; every
-/// <see cref="FinalityCertificate"/> that moved the line; <see cref="Evidence"/> of members who broke the rules.
-/// </summary>
+/// <see cref="FinalityCertificate"/> that moved the line; <see cref="Evidence"/> of members who broke the rules; the
+/// <see cref="VoteFloor"/> with which a learner ended its catch-up.</summary>
 sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshotting, IStateHash
 {
     /// <summary>Slots from a frame's stamp in which it is news, and between two reminders of a vote.</summary>
     const int NewsSlots = 32, ReminderSlots = 16;
+
+    /// <summary>Frames by which a node that follows the chain may trail its peers.</summary>
+    const ulong BehindMax = 2;
 
     readonly ChainSettings _settings;
     readonly IActorRef _reel;
     readonly Finality _finality;
     readonly Instant _started = Clock.Now(Context.System);
     readonly string _topic;
+    readonly RecentHashes _known = new(ConsensusLimits.ReelFrames);
+    FrameNode? _head;
+    FinalityLearner? _learner;
+
+    /// <summary>The loss that this node is catching up from; null if it is no learner.</summary>
+    ulong? _episode;
+    bool _isBehind;
 
     public FinalityActor(ChainSettings settings, IActorRef reel)
     {
@@ -43,6 +56,7 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
         });
         Recover<Vote>(_finality.Apply);
         Recover<FinalityCertificate>(_finality.Apply);
+        Recover<VoteFloor>(_finality.Apply);
         Recover<Evidence>(_finality.Apply);
         Recover<RecoveryCompleted>(_ => Tell());
         Command<ReelReady>(Begin);
@@ -57,6 +71,10 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
         Command<Reminder>(_ => Send());
         Command<Published>(_ => { });
         Command<PublishFailed>(_ => { });
+        Command<GetVotes>(query => Sender.Tell(new VotesReply(
+            _head is null ? default : new Checkpoint(_head.Number, _head.Selector), _finality.Proof,
+            _finality.NewestOf(query.Voter))));
+        Learning();
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -77,8 +95,71 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
 
     public void WriteState(IBufferWriter<byte> to) => ((FinalitySnapshot)TakeSnapshot()).Write(new CanonicalWriter(to));
 
+    void Learning()
+    {
+        Command<StateVerdict>(verdict =>
+        {
+            OnVerdict(verdict);
+            Store();
+        });
+        Command<SyncState>(sync => _isBehind = sync.IsStuck || sync.FramesBehind > BehindMax);
+        Command<PollDue>(_ => Poll());
+        Command<PeerList>(peers =>
+        {
+            var question = new GetVotes(_settings.Genesis.Filter, _settings.Identity.Address).ToArray();
+            foreach (var peer in _learner?.Poll([.. peers.Items.Select(one => one.Id)]) ?? [])
+                _settings.Net.Tell(new SendRequest(peer, SyncMessage.ProtocolId, question, ChainSync.RequestDeadline));
+            CheckLearner();
+        });
+        Command<ResponseReceived>(response =>
+        {
+            if (SyncMessage.TryRead(response.Payload.Span) is VotesReply reply)
+                _learner?.OnReply(response.From, reply);
+            CheckLearner();
+        });
+        Command<RequestFailed>(_ => { });
+    }
+
+    void OnVerdict(StateVerdict verdict)
+    {
+        _finality.IsTrusted = verdict.IsTrusted(StateParts.Finality);
+        ulong? episode = verdict.IsLearner(StateParts.Finality) && verdict.Check != StateCheck.Pending
+            ? verdict.Episode : null;
+        if (episode == _episode)
+            return;
+        _episode = episode;
+        _learner = episode is null ? null : new FinalityLearner(
+            _settings.Genesis, _settings.Identity.Address, _finality, _known, Clock.Now(Context.System));
+        Poll();
+    }
+
+    /// <summary>Repeats until the verdict changes.</summary>
+    void Poll()
+    {
+        if (_episode is not { } episode)
+            return;
+        if (_learner is null)
+            RollbackStatus.Of(Context.System).CaughtUp(StateParts.Finality, episode);
+        else
+            _settings.Net.Tell(new GetPeers());
+        Timers.StartSingleTimer(nameof(PollDue), PollDue.Instance, Slot);
+    }
+
+    void CheckLearner()
+    {
+        if (_learner is null)
+            return;
+        var floor = _learner.Check(_head!, IsNews(_head!), _isBehind);
+        Context.Parent.Tell(new LearnerWaits(_learner.Reason));
+        Store(floor);
+    }
+
     void Begin(ReelReady ready)
     {
+        _head = ready.Head;
+        foreach (var held in ready.Nodes.Values.OrderBy(held => held.Number))
+            _known.Add(held.Selector);
+        OnVerdict(RollbackStatus.Of(Context.System).Subscribe(Self));
         var checkpoints = new Stack<(Checkpoint, ProverRing)>();
         for (var node = ready.Head; node is not null; node = ready.Nodes.GetValueOrDefault(node.Header.ParentSelector))
         {
@@ -94,6 +175,9 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
 
     void Follow(HeadChange change)
     {
+        _head = change.To;
+        foreach (var applied in change.Applied)
+            _known.Add(applied.Selector);
         var above = change.Undone.Count == 0 ? change.From.Number : change.Undone[^1].Number - 1;
         var joined = change.Applied.Where(IsCheckpoint)
             .Select(node => (new Checkpoint(node.Number, node.Selector), node.State.Ring));
@@ -112,9 +196,10 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
     }
 
     /// <summary>Commands wait meanwhile, so that nothing is decided twice.</summary>
-    void Store()
+    /// <param name="floor">Stored last, so that the head is held to every certificate before the node leads.</param>
+    void Store(VoteFloor? floor = null)
     {
-        if (_finality.Next() is not { } next)
+        if ((_finality.Next() ?? floor) is not { } next)
         {
             Context.Parent.Tell(_finality.State());
             Context.Parent.Tell(new VotesKnown(_finality.Votes(), [.. _finality.Breaches.Values]));
@@ -127,7 +212,7 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
             if (LastSequenceNr % _settings.SnapshotEvents == 0)
                 SaveSnapshot(TakeSnapshot());
             Trim();
-            Store();
+            Store(stored is VoteFloor ? null : floor);
         });
     }
 
@@ -140,6 +225,11 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
                 break;
             case FinalityCertificate:
                 Tell();
+                break;
+            case VoteFloor floor:
+                ChainLog.VotesResume(Context, floor.Target);
+                _learner = null;
+                Poll();
                 break;
             case Evidence evidence:
                 ChainLog.Breach(Context, evidence.Accused()!.Value, evidence.Kind);
@@ -164,8 +254,14 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
 
     bool IsNews(FrameNode node) => Clock.Now(Context.System) - node.Header.Timestamp <= NewsSlots * Slot;
 
-    // Who has no vote in its journal may have lost it seconds ago, and have voted on all frames from before its start.
-    bool MayVoteOn(FrameNode head) => IsNews(head) && (_finality.Own is not null || head.Header.Timestamp >= _started);
+    // Without a floor the node may have lost its journal undetected, and have voted on all frames before its start.
+    bool MayVoteOn(FrameNode head)
+        => IsNews(head) && (_finality.Floor is not null || head.Header.Timestamp >= _started);
+
+    sealed record PollDue
+    {
+        public static PollDue Instance { get; } = new();
+    }
 
     sealed record Reminder
     {
@@ -174,7 +270,7 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
 }
 
 /// <summary>Snapshot of the votes: what of their journal still matters.</summary>
-/// <param name="Stored">Certificates, the newest own vote, evidence: in the order to apply it.</param>
+/// <param name="Stored">Certificates, the newest own vote, the floor, evidence: in the order to apply it.</param>
 sealed record FinalitySnapshot(IReadOnlyList<object> Stored) : ICanonical<FinalitySnapshot>
 {
     const int BytesMin = 1 + 4, BytesMax = 16 * 1024;
@@ -188,6 +284,7 @@ sealed record FinalitySnapshot(IReadOnlyList<object> Stored) : ICanonical<Finali
             {
                 Vote vote => ((byte)1, Canonical.ToArray(vote)),
                 FinalityCertificate certificate => ((byte)2, Canonical.ToArray(certificate)),
+                VoteFloor floor => ((byte)4, Canonical.ToArray(floor)),
                 _ => ((byte)3, Canonical.ToArray((Evidence)item)),
             };
             writer.U8(kind);
@@ -196,7 +293,7 @@ sealed record FinalitySnapshot(IReadOnlyList<object> Stored) : ICanonical<Finali
     }
 
     public static FinalitySnapshot Read(ref CanonicalReader reader)
-        => new(reader.List(FrameLimits.VotersMax + 3, BytesMin, static (ref r) =>
+        => new(reader.List(FrameLimits.VotersMax + 4, BytesMin, static (ref r) =>
         {
             var kind = r.U8();
             var bytes = r.Bytes(BytesMax);
@@ -204,6 +301,7 @@ sealed record FinalitySnapshot(IReadOnlyList<object> Stored) : ICanonical<Finali
             {
                 1 => Canonical.TryRead<Vote>(bytes, out var vote) ? vote : null,
                 2 => Canonical.TryRead<FinalityCertificate>(bytes, out var certificate) ? certificate : null,
+                4 => Canonical.TryRead<VoteFloor>(bytes, out var floor) ? floor : null,
                 _ => Canonical.TryRead<Evidence>(bytes, out var evidence) ? evidence : null,
             };
             if (item is null)

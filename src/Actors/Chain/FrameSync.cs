@@ -19,6 +19,7 @@ sealed class FrameSync : ReceiveActor, IWithTimers, IInspectable
     /// <summary>Slots between two questions for a peer's status.</summary>
     const int StatusSlots = 2;
 
+    readonly ActorSystem _system = Context.System;
     readonly ChainSettings _settings;
     readonly ChainSync _sync;
     readonly IActorRef _reel;
@@ -29,13 +30,14 @@ sealed class FrameSync : ReceiveActor, IWithTimers, IInspectable
 
     public FrameSync(
         ChainSettings settings, MasterLine line, IActorRef master, IActorRef reel, IActorRef chain, IActorRef work,
-        IActorRef scores, IActorRef anchor)
+        IActorRef scores, IActorRef anchor, IActorRef finality)
     {
         _settings = settings;
         _sync = new ChainSync(settings.Genesis, settings.ReelFrames, settings.RandomBytes, line);
         (_reel, _chain) = (reel, chain);
         var answers = Context.ActorOf(
-            NodeProps.Of(() => new SyncAnswers(settings.Genesis.Filter, master, chain, work, scores)), "answers");
+            NodeProps.Of(() => new SyncAnswers(settings.Genesis.Filter, master, chain, work, scores, finality)),
+            "answers");
         var coordinator = Context.Parent;
         _finder = Context.ActorOf(NodeProps.Of(() => new StartFinder(settings, coordinator)), "start");
         _judge = Context.ActorOf(NodeProps.Of(() => new BranchJudge(settings, line, master, anchor)), "branch");
@@ -101,7 +103,8 @@ sealed class FrameSync : ReceiveActor, IWithTimers, IInspectable
         _sync.OnReady(ready.Head, ready.Nodes.Values);
     }
 
-    protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
+    // There is no Context when the actor is stopped while a restart waits for its children.
+    protected override void PostStop() => _system.EventStream.Unsubscribe(Self);
 
     void On<T>(Action<T> input) => Receive<T>(message =>
     {

@@ -30,7 +30,7 @@ sealed class MasterClock : TrimmedActor, IWithTimers, IInspectable, ISnapshottin
     readonly VdfProfile _vdf;
     readonly IActorRef _prover;
     readonly EarlyChecks _early;
-    readonly SortedDictionary<ulong, MasterFrame> _parked = [];
+    readonly ParkedPulses _parked = new(ParkedMax);
     readonly List<VerifyVdf> _open = [];
     MasterLine _line;
     ProverRing _ring;
@@ -180,7 +180,6 @@ sealed class MasterClock : TrimmedActor, IWithTimers, IInspectable, ISnapshottin
         {
             var isFirst = _line.IsEmpty;
             _line = _line.With(appended.Frame);
-            _parked.Remove(appended.Frame.Number);
             if (ReferenceEquals(appended.Frame, frames[^1]))
                 OnAppended(appended.Frame, isFirst, isOwn);
         });
@@ -271,11 +270,10 @@ sealed class MasterClock : TrimmedActor, IWithTimers, IInspectable, ISnapshottin
             return;
         }
         Answer(candidate.Ticket, Sender, Verdict.Ignore);
-        if (frame.Number <= _line.Next)
-            return;
-        Context.Parent.Tell(new MasterGap(frame.Number));
-        if (frame.Number < _line.Next + ConsensusLimits.MasterAheadMax && !_parked.ContainsKey(frame.Number))
-            Park(frame);
+        if (frame.Number > _line.Next)
+            Context.Parent.Tell(new MasterGap(frame.Number));
+        if (frame.Number >= _line.Next && frame.Number < _line.Next + ConsensusLimits.MasterAheadMax)
+            _parked.Add(frame, isImported: false);
     }
 
     void OnImport(ImportMasters import)
@@ -287,7 +285,7 @@ sealed class MasterClock : TrimmedActor, IWithTimers, IInspectable, ISnapshottin
             return;
         }
         foreach (var frame in import.Frames.Where(frame => frame.Number >= _line.Next))
-            Park(frame);
+            _parked.Add(frame, isImported: true);
         JudgeParked();
     }
 
@@ -326,23 +324,15 @@ sealed class MasterClock : TrimmedActor, IWithTimers, IInspectable, ISnapshottin
     {
         _stretch = null;
         _open.Clear();
-        _parked.Clear();
+        _parked.ForgetImported();
         _import.From.Tell(new MastersRefused(_line.Next, isForged));
-    }
-
-    void Park(MasterFrame frame)
-    {
-        _parked[frame.Number] = frame;
-        if (_parked.Count > ParkedMax)
-            _parked.Remove(_parked.Keys.Last());
     }
 
     void JudgeParked()
     {
-        while (_parked.Count > 0 && _parked.Keys.First() is var number && number < _line.Next)
-            _parked.Remove(number);
-        if (_judged is null && _parked.Remove(_line.Next, out var frame))
-            Judge(new Judged(frame, null, null));
+        _parked.ForgetBefore(_line.Next);
+        if (_judged is null && _parked.Take(_line.Next) is var (frame, isImported))
+            Judge(new Judged(frame, null, null, isImported));
     }
 
     void Judge(Judged judged)
@@ -367,7 +357,7 @@ sealed class MasterClock : TrimmedActor, IWithTimers, IInspectable, ISnapshottin
     /// <summary>The input of a pulse follows from the one before, be that judged or not.</summary>
     void ExpectParked(MasterFrame before)
     {
-        while (_early.HasRoom && _parked.TryGetValue(before.Number + 1, out var next)
+        while (_early.HasRoom && _parked.Peek(before.Number + 1) is { } next
             && next.VdfOutput.Length == _profile.VdfOutputBytes)
         {
             _early.Begin(CheckOf(MasterFrame.InputAfter(next.Number, _profile.MasterDifficulty, before.Y), next));
@@ -406,7 +396,7 @@ sealed class MasterClock : TrimmedActor, IWithTimers, IInspectable, ISnapshottin
 
     void RefuseImported(Judged judged)
     {
-        if (judged.Ticket is null && judged.Frame.Number == _line.Next && judged.Frame.Number <= _import.UpTo)
+        if (judged.IsImported && judged.Frame.Number == _line.Next && judged.Frame.Number <= _import.UpTo)
             Refuse(isForged: true);
     }
 
@@ -416,7 +406,7 @@ sealed class MasterClock : TrimmedActor, IWithTimers, IInspectable, ISnapshottin
             topic!.Tell(new Validated(number, verdict));
     }
 
-    sealed record Judged(MasterFrame Frame, long? Ticket, IActorRef? Topic)
+    sealed record Judged(MasterFrame Frame, long? Ticket, IActorRef? Topic, bool IsImported = false)
     {
         public VerifyVdf? Request { get; init; }
     }

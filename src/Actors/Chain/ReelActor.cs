@@ -5,7 +5,6 @@ using QuilActors.Actors.Topics;
 using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
-using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Vdf;
 using QuilActors.Protocols.Wire;
 
@@ -22,7 +21,7 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
     readonly IActorRef _work;
     readonly EarlyChecks _early;
     readonly Dictionary<VerifyVdf, Bytes32> _proofs = new(ReferenceEqualityComparer.Instance);
-    readonly Dictionary<Bytes32, List<Action<FrameJudged>>> _asked = [];
+    readonly Dictionary<Bytes32, List<(Frame Copy, Action<FrameJudged> Answer)>> _asked = [];
     (ReelRecovered Message, IActorRef Chain)? _recovered;
     HoldHead? _held;
 
@@ -63,7 +62,7 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         Receive<JudgeFrame>(judge =>
         {
             var sender = Sender;
-            Judge(judge.Frame, judge.Source, judge.IsSpared, sender.Tell);
+            Judge(judge, sender.Tell);
         });
         Receive<ExpectFrame>(expected =>
         {
@@ -158,11 +157,12 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
             || Frame.TryRead(candidate.Data.Span, out _) is not { } frame)
             topic.Tell(new Validated(ticket, Verdict.Reject));
         else
-            Judge(frame, candidate.From, isSpared: false, judged => topic.Tell(new Validated(ticket, judged.Verdict)));
+            Judge(new JudgeFrame(frame, candidate.From), judged => topic.Tell(new Validated(ticket, judged.Verdict)));
     }
 
-    void Judge(Frame frame, PeerId? source, bool isSpared, Action<FrameJudged> answer)
+    void Judge(JudgeFrame request, Action<FrameJudged> answer)
     {
+        var frame = request.Frame;
         var key = frame.Header.HeaderHash();
         if (_judge is null)
         {
@@ -172,8 +172,8 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         }
         if (!_asked.TryGetValue(key, out var asked))
             _asked[key] = asked = [];
-        asked.Add(answer);
-        Decide((judge, now) => judge.On(frame, source, isSpared, now));
+        asked.Add((frame, answer));
+        Decide((judge, now) => judge.On(request, now));
     }
 
     void OnVerified(VdfVerified verified)
@@ -229,14 +229,19 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
 
     void OnJudged(FrameJudged judged)
     {
-        if (!judged.Waits)
+        if (!judged.Waits && judged.BadCopy is null)
             Timers.Cancel(judged.HeaderHash);
         if (judged.Verdict == Verdict.Reject && judged.Reject != FrameReject.KnownBad)
             ChainLog.FrameRejected(Context, judged.Header.Number, judged.Header.Prover, judged.Reject);
         if (!_asked.Remove(judged.HeaderHash, out var asked))
             return;
-        foreach (var answer in asked)
+        foreach (var (_, answer) in asked.Where(one => Concerns(one.Copy)))
             answer(judged);
+        asked.RemoveAll(one => Concerns(one.Copy));
+        if (asked.Count > 0)
+            _asked[judged.HeaderHash] = asked;
+
+        bool Concerns(Frame copy) => judged.BadCopy is null || ReferenceEquals(judged.BadCopy, copy);
     }
 
     VerifyVdf CheckOf(FrameHeader header)

@@ -3,11 +3,13 @@ using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Ledger;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Proving;
+using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Systems;
 using QuilActors.Actors.Topics;
 using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Vdf;
 using QuilActors.Protocols.Wire;
 
@@ -17,6 +19,7 @@ namespace QuilActors.Actors.Chain;
 /// other. A failure of any child restarts all of them from the journal.</summary>
 sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPools
 {
+    readonly ActorSystem _system = Context.System;
     readonly ChainSettings _settings;
     readonly ChainRules _rules;
     readonly ConsensusProfile _profile;
@@ -32,6 +35,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
     Instant? _timer;
     VdfProgress _progress;
     string? _notResumable;
+    string _learnerWaits = "asking its peers";
     double _perSecond;
 
     public RoundCoordinator(ChainSettings settings, IActorRef master)
@@ -73,6 +77,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
 
     protected override void PreStart()
     {
+        _round.OnVerdict(RollbackStatus.Of(Context.System).Subscribe(Self));
         _master.Tell(GetMasterLine.Instance);
         Context.System.EventStream.Subscribe(Self, typeof(PeerConnected));
         Context.System.EventStream.Subscribe(Self, typeof(PeerDisconnected));
@@ -82,7 +87,8 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
         _settings.Net.Tell(new GetPeers());
     }
 
-    protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
+    // There is no Context when the actor is stopped while a restart waits for its children.
+    protected override void PostStop() => _system.EventStream.Unsubscribe(Self);
 
     void Facts()
     {
@@ -112,7 +118,17 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
         On<WishesKnown>(known => _round.OnWishes(known.Wishes));
         On<MeshReportsKnown>(known => _round.OnMesh(known.Reports));
         Receive<ProofRejected>(rejected => _children?.Scores.Tell(rejected));
-        On<SyncState>(_round.OnSync);
+        On<SyncState>(state =>
+        {
+            _round.OnSync(state);
+            InformLearner();
+        });
+        On<StateVerdict>(verdict =>
+        {
+            _round.OnVerdict(verdict);
+            InformLearner();
+        });
+        Receive<LearnerWaits>(waits => _learnerWaits = waits.Reason);
         Receive<ImportMasters>(_master.Forward);
         Receive<ForgetMasters>(_master.Forward);
         Receive<PastKept>(kept =>
@@ -142,10 +158,24 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
             $"{ended.ActorRef.Path.Name} stopped: its journal could not be read or written"));
     }
 
+    void InformLearner()
+    {
+        if (_round.Verdict.IsLearner(StateParts.Finality))
+            _children?.Finality.Tell(_round.Sync);
+    }
+
+    /// <summary>Also at each pulse: a recovery may be decided while the head stands still.</summary>
+    void CountMembers()
+    {
+        if (_round.Head is { } head)
+            _round.OnMembers(ExpectedMembers.Beside(_settings.Identity.Address, _settings.Genesis, head).Count());
+    }
+
     void OnMaster(MasterAdvanced advanced)
     {
         _line = advanced.Line;
         _round.OnPulse(_line);
+        CountMembers();
         _children ??= Start();
         _children.Reel.Tell(advanced);
         _children.Sync.Tell(advanced);
@@ -160,12 +190,13 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
         var ledger = Child("ledger", () => new RewardLedger(_settings));
         var scores = Child("scores", () => new ScoreKeeper(_settings, ledger));
         var anchor = Child("anchor", () => new AnchorLog(_settings, chain, _master, scores));
+        var finality = Child("finality", () => new FinalityActor(_settings, reel));
         return new Children(
             Context.Watch(Context.ActorOf(_settings.Prover, "vdf")), Child("ring", () => new RingActor(_settings)),
             reel, chain, work, scores, ledger,
-            Child("sync", () => new FrameSync(_settings, _line!, _master, reel, chain, work, scores, anchor)),
+            Child("sync", () => new FrameSync(_settings, _line!, _master, reel, chain, work, scores, anchor, finality)),
             Child("mesh", () => new MeshActor(_settings, _rules.Mesh)),
-            Child("finality", () => new FinalityActor(_settings, reel)), anchor,
+            finality, anchor,
             Child("members", () => new MembersActor(_settings, _rules.Members)),
             Child("voters", () => new VoterLog(_settings)));
     }
@@ -206,6 +237,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
             return;
         _members = [.. ring.Active(Bytes32.Zero).Select(static member => member.Address)];
         _master.Tell(new ProvePulses(ring));
+        CountMembers();
     }
 
     // Leading: collect, prove, publish.
@@ -360,6 +392,8 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
     ChainStatus Status()
     {
         var (head, (phase, reason)) = (_round.Head, _round.Phase);
+        if (reason.Length == 0 && _round.Verdict.IsLearner(StateParts.Finality))
+            reason = $"neither votes nor leads after a loss of state: {_learnerWaits}";
         var isLeading = phase == ChainPhase.Leading;
         var difficulty = head is null ? _profile.DataDifficulty : _settings.Genesis.DifficultyBehind(head.Header);
         return new ChainStatus(

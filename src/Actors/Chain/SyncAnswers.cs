@@ -8,7 +8,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Chain;
 
 /// <summary>sync/answers: gives peers what they ask for: selectors and frames of the head's branch, work proofs,
-/// pulses, and a frame to begin with.</summary>
+/// pulses, votes, and a frame to begin with.</summary>
 sealed class SyncAnswers : ReceiveActor
 {
     static readonly TimeSpan ReadDeadline = TimeSpan.FromSeconds(5);
@@ -18,11 +18,13 @@ sealed class SyncAnswers : ReceiveActor
     readonly IActorRef _chain;
     readonly IActorRef _work;
     readonly IActorRef _scores;
+    readonly IActorRef _finality;
     PackedStart? _start;
 
-    public SyncAnswers(Bytes32 filter, IActorRef master, IActorRef chain, IActorRef work, IActorRef scores)
+    public SyncAnswers(
+        Bytes32 filter, IActorRef master, IActorRef chain, IActorRef work, IActorRef scores, IActorRef finality)
     {
-        (_filter, _master, _chain, _work, _scores) = (filter, master, chain, work, scores);
+        (_filter, _master, _chain, _work, _scores, _finality) = (filter, master, chain, work, scores, finality);
         Receive<RequestReceived>(request => Answer(SyncMessage.TryRead(request.Payload.Span), Sender));
         Receive<StartAsked>(asked =>
         {
@@ -49,6 +51,9 @@ sealed class SyncAnswers : ReceiveActor
                 break;
             case GetMasters masters:
                 Relay<MastersReply>(_master, new ReadMasters(masters.From, masters.Count), replyTo, answer => answer);
+                break;
+            case GetVotes votes when votes.Filter == _filter:
+                Relay<VotesReply>(_finality, votes, replyTo, answer => answer);
                 break;
             case GetStart start when start.Filter == _filter:
                 _ = PackAsync(_start, _chain, _master, _scores).PipeTo(Self, ActorRefs.NoSender,

@@ -33,6 +33,13 @@ static class ChainLog
         => context.GetLogger().Warning(
             "work of {0} for frame {1} rejected: {2}", prover.ToShortString(), frame, reason);
 
+    public static void WorkRefuted(IActorContext context, ulong frame, Bytes32 prover)
+        => context.GetLogger().Warning(
+            "work of {0} for frame {1} is not what this node's replica computes", prover.ToShortString(), frame);
+
+    public static void VotesResume(IActorContext context, ulong after)
+        => context.GetLogger().Info("caught up with the members; voting resumes after frame {0}", after);
+
     public static void Reorganised(IActorContext context, ulong number, int undone, int applied)
         => context.GetLogger().Info(
             "reorganised to frame {0}: {1} undone, {2} applied", number, undone, applied);

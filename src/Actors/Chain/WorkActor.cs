@@ -11,7 +11,8 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Chain;
 
 /// <summary>filter-&lt;id&gt;/work: answers this node's challenges by asking its shards, signs and publishes the
-/// answers, verifies those of others before it keeps them, and fetches the bodies that a frame needs.</summary>
+/// answers, verifies those of others before it keeps them, and fetches or recomputes the bodies that a frame needs.
+/// </summary>
 sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
 {
     /// <summary>Challenging frames that answers are judged against.</summary>
@@ -27,6 +28,7 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
     const int FetchesMax = 3;
 
     static readonly TimeSpan FetchDeadline = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan AuditDeadline = TimeSpan.FromSeconds(5);
     static readonly TimeSpan EarlyTime = TimeSpan.FromSeconds(2);
 
     readonly ChainSettings _settings;
@@ -58,6 +60,7 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         Receive<RequireWork>(Require);
         Receive<FindWork>(find => Sender.Tell(new WorkReply(_pool.Find(find.BodyDigest))));
         Receive<BodyAnswered>(OnAnswered);
+        Receive<Recomputed>(OnRecomputed);
         Receive<Published>(_ => { });
         Receive<PublishFailed>(_ => { });
         Receive<DropEarly>(_ => ForgetEarly());
@@ -132,11 +135,13 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
             if (prover.Address != _settings.Identity.Address
                 || _pool.Answers(head.Selector, prover.Address, shard.Entry.ShardId))
                 continue;
-            shards.Tell(new ProveStorage(
-                head.Number, head.Selector, head.MasterOutputY, shard.Entry, shard.Cut, prover.Address,
-                head.Header.Filter, _profile.StorageSteps, _profile.IndexSteps), Self);
+            shards.Tell(ChallengeOf(head, shard, prover.Address), Self);
         }
     }
+
+    ProveStorage ChallengeOf(FrameNode frame, ShardCommit shard, Bytes32 prover) => new(
+        frame.Number, frame.Selector, frame.MasterOutputY, shard.Entry, shard.Cut, prover, frame.Header.Filter,
+        _profile.StorageSteps, _profile.IndexSteps);
 
     void OnProved(StorageProved proved)
     {
@@ -199,8 +204,9 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         else
         {
             ChainLog.WorkRejected(Context, proof.Frame, proof.Prover, reject);
-            Context.Parent.Tell(new ProofRejected(
-                proof.Frame, proof.Prover, proof.Segments.Count > 0 ? proof.Segments[0] : default, reject));
+            // Anybody can alter a copy: only what the prover signed counts against it.
+            if (WorkRules.Check(proof.Summary(), challenge, _profile, _settings.Signatures) == WorkReject.None)
+                Context.Parent.Tell(new ProofRejected(proof.Frame, proof.Prover, proof.Segments[0], reject));
         }
         return reject;
     }
@@ -240,7 +246,54 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
             return;
         }
         _needs[require.HeaderHash] = need;
-        Fetch(require.HeaderHash);
+        Audit(need);
+    }
+
+    /// <summary>Recomputes the bodies of an old frame one at a time; peers are asked for the rest.</summary>
+    void Audit(Need need)
+    {
+        if (Settle(need))
+            return;
+        if (need.NextToAudit() is not { } summary)
+        {
+            Fetch(need.Require.HeaderHash);
+            return;
+        }
+        var challenge = need.Require.Challenge;
+        if (WorkRules.Check(summary, challenge, _profile, _settings.Signatures) is not WorkReject.None and var reject)
+        {
+            End(need, reject, missing: false);
+            return;
+        }
+        var question = ChallengeOf(challenge, challenge.State.Shards[summary.Segments[0]], summary.Prover);
+        // Asking a selection would count real time, also in a simulation.
+        var shards = ((ExtendedActorSystem)Context.System).Provider.RootGuardian.GetChild(
+            _settings.ShardsPath.Split('/', StringSplitOptions.RemoveEmptyEntries));
+        _ = shards.Ask<object>(question, AuditDeadline).PipeTo(Self,
+            success: answer => new Recomputed(need, summary, answer),
+            failure: _ => new Recomputed(need, summary, null));
+    }
+
+    void OnRecomputed(Recomputed recomputed)
+    {
+        var (need, summary, answer) = recomputed;
+        if (_needs.GetValueOrDefault(need.Require.HeaderHash) != need)
+            return;
+        var audit = answer is StorageProved proved
+            ? WorkRules.Audit(summary, need.Require.Challenge, proved.Body, proved.Index.Span, _profile)
+            : WorkAudit.NoData;
+        if (audit == WorkAudit.Confirmed)
+            need.Missing.Remove(summary);
+        else if (audit == WorkAudit.Refuted)
+        {
+            need.Refuted.Add(summary);
+            ChainLog.WorkRefuted(Context, summary.Frame, summary.Prover);
+        }
+        // Shards that do not answer would cost the deadline for every summary.
+        if (answer is null)
+            Fetch(need.Require.HeaderHash);
+        else
+            Audit(need);
     }
 
     bool Settle(Need need)
@@ -311,6 +364,8 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
                 End(need, reject, missing: false);
                 return false;
             }
+            // The pool may drop the body of an old frame at once.
+            need.Missing.Remove(summary);
             Keep(proof);
         }
         return true;
@@ -319,13 +374,15 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
     void End(Need need, WorkReject reject, bool missing)
     {
         _needs.Remove(need.Require.HeaderHash);
-        need.ReplyTo.Tell(new WorkRequired(need.Require.HeaderHash, reject, missing));
+        need.ReplyTo.Tell(new WorkRequired(need.Require.HeaderHash, reject, missing) { Audit = need.Audit });
     }
 
     sealed record Early(WorkProof Proof, long Ticket, IActorRef Topic, Instant Until);
 
     sealed class Need(RequireWork require, IActorRef replyTo)
     {
+        readonly Queue<WorkSummary> _toAudit = new(require.NeedsAudit ? require.Work : []);
+
         public RequireWork Require => require;
 
         public IActorRef ReplyTo => replyTo;
@@ -337,6 +394,22 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
 
         public int Fetches { get; set; }
 
+        public List<WorkSummary> Refuted { get; } = [];
+
+        /// <summary>Of the bodies that are still missing.</summary>
+        public WorkAudit Audit => !require.NeedsAudit || Missing.Count == 0 ? WorkAudit.NotTried
+            : Refuted.Exists(Missing.Contains) ? WorkAudit.Refuted : WorkAudit.NoData;
+
+        public WorkSummary? NextToAudit()
+        {
+            while (_toAudit.TryDequeue(out var summary))
+            {
+                if (Missing.Contains(summary))
+                    return summary;
+            }
+            return null;
+        }
+
         public bool Misses(WorkSummary summary) => Missing.Exists(missing => missing.BodyDigest == summary.BodyDigest
             && missing.Selector == summary.Selector && missing.Prover == summary.Prover);
 
@@ -347,6 +420,9 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
     /// <param name="Key">The frame that needs the body.</param>
     /// <param name="Response">Null when none came.</param>
     sealed record BodyAnswered(Bytes32 Key, Bytes32 Digest, ResponseReceived? Response);
+
+    /// <param name="Answer">Of the shard; null when none came.</param>
+    sealed record Recomputed(Need Need, WorkSummary Summary, object? Answer);
 
     sealed record DropEarly
     {

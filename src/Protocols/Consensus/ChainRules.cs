@@ -221,12 +221,20 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
             : header.MmrRoot != roots.Mmr ? FrameReject.WrongMmrRoot
             : FrameReject.None;
 
+    /// <summary>Whether the body is the one that the header commits to. This needs no parent.</summary>
+    internal static FrameReject CheckBody(Frame frame)
+        => frame.Header.RequestsRoot != RequestsRoot(frame.Body) ? FrameReject.WrongRequestsRoot
+            : frame.Header.WorkRoot != WorkRoot(frame.Body) ? FrameReject.WrongWorkRoot
+            : FrameReject.None;
+
     static Roots Contents(FrameNode parent, FrameBody body, ChainState state) => new(
-        ListRoot.Of([.. body.Requests.Select(request => (ReadOnlyMemory<byte>)Canonical.ToArray(request))]),
-        state.StateRoot,
-        ListRoot.Of([.. Items(2, body.Work), .. Items(3, body.Votes), .. Items(4, body.Members),
-            .. Items(5, body.Evidence), .. Items(6, body.Mesh)]),
-        state.ScoreRoot, state.Ring.Root, parent.Headers.Root);
+        RequestsRoot(body), state.StateRoot, WorkRoot(body), state.ScoreRoot, state.Ring.Root, parent.Headers.Root);
+
+    static Bytes32 RequestsRoot(FrameBody body)
+        => ListRoot.Of([.. body.Requests.Select(request => (ReadOnlyMemory<byte>)Canonical.ToArray(request))]);
+
+    static Bytes32 WorkRoot(FrameBody body) => ListRoot.Of([.. Items(2, body.Work), .. Items(3, body.Votes),
+        .. Items(4, body.Members), .. Items(5, body.Evidence), .. Items(6, body.Mesh)]);
 
     /// <summary>u8 body field number || C(item).</summary>
     static IEnumerable<ReadOnlyMemory<byte>> Items<T>(byte field, IReadOnlyList<T> items)

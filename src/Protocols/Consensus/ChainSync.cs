@@ -58,11 +58,13 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
             var best = asked.Where(peer => !IsHere(peer.Status))
                 .Select(peer => peer.HeadToReach).DefaultIfEmpty().Max();
             var behind = _head is null || best <= _head.Number ? 0 : best - _head.Number;
-            var settled = _head is not null && (asked.Length == 0 || asked.Any(peer => peer.Status is not null));
-            if (_sought is { } sought && _run is null)
-                return new SyncState(settled, behind, sought.Text(_head!.Number + 1), _isStuck);
-            return new SyncState(settled, behind, !settled ? "asking peers for their heads"
-                : _run?.Text ?? (behind > AheadMin ? $"{behind} frames behind" : ""));
+            var hasAnswer = asked.Any(peer => peer.Status is not null);
+            var settled = _head is not null && (asked.Length == 0 || hasAnswer);
+            var state = _sought is { } sought && _run is null
+                ? new SyncState(settled, behind, sought.Text(_head!.Number + 1), _isStuck)
+                : new SyncState(settled, behind, !settled ? "asking peers for their heads"
+                    : _run?.Text ?? (behind > AheadMin ? $"{behind} frames behind" : ""));
+            return state with { HasAnswer = hasAnswer };
         }
     }
 

@@ -48,6 +48,16 @@ public sealed class Finality
     /// <summary>This node's newest vote.</summary>
     public Vote? Own { get; private set; }
 
+    /// <summary>Bounds all votes that this node has signed: raised by each vote, and by a
+    /// <see cref="FinalityLearner"/> after a loss. Null if the journal says nothing about them.</summary>
+    internal VoteFloor? Floor { get; private set; }
+
+    /// <summary>False while the journal may be missing or rolled back: the node counts votes and casts none.</summary>
+    internal bool IsTrusted { get; set; } = true;
+
+    /// <summary>Number of the highest justified checkpoint, whether or not its proof is stored yet.</summary>
+    internal ulong HighestProved => (_found?.Target ?? Justified).Number;
+
     /// <summary>Breaches that were proved, by member; the first of each.</summary>
     public IReadOnlyDictionary<Bytes32, Evidence> Breaches => _breaches;
 
@@ -81,7 +91,11 @@ public sealed class Finality
         var known = _votes.GetValueOrDefault(vote.Voter) ?? [];
         var breach = _breaches.ContainsKey(vote.Voter) ? null : known.Find(vote.Contradicts);
         if (breach is null && (IsOld(vote, known) || known.Exists(other => other.Target.Number == vote.Target.Number)))
-            return Verdict.Ignore;
+        {
+            // The signature does not cover the proof, so the copy that came first may have lacked it.
+            return proof is not null && proof.Target == vote.Source && proof.Target.Number > HighestProved
+                && voters.IsValid(vote) && Learn(proof, out _) ? Verdict.Accept : Verdict.Ignore;
+        }
         if (!voters.IsValid(vote) || (proof is not null && proof.Target != vote.Source))
             return Verdict.Reject;
         if (proof is not null && !Learn(proof, out refusal))
@@ -108,6 +122,17 @@ public sealed class Finality
             _accusations.Enqueue(evidence);
     }
 
+    /// <summary>Takes a certificate from a peer. False if it cannot be checked yet.</summary>
+    internal bool TryLearn(FinalityCertificate proof) => Learn(proof, out var refusal) || refusal == Verdict.Reject;
+
+    /// <summary>Whether this node's key signed the vote.</summary>
+    internal bool IsOwn(Vote vote, ProverRing ring) => vote.Voter == _self && vote.Filter == _genesis.Filter
+        && ring.Find(Bytes32.Zero, _self) is { Member.PublicKey: var key }
+        && _signatures.Verify(key.ToArray(), vote.SignedHash().ToArray(), vote.Signature.Span);
+
+    internal Vote? NewestOf(Bytes32 voter)
+        => Votes().Where(vote => vote.Voter == voter).MaxBy(vote => vote.Target.Number);
+
     /// <summary>What is to be stored next: an own <see cref="Vote"/>, a <see cref="FinalityCertificate"/> or
     /// <see cref="Evidence"/>; null when there is nothing.</summary>
     public object? Next()
@@ -127,7 +152,11 @@ public sealed class Finality
         {
             case Vote vote:
                 Own = vote;
+                Floor = VoteFloor.Of(vote).Max(Floor);
                 Count(vote);
+                break;
+            case VoteFloor floor:
+                Floor = floor.Max(Floor);
                 break;
             case FinalityCertificate certificate:
                 Justify(certificate);
@@ -142,7 +171,8 @@ public sealed class Finality
 
     /// <summary>What of all that was stored still matters, in the order to apply it.</summary>
     public IReadOnlyList<object> Stored()
-        => [.. new object?[] { FinalProof, Proof, Own }.OfType<object>(), .. _breaches.Values];
+        => [.. new object?[] { FinalProof, Proof, Own, Own is not null && Floor == VoteFloor.Of(Own) ? null : Floor }
+            .OfType<object>(), .. _breaches.Values];
 
     /// <summary>All votes that are known, for frames to include; the newest proofs have those from before a start.
     /// </summary>
@@ -185,19 +215,18 @@ public sealed class Finality
     Vote? Due()
     {
         var source = Source;
-        if (_line.Newest is not { } target || !_line.IsNews || !_line.Has(source)
+        if (!IsTrusted || _line.Newest is not { } target || !_line.IsNews || !_line.Has(source)
             || target.Number <= source.Number || !_line.VotersBehind(source, out _).Has(_self))
             return null;
-        var isOpen = Own is null ? MayBegin(source, target)
-            : target.Number > Own.Target.Number && source.Number >= Own.Source.Number;
+        var isOpen = Floor?.Allows(source, target) ?? MayBegin(source, target);
         var vote = new Vote(_genesis.Filter, source, target, _self, default);
         // Frames and peers may tell of own votes that the journal has lost.
         return isOpen && _votes.GetValueOrDefault(_self)?.Exists(vote.Contradicts) != true ? vote : null;
     }
 
-    /// <summary>Who lost its journal may have voted up to where the others are, and may not know yet what they have
-    /// justified: a vote from an older source would go around its own. So before it passes over a checkpoint it hears
-    /// where they vote from, or listens for as long as they take to.</summary>
+    /// <summary>Without a floor the node is new, or has lost its journal undetected. A vote from an older source could
+    /// surround one of its own, so before it skips a checkpoint it hears which source the others use, or listens for a
+    /// whole checkpoint.</summary>
     bool MayBegin(Checkpoint source, Checkpoint target)
     {
         var voters = _line.VotersBehind(target, out _);

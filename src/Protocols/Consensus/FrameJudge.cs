@@ -16,10 +16,18 @@ public sealed record CheckProof(Bytes32 HeaderHash, FrameHeader Header) : FrameD
 /// <param name="Attempt">How often they were required before: then others are asked.</param>
 public sealed record RequireWork(
     Bytes32 HeaderHash, FrameNode Challenge, IReadOnlyList<WorkSummary> Work, PeerId? Source, int Attempt)
-    : FrameDecision;
+    : FrameDecision
+{
+    /// <summary>Peers may have dropped the bodies: recompute them first.</summary>
+    internal bool NeedsAudit { get; init; }
+}
 
 /// <summary>Answer of <see cref="RequireWork"/>.</summary>
-public sealed record WorkRequired(Bytes32 HeaderHash, WorkReject Reject, bool Missing);
+public sealed record WorkRequired(Bytes32 HeaderHash, WorkReject Reject, bool Missing)
+{
+    /// <summary>Of the bodies that are missing.</summary>
+    internal WorkAudit Audit { get; init; }
+}
 
 /// <summary>A frame came whose parent is not here.</summary>
 public sealed record ParentMissing(ulong Number, PeerId? Source) : FrameDecision;
@@ -44,7 +52,11 @@ public sealed record TwinsFound(Evidence Evidence) : FrameDecision;
 /// <param name="Waits">It is kept and joins later by itself.</param>
 public sealed record FrameJudged(
     Bytes32 HeaderHash, FrameHeader Header, Verdict Verdict, bool Joined, FrameReject Reject, string Reason,
-    bool Waits = false) : FrameDecision;
+    bool Waits = false) : FrameDecision
+{
+    /// <summary>Set if the verdict is about this copy only, whose signature or body does not fit the header.</summary>
+    internal Frame? BadCopy { get; init; }
+}
 
 /// <summary>Judges the frames of one chain in the order of the checks, cheapest first, and keeps the tree of the valid
 /// ones. Whatever it decides is taken out by <see cref="TryTake"/> and carried out in order.</summary>
@@ -65,6 +77,9 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
     readonly OrderedDictionary<Bytes32, Case> _cases = [];
     readonly RecentHashes _rejected = new(RejectedMax);
     readonly Queue<FrameDecision> _decisions = new();
+
+    /// <summary>Old frames on branches for which this node has already waited in vain for data.</summary>
+    readonly RecentHashes _waited = new(FramesMax);
 
     enum Stage
     {
@@ -88,24 +103,46 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
     /// <param name="source">The peer it came from; null for an own one.</param>
     /// <param name="isSpared">It is of long ago, and its delay proof was not drawn for a check.</param>
     public void On(Frame frame, PeerId? source, bool isSpared, Instant now)
+        => On(new JudgeFrame(frame, source, isSpared), now);
+
+    internal void On(JudgeFrame request, Instant now)
     {
-        var judged = new Case(frame, source, isSpared);
+        var frame = request.Frame;
+        var judged = new Case(frame, request.Source, request.IsSpared) { Successors = request.Successors };
         if (_cases.TryGetValue(judged.Key, out var running))
-        {
-            if (running.Stage == Stage.Bodies)
-                TellWaiting(running);
-        }
+            OnCopy(judged, running, now);
         else if (frame.Header.VdfOutput.Length != 0 && reel.Find(judged.Selector) is not null)
             End(judged, Verdict.Ignore, joined: true, reason: "known");
         else if (_rejected.Contains(judged.Key))
             End(judged, Verdict.Reject, reject: FrameReject.KnownBad);
         else if (_cases.Count >= FramesMax)
             End(judged, Verdict.Ignore, reason: $"{FramesMax} frames are under judgement");
+        else if (ChainRules.CheckBody(frame) is not FrameReject.None and var reject)
+            RejectCopy(judged, reject);
         else
         {
             _cases.Add(judged.Key, judged);
             Start(judged, now);
         }
+    }
+
+    /// <summary>The frame under judgement has the right signature and body, so no copy can replace it.</summary>
+    void OnCopy(Case copy, Case running, Instant now)
+    {
+        var reject = ChainRules.CheckBody(copy.Frame);
+        if (reject == FrameReject.None && !copy.Header.Signature.Span.SequenceEqual(running.Header.Signature.Span))
+            reject = rules.CheckSignature(running.Parent!, copy.Header);
+        if (reject != FrameReject.None)
+        {
+            RejectCopy(copy, reject);
+            return;
+        }
+        if (copy.Successors.Count > 0)
+            running.Successors = copy.Successors;
+        if (running.Stage is Stage.Work or Stage.Bodies && IsOld(running, now) && IsWitnessed(running))
+            Join(running, now);
+        else if (running.Stage == Stage.Bodies)
+            TellWaiting(running);
     }
 
     /// <summary>The master clock went on.</summary>
@@ -157,10 +194,28 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
         if (work.Reject != WorkReject.None
             || (work.Missing && !rules.IsWorkValid(judged.Frame.Body.Work, judged.Parent!)))
             Reject(judged, FrameReject.BadWork);
-        else if (work.Missing)
-            AwaitBodies(judged, now);
-        else
+        else if (!work.Missing)
             Join(judged, now);
+        else if (work.Audit == WorkAudit.Refuted)
+            // Not remembered as bad: if the other members accept it after all, it comes again with witnesses.
+            End(judged, Verdict.Ignore, reason: "its work is not what this node's replica computes");
+        else if (work.Audit == WorkAudit.NoData)
+            AwaitData(judged, now);
+        else
+            AwaitBodies(judged, now);
+    }
+
+    /// <summary>This node can neither prove nor refute the work. It gives its shards time to start, once per branch,
+    /// and then follows: it may need the chain to get the data at all. Members that have the data decide.</summary>
+    void AwaitData(Case judged, Instant now)
+    {
+        if (judged.Audits++ < ConsensusLimits.WorkSlots && !_waited.Contains(judged.Header.ParentSelector))
+        {
+            AwaitBodies(judged, now);
+            return;
+        }
+        _waited.Add(judged.Selector);
+        Join(judged, now);
     }
 
     /// <summary>Checks 2 to 8 of docs/PROTOCOL.md, section 6; then the delay proof.</summary>
@@ -178,11 +233,14 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
             return;
         }
         var verdict = rules.CheckHeader(parent, header, line, now);
-        var reject = verdict.Reject == FrameReject.None && verdict.HoldUntil is null
-            ? rules.CheckSignature(parent, header)
-            : verdict.Reject;
+        var reject = verdict.Reject == FrameReject.None ? rules.CheckSignature(parent, header) : verdict.Reject;
         judged.Parent = parent;
-        if (reject != FrameReject.None)
+        if (reject == FrameReject.BadSignature)
+        {
+            _cases.Remove(judged.Key);
+            RejectCopy(judged, reject);
+        }
+        else if (reject != FrameReject.None)
             Reject(judged, reject);
         else if (verdict.HoldUntil is { } until)
             Hold(judged, until - now);
@@ -218,25 +276,30 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
     void CheckWork(Case judged, Instant now)
     {
         var work = judged.Frame.Body.Work;
-        if (work.Count == 0 || judged.Header.Prover == self
-            || WorkRules.BodiesNeededUntil(judged.Header, rules.Profile) <= now)
+        var isOld = IsOld(judged, now);
+        if (work.Count == 0 || judged.Header.Prover == self || (isOld && (judged.IsSpared || IsWitnessed(judged))))
         {
             Join(judged, now);
             return;
         }
         judged.Stage = Stage.Work;
-        _decisions.Enqueue(new RequireWork(
-            judged.Key, judged.Parent!, work, judged.Source, judged.Attempts++));
+        _decisions.Enqueue(
+            new RequireWork(judged.Key, judged.Parent!, work, judged.Source, judged.Attempts++) { NeedsAudit = isOld });
     }
 
-    /// <summary>Nobody who was asked has a body: others are asked a slot later, until it joins without.</summary>
+    bool IsOld(Case judged, Instant now) => WorkRules.BodiesNeededUntil(judged.Header, rules.Profile) <= now;
+
+    bool IsWitnessed(Case judged) => WorkWitnesses.Suffice(rules, judged.Parent!, judged.Header, judged.Successors)
+        || WorkWitnesses.Suffice(rules, judged.Parent!, judged.Header, _orphans.Successors(judged.Selector));
+
+    /// <summary>Nobody who was asked has a body: others are asked a slot later.</summary>
     void AwaitBodies(Case judged, Instant now)
     {
         judged.Stage = Stage.Bodies;
         TellWaiting(judged);
         var slot = TimeSpan.FromMilliseconds(rules.Profile.SlotMilliseconds);
         var left = WorkRules.BodiesNeededUntil(judged.Header, rules.Profile) - now;
-        LookAgain(judged, left < slot ? left : slot);
+        LookAgain(judged, left > TimeSpan.Zero && left < slot ? left : slot);
     }
 
     void LookAgain(Case judged, TimeSpan after) => _decisions.Enqueue(
@@ -260,6 +323,8 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
             Reject(judged, reject);
             return;
         }
+        if (_waited.Contains(parent.Selector) && IsOld(judged, now))
+            _waited.Add(judged.Selector);
         _decisions.Enqueue(new AppendFrame(node!, reel.Insert(node!)));
         if (reel.TwinOf(node!) is { } twin)
             _decisions.Enqueue(new TwinsFound(Evidence.Of(twin.Header, node!.Header)));
@@ -268,6 +333,10 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
         foreach (var orphan in _orphans.Take(node!.Selector))
             On(orphan, null, isSpared: false, now);
     }
+
+    /// <summary>The header hash covers neither signature nor body, so nothing is remembered under it.</summary>
+    void RejectCopy(Case copy, FrameReject reject) => _decisions.Enqueue(
+        new FrameJudged(copy.Key, copy.Header, Verdict.Reject, Joined: false, reject, "") { BadCopy = copy.Frame });
 
     void Reject(Case judged, FrameReject reject)
     {
@@ -299,5 +368,10 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
 
         /// <summary>How often the bodies of its work were asked for.</summary>
         public int Attempts { get; set; }
+
+        /// <summary>How often this node lacked the data to recompute them.</summary>
+        public int Audits { get; set; }
+
+        public IReadOnlyList<FrameHeader> Successors { get; set; } = [];
     }
 }

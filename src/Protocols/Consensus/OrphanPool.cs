@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Wire;
 
@@ -21,7 +22,8 @@ public sealed class OrphanPool(
     /// <param name="sizeBytes">Of its encoding.</param>
     public void Add(Frame frame, int sizeBytes)
     {
-        var hash = frame.Header.HeaderHash();
+        // Of all its bytes: the signature cannot be checked yet, and a bad copy must not keep the true frame out.
+        var hash = new Bytes32(SHA256.HashData(Canonical.ToArray(frame)));
         if (sizeBytes > bytesMax || !_known.Add(hash))
             return;
         var orphan = new Orphan(frame, hash, sizeBytes);
@@ -43,6 +45,18 @@ public sealed class OrphanPool(
         foreach (var orphan in frames)
             Remove(orphan);
         return [.. frames.Select(orphan => orphan.Frame)];
+    }
+
+    /// <summary>One line of frames that claim to descend from this one, oldest first. Nothing is verified, so it may
+    /// be endless.</summary>
+    internal IEnumerable<FrameHeader> Successors(Bytes32 selector)
+    {
+        while (_byParent.TryGetValue(selector, out var children))
+        {
+            var header = children[0].Frame.Header;
+            yield return header;
+            selector = header.Selector();
+        }
     }
 
     /// <summary>Drops frames that are too far behind the head.</summary>

@@ -49,7 +49,7 @@ sealed class RangesAhead
             known.Frames = frames;
     }
 
-    /// <summary>The frames that go on behind the one that was judged last, if a helper has brought them.</summary>
+    /// <summary>The frames that go on behind the one that was fetched last, if a helper has brought them.</summary>
     /// <param name="pulseMax">The newest pulse of the run's own peer, who is not to be blamed for lacking others.
     /// </param>
     public (PeerId Helper, IReadOnlyList<Frame> Frames)? Take(ulong from, Bytes32 parent, ulong pulseMax)

@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
@@ -79,6 +80,8 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
 
     public SyncState Sync { get; private set; } = new(false, 0, "asking peers");
 
+    internal StateVerdict Verdict { get; private set; } = StateVerdict.Intact;
+
     public int Peers => _around.Peers;
 
     /// <summary>Frames of this node that the head changed to.</summary>
@@ -101,9 +104,17 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
                 return (ChainPhase.Syncing, Sync.Reason);
             if (!_line!.Holds(Head.Header.MasterNumber))
                 return (ChainPhase.Syncing, $"waiting for pulse {Head.Header.MasterNumber}");
+            if (Verdict.Check == StateCheck.Pending)
+                return (ChainPhase.Syncing, "checking that the stored state is current");
             return (_draft is null ? ChainPhase.Following : ChainPhase.Leading, "");
         }
     }
+
+    /// <summary>A node that has forgotten a frame of its own could sign a second one on the same parent. Until its
+    /// state is confirmed it leads only where a peer has shown that no frame follows the head.</summary>
+    bool MaySign => Verdict.IsTrusted(StateParts.Finality)
+        || (Verdict.Check == StateCheck.Local && !Verdict.IsLearner(StateParts.Finality)
+            && Sync.FramesBehind == 0 && (Sync.HasAnswer || _around.OtherMembers == 0));
 
     public bool TryTake(out RoundEffect effect) => _effects.TryDequeue(out effect!);
 
@@ -150,6 +161,19 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
         Schedule();
     }
 
+    internal void OnVerdict(StateVerdict verdict)
+    {
+        Verdict = verdict;
+        Schedule();
+    }
+
+    /// <summary>How many other members are expected to run.</summary>
+    internal void OnMembers(int others)
+    {
+        if (others != _around.OtherMembers)
+            OnAround(around => around.OtherMembers = others);
+    }
+
     /// <summary>Something around this node changed.</summary>
     public void OnAround(Action<Surroundings> change)
     {
@@ -175,7 +199,12 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
     /// </summary>
     void Schedule()
     {
-        if (Phase.Phase is not (ChainPhase.Following or ChainPhase.Leading))
+        if (!MaySign && _draft is not null)
+        {
+            _draft = null;
+            _effects.Enqueue(new StopProving(_run));
+        }
+        if (!MaySign || Phase.Phase is not (ChainPhase.Following or ChainPhase.Leading))
         {
             (_readySince, Deadline) = (null, null);
             return;
@@ -206,7 +235,7 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
 
     public void OnWork(WorkCut cut)
     {
-        if (cut.Challenge != Head || Phase.Phase != ChainPhase.Following)
+        if (!MaySign || cut.Challenge != Head || Phase.Phase != ChainPhase.Following)
             return;
         var body = new FrameBody([], cut.Work)
         {

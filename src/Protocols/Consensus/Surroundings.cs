@@ -13,14 +13,18 @@ public sealed class Surroundings(int peersMin)
     /// <summary>Connected ones.</summary>
     public int Peers => _peers.Count;
 
+    /// <summary>Other members that are expected to run. No more peers than these are required.</summary>
+    internal int OtherMembers { get; set; } = int.MaxValue;
+
     /// <summary>In one line, or null.</summary>
     public string? Fault
     {
         get
         {
-            if (_peers.Count < peersMin)
-                return $"NoPeers: {_peers.Count} of at least {peersMin} to lead";
-            if (_peers.Count - _silent.Count < peersMin)
+            var needed = Math.Min(peersMin, OtherMembers);
+            if (_peers.Count < needed)
+                return $"NoPeers: {_peers.Count} of at least {needed} to lead";
+            if (_peers.Count - _silent.Count < needed)
                 return $"Alone: {_silent.Count} of {_peers.Count} peers cannot be heard; see this machine's network";
             return _clock.IsOff ? $"Clock: {_clock.Text}" : null;
         }

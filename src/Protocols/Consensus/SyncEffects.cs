@@ -42,7 +42,11 @@ public sealed record MastersRefused(ulong Number, bool IsForged);
 /// <summary>Judge this frame. Answer: <see cref="FrameJudged"/>.</summary>
 /// <param name="Source">The peer it came from; null for an own one.</param>
 /// <param name="IsSpared">It is of long ago, and its delay proof was not drawn for a check.</param>
-public sealed record JudgeFrame(Frame Frame, PeerId? Source, bool IsSpared = false) : SyncEffect;
+public sealed record JudgeFrame(Frame Frame, PeerId? Source, bool IsSpared = false) : SyncEffect
+{
+    /// <summary>The headers that came after it, unverified; see <see cref="WorkWitnesses"/>.</summary>
+    internal IReadOnlyList<FrameHeader> Successors { get; init; } = [];
+}
 
 /// <summary>Judge the branch of this peer, which parted from this node's before the reel began. Answers:
 /// <see cref="BranchJudging"/>, then <see cref="BranchJudged"/> or <see cref="BranchRefused"/>.</summary>
@@ -126,7 +130,11 @@ public sealed record StartSought(int Alike, int Needed)
 /// <param name="FramesBehind">Against the best known head.</param>
 /// <param name="Reason">What goes on, for people.</param>
 /// <param name="IsStuck">No peer has the frames that come next.</param>
-public sealed record SyncState(bool Settled, ulong FramesBehind, string Reason, bool IsStuck = false) : SyncEffect;
+public sealed record SyncState(bool Settled, ulong FramesBehind, string Reason, bool IsStuck = false) : SyncEffect
+{
+    /// <summary>A peer has reported its head.</summary>
+    internal bool HasAnswer { get; init; }
+}
 
 /// <summary>For the log: a peer is left alone for a while.</summary>
 public sealed record SyncFailed(PeerId Peer, string Reason) : SyncEffect;

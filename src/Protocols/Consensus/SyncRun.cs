@@ -19,15 +19,21 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
     /// <summary>Who takes longer to answer holds up a node that has much to fetch, if others have it too.</summary>
     static readonly TimeSpan SlowTime = TimeSpan.FromSeconds(1);
 
-    readonly Queue<(Frame Frame, bool IsSpared)> _toJudge = new();
+    readonly Queue<JudgeFrame> _toJudge = new();
     readonly Queue<FrameHeader> _toExpect = new();
 
     /// <summary>Null once a helper has led onto another branch.</summary>
     RangesAhead? _ahead = new();
 
-    /// <summary>Who gave the frames that are being judged, unless the run's own peer did.</summary>
+    /// <summary>Who gave the newest range, unless the run's own peer did.</summary>
     PeerId? _helper;
-    Bytes32 _lastJudged;
+
+    /// <summary>Who gave the frame that is being judged.</summary>
+    PeerId _source;
+    Bytes32 _lastFetched;
+
+    /// <summary>Frames at the end of the newest range that wait for the next one, which has their witnesses.</summary>
+    int _deferred;
     SyncStep? _step;
     Instant _askedAt;
     bool _isSlow;
@@ -95,7 +101,7 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
                 sync.Fail(peer, $"it has them from {gone.From} on");
                 break;
             case (FramesReply { Frames: [var first, ..] }, SyncStep.Frames)
-                when _helper is not null && first.Header.ParentSelector != _lastJudged:
+                when _helper is not null && first.Header.ParentSelector != _lastFetched:
                 GoOnAlone();
                 break;
             case (FramesReply { Frames.Count: > 0 } frames, SyncStep.Frames):
@@ -202,7 +208,7 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
     // Frames, range by range.
     void NextFrames(ulong from)
     {
-        if (_ahead?.Take(from, _lastJudged, target.MasterNumber) is var (helper, frames))
+        if (_ahead?.Take(from, _lastFetched, target.MasterNumber) is var (helper, frames))
             Take(helper, frames);
         else if (_isSlow && sync.TryReplace(peer, from))
             return;
@@ -225,6 +231,9 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
     void GoOnAlone()
     {
         (_ahead, _helper) = (null, null);
+        _toJudge.Clear();
+        _toExpect.Clear();
+        _expected = 0;
         Probe(_first);
     }
 
@@ -238,21 +247,29 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
             var isSpared = !drawn[i]
                 && SpotChecks.IsSettled(
                     frames[i].Header, target.HeadNumber, sync.Now + sync.CalendarOffset, sync.Profile, sync.ReelFrames);
-            _toJudge.Enqueue((frames[i], isSpared));
+            _toJudge.Enqueue(new JudgeFrame(frames[i], helper ?? peer, isSpared));
             if (!isSpared)
                 _toExpect.Enqueue(frames[i].Header);
         }
+        _lastFetched = frames[^1].Header.Selector();
+        _deferred = frames[^1].Header.Number < target.HeadNumber && frames.Any(frame => frame.Body.Work.Count > 0)
+            ? frames.Count / 2 : 0;
         NeedPulses(frames.Max(frame => frame.Header.MasterNumber));
     }
 
     void JudgeNext()
     {
-        var (frame, isSpared) = _toJudge.Dequeue();
+        var next = _toJudge.Dequeue();
+        var (frame, source, isSpared) = next;
+        _source = source!.Value;
         for (; _expected < ExpectedMax && _toExpect.TryDequeue(out var header); _expected++)
             sync.Do(new ExpectFrame(header));
         _expected -= isSpared ? 0 : 1;
         Await(new SyncStep.Judging(frame.Header));
-        sync.Do(new JudgeFrame(frame, _helper ?? peer, isSpared));
+        sync.Do(isSpared || frame.Body.Work.Count == 0 ? next : next with
+        {
+            Successors = [.. _toJudge.Take(WorkWitnesses.SuccessorsMax).Select(later => later.Frame.Header)],
+        });
     }
 
     public void OnJudged(FrameJudged judged)
@@ -261,8 +278,8 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
             return;
         if (judged.Joined)
         {
-            sync.Know(_lastJudged = header.Selector());
-            if (_toJudge.Count > 0)
+            sync.Know(header.Selector());
+            if (_toJudge.Count > _deferred)
                 JudgeNext();
             else
                 Store(header.Number);
@@ -270,7 +287,7 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
         else if (judged.Waits)
             Leave(header.Number, judged.Reason);
         else
-            sync.Fail(_helper ?? peer, $"frame {header.Number} did not join: "
+            sync.Fail(_source, $"frame {header.Number} did not join: "
                 + (judged.Reject == FrameReject.None ? judged.Reason : judged.Reject.ToString()),
                 isFault: judged.Reject != FrameReject.None);
     }
@@ -286,14 +303,14 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
     public void OnStored(ulong number)
     {
         if (_step is SyncStep.Storing storing && storing.Number == number && --storing.Journals == 0)
-            NextFrames(number + 1);
+            NextFrames(number + 1 + (ulong)_toJudge.Count);
     }
 
     /// <summary>The frame joins by itself and takes those behind it along; nobody is to blame.</summary>
     void Leave(ulong number, string reason)
     {
-        foreach (var (frame, isSpared) in _toJudge)
-            sync.Do(new JudgeFrame(frame, _helper ?? peer, isSpared));
+        foreach (var later in _toJudge)
+            sync.Do(later);
         sync.Do(new SyncWaits(number, reason));
         sync.Pause();
     }

@@ -6,6 +6,19 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
+/// <summary>The result of recomputing work from this node's own replica.</summary>
+enum WorkAudit
+{
+    NotTried,
+    Confirmed,
+
+    /// <summary>The correct answer is not the one that the prover signed.</summary>
+    Refuted,
+
+    /// <summary>This node does not have the shard as it was challenged.</summary>
+    NoData,
+}
+
 /// <summary>Judges answers to the challenge of one frame, cheapest first. All of it follows from that frame's state.
 /// </summary>
 public static class WorkRules
@@ -17,10 +30,8 @@ public static class WorkRules
         => !frame.IsChallenge ? [] : frame.State.Shards.Values.Where(shard => IsDue(shard.Entry, frame, profile))
             .SelectMany(shard => frame.State.Ring.Signers(shard.Entry.ShardId).Select(prover => (shard, prover)));
 
-    /// <summary>Until when a frame joins only if the bodies behind its work are held and verified. They are in nobody's
-    /// journal, so a body can be lost for good, and a frame that waits for one would part its chain from the others. By
-    /// then the next leaders have built on frames whose work was shown, so a frame that hid its own has lost its
-    /// place.</summary>
+    /// <summary>Until when provers keep the bodies of a frame's work, and the frame joins only with them. Bodies are
+    /// not journaled, so after that the work needs witnesses or is recomputed from this node's replica.</summary>
     public static Instant BodiesNeededUntil(FrameHeader header, ConsensusProfile profile)
         => header.Timestamp + TimeSpan.FromMilliseconds(profile.SlotMilliseconds) * ConsensusLimits.WorkSlots;
 
@@ -50,8 +61,23 @@ public static class WorkRules
         WorkProof proof, FrameNode challenge, ConsensusProfile profile, SignatureScheme? signatures = null)
     {
         var reject = Check(proof.Summary(), challenge, profile, signatures);
-        if (reject != WorkReject.None)
-            return reject;
+        return reject == WorkReject.None ? CheckBody(proof, challenge, profile) : reject;
+    }
+
+    /// <summary>Compares a valid summary with the answer that this node computed for the same prover. The challenge
+    /// determines every byte of an answer.</summary>
+    internal static WorkAudit Audit(
+        WorkSummary summary, FrameNode challenge, StorageBody chunks, ReadOnlySpan<byte> index,
+        ConsensusProfile profile)
+    {
+        var answer = Answer(challenge, summary.Prover, chunks, index, profile);
+        return chunks.ShardId != summary.Segments[0] || CheckBody(answer, challenge, profile) != WorkReject.None
+            ? WorkAudit.NoData
+            : answer.Summary().BodyDigest == summary.BodyDigest ? WorkAudit.Confirmed : WorkAudit.Refuted;
+    }
+
+    static WorkReject CheckBody(WorkProof proof, FrameNode challenge, ConsensusProfile profile)
+    {
         var reader = new CanonicalReader(proof.Body.Span);
         var index = profile.IndexSteps > 0 ? reader.Bytes(FrameLimits.WorkBodyBytesMax) : [];
         var body = StorageBody.Read(ref reader);

@@ -43,6 +43,8 @@ public abstract record SyncMessage
             12 => new NotKept(reader.Flag(), reader.U64()),
             13 => new GetStart(reader.B32(), reader.U32()),
             14 => StartPart.Read(ref reader),
+            15 => new GetVotes(reader.B32(), reader.B32()),
+            16 => VotesReply.Read(ref reader),
             _ => null,
         };
         return message is not null && reader.Complete ? message : null;
@@ -218,6 +220,38 @@ public sealed record NotKept(bool IsOfPulses, ulong From) : SyncMessage
         writer.Flag(IsOfPulses);
         writer.U64(From);
     }
+}
+
+/// <summary>Asks what a peer knows of the votes of a member that has lost its own record.</summary>
+sealed record GetVotes(Bytes32 Filter, Bytes32 Voter) : SyncMessage
+{
+    internal override byte Kind => 15;
+
+    internal override void WriteContent(CanonicalWriter writer)
+    {
+        writer.B32(Filter);
+        writer.B32(Voter);
+    }
+}
+
+/// <param name="Head">The peer's head; all zero while it reads its journal.</param>
+/// <param name="Proof">Of its highest justified checkpoint.</param>
+/// <param name="Vote">The newest vote of that member that it holds.</param>
+sealed record VotesReply(Checkpoint Head, FinalityCertificate? Proof, Vote? Vote) : SyncMessage
+{
+    internal override byte Kind => 16;
+
+    internal override void WriteContent(CanonicalWriter writer)
+    {
+        Head.Write(writer);
+        writer.Flag(Proof is not null);
+        Proof?.Write(writer);
+        writer.Flag(Vote is not null);
+        Vote?.Write(writer);
+    }
+
+    internal static VotesReply Read(ref CanonicalReader reader) => new(Checkpoint.Read(ref reader),
+        reader.Flag() ? FinalityCertificate.Read(ref reader) : null, reader.Flag() ? Vote.Read(ref reader) : null);
 }
 
 /// <summary>Asks for a frame with its state, with which a chain can begin.</summary>

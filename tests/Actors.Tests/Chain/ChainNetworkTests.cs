@@ -312,6 +312,30 @@ public sealed class ChainNetworkTests
     }
 
     [Fact]
+    public void A_coordinator_that_is_stopped_during_its_restart_ends_cleanly()
+    {
+        using var world = new ChainWorld(1);
+        world.Start();
+        world.Run(3);
+        var system = world.Nodes[0].System!;
+        var errors = new List<Akka.Event.Error>();
+        system.EventStream.Subscribe(
+            system.ActorOf(Props.Create(() => new ErrorLog(errors))), typeof(Akka.Event.Error));
+        var coordinator = (IInternalActorRef)((IInternalActorRef)world.Nodes[0].Consensus)
+            .GetChild([$"filter-{world.Genesis.ShortFilter}"]);
+        coordinator.Suspend();
+        coordinator.Restart(new ChainStoppedException("a child failed"));
+        coordinator.Stop();
+        Assert.True(world.Run(5, () => world.Nodes[0].Facts.OfType<ChainStopped>().Any()));
+        Assert.Empty(errors);
+    }
+
+    sealed class ErrorLog : ReceiveActor
+    {
+        public ErrorLog(List<Akka.Event.Error> errors) => Receive<Akka.Event.Error>(errors.Add);
+    }
+
+    [Fact]
     public void The_same_world_runs_the_same_way_twice()
     {
         Protocols.Wire.Bytes32 Head()

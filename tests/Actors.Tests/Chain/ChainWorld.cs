@@ -5,6 +5,7 @@ using QuilActors.Actors.Chain;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Proving;
+using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Systems;
 using QuilActors.Actors.Topics;
 using QuilActors.Crypto.Sodium;
@@ -15,6 +16,7 @@ using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Scoring;
 using QuilActors.Protocols.Vdf;
 using QuilActors.Protocols.Wire;
@@ -62,7 +64,7 @@ sealed class ChainWorld : IDisposable
 
     public ConsensusProfile Profile { get; }
 
-    public Genesis Genesis { get; }
+    public Genesis Genesis { get; set; }
 
     public IReadOnlyList<byte[]> Seeds { get; }
 
@@ -96,6 +98,9 @@ sealed class ChainWorld : IDisposable
 
     /// <summary>Frames that nodes published, by author and parent: an honest node makes one.</summary>
     public Dictionary<(Bytes32 Prover, Bytes32 Parent), HashSet<Bytes32>> Published { get; } = [];
+
+    /// <summary>Every vote that a node published.</summary>
+    public List<Vote> Votes { get; } = [];
 
     /// <summary>Messages that a validator rejected: honest nodes cause none.</summary>
     public List<string> Rejects { get; } = [];
@@ -259,7 +264,8 @@ sealed class ChainNode
 
     public string ChainId => $"chain/{_world.Genesis.ShortFilter}";
 
-    public void Start()
+    /// <param name="verdict">On its stored state; a learner stops being one when it has caught up.</param>
+    public void Start(StateVerdict? verdict = null)
     {
         Changes.Clear();
         Starts++;
@@ -267,6 +273,7 @@ sealed class ChainNode
         {
             Recovered = Recovered.OnRecovered,
         });
+        RollbackStatus.Of(System).Publish(verdict ?? StateVerdict.Intact);
         Net = System.ActorOf(NodeProps.Of(() => new MemoryNet(_world, _index)), "net");
         Topics = System.ActorOf(NodeProps.Of(() => new MemoryTopics(_world, _index)), "topics");
         System.ActorOf(NodeProps.Of(() => new MemoryShards(this)), "shards");
@@ -349,6 +356,8 @@ sealed class ChainNode
             Receive<ChainRecovered>(node.Facts.Add);
             Receive<RequestExecuted>(node.Facts.Add);
             Receive<ChainStopped>(node.Facts.Add);
+            var status = RollbackStatus.Of(Context.System);
+            Receive<LearnerCaughtUp>(_ => status.Publish(status.Verdict with { Learners = StateParts.None }));
         }
 
         protected override void PreStart()
@@ -357,6 +366,7 @@ sealed class ChainNode
             Context.System.EventStream.Subscribe(Self, typeof(ChainRecovered));
             Context.System.EventStream.Subscribe(Self, typeof(RequestExecuted));
             Context.System.EventStream.Subscribe(Self, typeof(ChainStopped));
+            Context.System.EventStream.Subscribe(Self, typeof(LearnerCaughtUp));
         }
     }
 }
@@ -443,6 +453,8 @@ sealed class MemoryTopics : ReceiveActor
                     world.Published[key] = selectors = [];
                 selectors.Add(header.Selector());
             }
+            if (Canonical.TryRead<ProvedVote>(publish.Data.Span, out var proved))
+                world.Votes.Add(proved.Vote);
             var recipients = Enumerable.Range(0, world.Nodes.Count).Where(i => world.AreConnected(index, i)).ToArray();
             foreach (var to in recipients)
             {
@@ -512,6 +524,7 @@ sealed class MemoryShards : ReceiveActor
 sealed class WatchedJournal : IJournal, IJournalCatalog
 {
     readonly MemoryJournal _inner = new();
+    readonly List<StoredWrite> _writes = [];
 
     /// <summary>Rows stored, by manifest.</summary>
     public Dictionary<string, int> Stored { get; } = [];
@@ -539,7 +552,16 @@ sealed class WatchedJournal : IJournal, IJournalCatalog
             throw new IOException("no space left");
         foreach (var row in batch.SelectMany(write => write.AtomicRows))
             Stored[row.Manifest] = Stored.GetValueOrDefault(row.Manifest) + 1;
+        _writes.AddRange(batch);
         return await _inner.Write(batch);
+    }
+
+    /// <summary>Another journal with all that was written so far.</summary>
+    public WatchedJournal Backup()
+    {
+        var copy = new WatchedJournal();
+        Assert.All(_writes, write => Assert.True(copy.Write([write]).AsTask().IsCompletedSuccessfully));
+        return copy;
     }
 
     public async IAsyncEnumerable<JournalRow> Replay(string id, long from, long to, long max)

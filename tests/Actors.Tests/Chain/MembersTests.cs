@@ -32,6 +32,23 @@ public sealed class MembersTests
         Assert.True(world.Run(200, () => world.Nodes[1].Status().Finality!.Final.Number > final + 8));
     }
 
+    [Theory]
+    [InlineData(MemberAim.Away, MemberState.Paused, true)]
+    [InlineData(MemberAim.Out, MemberState.Left, false)]
+    public void One_of_three_can_be_stopped_as_soon_as_it_is_no_voter(MemberAim aim, MemberState state, bool stillVotes)
+    {
+        using var world = new ChainWorld(3);
+        world.Start();
+        world.Run(5);
+        MemberStanding Standing() => world.Nodes[2].Ask<MemberStanding>(new SetAim(aim));
+        Assert.True(world.Run(120, () => Standing().State == state));
+        Assert.Equal(stillVotes, Standing().IsVoter);
+        Assert.True(world.Run(40, () => !Standing().IsVoter));
+        world.Nodes[2].Kill();
+        var head = world.Nodes[0].Head;
+        Assert.True(world.Run(60, () => world.Nodes[0].Status().Finality!.Final.Number > head));
+    }
+
     [Fact]
     public void Strangers_cannot_crowd_out_who_has_the_key_of_the_network()
     {

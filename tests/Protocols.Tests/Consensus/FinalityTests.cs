@@ -143,6 +143,34 @@ public sealed class FinalityTests
         """);
 
     [Fact]
+    public void A_copy_of_a_vote_without_its_proof_does_not_hide_the_proof() => Check(4,
+        """
+        vote n2 8a -> 16a
+          Accept
+        vote n2 8a -> 16a, proved by n2 n3 n4 0 -> 8a
+          Accept
+          justified 8a
+        vote n2 8a -> 16a, proved by n2 n3 n4 0 -> 8a
+          Ignore
+        """);
+
+    [Fact]
+    public void A_floor_survives_a_snapshot_and_bounds_source_and_target()
+    {
+        var ballot = new Ballot(4);
+        var (before, node) = (ballot.Node(0), ballot.Node(0));
+        before.Apply(new VoteFloor(8, 16));
+        node.Apply(Assert.Single(before.Stored()));
+        ballot.Follow(node, 0, [Named(ballot, "8a"), Named(ballot, "16b"), Named(ballot, "24b")], 24);
+        Assert.Null(node.Next());
+        ballot.Follow(node, 8, [Named(ballot, "16a")], 16);
+        node.Apply(ballot.Certificate([1, 2, 3], ballot.First, Named(ballot, "8a")));
+        Assert.Null(node.Next());
+        ballot.Follow(node, 16, [Named(ballot, "24a")], 24);
+        Assert.Equal(new VoteFloor(8, 24), VoteFloor.Of(Assert.IsType<Vote>(node.Next())));
+    }
+
+    [Fact]
     public void Proofs_of_too_few_or_of_something_else_are_refused() => Check(4,
         """
         vote n2 8a -> 16a, proved by n2 n3 0 -> 8a

@@ -95,10 +95,10 @@ public sealed class FrameJudgeTests
         """);
 
     [Fact]
-    public void Orphans_wait_with_their_parent_until_its_bodies_are_given_up() => Check(
+    public void Orphans_wait_with_their_parent_until_its_work_is_verified() => Check(
         """
         make a on root, work
-        make b on a
+        make b on a, same
         frame a from p1
           check the proof of a
         proof a valid
@@ -118,6 +118,8 @@ public sealed class FrameJudgeTests
           look at a again after 1000 ms
         wait 7000
         again a
+          fetch the work of a from p1, attempt 2
+        work a here
           a joins, head a
           a: Accept
           check the proof of b
@@ -296,6 +298,7 @@ public sealed class FrameJudgeTests
                 ? TestChain.Body(work: [_chain.Prove(parent, _self).Summary()])
                 : null;
             _nodes[name] = _chain.Extend(parent, body, words.Contains("mine,") ? mine
+                : words.Contains("same") ? order.IndexOf(parent.Header.Prover)
                 : others[words.Contains("late") ? 1 : 0]);
         }
 

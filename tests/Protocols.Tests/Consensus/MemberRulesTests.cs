@@ -93,6 +93,43 @@ public sealed class MemberRulesTests
     }
 
     [Fact]
+    public void Sponsors_that_are_split_between_two_applicants_admit_both()
+    {
+        var second = _chain.Newcomer(10);
+        Run(40, [.. Admit(2, _newcomer), .. Admit(4, second).Skip(2)]);
+        Sponsor(100, _ => [(_newcomer, true), (second, true)]);
+        Assert.Equal((MemberState.Joining, MemberState.Joining), (StateOf(_newcomer), StateOf(second)));
+    }
+
+    [Fact]
+    public void Sponsors_that_became_a_quorum_when_others_paused_admit_the_applicant()
+    {
+        Run(40, Admit(2, _newcomer));
+        Run(100, Ask(MemberWish.Pause, Key(2)), Ask(MemberWish.Pause, Key(3)));
+        Assert.Equal((2, null), (Active, StateOf(_newcomer)));
+        Sponsor(40, _ => [(_newcomer, true)]);
+        Assert.Equal(MemberState.Joining, StateOf(_newcomer));
+    }
+
+    [Fact]
+    public void An_applicant_that_too_few_accept_does_not_block_an_invited_one()
+    {
+        var disputed = _chain.Newcomer(10);
+        Sponsor(40, member => member < 2 ? [(disputed, false), (_newcomer, true)] : [(_newcomer, true)]);
+        Assert.Equal((MemberState.Joining, null), (StateOf(_newcomer), StateOf(disputed)));
+    }
+
+    void Sponsor(int frames, Func<int, (Bytes32, bool)[]> applicantsOf)
+    {
+        for (var i = 0; i < frames; i++)
+        {
+            Run(1, [.. Enumerable.Range(0, 4).Select(member
+                => Admissions.Next(ChainHashes.AddressOf(Key(member)), applicantsOf(member), _head) is { } key
+                    ? _chain.Wish(MemberWish.Admit, Key(member), _head.Number, key) : null).OfType<MemberOp>()]);
+        }
+    }
+
+    [Fact]
     public void A_wish_counts_once_its_frame_is_final()
     {
         _silent.UnionWith(_chain.Addresses.Take(2));
