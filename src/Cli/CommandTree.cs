@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using QuilActors.Cli.Actor;
+using QuilActors.Cli.Backup;
 using QuilActors.Cli.Chat;
 using QuilActors.Cli.Cluster;
 using QuilActors.Cli.Doctor;
@@ -123,7 +124,7 @@ static class CommandTree
             ("services", Os.ServiceCommand.BuildAll(context)),
             ("network", [
                 NodeCommand.Build(context), MeshCommand.Build(context), FrameCommand.Build(context),
-                ShardCommand.Build(context), ClusterCommand.Build(context)]),
+                ShardCommand.Build(context), ClusterCommand.Build(context), BackupCommand.Build(context)]),
             ("inspection", [
                 LogCommand.Build(context), EventsCommand.Build(context), JournalCommand.Build(context),
                 SnapshotCommand.Build(context), DeadLettersCommand.Build(context), PaletteCommand.Build(context)]),

@@ -95,6 +95,7 @@ public sealed class Node : IAsyncDisposable
         FreePort.Require(settings.P2p.Listen.Address, settings.P2p.Listen.Port, settings.Node.Name,
             "set quil.p2p.listen to another");
         DataFolder.Make(settings.Node.Data);
+        RequiredKeys.Check(settings.Node);
         var identity = NodeKeys.Read(settings.Node.Name, settings.Node.KeyFile);
         var output = new NodeLog(log);
         StoreSetup store;
@@ -122,7 +123,8 @@ public sealed class Node : IAsyncDisposable
             leases = spread;
         }
         var feed = new AdminFeed();
-        var names = genesis.MemberKeys.Count == 0 ? [] : NamesBeside(settings, identity);
+        var home = new HomeWatcher(settings.Node.GenesisFile, genesis, identity);
+        _ends.Push(home.DisposeAsync);
         var vdfMeter = new Meter("quil.vdf");
         var mixMeter = new Meter("quil.mix");
         Own(vdfMeter, mixMeter);
@@ -157,8 +159,8 @@ public sealed class Node : IAsyncDisposable
                 Identity = identity,
                 Version = Version(),
                 VdfPath = vdf.Note,
-                Names = names.ToDictionary(n => n.Address, n => n.Name),
-                PeerNames = names.ToDictionary(n => n.PeerId.ToString(), n => n.Name),
+                Names = home.Names,
+                PeerNames = home.PeerNames,
                 MemoryBytes = () => Environment.WorkingSet,
             },
         };
@@ -173,6 +175,9 @@ public sealed class Node : IAsyncDisposable
             system.Log.Info(
                 "{0} starts; VDF path: {1}; {2}", identity, vdf.Note, DelaySpeed.Measure(vdf, genesis.Profile));
             actors = NodeSupervisor.Start(system, ports);
+            home.Start(system, feed);
+            if (store.Actors.Database?.DurabilityWarning is { } warning)
+                system.Log.Warning("{0}", warning);
         }, cancel => ServeAsync(settings, ports, actors!, HandoverOf(store, moved), cluster, cancel));
         _ends.Push(async () =>
         {
@@ -203,7 +208,9 @@ public sealed class Node : IAsyncDisposable
 
     static async Task<Vault> OpenVaultAsync(NodeSettings settings, NodeIdentity identity, StoreSetup store)
     {
+        await RequiredKeys.CheckKeySlotsAsync(store.KeySlots, store.Actors.Database!.Journal, settings.Node.Data);
         var key = await Keystore.OpenAsync(store.KeySlots, identity.Seed, settings.PassphraseFile);
+        File.Delete(Path.Combine(settings.Node.Data, RequiredKeys.ResetFile));
         return new Vault(store.KeySlots, key, RandomNumberGenerator.GetBytes);
     }
 
@@ -319,6 +326,7 @@ public sealed class Node : IAsyncDisposable
             IsOpenToOthers = !System.Net.IPAddress.IsLoopback(settings.Admin.Listen.Address),
             AllowWrite = settings.Admin.AllowWrite,
             Handover = handover,
+            Genesis = ports.Genesis,
             Cluster = cluster?.Access,
             DashboardUrl = DashboardUrl(settings.Admin.Listen),
             Config = settings.Listing,
@@ -385,17 +393,6 @@ public sealed class Node : IAsyncDisposable
         PeersMax = p2p.PeersMax,
         Discovery = new DiscoverySettings { Mode = p2p.Discovery, PeersWanted = p2p.PeersWanted },
     };
-
-    /// <summary>Names of the nodes of a local network: the key folders beside this node's own.</summary>
-    static List<NodeIdentity> NamesBeside(NodeSettings settings, NodeIdentity self)
-    {
-        var known = new List<NodeIdentity> { self };
-        if (DevnetFile.Read(Path.GetDirectoryName(settings.Node.GenesisFile)!) is not { } layout)
-            return known;
-        known.AddRange(layout.Nodes.Where(n => n.Name != self.Name && File.Exists(n.KeyFile))
-            .Select(n => NodeKeys.Read(n.Name, n.KeyFile)));
-        return known;
-    }
 
     internal static string Token(string path)
     {

@@ -16,16 +16,19 @@ namespace QuilActors.Host;
 /// <summary>The journal of a node that does not run. While its file is open no node can start on it.</summary>
 public sealed class StoppedJournal : IJournalAccess
 {
+    internal const string DamageHint = JournalCorruptException.Remedy;
+
     readonly Stack<Func<ValueTask>> _ends;
     readonly ActorSystem _system;
     readonly JournalDesk _desk;
+    readonly JournalDatabase? _database;
 
     /// <summary>Address of the node; null where only a file was named.</summary>
     Bytes32? _owner;
 
     StoppedJournal(EventStoresSetup stores, Stack<Func<ValueTask>> ends)
     {
-        _ends = ends;
+        (_ends, _database) = (ends, stores.Database);
         _system = NodeSystem.Create("journal", stores);
         ends.Push(() => new ValueTask(_system.Terminate()));
         NodeSupervisor.RegisterCodecs(_system);
@@ -119,7 +122,10 @@ public sealed class StoppedJournal : IJournalAccess
     {
         try
         {
-            return await _desk.ImportAsync(records);
+            var imported = await _desk.ImportAsync(records);
+            if (_database is SqliteFile file)
+                await RequiredKeys.AllowImportedJournalAsync(file.Journal, Path.GetDirectoryName(file.Name)!);
+            return imported;
         }
         catch (ImportRefusedException e)
         {

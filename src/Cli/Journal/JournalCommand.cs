@@ -109,7 +109,7 @@ static class JournalCommand
                 below: check => string.Join('\n', check.Faults.Select(fault => $"       {Plain.Line(fault)}")));
             return faults == 0 ? ExitCode.Ok : throw new CliException(ExitCode.Integrity, "Damaged",
                 $"{Units.Count(faults, "fault")} in the journal",
-                "restore a backup, or move the file away and let the node start anew");
+                StoppedJournal.DamageHint);
 
             async IAsyncEnumerable<JournalCheckView> Counted()
             {

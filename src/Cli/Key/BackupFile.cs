@@ -41,6 +41,7 @@ sealed class BackupFile(CliContext context)
             isMade = true;
             file.Write(Encoding.ASCII.GetBytes(backup.ToString()));
             file.Flush(flushToDisk: true);
+            SecretFile.SyncName(path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -74,6 +74,10 @@ sealed class ConfigOptions
 
     public Symbol[] All => [_files, _sets];
 
+    public bool HasFiles(ParseResult parsed) => parsed.GetValue(_files)!.Length > 0;
+
+    public string[] Sets(ParseResult parsed) => parsed.GetValue(_sets)!;
+
     public static Option<string[]> SetOption(string description) => new("--set")
     { Description = description, HelpName = "path=value", DefaultValueFactory = _ => [] };
 

@@ -1,4 +1,5 @@
 using System.Net;
+using QuilActors.Cli.Up;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Consensus;
 
@@ -9,7 +10,7 @@ static class InitCommand
 {
     public static Command Build(CliContext context)
     {
-        var nodes = NumberOption.Of("--nodes", $"1 to {DevnetLayout.NodesMax}", 1, DevnetLayout.NodesMax, 3);
+        var nodes = UpCommand.NodesOption();
         var machines = NumberOption.Of("--machines", "that run n1 together", 1, DevnetLayout.MachinesMax, 0);
         var basePort = NumberOption.Of(
             "--base-port", "gateway port of n1", 1_300, 60_000, DevnetLayout.DefaultBasePort);
@@ -25,12 +26,18 @@ static class InitCommand
         };
         return Verb.Plain("init", "Make keys, genesis and settings of a network", (parsed, _) =>
         {
-            var layout = new DevnetLayout(context.HomeOf(parsed), parsed.GetValue(nodes), parsed.GetValue(basePort));
+            var home = context.HomeOf(parsed);
+            var layout = new DevnetLayout(home, UpCommand.NodeCount(parsed, nodes, home), parsed.GetValue(basePort));
             var together = parsed.GetValue(machines);
             DevnetSetup.Prepare(
                 layout, Hosts(parsed.GetValue(addresses), layout.NodeCount + Math.Max(0, together - 1)), together,
                 Profile(parsed.GetValue(profile)));
-            foreach (var file in DevnetSetup.ConfigFiles(layout, together))
+            foreach (var node in layout.Nodes.Where(static node => !File.Exists(node.KeyFile)))
+            {
+                var missing = RequiredKeys.MissingNodeKey(node.Name, node.KeyFile);
+                context.Complain($"quil: {missing.Message}\nhint: {missing.Hint}");
+            }
+            foreach (var file in DevnetSetup.ConfigFiles(layout, together).Where(File.Exists))
                 context.Print($"quil run --config {file}");
             return Task.FromResult(ExitCode.Ok);
         }, nodes, machines, basePort, addresses, profile);

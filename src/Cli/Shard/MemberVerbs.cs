@@ -79,33 +79,42 @@ static class MemberVerbs
                     && (one.Name == name || $"{one.Address}" == name || $"{one.PublicKey}" == name))?.PublicKey
                 ?? throw new CliException(ExitCode.NotFound, "NoMember", $"'{text}' is no member",
                     "see `quil shard members`"))];
-            var from = members.Frame + (ulong)parsed.GetValue(after);
-            context.Print(new Recovery(members.Filter, from, [.. keys.Distinct().Order()]).ToJson().TrimEnd());
-            context.Say(parsed, "put this as recovery.json beside genesis.json of all who go on, and start each of "
-                + $"them again before frame {from}");
+            var recovery = Recovery.After(RecoveryOf(members), members.Filter,
+                members.Frame + (ulong)parsed.GetValue(after), [.. keys.Distinct().Order()]);
+            context.Print(recovery.ToJson().TrimEnd());
+            context.Say(parsed, "put this as recovery.json beside genesis.json of all who go on, before frame "
+                + $"{recovery.From}; they read it without a restart");
         }, who, after);
     }
+
+    /// <summary>The recoveries that a node follows; null for none.</summary>
+    public static Recovery? RecoveryOf(MembersView members) => members.Recoveries.Aggregate(
+        (Recovery?)null, (previous, one) => Recovery.After(previous, members.Filter, one.From, one.Members));
 
     /// <summary>Says what the node wants to be, and waits until it is: it goes on by itself in any case.</summary>
     static Command Aim(CliContext context, string name, string description, string state)
     {
         var noWait = new Option<bool>("--no-wait") { Description = "only say so; the node goes on by itself" };
-        return Verb.Ask(context, name, description, async (parsed, admin, print, cancel) =>
+        return Verb.Ask(context, name, description, (parsed, admin, _, cancel)
+            => ReachAsync(context, parsed, admin, name, state, !parsed.GetValue(noWait), cancel), noWait);
+    }
+
+    public static async Task ReachAsync(CliContext context, ParseResult parsed, AdminClient admin, string name,
+        string state, bool wait, CancellationToken cancel)
+    {
+        var members = await admin.PostAsync("members/" + name, null, AdminJson.Default.MembersView, cancel);
+        var told = "";
+        while (wait && !IsThere(members, state))
         {
-            var members = await admin.PostAsync("members/" + name, null, AdminJson.Default.MembersView, cancel);
-            var told = "";
-            while (!parsed.GetValue(noWait) && !IsThere(members, state))
-            {
-                if (Step(members) is var step && step != told)
-                    context.Say(parsed, told = step);
-                await Task.Delay(LookEvery, cancel);
-                members = await admin.GetAsync("members", AdminJson.Default.MembersView, cancel);
-            }
-            print.One(members, AdminJson.Default.MembersView,
-                ("state", members.State), ("frame", members.Frame.ToString(CultureInfo.InvariantCulture)),
-                ("members", members.Items.Count(one => one.State == nameof(MemberState.Active))
-                    .ToString(CultureInfo.InvariantCulture)));
-        }, noWait);
+            if (Step(members) is var step && step != told)
+                context.Say(parsed, told = step);
+            await Task.Delay(LookEvery, cancel);
+            members = await admin.GetAsync("members", AdminJson.Default.MembersView, cancel);
+        }
+        context.Printer(parsed).One(members, AdminJson.Default.MembersView,
+            ("state", members.State), ("frame", members.Frame.ToString(CultureInfo.InvariantCulture)),
+            ("members", members.Items.Count(one => one.State == nameof(MemberState.Active))
+                .ToString(CultureInfo.InvariantCulture)));
     }
 
     // Who is out already is there, however it came to be.

@@ -11,7 +11,7 @@ static class ShardCommand
             PlanVerbs.Plan(context), PlanVerbs.Split(context), PlanVerbs.Merge(context),
             MemberVerbs.Members(context), MemberVerbs.Join(context), MemberVerbs.Leave(context),
             MemberVerbs.Pause(context), MemberVerbs.Resume(context), MemberVerbs.Admit(context),
-            MemberVerbs.Recover(context));
+            ReplaceVerb.Build(context), MemberVerbs.Recover(context));
 
     static Command Ls(CliContext context)
         => Verb.Ask(context, "ls", "All shards", async (_, admin, print, cancel)

@@ -25,6 +25,7 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
     string _lastLine = "";
     string _links = "";
     long _lines;
+    volatile CliException? _startFailure;
 
     public NodeLayout Layout { get; } = layout;
 
@@ -42,6 +43,9 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
     {
         get { lock (_gate) return _process is { HasExited: true } ended ? ended.ExitCode : null; }
     }
+
+    /// <summary>Its process has ended, or could not be started.</summary>
+    public bool HasEnded => _startFailure is not null || ExitCode is not null;
 
     /// <summary>How often it was started.</summary>
     public int Starts { get; private set; }
@@ -90,12 +94,32 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
     /// <summary>Why it ended by itself, in its own words.</summary>
     public CliException WhyEnded()
     {
+        if (_startFailure is { } failure)
+            return failure;
         var lines = LastErrors.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         var cause = lines.LastOrDefault(l => l.StartsWith("quil: ", StringComparison.Ordinal))?["quil: ".Length..];
         var hint = lines.LastOrDefault(l => l.StartsWith("hint: ", StringComparison.Ordinal))?["hint: ".Length..];
         return new CliException(ExitCode is > 0 and < 10 ? ExitCode.Value : Shell.ExitCode.Failed, "NodeEnded",
             $"{Layout.Name} ended with exit code {ExitCode}: {cause ?? lines.LastOrDefault() ?? "it said nothing"}",
             hint ?? $"see {Layout.LogFile}");
+    }
+
+    /// <summary>Starts it if its folder allows that; otherwise <see cref="WhyEnded"/> has the cause.</summary>
+    public void TryStart()
+    {
+        try
+        {
+            if (!File.Exists(Layout.KeyFile))
+                throw RequiredKeys.MissingNodeKey(Layout.Name, Layout.KeyFile);
+            Start();
+            _startFailure = null;
+        }
+        catch (Exception e) when (e is SetupException or IOException or UnauthorizedAccessException or Win32Exception)
+        {
+            _startFailure = new CliException(Shell.ExitCode.Usage, "NodeEnded",
+                $"{Layout.Name} cannot start: {e.Message}",
+                (e as SetupException)?.Hint ?? $"check the disk and the permissions of {Layout.Folder}");
+        }
     }
 
     /// <summary>Starts <c>quil run</c> with the node's settings. It ends itself when this process is gone: the child

@@ -1,5 +1,6 @@
 using System.Net;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Cli.Up;
 
@@ -39,8 +40,8 @@ sealed class Devnet(DevnetLayout layout, bool allowWrite, IReadOnlyList<string>?
 
     public void SetLinks(LabLinks links)
     {
-        var peers = Nodes.ToDictionary(static node => node.Layout.Name,
-            static node => NodeKeys.PeerOf(node.Layout.KeyFile));
+        var peers = Roster.Read(Layout.Home).WithKeysOf(Layout).Nodes
+            .ToDictionary(static node => node.Key, static node => PeerId.FromEd25519(node.Value.ToArray()));
         Links = links;
         foreach (var node in Nodes)
             node.SetLinks(links.For(node.Layout.Name, peers));
@@ -49,16 +50,19 @@ sealed class Devnet(DevnetLayout layout, bool allowWrite, IReadOnlyList<string>?
     public void Start()
     {
         foreach (var node in Nodes)
-            node.Start();
+            node.TryStart();
     }
 
     public ChildNode? Find(string name) => Nodes.FirstOrDefault(n => n.Layout.Name == name);
 
     /// <summary>A node that ended although nobody asked for it.</summary>
-    public ChildNode? FindCrashed()
+    public ChildNode? FindCrashed() => Failed() is [var first, ..] ? first : null;
+
+    /// <summary>All nodes that ended by themselves or could not be started.</summary>
+    public IReadOnlyList<ChildNode> Failed()
     {
         lock (_downOnPurpose)
-            return Nodes.FirstOrDefault(n => n.ExitCode is not null && !_downOnPurpose.Contains(n));
+            return [.. Nodes.Where(n => n.HasEnded && !_downOnPurpose.Contains(n))];
     }
 
     public async Task KillAsync(ChildNode node, CancellationToken cancel)
@@ -96,7 +100,7 @@ sealed class Devnet(DevnetLayout layout, bool allowWrite, IReadOnlyList<string>?
                     $"{node.Layout.Name} cannot listen at 127.0.0.1:{port}: it is in use by another program",
                     "stop the program that holds it");
             }
-            node.Start();
+            node.TryStart();
             await WhileItStartsAsync(node);
             if (!node.IsRunning)
                 throw node.WhyEnded();

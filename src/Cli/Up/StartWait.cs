@@ -8,9 +8,10 @@ sealed class StartWait(IReadOnlyList<ChildNode> nodes, Func<ChildNode, long> ans
     static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(60);
 
     readonly (ChildNode Node, Silence Silence)[] _nodes = [.. nodes.Select(n => (n, new Silence(SilenceMax, now)))];
+    readonly HashSet<ChildNode> _silent = [];
     IReadOnlyList<ChildNode> _awaited = nodes;
 
-    /// <summary>Every node answered, or was ended on purpose.</summary>
+    /// <summary>Every node answered, has ended, or is silent.</summary>
     public bool IsOver => _awaited.Count == 0;
 
     public TimeSpan Elapsed { get; private set; }
@@ -19,22 +20,29 @@ sealed class StartWait(IReadOnlyList<ChildNode> nodes, Func<ChildNode, long> ans
     public string Text => "waiting for " + string.Join(", ", _awaited.Select(
         node => Said(node.LastWords) is { Length: > 0 } words ? $"{node.Layout.Name} ({words})" : node.Layout.Name));
 
-    /// <exception cref="CliException">A node was silent for too long.</exception>
-    public void Look(IReadOnlyList<NodeSample> samples, TimeSpan now)
+    /// <returns>The nodes that were silent for too long and are no longer waited for, each once.</returns>
+    /// <exception cref="CliException">No other node is running.</exception>
+    public List<CliException> Look(IReadOnlyList<NodeSample> samples, TimeSpan now)
     {
         Elapsed = now;
-        _awaited = [.. _nodes.Where((_, i) => samples[i].State == NodeState.Starting).Select(entry => entry.Node)];
+        var timeouts = new List<CliException>();
+        var starting = _nodes.Where((_, i) => samples[i].State == NodeState.Starting).Select(one => one.Node).ToList();
         foreach (var (node, silence) in _nodes)
         {
-            if (silence.IsOver(new LifeSigns(node.Lines, answersOf(node), node.Worked), now) && _awaited.Contains(node))
+            if (silence.IsOver(new LifeSigns(node.Lines, answersOf(node), node.Worked), now) && starting.Contains(node)
+                && _silent.Add(node))
             {
                 var words = Said(node.LastWords);
-                throw new CliException(ExitCode.Timeout, "StartTimeout",
+                timeouts.Add(new CliException(ExitCode.Timeout, "StartTimeout",
                     $"{node.Layout.Name} did nothing for {SilenceMax.TotalSeconds:0} s; "
                     + (words.Length > 0 ? $"its last words: {words}" : "it never said anything"),
-                    $"see {node.Layout.LogFile}");
+                    $"see {node.Layout.LogFile}"));
             }
         }
+        _awaited = [.. starting.Except(_silent)];
+        return timeouts.Count > 0 && IsOver && !samples.Any(static one => one.State is NodeState.Up or NodeState.Slow)
+            ? throw timeouts[0]
+            : timeouts;
     }
 
     /// <summary>The start of it, without what would move the cursor.</summary>

@@ -9,7 +9,7 @@ static class UpCommand
 {
     public static Command Build(CliContext context)
     {
-        var nodes = NumberOption.Of("--nodes", $"1 to {DevnetLayout.NodesMax}", 1, DevnetLayout.NodesMax, 3);
+        var nodes = NodesOption();
         var ephemeral = new Option<bool>("--ephemeral") { Description = "a new folder, deleted at the end" };
         var duration = new Option<TimeSpan?>("--for")
         {
@@ -31,7 +31,7 @@ static class UpCommand
             var home = isEphemeral
                 ? Directory.CreateTempSubdirectory("quil-").FullName
                 : context.HomeOf(parsed);
-            var layout = new DevnetLayout(home, parsed.GetValue(nodes), parsed.GetValue(basePort))
+            var layout = new DevnetLayout(home, NodeCount(parsed, nodes, home), parsed.GetValue(basePort))
             {
                 HasTls = parsed.GetValue(tls),
             };
@@ -48,6 +48,13 @@ static class UpCommand
             }
         }, nodes, ephemeral, duration, basePort, tls, allowWrite, sets);
     }
+
+    public static Option<int> NodesOption() => NumberOption.Of(
+        "--nodes", $"1 to {DevnetLayout.NodesMax}; a home keeps its number", 1, DevnetLayout.NodesMax, 3);
+
+    /// <summary>The number on the command line, else that of the home, else the default.</summary>
+    public static int NodeCount(ParseResult parsed, Option<int> nodes, string home)
+        => (parsed.GetResult(nodes) is { Implicit: false } ? null : HomeKeys.NodeCount(home)) ?? parsed.GetValue(nodes);
 
     static TimeSpan? ParseDuration(System.CommandLine.Parsing.ArgumentResult result)
     {

@@ -75,6 +75,15 @@ sealed class UpScreen(CliContext context, ParseResult parsed)
         }
     }
 
+    /// <summary>Removes the line that ticks, so that a message can be printed.</summary>
+    public void ClearLine()
+    {
+        if (_lineLength == 0)
+            return;
+        ShowLine("");
+        context.Output.Write('\r');
+    }
+
     public void EndTick()
     {
         if (_terminal)
@@ -106,9 +115,9 @@ sealed class UpScreen(CliContext context, ParseResult parsed)
         {
             return (await DashboardCommand.FetchAsync(admin, cancel)).Url;
         }
-        catch (CliException)
+        catch (CliException e)
         {
-            return $"quil dashboard --node {node.Name} (it answers late)";
+            return e.Code == "NoNode" ? "down" : $"quil dashboard --node {node.Name} (it answers late)";
         }
     }
 

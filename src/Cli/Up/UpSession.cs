@@ -45,10 +45,13 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
                 await stop.CancelAsync();
                 await down.Task;
             }, stop.Token);
-            await WaitUntilServing(devnet, sampler, stop.Token);
+            var failures = new NodeFailures(devnet, context.Complain);
+            await WaitUntilServing(devnet, sampler, failures, stop.Token);
             if (!_jsonl)
                 await new UpScreen(context, parsed).ShowBoxAsync(layout, stop.Token);
-            return await Watch(devnet, sampler, stop.Token);
+            var exit = await Watch(sampler, failures, stop.Token);
+            // A script that runs the network for a set time learns from the exit code that a node failed.
+            return !stop.IsCancellationRequested && devnet.FindCrashed() is { } failed ? throw failed.WhyEnded() : exit;
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -72,7 +75,7 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
                 "see `quil status`, end it with `quil stop`, or start another one with another --home and --base-port");
     }
 
-    async Task WaitUntilServing(Devnet devnet, NodeSampler sampler, CancellationToken stop)
+    async Task WaitUntilServing(Devnet devnet, NodeSampler sampler, NodeFailures failures, CancellationToken stop)
     {
         var screen = new UpScreen(context, parsed);
         var wait = new StartWait(devnet.Nodes, sampler.AnswersOf, _clock.Elapsed);
@@ -80,14 +83,18 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
         do
         {
             await tick.WaitForNextTickAsync(stop);
-            RequireAlive(devnet);
-            wait.Look(await Take(sampler, stop), _clock.Elapsed);
+            foreach (var silent in wait.Look(await Take(sampler, stop), _clock.Elapsed))
+            {
+                screen.ClearLine();
+                context.Complain($"quil: {silent.Message}\nhint: {silent.Hint}");
+            }
+            failures.RequireSurvivor();
             screen.ShowWait(wait, isLive: !_jsonl);
         }
         while (!wait.IsOver);
     }
 
-    async Task<int> Watch(Devnet devnet, NodeSampler sampler, CancellationToken stop)
+    async Task<int> Watch(NodeSampler sampler, NodeFailures failures, CancellationToken stop)
     {
         var screen = new UpScreen(context, parsed);
         using var tick = new PeriodicTimer(Tick);
@@ -97,7 +104,7 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
             while (options.Duration is null || _clock.Elapsed < options.Duration)
             {
                 await tick.WaitForNextTickAsync(stop);
-                RequireAlive(devnet);
+                failures.Report(screen.ClearLine);
                 var samples = await Take(sampler, stop);
                 var line = UpStatusLine.Of(samples);
                 if (_jsonl && line.Frame != shown)
@@ -147,12 +154,6 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
         if (_firstFrameSeconds is null && samples.Any(s => s.Status?.Head is { Number: > 0 }))
             _firstFrameSeconds = _clock.Elapsed.TotalSeconds;
         return samples;
-    }
-
-    static void RequireAlive(Devnet devnet)
-    {
-        if (devnet.FindCrashed() is { } crashed)
-            throw crashed.WhyEnded();
     }
 
     async Task StopAsync(Devnet devnet)

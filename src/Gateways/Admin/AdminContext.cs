@@ -64,6 +64,9 @@ public sealed record AdminContext
     /// <summary>Why the node should not get work, beyond its phase; e.g. a full disk. Called per probe.</summary>
     public Func<IReadOnlyList<string>> NotReady { get; init; } = static () => [];
 
+    /// <summary>For the recoveries that the node follows.</summary>
+    internal Protocols.Consensus.Genesis? Genesis { get; init; }
+
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>Longest wait for an actor's answer.</summary>

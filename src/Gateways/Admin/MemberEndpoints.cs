@@ -38,8 +38,11 @@ sealed class MemberEndpoints(AdminContext context) : ICommandPalette
     }
 
     async Task AnswerAsync(HttpContext http, object question)
-        => await AdminReply.JsonAsync(
-            http, context.Views.MembersOf(await AskAsync(question)), AdminJson.Default.MembersView);
+        => await AdminReply.JsonAsync(http, context.Views.MembersOf(await AskAsync(question)) with
+        {
+            Recoveries = [.. (context.Genesis?.Recoveries ?? []).Reverse()
+                .Select(static one => new RecoveryView(one.From, one.MemberKeys))],
+        }, AdminJson.Default.MembersView);
 
     async Task<MemberStanding> AskAsync(object question)
     {

@@ -7,7 +7,7 @@ using QuilActors.Protocols.Peers;
 namespace QuilActors.Host.Setup;
 
 /// <summary>Makes the files of a local network: keys, genesis and a settings file per node. What is there already is
-/// kept, so a network goes on where it stopped.</summary>
+/// kept, so a network goes on where it stopped. A node whose key is lost is left out.</summary>
 public static class DevnetSetup
 {
     /// <param name="layout">Folders and ports.</param>
@@ -25,25 +25,23 @@ public static class DevnetSetup
         {
             OwnerOnly.MakeFolder(layout.Home);
             Close(layout);
-            SecretFile.ReadOrCreateKey(layout.ClusterKeyFile);
-            AccessKey.ReadOrCreate(layout.AccessKeyFile);
+            var keys = HomeKeys.Prepare(layout, profile).Nodes;
             if (layout.HasTls)
                 LocalAuthority.Prepare(layout.KeysFolder);
-            var identities = layout.Nodes.Select(n => NodeKeys.ReadOrCreate(n.Name, n.KeyFile)).ToList();
-            GenesisSetup.ReadOrCreate(layout.GenesisFile, identities, profile);
             DevnetFile.Write(layout);
-            List<(string Node, Multiaddr Address)> addresses =
-            [
-                .. (machines == 0 ? layout.Nodes : [.. together, .. layout.Nodes.Skip(1)]).Select((place, i) =>
+            var addresses = new List<(string Node, Multiaddr Address)>();
+            foreach (var (i, place) in together.Concat(layout.Nodes.Skip(Math.Min(machines, 1))).Index())
+            {
+                var name = layout.Nodes[Math.Max(0, i - Math.Max(0, machines - 1))].Name;
+                if (keys.TryGetValue(name, out var key))
                 {
-                    var node = Math.Max(0, i - Math.Max(0, machines - 1));
-                    return (layout.Nodes[node].Name, Multiaddr.Tcp(
-                        hosts?[i] ?? IPAddress.Loopback, (ushort)place.P2pPort, identities[node].PeerId));
-                }),
-            ];
-            foreach (var node in layout.Nodes)
+                    addresses.Add((name, Multiaddr.Tcp(
+                        hosts?[i] ?? IPAddress.Loopback, (ushort)place.P2pPort, PeerId.FromEd25519(key.ToArray()))));
+                }
+            }
+            foreach (var node in layout.Nodes.Where(static node => File.Exists(node.KeyFile)))
                 WriteConfig(node, addresses.Where(a => a.Node != node.Name).Select(a => a.Address), hosts, layout);
-            if (machines > 0)
+            if (machines > 0 && File.Exists(layout.Nodes[0].KeyFile))
                 MachineFiles.Write(layout.Nodes[0], together, hosts?.Take(machines).ToArray());
         }
         catch (IOException e) when (FullDisk.Is(e))
@@ -73,13 +71,13 @@ public static class DevnetSetup
         var entries = Directory.GetFileSystemEntries(layout.Home).Select(path => Path.GetFileName(path)).ToArray();
         foreach (var folder in own.Intersect(entries))
             OwnerOnly.TryClose(Path.Combine(layout.Home, folder));
-        string[] files = ["devnet", "genesis", "up"];
+        string[] files = ["devnet", "genesis", "up", "roster", "recovery", "cluster-key"];
         if (entries.Except(own).All(name => files.Contains(Path.GetFileNameWithoutExtension(name))))
             OwnerOnly.TryClose(layout.Home);
     }
 
     /// <summary>Ports may change from run to run: the file is written anew each time.</summary>
-    static void WriteConfig(
+    internal static void WriteConfig(
         NodeLayout node, IEnumerable<Multiaddr> peers, IReadOnlyList<IPAddress>? hosts, DevnetLayout layout)
     {
         var listen = hosts is null ? IPAddress.Loopback

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text;
 using QuilActors.Actors;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os;
@@ -25,7 +26,7 @@ public static class GenesisSetup
     public static Genesis Read(string path)
     {
         if (!File.Exists(path))
-            throw new SetupException($"{path} is not there", "every node of a network needs its genesis file");
+            throw new SetupException($"{path} is not there", $"every node needs the genesis: {RequiredKeys.CopyHint}");
         try
         {
             if (new FileInfo(path).Length > GenesisFile.BytesMax)
@@ -53,23 +54,28 @@ public static class GenesisSetup
         Bytes32[] keys = [.. members.Select(m => m.PublicKey).Order()];
         if (File.Exists(path))
         {
-            var known = Read(path);
-            if (profile is not null && profile.Name != known.Profile.Name)
-            {
-                throw new SetupException($"{path} is of a {known.Profile.Name}, and a network keeps its profile",
-                    $"use another folder (QUIL_HOME) for a {profile.Name}");
-            }
-            return known.MemberKeys.All(keys.Contains)
-                ? known
-                : throw new SetupException($"{path} is of a network of {known.MemberKeys.Count} nodes",
-                    $"use --nodes {known.MemberKeys.Count}, or another folder (QUIL_HOME, --ephemeral)");
+            var known = Read(path, profile);
+            return known.MemberKeys.All(keys.Contains) ? known : throw OtherNodes(path, known.MemberKeys.Count);
         }
         profile ??= ConsensusProfile.Devnet;
         var seed = RandomNumberGenerator.GetBytes(32);
         var genesis = new Genesis(profile with { IndexSteps = IndexSteps }, FilterTag.Of(seed),
             DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), seed, Vocabulary.App,
             DevnetShardBits, keys);
-        File.WriteAllText(path, GenesisFile.ToJson(genesis));
+        SettingsFile.Write(path, Encoding.UTF8.GetBytes(GenesisFile.ToJson(genesis)));
         return genesis;
     }
+
+    /// <param name="profile">Null for any.</param>
+    internal static Genesis Read(string path, ConsensusProfile? profile)
+    {
+        var known = Read(path);
+        return profile is null || profile.Name == known.Profile.Name ? known
+            : throw new SetupException($"{path} is of a {known.Profile.Name}, and a network keeps its profile",
+                $"use another folder (QUIL_HOME) for a {profile.Name}");
+    }
+
+    internal static SetupException OtherNodes(string path, int founders) => new(
+        $"{path} is of a network of {founders} nodes",
+        $"use --nodes {founders}, or another folder (QUIL_HOME, --ephemeral)");
 }

@@ -10,7 +10,7 @@ namespace QuilActors.Host.Setup;
 /// wrong node key is told from a wrong passphrase.</summary>
 public static class Keystore
 {
-    const string SlotId = "keystore";
+    internal const string SlotId = "keystore";
     const string Setting = "quil.comms.passphrase-file";
 
     /// <summary>In the place of the new passphrase: there is to be none.</summary>

@@ -18,7 +18,7 @@ public static class LocalAuthority
     /// <param name="keys">The folder of the network's keys.</param>
     public static string BundleFile(string keys) => Path.Combine(keys, "tls-ca.pem");
 
-    /// <summary>Makes what is missing of the authority.</summary>
+    /// <summary>Creates the authority, unless there is or was one.</summary>
     public static void Prepare(string keys) => ReadOrCreate(keys).Dispose();
 
     /// <summary>A new certificate for this machine, whose key is stored nowhere.</summary>
@@ -53,6 +53,11 @@ public static class LocalAuthority
     static X509Certificate2 ReadOrCreate(string keys)
     {
         var file = Path.Combine(keys, "tls-ca.key");
+        if (File.Exists(BundleFile(keys)) && !File.Exists(file))
+        {
+            throw new SetupException($"the key of the TLS authority is missing: {file} is not there",
+                $"{RequiredKeys.CopyHint}; or delete {BundleFile(keys)} too, and give all clients the new one");
+        }
         if (!File.Exists(file))
             Create(file);
         var text = Encoding.ASCII.GetString(SecretFile.Read(file));
@@ -67,7 +72,7 @@ public static class LocalAuthority
         catch (Exception e) when (e is CryptographicException or ArgumentException)
         {
             throw new SetupException($"{file} holds no key with its certificate",
-                $"delete it: a new one is made, and clients need the new {BundleFile(keys)}");
+                $"{RequiredKeys.CopyHint}; or delete it and {BundleFile(keys)}, and give all clients the new one");
         }
     }
 
@@ -92,6 +97,7 @@ public static class LocalAuthority
         try
         {
             File.Move(own, file, overwrite);
+            SecretFile.SyncName(file);
         }
         catch (IOException) when (!overwrite && File.Exists(file))
         {

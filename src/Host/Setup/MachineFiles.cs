@@ -28,13 +28,21 @@ static class MachineFiles
                 }
 
                 """));
+        var authority = Path.Combine(node.Folder, "authority.key");
+        if (!File.Exists(authority) && Directory.EnumerateDirectories(node.Folder).Any(IsCertified)
+            && machines.FirstOrDefault(static machine => !IsCertified(machine.Folder)) is { } uncertified)
+        {
+            throw new SetupException($"{uncertified.Name} needs a certificate, but {authority} is missing",
+                "copy it back from a backup; or delete machine.key of every machine, and give them all new ones");
+        }
         foreach (var (machine, i) in machines.Select(static (machine, i) => (machine, i)))
         {
-            ClusterAuthority.Certify(
-                Path.Combine(node.Folder, "authority.key"), Path.Combine(machine.Folder, "machine.key"), machine.Name);
+            ClusterAuthority.Certify(authority, Path.Combine(machine.Folder, "machine.key"), machine.Name);
             SettingsFile.Write(machine.ConfigFile, Encoding.UTF8.GetBytes(Settings(machine, hosts?[i])));
         }
     }
+
+    static bool IsCertified(string folder) => File.Exists(Path.Combine(folder, "machine.key"));
 
     static string Settings(NodeLayout machine, IPAddress? host)
     {

@@ -1,3 +1,5 @@
+using QuilActors.Crypto.Files;
+
 namespace QuilActors.Host.Setup;
 
 /// <summary>Folders and files for their owner alone. A journal has the names and the metadata of all objects in clear,
@@ -20,6 +22,7 @@ public static class OwnerOnly
             Directory.CreateDirectory(path);
         else
             Directory.CreateDirectory(path, FolderMode);
+        NativeFiles.SyncName(path);
     }
 
     /// <summary>Whether others than the owner have any right on a file or folder.</summary>

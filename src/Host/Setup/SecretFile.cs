@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using QuilActors.Crypto.Files;
 
 namespace QuilActors.Host.Setup;
 
@@ -21,7 +22,11 @@ public static class SecretFile
             file.Flush(flushToDisk: true);
         }
         File.Move(temporary, path, overwrite: true);
+        SyncName(path);
     }
+
+    /// <summary>Makes the name of a new or renamed file survive a power failure.</summary>
+    internal static void SyncName(string path) => NativeFiles.SyncName(path);
 
     /// <summary>Takes the rights of others from a file that is there, where that is possible.</summary>
     public static void Close(string path) => OwnerOnly.TryClose(path);
@@ -30,7 +35,10 @@ public static class SecretFile
     public static byte[] Read(string path)
     {
         if (!File.Exists(path))
-            throw new SetupException($"{path} is not there", "create the node's files with `quil init` or `quil up`");
+        {
+            throw new SetupException($"{path} is not there",
+                "copy it back from a backup; for a new network, create the node's files with `quil init` or `quil up`");
+        }
         if (OwnerOnly.IsOpen(path))
             throw new SetupException($"{path} can be read by others", $"run: chmod 600 {path}");
         return File.ReadAllBytes(path);

@@ -1,3 +1,5 @@
+using QuilActors.Crypto.Files;
+
 namespace QuilActors.Host.Setup;
 
 /// <summary>Files that are made anew at each start: written only when they change, and whole or not at all, so that a
@@ -11,13 +13,31 @@ static class SettingsFile
         var temporary = path + ".new";
         try
         {
-            File.WriteAllBytes(temporary, content);
+            using (var file = File.OpenHandle(temporary, FileMode.Create, FileAccess.Write))
+            {
+                RandomAccess.Write(file, content, 0);
+                RandomAccess.FlushToDisk(file);
+            }
             File.Move(temporary, path, overwrite: true);
+            NativeFiles.SyncName(path);
         }
         catch
         {
             File.Delete(temporary);
             throw;
+        }
+    }
+
+    /// <summary>For a file that a later start can write as well: a node must start on a full disk.</summary>
+    public static void WriteIfRoom(string path, ReadOnlySpan<byte> content)
+    {
+        try
+        {
+            Write(path, content);
+        }
+        catch (IOException e) when (FullDisk.Is(e))
+        {
+            // Tried again at the next start.
         }
     }
 }

@@ -127,7 +127,7 @@ sealed record StoreSetup(EventStoresSetup Actors, IShardPlacement Leases, Lease 
     }
 
     // Each node has tables of its own: several may share a database.
-    static PostgresAddress AddressOf(PostgresSettings to, NodeIdentity identity) => new(
+    public static PostgresAddress AddressOf(PostgresSettings to, NodeIdentity identity) => new(
         to.Host, to.Port, to.Database, to.User, PasswordOf(to), to.Tls,
         "quil_" + identity.PublicKey.ToString()[..SchemaDigits]);
 

@@ -25,7 +25,13 @@ public sealed record MembersView
 
     /// <summary>By rank; those who are none any more last.</summary>
     public IReadOnlyList<MemberView> Items { get; init; } = [];
+
+    /// <summary>The entries of <c>recovery.json</c> that this node follows, oldest first.</summary>
+    public IReadOnlyList<RecoveryView> Recoveries { get => field ?? []; init; }
 }
+
+/// <summary>At frame <paramref name="From"/> all active members except these are evicted.</summary>
+public sealed record RecoveryView(ulong From, IReadOnlyList<Bytes32> Members);
 
 /// <summary>One who is, was or wants to be a member.</summary>
 public sealed record MemberView

@@ -208,8 +208,8 @@ public sealed class Finality
 
     /// <summary>From where to vote: the highest justified checkpoint, but for those who go on without the others, who
     /// begin where these were evicted.</summary>
-    Checkpoint Source => _genesis.Recovery is { } recovery && Justified.Number < recovery.From
-        && _line.From(recovery.From) is { } first ? first : Justified;
+    Checkpoint Source => _genesis.Recoveries.Where(recovery => Justified.Number < recovery.From)
+        .Select(recovery => _line.From(recovery.From)).FirstOrDefault(static first => first is not null) ?? Justified;
 
     /// <summary>No honest member votes twice for one number, or around a vote of its own: numbers only rise.</summary>
     Vote? Due()

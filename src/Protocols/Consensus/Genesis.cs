@@ -21,19 +21,41 @@ public sealed record Genesis(
 {
     public const int SeedBytesMax = 256;
 
+    /// <summary>Frames beyond the last reported head that a running node may have executed already.</summary>
+    const ulong ExecutedAhead = 3;
+
     readonly Memo _memo = new();
+    readonly RecoveryCell _recovery = new();
 
     /// <summary>A changed copy computes its ring anew.</summary>
     Genesis(Genesis original)
     {
         (Profile, Filter, TimeMs, Seed) = (original.Profile, original.Filter, original.TimeMs, original.Seed);
         (App, ShardBits, MemberKeys) = (original.App, original.ShardBits, original.MemberKeys);
-        Recovery = original.Recovery;
+        _recovery = original._recovery;
         _memo = new Memo();
     }
 
     /// <summary>No part of the file: what people decided since.</summary>
-    public Recovery? Recovery { get; init; }
+    public Recovery? Recovery { get => _recovery.Newest; init => _recovery = new RecoveryCell { Newest = value }; }
+
+    /// <summary>All recoveries, newest first.</summary>
+    internal IEnumerable<Recovery> Recoveries => Recovery?.History ?? [];
+
+    /// <summary>Adds recoveries while the node runs. They may concern only frames that it has not executed, so the
+    /// rules still give one result for each frame.</summary>
+    /// <exception cref="GenesisException">It changes a known recovery, or comes too late.</exception>
+    internal void Adopt(Recovery next, ulong head)
+    {
+        var added = next.History.TakeWhile(one => one.From > (Recovery?.From ?? 0)).ToList();
+        if ((added.Count == 0 ? next : added[^1].Previous)?.ToJson() != Recovery?.ToJson())
+            throw new GenesisException("it drops or changes a recovery that this node already follows");
+        if (added.Count == 0)
+            return;
+        if (added[^1].From <= head + ExecutedAhead)
+            throw new GenesisException($"it arrived too late for frame {added[^1].From}");
+        _recovery.Newest = next;
+    }
 
     /// <summary>Addresses of the shards, by shard number.</summary>
     public IReadOnlyList<Bytes32> ShardAddresses() => [.. Placement.Numbers.Select(Placement.ShardAddress)];
@@ -68,6 +90,12 @@ public sealed record Genesis(
         Filter, 0, Bytes32.Zero, 0, TimeMs, Profile.DataDifficulty, Bytes32.Zero, Bytes32.Zero, state.StateRoot,
         Bytes32.Zero, state.ScoreRoot, state.Ring.Root, Bytes32.Zero, ReadOnlyMemory<byte>.Empty,
         new byte[FrameLimits.SignatureBytes]);
+
+    /// <summary>Shared by the copies of a genesis, and read by several actors.</summary>
+    sealed record RecoveryCell
+    {
+        public Recovery? Newest { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+    }
 
     /// <summary>What follows from the rest and is asked for often; no part of what makes two of them equal.</summary>
     sealed class Memo : IEquatable<Memo>

@@ -93,8 +93,8 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
     {
         var (ring, moves) = Expire(state.Ring, frame) is var left && left != state.Ring
             ? (left, state.Moves) : (state.Ring, state.Moves);
-        if (frame == genesis.Recovery?.From)
-            (ring, moves) = (Recover(ring, frame), moves with { Changed = frame });
+        if (genesis.Recoveries.FirstOrDefault(one => one.From == frame) is { } recovery)
+            (ring, moves) = (Recover(ring, recovery, frame), moves with { Changed = frame });
         foreach (var past in state.Checkpoints.Where(past => past.At.Number > state.Moves.Tallied
             && past.At.Number + (2 * _checkpoint) <= state.Final && past.IsFinal))
         {
@@ -123,9 +123,9 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
             .SetEquals(right.Active(Bytes32.Zero).Select(member => member.Address));
 
     /// <summary>The others go on, if any of those who shall is a member.</summary>
-    ProverRing Recover(ProverRing ring, ulong frame)
+    static ProverRing Recover(ProverRing ring, Recovery recovery, ulong frame)
     {
-        var kept = genesis.Recovery!.MemberKeys.Select(ChainHashes.AddressOf).ToHashSet();
+        var kept = recovery.MemberKeys.Select(ChainHashes.AddressOf).ToHashSet();
         var active = ring.Active(Bytes32.Zero).Select(static member => member.Address).ToList();
         if (!active.Exists(kept.Contains))
             return ring;

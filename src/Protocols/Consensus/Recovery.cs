@@ -13,6 +13,23 @@ public sealed record Recovery(Bytes32 Filter, ulong From, IReadOnlyList<Bytes32>
 {
     public const string Format = "quilactors-recovery/1";
 
+    /// <summary>The recovery before this one. A replay of the chain needs all of them.</summary>
+    internal Recovery? Previous { get; init; }
+
+    /// <summary>This recovery and the earlier ones, newest first.</summary>
+    internal IEnumerable<Recovery> History
+    {
+        get
+        {
+            for (var one = this; one is not null; one = one.Previous)
+                yield return one;
+        }
+    }
+
+    /// <summary>A further recovery, postponed if the previous one is not due before it.</summary>
+    internal static Recovery After(Recovery? previous, Bytes32 filter, ulong from, IReadOnlyList<Bytes32> keys)
+        => new(filter, Math.Max(from, (previous?.From ?? 0) + 1), keys) { Previous = previous };
+
     public string ToJson()
     {
         using var output = new MemoryStream();
@@ -21,11 +38,18 @@ public sealed record Recovery(Bytes32 Filter, ulong From, IReadOnlyList<Bytes32>
             json.WriteStartObject();
             json.WriteString("format", Format);
             json.WriteString("filter", Filter.ToString());
-            json.WriteNumber("from", From);
-            json.WriteStartArray("members");
-            foreach (var key in MemberKeys)
-                json.WriteStringValue(key.ToString());
-            json.WriteEndArray();
+            WriteEntry(json);
+            if (Previous is not null)
+            {
+                json.WriteStartArray("earlier");
+                foreach (var earlier in Previous.History.Reverse())
+                {
+                    json.WriteStartObject();
+                    earlier.WriteEntry(json);
+                    json.WriteEndObject();
+                }
+                json.WriteEndArray();
+            }
             json.WriteEndObject();
         }
         return System.Text.Encoding.UTF8.GetString(output.ToArray()) + "\n";
@@ -42,16 +66,41 @@ public sealed record Recovery(Bytes32 Filter, ulong From, IReadOnlyList<Bytes32>
                 throw new GenesisException($"format must be '{Format}'");
             if (Text(root, "filter") != genesis.Filter.ToString())
                 throw new GenesisException("it is for another network");
-            if (!root.TryGetProperty("from", out var from) || !from.TryGetUInt64(out var frame) || frame == 0)
-                throw new GenesisException("from must be the number of a frame");
-            Bytes32[] keys = [.. Members(root)];
-            return keys.Length > 0 ? new Recovery(genesis.Filter, frame, keys)
-                : throw new GenesisException("members must name those who go on");
+            Recovery? previous = null;
+            if (root.TryGetProperty("earlier", out var earlier))
+            {
+                if (earlier.ValueKind != JsonValueKind.Array)
+                    throw new GenesisException("earlier must be a list of recoveries");
+                foreach (var entry in earlier.EnumerateArray())
+                    previous = ReadEntry(entry, genesis.Filter, previous);
+            }
+            return ReadEntry(root, genesis.Filter, previous);
         }
         catch (JsonException e)
         {
             throw new GenesisException($"no JSON: {e.Message}");
         }
+    }
+
+    void WriteEntry(Utf8JsonWriter json)
+    {
+        json.WriteNumber("from", From);
+        json.WriteStartArray("members");
+        foreach (var key in MemberKeys)
+            json.WriteStringValue(key.ToString());
+        json.WriteEndArray();
+    }
+
+    static Recovery ReadEntry(JsonElement entry, Bytes32 filter, Recovery? previous)
+    {
+        if (entry.ValueKind != JsonValueKind.Object || !entry.TryGetProperty("from", out var from)
+            || from.ValueKind != JsonValueKind.Number || !from.TryGetUInt64(out var frame) || frame == 0)
+            throw new GenesisException("from must be the number of a frame");
+        if (frame <= previous?.From)
+            throw new GenesisException("each recovery must be for a later frame than the one before it");
+        Bytes32[] keys = [.. Members(entry)];
+        return keys.Length > 0 ? After(previous, filter, frame, keys)
+            : throw new GenesisException("members must name those who go on");
     }
 
     static string? Text(JsonElement root, string name)

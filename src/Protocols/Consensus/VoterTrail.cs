@@ -110,7 +110,7 @@ public sealed record VoterTrail(IReadOnlyList<VoterLink> Links) : ICanonical<Vot
         if (before is not null)
             return before.Header.Number < link.Header.Number && link.IsVouchedBy(KeysOf(before.Voters));
         return link.IsVouchedBy(KeysOf(None.Voters(genesis)))
-            || (genesis.Recovery is { } recovery && recovery.From <= link.Header.Number
+            || genesis.Recoveries.Any(recovery => recovery.From <= link.Header.Number
                 && link.IsVouchedBy(recovery.MemberKeys));
     }
 

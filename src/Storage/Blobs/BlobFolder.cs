@@ -77,7 +77,7 @@ public sealed class BlobFolder : IBlobStore, IDisposable
     {
         try
         {
-            if (!_packs.Delete(hash))
+            if (!DeletionHold.IsHeld(_root) && !_packs.Delete(hash))
                 _files.Delete(hash);
             return ValueTask.CompletedTask;
         }

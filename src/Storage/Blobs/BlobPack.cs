@@ -41,10 +41,13 @@ sealed class BlobPack : IDisposable
     /// <summary>Nothing is added to it any more.</summary>
     public bool IsGivenUp { get; set; }
 
-    /// <summary>Opens a pack for this process alone; makes it when missing.</summary>
+    /// <summary>Opens a pack that only this process may write; makes it when missing.</summary>
     /// <exception cref="IOException">Another process has it.</exception>
-    public static BlobPack Open(string path) => new(
-        path, File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
+    public static BlobPack Open(string path) => new(path, File.OpenHandle(path, FileMode.OpenOrCreate,
+        FileAccess.ReadWrite, OperatingSystem.IsWindows() ? FileShare.Read : FileShare.None));
+
+    /// <summary>For backups, which read beside the owner: on Unix its lock is advisory. Takes the handle.</summary>
+    public static BlobPack ForReading(string path, SafeFileHandle file) => new(path, file);
 
     public static long RecordBytes(int length) => (HeaderBytes + (long)length + Alignment - 1) / Alignment * Alignment;
 

@@ -11,7 +11,7 @@ public sealed class SnapshotKeySlots(ISnapshots snapshots) : IKeySlots
     /// <summary>Before the name of a slot in the name of its snapshot.</summary>
     public const string Prefix = "keyslot/";
 
-    const int CanonicalBinary = 1001;
+    internal const int CanonicalBinary = 1001;
 
     /// <inheritdoc />
     public async Task<byte[]?> Read(string id)

@@ -37,6 +37,9 @@ public abstract class JournalDatabase
     {
     }
 
+    /// <summary>Why a commit may not survive a power failure; null if it does.</summary>
+    internal string? DurabilityWarning { get; set; }
+
     /// <summary>How the plugins connect.</summary>
     internal abstract DataOptions Options { get; }
 

@@ -29,5 +29,9 @@ public sealed class JournalInUseException(string file, Exception? inner = null)
 
 /// <summary>The file is no journal or damaged.</summary>
 public sealed class JournalCorruptException(string file, string detail, Exception? inner = null)
-    : JournalFaultException(file, $"the journal is damaged ({detail})",
-        "restore it from a backup, or move it away and let the node start anew", inner);
+    : JournalFaultException(file, $"the journal is damaged ({detail})", Remedy, inner)
+{
+    internal const string Remedy = "stop the node, keep its node.key and move the whole data folder away; then restore "
+        + "it from a backup (`quil backup restore BACKUP --node NAME`), or, if the other members are intact, start it "
+        + "empty to copy from them (docs/RECOVERY.md)";
+}

@@ -11,6 +11,8 @@ public sealed class KeySlotFile : IKeySlots, IAsyncDisposable
     /// <summary>In a node's data folder.</summary>
     public const string Name = "keyslots.db";
 
+    internal const string Schema = "CREATE TABLE IF NOT EXISTS keyslot(id TEXT PRIMARY KEY, slot BLOB NOT NULL);";
+
     const int WaitingMax = 1_024;
 
     /// <summary>Where many write: a transaction takes five syncs, which hold up those of the journal.</summary>
@@ -30,9 +32,9 @@ public sealed class KeySlotFile : IKeySlots, IAsyncDisposable
         try
         {
             _connection.Open();
-            SqliteSchema.Execute(_connection, """
-                PRAGMA journal_mode=TRUNCATE; PRAGMA synchronous=FULL; PRAGMA secure_delete=ON;
-                CREATE TABLE IF NOT EXISTS keyslot(id TEXT PRIMARY KEY, slot BLOB NOT NULL);
+            SqliteSchema.Execute(_connection, $"""
+                PRAGMA journal_mode=TRUNCATE; PRAGMA synchronous=FULL; PRAGMA fullfsync=ON; PRAGMA secure_delete=ON;
+                {Schema}
                 """);
         }
         catch (SqliteException e)

@@ -1,5 +1,6 @@
 using System.Data;
 using System.Data.Common;
+using System.Runtime.CompilerServices;
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
 
@@ -11,6 +12,8 @@ namespace QuilActors.Storage.Journal;
 /// <param name="pagesMax">Where the disk counts as full; 0 for its own end.</param>
 sealed class TurnConnection(string address, SemaphoreSlim turn, int pagesMax) : SqliteConnection(address)
 {
+    static readonly ConditionalWeakTable<sqlite3, object> Configured = [];
+
     bool _hasTurn;
 
     /// <summary>For statements that write outside a transaction.</summary>
@@ -31,6 +34,10 @@ sealed class TurnConnection(string address, SemaphoreSlim turn, int pagesMax) : 
         // Else the provider looks again only after 150 ms.
         WaitAtMost(1000 * JournalLimits.BusySecondsMax);
         DefaultTimeout = JournalLimits.BusySecondsMax;
+        // On macOS a plain fsync leaves commits and checkpoints in the drive's cache. The setting is per connection,
+        // and setting it expires prepared statements, so pooled connections get it once.
+        if (Configured.TryAdd(Handle!, Configured))
+            SqliteSchema.Execute(this, "PRAGMA fullfsync=ON");
         if (pagesMax > 0)
             SqliteSchema.Execute(this, FormattableString.Invariant($"PRAGMA max_page_count={pagesMax}"));
     }

@@ -67,7 +67,7 @@ public interface IBlobStore
     /// <exception cref="BlobStoreException">Io.</exception>
     ValueTask<int> ReadAsync(Bytes32 hash, long offset, Memory<byte> destination);
 
-    /// <summary>Removes a blob; nothing happens when it is not there.</summary>
+    /// <summary>Removes a blob; nothing happens when it is not there, or while a backup reads the store.</summary>
     /// <exception cref="BlobStoreException">Io.</exception>
     ValueTask DeleteAsync(Bytes32 hash);
 

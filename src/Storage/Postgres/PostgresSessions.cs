@@ -34,7 +34,9 @@ sealed class PostgresSessions : JournalDatabase, IAsyncDisposable
             var builder = new NpgsqlConnectionStringBuilder(connectionString)
             {
                 Options = $"-c idle_in_transaction_session_timeout={IdleInTransactionMilliseconds}"
-                    + $" -c statement_timeout={StatementMilliseconds}",
+                    + $" -c statement_timeout={StatementMilliseconds}"
+                    // Whatever the server's default is: an acknowledged event must be on its disk.
+                    + " -c synchronous_commit=on",
                 ApplicationName = "quil",
             };
             // A path is a unix socket, which has no such option.

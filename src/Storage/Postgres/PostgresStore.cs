@@ -39,6 +39,11 @@ public sealed class PostgresStore : IAsyncDisposable
                 await using var command = PostgresSessions.Command(connection, PostgresSchema.Create);
                 await command.ExecuteNonQueryAsync();
                 await transaction.CommitAsync();
+                if (await connection.Scalar("SHOW fsync") is "off")
+                {
+                    sessions.DurabilityWarning = $"{sessions.Name} runs with fsync = off, so a power failure there can "
+                        + "lose acknowledged data; set fsync = on in postgresql.conf";
+                }
                 return true;
             });
         }

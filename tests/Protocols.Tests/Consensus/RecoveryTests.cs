@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Frames;
 
 namespace QuilActors.Protocols.Tests.Consensus;
 
@@ -14,6 +15,31 @@ public sealed class RecoveryTests
         Assert.Equal((700UL, _genesis.Filter), (read.From, read.Filter));
         Assert.Equal(recovery.MemberKeys, read.MemberKeys);
     }
+
+    [Fact]
+    public void A_second_recovery_leaves_the_first_in_force()
+    {
+        var chain = new TestChain(4, recovery: 6);
+        var genesis = chain.Genesis;
+        var second = Recovery.After(genesis.Recovery, genesis.Filter, 12, [genesis.MemberKeys[0]]);
+        genesis.Adopt(Recovery.Parse(second.ToJson(), genesis), head: 0);
+        for (var head = chain.First; head.Number < 14;)
+        {
+            chain.Pulse();
+            head = chain.Extend(head, FrameBody.Empty);
+            Assert.Equal(head.Number < 6 ? 4 : head.Number < 12 ? 2 : 1, head.State.Ring.Active(default).Count);
+        }
+    }
+
+    [Theory]
+    [InlineData(2, 0, "Join")]
+    [InlineData(4, 1, "Join")]
+    [InlineData(3, 1, "Recover")]
+    [InlineData(2, 1, "Restore")]
+    [InlineData(4, 2, "Restore")]
+    public void A_replacement_evicts_only_if_finality_has_stopped_and_a_majority_is_left(int all, int lost, string step)
+        => Assert.Equal(
+            step, $"{ReplacementPlan.Of([.. _genesis.MemberKeys.Take(all)], _genesis.MemberKeys.Take(lost)).Step}");
 
     [Theory]
     [InlineData("{", "no JSON")]

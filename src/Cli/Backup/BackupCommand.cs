@@ -1,0 +1,123 @@
+using QuilActors.Cli.Node;
+using QuilActors.Cli.Up;
+using QuilActors.Host.Backup;
+
+namespace QuilActors.Cli.Backup;
+
+/// <summary><c>quil backup</c>: works on the files and databases of nodes, whether they run or not.</summary>
+static class BackupCommand
+{
+    public static Command Build(CliContext context) => Verb.Group("backup", "Back up and restore a network",
+        Create(context), Verify(context), Restore(context));
+
+    static Command Create(CliContext context)
+    {
+        var folder = new Argument<string>("folder") { Description = "a new folder, preferably on another disk" };
+        var config = new ConfigOptions();
+        return Verb.Plain("create", "Back up all nodes of a home, or one (--node, --config)", async (parsed, cancel) =>
+        {
+            var target = FullPath(parsed.GetValue(folder)!);
+            var sources = await BackupSources.FindAsync(context, parsed, config, cancel);
+            var manifest = await new BackupCreation(sources, line => context.Say(parsed, line))
+                .RunAsync(target, cancel);
+            Print(context, parsed, BackupView.Of(target, manifest));
+            return manifest.Losses.Count == 0 ? ExitCode.Ok : throw Incomplete();
+        }, [folder, .. config.All]);
+    }
+
+    static Command Verify(CliContext context)
+    {
+        var folder = new Argument<string>("backup") { Description = "the folder of a backup" };
+        return Verb.Plain("verify", "Read a whole backup and name what is damaged", async (parsed, cancel) =>
+        {
+            var backup = Open(parsed.GetValue(folder)!);
+            var faults = await backup.VerifyAsync(backup.Manifest.Files, cancel);
+            Print(context, parsed, BackupView.Of(backup.Folder, backup.Manifest) with { Damaged = faults });
+            if (faults.Count > 0)
+            {
+                throw new CliException(ExitCode.Integrity, "Damaged",
+                    $"the backup has {Units.Count(faults.Count, "damaged file")}", BackupManifest.DamageHint);
+            }
+            context.Say(parsed, "all checksums match");
+            return backup.Manifest.Losses.Count == 0 ? ExitCode.Ok : throw Incomplete();
+        }, folder);
+    }
+
+    static Command Restore(CliContext context)
+    {
+        var folder = new Argument<string>("backup") { Description = "the folder of a backup" };
+        var skip = new Option<bool>("--skip-damaged-blocks") { Description = "restore all blocks that are intact" };
+        var sets = ConfigOptions.SetOption("a setting below quil.journal, to restore into another database");
+        return Verb.Plain("restore", "Restore into an empty --home, or one --node of a home", async (parsed, cancel) =>
+        {
+            BackupSources.RequireLocal(context, parsed);
+            var backup = Open(parsed.GetValue(folder)!);
+            var (home, node) = (FullPath(context.HomeOf(parsed)), parsed.GetValue(context.Options.Node));
+            if (node is not null)
+                await RequireRestorableAsync(backup, home, node, cancel);
+            var blocks = await new BackupRestore(backup, home, line => context.Say(parsed, line))
+            {
+                Node = node,
+                Sets = parsed.GetValue(sets)!,
+                SkipsDamagedBlocks = parsed.GetValue(skip),
+            }.RunAsync(cancel);
+            var view = BackupView.Of(home, backup.Manifest);
+            Print(context, parsed, view with
+            {
+                Nodes = node is null ? view.Nodes : [node],
+                Blocks = blocks,
+                Damaged = parsed.GetValue(skip) && blocks < view.Blocks
+                    ? [$"{Units.Count(view.Blocks - blocks, "block")} skipped; `quil fs check` names the objects"] : [],
+            });
+            context.Say(parsed, node is null
+                ? "restored; stop the original nodes, then start these with `quil up` or `quil run`"
+                : $"restored; start it with `quil lab restart {node}`, `quil up` or `quil run`");
+            return ExitCode.Ok;
+        }, folder, skip, sets);
+    }
+
+    static async Task RequireRestorableAsync(BackupReader backup, string home, string node, CancellationToken cancel)
+    {
+        if (backup.Manifest.Files.All(file => file.Node != node))
+        {
+            throw new CliException(ExitCode.NotFound, "NoNode", $"the backup has no node {node}",
+                $"it has {string.Join(", ", backup.Manifest.Journals())}");
+        }
+        var socket = Path.Combine(home, node, "quil.sock");
+        using var admin = new ControlClient(socket);
+        if (File.Exists(socket) && await admin.IsServedAsync(cancel))
+            throw new CliException(ExitCode.Conflict, "Running", $"{node} is running", $"run: quil lab kill {node}");
+    }
+
+    static BackupReader Open(string path) => Directory.Exists(FullPath(path)) ? new BackupReader(FullPath(path))
+        : throw new CliException(ExitCode.NotFound, "NoFile", $"there is no folder {FullPath(path)}",
+            "name a folder that `quil backup create` wrote");
+
+    static string FullPath(string path) => string.IsNullOrWhiteSpace(path)
+        ? throw new CliException(ExitCode.Usage, "NoFile", "the name of the folder is empty", "name the backup")
+        : Path.TrimEndingDirectorySeparator(
+            Path.GetFullPath(Hocon.HomePath.Expand(path, Directory.GetCurrentDirectory())));
+
+    static CliException Incomplete() => new(ExitCode.Integrity, "Incomplete",
+        "the backup is usable, but lacks data that was already damaged on the nodes",
+        "keep earlier backups too; `quil doctor` and `quil fs check` say what to repair");
+
+    static void Print(CliContext context, ParseResult parsed, BackupView view)
+        => context.Printer(parsed).One(view, CliJson.Default.BackupView,
+        [
+            ("path", view.Path), ("created", view.Created.ToString("u", CultureInfo.InvariantCulture)),
+            ("nodes", string.Join(", ", view.Nodes)), ("blocks", $"{view.Blocks}"), ("size", Units.Bytes(view.Bytes)),
+            .. view.Notes.Select(static line => ("note", line)), .. view.Losses.Select(static line => ("lacks", line)),
+            .. view.Damaged.Select(static line => ("damaged", line)),
+        ]);
+}
+
+/// <summary>What the three verbs print.</summary>
+sealed record BackupView(
+    string Path, DateTimeOffset Created, string Network, IReadOnlyList<string> Nodes, long Blocks, long Bytes,
+    IReadOnlyList<string> Notes, IReadOnlyList<string> Losses, IReadOnlyList<string> Damaged)
+{
+    public static BackupView Of(string path, BackupManifest manifest) => new(path, manifest.Created, manifest.Network,
+        manifest.Journals(), manifest.Blocks, manifest.Files.Sum(static file => file.Bytes), manifest.Notes,
+        manifest.Losses, []);
+}

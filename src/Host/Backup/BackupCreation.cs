@@ -1,0 +1,174 @@
+using QuilActors.Crypto.Files;
+using QuilActors.Host.Setup;
+using QuilActors.Storage.Backup;
+using QuilActors.Storage.Blobs;
+using QuilActors.Storage.Journal;
+
+namespace QuilActors.Host.Backup;
+
+/// <summary>Creates one backup of nodes that may be running. The order makes it complete: deletions are suspended, then
+/// all journals are fixed at nearly one moment, and only then are the blocks read. A node stores a block before the
+/// event that names it.</summary>
+/// <param name="progress">Gets a line for each step.</param>
+sealed class BackupCreation(IReadOnlyList<BackupSource> sources, Action<string> progress)
+{
+    const int NamedBlocksMax = 20;
+
+    readonly List<string> _notes = [], _losses = [];
+    readonly Dictionary<BackupSource, IDisposable> _holds = [];
+    readonly Queue<(BackupSource Source, JournalImage Image)> _images = [];
+
+    /// <summary>Replaces the free space that the target's disk reports.</summary>
+    public Func<long>? FreeBytes { get; init; }
+
+    /// <param name="target">The absolute path of a folder that does not exist yet.</param>
+    /// <exception cref="SetupException">No backup was created.</exception>
+    public async Task<BackupManifest> RunAsync(string target, CancellationToken cancel)
+    {
+        using var writer = new BackupWriter(target, FreeBytes);
+        try
+        {
+            Check(target);
+            var (created, genesis) = (DateTimeOffset.UtcNow, GenesisSetup.Read(sources[0].Settings.Node.GenesisFile));
+            foreach (var source in sources.Where(static source => Directory.Exists(source.Blobs)))
+                _holds.Add(source, await DeletionHold.TakeAsync(source.Blobs, cancel));
+            foreach (var node in sources.GroupBy(static source => source.Node))
+                await TakeImageAsync(node);
+            // After the images: a journal may depend on the newest entry of the recovery file.
+            AddFiles(writer);
+            var saved = await SaveImagesAsync(writer, cancel);
+            var blocks = AddBlocks(writer, cancel);
+            NoteGaps(saved, genesis.MemberKeys.Count);
+            var manifest = new BackupManifest(BackupManifest.CurrentFormat, created, $"{genesis.Filter}",
+                [.. saved.Union(_holds.Keys).Select(static source => source.Folder)], blocks, _notes, _losses,
+                writer.Files);
+            writer.Commit(manifest);
+            return manifest;
+        }
+        catch (Exception e) when (BackupFiles.Explain(e, target) is { } explained)
+        {
+            throw explained;
+        }
+        finally
+        {
+            foreach (var (_, image) in _images)
+                await image.DisposeAsync();
+            foreach (var hold in _holds.Values)
+                hold.Dispose();
+        }
+    }
+
+    void Check(string target)
+    {
+        if (Path.Exists(target))
+            throw new SetupException($"{target} already exists", "name a new folder", SetupFault.Conflict);
+        if (!Directory.Exists(Path.GetDirectoryName(target)))
+            throw new SetupException($"there is no folder {Path.GetDirectoryName(target)}", "create or mount it first");
+        foreach (var source in sources)
+        {
+            var node = source.Settings.Node;
+            if (BackupFiles.IsWithin(target, node.Data))
+                throw new SetupException($"{target} is inside the data of {source.Node}", "name a folder outside it");
+            if (sources.Count(other => other.Settings.Node.Data == node.Data) > 1)
+                throw new SetupException($"several nodes name the data folder {node.Data}", "choose one with --node");
+            if (DeletionHold.IsHeld(source.Blobs))
+                throw new SetupException($"a backup of {source.Node} is running", "wait for it", SetupFault.Conflict);
+            RequiredKeys.CheckClusterKey(node.ClusterKeyFile, source.Home, node.Data);
+            RequiredKeys.CheckAccessKey(node.AccessKeyFile);
+        }
+    }
+
+    async Task TakeImageAsync(IEnumerable<BackupSource> machines)
+    {
+        foreach (var source in machines)
+        {
+            var (node, journal) = (source.Settings.Node, source.Settings.Journal);
+            try
+            {
+                var image = StoppedJournal.FileOf(source.Settings) is { } file
+                    ? await SqliteImage.TakeAsync(file, Path.Combine(node.Data, KeySlotFile.Name))
+                    : await PostgresImage.TakeAsync(
+                        StoreSetup.AddressOf(journal.Postgres, NodeKeys.Read(node.Name, node.KeyFile)));
+                if (image is null)
+                    continue;
+                _images.Enqueue((source, image));
+            }
+            catch (JournalCorruptException e)
+            {
+                _losses.Add(e.Cause);
+            }
+            return;
+        }
+    }
+
+    void AddFiles(BackupWriter writer)
+    {
+        foreach (var source in sources)
+        {
+            writer.Add($"{BackupManifest.HomePrefix}{source.Folder}/node.conf", source.PortableSettings());
+            foreach (var (from, to) in source.Files())
+            {
+                if (!writer.Add(BackupManifest.HomePrefix + to, File.ReadAllBytes(from)))
+                {
+                    throw new SetupException($"{from} differs from the {to} of another node, or changed just now",
+                        "try again, or back up each node by itself with --node", SetupFault.Conflict);
+                }
+            }
+        }
+    }
+
+    async Task<List<BackupSource>> SaveImagesAsync(BackupWriter writer, CancellationToken cancel)
+    {
+        var saved = new List<BackupSource>();
+        while (_images.TryDequeue(out var next))
+        {
+            // Released as early as possible: the node's write-ahead log grows until then.
+            await using var image = next.Image;
+            progress($"copying the journal of {next.Source.Node} ...");
+            try
+            {
+                await writer.AddJournalAsync($"{BackupManifest.HomePrefix}{next.Source.Folder}/data", image, cancel);
+                saved.Add(next.Source);
+            }
+            catch (JournalCorruptException)
+            {
+                _losses.Add($"the journal in {next.Source.Settings.Node.Data} is damaged");
+            }
+        }
+        return saved.Count > 0 ? saved
+            : _losses.Count > 0 ? throw new SetupException(_losses[0], StoppedJournal.DamageHint, SetupFault.Damaged)
+            : throw new SetupException($"found no journal, for example in {sources[0].Settings.Node.Data}",
+                "run this on the node's machine, with the --config and --set that the node is started with");
+    }
+
+    int AddBlocks(BackupWriter writer, CancellationToken cancel)
+    {
+        progress("copying the blocks ...");
+        var collector = new BlobCollector(NativeFiles.OpenUnlocked);
+        writer.AddBlocks(_holds.Keys.SelectMany(source => collector.Read(source.Blobs)), cancel);
+        var damaged = collector.Damaged.ToList();
+        _losses.AddRange(damaged.Take(NamedBlocksMax).Select(static hash => $"block {hash} has no intact copy here"));
+        if (damaged.Count > NamedBlocksMax)
+            _losses.Add($"{damaged.Count - NamedBlocksMax} more blocks have no intact copy here");
+        return collector.Count;
+    }
+
+    void NoteGaps(List<BackupSource> saved, int founders)
+    {
+        var nodes = DevnetFile.Read(sources[0].Home)?.NodeCount ?? founders;
+        if (saved.Count < nodes)
+        {
+            _notes.Add($"it has the journals of {saved.Count} of {nodes} nodes" + (2 * saved.Count >= nodes ? ""
+                : ": to restore the whole network, you also need backups of the others"));
+        }
+        foreach (var source in saved)
+        {
+            if (!File.Exists(source.Settings.Node.KeyFile))
+                _losses.Add($"the key of {source.Node} is missing");
+            if (source.Settings.PassphraseFile is { } file)
+                _notes.Add($"the passphrase of {source.Node} ({file}) is left out on purpose: keep it separately");
+            if (source.Settings.Cluster is not null)
+                _notes.Add($"{source.Node} is a cluster: blocks that are only on other hosts are not included");
+        }
+    }
+}

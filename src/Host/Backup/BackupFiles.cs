@@ -1,0 +1,59 @@
+using System.Security.Cryptography;
+using QuilActors.Host.Setup;
+using QuilActors.Storage.Journal;
+using QuilActors.Storage.Ports;
+
+namespace QuilActors.Host.Backup;
+
+/// <summary>File operations that creating, verifying and restoring a backup share.</summary>
+static class BackupFiles
+{
+    /// <summary>A new file that only its owner can read. It has no buffer, so closing it cannot fail.</summary>
+    public static FileStream Create(string path)
+    {
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, BufferSize = 0 };
+        if (!OperatingSystem.IsWindows())
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        return new FileStream(path, options);
+    }
+
+    public static async Task<string> HashAsync(string path, CancellationToken cancel)
+    {
+        await using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, 1 << 18);
+        return Convert.ToHexStringLower(await SHA256.HashDataAsync(file, cancel));
+    }
+
+    public static bool IsWithin(string path, string folder)
+        => Path.GetRelativePath(folder, path) is var relative && !Path.IsPathRooted(relative)
+            && relative.Split(Path.DirectorySeparatorChar)[0] != "..";
+
+    /// <summary>Cleans up after a failure without hiding that failure.</summary>
+    public static void TryDelete(string path, bool recursive)
+    {
+        try
+        {
+            if (Directory.Exists(path))
+                Directory.Delete(path, recursive);
+            else
+                File.Delete(path);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // What stays lacks the file that is written last, so it is not mistaken for a result.
+        }
+    }
+
+    public static SetupException NoRoom(string target) => new($"the disk of {target} has too little free space",
+        "free some space or choose another disk; nothing of this attempt was kept", SetupFault.DiskFull);
+
+    /// <summary>An error of a disk or database in words; null for any other.</summary>
+    public static SetupException? Explain(Exception e, string target) => e switch
+    {
+        JournalFullException or BlobStoreException { Fault: BlobFault.DiskFull } => NoRoom(target),
+        IOException when FullDisk.Is(e) => NoRoom(target),
+        JournalFaultException => Node.Explain(e),
+        IOException or UnauthorizedAccessException or BlobStoreException => new SetupException(
+            e.Message, "check the path, its permissions and the disk; nothing of this attempt was kept"),
+        _ => null,
+    };
+}

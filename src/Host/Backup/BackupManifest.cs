@@ -1,0 +1,114 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.RegularExpressions;
+using QuilActors.Host.Setup;
+
+namespace QuilActors.Host.Backup;
+
+/// <summary>The table of contents of a backup folder.</summary>
+/// <param name="Network">The filter of the genesis.</param>
+/// <param name="DataFolders">The node or machine folders, such as <c>n2</c> or <c>n1/m1</c>, that get the blocks.
+/// </param>
+/// <param name="Notes">What was not there to back up.</param>
+/// <param name="Losses">What was there but damaged.</param>
+sealed partial record BackupManifest(
+    string Format, DateTimeOffset Created, string Network, IReadOnlyList<string> DataFolders, long Blocks,
+    IReadOnlyList<string> Notes, IReadOnlyList<string> Losses, IReadOnlyList<BackupEntry> Files)
+{
+    public const string CurrentFormat = "quilactors-backup/1";
+    public const string FileName = "manifest.json", ChecksumName = "manifest.sha256";
+    public const string HomePrefix = "home/", BlocksPrefix = "blocks/";
+    public const string DamageHint = "use another copy of this backup, or an earlier one";
+
+    const int BytesMax = 64 << 20;
+    const string Folder = @"(?!(?i:keys)(/|\z))[A-Za-z0-9][A-Za-z0-9_-]{0,63}(/m[0-9]{1,2})?";
+
+    /// <summary>The nodes whose journal is in the backup.</summary>
+    public IReadOnlyList<string> Journals()
+        => [.. Files.Where(static file => file.IsJournal).Select(file => file.Node!)];
+
+    public static bool IsNodeName(string name) => !name.Contains('/') && SafeFolder.IsMatch(name);
+
+    /// <exception cref="SetupException">It is missing, damaged, of a newer format, or names an unsafe path.</exception>
+    public static BackupManifest Read(string backup)
+    {
+        var (path, checksum) = (Path.Combine(backup, FileName), Path.Combine(backup, ChecksumName));
+        foreach (var file in (string[])[path, checksum])
+        {
+            if (new FileInfo(file) is not { Exists: true, LinkTarget: null, Length: > 0 and <= BytesMax })
+                throw Damaged($"{file} is missing or damaged, so {backup} is not a complete backup");
+        }
+        var bytes = File.ReadAllBytes(path);
+        if (File.ReadAllText(checksum) != ChecksumOf(bytes))
+            throw Damaged($"{path} does not match {ChecksumName}");
+        try
+        {
+            var format = JsonSerializer.Deserialize(bytes, BackupJson.Default.BackupFormat)?.Format;
+            if (format != CurrentFormat)
+            {
+                throw new SetupException($"{backup} has the format '{format}'; this program reads '{CurrentFormat}'",
+                    "use the version of quil that created it, or a newer one");
+            }
+            return JsonSerializer.Deserialize(bytes, BackupJson.Default.BackupManifest)!.Checked(path);
+        }
+        catch (JsonException e)
+        {
+            throw Damaged($"{path} is not a manifest: {e.Message}");
+        }
+    }
+
+    public void Write(string backup)
+    {
+        var bytes = JsonSerializer.SerializeToUtf8Bytes(this, BackupJson.Default.BackupManifest);
+        SecretFile.Write(Path.Combine(backup, FileName), bytes);
+        SecretFile.Write(Path.Combine(backup, ChecksumName), Encoding.ASCII.GetBytes(ChecksumOf(bytes)));
+    }
+
+    BackupManifest Checked(string path)
+    {
+        var seen = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+        foreach (var name in Files.Select(static file => file?.Path ?? ""))
+        {
+            if (!SafePath.IsMatch(name) || !seen.Add(name))
+                throw Damaged($"{path} names an unsafe or repeated path: '{name}'");
+        }
+        foreach (var folder in DataFolders)
+        {
+            if (!SafeFolder.IsMatch(folder ?? ""))
+                throw Damaged($"{path} names an unsafe folder: '{folder}'");
+        }
+        return seen.Contains(HomePrefix + "genesis.json") ? this : throw Damaged($"{path} lists no genesis");
+    }
+
+    static string ChecksumOf(byte[] bytes) => $"{Convert.ToHexStringLower(SHA256.HashData(bytes))}  {FileName}\n";
+
+    static SetupException Damaged(string cause) => new(cause, DamageHint, SetupFault.Damaged);
+
+    [GeneratedRegex($@"\A{Folder}\z")]
+    private static partial Regex SafeFolder { get; }
+
+    [GeneratedRegex($@"\A(blocks/[0-9]+\.pack|home/{Folder}/data/(journal|keyslots)\.db"
+        + $@"|home/(keys/|{Folder}/)?[a-z][a-z-]*\.(json|key|pem|conf|check|password))\z")]
+    private static partial Regex SafePath { get; }
+}
+
+/// <param name="Path">Relative to the backup, with forward slashes.</param>
+sealed record BackupEntry(string Path, long Bytes, string Sha256)
+{
+    internal bool IsBlocks => Path.StartsWith(BackupManifest.BlocksPrefix, StringComparison.Ordinal);
+
+    internal bool IsJournal => Path.EndsWith("/" + Host.Node.JournalFile, StringComparison.Ordinal);
+
+    /// <summary>The node that the file belongs to; null for what all nodes share.</summary>
+    internal string? Node => Path.Split('/') is [_, var name and not "keys", _, ..] ? name : null;
+}
+
+sealed record BackupFormat(string Format);
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, WriteIndented = true,
+    RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(BackupManifest))]
+[JsonSerializable(typeof(BackupFormat))]
+sealed partial class BackupJson : JsonSerializerContext;

@@ -1,0 +1,213 @@
+using System.Text;
+using QuilActors.Host.Settings;
+using QuilActors.Host.Setup;
+using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Backup;
+using QuilActors.Storage.Blobs;
+using QuilActors.Storage.Journal;
+
+namespace QuilActors.Host.Backup;
+
+/// <summary>Restores a backup into an empty home, or one node into a home of the same network. Journals become visible
+/// after their blocks and the genesis last, so an interrupted restore never looks complete.</summary>
+/// <param name="progress">Gets a line for each step.</param>
+sealed class BackupRestore(BackupReader backup, string home, Action<string> progress)
+{
+    /// <summary>Small blocks that are stored together share one sync.</summary>
+    const int BatchBlocks = 256, BatchBytes = 16 << 20;
+
+    const string GenesisPath = BackupManifest.HomePrefix + "genesis.json";
+
+    readonly List<PostgresRestore> _databases = [];
+    readonly List<JournalLock> _locks = [];
+
+    /// <summary>The one node to restore; null for all.</summary>
+    public string? Node { get; init; }
+
+    /// <summary>Pairs <c>path=value</c> that send the journals to another store.</summary>
+    public IReadOnlyList<string> Sets { get; init; } = [];
+
+    public bool SkipsDamagedBlocks { get; init; }
+
+    List<BackupEntry> Entries => [.. backup.Manifest.Files.Where(file => file.Node is null || IsChosen(file.Node))];
+
+    List<string> Folders => [.. backup.Manifest.DataFolders.Where(folder => IsChosen(folder.Split('/')[0]))];
+
+    /// <returns>The number of blocks that were restored.</returns>
+    /// <exception cref="SetupException">The home is as it was before.</exception>
+    public async Task<long> RunAsync(CancellationToken cancel)
+    {
+        using var target = new RestoreTarget(home);
+        try
+        {
+            await CheckAsync(target, cancel);
+            var blocks = await WriteAsync(target, cancel);
+            target.Keep();
+            return blocks;
+        }
+        catch (Exception e) when (BackupFiles.Explain(e, home) is { } explained)
+        {
+            throw explained;
+        }
+        finally
+        {
+            _locks.ForEach(static one => one.Dispose());
+            foreach (var database in _databases)
+                await database.DisposeAsync();
+        }
+    }
+
+    async Task CheckAsync(RestoreTarget target, CancellationToken cancel)
+    {
+        if (BackupFiles.IsWithin(home, backup.Folder))
+            throw new SetupException($"{home} is inside the backup", "name another folder with --home");
+        if (Sets.FirstOrDefault(static set => !set.StartsWith("quil.journal.", StringComparison.Ordinal)) is { } other)
+            throw new SetupException($"'{other}' is not below quil.journal", "edit node.conf after the restore");
+        if (!RestoreTarget.IsEmpty(home) && (Node is null || !File.Exists(Path.Combine(home, "genesis.json"))))
+            throw Conflict($"{home} is not empty", "name an empty --home, or restore one node of it with --node");
+        if (Folders.Select(DataOf).FirstOrDefault(static data => !RestoreTarget.IsEmpty(data)) is { } used)
+            throw Conflict($"{used} is not empty", "stop the node and move that folder away; nothing is overwritten");
+        progress("verifying the backup ...");
+        if (await backup.VerifyAsync(Entries.Where(file => !(SkipsDamagedBlocks && file.IsBlocks)), cancel)
+            is [var fault, ..])
+        {
+            throw new SetupException($"the backup is damaged: {fault}", $"{BackupManifest.DamageHint}; if `quil backup "
+                + "verify` names only blocks, --skip-damaged-blocks restores the rest", SetupFault.Damaged);
+        }
+        foreach (var entry in Entries.Where(
+            static file => Path.GetFileName(file.Path) is "genesis.json" or "cluster.key" or "node.key"))
+        {
+            var path = target.PathOf(entry);
+            if (File.Exists(path) && await BackupFiles.HashAsync(path, cancel) != entry.Sha256)
+            {
+                throw Conflict($"{path} differs from the one in the backup",
+                    "use a backup of this network and this node's key; if the file is damaged, move it away");
+            }
+        }
+    }
+
+    async Task<long> WriteAsync(RestoreTarget target, CancellationToken cancel)
+    {
+        target.MakeFolder(home);
+        foreach (var data in Folders.Select(DataOf))
+        {
+            target.MakeFolder(data);
+            // No node starts on the folder meanwhile.
+            _locks.Add(JournalLock.Take(Path.Combine(data, Host.Node.JournalFile)));
+            target.Own(Path.Combine(data, Host.Node.JournalFile + ".lock"));
+        }
+        var files = Entries.Where(static file => !file.IsBlocks)
+            .ToLookup(static file => file.Path == GenesisPath || Path.GetExtension(file.Path) == ".db");
+        foreach (var entry in files[false])
+            await target.CopyAsync(backup, entry, cancel);
+        RequireCurrentKey();
+        var last = files[true].OrderBy(static file => (file.Path == GenesisPath, file.IsJournal)).ToList();
+        foreach (var folder in Folders)
+        {
+            var data = $"{BackupManifest.HomePrefix}{folder}/data/";
+            if (Configure(target, folder) is { Journal.Store: JournalStoreSetting.Postgres } settings
+                && last.RemoveAll(file => file.Path.StartsWith(data, StringComparison.Ordinal)) > 0)
+                await LoadDatabaseAsync(settings, Path.Combine(backup.Folder, data), cancel);
+        }
+        var blocks = 0L;
+        foreach (var folder in Folders)
+        {
+            progress($"restoring the blocks of {folder} ...");
+            target.MakeTree(DataFolder.BlobsOf(DataOf(folder)));
+            blocks = await WriteBlocksAsync(DataOf(folder), cancel);
+        }
+        foreach (var entry in last.Where(static file => file.Path != GenesisPath))
+            await target.CopyAsync(backup, entry, cancel);
+        foreach (var database in _databases)
+            await database.CommitAsync();
+        await target.CopyAsync(backup, last[^1], CancellationToken.None);
+        if (Node is null)
+            OwnerOnly.TryClose(home);
+        return blocks;
+    }
+
+    void RequireCurrentKey()
+    {
+        if (Node is null || Path.Combine(home, Node, "node.key") is var file && !File.Exists(file))
+            return;
+        var key = NodeKeys.Read(Node, file).PublicKey;
+        if (Roster.Read(home).Replaced.Exists(one => one.Key == key))
+        {
+            throw Conflict($"{Node} was replaced after this backup was created",
+                $"use a newer backup, or run `quil shard replace {Node}`");
+        }
+    }
+
+    /// <summary>The settings of a restored folder. <see cref="Sets"/> are added to the files that came from the backup.
+    /// </summary>
+    NodeSettings Configure(RestoreTarget target, string folder)
+    {
+        var file = Path.Combine(home, folder, "node.conf");
+        var (before, tree) = (SettingsLoader.LoadTree([file], []), SettingsLoader.LoadTree([file], Sets));
+        var settings = SettingsLoader.Read(tree);
+        if (Path.TrimEndingDirectorySeparator(settings.Node.Data) != DataOf(folder))
+        {
+            throw Conflict($"{file} keeps the data in {settings.Node.Data}, not in {DataOf(folder)}",
+                "restore into an empty home, then move the data folder to that place");
+        }
+        var paths = new Dictionary<string, string>();
+        if (settings.Journal.Postgres.PasswordFile is { } password)
+            paths[SettingsText.PasswordFile] = password;
+        var changes = Encoding.UTF8.GetBytes("\n" + SettingsText.Changes(tree, before, paths));
+        string[] files = Sets.Count == 0 ? [] : [file, Path.Combine(home, folder.Split('/')[0], "journal.conf")];
+        foreach (var path in files.Where(target.HasCreated))
+            SecretFile.Write(path, [.. File.ReadAllBytes(path), .. changes]);
+        return settings;
+    }
+
+    async Task LoadDatabaseAsync(NodeSettings settings, string image, CancellationToken cancel)
+    {
+        var node = settings.Node;
+        var address = StoreSetup.AddressOf(settings.Journal.Postgres, NodeKeys.Read(node.Name, node.KeyFile));
+        progress($"loading the journal of {node.Name} into {address} ...");
+        _databases.Add(new PostgresRestore(address));
+        if (!await _databases[^1].LoadAsync(image + Host.Node.JournalFile, image + KeySlotFile.Name, cancel))
+        {
+            throw Conflict($"{address} already has a journal", "name an empty database with --set "
+                + "quil.journal.postgres.database=NAME, or restore into a file with --set quil.journal.store=sqlite");
+        }
+    }
+
+    async Task<long> WriteBlocksAsync(string data, CancellationToken cancel)
+    {
+        using var store = DataFolder.OpenBlobs(data);
+        var batch = new List<(Bytes32 Hash, byte[] Data)>();
+        long count = 0, bytes = 0;
+        foreach (var (hash, block) in Entries.Where(static file => file.IsBlocks).SelectMany(backup.Blocks))
+        {
+            cancel.ThrowIfCancellationRequested();
+            if (block is null)
+                continue;
+            batch.Add((hash, block));
+            (count, bytes) = (count + 1, bytes + block.Length);
+            if (batch.Count < BatchBlocks && bytes < BatchBytes)
+                continue;
+            await StoreAsync(store, batch);
+            bytes = 0;
+        }
+        await StoreAsync(store, batch);
+        foreach (var folder in Directory.GetDirectories(DataFolder.BlobsOf(data)))
+            OwnerOnly.TryCloseFolders(folder);
+        OwnerOnly.TryClose(data);
+        return SkipsDamagedBlocks || count == backup.Manifest.Blocks ? count : throw new SetupException(
+            $"only {count} of {backup.Manifest.Blocks} blocks could be read", BackupManifest.DamageHint,
+            SetupFault.Damaged);
+    }
+
+    static async Task StoreAsync(BlobFolder store, List<(Bytes32 Hash, byte[] Data)> batch)
+    {
+        await Task.WhenAll(batch.Select(block => store.PutAsync(block.Hash, block.Data).AsTask()));
+        batch.Clear();
+    }
+
+    bool IsChosen(string node) => Node is null || node == Node;
+
+    string DataOf(string folder) => Path.GetFullPath(Path.Combine(home, folder, "data"));
+
+    static SetupException Conflict(string cause, string hint) => new(cause, hint, SetupFault.Conflict);
+}

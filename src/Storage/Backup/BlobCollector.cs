@@ -1,0 +1,120 @@
+using Microsoft.Win32.SafeHandles;
+using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Blobs;
+
+namespace QuilActors.Storage.Backup;
+
+/// <summary>Reads one intact copy of each blob from the folders of several nodes, which may be running. The caller
+/// keeps a <see cref="DeletionHold"/> on each folder.</summary>
+/// <param name="open">Opens a file that another process has locked.</param>
+sealed class BlobCollector(Func<string, SafeFileHandle> open)
+{
+    /// <summary>Far more than any block or checkpoint; a longer file is damaged.</summary>
+    public const int BlobBytesMax = 256 << 20;
+
+    readonly HashSet<Bytes32> _collected = [], _damaged = [];
+
+    public int Count => _collected.Count;
+
+    /// <summary>Blobs of which only damaged copies were found so far.</summary>
+    public IEnumerable<Bytes32> Damaged => _damaged.Except(_collected).Order();
+
+    /// <summary>The blobs of a folder that no earlier folder supplied.</summary>
+    public IEnumerable<(Bytes32 Hash, byte[] Data)> Read(string root)
+    {
+        // The headers are read first and fast, so that a slow consumer does not chase new writes for ever.
+        var wanted = Packed(root).Select(static one => one.Hash).Where(hash => !_collected.Contains(hash)).ToHashSet();
+        foreach (var (hash, place) in Packed(root).TakeWhile(_ => wanted.Count > 0))
+        {
+            var isWanted = wanted.Remove(hash) || _damaged.Contains(hash);
+            if (isWanted && Take(hash, () => place.Pack.Read(place)) is { } data)
+                yield return (hash, data);
+        }
+        _damaged.UnionWith(wanted);
+        foreach (var folder in Directory.GetDirectories(root, "??"))
+        {
+            foreach (var path in FilesBelow(folder))
+            {
+                if (Bytes32.TryParse(Path.GetFileName(path), out var hash)
+                    && Take(hash, () => ReadFile(path)) is { } data)
+                    yield return (hash, data);
+            }
+        }
+    }
+
+    // Compaction appends a blob to a pack with a higher number before it removes the old record. So a scan in ascending
+    // order that continues with the packs created meanwhile meets every blob at least once.
+    IEnumerable<(Bytes32 Hash, BlobPlace Place)> Packed(string root)
+    {
+        var folder = Path.Combine(root, "packs");
+        for (var last = ""; FilesBelow(folder).Where(path => path.EndsWith(".pack", StringComparison.Ordinal)
+            && string.CompareOrdinal(path, last) > 0).Order(StringComparer.Ordinal).ToList() is [_, ..] paths;)
+        {
+            last = paths[^1];
+            foreach (var path in paths)
+            {
+                using var pack = OpenPack(path);
+                foreach (var (hash, place, givenMs) in pack?.Scan(isTail: false) ?? [])
+                {
+                    if (givenMs != 0)
+                        yield return (hash, place);
+                }
+            }
+        }
+    }
+
+    BlobPack? OpenPack(string path)
+    {
+        try
+        {
+            return BlobPack.ForReading(path, open(path));
+        }
+        catch (FileNotFoundException)
+        {
+            return null;
+        }
+    }
+
+    byte[]? Take(Bytes32 hash, Func<byte[]> read)
+    {
+        if (_collected.Contains(hash))
+            return null;
+        try
+        {
+            var data = read();
+            if (BlobPack.HasHash(hash, data) && _collected.Add(hash))
+                return data;
+        }
+        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        {
+            // Its deletion began before the hold.
+            return null;
+        }
+        catch (IOException)
+        {
+            // A bad sector; another node may have the blob.
+        }
+        _damaged.Add(hash);
+        return null;
+    }
+
+    byte[] ReadFile(string path)
+    {
+        using var file = new FileStream(open(path), FileAccess.Read, bufferSize: 0);
+        var data = new byte[Math.Min(file.Length, BlobBytesMax)];
+        file.ReadExactly(data);
+        return data;
+    }
+
+    static string[] FilesBelow(string folder)
+    {
+        try
+        {
+            return Directory.GetFiles(folder, "*", SearchOption.AllDirectories);
+        }
+        catch (DirectoryNotFoundException)
+        {
+            return [];
+        }
+    }
+}
