@@ -15,6 +15,7 @@ using QuilActors.Actors.Topics;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors;
 
@@ -72,6 +73,7 @@ public static class NodeSupervisor
     {
         OsSupervisor.RegisterCodecs(system);
         ChainCodecs.Register(system);
+        system.Events().Register(OrderStore.Codec);
         CheckpointCodecs.Register(system);
         SealedActor.RegisterCodecs(system);
     }

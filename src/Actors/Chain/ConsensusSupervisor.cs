@@ -50,6 +50,7 @@ public sealed class ConsensusSupervisor : ReceiveActor
             0, Bytes32.Zero, 0, 0, 0, 0, 0, [], [])));
         Receive<GetCoins>(query => Route(query, () => CoinList.None));
         Receive<GetSuccessions>(query => Route(query, () => SuccessionsRead.None));
+        Receive<GetBranch>(query => Route(query, Array.Empty<FrameNode>));
         Receive<GetRound>(query => Route(query, () => ChainRound.None));
         Receive<GetLight>(query => Route(query, () => new LightRead(null)));
         Receive<GetFinalProof>(query => Route(query, () => new FinalProof(null)));

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Ledger;
 using QuilActors.Actors.Proving;
 using QuilActors.Actors.Topics;
 using QuilActors.Protocols.BlossomSub;
@@ -75,6 +76,7 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         Receive<WorkRequired>(work => Decide((judge, now) => judge.OnWork(work, now)));
         Receive<BeginAnew>(Leave);
         Receive<AnswerFrames>(Answer);
+        Receive<GetBranch>(query => Sender.Tell(query.Walk(_reel)));
         Receive<GetRound>(_ => Sender.Tell(_reel is null ? ChainRound.None : ChainRound.Of(_reel, _rules.Profile)));
     }
 

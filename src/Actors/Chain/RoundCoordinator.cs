@@ -358,6 +358,8 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
             _round is { Head: { State: var state } head, Phase.Phase: ChainPhase.Following or ChainPhase.Leading }
                 ? new SuccessionsRead(new(state.Successions, head.Number, state.Final), _coins.Of(query.Payer, state))
                 : SuccessionsRead.None));
+        Receive<GetBranch>(query => Route(
+            _children?.Reel, query with { Head = _round.Head }, Array.Empty<FrameNode>()));
         Receive<GetRound>(query => Route(_children?.Reel, query, ChainRound.None));
         Receive<GetFinalProof>(query => Route(_children?.Finality, query, new FinalProof(null)));
         Receive<GetMembers>(Members);

@@ -23,6 +23,10 @@ sealed class CoinBook(ConsensusProfile profile)
         }
         return new CoinList(state.ExecutedUpTo, [.. _byOwner[owner]],
             state.Scores.GetValueOrDefault(owner)?.Confirmed ?? 0, _circulating)
-        { Fees = profile.FeesAt(state) };
+        {
+            Fees = profile.FeesAt(state),
+            IsKnown = _byOwner.Contains(owner) || state.Scores.ContainsKey(owner)
+                || state.Ring.Find(Bytes32.Zero, owner) is not null,
+        };
     }
 }

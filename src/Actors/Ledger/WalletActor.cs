@@ -1,212 +1,193 @@
+using System.Globalization;
 using Akka.Actor;
+using Akka.Event;
 using QuilActors.Actors.Chain;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Ledger;
+using QuilActors.Protocols.Ledger.Orders;
 using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Ledger;
 
-/// <summary>/user/wallet: signs what the node does with its own coins, and follows it until a frame has done it. One
-/// order after the other, since two could take the same coin. Orders are not stored: after a restart the coins say what
-/// became of them, and no step of an order leaves less than there was.</summary>
+/// <summary>/user/wallet: the shell of an <see cref="OrderBook"/>. It signs what the node does with its own coins and
+/// follows each order until it is final. A request is in the journal before it is submitted.</summary>
 public sealed class WalletActor : ReceiveActor, IWithTimers, IInspectable
 {
-    /// <summary>Orders that wait, and as many that are remembered when they are done.</summary>
-    const int OrdersMax = 64;
-
-    /// <summary>Frames in which a request must find its place.</summary>
-    const ulong ExpiryFrames = 64;
-
-    static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(200);
+    static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
     readonly IActorRef _chain;
     readonly Bytes32 _filter;
     readonly OpSigner _signer;
-    readonly Bytes32 _address;
-    readonly Queue<Order> _orders = new();
-    readonly Queue<Order> _ended = new();
-    long _last;
+    readonly BranchReader _reader;
+    readonly OrderStore _store = new(Context.System.Events().Journal!);
+    readonly ILoggingAdapter _log = Context.GetLogger();
+    OrderBook _book = new();
+    bool _isLoaded, _isReading, _isStale;
 
     WalletActor(IActorRef chain, Genesis genesis, NodeIdentity identity)
     {
         (_chain, _filter) = (chain, genesis.Filter);
-        (_signer, _address) = (new OpSigner(identity.Seed), identity.Address);
-        Receive<WalletOrder>(OnOrder);
-        Receive<GetOrder>(get => Sender.Tell(_orders.Concat(_ended).FirstOrDefault(order => order.Id == get.Id)?.State()
-            ?? new OrderState(get.Id, OrderPhase.Unknown, "", 0)));
-        Receive<CoinList>(OnCoins);
-        Receive<FinalProof>(OnProof);
-        Receive<RequestRefused>(refused => End(refused.RequestHash, refused.Reason));
-        Receive<RequestAccepted>(_ => { });
-        Receive<RequestExecuted>(OnExecuted);
-        Receive<HeadChanged>(change =>
+        (_signer, _reader) = (new OpSigner(identity.Seed), new(chain, genesis.Profile, identity.Address));
+        ReceiveAsync<WalletOrder>(async what => Sender.Tell(await AcceptAsync(what)));
+        ReceiveAsync<GetOrder>(async get =>
         {
-            if (Current is { Sent: { } sent } order && change.Applied.Count > 0
-                && change.Applied[^1].ExecutedUpTo > order.Expires)
-                End(sent, "no frame took it in time");
+            var fault = await LoadAsync();
+            Sender.Tell(_book.Orders.Where(order => order.Id == get.Id).Select(StateOf).FirstOrDefault()
+                ?? new OrderState(get.Id, OrderPhase.Unknown, fault ?? "", 0));
         });
-        Receive<Go>(_ => Continue());
+        ReceiveAsync<ListOrders>(async _ => Sender.Tell(await LoadAsync() is { } fault
+            ? new Status.Failure(new InvalidOperationException(fault))
+            : _book.Orders.Reverse().Select(StateOf).ToArray()));
+        Receive<ReadDue>(_ => _isLoaded, _ => Read());
+        ReceiveAsync<ReadDue>(async _ =>
+        {
+            if (await LoadAsync() is null)
+                Self.Tell(new ReadDue());
+            else
+                ReadLater();
+        });
+        Receive<HeadChanged>(_ => Read());
+        ReceiveAsync<ReadEnded>(ended => AdvanceAsync(ended.View));
+        Receive<RequestAccepted>(_ => { });
+        Receive<RequestRefused>(refused => OnRefused(refused.RequestHash, refused.Reason));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    Order? Current => _orders.TryPeek(out var order) ? order : null;
+    static Instant Now => Clock.Now(Context.System);
 
     public static Props Props(IActorRef chain, Genesis genesis, NodeIdentity identity)
         => NodeProps.Of(() => new WalletActor(chain, genesis, identity));
 
     public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
     {
-        ["orders"] = _orders.Count,
-        ["current"] = Current?.What.GetType().Name ?? "none",
-        ["request"] = Current?.Sent?.ToShortString() ?? "none",
+        ["orders"] = _book.Waiting.Count(),
+        ["current"] = _book.Waiting.FirstOrDefault()?.Description ?? "none",
+        ["request"] = _book.Waiting.FirstOrDefault()?.Steps is [.., var last] ? last.Hash.ToShortString() : "none",
+        ["not final"] = _book.Open.Count(),
     };
 
     protected override void PreStart()
     {
-        Context.System.EventStream.Subscribe(Self, typeof(RequestExecuted));
         Context.System.EventStream.Subscribe(Self, typeof(HeadChanged));
+        Self.Tell(new ReadDue());
     }
 
     protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
 
-    void OnOrder(WalletOrder what)
+    /// <returns>Null once the book is loaded.</returns>
+    async Task<string?> LoadAsync()
     {
-        if (_orders.Count >= OrdersMax)
+        if (_isLoaded)
+            return null;
+        try
         {
-            Sender.Tell(new OrderState(0, OrderPhase.Failed, $"{OrdersMax} orders wait already", 0));
+            var book = await _store.LoadAsync();
+            if (book is null)
+                _log.Warning("the stored orders are damaged and are no longer followed; see `quil token balance`");
+            (_book, _isLoaded) = (book ?? _book, true);
+            return null;
+        }
+        catch (Exception e)
+        {
+            return $"the journal cannot be read: {e.Message}";
+        }
+    }
+
+    async Task<string?> SaveAsync()
+        => await _store.SaveAsync(_book, Now) is { } fault ? $"the journal cannot be written: {fault}" : null;
+
+    async Task<OrderState> AcceptAsync(WalletOrder what)
+    {
+        if ((await LoadAsync() ?? _book.WhyFull) is { } refusal)
+            return new(0, OrderPhase.Failed, refusal, 0);
+        var order = what switch
+        {
+            PayOrder(var to, var units)
+                => _book.Add($"transfer {QuilOf(units)} QUIL to {CoinAddress.Format(to)}", new((to, units))),
+            CoinOrder(var request) => _book.Add($"{request.Kind}".ToLowerInvariant(), new(Request: request)),
+            _ => _book.Add("claim", new()),
+        };
+        if (await SaveAsync() is { } fault)
+            order.Fail(fault);
+        Self.Tell(new ReadDue());
+        return StateOf(order);
+    }
+
+    /// <summary>Never called from an asynchronous handler, whose scheduler the read would outlive.</summary>
+    void Read()
+    {
+        _isStale = _isReading;
+        if (_isReading || !_book.Open.Any())
+            return;
+        _isReading = true;
+        _ = _reader.ReadAsync([.. _book.Open.SelectMany(static order => order.Steps)])
+            .PipeTo(Self, success: view => new ReadEnded(view), failure: _ => new ReadEnded(null));
+    }
+
+    void ReadLater() => Timers.StartSingleTimer(nameof(ReadDue), new ReadDue(), RetryAfter);
+
+    async Task AdvanceAsync(BranchView? view)
+    {
+        _isReading = false;
+        if (view is null)
+        {
+            ReadLater();
             return;
         }
-        var order = new Order(++_last, what);
-        _orders.Enqueue(order);
-        Sender.Tell(order.State());
-        if (_orders.Count == 1)
-            Continue();
-    }
-
-    void Continue()
-    {
-        if (Current is { } order)
-            _chain.Tell(order.What is ClaimOrder ? GetFinalProof.Instance : new GetCoins(_address));
-    }
-
-    void OnCoins(CoinList coins)
-    {
-        if (Current is not { Sent: null } order || order.What is ClaimOrder)
-            return;
-        if (coins.ExecutedUpTo is not { } upTo || upTo < order.Frame)
+        var before = _book.Open.Select(static order => (order, order.Status)).ToList();
+        var request = _book.Advance(view, _filter, _signer.PublicKey, Now);
+        foreach (var (order, status) in before)
         {
-            // The last step is stored, but the head of the round does not have it yet.
-            Timers.StartSingleTimer(Go.On, Go.On, LookAgain);
-            return;
+            if (order.Status != status && order.Reason.Length > 0
+                && (order.Reverts > 0 || order.Status == OrderStatus.Unknown))
+                _log.Warning("order {0} ({1}): {2}; see `quil token orders`", order.Id, order.Description,
+                    order.Reason);
         }
-        var next = order.What is PayOrder pay
-            ? Payment.Next(coins.Items, pay.Units, pay.To, coins.Fees)
-            : Payment.Priced(((CoinOrder)order.What).What, coins.Items, coins.Fees);
-        if (next is null)
+        var fault = await SaveAsync();
+        if (request is not null && fault is not null)
+            OnRefused(request.RequestHash(), fault);
+        else if (request is not null)
+            _chain.Tell(new SubmitRequest(request with { Signature = _signer.Sign(request.RequestHash()) }));
+        if (_isStale)
+            Self.Tell(new ReadDue());
+    }
+
+    void OnRefused(Bytes32 hash, string reason)
+    {
+        _book.OnRefused(hash, reason);
+        ReadLater();
+    }
+
+    static string QuilOf(UInt128 units)
+    {
+        var (whole, rest) = UInt128.DivRem(units, Emission.UnitsPerQuil);
+        var fraction = (decimal)rest / Emission.UnitsPerQuil;
+        return $"{whole}{fraction.ToString(".############", CultureInfo.InvariantCulture)}";
+    }
+
+    static OrderState StateOf(TrackedOrder order)
+        => new(order.Id, PhaseOf(order.Status), order.Reason, order.Frame, order.Burned)
         {
-            End(null, $"the coins of this node are not so much{(coins.Fees.AreAsked ? ", with the fee" : "")}; "
-                + "`quil token claim` makes one of what was earned");
-        }
-        else
-            Send(order, next, upTo);
-    }
+            IsFinal = order.Status == OrderStatus.Final,
+            Reverts = order.Reverts,
+            Description = order.Description,
+        };
 
-    void OnProof(FinalProof proof)
+    static OrderPhase PhaseOf(OrderStatus status) => status switch
     {
-        if (Current is not { Sent: null, What: ClaimOrder } order)
-            return;
-        if (proof.Certificate is { } certificate)
-            Send(order, new PricedRequest(new Claim(certificate)), certificate.Target.Number);
-        else
-            End(null, "no frame is final yet: more than two thirds of the members must be there");
-    }
-
-    void Send(Order order, PricedRequest what, ulong frame)
-    {
-        order.Expires = frame + ExpiryFrames;
-        var request = what.ToRequest(
-            _filter, (ulong)Clock.Now(Context.System).UnixMilliseconds, order.Expires, _signer.PublicKey);
-        (order.Sent, order.Offered) = (request.RequestHash(), request.Fee);
-        order.IsLast = what.Body is not (Split or Merge) || order.What is CoinOrder;
-        _chain.Tell(new SubmitRequest(request with { Signature = _signer.Sign(order.Sent.Value) }));
-    }
-
-    void OnExecuted(RequestExecuted executed)
-    {
-        if (Current is not { } order || order.Sent != executed.RequestHash)
-            return;
-        order.Frame = executed.Frame;
-        if (executed.Result != nameof(RequestResult.FeeTooLow))
-            order.Burned += order.Offered;
-        if (executed.Result != nameof(RequestResult.Applied))
-        {
-            End(order.Sent, WhyOf(executed.Result));
-            return;
-        }
-        if (order.IsLast)
-        {
-            End(order.Sent, null);
-            return;
-        }
-        order.Sent = null;
-        Continue();
-    }
-
-    void End(Bytes32? sent, string? failure)
-    {
-        if (Current is not { } order || order.Sent != sent)
-            return;
-        (order.Phase, order.Reason) = (failure is null ? OrderPhase.Done : OrderPhase.Failed, failure ?? "");
-        _ended.Enqueue(_orders.Dequeue());
-        if (_ended.Count > OrdersMax)
-            _ended.Dequeue();
-        Continue();
-    }
-
-    static string WhyOf(string result) => result switch
-    {
-        nameof(RequestResult.NothingDue) => "nothing that was earned has become final since the last claim",
-        nameof(RequestResult.NotFinal) => "the chain went on too far meanwhile; try again",
-        nameof(RequestResult.UnknownCoin) => "there is no such coin, or it was spent",
-        nameof(RequestResult.NotOwner) => "the coin is not this node's",
-        nameof(RequestResult.BadSum) => "the parts are not as much as the coin",
-        nameof(RequestResult.FeeTooLow) => "the fee rose meanwhile, or its coin was spent; try again",
-        _ => result,
+        OrderStatus.Waiting => OrderPhase.Waiting,
+        OrderStatus.Included or OrderStatus.Final => OrderPhase.Done,
+        OrderStatus.Failed => OrderPhase.Failed,
+        _ => OrderPhase.Unknown,
     };
 
-    sealed class Order(long id, WalletOrder what)
-    {
-        public long Id => id;
+    sealed record ReadDue;
 
-        public WalletOrder What => what;
-
-        /// <summary>Hash of the request that is under way.</summary>
-        public Bytes32? Sent { get; set; }
-
-        /// <summary>Its fee.</summary>
-        public UInt128 Offered { get; set; }
-
-        public UInt128 Burned { get; set; }
-
-        public bool IsLast { get; set; }
-
-        public ulong Expires { get; set; }
-
-        public ulong Frame { get; set; }
-
-        public OrderPhase Phase { get; set; } = OrderPhase.Waiting;
-
-        public string Reason { get; set; } = "";
-
-        public OrderState State() => new(id, Phase, Reason, Frame, Burned);
-    }
-
-    sealed class Go
-    {
-        public static Go On { get; } = new();
-    }
+    /// <param name="View">Null when the chain did not answer, or is not read yet.</param>
+    sealed record ReadEnded(BranchView? View) : IDeadLetterSuppression;
 }

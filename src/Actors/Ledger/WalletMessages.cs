@@ -19,6 +19,9 @@ public sealed record CoinList(ulong? ExecutedUpTo, IReadOnlyList<Coin> Items, UI
 
     /// <summary>What requests must burn now.</summary>
     public Fees Fees { get; init; }
+
+    /// <summary>The owner has coins or earnings, or is or was a member.</summary>
+    internal bool IsKnown { get; init; }
 }
 
 /// <summary>Asks /user/consensus. Answer: <see cref="FinalProof"/>.</summary>
@@ -51,8 +54,11 @@ public sealed record ClaimOrder : WalletOrder;
 public sealed record CoinOrder(ICoinRequest What) : WalletOrder;
 
 /// <summary>To /user/wallet. Answer: <see cref="OrderState"/>, with <see cref="OrderPhase.Unknown"/> for one that is
-/// long done or was given to an earlier process.</summary>
+/// long done, or whose outcome this node cannot tell.</summary>
 public sealed record GetOrder(long Id);
+
+/// <summary>To /user/wallet. Answer: an array of <see cref="OrderState"/>, newest first.</summary>
+sealed record ListOrders;
 
 public enum OrderPhase
 {
@@ -67,4 +73,14 @@ public enum OrderPhase
 /// <param name="Reason">Why it failed, or what it waits for.</param>
 /// <param name="Frame">The newest frame that took a request of it; 0 for none.</param>
 /// <param name="Fee">Units that its requests have burned.</param>
-public sealed record OrderState(long Id, OrderPhase Phase, string Reason, ulong Frame, UInt128 Fee = default);
+public sealed record OrderState(long Id, OrderPhase Phase, string Reason, ulong Frame, UInt128 Fee = default)
+{
+    /// <summary>Until then, an order that is <see cref="OrderPhase.Done"/> is only included, and may wait again.
+    /// </summary>
+    public bool IsFinal { get; init; }
+
+    /// <summary>How often it was included and then reverted.</summary>
+    public int Reverts { get; init; }
+
+    public string Description { get; init; } = "";
+}

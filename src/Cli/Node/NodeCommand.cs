@@ -11,7 +11,8 @@ static class NodeCommand
         {
             var status = await admin.GetAsync("status", AdminJson.Default.NodeStatus, cancel);
             print.One(status, AdminJson.Default.NodeStatus, ("name", status.Name), ("peer id", status.PeerId),
-                ("address", status.Address.ToString()), ("version", status.Version));
+                ("address", status.ChecksumAddress), ("in hex", status.Address.ToString()),
+                ("version", status.Version));
         });
 
     static Command Peers(CliContext context)

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Shard;
@@ -22,7 +23,7 @@ static class MemberVerbs
                 new("LEADS", m => m.Position is { } place ? place == 0 ? "next" : $"in {place}" : "-"),
                 new("SENIORITY", m => m.Seniority.ToString(CultureInfo.InvariantCulture), Right: true),
                 new("SILENT", m => m.Silence == 0 ? "-" : Units.Count((int)m.Silence, "vote"), Right: true),
-                new("ADDRESS", m => m.Address.ToString(), WideOnly: true),
+                new("ADDRESS", m => m.ChecksumAddress, WideOnly: true),
                 new("KEY", m => m.PublicKey.ToString(), WideOnly: true));
         });
 
@@ -45,10 +46,10 @@ static class MemberVerbs
         return Verb.Ask(context, "admit", what, async (parsed, admin, print, cancel) =>
         {
             var text = parsed.GetValue(who)!.Trim();
-            if (!Bytes32.TryParse(text, out var id))
+            if (!CoinAddress.TryParse(text, out var id, out var fault))
             {
                 throw new CliException(
-                    ExitCode.Usage, "BadId", $"'{text}' is no key or address", "it has 64 hex digits");
+                    ExitCode.Usage, "BadId", $"'{text}' is no key or address", fault);
             }
             var body = new StringContent(
                 JsonSerializer.Serialize(new AdmitRequest(id), AdminJson.Default.AdmitRequest), Encoding.UTF8,
@@ -76,7 +77,8 @@ static class MemberVerbs
             var members = await admin.GetAsync("members", AdminJson.Default.MembersView, cancel);
             Bytes32[] keys = [.. parsed.GetValue(who)!.Select(text => members.Items.FirstOrDefault(
                 one => one.State == nameof(MemberState.Active) && text.Trim() is var name && name.Length > 0
-                    && (one.Name == name || $"{one.Address}" == name || $"{one.PublicKey}" == name))?.PublicKey
+                    && (one.Name == name || CoinAddress.TryParse(name, out var id, out var _)
+                        && (one.Address == id || one.PublicKey == id)))?.PublicKey
                 ?? throw new CliException(ExitCode.NotFound, "NoMember", $"'{text}' is no member",
                     "see `quil shard members`"))];
             var recovery = Recovery.After(RecoveryOf(members), members.Filter,

@@ -16,6 +16,10 @@ sealed class CliContext(TextWriter output, TextWriter error, Func<string, string
     /// <summary>Standard input as UTF-8, or as its byte order mark says.</summary>
     public TextReader Input { get => field ??= new StreamReader(Console.OpenStandardInput()); init; }
 
+    /// <summary>A person at a terminal sees questions and can answer them.</summary>
+    public bool IsInteractive { get; init; } = ReferenceEquals(error, Console.Error)
+        && !Console.IsInputRedirected && !Console.IsOutputRedirected && !Console.IsErrorRedirected;
+
     /// <summary>Standard output: data.</summary>
     public TextWriter Output { get; } = output;
 

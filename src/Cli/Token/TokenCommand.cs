@@ -9,11 +9,9 @@ namespace QuilActors.Cli.Token;
 /// <summary><c>quil token</c>: the coins of a node.</summary>
 static class TokenCommand
 {
-    static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(500);
-
     public static Command Build(CliContext context) => Verb.Group("token", "Coins: own, claim, send",
         Balance(context), Coins(context), Transfer(context), Claim(context), Split(context), Merge(context),
-        VerifiedBalance.Build(context));
+        OrderVerbs.List(context), OrderVerbs.Wait(context), VerifiedBalance.Build(context));
 
     static Argument<string?> Whose() => new("address")
     {
@@ -32,11 +30,12 @@ static class TokenCommand
             var view = await admin.GetAsync(
                 "token" + Of(parsed.GetValue(whose)), AdminJson.Default.BalanceView, cancel);
             print.One(view, AdminJson.Default.BalanceView,
-                ("address", view.Address.ToString()),
+                ("address", view.ChecksumAddress),
+                ("in hex", view.Address.ToString()),
                 ("balance", $"{Units.Quil(view.Units)}  ({Units.Count(view.Coins, "coin")})"),
                 ("to claim", view.ClaimableUnits is { } units ? Units.Quil(units) : "-"),
                 ("of all", Units.Quil(view.CirculatingUnits)),
-                ("frame", view.Frame.ToString(CultureInfo.InvariantCulture)));
+                ("frame", $"{view.Frame}{(view.Warning is null ? "" : $"; {view.Warning}")}"));
         }, whose);
     }
 
@@ -57,13 +56,32 @@ static class TokenCommand
     {
         var to = new Argument<string>("address") { Description = "who gets it; see `quil token balance` there" };
         var amount = new Argument<string>("amount") { Description = "in QUIL, e.g. 1.5" };
-        return Order(context, "transfer", "Send coins to another node", parsed => ("token/transfer",
-            Body(new TransferRequest(Id(parsed.GetValue(to)!, "address"), Amount(parsed.GetValue(amount)!)),
-                AdminJson.Default.TransferRequest)), to, amount);
+        var yes = new Option<bool>("--yes") { Description = "do not ask before paying an unknown address" };
+        return OrderVerbs.Placing(context, "transfer", "Send coins to another node", async (parsed, admin, cancel) =>
+        {
+            var (payee, units) = (Address(parsed.GetValue(to)!), Amount(parsed.GetValue(amount)!));
+            if (context.IsInteractive && !parsed.GetValue(yes)
+                && await admin.GetAsync("token" + Of($"{payee}"), AdminJson.Default.BalanceView, cancel)
+                    is { IsKnown: false } unknown)
+                await ConfirmAsync(context, unknown, parsed.GetValue(amount)!.Trim(), cancel);
+            return Body(new TransferRequest(payee, units), AdminJson.Default.TransferRequest);
+        }, to, amount, yes);
+    }
+
+    static async Task ConfirmAsync(CliContext context, BalanceView payee, string amount, CancellationToken cancel)
+    {
+        context.Complain($"The chain has no record of this address:\n  {payee.ChecksumAddress}\n  {payee.Address}");
+        if (payee.Warning is not null)
+            context.Complain("This node may be behind; see `quil status`.");
+        await context.Error.WriteAsync($"Coins sent to a wrong address are lost. Send {amount} QUIL? [y/N] ");
+        // A read of the console cannot be cancelled.
+        var answer = await Task.Run(context.Input.ReadLine, cancel).WaitAsync(cancel);
+        if (answer?.Trim().ToLowerInvariant() is not ("y" or "yes"))
+            throw new CliException(ExitCode.Failed, "Declined", "nothing was sent", "check the address, or add --yes");
     }
 
     static Command Claim(CliContext context) => Order(context, "claim",
-        "Make a coin of what was earned in final frames", static _ => ("token/claim", null));
+        "Make a coin of what was earned in final frames", static _ => null);
 
     static Command Split(CliContext context)
     {
@@ -73,9 +91,9 @@ static class TokenCommand
             Description = "2 to 100, in QUIL; together as much as the coin",
             Arity = new ArgumentArity(2, Coin.AtOnceMax),
         };
-        return Order(context, "split", "Make several coins of one", parsed => ("token/split",
-            Body(new SplitRequest(Id(parsed.GetValue(coin)!, "coin"), [.. parsed.GetValue(amounts)!.Select(Amount)]),
-                AdminJson.Default.SplitRequest)), coin, amounts);
+        return Order(context, "split", "Make several coins of one", parsed
+            => Body(new SplitRequest(Id(parsed.GetValue(coin)!, "coin"), [.. parsed.GetValue(amounts)!.Select(Amount)]),
+                AdminJson.Default.SplitRequest), coin, amounts);
     }
 
     static Command Merge(CliContext context)
@@ -85,32 +103,18 @@ static class TokenCommand
             Description = "2 to 100; without them the smallest ones",
             Arity = new ArgumentArity(0, Coin.AtOnceMax),
         };
-        return Order(context, "merge", "Make one coin of several", parsed => ("token/merge",
-            Body(new MergeRequest([.. parsed.GetValue(coins)!.Select(static coin => Id(coin, "coin"))]),
-                AdminJson.Default.MergeRequest)), coins);
+        return Order(context, "merge", "Make one coin of several", parsed
+            => Body(new MergeRequest([.. parsed.GetValue(coins)!.Select(static coin => Id(coin, "coin"))]),
+                AdminJson.Default.MergeRequest), coins);
     }
 
-    /// <summary>A verb that changes something and waits until frames have done it.</summary>
     static Command Order(
-        CliContext context, string name, string description, Func<ParseResult, (string Path, HttpContent? Body)> ask,
-        params Symbol[] parameters) => Verb.Ask(context, name, description, async (parsed, admin, print, cancel) =>
-        {
-            var (path, body) = ask(parsed);
-            var order = await admin.PostAsync(path, body, AdminJson.Default.OrderView, cancel);
-            if (order.Phase == "Waiting")
-                context.Say(parsed, "sent; the order of requests is known some seconds after their frame ...");
-            while (order.Phase == "Waiting")
-            {
-                await Task.Delay(LookEvery, cancel);
-                order = await admin.GetAsync($"token/orders/{order.Id}", AdminJson.Default.OrderView, cancel);
-            }
-            if (order.Phase != "Done")
-                throw new CliException(ExitCode.Failed, order.Phase, order.Phase == "Failed" ? order.Reason
-                    : "the node was started again meanwhile", "see `quil token balance`");
-            print.One(order, AdminJson.Default.OrderView,
-                ("done", $"in frame {order.Frame.ToString(CultureInfo.InvariantCulture)}"
-                    + (order.FeeUnits is { } fee ? $", for a fee of {fee} units" : "")));
-        }, parameters);
+        CliContext context, string name, string description, Func<ParseResult, HttpContent?> body,
+        params Symbol[] parameters)
+        => OrderVerbs.Placing(context, name, description, (parsed, _, _) => Task.FromResult(body(parsed)), parameters);
+
+    static Bytes32 Address(string text) => CoinAddress.TryParse(text, out var address, out var fault) ? address
+        : throw new CliException(ExitCode.Usage, "BadId", fault, "copy it from `quil token balance` of its owner");
 
     static StringContent Body<T>(T value, JsonTypeInfo<T> type)
         => new(JsonSerializer.Serialize(value, type), Encoding.UTF8, "application/json");

@@ -1,9 +1,9 @@
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Vdf;
-using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Token;
 
@@ -21,8 +21,8 @@ static class VerifiedBalance
         return Verb.Ask(context, "verify", "What somebody owned at least, as the genesis alone proves", async (
             parsed, admin, print, cancel) =>
         {
-            if (!Bytes32.TryParse(parsed.GetValue(owner)!.Trim(), out var address))
-                throw new CliException(ExitCode.Usage, "Usage", "an address is 64 hex digits", null);
+            if (!CoinAddress.TryParse(parsed.GetValue(owner)!, out var address, out var wrong))
+                throw new CliException(ExitCode.Usage, "Usage", wrong, null);
             var genesis = GenesisSetup.Read(parsed.GetValue(file)
                 ?? Path.Combine(context.HomeOf(parsed), "genesis.json"));
             var view = await admin.GetAsync($"token/proof?address={address}", AdminJson.Default.LightView, cancel);
@@ -36,7 +36,7 @@ static class VerifiedBalance
             var units = light.Coins.Aggregate(UInt128.Zero, static (sum, proved) => checked(sum + proved.Coin.Amount));
             print.One(new LightBalanceView(address, units, light.Coins.Count, light.Header.Number),
                 AdminJson.Default.LightBalanceView,
-                ("address", address.ToString()),
+                ("address", CoinAddress.Format(address)),
                 ("balance", $"{Units.Quil(units)}  ({Units.Count(light.Coins.Count, "coin")})"),
                 ("frame", $"{light.Header.Number}, final"));
         }, owner, file);

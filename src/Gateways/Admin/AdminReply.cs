@@ -98,6 +98,10 @@ static class AdminReply
         {
             return JsonSerializer.Deserialize(body.AsSpan(0, length), type);
         }
+        catch (BadAddressException bad)
+        {
+            throw AdminException.BadRequest(bad.Message);
+        }
         catch (JsonException)
         {
             return null;

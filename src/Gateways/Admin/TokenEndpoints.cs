@@ -23,7 +23,8 @@ sealed class TokenEndpoints(AdminContext context) : ICommandPalette
     [
         PaletteCommand.Get("quil token balance", "token", BalanceAsync),
         PaletteCommand.Get("quil token coins", "token/coins", CoinsAsync),
-        PaletteCommand.Get("", "token/orders/{id}", OrderAsync),
+        PaletteCommand.Get("quil token orders", "token/orders", OrdersAsync),
+        PaletteCommand.Get("quil token wait", "token/orders/{id}", OrderAsync),
         PaletteCommand.Get("quil token verify", "token/proof", LightAsync),
         new("quil token transfer", HttpMethods.Post, "token/transfer", TransferAsync),
         new("quil token split", HttpMethods.Post, "token/split", SplitAsync),
@@ -45,8 +46,21 @@ sealed class TokenEndpoints(AdminContext context) : ICommandPalette
             ClaimableUnits = address != Own ? null : confirmed > list.Claimed ? confirmed - list.Claimed : 0,
             CirculatingUnits = list.Circulating,
             Frame = list.ExecutedUpTo!.Value,
+            IsKnown = list.IsKnown,
+            FramesBehind = context.Feed.Status!.FramesBehind,
+            Warning = WhyStale(context.Feed.Status) is { } why ? $"{why}, so these amounts may be out of date" : null,
         }, AdminJson.Default.BalanceView);
     }
+
+    /// <summary>A node that follows the chain can be a frame behind for a moment; that is not reported.</summary>
+    internal static string? WhyStale(NodeStatus status) => status switch
+    {
+        { FramesBehind: > 1 } => $"this node is {status.FramesBehind} frames behind",
+        { Phase: NodePhase.Starting or NodePhase.Recovering or NodePhase.Syncing } or { EarningsPending: true }
+            => "this node is behind and still catching up",
+        { Phase: NodePhase.Degraded } => $"this node is degraded ({status.PhaseReason})",
+        _ => null,
+    };
 
     async Task CoinsAsync(HttpContext http)
     {
@@ -120,19 +134,28 @@ sealed class TokenEndpoints(AdminContext context) : ICommandPalette
         await AnswerAsync(http, new CoinOrder(new Merge(coins)));
     }
 
-    async Task AnswerAsync(HttpContext http, object question)
+    async Task OrdersAsync(HttpContext http)
     {
-        var order = await AskAsync<OrderState>(context.Actors.Wallet, question);
-        await AdminReply.JsonAsync(http,
-            new OrderView(order.Id, $"{order.Phase}", order.Reason, order.Frame, order.Fee > 0 ? order.Fee : null),
-            AdminJson.Default.OrderView);
+        var orders = await AskAsync<OrderState[]>(context.Actors.Wallet, new ListOrders());
+        await AdminReply.JsonAsync(http, new ItemList<OrderView>([.. orders.Select(ViewOf)]), AdminJson.Default.Orders);
     }
+
+    async Task AnswerAsync(HttpContext http, object question) => await AdminReply.JsonAsync(
+        http, ViewOf(await AskAsync<OrderState>(context.Actors.Wallet, question)), AdminJson.Default.OrderView);
+
+    static OrderView ViewOf(OrderState order)
+        => new(order.Id, $"{order.Phase}", order.Reason, order.Frame, order.Fee > 0 ? order.Fee : null)
+        {
+            IsFinal = order.IsFinal,
+            Reverts = order.Reverts,
+            Description = order.Description,
+        };
 
     static Bytes32? AddressIn(HttpContext http)
     {
         var text = http.Request.Query["address"].ToString();
-        return text.Length == 0 ? null : Bytes32.TryParse(text, out var address) ? address
-            : throw AdminException.BadRequest("an address is 64 hex digits");
+        return text.Length == 0 ? null : CoinAddress.TryParse(text, out var address, out var fault) ? address
+            : throw AdminException.BadRequest(fault);
     }
 
     async Task<(Bytes32 Address, CoinList List)> ListAsync(HttpContext http)

@@ -58,6 +58,7 @@ namespace QuilActors.Protocols.Admin;
 [JsonSerializable(typeof(SplitRequest))]
 [JsonSerializable(typeof(MergeRequest))]
 [JsonSerializable(typeof(OrderView))]
+[JsonSerializable(typeof(ItemList<OrderView>), TypeInfoPropertyName = "Orders")]
 [JsonSerializable(typeof(ItemList<AtomView>), TypeInfoPropertyName = "Atoms")]
 [JsonSerializable(typeof(BucketView))]
 [JsonSerializable(typeof(ItemList<BucketView>), TypeInfoPropertyName = "Buckets")]

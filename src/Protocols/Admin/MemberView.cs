@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Admin;
@@ -43,6 +45,9 @@ public sealed record MemberView
 
     public Bytes32 Address { get; init; }
 
+    /// <summary>The address with a checksum, <c>quil1..</c>.</summary>
+    public string ChecksumAddress => CoinAddress.Format(Address);
+
     public Bytes32 PublicKey { get; init; }
 
     /// <summary><c>Applicant</c>, <c>Joining</c>, <c>Active</c>, <c>Leaving</c>, <c>Paused</c>, <c>Left</c>,
@@ -63,4 +68,4 @@ public sealed record MemberView
 
 /// <summary>Body of <c>POST /api/v1/members/admit</c>.</summary>
 /// <param name="Who">Public key or address of somebody who wants to join.</param>
-public sealed record AdmitRequest(Bytes32? Who);
+public sealed record AdmitRequest([property: JsonConverter(typeof(AddressConverter))] Bytes32? Who);

@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Admin;
@@ -37,6 +38,9 @@ public sealed record NodeStatus
 
     /// <summary>Consensus address: H_qa/addr of the public key.</summary>
     public Bytes32 Address { get; init; }
+
+    /// <summary>The address with a checksum, <c>quil1..</c>.</summary>
+    public string ChecksumAddress => CoinAddress.Format(Address);
 
     public required string Version { get; init; }
 

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Admin;
@@ -6,6 +8,9 @@ namespace QuilActors.Protocols.Admin;
 public sealed record BalanceView
 {
     public Bytes32 Address { get; init; }
+
+    /// <summary>The address with a checksum, <c>quil1..</c>.</summary>
+    public string ChecksumAddress => CoinAddress.Format(Address);
 
     /// <summary>Sum of the coins.</summary>
     public UInt128 Units { get; init; }
@@ -20,6 +25,15 @@ public sealed record BalanceView
 
     /// <summary>The newest frame whose requests count.</summary>
     public ulong Frame { get; init; }
+
+    /// <summary>The chain has a record of the address: coins, earnings or a membership.</summary>
+    public bool IsKnown { get; init; }
+
+    /// <summary>How many more frames the node's peers have.</summary>
+    public ulong FramesBehind { get; init; }
+
+    /// <summary>Why these amounts may be out of date; null when the node is up to date.</summary>
+    public string? Warning { get; init; }
 }
 
 /// <summary>Answer of <c>GET /api/v1/token/proof</c>.</summary>
@@ -30,16 +44,20 @@ public sealed record LightView(byte[] Proof, byte[]? Trail = null);
 /// <summary>What <c>quil token verify</c> says of it.</summary>
 /// <param name="Units">Of coins that are proved.</param>
 /// <param name="Frame">The final frame that has them.</param>
-public sealed record LightBalanceView(Bytes32 Address, UInt128 Units, int Coins, ulong Frame);
+public sealed record LightBalanceView(Bytes32 Address, UInt128 Units, int Coins, ulong Frame)
+{
+    /// <summary>The address with a checksum, <c>quil1..</c>.</summary>
+    public string ChecksumAddress => CoinAddress.Format(Address);
+}
 
 /// <summary>An item of <c>GET /api/v1/token/coins</c>, the largest first.</summary>
 /// <param name="Frame">The frame that made it.</param>
 public sealed record CoinView(Bytes32 Id, UInt128 Units, ulong Frame);
 
 /// <summary>Body of <c>POST /api/v1/token/transfer</c>.</summary>
-/// <param name="To">Consensus address.</param>
+/// <param name="To">Consensus address, with a checksum or in hex.</param>
 /// <param name="Units">How much.</param>
-public sealed record TransferRequest(Bytes32? To, UInt128? Units);
+public sealed record TransferRequest([property: JsonConverter(typeof(AddressConverter))] Bytes32? To, UInt128? Units);
 
 /// <summary>Body of <c>POST /api/v1/token/split</c>.</summary>
 public sealed record SplitRequest(Bytes32? Coin, IReadOnlyList<UInt128>? Units);
@@ -49,9 +67,18 @@ public sealed record SplitRequest(Bytes32? Coin, IReadOnlyList<UInt128>? Units);
 public sealed record MergeRequest(IReadOnlyList<Bytes32>? Coins);
 
 /// <summary>What became of an order: the answer to each POST, and <c>GET /api/v1/token/orders/{id}</c>.</summary>
-/// <param name="Phase"><c>Waiting</c>, <c>Done</c>, <c>Failed</c>; <c>Unknown</c> when it is long done or was given to
-/// an earlier process.</param>
-/// <param name="Reason">Why it failed.</param>
+/// <param name="Phase"><c>Waiting</c>, <c>Done</c>, <c>Failed</c>; <c>Unknown</c> when it is long done, or the node
+/// cannot tell. <c>Done</c> means included in a frame; see <see cref="IsFinal"/>.</param>
+/// <param name="Reason">Why it failed, or what it waits for.</param>
 /// <param name="Frame">The newest frame that took a part of it.</param>
 /// <param name="FeeUnits">What it has burned; null for nothing.</param>
-public sealed record OrderView(long Id, string Phase, string Reason, ulong Frame, UInt128? FeeUnits = null);
+public sealed record OrderView(long Id, string Phase, string Reason, ulong Frame, UInt128? FeeUnits = null)
+{
+    /// <summary>It is done, and no reorganisation can revert it.</summary>
+    public bool IsFinal { get; init; }
+
+    /// <summary>How often it was included and then reverted.</summary>
+    public int Reverts { get; init; }
+
+    public string Description { get; init; } = "";
+}

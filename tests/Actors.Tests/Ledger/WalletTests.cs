@@ -31,6 +31,17 @@ public sealed class WalletTests
         return state;
     }
 
+    static OrderState AwaitFinal(ChainWorld world, IActorRef wallet, long id)
+    {
+        for (var seconds = 0; ; seconds++, world.Run(1))
+        {
+            var state = Ask<OrderState>(world, wallet, new GetOrder(id));
+            if (state.IsFinal)
+                return state;
+            Assert.True(seconds < 200, $"{state}");
+        }
+    }
+
     static UInt128[] CoinsOf(ChainNode node, Bytes32 owner)
         => [.. node.Ask<CoinList>(new GetCoins(owner)).Items.Select(static coin => coin.Amount).Order()];
 
@@ -63,7 +74,34 @@ public sealed class WalletTests
             Assert.Equal(claimed, node.Ask<CoinList>(new GetCoins(payee)).Circulating);
         }
         Assert.Empty(world.Rejects);
-        Assert.Equal(OrderPhase.Unknown, Ask<OrderState>(world, WalletOf(world, payer), new GetOrder(1)).Phase);
+        wallet = WalletOf(world, payer);
+        AwaitFinal(world, wallet, first.Id + 1);
+        Assert.Equal($"transfer 1.5 QUIL to {CoinAddress.Format(payee)}",
+            Ask<OrderState>(world, wallet, new GetOrder(first.Id)).Description);
+        Assert.Equal(OrderPhase.Unknown, Ask<OrderState>(world, wallet, new GetOrder(99)).Phase);
+    }
+
+    [Theory]
+    [InlineData(10)]
+    [InlineData(130)]
+    public void Orders_whose_frames_are_reverted_are_submitted_again_and_paid_once(int seconds)
+    {
+        using var world = new ChainWorld(5);
+        world.Start();
+        var (payer, payee) = (world.Nodes[4], Bytes32.Zero);
+        var wallet = WalletOf(world, payer);
+        Assert.True(world.Run(90, () => payer.Status().Finality is { Final.Number: >= 32 }));
+        AwaitFinal(world, wallet, Do(world, wallet, new ClaimOrder()).Id);
+        Assert.False(payer.Ask<CoinList>(new GetCoins(payee)).IsKnown);
+        world.Partition([0, 1, 2], [3, 4]);
+        OrderState[] orders =
+            [Do(world, wallet, new PayOrder(payee, Quil)), Do(world, wallet, new PayOrder(payee, 2 * Quil))];
+        Assert.All(orders, order => Assert.Equal((OrderPhase.Done, false), (order.Phase, order.IsFinal)));
+        world.Run(seconds);
+        world.Heal();
+        Assert.All(orders, order => Assert.Equal(1, AwaitFinal(world, wallet, order.Id).Reverts));
+        Assert.Equal([Quil, 2 * Quil], CoinsOf(world.Nodes[0], payee));
+        Assert.True(payer.Ask<CoinList>(new GetCoins(payee)).IsKnown);
     }
 
     [Fact]

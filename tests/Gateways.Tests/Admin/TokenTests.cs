@@ -1,7 +1,9 @@
 using System.Text;
 using System.Text.Json;
 using QuilActors.Actors.Ledger;
+using QuilActors.Gateways.Admin;
 using QuilActors.Gateways.Tests.Fakes;
+using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Ledger;
 
 namespace QuilActors.Gateways.Tests.Admin;
@@ -33,6 +35,29 @@ public sealed class TokenTests
         Assert.Equal(400, (await SendAsync(client, "?address=n2")).Status);
         Assert.Equal(["7", "5", "1"], (await SendAsync(client, "/coins")).Said.GetProperty("items").EnumerateArray()
             .Select(static coin => coin.GetProperty("units").GetString()));
+    }
+
+    [Fact]
+    public async Task An_address_with_a_checksum_is_shown_and_accepted_unless_it_is_mistyped()
+    {
+        await using var server = await AdminServer.StartAsync();
+        using var client = server.Client();
+        var good = (await SendAsync(client, "?address=" + Other)).Said.GetProperty("checksumAddress").GetString()!;
+        Assert.Equal(Other, (await SendAsync(client, "?address=" + good)).Said.GetProperty("address").GetString());
+        var (status, error) = await SendAsync(client, "/transfer", $$"""{"to":"quil1q{{good[6..]}}","units":"1"}""");
+        Assert.Equal(400, status);
+        Assert.Contains("checksum", error.GetRawText(), StringComparison.Ordinal);
+        await SendAsync(client, "/transfer", $$"""{"to":" {{good}} ","units":"1"}""");
+        Assert.Equal(Other, $"{((PayOrder)Assert.Single(server.Node.Orders)).To}");
+    }
+
+    [Fact]
+    public void A_balance_says_when_the_node_is_behind()
+    {
+        var status = new NodeStatus { Name = "n1", PeerId = "", Version = "", Phase = NodePhase.Following };
+        Assert.Null(TokenEndpoints.WhyStale(status));
+        Assert.Equal("this node is 407 frames behind", TokenEndpoints.WhyStale(status with { FramesBehind = 407 }));
+        Assert.NotNull(TokenEndpoints.WhyStale(status with { Phase = NodePhase.Syncing }));
     }
 
     [Fact]

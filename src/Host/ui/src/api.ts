@@ -44,6 +44,7 @@ export interface Consensus {
 }
 export interface Member {
   name: string; peerId: string; address: string; publicKey: string; state: string; since: number; seniority: number;
+  checksumAddress: string;
   silence: number; position?: number;
 }
 export interface Members { aim: string; state: string; copies: boolean; frame: number; items: Member[] }
@@ -59,7 +60,9 @@ export interface Supply {
     supplyMost: number;
   }[];
 }
-export interface Balance { address: string; units: string; coins: number; claimableUnits?: string }
+export interface Balance {
+  address: string; checksumAddress: string; units: string; coins: number; claimableUnits?: string; warning?: string;
+}
 export interface EarningEntry {
   frame: number; timestamp: string; state: string; units: string; score: string; scoreTotal: string;
   proofsAccepted: number; reason?: string;

@@ -78,7 +78,8 @@ export class Earnings {
     this.sums.accrued.set(quil(now.accruedUnits), "a reorganisation could still take it");
     this.sums.confirmed.set(quil(now.confirmedUnits), "in final frames");
     this.sums.reverted.set(quil(now.revertedUnits), "in frames that left the chain; in no other sum");
-    this.sums.claimable.set(quil(balance.claimableUnits ?? "0"), "`quil token claim` makes a coin of it");
+    this.sums.claimable.set(quil(balance.claimableUnits ?? "0"),
+      balance.warning ?? "`quil token claim` makes a coin of it");
     this.sums.coins.set(quil(balance.units), `${group(balance.coins)} coins`);
     this.sums.hour.set(quil(now.hourUnits));
   }

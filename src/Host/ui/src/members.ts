@@ -53,7 +53,8 @@ export class Members {
         ...(member.state === "Applicant" ? [" ", this.button("Admit", "admit", { who: member.publicKey })] : [])),
       member.since === 0 ? "–" : group(member.since),
       member.position === undefined ? "–" : member.position === 0 ? "next" : `in ${member.position}`,
-      group(member.seniority), member.silence === 0 ? "–" : group(member.silence), el("code", {}, member.address),
+      group(member.seniority), member.silence === 0 ? "–" : group(member.silence),
+      el("code", {}, member.checksumAddress),
     ];
   }
 

@@ -106,8 +106,9 @@ export class Overview {
 
   async loadCoins(): Promise<void> {
     const balance = await get<Balance>("token");
-    this.coins.set(quil(balance.units), `${group(balance.coins)} coins of ${balance.address}`);
-    this.claimable.set(quil(balance.claimableUnits ?? "0"), "`quil token claim` makes a coin of it");
+    this.coins.set(quil(balance.units), `${group(balance.coins)} coins of ${balance.checksumAddress}`);
+    this.claimable.set(quil(balance.claimableUnits ?? "0"),
+      balance.warning ?? "`quil token claim` makes a coin of it");
   }
 
   async loadObjects(): Promise<void> {

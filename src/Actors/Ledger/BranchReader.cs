@@ -1,0 +1,89 @@
+using Akka.Actor;
+using QuilActors.Actors.Chain;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Ledger.Orders;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Ledger;
+
+/// <summary>Asks /user/consensus for the head's branch back to frame <paramref name="From"/>, as far as it is in
+/// memory. Answer: an array of <see cref="FrameNode"/>, newest first; empty before the chain is read.</summary>
+/// <param name="Head">Set by the round, whose head is durable.</param>
+sealed record GetBranch(ulong From, FrameNode? Head = null)
+{
+    public FrameNode[] Walk(TimeReel? reel)
+    {
+        List<FrameNode> nodes = [];
+        for (var node = Head; node is not null; node = reel?.Find(node.Header.ParentSelector))
+        {
+            nodes.Add(node);
+            if (node.Number <= From)
+                break;
+        }
+        return [.. nodes];
+    }
+}
+
+/// <summary>Finds out what the head's branch has done with a wallet's requests. One read at a time.</summary>
+sealed class BranchReader(IActorRef chain, ConsensusProfile profile, Bytes32 owner)
+{
+    readonly CoinBook _coins = new(profile);
+
+    /// <returns>Null before the chain is read.</returns>
+    public async Task<BranchView?> ReadAsync(IReadOnlyList<OrderStep> steps)
+    {
+        var proof = await AskAsync<FinalProof>(GetFinalProof.Instance);
+        var status = await AskAsync<ChainStatus>(GetChainStatus.Instance);
+        var from = steps.Count == 0 ? ulong.MaxValue : steps.Min(static step => step.Since);
+        if (await AskAsync<FrameNode[]>(new GetBranch(from)) is not [{ State: var state }, ..] nodes)
+            return null;
+        var outcomes = OutcomesIn(nodes, [.. steps.Select(static step => step.Hash)]);
+        foreach (var step in steps)
+        {
+            // During a long stall of finality, frames leave the memory before they are final.
+            if (step.Outcome is { ExecutedIn: var at } known && at.Number <= nodes[^1].Number
+                && (at.Number > state.Final
+                    || (await AskAsync<object>(new GetFrame(at.Number)) as ChainFrame)?.Selector == at.Selector))
+                outcomes.TryAdd(step.Hash, known);
+        }
+        var (coins, final) = (_coins.Of(owner, state), Array.Find(nodes, node => node.Number == state.Final));
+        return new(state.ExecutedUpTo, state.Final, final?.State.ExecutedUpTo ?? 0, coins.Items, outcomes)
+        {
+            Oldest = nodes[^1].Number,
+            Fees = coins.Fees,
+            Proof = proof.Certificate,
+            IsBehind = status.Phase == ChainPhase.Syncing,
+        };
+    }
+
+    static Dictionary<Bytes32, Outcome> OutcomesIn(FrameNode[] nodes, HashSet<Bytes32> wanted)
+    {
+        Dictionary<Bytes32, Outcome> outcomes = [];
+        foreach (var node in nodes)
+        {
+            foreach (var (hash, frame, result) in node.Executed)
+            {
+                if (result != RequestResult.Duplicate && wanted.Contains(hash))
+                {
+                    outcomes[hash] = new(
+                        frame, new(node.Number, node.Selector), FailureOf(result), result != RequestResult.FeeTooLow);
+                }
+            }
+        }
+        return outcomes;
+    }
+
+    static string FailureOf(RequestResult result) => result switch
+    {
+        RequestResult.Applied => "",
+        RequestResult.NothingDue => "nothing that was earned has become final since the last claim",
+        RequestResult.NotFinal => "the chain went on too far meanwhile; try again",
+        RequestResult.UnknownCoin => "there is no such coin, or it was spent",
+        RequestResult.NotOwner => "the coin is not this node's",
+        RequestResult.BadSum => "the parts are not as much as the coin",
+        RequestResult.FeeTooLow => "the fee rose meanwhile, or its coin was spent; try again",
+        _ => $"{result}",
+    };
+
+    Task<T> AskAsync<T>(object question) => chain.Ask<T>(question, Deadlines.Write);
+}
