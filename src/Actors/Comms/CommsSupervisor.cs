@@ -6,10 +6,12 @@ using QuilActors.Actors.Comms.Groups;
 using QuilActors.Actors.Comms.Identities;
 using QuilActors.Actors.Comms.Sessions;
 using QuilActors.Actors.Net;
+using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Identities;
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Rollback;
 
 namespace QuilActors.Actors.Comms;
 
@@ -25,6 +27,7 @@ sealed class CommsSupervisor : Keeper
     readonly NodeActors _node;
     IdentityKeys? _keys;
     ContactList? _contacts;
+    IdentityLost? _lost;
 
     CommsSupervisor(NodePorts ports, Vault vault, NodeActors node)
     {
@@ -36,6 +39,9 @@ sealed class CommsSupervisor : Keeper
             if (_keys is { } keys)
                 RestartParts(keys);
         });
+        Receive<StateVerdict>(OnVerdict);
+        Receive<IdentityLost>(lost => Hand(Chat, _lost = lost));
+        Receive<CardRenewed>(renewed => Hand(Groups, renewed));
         Receive<ContactList>(contacts =>
         {
             _contacts = contacts;
@@ -69,6 +75,14 @@ sealed class CommsSupervisor : Keeper
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe(Self, typeof(TimeStepped));
+        OnVerdict(RollbackStatus.Of(Context.System).Subscribe(Self));
+    }
+
+    /// <summary>No stored key is used before the node has checked its own records. A majority is not needed.</summary>
+    void OnVerdict(StateVerdict verdict)
+    {
+        if (verdict.Check == StateCheck.Pending)
+            return;
         Keep(Identity, () => IdentityActor.Props(_vault, _node.Consensus, _ports.Genesis, _ports.Identity));
         Keep(Contacts, () => ContactsActor.Props(_vault, _node, Placement, _ports.Identity.PublicKey));
     }
@@ -77,6 +91,8 @@ sealed class CommsSupervisor : Keeper
     {
         if (name is Sessions or Chat)
             child.Tell(new Roll.Load());
+        if (name == Chat && _lost is not null)
+            child.Tell(_lost);
         if (_contacts is not null && name is Post or Sessions or Chat or Contacts)
             child.Tell(name == Contacts ? new WantContacts() : _contacts);
     }

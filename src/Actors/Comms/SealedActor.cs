@@ -2,7 +2,9 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
 using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Rollback;
 using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 using QuilActors.Storage.Ports;
@@ -22,6 +24,8 @@ public abstract class SealedActor : EventSourcedActor, IWithTimers
     /// <summary>Who seizes disk and master key reads about so many past states, and none after a pause.</summary>
     public const int EventsPerSlot = 64;
 
+    const string EpisodePart = "episode";
+
     public static readonly TimeSpan ForgetAfter = TimeSpan.FromSeconds(5);
     static readonly TimeSpan UnreadableKept = TimeSpan.FromDays(7);
 
@@ -39,6 +43,9 @@ public abstract class SealedActor : EventSourcedActor, IWithTimers
     /// <summary>The last event that is to be deleted, once the deletion under way has ended.</summary>
     long? _unreadableTo;
 
+    /// <summary>The newest rollback after which the state was renewed.</summary>
+    ulong _episode;
+
     protected SealedActor(Vault vault)
     {
         _vault = vault;
@@ -55,6 +62,7 @@ public abstract class SealedActor : EventSourcedActor, IWithTimers
             (_isForgetTimed, _isForgetDue) = (false, HasPast);
             AskWrite();
         });
+        Command<StateVerdict>(Follow);
         Command<SlotWritten>(_ => OnSlotWritten());
         Command<SlotFailed>(OnSlotFailed);
         Command<DeleteDue>(_ => Delete());
@@ -90,6 +98,18 @@ public abstract class SealedActor : EventSourcedActor, IWithTimers
 
     /// <summary>Called before each write: a part that changes with each message is best put here, once.</summary>
     protected virtual void Collect()
+    {
+    }
+
+    /// <summary>Called once for each rollback that the node detects, also if this actor was not running then. Its
+    /// changes are stored together with the fact that it was called.</summary>
+    private protected virtual void OnRolledBack()
+    {
+    }
+
+    /// <summary>Called after <see cref="Restore"/> and for each later verdict, after <see cref="OnRolledBack"/>.
+    /// </summary>
+    private protected virtual void OnVerdict(StateVerdict verdict)
     {
     }
 
@@ -188,8 +208,23 @@ public abstract class SealedActor : EventSourcedActor, IWithTimers
     {
         Context.UnbecomeStacked();
         Stash.UnstashAll();
-        Restore(_journal.Parts(), isLost);
+        var parts = _journal.Parts();
+        if (parts.Remove(EpisodePart, out var episode))
+            _episode = Fields.Split(episode, static (ref reader) => reader.U64());
+        Restore(parts, isLost);
+        Follow(RollbackStatus.Of(Context.System).Subscribe(Self));
         TimeForgetting();
+    }
+
+    void Follow(StateVerdict verdict)
+    {
+        if (verdict.Episode != 0 && verdict.Episode != _episode)
+        {
+            _episode = verdict.Episode;
+            Put(EpisodePart, Fields.Join(writer => writer.U64(_episode)));
+            OnRolledBack();
+        }
+        OnVerdict(verdict);
     }
 
     /// <summary>Has <see cref="Collect"/> called, and what changed written.</summary>

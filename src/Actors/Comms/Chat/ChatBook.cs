@@ -35,6 +35,9 @@ sealed class ChatBook(Person self)
 
     public Dictionary<ChatId, Summary> Summaries { get; } = [];
 
+    /// <summary>The identity in use replaces one that was lost.</summary>
+    public bool IsIdentityLost { get; set; }
+
     IEnumerable<ChatId> Ids => Contacts.Items.Select(static contact => new ChatId(false, contact.Card.Node))
         .Union(Groups.Keys.Select(static id => new ChatId(true, id))).Union(Summaries.Keys);
 
@@ -77,7 +80,8 @@ sealed class ChatBook(Person self)
             _ when !isAddress && text.Length > IdentityAddress.TextChars / 2
                 && AreAlike(text[..2], IdentityAddress.Prefix)
                 => new(CommsError.BadBody, fault!, "copy it again from `quil key ls` of its owner"),
-            _ => new(CommsError.UnknownName, $"no node or group is named '{text}'", ListHint),
+            _ => new(CommsError.UnknownName, $"no node or group is named '{text}'",
+                IsIdentityLost ? IdentityNotices.Own : ListHint),
         };
     }
 
@@ -109,8 +113,20 @@ sealed class ChatBook(Person self)
         return new ConversationView(id.Key, NameOf(id), id.IsGroup, RouteOf(id),
             [.. PeopleOf(id).Select(person => ViewOf(person, group))], summary?.Last ?? 0, summary?.Unread ?? 0,
             summary?.Waiting ?? 0, group is { HasKey: true } ? group.Epoch : null,
-            WhyClosed(id)?.Message ?? group?.Trouble ?? summary?.Trouble);
+            WhyClosed(id)?.Message ?? TroubleOf(id, group, summary));
     }
+
+    /// <summary>What the conversation is to tell its user, once.</summary>
+    public IReadOnlyList<string> WarningsOf(ChatId id) => GroupOf(id) switch
+    {
+        { IsMember: false, Unsent: > 0 and var unsent } =>
+        [
+            $"{unsent} of your last messages could not be sent, because this node is no longer a member; "
+                + "the group can add it again with `quil chat add`",
+        ],
+        { } group => [.. IdentityNotices.Of(group, Contacts)],
+        _ => IsIdentityLost ? [IdentityNotices.Own] : [],
+    };
 
     public Route RouteOf(ChatId id) => GroupOf(id)?.Route ?? Summaries.GetValueOrDefault(id)?.Route ?? Route.Mesh;
 
@@ -129,6 +145,14 @@ sealed class ChatBook(Person self)
             group?.Admins.Contains(person.Address) == true,
             summary?.People is [var known] && known.Address == person.Address ? summary.Trust : Trust.Unverified,
             isSelf ? null : SafetyNumber.Of(self.Address, person.Address));
+    }
+
+    /// <summary>Between two, a warning is shown only until there is a history to hold it.</summary>
+    string? TroubleOf(ChatId id, GroupInfo? group, Summary? summary)
+    {
+        var warnings = group is not null || summary is null ? WarningsOf(id) : [];
+        var text = string.Join("; ", warnings.Append(group?.Trouble ?? summary?.Trouble).OfType<string>());
+        return text.Length == 0 ? null : text;
     }
 
     string TitleOf(ChatId id)

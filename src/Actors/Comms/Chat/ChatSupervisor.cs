@@ -1,6 +1,7 @@
 using Akka.Actor;
 using QuilActors.Actors.Comms.Contacts;
 using QuilActors.Actors.Comms.Groups;
+using QuilActors.Actors.Comms.Identities;
 using QuilActors.Actors.Comms.Mix;
 using QuilActors.Actors.Comms.Sessions;
 using QuilActors.Actors.Systems;
@@ -39,6 +40,12 @@ sealed class ChatSupervisor : Keeper
             foreach (var name in _roll.Names)
                 Introduce(ChatId.Parse(name));
             Begin();
+        });
+        Receive<IdentityLost>(lost =>
+        {
+            _book.IsIdentityLost = lost.Replacement == self.Address;
+            foreach (var name in _roll.Names)
+                Introduce(ChatId.Parse(name));
         });
         Receive<Summary>(summary =>
         {
@@ -213,7 +220,7 @@ sealed class ChatSupervisor : Keeper
     void Introduce(ChatId id)
     {
         if (_hasContacts && (_book.ContactOf(id) is not null || _book.GroupOf(id) is not null))
-            Find($"{id}")?.Tell(new Company(_book.PeopleOf(id), _book.GroupOf(id)));
+            Find($"{id}")?.Tell(new Company(_book.PeopleOf(id), _book.GroupOf(id), _book.WarningsOf(id)));
     }
 
     sealed record EarlyDue;

@@ -13,7 +13,8 @@ namespace QuilActors.Actors.Comms.Chat;
 
 /// <summary>To a conversation: who is in it now.</summary>
 /// <param name="Group">Null between two nodes.</param>
-sealed record Company(IReadOnlyList<Person> People, GroupInfo? Group) : IDeadLetterSuppression;
+sealed record Company(IReadOnlyList<Person> People, GroupInfo? Group, IReadOnlyList<string> Warnings)
+    : IDeadLetterSuppression;
 
 /// <summary>The shell of a <see cref="Conversation"/>.</summary>
 sealed class ConversationActor : SealedActor
@@ -91,6 +92,9 @@ sealed class ConversationActor : SealedActor
         AskWrite();
     }
 
+    /// <summary>The peer may have been restored too, from a copy without lines that its session had taken.</summary>
+    private protected override void OnRolledBack() => _conversation.HandOverAgain();
+
     protected override void Collect()
     {
         TellSummary();
@@ -139,6 +143,7 @@ sealed class ConversationActor : SealedActor
             _conversation.OnGroup(group.Name, group.Route, company.People, Now);
         else
             _conversation.OnPeer(company.People[0], Now);
+        _conversation.Warn(company.Warnings, Now);
     }
 
     void HandOver(Unconfirmed line)

@@ -27,10 +27,20 @@ public sealed record Contact(Card Card, PeerId Peer, bool IsHere)
 /// <param name="IsMember">Whether this node is a contact of the others.</param>
 public sealed record ContactList(IReadOnlyList<Contact> Items, bool IsMember) : IDeadLetterSuppression
 {
+    /// <summary>Identities that contacts had before, with the keys of their nodes.</summary>
+    internal IReadOnlyList<(IdentityAddress Address, Bytes32 Node)> Former { get; init; } = [];
+
+    /// <summary>The contact that had this identity, if nobody has it now.</summary>
+    internal Contact? SuccessorOf(IdentityAddress address)
+        => Find(address) is null ? Items.FirstOrDefault(one => Former.Contains((address, one.Card.Node))) : null;
+
     public Contact? Find(IdentityAddress address) => Items.FirstOrDefault(contact => contact.Address == address);
 }
 
 sealed record WantContacts;
+
+/// <summary>To the groups: this identity has a newer card, as it has after a restore.</summary>
+sealed record CardRenewed(IdentityAddress Peer);
 
 /// <summary>/user/comms/contacts: whom this node can talk to. Those are the members of the chain, since strangers could
 /// be many. It does nothing in a node that never talks. Any member can write an old card over a new one, so the newest
@@ -40,13 +50,18 @@ sealed class ContactsActor : SealedActor
     /// <summary>Any request is answered with the node's card.</summary>
     public const string CardProtocol = "/quilactors/card/1";
 
+    const string FormerPart = "former";
+    const int FormerPerNodeMax = 8;
+
     static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(2);
 
     readonly NodeActors _node;
     readonly Bytes32 _own;
     readonly AtomFollower<KnownAtoms> _atoms;
     readonly Dictionary<Bytes32, Card> _cards = [];
+    readonly List<(IdentityAddress Address, Bytes32 Node)> _former = [];
     readonly HashSet<PeerId> _answered = [];
+    readonly List<CardRenewed> _renewed = [];
     Dictionary<PeerId, Bytes32>? _members;
     HashSet<PeerId> _here = [];
     ContactList? _told;
@@ -96,8 +111,17 @@ sealed class ContactsActor : SealedActor
 
     protected override void Restore(IReadOnlyDictionary<string, byte[]> parts, bool isLost)
     {
-        foreach (var card in parts.Values.Select(static part => Fields.Split(part, Card.Read)))
+        foreach (var (name, part) in parts)
+        {
+            if (name == FormerPart)
+            {
+                _former.AddRange(Fields.Split(part, static (ref reader) => reader.List(
+                    int.MaxValue, 2 * Bytes32.Length, static (ref r) => (new IdentityAddress(r.B32()), r.B32()))));
+                continue;
+            }
+            var card = Fields.Split(part, Card.Read);
             _cards[card.Node] = card;
+        }
     }
 
     void Begin()
@@ -137,7 +161,29 @@ sealed class ContactsActor : SealedActor
         if (Card.Newest(member, known, bytes) is not { } newest || ReferenceEquals(newest, known))
             return known;
         Put($"{member}", bytes);
+        if (known is not null && member != _own)
+        {
+            if (known.Identity.Address != newest.Identity.Address)
+                RememberFormer(known);
+            _renewed.Add(new CardRenewed(newest.Identity.Address));
+        }
         return _cards[member] = newest;
+    }
+
+    void RememberFormer(Card old)
+    {
+        if (_former.FindAll(one => one.Node == old.Node) is { Count: >= FormerPerNodeMax } earlier)
+            _former.Remove(earlier[0]);
+        _former.Add((old.Identity.Address, old.Node));
+        Put(FormerPart, Fields.Join(writer =>
+        {
+            writer.Count(_former.Count);
+            foreach (var (address, node) in _former)
+            {
+                writer.B32(address.Hash);
+                writer.B32(node);
+            }
+        }));
     }
 
     void Tell()
@@ -149,11 +195,17 @@ sealed class ContactsActor : SealedActor
             let card = _cards.GetValueOrDefault(member.Value)
             where card is not null && member.Value != _own
             orderby member.Value
-            select new Contact(card, member.Key, _here.Contains(member.Key))], _members.ContainsValue(_own));
+            select new Contact(card, member.Key, _here.Contains(member.Key))], _members.ContainsValue(_own))
+        {
+            Former = [.. _former],
+        };
         if (_told?.IsMember == list.IsMember && _told.Items.SequenceEqual(list.Items))
             return;
         _told = list;
         WhenStored(() => Context.Parent.Tell(list));
+        // After the list: until then a session discards what is sent to an identity that has come back.
+        _renewed.ForEach(renewed => WhenStored(() => Context.Parent.Tell(renewed)));
+        _renewed.Clear();
     }
 
     sealed record LookDue : IDeadLetterSuppression;

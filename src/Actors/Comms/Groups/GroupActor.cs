@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Event;
+using QuilActors.Actors.Comms.Contacts;
 using QuilActors.Actors.Comms.Sessions;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Groups;
@@ -9,7 +10,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Comms.Groups;
 
-/// <summary>The shell of one <see cref="Group"/>. Nothing leaves it before the state behind it is stored.</summary>
+/// <summary>The shell of one <see cref="Group"/> and its <see cref="GroupSync"/>. Nothing leaves it before the state
+/// behind it is stored.</summary>
 sealed class GroupActor : SealedActor, IParts
 {
     static readonly TimeSpan RepeatMin = TimeSpan.FromSeconds(2);
@@ -29,6 +31,7 @@ sealed class GroupActor : SealedActor, IParts
     /// <summary>One for each member: a second could overtake a first that its session did not take.</summary>
     readonly Dictionary<IdentityAddress, Offer> _offers = [];
     Group? _group;
+    GroupSync? _sync;
     GroupInfo? _told;
     Instant? _timed;
     long? _shown;
@@ -44,8 +47,8 @@ sealed class GroupActor : SealedActor, IParts
             OnPacket(self.Address, found.Invitation);
             Answer(static _ => null);
         });
-        Command<AddToGroup>(add => Answer(group => group.Add(add.Member, Now)));
-        Command<RemoveFromGroup>(remove => Answer(group => group.Remove(remove.Member, Now)));
+        Command<AddToGroup>(add => ChangeRoster(group => group.Add(add.Member, Now)));
+        Command<RemoveFromGroup>(remove => ChangeRoster(group => group.Remove(remove.Member, Now)));
         Command<HealGroup>(_ => Answer(static group => group.Heal(Now)));
         Command<SendToGroup>(send => Answer(group => group.Send(send.Data.Span, Now)));
         Command<ListGroups>(_ =>
@@ -61,6 +64,11 @@ sealed class GroupActor : SealedActor, IParts
             _group?.OnLettersLost(lost.Peer, Now);
             Proceed();
         });
+        Command<CardRenewed>(renewed =>
+        {
+            _sync?.Probe(renewed.Peer, Now);
+            Proceed();
+        });
         Command<GroupTaken>(OnTaken);
         Command<OfferAgain>(again => Make(_offers[again.To]));
         Command<ShowAgain>(_ => Show());
@@ -74,13 +82,20 @@ sealed class GroupActor : SealedActor, IParts
     {
         _parts.UnionWith(parts.Keys);
         _group = Group.Restore(_self, parts, _settings, Entropy, Now);
+        _sync = _group is null ? null : new(_group, parts);
         foreach (var part in parts.Values)
             CryptographicOperations.ZeroMemory(part);
         Time(Now + EmptyKept);
         Proceed();
     }
 
-    protected override void Collect() => _group?.Store(this);
+    private protected override void OnRolledBack()
+    {
+        _sync?.OnRolledBack();
+        Proceed();
+    }
+
+    protected override void Collect() => _sync?.Store(this);
 
     void IParts.Put(string name, ReadOnlySpan<byte> value)
     {
@@ -94,6 +109,13 @@ sealed class GroupActor : SealedActor, IParts
         Erase(name);
     }
 
+    void ChangeRoster(Func<Group, CommsRefused?> wish)
+    {
+        _sync?.BeforeRosterChange(Now);
+        Proceed();
+        Answer(wish);
+    }
+
     void Answer(Func<Group, CommsRefused?> wish)
     {
         var sender = Sender;
@@ -102,8 +124,8 @@ sealed class GroupActor : SealedActor, IParts
             sender.Tell(refused);
             return;
         }
-        var info = InfoOf(_group!);
         Proceed();
+        var info = InfoOf(_group!);
         WhenStored(() => sender.Tell(info));
     }
 
@@ -113,7 +135,7 @@ sealed class GroupActor : SealedActor, IParts
             return;
         var sender = Sender;
         OnPacket(received.From.Address, received.Data.Span);
-        if (_group is null)
+        if (_sync is null || _sync.MustAskBack(received.From.Address))
             GroupSupervisor.AskBack(received, _comms);
         WhenStored(() => sender.Tell(new PrivateTaken(received.Number)));
         Proceed();
@@ -122,7 +144,8 @@ sealed class GroupActor : SealedActor, IParts
     void OnPacket(IdentityAddress from, ReadOnlySpan<byte> packet)
     {
         _group ??= Group.Join(_self, packet, _settings, Entropy, Now);
-        if (_group?.OnPacket(from, packet, Now) is { } error and not CommsError.Replay)
+        _sync ??= _group is null ? null : new(_group, null);
+        if (_sync?.OnPacket(from, packet, Now) is { } error and not CommsError.Replay)
             Log.Debug("{0}: a letter of {1} is refused", error, from.ToShortString());
     }
 
@@ -131,10 +154,10 @@ sealed class GroupActor : SealedActor, IParts
         if (_offers.Values.FirstOrDefault(one => one.Send.Ticket == ticket) is not { Send.To: var to } offer)
             return;
         if (isQueued)
-            _group!.OnQueued(to, offer.Last, Now);
+            _sync!.OnQueued(to, offer.Last, Now);
         else
             _group!.OnRefused(to, Now);
-        if (isQueued || !_group.Outbox.Recipients.Contains(to))
+        if (isQueued || !_group!.Outbox.Recipients.Contains(to))
         {
             _offers.Remove(to);
             Timers.Cancel(new OfferAgain(to));
@@ -165,6 +188,7 @@ sealed class GroupActor : SealedActor, IParts
     {
         if (_group is not { } group)
             return;
+        _sync!.Advance(Now);
         AskWrite();
         if (group.WasEverMember && InfoOf(group) is var info && !IsTold(info))
         {
@@ -173,13 +197,13 @@ sealed class GroupActor : SealedActor, IParts
         }
         foreach (var to in group.Outbox.Recipients.Where(to => !_offers.ContainsKey(to)))
         {
-            var (packet, last) = group.Outbox.PacketFor(to);
+            var (packet, last) = _sync.PacketFor(to);
             var offer = _offers[to] = new(new(to, group.Route, Reader.Groups, packet, ++_tickets), last, RepeatMin);
             WhenStored(() => Make(offer));
         }
         if (_shown is null && (_shown = group.Unread?.Number) is not null)
             WhenStored(Show);
-        Time(group.IsOver ? Now : group.Deadline);
+        Time(group.IsOver ? Now : _sync.Deadline);
     }
 
     void Make(Offer offer)
@@ -212,7 +236,7 @@ sealed class GroupActor : SealedActor, IParts
 
     void End()
     {
-        (_group, _isEnding) = (null, true);
+        (_group, _sync, _isEnding) = (null, null, true);
         foreach (var to in _offers.Keys)
             Timers.Cancel(new OfferAgain(to));
         _offers.Clear();
@@ -226,9 +250,12 @@ sealed class GroupActor : SealedActor, IParts
         && told == info with { Members = told.Members, Admins = told.Admins }
         && told.Members.SequenceEqual(info.Members);
 
-    static GroupInfo InfoOf(Group group) => new(
+    GroupInfo InfoOf(Group group) => new(
         group.Id, group.Name, group.Route, [.. group.Members], group.Admin is { } admin ? [admin] : [], group.Epoch,
-        group.HasKey, group.IsMember, group.Trouble);
+        group.HasKey, group.IsMember, _sync!.Trouble)
+    {
+        Unsent = group.Unsent,
+    };
 
     internal sealed record Found(byte[] Invitation);
 

@@ -44,7 +44,11 @@ public sealed record ListGroups : IGroupsMessage;
 /// <param name="Trouble">Whom the group waits for, or who was caught at what; null when all is well.</param>
 public sealed record GroupInfo(
     Bytes32 Id, string Name, Route Route, IReadOnlyList<IdentityRecord> Members, IReadOnlyList<IdentityAddress> Admins,
-    uint Epoch, bool HasKey, bool IsMember, string? Trouble);
+    uint Epoch, bool HasKey, bool IsMember, string? Trouble)
+{
+    /// <inheritdoc cref="Group.Unsent"/>
+    internal int Unsent { get; init; }
+}
 
 /// <summary>Told to /user/comms, again and again until the Sender has <see cref="GroupTaken"/>; only then comes the
 /// next. Those of one member come in its order.</summary>

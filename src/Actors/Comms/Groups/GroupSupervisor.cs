@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
+using QuilActors.Actors.Comms.Contacts;
 using QuilActors.Actors.Comms.Sessions;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Comms;
@@ -37,6 +38,7 @@ public sealed class GroupSupervisor : Keeper
         Receive<IGroupsMessage>(message => Handle(message, Sender));
         Receive<PrivateReceived>(received => Handle(received, Sender));
         Receive<SessionLost>(lost => Handle(lost, Sender));
+        Receive<CardRenewed>(renewed => Handle(renewed, Sender));
         Receive<GroupIndex.Listed>(OnListed);
         Receive<GroupIndex.Enlisted>(enlisted =>
         {
@@ -100,7 +102,7 @@ public sealed class GroupSupervisor : Keeper
             case CreateGroup create:
                 OnCreate(create, sender);
                 break;
-            case ListGroups or SessionLost:
+            case ListGroups or SessionLost or CardRenewed:
                 foreach (var group in _listed)
                     Find(group.ToString())?.Tell(message, sender);
                 break;
@@ -171,7 +173,7 @@ public sealed class GroupSupervisor : Keeper
     /// <summary>A session needs no answer: it offers its packet again.</summary>
     static void Refuse(object message, IActorRef sender, CommsRefused why)
     {
-        if (message is not (PrivateReceived or SessionLost))
+        if (message is not (PrivateReceived or SessionLost or CardRenewed))
             sender.Tell(why);
     }
 }

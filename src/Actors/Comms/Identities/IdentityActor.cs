@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Chain;
+using QuilActors.Actors.Comms.Chat;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Admin;
@@ -9,6 +10,7 @@ using QuilActors.Protocols.Comms.Identities;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
+using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Comms.Identities;
@@ -18,7 +20,10 @@ namespace QuilActors.Actors.Comms.Identities;
 /// just often enough to warn of a recovery.</summary>
 public sealed class IdentityActor : SealedActor, IInspectable
 {
-    const string Part = "keyring";
+    const string Part = "keyring", ReplacementPart = "replacement";
+
+    /// <summary>How long users are reminded that the identity was lost.</summary>
+    static readonly TimeSpan LossShownFor = TimeSpan.FromDays(30);
 
     static readonly TimeSpan ChainDeadline = TimeSpan.FromSeconds(3);
     static readonly TimeSpan FirstWatch = TimeSpan.FromMinutes(1), WatchEvery = TimeSpan.FromMinutes(10);
@@ -35,6 +40,9 @@ public sealed class IdentityActor : SealedActor, IInspectable
     readonly Dictionary<IdentityAddress, Request> _sent = [];
     Keyring _ring = null!;
     IdentityAddress? _told;
+
+    /// <summary>No identity was stored, and it is not known yet whether the node is new or has lost its disk.</summary>
+    bool _wasEmpty;
 
     IdentityActor(Vault vault, IActorRef consensus, Genesis genesis, NodeIdentity node) : base(vault)
     {
@@ -65,10 +73,29 @@ public sealed class IdentityActor : SealedActor, IInspectable
         _ring = parts.TryGetValue(Part, out var stored)
             ? Fields.Split(stored, Keyring.Read)
             : new Keyring(HeldIdentity.Create(Entropy, Now, PcasSuite.Standard));
+        _wasEmpty = stored is null;
         if (isLost)
-            Log.Warning("the identity of this node was lost and it has a new one; `quil key restore` reads a backup");
+            OnLost();
+        else if (parts.TryGetValue(ReplacementPart, out var replacement)
+            && Now - Instant.FromUnixMilliseconds(_ring.InUse.Record.CreatedMilliseconds) < LossShownFor)
+            Context.Parent.Tell(new IdentityLost(new(new Bytes32(replacement))));
         Store();
         LookIn(_ring.HasErrands ? Slot : FirstWatch);
+    }
+
+    private protected override void OnVerdict(StateVerdict verdict)
+    {
+        if (_wasEmpty && verdict.IsLearner(StateParts.Chat))
+            OnLost();
+        _wasEmpty &= verdict.Check != StateCheck.Confirmed;
+    }
+
+    void OnLost()
+    {
+        _wasEmpty = false;
+        Log.Warning(IdentityNotices.Own);
+        Put(ReplacementPart, _ring.InUse.Address.Hash.ToArray());
+        Context.Parent.Tell(new IdentityLost(_ring.InUse.Address));
     }
 
     void LookIn(TimeSpan time) => Timers.StartSingleTimer(nameof(LookDue), new LookDue(), time);

@@ -40,3 +40,6 @@ public sealed record VetoRecovery(IdentityAddress? Address) : IIdentityMessage;
 
 /// <summary>Erases the secrets of a former one.</summary>
 public sealed record RemoveIdentity(IdentityAddress? Address) : IIdentityMessage;
+
+/// <summary>To /user/comms: the node lost its stored identity, and made this one in its place.</summary>
+sealed record IdentityLost(IdentityAddress Replacement);

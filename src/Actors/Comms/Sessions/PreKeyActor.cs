@@ -5,6 +5,7 @@ using QuilActors.Actors.Chain;
 using QuilActors.Actors.Comms.Contacts;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Os;
+using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Comms;
@@ -14,6 +15,7 @@ using QuilActors.Protocols.Comms.Sessions;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Comms.Sessions;
@@ -77,8 +79,25 @@ sealed class PreKeyActor : SealedActor
         _card = parts.TryGetValue(nameof(Card), out var card) ? Fields.Split(card, Card.Read) : null;
         parts = OwnedBy(_keys.Address.Hash, parts);
         (_preKeys, _isPublished) = (new PreKeys(_keys, parts, Notes, Entropy), parts.ContainsKey(PublishedPart));
+        // Any stored state may be an older copy, so a one-time key does not outlive its process.
+        _preKeys.EraseOneTimeKeys();
         Look();
         _node.Net.Tell(new RegisterProtocol(ContactsActor.CardProtocol, Self, 1, Card.BytesMax));
+    }
+
+    /// <summary>Peers may hold a later card, whose secrets this copy lacks.</summary>
+    private protected override void OnRolledBack()
+    {
+        _preKeys.EraseOneTimeKeys();
+        Look(reissues: true);
+    }
+
+    /// <summary>Sessions, groups and conversations renew themselves before their next use, so only the card is awaited.
+    /// </summary>
+    private protected override void OnVerdict(StateVerdict verdict)
+    {
+        if (verdict.IsLearner(StateParts.Chat))
+            WhenStored(() => RollbackStatus.Of(Context.System).CaughtUp(StateParts.Chat, verdict.Episode));
     }
 
     void Answer(object answer)
@@ -87,14 +106,14 @@ sealed class PreKeyActor : SealedActor
         WhenStored(() => asker.Tell(answer));
     }
 
-    void Look()
+    void Look(bool reissues = false)
     {
         // Newer than the last one, whatever the clock says.
         var issued = Math.Max(Now.UnixMilliseconds, _card?.IssuedMilliseconds + 1 ?? 0);
         var agreed = Clock.Agreed(Context.System);
         var bundle = _preKeys.Renew(_identity.PublicKey, agreed ?? Now, mayExpire: agreed is not null);
         var card = Card.Issue(_identity.Name, bundle, _identity.Seed.Span, Instant.FromUnixMilliseconds(issued));
-        if (card.Bundle.Key != _card?.Bundle.Key || card.Name != _card.Name)
+        if (reissues || card.Bundle.Key != _card?.Bundle.Key || card.Name != _card.Name)
         {
             (_card, _isPublished) = (card, false);
             Put(nameof(Card), Fields.Join(card.Write));

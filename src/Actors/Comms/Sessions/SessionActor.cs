@@ -98,6 +98,8 @@ public sealed class SessionActor : SealedActor, IInspectable
         Timers.StartPeriodicTimer("look", new LookDue(), _settings.Idle);
     }
 
+    private protected override void OnRolledBack() => _session.DropRatchets();
+
     protected override void Collect()
     {
         if (_isReplaced)

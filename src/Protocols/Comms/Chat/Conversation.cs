@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Text;
 using QuilActors.Protocols.Comms.Contacts;
 using QuilActors.Protocols.Comms.Identities;
+using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Chat;
@@ -36,6 +37,7 @@ public sealed class Conversation
 
     const byte Version = 1;
     const string StatePart = "state", PeoplePart = "people", OutPart = "out", HeardPart = "heard";
+    const string WarningsPart = "warnings";
 
     readonly IParts _notes;
     readonly Entropy _entropy;
@@ -44,6 +46,7 @@ public sealed class Conversation
     readonly Queue<(long Line, ulong Name)> _heard = [];
     readonly HashSet<long> _overtaken = [];
     IdentityAddress _selfBefore;
+    IReadOnlyList<Bytes32> _warnings = [];
     bool _isRouteLost;
 
     public Conversation(Person self, IReadOnlyDictionary<string, byte[]> parts, IParts notes, Entropy entropy)
@@ -52,6 +55,8 @@ public sealed class Conversation
         History = new History(parts, notes, entropy);
         if (parts.TryGetValue(StatePart, out var state))
             (Title, Route, Trust, Unread, _selfBefore, _isRouteLost) = Fields.Split(state, ReadState);
+        if (parts.TryGetValue(WarningsPart, out var warnings))
+            _warnings = Fields.Split(warnings, static (ref reader) => Canonical.ReadHashes(ref reader, int.MaxValue));
         if (parts.TryGetValue(PeoplePart, out var people))
         {
             People = Fields.Split(people, static (ref reader) => reader.List(
@@ -218,6 +223,22 @@ public sealed class Conversation
     }
 
     public void Notice(string text, Instant now) => History.Add(LineKind.Notice, Route, now, "", text);
+
+    /// <summary>Adds an unread notice for each warning that was not among those of the last call.</summary>
+    internal void Warn(IReadOnlyList<string> warnings, Instant now)
+    {
+        Bytes32[] hashes = [.. warnings.Select(static text => Kdf.Hash([], Encoding.UTF8.GetBytes(text)))];
+        if (_warnings.SequenceEqual(hashes))
+            return;
+        foreach (var text in warnings.Where((_, i) => !_warnings.Contains(hashes[i])))
+        {
+            Notice(text, now);
+            Unread++;
+        }
+        _warnings = hashes;
+        _notes.Put(WarningsPart, Fields.Join(writer => Canonical.WriteHashes(writer, hashes)));
+        NoteState();
+    }
 
     /// <summary>The user has seen all up to this line.</summary>
     public void MarkRead(long line)

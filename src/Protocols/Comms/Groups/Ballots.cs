@@ -13,6 +13,10 @@ sealed class Ballots(Membership group, EpochRatchet ratchet) : IWritten
 
     public IEnumerable<(Change Change, int Votes)> Open => _open.Select(static one => (one.Change, one.Voters.Count));
 
+    /// <summary>A signature cannot be completed in this epoch; the next one starts it again.</summary>
+    public bool IsStalled
+        => _open.Exists(one => one.Signing is { IsStalled: true } signing && signing.Epoch == ratchet.Head?.Id.Hash);
+
     public void Wish(Change change)
     {
         Count(group.Self, change);

@@ -43,6 +43,25 @@ sealed class EpochRatchet(Membership group, Action<IdentityAddress, byte[]> deli
     /// <summary>A member, or one that has gone and whose last messages are yet to come.</summary>
     public bool ListensTo(IdentityAddress who) => group.Roster.Has(who) || SaidBy(who) < group.Roster.MaySay(who);
 
+    /// <summary>Messages of this member wait for their epoch.</summary>
+    public bool HoldsMessagesOf(IdentityAddress member) => _speakers.GetValueOrDefault(member)?.Held.Count > 0;
+
+    public void DropMessagesOf(IdentityAddress member)
+    {
+        if (!HoldsMessagesOf(member))
+            return;
+        _speakers[member].Held.Clear();
+        _unstored.Add(member);
+    }
+
+    /// <summary>Reads a member by the chain that it has handed over, whatever was known of it before.</summary>
+    public void Adopt(IdentityAddress member, SenderChain chain)
+    {
+        _speakers.GetValueOrDefault(member)?.Chain?.Erase();
+        _speakers[member] = new Speaker(member, chain.Sender) { Chain = chain };
+        _unstored.Add(member);
+    }
+
     public CommsError? OnMessage(IdentityAddress from, GroupMessage message)
     {
         if (!_speakers.TryGetValue(from, out var speaker))
@@ -53,6 +72,7 @@ sealed class EpochRatchet(Membership group, Action<IdentityAddress, byte[]> deli
         if (speaker.Chain.Decrypt(message.Wire, group.Roster.MaySay(from), out var data) is { } error)
             return error;
         deliver(from, data);
+        group.Observer?.OnRead(from, SenderChain.IdOf(message.Wire));
         CryptographicOperations.ZeroMemory(data);
         return null;
     }
@@ -149,6 +169,7 @@ sealed class EpochRatchet(Membership group, Action<IdentityAddress, byte[]> deli
     public void Send(ReadOnlySpan<byte> data)
     {
         var wire = Voice!.Chain.Encrypt(data, Voice.SigningKey, group.Entropy);
+        group.Observer?.OnSent(SenderChain.IdOf(wire), data);
         if ((Voice.WrittenBytes += wire.Length) > Speaker.HeldBytesMax)
             WelcomeAbsent();
         group.Post(Head!.Header!.Seats, new GroupMessage(wire));

@@ -34,7 +34,7 @@ public sealed class Group
     Group(Membership group, Instant now)
     {
         _group = group;
-        Ratchet = new EpochRatchet(group, (from, data) => _inbox.Add([.. from.Hash.ToArray(), .. data]));
+        Ratchet = new EpochRatchet(group, Deliver);
         (_renewal, _repair, _ballots) = (new(group, Ratchet, now), new(group, Ratchet), new(group, Ratchet));
     }
 
@@ -79,6 +79,14 @@ public sealed class Group
     public Instant? Deadline => new[] { _renewal.Deadline, Ratchet.WelcomeDue, _leaveDue, _forgetDue }.Min();
 
     internal EpochRatchet Ratchet { get; }
+
+    internal Membership Membership => _group;
+
+    internal bool HasWaiting => !_waiting.IsEmpty;
+
+    /// <summary>Accepted messages that were still waiting when this node ceased to be a member, since its start.
+    /// </summary>
+    internal int Unsent { get; private set; }
 
     Roster Roster => _group.Roster;
 
@@ -140,11 +148,9 @@ public sealed class Group
         var mayAdvance = false;
         foreach (var letter in letters)
         {
-            var error = On(from, letter, now);
+            var error = OnLetter(from, letter, now);
             mayAdvance |= error is null && letter is not GroupMessage;
             first ??= error;
-            if (letter is Charter or Act && error is null or CommsError.Replay && Roster.Has(from))
-                Outbox.NoteKnown(from, letter);
         }
         if (mayAdvance)
             Advance(now);
@@ -246,9 +252,28 @@ public sealed class Group
         }
     }
 
+    internal CommsError? OnLetter(IdentityAddress from, Letter letter, Instant now)
+    {
+        var error = On(from, letter, now);
+        if (letter is Charter or Act && error is null or CommsError.Replay && Roster.Has(from))
+            Outbox.NoteKnown(from, letter);
+        return error;
+    }
+
+    internal void Deliver(IdentityAddress from, byte[] data) => _inbox.Add([.. from.Hash.ToArray(), .. data]);
+
+    /// <summary>The observer no longer holds messages back.</summary>
+    internal void Resume(bool needsEpoch, Instant now)
+    {
+        if (needsEpoch && HasKey)
+            _renewal.Update(now);
+        Advance(now);
+    }
+
     CommsError? On(IdentityAddress from, Letter letter, Instant now) => letter switch
     {
         Charter => null,
+        SyncLetter => CommsError.BadHeader,
         Act act => OnAct(from, act, now),
         _ when from == _group.Self || !WasEverMember || !Ratchet.ListensTo(from) => CommsError.NotMember,
         GroupMessage message => Ratchet.OnMessage(from, message),
@@ -283,9 +308,10 @@ public sealed class Group
     }
 
     /// <summary>A member has missed letters: it is told the roster again, and all begin a new epoch.</summary>
-    void BringBack(IdentityAddress member, Instant now)
+    internal void BringBack(IdentityAddress member, Instant now)
     {
         Outbox.NoteIgnorant(member);
+        _group.Observer?.OnBringingBack(member, now);
         _ballots.RepeatTo(member);
         if (HasKey)
             _renewal.WantUpdate();
@@ -323,6 +349,7 @@ public sealed class Group
         if (act.Change.Adds)
         {
             Outbox.NoteIgnorant(subject);
+            _group.Observer?.OnAdded(subject);
             _ballots.RepeatTo(subject);
         }
         // Not by a newcomer that reads the history.
@@ -339,13 +366,15 @@ public sealed class Group
             return;
         _leaveDue = null;
         Ratchet.WelcomeAbsent();
-        while (!_waiting.IsEmpty)
+        for (; !_waiting.IsEmpty; Unsent++)
             _waiting.Remove(_waiting.Items.First().Key);
     }
 
     void Advance(Instant now)
     {
         _areKeysStored = false;
+        if (_ballots.IsStalled)
+            _renewal.WantUpdate();
         _renewal.Advance(now);
         while (_ballots.Advance() is { } decided)
         {
@@ -364,7 +393,7 @@ public sealed class Group
 
     void SendWaiting(Instant now)
     {
-        while (HasKey && !_waiting.IsEmpty && !Outbox.IsBusy)
+        while (HasKey && !_waiting.IsEmpty && !Outbox.IsBusy && _group.Observer is not { IsHolding: true })
         {
             var (number, data) = _waiting.Items.First();
             Ratchet.Send(data);

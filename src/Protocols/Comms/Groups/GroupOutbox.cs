@@ -32,10 +32,19 @@ public sealed class GroupOutbox
     /// the next one after <see cref="Group.OnQueued"/>.</summary>
     public (byte[] Packet, long Last) PacketFor(IdentityAddress to)
     {
+        var (letters, last) = LettersFor(to);
+        return (GroupPacket.Join(_roster.Group, letters), last);
+    }
+
+    /// <summary>A charter begins a packet, since only then does it invite a node that does not know the group.
+    /// </summary>
+    internal (List<byte[]> Letters, long Last) LettersFor(IdentityAddress to)
+    {
         var bytes = 0;
-        var letters = _lanes[to].Letters
-            .TakeWhile((letter, i) => (bytes += letter.Body.Length) <= GroupPacket.BytesMax / 2 || i == 0).ToList();
-        return (GroupPacket.Join(_roster.Group, letters.Select(static letter => letter.Body)), letters[^1].Number);
+        var letters = _lanes[to].Letters.TakeWhile((letter, i)
+            => (bytes += letter.Body.Length) <= GroupPacket.BytesMax / 2 && !Letter.IsCharter(letter.Body) || i == 0)
+            .ToList();
+        return (letters.ConvertAll(static letter => letter.Body), letters[^1].Number);
     }
 
     internal void OnRefused(IdentityAddress to)

@@ -12,6 +12,7 @@ abstract record Letter : IWritten
         Kind(Round1.Read), Kind(Dealing.Read), Kind(Complaint.Read), Kind(Confirm.Read),
         Kind(SenderKey.Read), Kind(Update.Read), Kind(Welcome.Read), Kind(ShareHelp.Read),
         Kind(Vote.Read), Kind(SignOffer.Read), Kind(SignRequest.Read), Kind(SignPart.Read),
+        Kind(StreamPosition.Read), Kind(Report.Read), Kind(Resync.Read), Kind(Resent.Read),
     ];
 
     public static Letter Decode(ref CanonicalReader reader)
@@ -22,6 +23,8 @@ abstract record Letter : IWritten
         reader.Fail();
         return new Lost();
     }
+
+    public static bool IsCharter(byte[] encoded) => Kinds[encoded[0]].Type == typeof(Charter);
 
     public abstract void Write(CanonicalWriter writer);
 

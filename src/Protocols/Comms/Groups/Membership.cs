@@ -30,6 +30,8 @@ sealed class Membership(IdentityKeys keys, Roster roster, GroupSettings settings
 
     public SortedDictionary<IdentityAddress, Offence> Blamed { get; } = [];
 
+    public IGroupObserver? Observer { get; set; }
+
     public void Post(IdentityAddress to, Letter letter) => Outbox.Post([to], letter);
 
     public void Post(IEnumerable<IdentityAddress> to, Letter letter) => Outbox.Post(to, letter);

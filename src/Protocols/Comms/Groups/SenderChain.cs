@@ -18,6 +18,8 @@ sealed class SenderChain(SenderKey sender, ushort index, byte[] headerKey, byte[
     /// <summary>The number of the message to come; it runs on from epoch to epoch.</summary>
     public uint Next { get; private set; } = next;
 
+    public SenderKey Sender => sender;
+
     public uint Count => Next - sender.Said;
 
     static ReadOnlySpan<byte> VersionAndSuite => [1, 0x01, 0x01];
@@ -30,6 +32,9 @@ sealed class SenderChain(SenderKey sender, ushort index, byte[] headerKey, byte[
             : !wire.StartsWith(VersionAndSuite) ? CommsError.UnknownSuite
             : BinaryPrimitives.ReadUInt64BigEndian(wire[TagAt..]) != epoch.Hash.Prefix ? CommsError.EpochExpired
             : null;
+
+    /// <summary>Identifies a message by the beginning of its random nonce.</summary>
+    public static ulong IdOf(ReadOnlySpan<byte> wire) => BinaryPrimitives.ReadUInt64BigEndian(wire[NonceAt..]);
 
     public static SenderChain Read(ref CanonicalReader reader)
         => new(SenderKey.Read(ref reader), reader.U16(), reader.Key(), reader.Key(), reader.U32());
@@ -47,7 +52,7 @@ sealed class SenderChain(SenderKey sender, ushort index, byte[] headerKey, byte[
         Aead.Encrypt(headerKey, nonce, HeaderOf(Next++), signed[..NonceAt], signed[HeaderAt..BodyAt]);
         Span<byte> key = stackalloc byte[Kdf.KeyBytes];
         Kdf.Step(chainKey, key);
-        // Not a fixed nonce: a node that is put back from a backup uses this key again.
+        // Not a fixed nonce: a copy of a running process could use this key again.
         Aead.Encrypt(key, nonce, padded, BindingOf(wire), signed[BodyAt..]);
         CryptographicOperations.ZeroMemory(key);
         CryptographicOperations.ZeroMemory(padded);

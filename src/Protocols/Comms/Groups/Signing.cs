@@ -5,16 +5,25 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Comms.Groups;
 
 /// <summary>The voters for a change sign it by FROST, within one epoch. Each gathers a signature of its own, so none is
-/// the one that all wait for. Nonces leave the state in the same write that puts their part into the outbox.</summary>
+/// the one that all wait for. Nonces exist in memory only: any stored state may be an older copy, and a second
+/// signature with the same nonces reveals the share.</summary>
 sealed class Signing(Membership group, EpochRatchet ratchet, Change change, Bytes32 epoch) : IWritten
 {
+    /// <summary>Where earlier versions stored the nonces of an offer. They are skipped, and written as zeros.</summary>
+    const int UnusedBytes = 64;
+
     readonly SortedSet<ushort> _offeredTo = [];
-    readonly SortedDictionary<ushort, FrostNonces> _nonces = [];
+
+    /// <summary>For each open offer; null if it was made before a restart.</summary>
+    readonly SortedDictionary<ushort, FrostNonces?> _nonces = [];
     readonly List<FrostCommitment> _offers = [];
     readonly SortedDictionary<ushort, Scalar> _parts = [];
     SignRequest? _request;
 
     public Bytes32 Epoch => epoch;
+
+    /// <summary>A member has asked for a part whose nonces were lost in a restart.</summary>
+    public bool IsStalled { get; private set; }
 
     EpochHeader Header => ratchet.Head!.Header!;
 
@@ -30,6 +39,11 @@ sealed class Signing(Membership group, EpochRatchet ratchet, Change change, Byte
                 _offers.Add(offer);
                 return null;
             case SignRequest request when _nonces.TryGetValue(sender, out var nonces):
+                if (nonces is null)
+                {
+                    IsStalled = true;
+                    return null;
+                }
                 if (!request.Signers.Contains(nonces.Commit(Own))
                     || request.Signers.DistinctBy(static one => one.Signer).Count() != request.Signers.Length)
                     return CommsError.BadHeader;
@@ -57,8 +71,8 @@ sealed class Signing(Membership group, EpochRatchet ratchet, Change change, Byte
             var seat = Header.Seats.SeatOf(voter);
             if (!_offeredTo.Add(seat))
                 continue;
-            _nonces[seat] = FrostNonces.Draw(share, group.Entropy);
-            group.Post(voter, new SignOffer(change, epoch, _nonces[seat].Commit(Own)));
+            var offered = _nonces[seat] = FrostNonces.Draw(share, group.Entropy);
+            group.Post(voter, new SignOffer(change, epoch, offered.Commit(Own)));
         }
         var others = Header.Sharing.Threshold - 1;
         if (_request is null && _offers.Count >= others)
@@ -80,7 +94,10 @@ sealed class Signing(Membership group, EpochRatchet ratchet, Change change, Byte
         signing._offeredTo.UnionWith(reader.Indices());
         signing._offers.AddRange(reader.Stored(FrostCommitment.Read));
         foreach (var seat in reader.Indices())
-            signing._nonces[seat] = new(Scalar.Read(ref reader), Scalar.Read(ref reader));
+        {
+            reader.Raw(UnusedBytes);
+            signing._nonces[seat] = null;
+        }
         foreach (var seat in reader.Indices())
             signing._parts[seat] = Scalar.Read(ref reader);
         return signing;
@@ -93,11 +110,7 @@ sealed class Signing(Membership group, EpochRatchet ratchet, Change change, Byte
         writer.Indices(_offeredTo);
         writer.Each(_offers, static (w, offer) => offer.Write(w));
         writer.Indices(_nonces.Keys);
-        foreach (var (hiding, binding) in _nonces.Values)
-        {
-            hiding.Write(writer);
-            binding.Write(writer);
-        }
+        writer.Raw(new byte[_nonces.Count * UnusedBytes]);
         writer.Indices(_parts.Keys);
         foreach (var part in _parts.Values)
             part.Write(writer);

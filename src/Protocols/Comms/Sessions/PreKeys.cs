@@ -71,6 +71,9 @@ public sealed class PreKeys
             MlKem768.PublicKey(newest.KemSeed), (newest.Made + Life).UnixMilliseconds, default).SignedBy(_self);
     }
 
+    /// <summary>A caller that holds one of them is refused, and calls again.</summary>
+    internal void EraseOneTimeKeys() => _oneTime.Keys.ToList().ForEach(id => Erase(_oneTime, OneTimePart, id));
+
     /// <summary>A new key for one handshake; null for who asks too often, and then calls without.</summary>
     public OneTimeKey? Give(Bytes32 asker, Instant now)
     {

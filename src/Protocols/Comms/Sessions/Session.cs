@@ -103,6 +103,14 @@ public sealed class Session
         (_underWay, _left, _restored, _unanswered, Deadline) = (0, 0, 0, 0, null);
     }
 
+    /// <summary>The state may be an older copy whose next keys were used: the outbox goes on with a new handshake.
+    /// </summary>
+    internal void DropRatchets()
+    {
+        _ratchets.Keys.ToList().ForEach(Drop);
+        (_underWay, _tries, Deadline) = (0, Math.Min(_tries, 1), null);
+    }
+
     /// <summary>Who comes back is tried at once, who is away seldom.</summary>
     public void OnPresence(bool isHere)
     {

@@ -88,7 +88,7 @@ sealed class TrackedOrder(long id, string description, OrderGoal? goal) : ICanon
         var coin = view.Coins.FirstOrDefault(one => _lineage.Contains(one.Id));
         var mayGoOn = goal is not null
             && (Setback is null || _retries < RetriesMax && (Reverts > 0 || goal.Payment is not null));
-        if (mayGoOn && Setback is not null && view.IsBehind)
+        if (view.IsBehind && (goal is null || mayGoOn && Setback is not null))
             return null;
         if (mayGoOn && coin is not null && Continuation(coin, view) is { } next)
             return next;
@@ -96,7 +96,7 @@ sealed class TrackedOrder(long id, string description, OrderGoal? goal) : ICanon
             Reason = $"{(Reverts > 0 ? Reverted : Setback)}; waiting for final frames, so that it cannot be paid twice";
         else if (_steps.Exists(step => step.IsLast && step.IsUntraceable(view)))
             Become(OrderStatus.Unknown, "this node no longer has the frames that decided it");
-        else if (goal is null && coin is null)
+        else if (goal is null && (coin is null || !Transfers.Any()))
             Become(OrderStatus.Unknown, Cause("the node was restarted before it saw the order become final"));
         else if (!mayGoOn)
             Fail(goal is null ? "the node was restarted before the payment was complete; it was not made" : Setback!);

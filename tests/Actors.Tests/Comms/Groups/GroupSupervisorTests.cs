@@ -82,12 +82,12 @@ public sealed class GroupSupervisorTests : VirtualTest
         Run(Minute);
         _carrier.LoseSlots($"comms/{Nodes[1].Keys.Address.ToShortString()}/{lost}");
         Restart(Nodes[1]);
-        Say(0, group, "missed");
+        Say(0, group, "resent");
         Run(Minute);
         Say(0, group, "again");
         Say(1, group, "back");
         Run(Second);
-        Assert.Equal(["back", "again"], Nodes.SelectMany(node => node.Read.Values));
+        Assert.Equal(["back", "resent", "again"], Nodes.SelectMany(node => node.Read.Values));
     }
 
     [Fact]

@@ -151,6 +151,36 @@ public sealed class RosterTests
         Assert.Equal(CommsError.Replay, to.Receive(from, (SignRequest)request with { Said = 9 }));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Nonces_are_not_stored_nor_used_from_an_earlier_versions_store_and_the_vote_still_ends(bool isEarlier)
+    {
+        var circle = Circle.Settled(3, GroupPolicy.Majority);
+        circle.Cheat = (_, _, letter) => letter is SignRequest ? null : letter;
+        circle.People[1..].ForEach(voter => voter.Remove(circle[0]));
+        circle.Deliver();
+        var offers = circle.Sent.Where(sent => sent.Letter is SignOffer)
+            .ToDictionary(sent => sent.From.Number, sent => (SignOffer)sent.Letter);
+        // The state ends with the place of the nonces, and a list with the member's own part.
+        var (place, offer) = (circle[1].Disk["keys"].AsMemory(^102..^38), offers[1]);
+        Assert.Equal(new byte[64], place.ToArray());
+        if (isEarlier)
+        {
+            var nonces = FrostNonces.Draw(Scalar.Of(7), circle.Entropy);
+            byte[] stored = [.. nonces.Hiding.ToArray(), .. nonces.Binding.ToArray()];
+            stored.CopyTo(place);
+            offer = offer with { Commitment = nonces.Commit(offer.Commitment.Signer) };
+        }
+        circle[1].Restart();
+        circle.Cheat = (_, _, letter) => letter;
+        circle.Post(circle[2], circle[1],
+            new SignRequest(offer.Change, offer.Epoch, 0, [offers[2].Commitment, offer.Commitment]));
+        circle.Deliver();
+        Assert.DoesNotContain(circle.Sent, sent => sent.Letter is SignPart part && part.Epoch == offer.Epoch);
+        Assert.Equal(2, circle[1].Group.Members.Count);
+    }
+
     static Person Overhear(Circle circle, Person listener)
     {
         foreach (var (from, _, letter) in circle.Sent.Where(sent => sent.Letter is SenderKey or GroupMessage))

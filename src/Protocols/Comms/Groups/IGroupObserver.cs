@@ -1,0 +1,20 @@
+using QuilActors.Protocols.Comms.Identities;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Comms.Groups;
+
+/// <summary>What a <see cref="Group"/> tells the layer that makes its channels reliable.</summary>
+interface IGroupObserver
+{
+    /// <summary>Own messages must wait.</summary>
+    bool IsHolding { get; }
+
+    void OnSent(ulong id, ReadOnlySpan<byte> data);
+
+    void OnRead(IdentityAddress from, ulong id);
+
+    void OnAdded(IdentityAddress member);
+
+    /// <summary>The member has missed letters. The next one to it follows the whole roster.</summary>
+    void OnBringingBack(IdentityAddress member, Instant now);
+}
