@@ -83,17 +83,17 @@ public sealed class WalletTests
 
     [Theory]
     [InlineData(10)]
-    [InlineData(130)]
+    [InlineData(100)]
     public void Orders_whose_frames_are_reverted_are_submitted_again_and_paid_once(int seconds)
     {
-        using var world = new ChainWorld(5);
+        using var world = new ChainWorld(7);
         world.Start();
         var (payer, payee) = (world.Nodes[4], Bytes32.Zero);
         var wallet = WalletOf(world, payer);
         Assert.True(world.Run(90, () => payer.Status().Finality is { Final.Number: >= 32 }));
         AwaitFinal(world, wallet, Do(world, wallet, new ClaimOrder()).Id);
         Assert.False(payer.Ask<CoinList>(new GetCoins(payee)).IsKnown);
-        world.Partition([0, 1, 2], [3, 4]);
+        world.Partition([0, 1, 2, 5, 6], [3, 4]);
         OrderState[] orders =
             [Do(world, wallet, new PayOrder(payee, Quil)), Do(world, wallet, new PayOrder(payee, 2 * Quil))];
         Assert.All(orders, order => Assert.Equal((OrderPhase.Done, false), (order.Phase, order.IsFinal)));

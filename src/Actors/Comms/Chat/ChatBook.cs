@@ -101,7 +101,7 @@ sealed class ChatBook(Person self)
     public CommsRefused? WhyClosed(ChatId id)
         => !Contacts.IsMember
             ? new(CommsError.NotMember, "only members of the network talk, and this node is none", "quil shard join")
-            : id.IsGroup && GroupOf(id) is not { IsMember: true }
+            : id.IsGroup && !IsMemberOf(id)
             ? new(CommsError.NotMember, $"this node is no member of {NameOf(id)}", "an admin of the group can add it")
             : !id.IsGroup && ContactOf(id) is null
             ? new(CommsError.NotMember, $"{NameOf(id)} has left the network", "see `quil shard members`")
@@ -136,6 +136,9 @@ sealed class ChatBook(Person self)
             : Summaries.GetValueOrDefault(id)?.People ?? [];
 
     public static bool AreAlike(string one, string other) => one.Equals(other, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Until the group has read its state, its conversation knows the members and queues the lines.</summary>
+    bool IsMemberOf(ChatId id) => GroupOf(id)?.IsMember ?? PeopleOf(id).Any(person => person.Address == self.Address);
 
     PersonView ViewOf(Person person, GroupInfo? group)
     {
