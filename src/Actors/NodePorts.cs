@@ -29,6 +29,9 @@ public sealed record NodePorts
     /// <summary>Bytes of operations that the shards buffer before they flush them to <see cref="Shelves"/>.</summary>
     internal long FlushBytes { get; init; } = Shards.ShardSettings.DefaultLooseBytes;
 
+    /// <summary>Null: only peers can tell the node that its data is missing or rolled back.</summary>
+    internal IStateMarkerStore? StateMarker { get; init; }
+
     /// <summary>Who may run which shard; its leases guard the journal's writes.</summary>
     public required IShardPlacement Leases { get; init; }
 

@@ -8,12 +8,14 @@ using QuilActors.Actors.Net;
 using QuilActors.Actors.Oblivious;
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Proving;
+using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Scores;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
 using QuilActors.Actors.Topics;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 
@@ -27,6 +29,7 @@ public static class NodeSupervisor
     {
         RegisterCodecs(system);
         NetworkTime.Of(system).RequireQuorum();
+        RollbackStatus.Of(system).Publish(new StateVerdict(StateCheck.Pending));
         var net = system.ActorOf(PeerManager.Props(
             ports.Net with
             {
@@ -40,6 +43,7 @@ public static class NodeSupervisor
         var verifiers = system.ActorOf(ports.VdfVerifiers, "verifiers");
         var consensus = system.ActorOf(ConsensusSupervisor.Props(Chain(ports, net, topics, verifiers)), "consensus");
         system.ActorOf(ClockActor.Props(net, consensus, ports.Identity.PeerId, ports.Genesis), "clock");
+        system.ActorOf(RollbackSupervisor.Props(ports, net, consensus), "rollback");
         var shards = system.ActorOf(ShardRegion.Props(Shards(ports, net, consensus)), "shards");
         var files = OsSupervisor.Start(system, new FilesSettings
         {
@@ -72,6 +76,7 @@ public static class NodeSupervisor
     public static void RegisterCodecs(ActorSystem system)
     {
         OsSupervisor.RegisterCodecs(system);
+        system.Events().Register(new CanonicalCodec<HistorySaved>(HistorySaved.Manifest));
         ChainCodecs.Register(system);
         system.Events().Register(OrderStore.Codec);
         CheckpointCodecs.Register(system);
@@ -88,6 +93,7 @@ public static class NodeSupervisor
         Verifiers = verifiers,
         Prover = ports.VdfProver,
         Keep = ports.Keep,
+        ServicesPath = ports.HasServices ? "/user/os/services" : null,
         ClusterKey = ports.ClusterKey,
         RandomBytes = ports.RandomBytes,
         Rewards = new ScoreUnitReward(

@@ -137,6 +137,7 @@ public sealed class Node : IAsyncDisposable
             Transport = transport,
             Blobs = cluster?.Disks.Blobs ?? disk,
             Shelves = ShelfFolder.In(settings.Node.Data),
+            StateMarker = new StateMarkerFile(settings.Node.KeyFile, store.Shared is null ? settings.Node.Data : null),
             Leases = leases,
             ClusterKey = SecretFile.ReadKey(settings.Node.ClusterKeyFile),
             GarbageGrace = settings.Files.Gc.Grace,

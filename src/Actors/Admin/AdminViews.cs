@@ -67,6 +67,7 @@ public sealed class AdminViews(AdminSettings settings)
         State = standing.State is { } state ? $"{state}" : "None",
         Copies = standing.Copies,
         IsVoter = standing.IsVoter,
+        WaitsFor = standing.WaitsFor,
         Filter = standing.Filter,
         Frame = standing.Head,
         Items = [.. standing.Members.OrderBy(one => one.Position < 0).ThenBy(one => one.Member.JoinFrame)

@@ -29,6 +29,9 @@ public sealed record ChainSettings
     /// <summary>Path of the shard region, which is made after the chain.</summary>
     public string ShardsPath { get; init; } = "/user/shards";
 
+    /// <summary>Null for a node without the services table.</summary>
+    internal string? ServicesPath { get; init; }
+
     /// <summary>Path of the actor that tells the mesh scores.</summary>
     public string ScoresPath { get; init; } = "/user/scores";
 

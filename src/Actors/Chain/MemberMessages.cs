@@ -28,6 +28,12 @@ public sealed record MemberStanding(
     MemberAim Aim, MemberState? State, ulong Head, IReadOnlyList<MemberFact> Members,
     IReadOnlyList<Bytes32> Applicants, bool Copies)
 {
+    /// <summary>The frame in which the active members last changed.</summary>
+    internal ulong Changed { get; init; }
+
+    /// <summary>The data that this node's join, pause or leave waits for; null if it waits for none.</summary>
+    internal string? WaitsFor { get; init; }
+
     /// <summary>The chain.</summary>
     public Bytes32 Filter { get; init; }
 

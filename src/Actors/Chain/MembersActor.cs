@@ -1,10 +1,12 @@
 using Akka.Actor;
 using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Topics;
 using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 
@@ -40,14 +42,18 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
     MemberState? _state;
     SetMembers? _told;
     ulong _asked;
-    bool _hasData, _isSyncing;
+    MembershipBarrier? _barrier;
+    (MemberAim Aim, MemberState? State, ulong Changed)? _barrierFor;
+
+    /// <summary>The rollback episode in which the aim was set. The aim of an earlier one may be outdated.</summary>
+    ulong _aimEpisode;
 
     public MembersActor(ChainSettings settings, MemberRules rules)
     {
         (_settings, _rules) = (settings, rules);
         _topic = TopicNames.Members(settings.Genesis);
         _aim = settings.Genesis.MemberKeys.Contains(settings.Identity.PublicKey) ? MemberAim.Member : MemberAim.Out;
-        Recover<AimChanged>(changed => _aim = changed.Aim);
+        Recover<AimChanged>(changed => (_aim, _aimEpisode) = changed);
         Command<ReelReady>(ready =>
         {
             _settings.Topics.Tell(new JoinTopic(_topic, Self));
@@ -62,8 +68,8 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
             Sender.Tell(Standing());
         });
         Command<GetMembers>(_ => Sender.Tell(Standing()));
-        Command<ShardsSynced>(_ => (_hasData, _isSyncing) = (_state is not null, false));
-        Command<ShardFailed>(_ => _isSyncing = false);
+        Command<ReplicationProgress>(progress => _barrier?.On(progress));
+        Command<MembershipBarrier.TableChecked>(result => _barrier?.On(result));
         Command<Candidate>(candidate => Sender.Tell(new Validated(candidate.Ticket, Judge(candidate.Data.Span))));
         Command<Published>(_ => { });
         Command<PublishFailed>(_ => { });
@@ -78,6 +84,10 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
 
     Bytes32 Own => _settings.Identity.Address;
 
+    static StateVerdict Rollback => RollbackStatus.Of(Context.System).Verdict;
+
+    bool HasData => _barrier?.Obstacle is null;
+
     public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
     {
         ["aim"] = $"{_aim}",
@@ -87,16 +97,33 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
 
     void OnAim(SetAim set)
     {
-        if (set.Aim == _aim)
+        if (set.Aim == _aim && _aimEpisode == Rollback.Episode)
         {
             Sender.Tell(Standing());
             return;
         }
-        Persist(new AimChanged(set.Aim), changed =>
+        Persist(new AimChanged(set.Aim, Rollback.Episode), changed =>
         {
-            (_aim, _asked) = (changed.Aim, 0);
+            Apply(changed);
             Sender.Tell(Standing());
         });
+    }
+
+    void Apply(AimChanged changed)
+    {
+        (_aim, _aimEpisode) = changed;
+        RenewBarrier();
+    }
+
+    void RenewBarrier()
+    {
+        if (_head is not { State: var state } || _barrierFor == (_aim, _state, state.Moves.Changed))
+            return;
+        (_barrierFor, _asked) = ((_aim, _state, state.Moves.Changed), 0);
+        var step = MembershipStep.Of(_settings.Identity.PublicKey, _aim, _state,
+            [.. state.Ring.Active(Bytes32.Zero).Select(static member => member.Member.PublicKey)],
+            hasJoined: state.Moves.Changed > 0 && state.Ring.Find(Bytes32.Zero, Own)?.Since == state.Moves.Changed);
+        _barrier = step is null ? null : new MembershipBarrier(_settings, step);
     }
 
     void OnHead(FrameNode head)
@@ -104,32 +131,38 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
         _head = head;
         foreach (var old in _known.Where(pair => pair.Value.Frame + (4 * RepeatFrames) < head.Number).ToArray())
             _known.Remove(old.Key);
-        var state = StateOf(Own);
-        if (state != _state)
-            (_state, _hasData, _asked) = (state, false, 0);
+        _state = StateOf(Own);
+        RenewBarrier();
         TellShards(head);
         if (IsNews(head))
         {
             if (ShardPlan.Of(_settings.Genesis, head.State) is { } plan)
                 Shards.Tell(plan);
-            if (OwnPlace.NeedsData(_aim, _state) && !_hasData && !_isSyncing)
-            {
-                _isSyncing = true;
-                Shards.Tell(new SyncShards(), Self);
-            }
-            if (head.Number >= _asked + RepeatFrames)
-                Ask(head);
+            if (Rollback.Check == StateCheck.Confirmed)
+                Pursue(head);
         }
         Context.Parent.Tell(new WishesKnown([.. _known.Values]));
     }
 
+    void Pursue(FrameNode head)
+    {
+        if (_aimEpisode != Rollback.Episode && _state is { } state)
+        {
+            Persist(new AimChanged(OwnPlace.AimOf(state, _aim), Rollback.Episode), Apply);
+            return;
+        }
+        _barrier?.Poll(Context);
+        if (head.Number >= _asked + RepeatFrames)
+            Ask(head);
+    }
+
     void Ask(FrameNode head)
     {
-        _asked = head.Number;
-        var wish = OwnPlace.Next(_aim, _state, _hasData);
+        var wish = HasData ? OwnPlace.Next(_aim, _state, hasData: true) : null;
         var subject = wish is null && _state == MemberState.Active ? Applicant(head) : null;
         if (wish is null && subject is null)
             return;
+        _asked = head.Number;
         if (wish == MemberWish.Join)
         {
             subject = Invitation.Of(
@@ -204,8 +237,13 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
                 member.Member, member.Since, member.Silence, order.IndexOf(member.Address)))],
             [.. _known.Values.Where(op => op.Wish == MemberWish.Join && StateOf(op.Address)
                 is null or MemberState.Left or MemberState.Kicked).Select(op => op.PublicKey)],
-            OwnPlace.NeedsData(_aim, _state) && !_hasData)
-        { Filter = _settings.Genesis.Filter, IsVoter = head is not null && MemberRules.IsVoter(Own, head.State) };
+            OwnPlace.NeedsData(_aim, _state) && !HasData)
+        {
+            Filter = _settings.Genesis.Filter,
+            IsVoter = head is not null && MemberRules.IsVoter(Own, head.State),
+            Changed = head?.State.Moves.Changed ?? 0,
+            WaitsFor = _barrier?.Obstacle,
+        };
     }
 
     MemberState? StateOf(Bytes32 address) => _head?.State.Ring.Find(Bytes32.Zero, address)?.Member.State;
@@ -217,9 +255,16 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
 }
 
 /// <summary>Journal of the members: what this node wants to be from now on.</summary>
-sealed record AimChanged(MemberAim Aim) : ICanonical<AimChanged>
+/// <param name="Episode">Of the rollback verdict; not written if it is 0.</param>
+sealed record AimChanged(MemberAim Aim, ulong Episode) : ICanonical<AimChanged>
 {
-    public void Write(CanonicalWriter writer) => writer.U8((byte)Aim);
+    public void Write(CanonicalWriter writer)
+    {
+        writer.U8((byte)Aim);
+        if (Episode != 0)
+            writer.U64(Episode);
+    }
 
-    public static AimChanged Read(ref CanonicalReader reader) => new((MemberAim)reader.U8());
+    public static AimChanged Read(ref CanonicalReader reader)
+        => new((MemberAim)reader.U8(), reader.Remaining > 0 ? reader.U64() : 0);
 }

@@ -89,6 +89,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         system.Events().Register(new PlainBatchCodec());
         system.Events().Register(new ShardPastCodec());
         system.Events().Register(new PastPartCodec());
+        system.Events().Register(new MergedPastCodec());
         system.Events().Register(new CanonicalCodec<ShardsKept>(ShardsKept.Manifest));
         system.Events().Register(new UploadEventCodec());
         system.Events().Register(new UploadsSnapshotCodec());

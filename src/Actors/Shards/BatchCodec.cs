@@ -59,6 +59,24 @@ sealed class PastPartCodec : IEventCodec
     public object Decode(ReadOnlySpan<byte> bytes) => new PastPart((ShardPast)_page.Decode(bytes));
 }
 
+/// <summary>The last page of a snapshot that repairs a forked log, after any <see cref="PastPart"/>s.</summary>
+sealed record MergedPast(ShardPast Page);
+
+sealed class MergedPastCodec : IEventCodec
+{
+    readonly ShardPastCodec _page = new();
+
+    public int Identifier => 1001;
+
+    public string Manifest => "hg.past.merged";
+
+    public bool Handles(object payload) => payload is MergedPast;
+
+    public byte[] Encode(object payload) => _page.Encode(((MergedPast)payload).Page);
+
+    public object Decode(ReadOnlySpan<byte> bytes) => new MergedPast((ShardPast)_page.Decode(bytes));
+}
+
 /// <summary>Batches that are not packed: journals of the first release.</summary>
 sealed class PlainBatchCodec : IEventCodec
 {

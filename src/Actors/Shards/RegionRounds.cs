@@ -1,6 +1,7 @@
 using Akka.Actor;
-using QuilActors.Protocols.Hypergraph;
+using QuilActors.Actors.Rollback;
 using QuilActors.Protocols.Hypergraph.Replication;
+using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Shards;
@@ -28,6 +29,10 @@ sealed class RegionRounds(
     readonly HgClient _client = new(settings.Net, settings.RequestDeadline);
     readonly List<Asker> _askers = [];
     readonly List<Asker> _held = [];
+    readonly RollbackStatus _rollback = RollbackStatus.Of(context.System);
+
+    /// <summary>The members at the newest successful round, or when the node's state was confirmed.</summary>
+    IReadOnlyList<Bytes32>? _baseline;
     SyncRound? _round;
     long _rounds;
     bool _isSynced;
@@ -41,6 +46,15 @@ sealed class RegionRounds(
     /// <summary>The shards serve nobody any more, and others do not yet.</summary>
     public bool IsClosed { get; private set; }
 
+    public bool IsTrusted => _rollback.Verdict.IsTrusted(StateParts.Shards);
+
+    /// <summary>Null while a shard reads its journal.</summary>
+    public ReplicaState? OwnState
+        => Shards.Tips is { } tips ? new ReplicaState(Ring.View, IsTrusted, MissedChanges <= 1, tips) : null;
+
+    int MissedChanges => _baseline is null || ReferenceEquals(_baseline, Ring.Members) ? 0
+        : _baseline.Except(Ring.Members).Count() + Ring.Members.Except(_baseline).Count();
+
     ShardGeneration Shards => state().Shards;
 
     ReplicaRing Ring => state().Ring;
@@ -51,7 +65,7 @@ sealed class RegionRounds(
     {
         if (!Shards.Placement.Has(write.Shard))
             sender.Tell(new ShardsAre(Shards.Placement));
-        else if (_isSynced && !_holdsWrites && Shards.IsUp(write.Shard))
+        else if (_isSynced && IsTrusted && !_holdsWrites && Shards.IsUp(write.Shard))
             Shards[write.Shard].Tell(write, sender);
         else
             // For a shard that is started again; and a node whose disk was lost must not number its batches from 1
@@ -72,6 +86,22 @@ sealed class RegionRounds(
                 .Add(new Asker(sender, write, Now + settings.QuorumDeadline));
             Begin();
         }
+    }
+
+    /// <summary>Starts a round that no client asked for, if this node is a learner or the members have changed.
+    /// </summary>
+    /// <returns>Whether it needs one.</returns>
+    public bool CatchUpIfBehind()
+    {
+        if (_rollback.Verdict.Check != StateCheck.Confirmed || Ring.IsStranger)
+            return false;
+        _baseline ??= Ring.Members;
+        if (IsTrusted && MissedChanges == 0)
+            return false;
+        if (_round is null && _askers.Count == 0)
+            _askers.Add(new Asker(ActorRefs.Nobody, null, Now));
+        Begin();
+        return true;
     }
 
     public void HoldWrites(bool isHeld)
@@ -109,12 +139,35 @@ sealed class RegionRounds(
     {
         if (_round is not null || _askers.Count == 0 || IsClosed || !Shards.Subscribers.AreTold || !Shards.AreUp)
             return;
-        _round = new SyncRound(++_rounds, [.. _askers], Ring.Others);
+        var verdict = _rollback.Verdict;
+        if (verdict.Check != StateCheck.Confirmed)
+        {
+            AwaitConfirmation(verdict.Check);
+            return;
+        }
+        _round = new SyncRound(++_rounds, [.. _askers],
+            new QuorumRead(settings.Signer.PublicKey, OwnState!, Ring.Members), Ring.Members, verdict.Episode);
         _askers.Clear();
         foreach (var member in Ring.Others)
             AskVersions(member, _round.Number);
-        if (_round.IsHeard)
+        if (_round.IsDone)
             End(true);
+    }
+
+    // Reading the chain's journal after a start may take longer than hearing from a majority.
+    void AwaitConfirmation(StateCheck check)
+    {
+        var (now, isStarting) = (Now, check == StateCheck.Pending);
+        bool IsLate(Asker asker) => now >= asker.Deadline + (isStarting ? LateWriteMax : TimeSpan.Zero);
+        foreach (var asker in _askers.Where(IsLate))
+        {
+            asker.Sender.Tell(new ShardFailed(ShardFault.NoQuorum, isStarting
+                ? "this node does not know the current members yet; see `quil status`"
+                : $"no majority of the {Ring.Members.Count} replicas answered; see `quil node peers`"));
+        }
+        _askers.RemoveAll(IsLate);
+        if (_askers.Count > 0)
+            retryIn(RetryAfter);
     }
 
     /// <summary>Answer: <see cref="VersionsHeard"/>.</summary>
@@ -122,46 +175,45 @@ sealed class RegionRounds(
     public void AskVersions(Bytes32 member, long round = 0)
     {
         var generation = Shards.Placement.Generation;
-        _ = _client.AskAsync(member, new GetVersions(generation)).PipeTo(context.Self, success: reply
-            => new VersionsHeard(round, member, (reply as VersionsReply)?.Shards, generation));
+        _ = _client.AskAsync(member, new GetReplicaState(generation)).PipeTo(context.Self, success: reply
+            => new VersionsHeard(round, member, reply as ReplicaState, generation));
     }
 
     public void OnVersions(VersionsHeard message)
     {
         var shards = Shards;
-        if (message.Shards is { } told && message.Generation == shards.Placement.Generation && !IsClosed)
+        if (message.State is { } told && message.Generation == shards.Placement.Generation && !IsClosed)
         {
-            // Of shards without batches nothing is told.
-            var held = told.ToDictionary(pair => pair.Shard, pair => pair.Versions);
-            foreach (var one in shards.Placement.Numbers)
-                shards[one].Tell(new PeerVersions(message.Member, held.GetValueOrDefault(one, VersionVector.Empty)));
+            foreach (var (one, tips) in shards.Placement.Numbers.Zip(told.Shards))
+                shards[one].Tell(new PeerVersions(message.Member, tips, told.View));
         }
         if (_round is null || _round.Number != message.Round)
             return;
-        if (_round.OnAnswer(message.Member, message.Shards))
+        if (_round.Read.OnAnswer(message.Member, message.State))
         {
-            foreach (var (shard, target) in _round.Targets)
+            foreach (var (index, shard) in shards.Placement.Numbers.Index())
             {
-                if (!shards.Placement.Has(shard) || shards.HeldBy(shard)?.Covers(target) == true)
+                var target = _round.Read.TargetOf(index);
+                if (shards.HeldBy(shard)?.Covers(target) == true)
                     continue;
                 if (!shards.IsUp(shard))
                 {
                     End(false);
                     return;
                 }
-                _round.OnCatchUp(shard);
+                _round.CatchingUp.Add(shard);
                 shards[shard].Tell(new CatchUp(_round.Number, target, settings.SyncDeadline));
             }
         }
         if (_round.IsDone) End(true);
-        else if (_round.IsHopeless) End(false);
+        else if (_round.Read.HasFailed) End(false);
     }
 
     public void OnCaughtUp(CaughtUp message)
     {
         if (_round is null || _round.Number != message.Round)
             return;
-        _round.OnCaughtUp(message.Shard);
+        _round.CatchingUp.Remove(message.Shard);
         if (!message.Reached) End(false);
         else if (_round.IsDone) End(true);
     }
@@ -169,17 +221,23 @@ sealed class RegionRounds(
     /// <summary>It will not say any more that it has caught up.</summary>
     public void OnStopped(uint shard)
     {
-        if (_round?.OnCaughtUp(shard) == true)
+        if (_round?.CatchingUp.Remove(shard) == true)
             End(false);
     }
 
     void End(bool reached)
     {
         var (now, shards) = (Now, Shards);
-        var failed = new ShardFailed(ShardFault.NoQuorum,
-            $"no majority of the {Ring.Others.Count + 1} replicas answered; see `quil node peers`");
-        _isSynced |= reached;
-        foreach (var asker in _round!.Askers)
+        var failed = new ShardFailed(ShardFault.NoQuorum, _round!.Read.IsReached
+            ? "this node is still catching up with the other replicas; try again or ask another node"
+            : _round.Read.Obstacle);
+        // A loss that was detected meanwhile means that this node counted itself wrongly.
+        reached &= _round.Episode == _rollback.Verdict.Episode;
+        if (reached)
+            (_isSynced, _baseline) = (true, _round.Members);
+        if (reached && !IsTrusted)
+            _rollback.CaughtUp(StateParts.Shards, _round.Episode);
+        foreach (var asker in _round.Askers)
         {
             if (!reached && now < asker.Deadline) _askers.Add(asker);
             // Who asked for a write was told long ago that it failed: it must not come to be now.

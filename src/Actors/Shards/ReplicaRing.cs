@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 
@@ -16,6 +17,11 @@ sealed class ReplicaRing(Bytes32 own, SetMembers known)
     public IReadOnlyList<Bytes32> Members => known.PublicKeys;
 
     public IReadOnlyList<Bytes32> Others { get; } = [.. known.PublicKeys.Where(member => member != own)];
+
+    /// <summary>The other members and the guests, who may hold batches that no member has.</summary>
+    public IReadOnlyList<Bytes32> Sources { get; } = [.. known.PublicKeys.Union(known.Guests).Except([own])];
+
+    public ulong View { get; } = QuorumView.Of(known.PublicKeys);
 
     /// <summary>This node has no part in them.</summary>
     public bool IsStranger { get; } = !known.PublicKeys.Contains(own) && !known.Guests.Contains(own);

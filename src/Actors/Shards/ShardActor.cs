@@ -34,6 +34,9 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     readonly PullPlan _plan = new();
     readonly ShardAskers _askers;
     readonly WriteGroup _writes;
+
+    /// <summary>Peers that no longer have the batches that this replica needs next.</summary>
+    readonly HashSet<Bytes32> _compacted = [];
     BlobHolds _holds;
     Instant? _wake;
     Instant _pausedUntil;
@@ -42,6 +45,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     bool _isClosed;
     (PastGatherer Gatherer, uint Next)? _base;
     IReadOnlyList<Bytes32> _members = [];
+    ulong _view;
 
     ShardActor(ShardSettings settings, uint shard, Lease lease, IActorRef blobs)
         : base(ReplicaOf(settings, shard), settings)
@@ -93,6 +97,8 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
 
     Bytes32 Own => _settings.Signer.PublicKey;
 
+    LogTips Tips => new([.. _replica.Ends]);
+
     bool LacksBase => _placement.Generation > 0 && !Heritage.HasBase(_replica.Versions);
 
     static ShardReplica ReplicaOf(ShardSettings settings, uint shard)
@@ -119,7 +125,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         TellReleased();
         _replica.State.IsHeard = true;
         _feed.Flush(Context.Parent);
-        Context.Parent.Tell(new ShardRecovered(_name.Number, _replica.Versions));
+        Context.Parent.Tell(new ShardRecovered(_name.Number, Tips));
         Pump();
     }
 
@@ -182,7 +188,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         _holds.Apply(batch.Ops, _replica.Versions);
         TellReleased();
         _feed.Flush(Context.Parent);
-        Context.Parent.Tell(new ShardStatus(_name.Number, _replica.Versions));
+        Context.Parent.Tell(new ShardStatus(_name.Number, Tips));
         if (batch.Author == Own)
             _links.OnJournalled(batch.Sequence);
         _plan.OnOwn(_replica.Versions);
@@ -205,14 +211,12 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         switch (message.Reply)
         {
             case Appended appended:
-                _links.OnAppended(message.Peer, appended.Sequence, Now);
+                _links.OnAppended(message.Peer, Math.Min(appended.Sequence, message.Sent), Now);
                 break;
             case MissingBlobs missing:
                 _errands.Push(missing, message.Peer);
                 break;
             default:
-                if (message.Reply is HgRefused { Code: HgRefusal.Fork })
-                    ShardLog.Forked(Context, _name, Own);
                 _links.OnFailed(message.Peer, Now);
                 break;
         }
@@ -231,6 +235,9 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
                     break;
                 case GetBatches get when get.From <= _replica.Past[get.Author]:
                     Answer(Sender, new HgRefused(HgRefusal.Past, "these batches are not kept any more"));
+                    break;
+                case GetLogRange:
+                    Answer(Sender, new LogRange(_replica.Compacted, _replica.Versions));
                     break;
                 case GetPast get:
                     Answer(Sender, _teller.Answer(message.From, get));
@@ -314,12 +321,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     // What others hold more.
     void CatchingUp()
     {
-        Command<PeerVersions>(message =>
-        {
-            _plan.OnVersions(message.Peer, message.Versions);
-            _links.OnHolds(message.Peer, message.Versions[Own]);
-            Pump();
-        });
+        Command<PeerVersions>(OnVersions);
         Command<PeerUp>(message =>
         {
             _plan.OnConnected(message.Peer);
@@ -344,10 +346,12 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             Take(message.Batches, standing =>
             {
                 if (standing == BatchStanding.Known) _plan.OnPulled();
+                else if (standing == BatchStanding.Fork) CopyBranch(message.Pull);
                 else _plan.OnPullFailed(message.Pull.Peer, Now);
             });
         });
         Command<PastCopied>(OnCopied);
+        Command<BranchCopied>(OnBranchCopied);
         Command<SetMembers>(OnMembers);
         Command<WakeUp>(_ =>
         {
@@ -356,9 +360,55 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         });
     }
 
+    void OnVersions(PeerVersions message)
+    {
+        // Another branch of a log holds none of this one's batches: it acknowledges nothing and allows no compaction.
+        var forked = message.Tips.Ends.Where(_replica.Contradicts).ToList();
+        var versions = (forked.Count == 0 ? message.Tips : new LogTips([.. message.Tips.Ends.Except(forked)])).Versions;
+        _plan.OnVersions(message.Peer, versions);
+        if (message.View == _view)
+            _links.OnHolds(message.Peer, versions[Own]);
+        // A longer branch is found by the next pull.
+        foreach (var end in forked.Where(end => LogTips.Beats(end, Tips.Of(end.Author))))
+        {
+            if (_plan.TryOpen(message.Peer, Now))
+                CopyBranch(new Pull(message.Peer, end.Author, end.Sequence));
+        }
+        Pump();
+    }
+
+    void CopyBranch(Pull pull)
+    {
+        ShardLog.Forked(Context, _name, pull.Author, pull.Peer);
+        _errands.CopyBranch(pull, Gatherer);
+    }
+
+    void OnBranchCopied(BranchCopied message)
+    {
+        var (pull, past, gathered) = message.Copy;
+        if (past is null || gathered is null || _isClosed || ForkMerge.Plan(_replica, past, gathered.Atoms,
+            message.Compacted, _settings.Signer, _settings.Rules, BatchPage.BlobsMax) is not { } merge)
+        {
+            _plan.OnPullFailed(pull.Peer, Now);
+            Pump();
+            return;
+        }
+        // The numbers that open writes wait for may belong to other batches from now on.
+        _links.OnBegunAnew(0);
+        BeginWith(merge.Snapshot, gathered, () =>
+        {
+            ShardLog.Merged(Context, _name, pull.Author, pull.Peer, merge.Salvage.Sum(static one => one.Ops.Count));
+            _plan.OnPulled();
+        }, merge.Salvage);
+    }
+
     void OnPulled(Pulled message)
     {
-        if (message.Reply is HgRefused { Code: HgRefusal.Past } && (_past.Newest is not null || LacksBase))
+        // Batches from another peer are cheaper than a snapshot, and would reveal a fork: the others get a turn first.
+        if (message.Reply is not HgRefused { Code: HgRefusal.Past })
+            _compacted.Remove(message.Pull.Peer);
+        else if ((_past.Newest is not null || LacksBase)
+            && (_replica.Versions.IsEmpty || !_compacted.Add(message.Pull.Peer)))
         {
             // The first entry of a new shard may need this node's signature, and that needs the base.
             _errands.CopyPast(message.Pull, _past.Newest, Gatherer(_past.Newest?.Cut ?? Heritage.Base));
@@ -390,18 +440,18 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         BeginWith(past, gathered, _plan.OnPulled);
     }
 
-    void BeginWith(ShardPast past, PastGatherer gathered, Action then)
+    void BeginWith(ShardPast past, PastGatherer gathered, Action then, IReadOnlyList<Batch>? salvage = null)
     {
         var before = _replica.State.Atoms;
-        PersistPast(past, gathered, () =>
+        PersistPast(past, gathered, salvage, () =>
         {
             _holds = Holds();
             _holds.OnRecovered(_replica.Versions);
             _feed.TellGone(before);
             _feed.Flush(Context.Parent);
-            Context.Parent.Tell(new ShardStatus(_name.Number, _replica.Versions));
+            Context.Parent.Tell(new ShardStatus(_name.Number, Tips));
             _links.OnBegunAnew(_replica.Versions[Own]);
-            foreach (var member in _members)
+            foreach (var member in salvage is null ? _members : [])
                 _links.OnHolds(member, _plan.VersionsOf(member)[Own]);
             then();
             _plan.OnOwn(_replica.Versions);
@@ -425,8 +475,9 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         var members = _members = known.PublicKeys;
         IReadOnlyList<Bytes32> others = [.. members.Where(member => member != Own)];
         _replica.Writers = [.. members, .. known.Guests, .. known.Former];
+        (_view, _links.IsMember) = (QuorumView.Of(members), members.Contains(Own));
         _links.SetPeers(others);
-        _plan.Keep(others);
+        _plan.Keep([.. others, .. known.Guests]);
         _entries.SetMembers(members);
     }
 
@@ -437,7 +488,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         _links.OnDeadline(now);
         _plan.OnDeadline(now);
         while (_links.TryTakeSend(now, out var send))
-            _errands.Append(send);
+            _errands.Append(send, _view);
         while (_links.TryTakeOutcome(out var outcome))
             _askers.Answer(outcome);
         if (_plan.TryTakePull(now, _replica.Versions, out var pull))

@@ -6,7 +6,8 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Shards;
 
 /// <summary>A replica answered to own batches, or not.</summary>
-sealed record AppendAnswered(Bytes32 Peer, HgReply? Reply);
+/// <param name="Sent">The last batch that it was given. What it holds beyond may be another branch.</param>
+sealed record AppendAnswered(Bytes32 Peer, HgReply? Reply, ulong Sent);
 
 /// <summary>Another replica's batches may be taken in.</summary>
 /// <param name="Missing">Their blobs that are not here; null when that is not known.</param>
@@ -24,6 +25,9 @@ sealed record PullReady(Pull Pull, IReadOnlyList<Batch> Batches, bool HasBlobs);
 /// <param name="Gathered">Its atoms, whose blobs are here too; null when they are not those of the entry.</param>
 sealed record PastCopied(Pull Pull, ShardPast? Past, PastGatherer? Gathered);
 
+/// <summary>A replica on the winning branch of a forked log gave its newest state, or not.</summary>
+sealed record BranchCopied(PastCopied Copy, VersionVector Compacted);
+
 /// <summary>What a shard asks of other replicas and of the keeper of blobs. Each answer comes to the shard's actor as a
 /// message.</summary>
 sealed class ShardErrands(
@@ -32,12 +36,14 @@ sealed class ShardErrands(
     static readonly TimeSpan TransferDeadline = TimeSpan.FromMinutes(1);
 
     /// <summary>Sends own batches; answer: <see cref="AppendAnswered"/>.</summary>
-    public void Append(SendAppend send)
+    public void Append(SendAppend send, ulong view)
     {
         var page = replica.Batches(settings.Signer.PublicKey, send.From, ReplicationLimits.PageBytesMax);
         var append = new AppendBatches(replica.Shard.Number, [.. page.Take(ReplicationLimits.BatchesPerPageMax)
             .Select(batch => batch.Bytes)]);
-        _ = client.AskAsync(send.Peer, append).PipeTo(shard, success: reply => new AppendAnswered(send.Peer, reply));
+        var sent = Math.Max(send.From + (ulong)append.Batches.Count - 1, replica.Past[settings.Signer.PublicKey]);
+        _ = client.AskAsync(send.Peer, new FencedAppend(view, append))
+            .PipeTo(shard, success: reply => new AppendAnswered(send.Peer, reply, sent));
     }
 
     /// <summary>Hands over the blobs that a replica lacks for them; answer: <see cref="BlobsPushed"/>.</summary>
@@ -71,6 +77,18 @@ sealed class ShardErrands(
     /// <param name="entry">Null for the base of a shard that has none yet: the peer is believed.</param>
     public void CopyPast(Pull pull, EntryProposal? entry, PastGatherer gatherer)
         => _ = CopyAsync(pull, entry, gatherer).PipeTo(shard, failure: _ => new PastCopied(pull, null, null));
+
+    /// <summary>Gets a peer's newest state with its blobs; answer: <see cref="BranchCopied"/>.</summary>
+    public void CopyBranch(Pull pull, Func<VersionVector, PastGatherer> gatherer)
+    {
+        var failed = new BranchCopied(new PastCopied(pull, null, null), VersionVector.Empty);
+        _ = RunAsync().PipeTo(shard, failure: _ => failed);
+
+        async Task<BranchCopied> RunAsync()
+            => await client.AskAsync(pull.Peer, new GetLogRange(replica.Shard.Number)) is LogRange range
+                ? new BranchCopied(await CopyAsync(pull, null, gatherer(range.Versions)), range.Compacted)
+                : failed;
+    }
 
     async Task<PastCopied> CopyAsync(Pull pull, EntryProposal? entry, PastGatherer gatherer)
     {

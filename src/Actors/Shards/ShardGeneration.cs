@@ -1,5 +1,6 @@
 using Akka.Actor;
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Ports;
 
@@ -20,7 +21,7 @@ sealed class ShardGeneration : IDisposable
 
     readonly IActorContext _context;
     readonly ShardHost[] _hosts;
-    readonly VersionVector?[] _held;
+    readonly LogTips?[] _held;
     readonly bool[] _wasUp;
     readonly HashSet<uint> _moving = [];
     readonly List<(uint Shard, Instant At)> _stops = [];
@@ -28,7 +29,7 @@ sealed class ShardGeneration : IDisposable
     public ShardGeneration(IActorContext context, ShardSettings settings, ShardPlacement placement, IActorRef blobs)
     {
         (_context, Placement) = (context, placement);
-        (_held, _wasUp) = (new VersionVector?[placement.ShardCount], new bool[placement.ShardCount]);
+        (_held, _wasUp) = (new LogTips?[placement.ShardCount], new bool[placement.ShardCount]);
         _hosts = [.. placement.Numbers.Select(shard => new ShardHost(
             context, settings.Leases, new ShardId((int)shard), $"{shard}", lease => lease is FarLease far
                 ? FarShard.Props(settings, far, blobs)
@@ -46,6 +47,9 @@ sealed class ShardGeneration : IDisposable
 
     /// <summary>Shards that have read their journals.</summary>
     public int Recovered => _held.Count(static versions => versions is not null);
+
+    /// <summary>Null until all shards have read their journals.</summary>
+    public IReadOnlyList<LogTips>? Tips => Recovered < _held.Length ? null : [.. _held.OfType<LogTips>()];
 
     public IEnumerable<uint> StoppedLately => _stops.Select(static stop => stop.Shard);
 
@@ -66,9 +70,9 @@ sealed class ShardGeneration : IDisposable
     }
 
     /// <summary>Null while it does not run, or reads its journal.</summary>
-    public VersionVector? HeldBy(uint shard) => _held[Placement.IndexOf(shard)];
+    public VersionVector? HeldBy(uint shard) => _held[Placement.IndexOf(shard)]?.Versions;
 
-    public void OnHeld(uint shard, VersionVector? versions) => _held[Placement.IndexOf(shard)] = versions;
+    public void OnHeld(uint shard, LogTips? tips) => _held[Placement.IndexOf(shard)] = tips;
 
     public bool IsThere(uint shard) => !_context.Child($"{shard}").IsNobody();
 
@@ -93,7 +97,7 @@ sealed class ShardGeneration : IDisposable
     /// <summary>A shard that restarted knows only its journal: it is told what it was told before.</summary>
     public void OnRecovered(ShardRecovered message, SetMembers members)
     {
-        OnHeld(message.Shard, message.Versions);
+        OnHeld(message.Shard, message.Tips);
         if (_wasUp[Placement.IndexOf(message.Shard)])
         {
             this[message.Shard].Tell(members);

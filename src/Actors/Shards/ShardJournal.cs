@@ -59,13 +59,8 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
         }
         Recover<SnapshotOffer>(Begin);
         Recover<PastPart>(part => GathererOf(part.Page).Add(part.Page));
-        Recover<ShardPast>(past =>
-        {
-            if (IsFoundEvent(past.EndsHash))
-                return;
-            GathererOf(past).Add(past);
-            Begin(past with { Ops = OpSequence.Of([]) }, _parts!);
-        });
+        Recover<ShardPast>(past => Replay(past, isMerge: false));
+        Recover<MergedPast>(merged => Replay(merged.Page, isMerge: true));
         Recover<Batch>(batch =>
         {
             if (IsFoundEvent(batch.Hash))
@@ -157,7 +152,8 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
 
     /// <summary>Journals a past in place of all events before, and begins with it. No command comes in between.
     /// </summary>
-    protected void PersistPast(ShardPast past, PastGatherer gathered, Action then)
+    /// <param name="salvage">Those of a fork's repair, stored atomically with the past; else null.</param>
+    protected void PersistPast(ShardPast past, PastGatherer gathered, IReadOnlyList<Batch>? salvage, Action then)
     {
         var pages = new PastPages(past, gathered.Atoms);
         Next();
@@ -170,10 +166,18 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
                 Persist(new PastPart(page), _ => Next());
                 return;
             }
-            Persist(page, _ =>
+            object[] events = salvage is null ? [page] : [new MergedPast(page), .. salvage];
+            PersistAll(events, stored =>
             {
-                Begin(past, gathered);
-                then();
+                if (stored is Batch batch)
+                {
+                    Replica.Apply(batch);
+                    Remember(batch);
+                }
+                else
+                    Begin(past, gathered, isMerge: salvage is not null);
+                if (ReferenceEquals(stored, events[^1]))
+                    then();
             });
         }
     }
@@ -233,9 +237,19 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
         Loosened(past.Ops.Length);
     }
 
-    void Begin(ShardPast past, PastGatherer gathered)
+    void Replay(ShardPast past, bool isMerge)
     {
-        Replica.Begin(past, gathered.Atoms);
+        if (IsFoundEvent(past.EndsHash))
+            return;
+        GathererOf(past).Add(past);
+        Begin(past with { Ops = OpSequence.Of([]) }, _parts!, isMerge);
+    }
+
+    void Begin(ShardPast past, PastGatherer gathered, bool isMerge)
+    {
+        if (isMerge) Replica.Merge(past, gathered.Atoms);
+        else Replica.Begin(past, gathered.Atoms);
+        _shelves?.OnSnapshotInstalled();
         _events.Clear();
         _beforePast = Replica.Versions;
         (_covered, _newest, _parts) = (LastSequenceNr, (LastSequenceNr, past.EndsHash), null);

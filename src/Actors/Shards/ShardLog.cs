@@ -8,10 +8,14 @@ namespace QuilActors.Actors.Shards;
 /// <summary>What the shards write to the log.</summary>
 static class ShardLog
 {
-    public static void Forked(IActorContext context, ShardName shard, Bytes32 author)
-        => context.GetLogger().Error(
-            "shard {0}: the log of {1} has two histories; one of them was written on another disk", shard.Number,
-            author.ToShortString());
+    public static void Merged(IActorContext context, ShardName shard, Bytes32 author, Bytes32 peer, int ops)
+        => context.GetLogger().Warning(
+            "shard {0}: repaired the forked log of {1}: adopted the branch of {2} and kept {3} operations of this one",
+            shard.Number, author.ToShortString(), peer.ToShortString(), ops);
+
+    public static void Forked(IActorContext context, ShardName shard, Bytes32 author, Bytes32 peer)
+        => context.GetLogger().Warning("shard {0}: {1} has another branch of the log of {2}; merging them",
+            shard.Number, peer.ToShortString(), author.ToShortString());
 
     public static void PastRefused(IActorContext context, ShardName shard, Bytes32 peer)
         => context.GetLogger().Warning("shard {0}: what {1} gave as its past is not what the members signed",

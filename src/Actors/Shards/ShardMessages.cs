@@ -87,12 +87,13 @@ sealed record RemoteRequest(Bytes32 From, HgRequest Request)
 }
 
 /// <summary>From a shard to its region, before anything else is told: what it now holds.</summary>
-sealed record ShardStatus(uint Shard, VersionVector Versions);
+sealed record ShardStatus(uint Shard, LogTips Tips);
 
 /// <summary>From a shard to its region: its journal is read.</summary>
-sealed record ShardRecovered(uint Shard, VersionVector Versions);
+sealed record ShardRecovered(uint Shard, LogTips Tips);
 
-sealed record PeerVersions(Bytes32 Peer, VersionVector Versions);
+/// <param name="View">The peer's <see cref="QuorumView"/>.</param>
+sealed record PeerVersions(Bytes32 Peer, LogTips Tips, ulong View);
 
 sealed record PeerUp(Bytes32 Peer);
 

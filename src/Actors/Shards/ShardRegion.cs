@@ -7,6 +7,7 @@ using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Changeover;
 using QuilActors.Protocols.Hypergraph.Replication;
+using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Shards;
@@ -20,11 +21,16 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
     /// <summary>Of a head that is still worth a proposal.</summary>
     static readonly TimeSpan HeadAgeMax = TimeSpan.FromSeconds(30);
 
+    static readonly TimeSpan CatchUpEvery = TimeSpan.FromSeconds(1);
+
+    /// <summary>There is no context in PostStop when the actor is stopped during a restart.</summary>
+    readonly ActorSystem _system = Context.System;
     readonly ShardSettings _settings;
     readonly IActorRef _blobs;
     readonly IActorRef _sweeper;
     readonly IActorRef _claims;
     readonly RegionRounds _rounds;
+    readonly ReplicationBarrier _barrier;
     readonly ShardWish _wish;
 
     /// <summary>Places of shards that were split or merged, until their actors have stopped.</summary>
@@ -45,6 +51,7 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         _claims = Context.ActorOf(ClaimKeeper.Props(settings), "claims");
         _rounds = new RegionRounds(settings, Context, () => (Now, _ring),
             time => Timers.StartSingleTimer(nameof(NextRound), new NextRound(), time));
+        _barrier = new ReplicationBarrier(settings, Self, _rounds);
         _wish = new ShardWish(settings);
         StartChangeover();
         Changeover();
@@ -84,11 +91,12 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
             ReplicationLimits.RequestBytesMax, ReplicationLimits.RequestBytesMax));
         foreach (var fact in new[] { typeof(PeerConnected), typeof(HeadChanged), typeof(ChainRecovered) })
             Context.System.EventStream.Subscribe(Self, fact);
+        Self.Tell(Rollback.RollbackStatus.Of(Context.System).Subscribe(Self));
     }
 
     protected override void PostStop()
     {
-        Context.System.EventStream.Unsubscribe(Self);
+        _system.EventStream.Unsubscribe(Self);
         foreach (var shards in Both.Concat<IDisposable>(_ending.Values))
             shards.Dispose();
     }
@@ -176,6 +184,16 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
             case GetVersions get:
                 Answer(Versions(get.Generation));
                 break;
+            case GetReplicaState get:
+                Answer(Refusal(get.Generation) ?? (HgReply)_rounds.OwnState!);
+                break;
+            case GetBlockBacklog:
+                _ = _barrier.BacklogAsync(_ring, from).PipeTo(Sender,
+                    success: reply => new SendResponse(reply.Encode()), failure: _ => new RefuseRequest("busy"));
+                break;
+            case GetLogRange range:
+                Pass(range.Shard, from, request);
+                break;
             case GetStage get:
                 Answer(Stage(get.Generation, from));
                 break;
@@ -185,8 +203,15 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
             case ClaimAtom or ReleaseAtom:
                 _claims.Forward(new RemoteRequest(from, request));
                 break;
-            case AppendBatches append:
-                Pass(append.Shard, from, request);
+            case FencedAppend fenced when fenced.View == _ring.View:
+                Pass(fenced.Append.Shard, from, fenced.Append);
+                break;
+            case FencedAppend or AppendBatches:
+                Answer(new HgRefused(HgRefusal.Unavailable, "other members are active here"));
+                break;
+            // A signature says that the entry has all that the signer ever acknowledged.
+            case ProposeEntry when !_rounds.IsTrusted:
+                Answer(new HgRefused(HgRefusal.Unavailable, "this replica is catching up"));
                 break;
             case GetBatches batches:
                 Pass(batches.Shard, from, request);
@@ -220,12 +245,22 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         Receive<NextRound>(_ => _rounds.Begin());
         Receive<VersionsHeard>(_rounds.OnVersions);
         Receive<CaughtUp>(_rounds.OnCaughtUp);
+        Receive<CheckReplication>(check => Sender.Tell(_barrier.Check(check.Ticket, Now.Placement.Generation, _ring)));
+        Receive<ReplicationBarrier.StepEnded>(_barrier.On);
+        Receive<StateVerdict>(_ => CatchUpIfBehind());
+        Receive<CatchUpDue>(_ => CatchUpIfBehind());
+    }
+
+    void CatchUpIfBehind()
+    {
+        if (_rounds.CatchUpIfBehind())
+            Timers.StartSingleTimer(nameof(CatchUpDue), new CatchUpDue(), CatchUpEvery);
     }
 
     // Shards come and go. What those say that were split or merged is of no use any more.
     void Lives()
     {
-        Receive<ShardStatus>(message => Of(message.Shard)?.OnHeld(message.Shard, message.Versions));
+        Receive<ShardStatus>(message => Of(message.Shard)?.OnHeld(message.Shard, message.Tips));
         Receive<ShardRecovered>(message =>
         {
             Of(message.Shard)?.OnRecovered(message, _ring.Known);
@@ -261,6 +296,7 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
                 child.Tell(message);
             foreach (var shards in Both)
                 shards.Tell(message);
+            CatchUpIfBehind();
         });
         Receive<ShardPlan>(plan => _changeover.Tell(_wish.Plan = plan));
         Receive<HeadChanged>(OnHead);
@@ -310,11 +346,12 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         if (Clock.Now(Context.System) - message.Head.Timestamp > HeadAgeMax)
             return;
         // Shards that the chain has replaced stay as they are, for those that are filled from them.
-        if (!(_wish.Plan?.Placement.Generation > Now.Placement.Generation))
+        // A learner proposes no entries and compacts nothing.
+        if (_rounds.IsTrusted && !(_wish.Plan?.Placement.Generation > Now.Placement.Generation))
             Now.Tell(new FrameReached(_head, _wish.Plan?.Placement == Now.Placement && _wish.Plan.IsClosing));
         // One of the other replicas per frame: what was lost on the way is found within a few frames.
-        if (_ring.Others.Count > 0)
-            _rounds.AskVersions(_ring.Others[(int)(_head % (ulong)_ring.Others.Count)]);
+        if (_ring.Sources.Count > 0)
+            _rounds.AskVersions(_ring.Sources[(int)(_head % (ulong)_ring.Sources.Count)]);
     }
 
     void Queries()
@@ -358,11 +395,15 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
     }
 
     // A shard that is still reading its journal holds more than it could say now.
-    HgReply Versions(uint generation)
+    HgRefused? Refusal(uint generation)
         => generation != Now.Placement.Generation || _rounds.IsClosed
             ? new HgRefused(HgRefusal.NoSuchShard, "other shards serve here")
             : Now.Recovered < Now.Placement.ShardCount ? new HgRefused(HgRefusal.Unavailable, "starting")
-            : new VersionsReply([.. Now.Placement.Numbers.Select(one => (one, Now.HeldBy(one)!))
+            : null;
+
+    HgReply Versions(uint generation)
+        => Refusal(generation)
+            ?? (HgReply)new VersionsReply([.. Now.Placement.Numbers.Select(one => (one, Now.HeldBy(one)!))
                 .Where(static pair => !pair.Item2.IsEmpty)]);
 
     HgReply Stage(uint generation, Bytes32 asker)
@@ -383,6 +424,8 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
     sealed record StartAgain(uint Shard);
 
     sealed record NextRound;
+
+    sealed record CatchUpDue;
 
     sealed record ChangeoverStopped;
 

@@ -43,6 +43,10 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
     /// <summary>The replica began with a list.</summary>
     public void OnFound(JournalMark mark) => (_confirmed, IsUsed) = (mark.Number, true);
 
+    /// <summary>The replica installed a snapshot. A start from an earlier list that is not confirmed yet would lack
+    /// the batches that go on from that snapshot.</summary>
+    public void OnSnapshotInstalled() => (_proposed, _proposing) = (null, null);
+
     /// <summary>So many bytes of ops were applied or forgotten.</summary>
     public void OnChanged(long bytes)
     {
@@ -93,13 +97,13 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
     {
         if (!Pace.TryEnd(done.Work))
             return;
-        _proposing = null;
+        (var expected, _proposing) = (_proposing, null);
         if (done.Work.After is not null)
         {
             replica.Adopt(done.Work);
             IsUsed = true;
         }
-        if (done.Listed is { } number)
+        if (done.Listed is { } number && number == expected)
             _proposed = (number, done.Work.Past.Versions);
         if (done.Fault is not null)
             _quiet = -FaultFrames;

@@ -121,7 +121,7 @@ static class MemberVerbs
 
     // Who is out already is there, however it came to be.
     static bool IsThere(MembersView members, string state) => members.State == state
-        ? state == nameof(MemberState.Active) || !members.IsVoter
+        ? members.WaitsFor is null && (state == nameof(MemberState.Active) || !members.IsVoter)
         : state == nameof(MemberState.Left) && members.State is "None" or nameof(MemberState.Evicted);
 
     static string Step(MembersView members) => members.State switch
@@ -129,6 +129,7 @@ static class MemberVerbs
         "None" or nameof(MemberState.Left) or nameof(MemberState.Evicted) or nameof(MemberState.Kicked)
             => "asks to be admitted; more than two thirds of the members must agree ...",
         _ when members.Copies => "copies what the members have ...",
+        _ when members.WaitsFor is { } data => $"{data} ...",
         nameof(MemberState.Joining) => "has it all; the members learn of it once a frame with its word is final ...",
         nameof(MemberState.Paused) when members.IsVoter
             => "paused; keep it running until a checkpoint is final without its vote ...",

@@ -16,6 +16,9 @@ public sealed record MembersView
     /// <summary>Finality may still need its votes. A paused node can be stopped once this is false.</summary>
     public bool IsVoter { get; init; }
 
+    /// <summary>The data that its join, pause or leave waits for; absent if it waits for none.</summary>
+    public string? WaitsFor { get; init; }
+
     /// <summary>It copies what the members have; then it takes part.</summary>
     public bool Copies { get; init; }
 

@@ -7,7 +7,8 @@ namespace QuilActors.Protocols.Consensus;
 
 /// <summary>How members come and go. Who is new is admitted by more than two thirds of the members, copies what they
 /// have, and confirms. All steps are taken when the frame that brought them is final, and one at a time: the majorities
-/// before and behind it always share a member, so nothing that one of them stored is lost.</summary>
+/// before and behind it always share a member. <see cref="MembershipStep"/> makes each step wait for the data.
+/// </summary>
 public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
 {
     /// <summary>Steps that wait; a frame that brings more is not valid.</summary>

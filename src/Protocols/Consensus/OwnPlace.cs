@@ -33,6 +33,15 @@ public static class OwnPlace
         _ => null,
     };
 
+    /// <summary>The aim of a node whose journal was lost or rolled back: to stay what the chain says it is.</summary>
+    internal static MemberAim AimOf(MemberState state, MemberAim stored) => state switch
+    {
+        MemberState.Paused => MemberAim.Away,
+        MemberState.Leaving or MemberState.Left => MemberAim.Out,
+        MemberState.Evicted when stored == MemberAim.Away => stored,
+        _ => MemberAim.Member,
+    };
+
     /// <summary>Whether it must have what the members have to go on.</summary>
     public static bool NeedsData(MemberAim aim, MemberState? state)
         => aim == MemberAim.Member && state is MemberState.Joining or MemberState.Paused;

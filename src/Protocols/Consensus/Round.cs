@@ -241,7 +241,7 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
         {
             Mesh = rules.Mesh.Cut(cut.Challenge, _mesh),
             Votes = rules.Votes.Cut(cut.Challenge, _votes),
-            Members = rules.Members.Cut(cut.Challenge, _wishes),
+            Members = [.. MembershipStep.OneAtATime(cut.Challenge.State, rules.Members.Cut(cut.Challenge, _wishes))],
             Evidence = rules.Members.Cut(cut.Challenge, _breaches),
         };
         var bytesLeft = FrameLimits.GossipBytesMax - FrameLimits.HeaderBytesMax - Canonical.ToArray(body).Length;

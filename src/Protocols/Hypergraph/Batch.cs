@@ -8,12 +8,14 @@ namespace QuilActors.Protocols.Hypergraph;
 /// cannot fork unseen. Canonical form: version u8=2, app 32, shard u32, author 32, sequence u64, previous 32, list of
 /// ops (number u8, fields, hlc u64), list of blobs (hash 32, size u32) ascending, sig 64 over
 /// H("QA/hg/batch/v1" || all before sig). In version 1, which is read and not written, each op has a u32 length and is
-/// signed itself. Version 3 carries ops of an older shard, whoever wrote them: each has its author before it.</summary>
+/// signed itself. Version 3 carries ops of an older shard, whoever wrote them: each has its author before it.
+/// Version 4 has the same layout, for ops from the losing branch of a forked log.</summary>
 public sealed class Batch
 {
     const byte Version = 2;
     const byte SignedOpsVersion = 1;
     const byte CarryVersion = 3;
+    const byte SalvageVersion = 4;
     const int SignatureBytes = 64;
 
     readonly byte _version;
@@ -38,6 +40,9 @@ public sealed class Batch
 
     /// <summary>Its ops were stamped for an older shard, by anybody.</summary>
     public bool Carries => _version == CarryVersion;
+
+    /// <summary>Its ops are from the losing branch of a forked log, and may have any author.</summary>
+    internal bool Salvages => _version == SalvageVersion;
 
     public ShardName Shard { get; }
 
@@ -76,8 +81,15 @@ public sealed class Batch
     public static Batch Sign(
         ShardName shard, ulong sequence, Bytes32 previous, IReadOnlyList<Op> ops, IEnumerable<BlobRef> blobs,
         IOpSigner signer, bool carries = false)
+        => Sign(carries ? CarryVersion : Version, shard, sequence, previous, ops, blobs, signer);
+
+    internal static Batch Salvage(
+        ShardName shard, LogEnd after, IReadOnlyList<Op> ops, IEnumerable<BlobRef> blobs, IOpSigner signer)
+        => Sign(SalvageVersion, shard, after.Sequence + 1, after.Hash, ops, blobs, signer);
+
+    static Batch Sign(byte version, ShardName shard, ulong sequence, Bytes32 previous, IReadOnlyList<Op> ops,
+        IEnumerable<BlobRef> blobs, IOpSigner signer)
     {
-        var version = carries ? CarryVersion : Version;
         BlobRef[] sorted = [.. blobs.Distinct().OrderBy(blob => blob.Hash)];
         Op[] all = [.. ops];
         var unsigned = new Batch(version, shard, signer.PublicKey, sequence, previous, all, sorted, [], default, 0);
@@ -97,7 +109,7 @@ public sealed class Batch
             return false;
         var reader = new CanonicalReader(bytes);
         var version = reader.U8();
-        if (version is not (Version or SignedOpsVersion or CarryVersion))
+        if (version is not (Version or SignedOpsVersion or CarryVersion or SalvageVersion))
             return false;
         var shard = new ShardName(reader.B32(), reader.U32());
         var author = reader.B32();
@@ -128,7 +140,7 @@ public sealed class Batch
         writer.Count(Ops.Count);
         foreach (var op in Ops)
         {
-            if (Carries) writer.B32(op.Author);
+            if (Carries || Salvages) writer.B32(op.Author);
             if (CoversOps) op.WriteCovered(ref writer);
             else writer.Bytes(op.ToArray());
         }

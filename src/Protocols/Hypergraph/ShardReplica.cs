@@ -64,6 +64,10 @@ public sealed class ShardReplica
     /// <summary>Batches up to here are not held one by one any more.</summary>
     public VersionVector Past => _past.Versions;
 
+    /// <summary>Tombstones up to here may have been dropped. The repair of a fork moves only <see cref="Past"/>.
+    /// </summary>
+    internal VersionVector Compacted { get; private set; } = VersionVector.Empty;
+
     /// <summary>Atoms that are known at <see cref="Past"/>.</summary>
     public int PastAtoms => _past.Atoms.Count;
 
@@ -80,11 +84,19 @@ public sealed class ShardReplica
     /// <param name="atoms">What the others add up to. It is the replica's from now on.</param>
     public void Begin(ShardPast past, AtomMap? atoms = null)
     {
+        Begin(past, atoms, isLate: Heritage.HasBase(Versions) && Heritage.IsOutlived(past.Versions));
+        Compacted = Past;
+    }
+
+    /// <summary>The same for a <see cref="Replication.ForkMerge"/>, which keeps the batches that carry.</summary>
+    internal void Merge(ShardPast past, AtomMap atoms) => Begin(past, atoms, isLate: false);
+
+    void Begin(ShardPast past, AtomMap? atoms, bool isLate)
+    {
         var versions = past.Versions;
         var batches = _logs.SelectMany(log => log.Value.End > versions[log.Key]
             ? log.Value.Between(Math.Max(versions[log.Key], log.Value.Start), log.Value.End)
             : []).ToList();
-        var isLate = Heritage.HasBase(Versions) && Heritage.IsOutlived(versions);
         _logs.Clear();
         _cuts.Clear();
         _roots.Clear();
@@ -179,6 +191,18 @@ public sealed class ShardReplica
     /// <summary>Where the logs end: the last hash covers all before it.</summary>
     public IEnumerable<LogEnd> Ends => _logs.Select(log => new LogEnd(log.Key, log.Value.End, log.Value.EndHash));
 
+    /// <summary>Where the compacted part of each log ends.</summary>
+    internal IEnumerable<LogEnd> Starts
+        => _logs.Select(log => new LogEnd(log.Key, log.Value.Start, log.Value.HashOf(log.Value.Start)));
+
+    /// <summary>Whether this replica is known to have a different batch of that number.</summary>
+    internal bool Contradicts(LogEnd end) => _logs.TryGetValue(end.Author, out var log)
+        && end.Sequence >= log.Start && end.Sequence <= log.End && log.HashOf(end.Sequence) != end.Hash;
+
+    /// <summary>The ops of an author's batches that are not compacted.</summary>
+    internal IEnumerable<Op> RetainedOps(Bytes32 author)
+        => _logs.GetValueOrDefault(author)?.Batches.SelectMany(static batch => batch.Read().Ops) ?? [];
+
     /// <summary>Number of the batch that holds an op: an author's stamps rise with its log.</summary>
     /// <returns>That of a later one for ops of the past; 0 when the op is not here.</returns>
     public ulong SequenceOf(Op op)
@@ -266,7 +290,7 @@ public sealed class ShardReplica
         // The next content is made from batches that stay.
         if (_content?.Cut.Covers(cut) == false)
             ContentAt(cut);
-        _past = At(cut);
+        (_past, Compacted) = (At(cut), cut);
         _cuts.RemoveAll(kept => !kept.Versions.Covers(cut) || kept.Versions.Equals(cut));
         foreach (var (author, sequence) in cut.Entries)
             _logs[author].Fold(sequence);

@@ -31,7 +31,7 @@ public static class StaticChecks
         var blobs = new HashSet<BlobRef>(batch.Blobs);
         foreach (var op in batch.Ops)
         {
-            if (op.Author != batch.Author && !(batch.Carries && placement.Generation > 0))
+            if (op.Author != batch.Author && !batch.Salvages && !(batch.Carries && placement.Generation > 0))
                 return OpRefusal.NotAuthorised;
             var refusal = batch.CoversOps
                 ? Check(op.Body, placement, batch.Shard.Number, rules)

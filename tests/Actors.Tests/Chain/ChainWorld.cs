@@ -276,7 +276,7 @@ sealed class ChainNode
         RollbackStatus.Of(System).Publish(verdict ?? StateVerdict.Intact);
         Net = System.ActorOf(NodeProps.Of(() => new MemoryNet(_world, _index)), "net");
         Topics = System.ActorOf(NodeProps.Of(() => new MemoryTopics(_world, _index)), "topics");
-        System.ActorOf(NodeProps.Of(() => new MemoryShards(this)), "shards");
+        System.ActorOf(NodeProps.Of(() => new MemoryShards(this, _world.Genesis.MemberKeys)), "shards");
         System.ActorOf(NodeProps.Of(() => new MemoryScores(_world, _index)), "scores");
         System.ActorOf(NodeProps.Of(() => new Witness(this)), "witness");
         var pool = System.ActorOf(_world.Verifiers, "pool");
@@ -501,7 +501,14 @@ sealed class MemoryScores : ReceiveActor
 /// </summary>
 sealed class MemoryShards : ReceiveActor
 {
-    public MemoryShards(ChainNode node) => Receive<ProveStorage>(challenge =>
+    public MemoryShards(ChainNode node, IReadOnlyList<Bytes32> members)
+    {
+        Receive<Actors.Shards.CheckReplication>(check
+            => Sender.Tell(new Actors.Shards.ReplicationProgress(check.Ticket, members)));
+        Prove(node);
+    }
+
+    void Prove(ChainNode node) => Receive<ProveStorage>(challenge =>
     {
         if (!node.ProvesStorage)
         {

@@ -2,12 +2,43 @@ using Akka.Actor;
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Wire;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Actors.Tests.Shards;
 
 /// <summary>Four nodes; who holds the shards is said by the chain, which here is the test.</summary>
 public sealed class MembersTests
 {
+    [Fact]
+    public async Task A_member_is_reported_as_a_holder_only_when_it_can_serve_everything_alone()
+    {
+        await using var cluster = new TestCluster(3);
+        using var patience = new CancellationTokenSource(Hang.Limit);
+        var check = new CheckReplication(new object());
+        async Task<IReadOnlyList<Bytes32>> HoldersAsync(int least)
+        {
+            for (; ; patience.Token.ThrowIfCancellationRequested())
+            {
+                var progress = await cluster[0].AskShardsAsync<ReplicationProgress>(check);
+                if (progress.Holders.Count >= least)
+                    return progress.Holders;
+            }
+        }
+
+        await cluster[2].StopAsync();
+        await cluster[0].AskAsync<BucketCreated>(new CreateBucket("docs"));
+        for (var i = 0; i < 20; i++)
+            await cluster[0].UploadAsync("docs", $"{i}", [(byte)i]);
+        Assert.Equal(cluster.Members.Take(2), await HoldersAsync(2));
+        cluster[2].Start();
+        await HoldersAsync(3);
+        await cluster[0].StopAsync();
+        await cluster[1].StopAsync();
+        cluster[2].Shards.Tell(new SetMembers([cluster.Members[2]]), ActorRefs.NoSender);
+        for (var i = 0; i < 20; i++)
+            Assert.Equal([(byte)i], await cluster[2].ReadAsync("docs", $"{i}"));
+    }
+
     [Fact]
     public async Task Who_joins_copies_all_first_and_who_leaves_left_nothing_behind()
     {

@@ -48,7 +48,7 @@ public sealed class RestartTests
             Signer = own,
             Blobs = new MemoryBlobs(),
             Leases = new MemoryPlacement(journal.SetLease),
-            Net = system.ActorOf(NodeProps.Of(() => new Boaster(other.PublicKey, isAsked))),
+            Net = system.ActorOf(NodeProps.Of(() => new Boaster(own.PublicKey, other.PublicKey, isAsked))),
             Members = [own.PublicKey, other.PublicKey],
             SyncDeadline = TimeSpan.FromHours(1),
         }), "shards");
@@ -61,14 +61,14 @@ public sealed class RestartTests
     /// <summary>A replica that says to have a batch until it is asked for it.</summary>
     sealed class Boaster : ReceiveActor
     {
-        public Boaster(Bytes32 author, TaskCompletionSource isAsked) => Receive<SendRequest>(message =>
+        public Boaster(Bytes32 asker, Bytes32 author, TaskCompletionSource isAsked) => Receive<SendRequest>(message =>
         {
             Assert.True(HgRequest.TryRead(message.Payload, out var request));
-            if (request is GetVersions)
+            if (request is GetReplicaState)
             {
-                Sender.Tell(new ResponseReceived(message.To, new VersionsReply(isAsked.Task.IsCompleted
-                    ? []
-                    : [(0, VersionVector.Of([(author, 1)]))]).Encode()));
+                var first = isAsked.Task.IsCompleted ? LogTips.Empty : new LogTips([new LogEnd(author, 1, author)]);
+                Sender.Tell(new ResponseReceived(message.To, new ReplicaState(QuorumView.Of([asker, author]),
+                    IsTrusted: true, IsCurrent: true, [first, .. Enumerable.Repeat(LogTips.Empty, 3)]).Encode()));
             }
             else if (request is GetBatches)
                 isAsked.TrySetResult();

@@ -3,10 +3,12 @@ using System.Security.Cryptography;
 using Akka.Actor;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Os;
+using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 using QuilActors.Storage.Ports;
@@ -120,10 +122,11 @@ sealed class TestNode(TestCluster cluster, OpSigner signer, TimeSpan writeDeadli
 
     public FilesQuota Quota { get; set; } = new();
 
-    public void Start()
+    public void Start(StateVerdict? verdict = null)
     {
         _system = NodeSystem.Create("node", Stores);
         FilesManager.RegisterCodecs(_system);
+        RollbackStatus.Of(_system).Publish(verdict ?? StateVerdict.Intact);
         var net = _system.ActorOf(NodeProps.Of(() => new TestNet(cluster, Peer)), "net");
         Shards = _system.ActorOf(ShardRegion.Props(new ShardSettings
         {

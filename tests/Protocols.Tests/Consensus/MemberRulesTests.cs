@@ -64,6 +64,32 @@ public sealed class MemberRulesTests
     }
 
     [Fact]
+    public void A_leader_includes_one_change_at_a_time_and_only_if_it_was_signed_after_the_previous_one()
+    {
+        MemberOp[] both = [Ask(MemberWish.Leave, Key(0)), Ask(MemberWish.Pause, Key(1))];
+        Assert.Equal([both[0]], MembershipStep.OneAtATime(_head.State, both));
+        Run(1, both[0]);
+        Assert.Empty(MembershipStep.OneAtATime(_head.State, [both[1]]));
+        Until(() => Active == 3);
+        Assert.Empty(MembershipStep.OneAtATime(_head.State, [both[1]]));
+        Assert.Single(MembershipStep.OneAtATime(_head.State, [Ask(MemberWish.Pause, Key(1))]));
+    }
+
+    [Fact]
+    public void A_member_leaves_when_those_who_stay_hold_the_shards_and_vote_in_the_table()
+    {
+        Bytes32[] all = [Key(0), Key(1), Key(2)];
+        var before = MembershipStep.Of(Key(0), MemberAim.Out, MemberState.Active, all, hasJoined: false)!;
+        Assert.False(before.IsHeldBy(all[..2]));
+        Assert.True(before.IsHeldBy(all));
+        Assert.False(before.IsAllowedBy(all[..2]));
+        Assert.True(before.IsAllowedBy(all));
+        var after = MembershipStep.Of(Key(0), MemberAim.Out, MemberState.Leaving, all[1..], hasJoined: false)!;
+        Assert.False(after.IsAllowedBy(all));
+        Assert.True(after.IsAllowedBy(all[1..]));
+    }
+
+    [Fact]
     public void Who_was_admitted_and_has_confirmed_leads_votes_and_leaves()
     {
         Join(_newcomer);

@@ -3,10 +3,12 @@ using Akka.Event;
 using QuilActors.Actors.Comms;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Net;
+using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 using Answer = QuilActors.Protocols.Os.Services.Answer;
@@ -62,6 +64,7 @@ sealed class ServicesActor : Keeper
             (var early, _early) = (_early, null);
             early?.ForEach(Read);
         });
+        Receive<StateVerdict>(OnVerdict);
         Receive<ReadTable>(_ => Read(Sender));
         Receive<MakeCall>(call =>
         {
@@ -88,6 +91,14 @@ sealed class ServicesActor : Keeper
         _settings.Net.Tell(new RegisterChannelHandler(TableMessage.ProtocolId, Self, TableLimits.MessageBytesMax));
         _ = Context.System.Events().Journal!.Highest(TableActor.Id).AsTask()
             .PipeTo(Self, success: highest => new JournalFound(highest > 0), failure: _ => new JournalFound(true));
+        OnVerdict(RollbackStatus.Of(Context.System).Subscribe(Self));
+    }
+
+    // A learner's empty journal does not show that the services were never used.
+    void OnVerdict(StateVerdict verdict)
+    {
+        if (verdict.IsLearner(StateParts.Table))
+            Table();
     }
 
     IActorRef? Table()
@@ -126,7 +137,8 @@ sealed class ServicesActor : Keeper
 
     void OnFrame(FrameReceived frame)
     {
-        if (KeyOf(frame.From) is { } key && _settings.Account.Unwrap(frame.Frame.Span, frame.From) is { } plain
+        if (frame.From.Ed25519Key() is { } key
+            && _settings.Account.Unwrap(frame.Frame.Span, frame.From) is { } plain
             && TableMessage.Decode(plain) is { } message)
             Table()?.Tell(new FromReplica(key, message));
         frame.Release();
@@ -134,14 +146,9 @@ sealed class ServicesActor : Keeper
 
     void OnBroken(PeerId peer, bool isOurs)
     {
-        if ((isOurs ? _lines.Remove(peer) : _lines.ContainsKey(peer)) && KeyOf(peer) is { } key)
+        if ((isOurs ? _lines.Remove(peer) : _lines.ContainsKey(peer)) && peer.Ed25519Key() is { } key)
             Table()?.Tell(new ReplicaGone(key));
     }
-
-    /// <summary>The id of an Ed25519 key ends with the key.</summary>
-    static Bytes32? KeyOf(PeerId peer) => peer.Bytes.Length > Bytes32.Length
-        && peer.Bytes[^Bytes32.Length..] is var key && PeerId.FromEd25519(key.Span) == peer
-        ? new Bytes32(key.Span) : null;
 
     sealed record JournalFound(bool HasEvents);
 }

@@ -3,11 +3,13 @@ using Akka.Event;
 using Akka.Persistence;
 using QuilActors.Actors.Chain;
 using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 using Answer = QuilActors.Protocols.Os.Services.Answer;
@@ -28,9 +30,13 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
     readonly TableLog _log;
     readonly Desk _desk;
     readonly TableReads _reads;
+    readonly RollbackStatus _rollback = RollbackStatus.Of(Context.System);
     readonly SortedDictionary<long, (MakeCall Made, IActorRef Sender)> _callers = [];
     long _ticket, _ticks;
     long? _trimmed;
+
+    /// <summary>A verdict is confirmed to the replica only together with members that are at least as new.</summary>
+    StateVerdict? _verdict;
     bool _isFlushAsked, _isTrimming, _isShowing;
 
     TableActor(ServicesSettings settings)
@@ -67,7 +73,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         Input<Tick>(_ => OnTick());
         Input<DeleteMessagesSuccess>(deleted => (_trimmed, _isTrimming) = (deleted.ToSequenceNr, false));
         Command<DeleteMessagesFailure>(_ => _isTrimming = false);
-        Command<MemberStanding>(OnMembers);
+        Input<MemberStanding>(OnMembers);
         Command<Shown>(_ => _isShowing = false);
         Command<FlushDue>(_ => Flush());
     }
@@ -127,6 +133,8 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
     void Input<T>(Action<T> take) => Command<T>(message =>
     {
         SayTime();
+        if (!_rollback.Verdict.IsTrusted(StateParts.Table) && _verdict != _rollback.Verdict)
+            _desk.OnVerdict(_rollback.Verdict with { Check = StateCheck.Local });
         take(message);
         if (!_isFlushAsked)
             Self.Tell(new FlushDue());
@@ -159,7 +167,9 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
     void OnTick()
     {
         _desk.OnTick();
-        if (++_ticks % TicksPerMembers == 0)
+        if (_desk.Recovered is { } episode && _rollback.Verdict.IsLearner(StateParts.Table))
+            _rollback.CaughtUp(StateParts.Table, episode);
+        if (++_ticks % TicksPerMembers == 0 || _verdict != _rollback.Verdict)
             _settings.Consensus.Tell(GetMembers.Instance);
         if (_isShowing || !Leads || !Resources.ArePending(_log.Rows))
             return;
@@ -175,7 +185,12 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
             .Where(member => member.State is not (MemberState.Left or MemberState.Kicked))
             .ToLookup(member => member.State == MemberState.Active, member => member.PublicKey);
         _desk.Members = new TableMembers([.. keys[true]], [.. keys[false]],
-            keys[true].Order().SequenceEqual(_settings.Ports.Genesis.MemberKeys.Order()));
+            keys[true].Order().SequenceEqual(_settings.Ports.Genesis.MemberKeys.Order()))
+        {
+            Expelled = [.. standing.Members.Where(fact => fact.Member.State is MemberState.Evicted or MemberState.Kicked)
+                .Select(fact => fact.Member.PublicKey)],
+        };
+        _desk.OnVerdict(_verdict = _rollback.Verdict);
     }
 
     /// <summary>Writes changed resources to the shards. What fails is still pending at the next tick.</summary>

@@ -28,8 +28,12 @@ public sealed class AppendLinks
 
     public bool IsFull => _waiters.Count >= WaitersMax;
 
-    /// <summary>Replicas that count, this node included.</summary>
-    public int ReplicaCount => _links.Count + 1;
+    /// <summary>Replicas that count, this node included if it is a member.</summary>
+    public int ReplicaCount => _links.Count + (IsMember ? 1 : 0);
+
+    /// <summary>False for a node that is joining, leaving or paused: it may write, but its own copy does not count.
+    /// </summary>
+    internal bool IsMember { get; set; } = true;
 
     public int MajorityCount => ReplicaCount / 2 + 1;
 
@@ -179,7 +183,7 @@ public sealed class AppendLinks
     {
         if (_waiters.Count == 0)
             return;
-        ulong[] held = [.. _links.Values.Select(link => link.Held).Append(Journalled).OrderDescending()];
+        ulong[] held = [.. _links.Values.Select(link => link.Held).Append(IsMember ? Journalled : 0).OrderDescending()];
         var reached = held[MajorityCount - 1];
         foreach (var done in _waiters.Where(waiter => waiter.Sequence <= reached).ToList())
         {

@@ -44,6 +44,9 @@ public abstract record HgReply
             11 => new PastReply(reader.U32(), reader.Bytes(ReplicationLimits.BatchBytesMax).ToArray()),
             12 => new StageReply((ChangeoverStage)reader.U8(), reader.Flag()),
             30 => BlobsReply.Read(ref reader, bytes),
+            20 => ReplicaState.Read(ref reader),
+            22 => new LogRange(VersionVector.Read(ref reader), VersionVector.Read(ref reader)),
+            23 => new BlockBacklog(reader.U32()),
             _ => null,
         };
         if (read is HgRefused { Code: < HgRefusal.Malformed or > HgRefusal.Past }

@@ -47,6 +47,10 @@ public abstract record HgRequest
             11 => new GetStage(reader.U32()),
             30 => GetBlobs.Read(ref reader),
             31 => new OfferBlobs(BlobsRequest.ReadHashes(ref reader)),
+            20 => new GetReplicaState(reader.U32()),
+            21 => new FencedAppend(reader.U64(), new AppendBatches(reader.U32(), Pages.Read(ref reader))),
+            22 => new GetLogRange(reader.U32()),
+            23 => new GetBlockBacklog(),
             _ => null,
         };
         request = reader.Complete ? read : null;

@@ -61,6 +61,11 @@ public sealed class PullPlan
         }
     }
 
+    /// <summary>Opens a transfer from this peer other than a pull, unless one is open or the peer failed lately.
+    /// </summary>
+    internal bool TryOpen(Bytes32 peer, Instant now)
+        => !IsOpen && (IsOpen = _sources.GetValueOrDefault(peer)?.NotBefore <= now);
+
     public void OnPulled() => IsOpen = false;
 
     /// <summary>The pull failed: the peer is gone, lags behind its word or sent what is no good.</summary>

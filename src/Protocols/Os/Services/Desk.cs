@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Services;
@@ -54,6 +55,9 @@ public sealed class Desk
     }
 
     public IReadOnlyList<Bytes32> Voters => _replica.Voters;
+
+    /// <inheritdoc cref="Replica.Recovered"/>
+    internal ulong? Recovered => _replica.Recovered;
 
     /// <summary>Null while none is known.</summary>
     public Bytes32? Leader => _replica.Lead is null ? _replica.Leader?.Key : _replica.Self;
@@ -112,6 +116,12 @@ public sealed class Desk
         }
     }
 
+    internal void OnVerdict(StateVerdict verdict)
+    {
+        _replica.OnVerdict(verdict);
+        Reroute();
+    }
+
     /// <summary>The line to a peer broke: what was on it may be lost.</summary>
     public void OnGone(Bytes32 peer)
     {
@@ -130,6 +140,8 @@ public sealed class Desk
         {
             Reply(ticket, Answer.Unavailable(Members.Active.Count > 0 && !_replica.Knows(_replica.Self)
                 ? "this node is no member of its network; ask one that is"
+                : _replica.Abstains
+                    ? "no majority of the other members has confirmed this node's data; start them, or try again"
                 : _log.Position == default && !Members.AreFounders
                     ? "the first request to a network whose members have changed needs all of them; try again"
                     : "no majority of the members answers; try again"));

@@ -1,4 +1,6 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Services;
 
@@ -11,6 +13,8 @@ public sealed class TableView
     readonly Turn _turn;
 
     internal TableView(Turn turn) => _turn = turn;
+
+    internal IReadOnlyList<Bytes32> Voters => Replica.VotersOf(_turn.Rows) ?? [];
 
     /// <summary>False where no rows whatever would give such a triple. The subject is looked at last, since one from
     /// an index must be read for that.</summary>

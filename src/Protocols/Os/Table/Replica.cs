@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Table;
@@ -6,7 +7,11 @@ namespace QuilActors.Protocols.Os.Table;
 /// <param name="Active">Become its voters.</param>
 /// <param name="Guests">Come, go or are away: they get its rows and may call.</param>
 /// <param name="AreFounders">The active ones are still those of the genesis.</param>
-public sealed record TableMembers(IReadOnlyList<Bytes32> Active, IReadOnlyList<Bytes32> Guests, bool AreFounders);
+public sealed record TableMembers(IReadOnlyList<Bytes32> Active, IReadOnlyList<Bytes32> Guests, bool AreFounders)
+{
+    /// <summary>Evicted or kicked: nobody waits for them.</summary>
+    internal IReadOnlyList<Bytes32> Expelled { get; init; } = [];
+}
 
 /// <summary>One holder of the table: it votes, follows, or has the <see cref="Lead"/>. Elections are those of Raft with
 /// its pre-vote. Entries are changed rows, not calls, so that only the leader runs a service, with its own clock and
@@ -16,10 +21,16 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
 {
     public const string VotersKey = "voters";
 
+    /// <summary>A forced election skips this many terms, so that the log of an expelled voter that returns is older.
+    /// </summary>
+    const long ForcedTerms = 1L << 32;
+
     (long Term, bool IsTrial, HashSet<Bytes32> Votes)? _campaign;
     TimeSpan _heard, _campaignAt, _ticked;
     TimeSpan? _doubtedSince;
     long _newestStamp;
+    StateVerdict _verdict = StateVerdict.Intact;
+    RaftRecovery? _recovery;
 
     public Bytes32 Self => self;
 
@@ -39,9 +50,35 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
     public bool Doubts => Leader is not null && _doubtedSince is not null;
 
     /// <summary>They stand in the table itself, and count from the moment a replica has the row.</summary>
-    public IReadOnlyList<Bytes32> Voters => log.Rows[VotersKey] is { } keys
-        ? [.. keys.Chunk(Bytes32.Length).Select(key => new Bytes32(key))]
-        : Members.Active;
+    public IReadOnlyList<Bytes32> Voters
+        => VotersOf(log.Rows) is { } stored && !HasLostQuorum ? stored : Members.Active;
+
+    /// <summary>The episode of the newest loss of state from which this replica has recovered.</summary>
+    public ulong? Recovered { get; private set; }
+
+    /// <summary>It neither votes nor acknowledges entries, since it may have forgotten a promise.</summary>
+    public bool Abstains => _verdict.Check != StateCheck.Confirmed || _recovery is { Floor: null };
+
+    /// <summary>The operators have given up half of the voters or more. The remaining members then elect a leader
+    /// unanimously, so that the newest surviving log wins.</summary>
+    bool HasLostQuorum => Members.Expelled.Count > 0 && VotersOf(log.Rows) is { } stored
+        && stored.Except(Members.Expelled).Count() <= stored.Count / 2;
+
+    /// <summary>Null before the first election.</summary>
+    public static IReadOnlyList<Bytes32>? VotersOf(Rows rows)
+        => rows[VotersKey] is { } keys ? [.. keys.Chunk(Bytes32.Length).Select(key => new Bytes32(key))] : null;
+
+    public void OnVerdict(StateVerdict verdict)
+    {
+        (var before, _verdict) = (_verdict, verdict);
+        if (!verdict.IsLearner(StateParts.Table))
+            _recovery = null;
+        else if (_recovery is null || verdict.Episode != before.Episode)
+        {
+            _recovery = new RaftRecovery(random.NextInt64(), Now);
+            StepBack();
+        }
+    }
 
     public bool Knows(Bytes32 peer)
         => Members.Active.Contains(peer) || Members.Guests.Contains(peer) || Voters.Contains(peer);
@@ -58,6 +95,19 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
     }
 
     public void On(Bytes32 from, TableMessage message)
+    {
+        if (message is TableMessage.RecoveryRequest request)
+        {
+            var state = StateFor(request.Nonce);
+            log.WhenStored(() => send(from, state));
+        }
+        else if (message is TableMessage.RecoveryReply reply)
+            OnRecoveryReply(from, reply);
+        else if (!Abstains)
+            OnRaft(from, message);
+    }
+
+    void OnRaft(Bytes32 from, TableMessage message)
     {
         if (message.Term < log.Term)
         {
@@ -108,6 +158,10 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
 
     public void OnTick()
     {
+        if (_recovery is { } recovery && _verdict.Check == StateCheck.Confirmed)
+            Recover(recovery);
+        if (Abstains)
+            return;
         // On a busy machine it is this node that does not listen, not the others that are silent.
         (var stall, _ticked) = (Now - _ticked - (2 * TableLimits.Tick), Now);
         if (stall > TimeSpan.Zero && Leader is not null && _heard < Now)
@@ -124,7 +178,7 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
         {
             if (Now - (_doubtedSince ??= Now) >= TableLimits.Silence)
                 Leader = null;
-            if (Voters.Contains(self))
+            if (Voters.Contains(self) && !IsBelowFloor(log.Position))
                 Campaign(isTrial: true);
         }
     }
@@ -136,6 +190,36 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
             return;
         Leader = null;
         _campaignAt = Now + (TableLimits.Heartbeat * random.NextDouble());
+    }
+
+    TableMessage.RecoveryReply StateFor(long nonce)
+        => new(log.Term, nonce, _verdict.IsTrusted(StateParts.Table), log.Position, Voters);
+
+    /// <summary>A log that ends here may lack an entry that this replica acknowledged and then lost.</summary>
+    bool IsBelowFloor(Position position) => _recovery?.Floor is { } floor && position.IsBehind(floor);
+
+    void Recover(RaftRecovery recovery)
+    {
+        if (recovery.Floor is null)
+        {
+            foreach (var peer in Members.Active.Union(Members.Guests).Except([self]))
+                send(peer, new TableMessage.RecoveryRequest(log.Term, recovery.Nonce));
+            OnRecoveryReply(self, StateFor(recovery.Nonce));
+        }
+        else if (!IsBelowFloor(log.Position))
+        {
+            var episode = _verdict.Episode;
+            log.WhenStored(() => Recovered = episode);
+        }
+    }
+
+    void OnRecoveryReply(Bytes32 from, TableMessage.RecoveryReply reply)
+    {
+        if (_recovery?.On(from, reply, Members, Now) != true)
+            return;
+        // It may have voted in the newest term, so that vote counts as spent.
+        log.Promise(_recovery.Term, self);
+        Wait(TableLimits.Heartbeat);
     }
 
     void Follow(Bytes32 leader, long stamp)
@@ -174,7 +258,7 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
 
     void Campaign(bool isTrial)
     {
-        var ballot = new TableMessage.Ballot(log.Term + 1, log.Position, isTrial);
+        var ballot = new TableMessage.Ballot(log.Term + (HasLostQuorum ? ForcedTerms : 1), log.Position, isTrial);
         _campaign = (ballot.Term, isTrial, []);
         Wait(isTrial ? TableLimits.Heartbeat : TableLimits.Election);
         if (!isTrial)
@@ -192,7 +276,8 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
 
     void OnBallot(Bytes32 from, TableMessage.Ballot ballot)
     {
-        if (ballot.Position.IsBehind(log.Position) || (ballot.Position == default && !Members.Active.Contains(self)))
+        if (ballot.Position.IsBehind(log.Position) || IsBelowFloor(ballot.Position)
+            || (ballot.Position == default && !Members.Active.Contains(self)))
             return;
         if (ballot.IsTrial)
         {
@@ -219,7 +304,8 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
         votes.Add(from);
         var voters = Voters;
         // Where members have changed, a majority of today's may know nothing of a table that earlier ones began.
-        var needed = log.Position == default && !Members.AreFounders ? voters.Count : (voters.Count / 2) + 1;
+        var needsAll = (log.Position == default && !Members.AreFounders) || HasLostQuorum;
+        var needed = needsAll ? voters.Count : (voters.Count / 2) + 1;
         if (!voters.Contains(self) || voters.Count(votes.Contains) < needed)
             return;
         _campaign = null;

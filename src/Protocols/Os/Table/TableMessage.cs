@@ -73,6 +73,9 @@ public abstract record TableMessage(long Term)
             8 => new Answered(term, r.I64(), Answer.Read(ref r)),
             9 => new Resigned(term),
             10 => new Busy(term, (int)Math.Min(r.U32(), TableLimits.MessageBytesMax), r.Flag()),
+            11 => new RecoveryRequest(term, r.I64()),
+            12 => new RecoveryReply(term, r.I64(), r.Flag(), Position.Read(ref r),
+                r.List(int.MaxValue, Bytes32.Length, static (ref one) => one.B32())),
             _ => null,
         };
         return r.Complete ? message : null;
@@ -114,6 +117,32 @@ public abstract record TableMessage(long Term)
                 writer.I64(entry.Term);
                 Row.WriteAll(writer, entry.Changes);
             }
+        }
+    }
+
+    /// <summary>From a learner; see <see cref="RaftRecovery"/>.</summary>
+    internal sealed record RecoveryRequest(long Term, long Nonce) : TableMessage(Term)
+    {
+        private protected override void Write(CanonicalWriter writer)
+        {
+            writer.U8(11);
+            writer.I64(Nonce);
+        }
+    }
+
+    /// <param name="IsTrusted">The sender is not a learner itself.</param>
+    internal sealed record RecoveryReply(
+        long Term, long Nonce, bool IsTrusted, Position Position, IReadOnlyList<Bytes32> Voters) : TableMessage(Term)
+    {
+        private protected override void Write(CanonicalWriter writer)
+        {
+            writer.U8(12);
+            writer.I64(Nonce);
+            writer.Flag(IsTrusted);
+            Position.Write(writer);
+            writer.Count(Voters.Count);
+            foreach (var voter in Voters)
+                writer.B32(voter);
         }
     }
 

@@ -17,6 +17,7 @@ public sealed class HgMessageTests
         new PutBlob(Samples.Bytes(2), new byte[] { 9 }), new ProposeEntry(1, new byte[] { 1 }, Vector, 12),
         new ClaimAtom(Samples.Bytes(4), 9), new ReleaseAtom(Samples.Bytes(4), 9),
         new GetPast(1, Vector, 5), new GetVersions(3), new GetStage(3),
+        new GetReplicaState(3), new GetLogRange(1), new FencedAppend(7, new AppendBatches(3, [new byte[] { 1 }])),
     ];
 
     static readonly HgReply[] Replies =
@@ -24,6 +25,8 @@ public sealed class HgMessageTests
         new Appended(4), new MissingBlobs([Samples.Bytes(3)]), new VersionsReply([(0, Vector), (2,
             VersionVector.Empty)]),
         new BatchesReply([new byte[] { 1 }]), new BlobReply(new byte[] { 2 }), new BlobStored(),
+        new ReplicaState(7, true, false, [LogTips.Empty, new([new LogEnd(Samples.App, 2, Samples.App)])]),
+        new LogRange(Vector, Vector),
         new EntrySigned(new byte[64]), new EntryBehind(Vector), new HgRefused(HgRefusal.Fork, "two histories"),
         new ClaimReply(true), new ClaimReply(false),
         new PastReply(7, new byte[] { 3 }), new StageReply(ChangeoverStage.Quiet, true),

@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
 using QuilActors.Tests.Shared;
 
@@ -89,7 +90,30 @@ sealed class TableWorld
         /// <summary>Null while it is down.</summary>
         public Desk? Desk { get; private set; }
 
+        public StateVerdict Verdict { get; private set; } = StateVerdict.Intact;
+
+        public bool IsExpelled { get; set; }
+
         public void Crash() => Desk = null;
+
+        /// <summary>Copies the disk; the returned action crashes the node and puts the copy back.</summary>
+        public Action Backup()
+        {
+            var (events, deleted) = (Disk.ToList(), _deleted);
+            return () =>
+            {
+                Wipe();
+                events.ForEach(Disk.Enqueue);
+                _deleted = deleted;
+            };
+        }
+
+        public void Wipe()
+        {
+            Crash();
+            Disk.Clear();
+            (_deleted, Verdict) = (0, Verdict with { Learners = StateParts.Table, Episode = Verdict.Episode + 1 });
+        }
 
         public void Start()
         {
@@ -121,6 +145,9 @@ sealed class TableWorld
             if (Desk is not { } desk)
                 return;
             desk.At(new Instant(world.Start.AddMilliseconds(world.Now).UtcTicks), TimeSpan.FromMilliseconds(world.Now));
+            if (desk.Recovered == Verdict.Episode)
+                Verdict = Verdict with { Learners = StateParts.None };
+            desk.OnVerdict(Verdict);
             input(desk);
             desk.Flush();
             // A few at a time, so that a crash finds the journal beginning anywhere.
@@ -167,7 +194,8 @@ sealed class TableWorld
         void Tick(Desk desk)
         {
             desk.Members = new([.. world.Active.Select(node => node.Key)],
-                [.. world.Nodes.Except(world.Active).Select(node => node.Key)], world.AreFounders);
+                [.. world.Nodes.Except(world.Active).Select(node => node.Key)], world.AreFounders)
+            { Expelled = [.. world.Nodes.Where(node => node.IsExpelled).Select(node => node.Key)] };
             Do(static one => one.OnTick());
             Later(desk, 250, () => Tick(desk));
         }

@@ -1,0 +1,30 @@
+using Akka.Actor;
+using QuilActors.Actors.Comms;
+using QuilActors.Actors.Net;
+using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Rollback;
+
+namespace QuilActors.Actors.Rollback;
+
+/// <summary>/user/rollback: restarts the <see cref="RollbackGuard"/> with backoff after a failed journal write.
+/// </summary>
+sealed class RollbackSupervisor : Keeper
+{
+    const string Guard = "guard";
+
+    RollbackSupervisor(NodePorts ports, IActorRef net, IActorRef consensus)
+    {
+        net.Tell(new RegisterProtocol(WitnessRequest.ProtocolId, Self, WitnessRequest.Bytes, WitnessReply.Bytes));
+        Keep(Guard, () => RollbackGuard.Props(ports, net, consensus));
+        Receive<RequestReceived>(request =>
+        {
+            if (Find(Guard) is { } guard)
+                guard.Forward(request);
+            else
+                Sender.Tell(new RefuseRequest("the journal cannot be written"));
+        });
+    }
+
+    public static Props Props(NodePorts ports, IActorRef net, IActorRef consensus)
+        => NodeProps.Of(() => new RollbackSupervisor(ports, net, consensus));
+}

@@ -1,0 +1,74 @@
+using Akka.Actor;
+using Akka.Event;
+using QuilActors.Protocols.Hypergraph.Replication;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Shards;
+
+/// <summary>To /user/shards, repeatedly: which replicas hold all that was acknowledged before this ticket was first
+/// sent? Answer: <see cref="ReplicationProgress"/>.</summary>
+sealed record CheckReplication(object Ticket);
+
+/// <param name="Holders">Empty until this node has caught up itself.</param>
+sealed record ReplicationProgress(object Ticket, IReadOnlyList<Bytes32> Holders) : IDeadLetterSuppression;
+
+/// <summary>Answers <see cref="CheckReplication"/>. The target is fixed by one quorum read, so that it is reached
+/// although writes go on. Part of the region's actor.</summary>
+sealed class ReplicationBarrier(ShardSettings settings, IActorRef region, RegionRounds rounds)
+{
+    readonly HgClient _client = new(settings.Net, settings.RequestDeadline);
+    (object Ticket, uint Generation, ulong View)? _current;
+    IReadOnlyList<Bytes32> _holders = [];
+    ReplicaState? _target;
+    long _steps;
+    bool _isBusy;
+
+    Bytes32 Own => settings.Signer.PublicKey;
+
+    public ReplicationProgress Check(object ticket, uint generation, ReplicaRing ring)
+    {
+        if (!Equals(_current, (ticket, generation, ring.View)))
+            (_current, _target, _holders, _isBusy) = ((ticket, generation, ring.View), null, [], false);
+        if (!_isBusy)
+        {
+            (var step, _isBusy) = (++_steps, true);
+            _ = (_target is { } target ? PollAsync(target, generation, ring) : ReadAsync()).PipeTo(region,
+                success: holders => new StepEnded(step, holders), failure: _ => new StepEnded(step, null));
+        }
+        return new ReplicationProgress(ticket, _holders);
+    }
+
+    public void On(StepEnded ended)
+    {
+        if (ended.Number != _steps)
+            return;
+        (_isBusy, _holders) = (false, ended.Holders ?? []);
+        if (ended.Holders is not null)
+            _target ??= rounds.OwnState;
+    }
+
+    /// <summary>The answer to <see cref="GetBlockBacklog"/>.</summary>
+    public async Task<HgReply> BacklogAsync(ReplicaRing ring, Bytes32 asker)
+        => await region.Ask<object>(new CountMissingBlocks([.. ring.Members.Union([asker])]), settings.RequestDeadline)
+            is MissingBlockCount count
+            ? new BlockBacklog((uint)count.Missing)
+            : new HgRefused(HgRefusal.Unavailable, "starting");
+
+    async Task<IReadOnlyList<Bytes32>?> ReadAsync()
+        => await region.Ask<object>(new SyncShards(), Deadlines.Shards) is ShardsSynced ? [] : null;
+
+    async Task<IReadOnlyList<Bytes32>?> PollAsync(ReplicaState target, uint generation, ReplicaRing ring)
+    {
+        if (await BacklogAsync(ring, Own) is not BlockBacklog { Blocks: 0 })
+            return [];
+        // Batches first: they may name further blocks.
+        var hold = await Task.WhenAll(ring.Others.Select(async member
+            => await _client.AskAsync(member, new GetReplicaState(generation)) is ReplicaState { IsTrusted: true } state
+                && state.Covers(target)
+                && await _client.AskAsync(member, new GetBlockBacklog()) is BlockBacklog { Blocks: 0 }));
+        return [Own, .. ring.Others.Where((_, index) => hold[index])];
+    }
+
+    /// <param name="Holders">Null if the step failed.</param>
+    public sealed record StepEnded(long Number, IReadOnlyList<Bytes32>? Holders) : IDeadLetterSuppression;
+}

@@ -1,0 +1,57 @@
+using System.Buffers;
+using System.Security.Cryptography;
+using QuilActors.Crypto.Memory;
+using QuilActors.Protocols.Rollback;
+using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Ports;
+
+namespace QuilActors.Host.Setup;
+
+/// <summary><c>state.marker</c> beside the node's key (version u8 = 1, stamp, flag), and <c>state.seal</c> in its data
+/// folder, a file that is never changed and so identifies that folder.</summary>
+sealed class StateMarkerFile : IStateMarkerStore
+{
+    public const string MarkerName = "state.marker", SealName = "state.seal";
+
+    const byte Version = 1;
+    const int MarkerBytes = 1 + StateStamp.Bytes + 1;
+
+    readonly string _path;
+
+    /// <param name="data">Null if the journal is not in the data folder.</param>
+    public StateMarkerFile(string keyFile, string? data)
+    {
+        // The keys of several nodes may share a folder.
+        _path = Path.GetFileName(keyFile) == "node.key"
+            ? Path.Combine(Path.GetDirectoryName(keyFile)!, MarkerName)
+            : $"{keyFile}.{MarkerName}";
+        FolderIdentity = data is null ? 0 : IdentityOf(Path.Combine(data, SealName));
+        if (new FileInfo(_path) is not { Exists: true, Length: MarkerBytes })
+            return;
+        var reader = new CanonicalReader(File.ReadAllBytes(_path));
+        if (reader.U8() == Version)
+            Marker = new StateMarker(StateStamp.Read(ref reader), reader.Flag());
+    }
+
+    public ulong FolderIdentity { get; }
+
+    public StateMarker Marker { get; private set; }
+
+    public Task WriteAsync(StateMarker marker)
+    {
+        Marker = marker;
+        var output = new ArrayBufferWriter<byte>(MarkerBytes);
+        var writer = new CanonicalWriter(output);
+        writer.U8(Version);
+        marker.Stamp.Write(writer);
+        writer.Flag(marker.HasPeers);
+        return Task.Run(() => SecretFile.Write(_path, output.WrittenSpan));
+    }
+
+    static ulong IdentityOf(string seal)
+    {
+        if (new FileInfo(seal) is not { Exists: true, Length: sizeof(ulong) })
+            SecretFile.Write(seal, RandomNumberGenerator.GetBytes(sizeof(ulong)));
+        return BitConverter.ToUInt64(File.ReadAllBytes(seal)) ^ FileIdentity.Of(seal);
+    }
+}

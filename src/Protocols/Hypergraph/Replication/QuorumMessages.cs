@@ -1,0 +1,100 @@
+using System.Buffers.Binary;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Hypergraph.Replication;
+
+/// <summary>Identifies a set of active members. Replicas form a quorum only with replicas in the same view, so a node
+/// whose chain is behind cannot read or write with the majority of an outdated set.</summary>
+static class QuorumView
+{
+    public static ulong Of(IEnumerable<Bytes32> members) => BinaryPrimitives.ReadUInt64BigEndian(
+        Hashes.Sha256([.. members.Order().SelectMany(static member => member.ToArray())]).ToArray());
+}
+
+/// <summary>Answer: <see cref="ReplicaState"/>. A replica that serves another generation of shards refuses.</summary>
+sealed record GetReplicaState(uint Generation) : HgRequest
+{
+    internal override void Write(ref CanonicalWriter writer)
+    {
+        writer.U8(20);
+        writer.U32(Generation);
+    }
+}
+
+/// <param name="View">See <see cref="QuorumView"/>.</param>
+/// <param name="IsTrusted">The replica is not a learner.</param>
+/// <param name="IsCurrent">Its last quorum read was at most one membership change ago.</param>
+/// <param name="Shards">In the order of their numbers.</param>
+sealed record ReplicaState(ulong View, bool IsTrusted, bool IsCurrent, IReadOnlyList<LogTips> Shards) : HgReply
+{
+    /// <summary>It has every batch of these logs.</summary>
+    public bool Covers(ReplicaState other) => Matches(other)
+        && Shards.Zip(other.Shards).All(static pair => pair.First.Versions.Covers(pair.Second.Versions));
+
+    /// <summary>Both have the same view and shards, and show no forked log.</summary>
+    public bool Matches(ReplicaState other) => View == other.View && Shards.Count == other.Shards.Count
+        && !Shards.Zip(other.Shards).Any(static pair => pair.First.Contradicts(pair.Second));
+
+    internal override void Write(ref CanonicalWriter writer)
+    {
+        writer.U8(20);
+        writer.U64(View);
+        writer.Flag(IsTrusted);
+        writer.Flag(IsCurrent);
+        writer.Count(Shards.Count);
+        foreach (var shard in Shards)
+            shard.Write(writer);
+    }
+
+    internal static ReplicaState Read(ref CanonicalReader reader) => new(
+        reader.U64(), reader.Flag(), reader.Flag(), reader.List(ReplicationLimits.ShardsMax, 4, LogTips.Read));
+}
+
+/// <summary>An append that a replica in another <see cref="QuorumView"/> refuses.</summary>
+sealed record FencedAppend(ulong View, AppendBatches Append) : HgRequest
+{
+    internal override void Write(ref CanonicalWriter writer)
+    {
+        writer.U8(21);
+        writer.U64(View);
+        writer.U32(Append.Shard);
+        Pages.Write(ref writer, Append.Batches);
+    }
+}
+
+/// <summary>Answer: <see cref="LogRange"/>.</summary>
+sealed record GetLogRange(uint Shard) : HgRequest
+{
+    internal override void Write(ref CanonicalWriter writer)
+    {
+        writer.U8(22);
+        writer.U32(Shard);
+    }
+}
+
+/// <summary>See <see cref="ShardReplica.Compacted"/> and <see cref="ShardReplica.Versions"/>.</summary>
+sealed record LogRange(VersionVector Compacted, VersionVector Versions) : HgReply
+{
+    internal override void Write(ref CanonicalWriter writer)
+    {
+        writer.U8(22);
+        Compacted.Write(ref writer);
+        Versions.Write(ref writer);
+    }
+}
+
+/// <summary>Answer: <see cref="BlockBacklog"/>.</summary>
+sealed record GetBlockBacklog : HgRequest
+{
+    internal override void Write(ref CanonicalWriter writer) => writer.U8(23);
+}
+
+/// <param name="Blocks">Named by the replica's batches, and still to be copied from a member or the asker.</param>
+sealed record BlockBacklog(uint Blocks) : HgReply
+{
+    internal override void Write(ref CanonicalWriter writer)
+    {
+        writer.U8(23);
+        writer.U32(Blocks);
+    }
+}

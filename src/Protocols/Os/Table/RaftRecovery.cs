@@ -1,0 +1,44 @@
+using QuilActors.Protocols.Rollback;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Os.Table;
+
+/// <summary>Raft assumes that a replica never forgets its term, vote and log. One that did first asks the others for an
+/// upper bound on what it may have promised, as in the recovery protocol of Viewstamped Replication.</summary>
+/// <param name="nonce">Tells the answers to this recovery from older ones.</param>
+sealed class RaftRecovery(long nonce, TimeSpan startedAt)
+{
+    /// <summary>An election in which the replica voted before the loss has ended after this time.</summary>
+    static readonly TimeSpan ElectionMax = 4 * TableLimits.Election;
+
+    readonly SortedDictionary<Bytes32, (TableMessage.RecoveryReply Reply, TimeSpan At)> _replies = [];
+
+    public long Nonce => nonce;
+
+    /// <summary>Every committed entry is at or before this position. Null until a quorum has answered.</summary>
+    public Position? Floor { get; private set; }
+
+    /// <summary>The highest term that any replica reported.</summary>
+    public long Term => _replies.Values.Max(static one => one.Reply.Term);
+
+    /// <summary>Takes an answer, the replica's own included.</summary>
+    /// <returns>Whether it completed the quorum.</returns>
+    public bool On(Bytes32 from, TableMessage.RecoveryReply reply, TableMembers members, TimeSpan now)
+    {
+        if (Floor is not null || reply.Nonce != nonce || members.Active.Count == 0)
+            return false;
+        _replies[from] = (reply, now);
+        var newest = _replies.Values.Select(static one => one.Reply)
+            .MaxBy(static one => (one.Position.Term, one.Position.Index))!;
+        if (!IsQuorumOf(members.Active, members) || !IsQuorumOf(newest.Voters, members))
+            return false;
+        Floor = newest.Position;
+        return true;
+    }
+
+    bool IsQuorumOf(IReadOnlyList<Bytes32> voters, TableMembers members) => ReadQuorum.IsReached(voters.Count,
+        voters.Count(voter => _replies.TryGetValue(voter, out var one) && one.Reply.IsTrusted
+            && one.At - startedAt >= ElectionMax),
+        voters.Count(voter => _replies.ContainsKey(voter) || members.Expelled.Contains(voter)
+            || !(members.Active.Contains(voter) || members.Guests.Contains(voter))));
+}

@@ -1,0 +1,120 @@
+using QuilActors.Protocols.Rollback;
+using QuilActors.Protocols.Tests.Hypergraph;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Tests.Rollback;
+
+public sealed class RollbackDetectorTests
+{
+    static readonly Bytes32[] Keys = [Samples.Bytes(1), Samples.Bytes(2), Samples.Bytes(3)];
+    static readonly Membership Three = new(Keys, Keys, 0), Founder = new(Keys[..1], Keys[..1], 0);
+
+    readonly RollbackDetector[] _witnesses;
+    ulong _runs;
+
+    public RollbackDetectorTests() => _witnesses = [Start(node: 1), Start(node: 2)];
+
+    [Fact]
+    public void Restarts_raise_no_alarm_even_at_a_witness_that_missed_many_of_them()
+    {
+        var node = Start();
+        Exchange(node, 2);
+        for (var i = 0; i < 3 * StateHistory.RunsMax; i++)
+        {
+            node = Start(node.History, node.Marker);
+            Assert.Equal(StateCheck.Local, node.Judge(default).Check);
+            Assert.Equal(StateVerdict.Intact, Exchange(node, 1));
+        }
+        Assert.Equal(StateVerdict.Intact, Exchange(node, 2));
+    }
+
+    [Fact]
+    public void The_marker_and_the_folder_reveal_a_loss_without_any_peer()
+    {
+        var node = Start();
+        var backup = node.History;
+        node.Advance();
+        Assert.Contains("missing", Start(null, node.Marker).Judge(default).Reason, StringComparison.Ordinal);
+        Assert.Contains("older", Start(backup, node.Marker).Judge(default).Reason, StringComparison.Ordinal);
+        Assert.Contains("copy", Start(node.History, folder: 2).Judge(default).Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_witness_reveals_each_restore_of_a_whole_machine_once()
+    {
+        var node = Start();
+        var (backup, marker, episodes) = (node.History, node.Marker, new HashSet<ulong>());
+        node.Advance();
+        Exchange(node, 1);
+        Exchange(node, 2);
+        for (var i = 0; i < 3; i++)
+        {
+            node = Start(backup, marker);
+            // The first answer is lost on its way.
+            _witnesses[0].Answer(Keys[0], node.RequestFor(Keys[1])!.Value);
+            var verdict = Exchange(node, 1);
+            Assert.True(verdict.Learners == StateParts.All && episodes.Add(verdict.Episode));
+            node.OnCaughtUp(StateParts.All, verdict.Episode);
+            Assert.Equal(StateParts.None, Exchange(node, 2).Learners);
+        }
+    }
+
+    [Fact]
+    public void A_learner_stays_one_over_a_restart_until_each_part_has_caught_up_in_this_episode()
+    {
+        var node = Start(null, Start().Marker);
+        node.OnCaughtUp(StateParts.Shards, node.History.Episode);
+        node.OnCaughtUp(StateParts.Table, node.History.Episode + 1);
+        Assert.Equal(StateParts.All & ~StateParts.Shards, Exchange(Start(node.History, node.Marker), 1).Learners);
+    }
+
+    [Fact]
+    public void A_peer_cannot_invent_a_rollback()
+    {
+        var node = Start();
+        node.OnReply(Keys[1], new WitnessReply(node.Marker.Stamp with { Counter = 99 }, 0), default);
+        Assert.Equal(StateVerdict.Intact, node.Judge(default));
+    }
+
+    [Fact]
+    public void The_wiped_founder_of_a_grown_network_waits_until_its_chain_has_the_current_members()
+    {
+        var (node, grown, later) = (Start(), Three with { Changed = 80 }, TimeSpan.FromDays(1));
+        _witnesses[0].OnMembers(grown);
+        Exchange(node, 1);
+        node = Start(null, node.Marker, members: Founder);
+        Assert.Equal(StateCheck.Pending, node.Judge(later).Check);
+        Exchange(node, 1);
+        Assert.Equal(StateCheck.Pending, node.Judge(later).Check);
+        node.OnMembers(grown);
+        Assert.Equal(StateCheck.Confirmed, node.Judge(later).Check);
+    }
+
+    [Fact]
+    public void A_network_of_one_waits_for_nobody()
+    {
+        var node = Start(members: Founder);
+        Assert.Equal(StateVerdict.Intact, node.Judge(default));
+        Assert.Equal(StateCheck.Confirmed, Start(null, node.Marker, members: Founder).Judge(default).Check);
+    }
+
+    RollbackDetector Start(StateHistory? stored = null, StateMarker marker = default, ulong folder = 1, int node = 0,
+        Membership? members = null)
+    {
+        var detector = new RollbackDetector(Keys[node], Keys[node].ToArray(), ++_runs, dialsPeers: false);
+        detector.Start(stored ?? StateHistory.Empty, marker, folder, default);
+        detector.OnMembers(members ?? Three);
+        return detector;
+    }
+
+    StateVerdict Exchange(RollbackDetector node, int witness)
+    {
+        while (node.RequestFor(Keys[witness]) is { } request)
+        {
+            var reply = _witnesses[witness - 1].Answer(Keys[0], WitnessRequest.Decode(request.Encode().Span)!.Value);
+            if (!node.OnReply(Keys[witness], WitnessReply.Decode(reply.Encode().Span)!.Value, default))
+                break;
+        }
+        return node.Judge(default);
+    }
+}
