@@ -1,0 +1,92 @@
+using Akka.Actor;
+using QuilActors.Actors.Net;
+using QuilActors.Actors.Rollback;
+using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Rollback;
+using QuilActors.Protocols.Transport;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Chain;
+
+/// <summary>/user/member-dialer: connects this node to active members that its settings do not name, since quorums
+/// need direct connections. It asks a connected member for the signed peer record of a missing one. It does so while
+/// the node is a learner or changes its place, and once the members are no longer those of the genesis.</summary>
+sealed class MemberDialer : ReceiveActor, IWithTimers
+{
+    /// <summary>Request: a member's key. Response: its signed peer record, or nothing.</summary>
+    const string ProtocolId = "/quilactors/locate/1";
+    const int RecordBytesMax = 8 << 10;
+    const int SlotsPerRound = 8;
+    const int LookupsPerRound = 8;
+
+    readonly NodePorts _ports;
+    readonly IActorRef _net;
+    MemberStanding _standing = MemberStanding.None;
+    Dictionary<PeerId, PeerInfo> _peers = [];
+
+    MemberDialer(NodePorts ports, IActorRef net, IActorRef consensus)
+    {
+        (_ports, _net) = (ports, net);
+        Receive<RoundDue>(_ => consensus.Tell(GetMembers.Instance));
+        Receive<MemberStanding>(standing =>
+        {
+            _standing = standing;
+            net.Tell(new GetPeers());
+        });
+        Receive<PeerList>(OnPeers);
+        Receive<RequestReceived>(request => Sender.Tell(new SendResponse(
+            request.Payload.Length == Bytes32.Length && IsMember(request.From)
+                && _peers.GetValueOrDefault(PeerId.FromEd25519(request.Payload.Span)) is { } peer && IsMember(peer.Id)
+                && peer.SignedRecord.Length <= RecordBytesMax ? peer.SignedRecord : default)));
+        Receive<ResponseReceived>(Dial);
+        // The next round asks again.
+        Receive<RequestFailed>(_ => { });
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    public static Props Props(NodePorts ports, IActorRef net, IActorRef consensus)
+        => NodeProps.Of(() => new MemberDialer(ports, net, consensus));
+
+    protected override void PreStart()
+    {
+        _net.Tell(new RegisterProtocol(ProtocolId, Self, Bytes32.Length, RecordBytesMax));
+        Timers.StartPeriodicTimer(nameof(RoundDue), new RoundDue(),
+            SlotsPerRound * TimeSpan.FromMilliseconds(_ports.Genesis.Profile.SlotMilliseconds));
+    }
+
+    void OnPeers(PeerList list)
+    {
+        _peers = list.Items.ToDictionary(static peer => peer.Id);
+        if (!IsMember(list.Self) || (_standing is { Changed: 0, WaitsFor: null }
+            && RollbackStatus.Of(Context.System).Verdict.Learners == StateParts.None))
+            return;
+        var random = NodeChance.Of(Context.System).Random;
+        var guides = list.Items.Where(peer => peer.Silence is null && peer.Protocols.Contains(ProtocolId)).ToList();
+        var missing = _standing.Members.Select(static one => one.Member)
+            .Where(member => member.State == MemberState.Active && member.PublicKey != _ports.Identity.PublicKey)
+            .Select(static member => member.PublicKey.ToArray())
+            .Where(key => guides.Count > 0 && !_peers.ContainsKey(PeerId.FromEd25519(key)));
+        foreach (var key in missing.OrderBy(_ => random.Next()).Take(LookupsPerRound))
+        {
+            var guide = guides[(int)(random.Next() % (ulong)guides.Count)];
+            _net.Tell(new SendRequest(guide.Id, ProtocolId, key, Deadlines.Replica));
+        }
+    }
+
+    void Dial(ResponseReceived response)
+    {
+        if (_peers.GetValueOrDefault(response.From) is { Addresses: [var guide, ..] }
+            && SignedPeerRecord.TryOpen(response.Payload.Span, out var record, _ports.Signatures)
+            && IsMember(record.Peer) && record.Addresses.Where(address => address.IsFor(guide.Reach))
+                .Select(address => address.WithPeer(record.Peer)).ToArray() is { Length: > 0 } addresses)
+            _net.Tell(new DialOnce(addresses, PeerSource.Exchange), ActorRefs.NoSender);
+    }
+
+    bool IsMember(PeerId peer) => peer.Ed25519Key() is { } key && _standing.Members.Any(one
+        => one.Member.PublicKey == key && one.Member.State is not (MemberState.Left or MemberState.Kicked));
+
+    sealed record RoundDue;
+}
