@@ -104,6 +104,8 @@ public sealed class SimNode
 
     internal SimShelfStore Shelves { get; }
 
+    internal SimStateMarker StateMarker => field ??= new SimStateMarker(this);
+
     internal NodeClock ClockState { get; }
 
     internal RecoveredStates States { get; }

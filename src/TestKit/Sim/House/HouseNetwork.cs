@@ -127,6 +127,7 @@ public sealed class HouseNetwork
             Genesis = Genesis,
             Transport = context.Transport(identity.PeerId),
             Blobs = context.Node.Blobs,
+            StateMarker = context.Node.StateMarker,
             Leases = context.Leases,
             ClusterKey = _clusterKey,
             GarbageGrace = TimeSpan.FromSeconds(30),
