@@ -30,7 +30,7 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
     readonly ChainSettings _settings;
     readonly IActorRef _reel;
     readonly Finality _finality;
-    readonly Instant _started = Clock.Now(Context.System);
+    readonly Instant _started = Clock.Steady(Context.System);
     readonly string _topic;
     readonly RecentHashes _known = new(ConsensusLimits.ReelFrames);
     FrameNode? _head;
@@ -38,6 +38,7 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
 
     /// <summary>The loss that this node is catching up from; null if it is no learner.</summary>
     ulong? _episode;
+    Instant _episodeBegan;
     bool _isBehind;
 
     public FinalityActor(ChainSettings settings, IActorRef reel)
@@ -127,9 +128,9 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
             ? verdict.Episode : null;
         if (episode == _episode)
             return;
-        _episode = episode;
+        (_episode, _episodeBegan) = (episode, Clock.Steady(Context.System));
         _learner = episode is null ? null : new FinalityLearner(
-            _settings.Genesis, _settings.Identity.Address, _finality, _known, Clock.Now(Context.System));
+            _settings.Genesis, _settings.Identity.Address, _finality, _known);
         Poll();
     }
 
@@ -149,7 +150,7 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
     {
         if (_learner is null)
             return;
-        var floor = _learner.Check(_head!, IsNews(_head!), _isBehind);
+        var floor = _learner.Check(_head!, IsNews(_head!), _isBehind, TimeOf(_episodeBegan));
         Context.Parent.Tell(new LearnerWaits(_learner.Reason));
         Store(floor);
     }
@@ -256,7 +257,10 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
 
     // Without a floor the node may have lost its journal undetected, and have voted on all frames before its start.
     bool MayVoteOn(FrameNode head)
-        => IsNews(head) && (_finality.Floor is not null || head.Header.Timestamp >= _started);
+        => IsNews(head) && (_finality.Floor is not null || head.Header.Timestamp >= TimeOf(_started));
+
+    /// <summary>The timestamp of a steady instant; the clock may have been corrected since.</summary>
+    static Instant TimeOf(Instant steady) => Clock.Now(Context.System) - (Clock.Steady(Context.System) - steady);
 
     sealed record PollDue
     {

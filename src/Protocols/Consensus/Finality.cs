@@ -63,8 +63,17 @@ public sealed class Finality
 
     /// <summary>What to tell others, also again after a start. A vote that led to something here may not have been
     /// heard by those whose turn it is to vote from there.</summary>
-    public ProvedVote? ToTell => Own is null || Own.Target.Number < Justified.Number ? null
-        : new ProvedVote(Own, Own.Source == Proof?.Target ? Proof : null);
+    public ProvedVote? ToTell => Own is null || (Own.Target.Number < Justified.Number && !IsHandingOver) ? null
+        : new ProvedVote(Own, Proof is not null && MayCarry(Own, Proof) ? Proof : null);
+
+    /// <summary>The newest certificate ended this node's time as a voter. No later vote of its own will spread it, and
+    /// members that lack it would wait for this node for ever.</summary>
+    bool IsHandingOver => Proof is not null && _line.VotersBehind(Proof.Source, out _).Has(_self)
+        && !_line.VotersBehind(Proof.Target, out _).Has(_self);
+
+    /// <summary>A vote carries the proof of its source or, when it is repeated, one that supersedes it.</summary>
+    static bool MayCarry(Vote vote, FinalityCertificate proof)
+        => proof.Target == vote.Source || proof.Target.Number >= vote.Target.Number;
 
     /// <summary>The head's branch changed.</summary>
     /// <param name="above">Number of the newest frame that stayed.</param>
@@ -93,10 +102,10 @@ public sealed class Finality
         if (breach is null && (IsOld(vote, known) || known.Exists(other => other.Target.Number == vote.Target.Number)))
         {
             // The signature does not cover the proof, so the copy that came first may have lacked it.
-            return proof is not null && proof.Target == vote.Source && proof.Target.Number > HighestProved
+            return proof is not null && MayCarry(vote, proof) && proof.Target.Number > HighestProved
                 && voters.IsValid(vote) && Learn(proof, out _) ? Verdict.Accept : Verdict.Ignore;
         }
-        if (!voters.IsValid(vote) || (proof is not null && proof.Target != vote.Source))
+        if (!voters.IsValid(vote) || (proof is not null && !MayCarry(vote, proof)))
             return Verdict.Reject;
         if (proof is not null && !Learn(proof, out refusal))
             return refusal;

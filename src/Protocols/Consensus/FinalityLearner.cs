@@ -8,8 +8,7 @@ namespace QuilActors.Protocols.Consensus;
 /// peers hold. A peer is matched once this node has a head that the peer reported, and its justified checkpoint. A
 /// majority is not enough: a single member that holds an earlier vote or frame can prove a contradiction.</summary>
 /// <param name="known">Selectors of recent frames that this node has.</param>
-/// <param name="began">When the loss was detected; nothing has been signed since.</param>
-sealed class FinalityLearner(Genesis genesis, Bytes32 self, Finality finality, RecentHashes known, Instant began)
+sealed class FinalityLearner(Genesis genesis, Bytes32 self, Finality finality, RecentHashes known)
 {
     /// <summary>Polls during which peers that are not known as members are waited for. They may be members of a newer
     /// state, but anybody can connect and stay silent.</summary>
@@ -59,10 +58,10 @@ sealed class FinalityLearner(Genesis genesis, Bytes32 self, Finality finality, R
     /// <summary>The floor to store, once it is safe to sign again; null until then.</summary>
     /// <param name="isRecent">The head was made about now.</param>
     /// <param name="isBehind">Sync knows of a longer chain.</param>
-    public VoteFloor? Check(FrameNode head, bool isRecent, bool isBehind)
+    /// <param name="began">When the loss was detected; nothing has been signed since.</param>
+    public VoteFloor? Check(FrameNode head, bool isRecent, bool isBehind, Instant began)
     {
-        if (head.Header.Timestamp > began + genesis.Profile.StampAheadMax)
-            _firstNew ??= head.Number;
+        _firstNew = head.Header.Timestamp > began + genesis.Profile.StampAheadMax ? _firstNew ?? head.Number : null;
         Match(head);
         Member[] members = [.. ExpectedMembers.Beside(self, genesis, head)];
         Member[] missing = [.. members.Where(member => !_matched.Contains(PeerOf(member)))];

@@ -118,7 +118,8 @@ public sealed record FinalityCertificate(
 
 /// <summary>A vote as it is gossiped. Who missed how its source was justified learns it from here.</summary>
 /// <param name="Vote">The vote.</param>
-/// <param name="Proof">That its source is justified; null where that is frame 0.</param>
+/// <param name="Proof">That its source is justified; null where that is frame 0. A repeated vote may instead carry a
+/// certificate for its target or a later checkpoint.</param>
 public sealed record ProvedVote(Vote Vote, FinalityCertificate? Proof) : ICanonical<ProvedVote>
 {
     public void Write(CanonicalWriter writer)

@@ -250,6 +250,26 @@ public sealed class FinalityTests
         Assert.Equal((8UL, 8UL), (node.Justified.Number, node.ToTell!.Vote.Target.Number));
     }
 
+    [Fact]
+    public void A_member_that_alone_certified_the_end_of_its_voting_passes_the_certificate_on()
+    {
+        var ballot = new Ballot(3);
+        var rest = (ballot.Genesis with { MemberKeys = [.. ballot.Members.Take(2)] }).Ring();
+        var (staying, paused, target) = (ballot.Node(0), ballot.Node(2), Named(ballot, "8a"));
+        foreach (var node in new[] { staying, paused })
+        {
+            node.Follow(0, [], 0, isNews: true);
+            node.Follow(0, [(target, rest)], 8, isNews: true);
+            Assert.Single(Ballot.Settle(node));
+        }
+        staying.On(paused.ToTell!);
+        paused.OnIncluded([staying.Own!, ballot.Vote(1, ballot.First, target)]);
+        Assert.Single(Ballot.Settle(paused));
+        staying.On(paused.ToTell!);
+        Assert.Single(Ballot.Settle(staying));
+        Assert.Equal(target, staying.Justified);
+    }
+
     /// <summary>Two of four are lost for good: nothing was justified since frame 0.</summary>
     [Fact]
     public void Those_who_go_on_without_the_others_vote_from_where_these_were_evicted()
