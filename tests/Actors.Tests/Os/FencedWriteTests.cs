@@ -113,6 +113,33 @@ public sealed class FencedWriteTests
         }
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_write_that_reaches_a_majority_after_a_takeover_is_not_reported_unless_it_stays(bool isRead)
+    {
+        var net = new VirtualFiles { GrantsAllClaims = true };
+        net.Run(async () =>
+        {
+            await net[0].AskAsync<BucketCreated>(new CreateBucket("docs"));
+            net[0].StallMs = write =>
+            {
+                net[0].IsCut |= write.Ops.OfType<SetValue>().Any();
+                return 0;
+            };
+            net[1].StallMs = write => write.Ops.OfType<SetValue>().Any() ? 10_000 : 0;
+            var first = net[0].PutAsync("docs", "k", "first", Absent);
+            await net.PassAsync(500);
+            var second = net[1].PutAsync("docs", "k", "second", Absent);
+            await net.PassAsync(1500);
+            net[0].IsCut = false;
+            Assert.Equal(FilesError.ConditionRace, Assert.IsType<FilesFailed>(await first).Error);
+            var winner = isRead ? await net[2].GetAsync("docs", "k") : "second";
+            Assert.Equal(winner == "second", await second is ObjectStored);
+            Assert.Equal(winner, await net[2].GetAsync("docs", "k"));
+        });
+    }
+
     [Fact]
     public void A_plain_put_is_ordered_with_the_conditional_writes_of_its_key()
     {
