@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net.WebSockets;
 using System.Security.Cryptography.X509Certificates;
@@ -238,10 +239,15 @@ public sealed class ServiceTests(RunningNetwork network, Xunit.Abstractions.ITes
 /// <summary>A test that runs where a line of shell succeeds.</summary>
 sealed class ClientFactAttribute : FactAttribute
 {
+    /// <summary>xUnit constructs each attribute several times during discovery.</summary>
+    static readonly ConcurrentDictionary<string, bool> Results = new();
+
     public ClientFactAttribute(string probe)
+        => Skip = Results.GetOrAdd(probe, Succeeds) ? null : $"this fails here: {probe}";
+
+    static bool Succeeds(string probe)
     {
         using var shell = Process.Start("bash", ["-c", $"({probe}) >/dev/null 2>&1"]);
-        if (!shell.WaitForExit(RunningNetwork.Patience) || shell.ExitCode != 0)
-            Skip = $"this fails here: {probe}";
+        return shell.WaitForExit(RunningNetwork.Patience) && shell.ExitCode == 0;
     }
 }
