@@ -69,7 +69,8 @@ public static class NodeSupervisor
         };
         if (ports.Vault is { } vault)
             actors = actors with { Comms = system.ActorOf(CommsSupervisor.Props(ports, vault, actors), "comms") };
-        system.ActorOf(AdminActor.Props(ports.Admin, actors, ports.Feed), "admin");
+        var probes = new ProbeSettings(ports.Genesis.MemberKeys, ports.Genesis.Placement, ports.HasServices);
+        system.ActorOf(AdminActor.Props(ports.Admin with { Probes = probes }, actors, ports.Feed), "admin");
         return actors;
     }
 

@@ -142,6 +142,7 @@ public sealed class Node : IAsyncDisposable
             ClusterKey = SecretFile.ReadKey(settings.Node.ClusterKeyFile),
             GarbageGrace = settings.Files.Gc.Grace,
             Quota = new(settings.Files.Quota.Bytes, settings.Files.Quota.Objects),
+            Scrub = settings.Files.Scrub,
             Keep = settings.Journal.Keep,
             Vault = await OpenVaultAsync(settings, identity, store),
             Comms = settings.Comms,
@@ -163,6 +164,7 @@ public sealed class Node : IAsyncDisposable
                 Names = home.Names,
                 PeerNames = home.PeerNames,
                 MemoryBytes = () => Environment.WorkingSet,
+                Disk = () => DiskUsage.Of(settings.Node.Data),
             },
         };
         var moved = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -333,8 +335,6 @@ public sealed class Node : IAsyncDisposable
             Config = settings.Listing,
             JournalBytes = () => new DirectoryInfo(settings.Node.Data).EnumerateFiles(JournalFile + "*")
                 .Sum(file => file.Length),
-            NotReady = new Readiness(ports.Feed, ports.Genesis, ports.Identity.PeerId.ToString(),
-                Readiness.DiskOf(settings.Node.Data)).Reasons,
         };
         if (cluster is not null)
             _ends.Push(cluster.Gateway.Serve(s3.HandleAsync, _hurry.Token).DisposeAsync);

@@ -40,6 +40,7 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
     readonly NodeActors _actors;
     readonly AdminFeed _feed;
     readonly AdminViews _views;
+    readonly HealthProbes? _probes;
     readonly DeadLetterLog _deadLetters = new();
     readonly HourOfRewards _hour = new();
     readonly SortedDictionary<string, string> _degraded = new(StringComparer.Ordinal);
@@ -58,6 +59,11 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
     AdminActor(AdminSettings settings, NodeActors actors, AdminFeed feed)
     {
         (_settings, _actors, _feed, _views) = (settings, actors, feed, new AdminViews(settings));
+        if (settings.Probes is { } node)
+        {
+            _probes = new HealthProbes(settings, node, actors, feed, Context.System, Self);
+            Receive<Probed>(_probes.On);
+        }
         Receive<Tick>(_ => OnTurn());
         Receive<ChainStatus>(OnChain);
         Receive<ChainFrames>(OnFrames);
@@ -226,7 +232,8 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
     {
         _feed.DeadLetters = _deadLetters.ToList();
         var status = StatusNow();
-        _feed.Status = status;
+        _feed.Vitals = _probes?.OnTurn(status, _shards, _clock) ?? NodeVitals.None;
+        _feed.Status = status = HealthModel.Apply(status, _feed.Vitals.Facts);
         Emit(AdminEvents.Overview, status, AdminJson.Default.NodeStatus);
     }
 
@@ -246,7 +253,7 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
             PhaseReason = _degraded.Count > 0 ? string.Join("; ", _degraded.Values) : _chain?.Reason ?? "",
             Head = _chain is null ? null : _views.HeadOf(_chain),
             Final = _chain?.Finality is { } finality
-                ? _views.FinalityOf(finality, _chain.Head?.Number ?? 0)
+                ? _views.FinalityOf(finality, _chain.Head?.Number ?? 0, _chain.Phase)
                 : null,
             MasterNumber = _chain?.MasterNumber ?? 0,
             FramesBehind = _chain?.FramesBehind ?? 0,

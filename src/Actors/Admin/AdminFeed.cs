@@ -9,6 +9,7 @@ namespace QuilActors.Actors.Admin;
 public sealed class AdminFeed
 {
     readonly TaskCompletionSource<string> _chainStopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    volatile NodeVitals _vitals = NodeVitals.None;
     volatile bool _areShardsRead;
     volatile NodeStatus? _status;
     volatile EarningsView? _earnings;
@@ -84,6 +85,12 @@ public sealed class AdminFeed
     /// <summary>Completes with the reason when the chain of this node stopped for good: only a new start goes on.
     /// </summary>
     public Task<string> ChainStopped => _chainStopped.Task;
+
+    internal NodeVitals Vitals
+    {
+        get => _vitals;
+        set => _vitals = value;
+    }
 
     public EventRing Events { get; } = new();
 

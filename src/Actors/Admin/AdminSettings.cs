@@ -24,4 +24,10 @@ public sealed record AdminSettings
 
     /// <summary>Working set of the process in bytes.</summary>
     public Func<long> MemoryBytes { get; init; } = static () => 0;
+
+    /// <summary>Bytes of the data folder's disk.</summary>
+    internal Func<(long Free, long Total)> Disk { get; init; } = static () => default;
+
+    /// <summary>Null where the actors are not a whole node: health then follows from the status alone.</summary>
+    internal ProbeSettings? Probes { get; init; }
 }

@@ -49,6 +49,12 @@ public sealed class AdminViews(AdminSettings settings)
         finality.Final.Number, finality.Final.Selector, head - Math.Min(head, finality.Final.Number),
         ReasonOf(finality));
 
+    /// <summary>A node that catches up has not seen the members' votes, and cannot judge them.</summary>
+    internal FinalityView FinalityOf(FinalityState finality, ulong head, ChainPhase phase)
+        => finality.IsLate && phase is ChainPhase.Recovering or ChainPhase.Syncing
+            ? FinalityOf(finality, head) with { Reason = "this node is still catching up" }
+            : FinalityOf(finality, head);
+
     string ReasonOf(FinalityState finality)
     {
         var (voters, needed, silent) = (finality.Voters, finality.Needed, finality.Silent);
@@ -199,7 +205,9 @@ public sealed class AdminViews(AdminSettings settings)
         Reason = entry.Reason.Length > 0 ? entry.Reason : null,
     };
 
-    public static ShardView ShardOf(ShardInfo shard) => new()
+    public static ShardView ShardOf(ShardInfo shard) => ShardOf(shard, NodeVitals.None);
+
+    internal static ShardView ShardOf(ShardInfo shard, NodeVitals vitals) => new()
     {
         Id = shard.ShardId,
         Address = shard.ShardAddress,
@@ -209,7 +217,7 @@ public sealed class AdminViews(AdminSettings settings)
         ChunkRoot = shard.ChunkRoot,
         ContentRoot = shard.ContentRoot,
         Members = shard.Holders,
-        Coverage = shard.Holders.Count switch { >= 3 => "healthy", 2 => "warning", _ => "halt-risk" },
+        Coverage = vitals.ReplicasOf(shard) switch { >= 3 => "healthy", 2 => "warning", _ => "halt-risk" },
         CommittedFrame = shard.CommittedFrame,
         Epoch = shard.Epoch,
     };

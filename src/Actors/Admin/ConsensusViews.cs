@@ -25,7 +25,7 @@ public sealed class ConsensusViews(AdminViews views)
             Silent = [.. finality.Silent.Select(views.NameOrAddress)],
             Breaches = [.. finality.Breaches.Select(views.NameOrAddress)],
             CheckpointFrames = round.CheckpointFrames,
-            Reason = views.FinalityOf(finality, round.Head).Reason,
+            Reason = views.FinalityOf(finality, round.Head, chain.Phase).Reason,
         },
         Forks = [.. round.Branches.Select(branch => new ForkView(
             branch.Fork, branch.Number, branch.Selector, branch.Prover, views.NameOf(branch.Prover),

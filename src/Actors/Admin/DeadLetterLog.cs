@@ -10,6 +10,8 @@ sealed class DeadLetterLog
 {
     public const int KindsMax = 256;
 
+    public static readonly IReadOnlyList<string> Classes = ["StaleIncarnation", "UnknownPath", "Dropped", "Unhandled"];
+
     readonly LinkedList<DeadLetterView> _newestFirst = [];
     readonly Dictionary<(string, string, string, string), LinkedListNode<DeadLetterView>> _kinds = [];
 

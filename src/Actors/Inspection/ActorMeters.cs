@@ -26,6 +26,10 @@ public sealed class ActorMeters : IDisposable
             "quil.actor.processing.time", "s", "How long messages were handled, sampled.");
         _restarts = _meter.CreateCounter<long>("quil.actor.restarts", null, "Actors made anew.");
         _deadLetters = _meter.CreateCounter<long>("quil.actor.deadletters", null, "Messages that reached nobody.");
+        // A series that appears with its first event hides that event from rate().
+        _restarts.Add(0);
+        foreach (var @class in Admin.DeadLetterLog.Classes)
+            _deadLetters.Add(0, new KeyValuePair<string, object?>("class", @class));
         _meter.CreateObservableGauge("quil.actor.mailbox.depth", () => Sums(static queue => queue.Count), null,
             "Messages waiting, by path with * for numbered and generated names.");
         _meter.CreateObservableGauge("quil.actor.stash",

@@ -68,6 +68,9 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         Receive<SyncEnded>(OnSynced);
         Receive<CollectGarbage>(_garbage.Forward);
         Receive<ExpireObjects>(message => Lifecycle().Forward(message));
+        Receive<Protocols.Admin.CheckRequest>(message => InBucket(message.Bucket, sender
+            => _ = ObjectCheck.RunAsync(_settings.Shards, _catalog, message)
+                .PipeTo(sender, failure: e => new FilesFailed(FilesError.Busy, e.Message))));
         Receive<GetStorageUse>(_garbage.Forward);
         Receive<GetFilesStatus>(_ => Sender.Tell(new FilesStatus((ulong)_catalog.ObjectCount, _catalog.BucketCount)
         { IsStarting = !_atoms.Known.AreHeard }));

@@ -17,6 +17,7 @@ public sealed class OsSupervisor : ReceiveActor
         Context.ActorOf(FilesManager.Props(files), "files");
         if (services is not null)
             Context.ActorOf(ServicesActor.Props(services), "services");
+        Receive<GetTableHealth>(message => Context.Child("services").Forward(message));
         ReceiveAny(message
             => Context.Child(message is MakeCall or WithdrawCall or FindHub ? "services" : "files").Forward(message));
     }

@@ -258,7 +258,7 @@ sealed class BlobKeeper : ReceiveActor, IWithTimers
             if (damage == BlobDamage.None) intact.Add(hash);
             else searches.Add(new BlobSearch(hash, damage));
         }
-        await _fetcher.FetchAsync(searches, sources, _settings.WriteDeadline, Deadlines.Shards);
+        await _fetcher.FetchAsync(searches, sources, _settings.WriteDeadline, Deadlines.Sync);
         return await ReportAsync(searches) with { Intact = intact };
     }
 

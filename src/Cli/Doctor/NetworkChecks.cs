@@ -33,18 +33,25 @@ static class NetworkChecks
         }
         var findings = new List<Finding>();
         var silent = new List<NodeLayout>();
-        var statuses = new List<NodeStatus>();
-        foreach (var node in layout.Nodes)
+        var answers = await Task.WhenAll(layout.Nodes.Select(node => Ask(node, cancel)));
+        var former = FormerMembers.In(
+            layout, answers.Select(static one => one.Members).MaxBy(static one => one?.Frame));
+        foreach (var (node, (status, _, failure)) in layout.Nodes.Zip(answers))
         {
+            if (status is null && former.Contains(node.Name))
+            {
+                findings.Add(Finding.Good(node.Name, "has left or was replaced; it need not run"));
+                continue;
+            }
             findings.Add(Settings(node, environment));
-            var state = await State(node, statuses, cancel);
-            findings.Add(state);
-            if (state.Health == Health.Fault)
+            findings.AddRange(status is null ? [failure!] : States(node.Name, status));
+            if (failure?.Health == Health.Fault)
                 silent.Add(node);
         }
-        findings.AddRange(Clock(statuses));
+        findings.AddRange(Clock([.. answers.Select(static one => one.Status).OfType<NodeStatus>()]));
         findings.AddRange(Ports(silent));
-        findings.Add(Quorum(layout.NodeCount, layout.NodeCount - silent.Count));
+        if (layout.NodeCount - former.Count is > 0 and var expected)
+            findings.Add(Quorum(expected, expected - silent.Count));
         return findings;
     }
 
@@ -80,28 +87,47 @@ static class NetworkChecks
             yield return Finding.Good(check, compared.Clock!);
     }
 
-    static async Task<Finding> State(NodeLayout node, List<NodeStatus> statuses, CancellationToken cancel)
+    /// <summary>A row for the node, and one for each issue of its health.</summary>
+    internal static IEnumerable<Finding> States(string name, NodeStatus status)
     {
+        var health = status.Health ?? HealthModel.Apply(status, new HealthFacts()).Health!;
+        // A node that only follows the chain serves no data, but nothing about it is broken.
+        Finding[] issues = [.. health.Issues.Select(issue => new Finding($"{name} {issue.Check}",
+            issue is { IsFault: true, Check: not HealthModel.Membership } ? Health.Fault : Health.Warning,
+            issue.Message, issue.Fix))];
+        var found = $"{(health.Ready ? "" : "not ready: ")}{status.Phase}, {status.Peers} peers, "
+            + (status.Head is { } head ? $"frame {head.Number}" : "no frame yet");
+        return issues.Prepend(issues.Length == 0
+            ? Finding.Good(name, found)
+            : new Finding(name, issues.Max(static issue => issue.Health), found, "see the following rows"));
+    }
+
+    static async Task<(NodeStatus? Status, MembersView? Members, Finding? Failure)> Ask(
+        NodeLayout node, CancellationToken cancel)
+    {
+        NodeStatus? status = null;
         try
         {
             using var admin = AdminClient.ForSocket(node.AdminSocket, AnswerWithin);
-            var status = await admin.GetAsync("status", AdminJson.Default.NodeStatus, cancel);
-            statuses.Add(status);
-            var reasons = string.Join("; ", status.Degraded.Append(status.PhaseReason).Where(static r => r.Length > 0));
-            return status.Phase == NodePhase.Degraded || status.Degraded.Count > 0
-                ? Finding.Warning(node.Name, $"Degraded: {reasons}", $"see {node.LogFile}")
-                : Finding.Good(node.Name, $"{status.Phase}, {status.Peers} peers, "
-                    + (status.Head is { } head ? $"frame {head.Number}" : "no frame yet"));
+            status = await admin.GetAsync("status", AdminJson.Default.NodeStatus, cancel);
+            return (status, await admin.GetAsync("members", AdminJson.Default.MembersView, cancel), null);
+        }
+        catch (CliException) when (status is not null)
+        {
+            return (status, null, null);
         }
         catch (CliException e) when (e.ExitCode == ExitCode.Timeout)
         {
             // It holds its ports and counts for the quorum.
-            return Finding.Warning(node.Name, $"slow: no answer within {AnswerWithin.TotalSeconds:0} s",
-                $"see how busy this machine is, and {node.LogFile}");
+            return (null, null, Finding.Warning(node.Name, $"slow: no answer within {AnswerWithin.TotalSeconds:0} s",
+                $"see how busy this machine is, and {node.LogFile}"));
         }
         catch (CliException e)
         {
-            return Finding.Fault(node.Name, e.Message, $"quil up, or quil lab restart {node.Name}; see {node.LogFile}");
+            return (null, null, File.Exists(node.KeyFile)
+                ? Finding.Fault(node.Name, e.Message, $"quil up, or quil lab restart {node.Name}; see {node.LogFile}")
+                : Finding.Fault(node.Name, $"{node.KeyFile} is missing",
+                    $"quil backup restore BACKUP --node {node.Name}, or quil shard replace {node.Name}"));
         }
     }
 

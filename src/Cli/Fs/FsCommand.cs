@@ -11,7 +11,7 @@ static class FsCommand
         Ls(context), Cp(context), Cat(context), Stat(context), Rm(context), Mb(context), Rb(context),
         BucketCommands.Show(context), BucketCommands.Versioning(context), BucketCommands.Versions(context),
         BucketCommands.Policy(context), BucketCommands.Expire(context), DiskCommands.Df(context),
-        DiskCommands.Gc(context));
+        DiskCommands.Gc(context), CheckCommand.Build(context));
 
     static Option<string?> VersionOption(string does)
         => new("--version-id") { Description = $"{does}; `quil fs versions` lists them" };

@@ -18,6 +18,13 @@ static class StatusCommand
     static IEnumerable<(string, string)> Lines(NodeStatus s)
     {
         yield return ("node", $"{s.Name}  {s.PeerId}");
+        if (s.Health is { } health)
+        {
+            yield return ("health", !health.Ready ? "not ready" : health.Issues.Count > 0 ? "ready, with warnings"
+                : "ready");
+            foreach (var issue in health.Issues)
+                yield return (issue.IsFault ? "fault" : "warning", $"{issue.Message}; {issue.Fix}");
+        }
         yield return ("phase", s.PhaseReason.Length == 0 ? s.Phase.ToString() : $"{s.Phase} ({s.PhaseReason})");
         yield return ("head", s.Head is { } head
             ? $"{head.Number}  {head.Selector.ToShortString()}  by {Leader(head)}"
@@ -56,7 +63,7 @@ static class StatusCommand
             : Units.Quil(s.EarnedUnits));
         yield return ("memory", Units.Bytes(s.MemoryBytes));
         yield return ("uptime", Units.Duration(TimeSpan.FromSeconds(s.UptimeSeconds)));
-        foreach (var reason in s.Degraded)
+        foreach (var reason in s.Health is null ? s.Degraded : [])
             yield return ("degraded", reason);
     }
 

@@ -61,7 +61,7 @@ public sealed record AdminContext
     /// <summary>Bytes of the journal's files; 0 where it is in a database.</summary>
     public Func<long> JournalBytes { get; init; } = static () => 0;
 
-    /// <summary>Why the node should not get work, beyond its phase; e.g. a full disk. Called per probe.</summary>
+    /// <summary>A host's own reasons why the node should get no work, beyond its health. Called per probe.</summary>
     public Func<IReadOnlyList<string>> NotReady { get; init; } = static () => [];
 
     /// <summary>For the recoveries that the node follows.</summary>

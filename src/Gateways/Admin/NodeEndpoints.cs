@@ -94,8 +94,8 @@ sealed class NodeEndpoints(AdminContext context) : ICommandPalette
     public async Task ShardsAsync(HttpContext http)
     {
         var list = await AskAsync<ShardList>(context.Actors.Shards, new GetShards());
-        await AdminReply.JsonAsync(
-            http, new ItemList<ShardView>([.. list.Items.Select(AdminViews.ShardOf)]), AdminJson.Default.Shards);
+        var views = list.Items.Select(shard => AdminViews.ShardOf(shard, context.Feed.Vitals));
+        await AdminReply.JsonAsync(http, new ItemList<ShardView>([.. views]), AdminJson.Default.Shards);
     }
 
     public async Task ShardAsync(HttpContext http)
@@ -105,7 +105,7 @@ sealed class NodeEndpoints(AdminContext context) : ICommandPalette
         var shard = list.Items.FirstOrDefault(
             item => item.ShardId.ToString(CultureInfo.InvariantCulture) == id || item.ShardAddress.ToString() == id)
             ?? throw AdminException.NotFound($"no shard {id} on this node", "see `quil shard ls`");
-        await AdminReply.JsonAsync(http, AdminViews.ShardOf(shard), AdminJson.Default.ShardView);
+        await AdminReply.JsonAsync(http, AdminViews.ShardOf(shard, context.Feed.Vitals), AdminJson.Default.ShardView);
     }
 
     public async Task AtomsAsync(HttpContext http)

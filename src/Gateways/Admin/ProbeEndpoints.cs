@@ -36,8 +36,8 @@ sealed class ProbeEndpoints(AdminContext context)
         var reasons = new List<string>(context.NotReady());
         if (status is null)
             reasons.Add("starting");
-        else if (status.Phase is not (NodePhase.Following or NodePhase.Leading))
-            reasons.Add(status.PhaseReason.Length > 0 ? $"{status.Phase}: {status.PhaseReason}" : $"{status.Phase}");
-        return new HealthView(reasons.Count == 0, reasons, status?.Phase ?? NodePhase.Starting);
+        var issues = status?.Health?.Issues ?? [];
+        reasons.AddRange(issues.Where(static issue => issue.IsFault).Select(static issue => issue.Message));
+        return new HealthView(reasons.Count == 0, reasons, status?.Phase ?? NodePhase.Starting) { Issues = issues };
     }
 }

@@ -3,12 +3,16 @@ namespace QuilActors.Gateways.Admin;
 /// <summary>What objects take on the disks, and what deleted ones left there.</summary>
 sealed class StorageEndpoints(AdminContext context) : ICommandPalette
 {
+    /// <summary>A prefix and a key, with every byte escaped.</summary>
+    const int CheckBytesMax = 16 << 10;
+
     public string Name => "storage";
 
     public IReadOnlyList<PaletteCommand> Commands =>
     [
         PaletteCommand.Get("quil fs df", "storage", UseAsync),
         new("quil fs gc", HttpMethods.Post, "storage/gc", CollectAsync),
+        new("quil fs check", HttpMethods.Post, "storage/check", CheckAsync),
     ];
 
     public async Task UseAsync(HttpContext http)
@@ -27,6 +31,15 @@ sealed class StorageEndpoints(AdminContext context) : ICommandPalette
             FreeBytes = use.FreeBytes,
             DiskBytes = use.DiskBytes,
         }, AdminJson.Default.StorageView);
+    }
+
+    public async Task CheckAsync(HttpContext http)
+    {
+        if (await AdminReply.ReadAsync(http, CheckJson.Default.CheckRequest, CheckBytesMax)
+            is not { Bucket.Length: > 0 } request)
+            throw AdminException.BadRequest("the body names no bucket");
+        await AdminReply.JsonAsync(
+            http, await context.Files.AskAsync<CheckPage>(request, http.RequestAborted), CheckJson.Default.CheckPage);
     }
 
     public async Task CollectAsync(HttpContext http)

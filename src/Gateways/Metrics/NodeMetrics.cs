@@ -19,6 +19,7 @@ public static class NodeMetrics
     public static void Register(Meter meter, MetricsText text, AdminFeed feed)
     {
         RegisterRouter(meter, text, feed);
+        HealthMetrics.Register(meter, feed);
         meter.CreateObservableGauge("quil_frame_height", () => (long)(feed.Status?.Head?.Number ?? 0),
             description: "Number of the head.");
         meter.CreateObservableGauge("quil_final_frame", () => feed.Status?.Final is { } final
@@ -50,10 +51,9 @@ public static class NodeMetrics
             .Select(peer => new Measurement<double>(
                 peer.Score!.Value, new KeyValuePair<string, object?>("peer", peer.Id))),
             description: "Mesh score of a connected peer.");
-        meter.CreateObservableCounter("quil_dead_letters_total", () => feed.DeadLetters
-            .GroupBy(letter => letter.Class)
-            .Select(group => new Measurement<long>((long)group.Aggregate(0UL, (sum, l) => sum + l.Count),
-                new KeyValuePair<string, object?>("class", group.Key))),
+        meter.CreateObservableCounter("quil_dead_letters_total", () => DeadLetterLog.Classes.Select(name
+            => new Measurement<long>(feed.DeadLetters.Where(letter => letter.Class == name)
+                .Sum(letter => (long)letter.Count), Label("class", name))),
             description: "Messages that reached nobody.");
     }
 

@@ -119,6 +119,8 @@ public sealed record OsSettings(int Replicas);
 public sealed record FilesSettings(GarbageSettings Gc)
 {
     public QuotaSettings Quota { get; init; } = new(null, null);
+
+    internal Actors.Shards.ScrubSettings Scrub { get; init; } = new();
 }
 
 /// <inheritdoc cref="Actors.Os.FilesQuota"/>

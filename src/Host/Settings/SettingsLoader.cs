@@ -161,14 +161,21 @@ public static class SettingsLoader
 
     static FilesSettings ReadFiles(HoconReader c)
     {
-        var (gc, quota) = (c.Child("gc"), c.Child("quota"));
+        var (gc, quota, scrub) = (c.Child("gc"), c.Child("quota"), c.Child("scrub"));
         var settings = new FilesSettings(new GarbageSettings(
             gc.Duration("grace", TimeSpan.FromSeconds(1), TimeSpan.FromDays(365))))
         {
             Quota = new(quota.BytesOrNull("bytes", atLeast: 0), quota.LongOrNull("objects", atLeast: 0)),
+            Scrub = new()
+            {
+                IsEnabled = scrub.Bool("enabled"),
+                BytesPerSecond = scrub.Bytes("rate", atLeast: 64 << 10),
+                Interval = scrub.Duration("interval", TimeSpan.FromSeconds(1), TimeSpan.FromDays(365)),
+            },
         };
         gc.Done();
         quota.Done();
+        scrub.Done();
         c.Done();
         return settings;
     }

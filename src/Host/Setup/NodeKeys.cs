@@ -19,6 +19,8 @@ public static class NodeKeys
     /// <exception cref="SetupException">The file is missing or cannot be used.</exception>
     public static PeerId PeerOf(string keyFile) => Read("", keyFile).PeerId;
 
+    internal static Bytes32 PublicKeyOf(string keyFile) => Read("", keyFile).PublicKey;
+
     static NodeIdentity Identity(string name, byte[] seed)
         => new(name, seed, new Bytes32(Ed25519.PublicKeyFromSeed(seed)));
 }

@@ -47,10 +47,14 @@ public static class AdminEvents
 public sealed record PeerEvent(string Peer, bool Connected, Instant At);
 
 /// <summary>The answer of <c>/healthz</c>.</summary>
-/// <param name="Ready">The node serves: synced, with a quorum, disk above 5 % free.</param>
+/// <param name="Ready">The node can serve.</param>
 /// <param name="Reasons">Why not.</param>
 /// <param name="Phase">The node's phase.</param>
-public sealed record HealthView(bool Ready, IReadOnlyList<string> Reasons, NodePhase Phase);
+public sealed record HealthView(bool Ready, IReadOnlyList<string> Reasons, NodePhase Phase)
+{
+    /// <summary>Faults and warnings, with their remedies.</summary>
+    public IReadOnlyList<HealthIssue> Issues { get; init; } = [];
+}
 
 /// <summary>A setting in force: an item of <c>GET /api/v1/config</c>.</summary>
 /// <param name="Path">E.g. <c>quil.gateway.port</c>.</param>

@@ -126,6 +126,9 @@ public sealed record NodeStatus
 
     /// <summary>One line per thing that does not work; empty when all is well.</summary>
     public IReadOnlyList<string> Degraded { get; init; } = [];
+
+    /// <summary>Null from a node of an earlier version.</summary>
+    public NodeHealth? Health { get; init; }
 }
 
 /// <summary>The newest frame that no reorganisation can undo any more.</summary>

@@ -25,7 +25,7 @@ public sealed record ShardView
     /// <summary>Consensus addresses of the members that hold it.</summary>
     public IReadOnlyList<Bytes32> Members { get; init; } = [];
 
-    /// <summary><c>healthy</c>, <c>warning</c> or <c>halt-risk</c>, by the number of members.</summary>
+    /// <summary><c>healthy</c>, <c>warning</c> or <c>halt-risk</c>, by the number of reachable members.</summary>
     public string Coverage { get; init; } = "";
 
     /// <summary>Of the lease under which it runs at the asked node; 0 when it does not run there now.</summary>

@@ -1,11 +1,35 @@
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
+using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Frames;
 
 namespace QuilActors.Actors.Tests.Shards;
 
 public sealed class LostBlockTests
 {
+    [Fact]
+    public async Task A_check_repairs_what_it_can_and_names_the_version_that_is_lost()
+    {
+        await using var cluster = new TestCluster(2);
+        var node = cluster[0];
+        await node.AskAsync<BucketCreated>(new CreateBucket("docs") { HasLock = true });
+        var old = await node.UploadAsync("docs", "a", [1]);
+        cluster[1].Blobs.Damage(Assert.Single(node.Blobs.Hashes));
+        await node.UploadAsync("docs", "a", new byte[34 * FilesLimits.BlockBytes]);
+        await node.AskAsync<ObjectDeleted>(new DeleteObject("docs", "a"));
+        foreach (var hash in node.Blobs.Hashes.ToList())
+            node.Blobs.Lose(hash);
+
+        var pages = new List<CheckPage>();
+        for (var next = new CheckRequest("docs"); next is not null; next = pages[^1].Next)
+            pages.Add(await node.AskAsync<CheckPage>(next));
+
+        Assert.Equal((2, 2, 35), (pages.Count, pages.Sum(page => page.Objects), pages.Sum(page => page.Blocks)));
+        var lost = Assert.Single(pages.SelectMany(page => page.Items), one => one.State != DamageState.Repaired);
+        Assert.Equal(("a", old.Version, DamageState.Lost), (lost.Key, lost.Version, lost.State));
+        Assert.Equal(34, node.Blobs.Count);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

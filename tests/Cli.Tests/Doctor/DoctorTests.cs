@@ -6,6 +6,7 @@ using QuilActors.Cli.Shell;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Tests.Doctor;
 
@@ -42,6 +43,7 @@ public sealed class DoctorTests : IDisposable
         var layout = new DevnetLayout(_home, 2, 18_600);
         DevnetFile.Write(layout);
         Directory.CreateDirectory(layout.Nodes[0].Folder);
+        File.WriteAllText(layout.Nodes[0].KeyFile, "");
         File.WriteAllText(layout.Nodes[0].ConfigFile, "quil.node.nmae = x");
         var (exit, findings, error) = await Run();
         Assert.Equal(ExitCode.Failed, exit);
@@ -67,6 +69,32 @@ public sealed class DoctorTests : IDisposable
         Assert.Equal(("clock", Health.Fault), (off.Check, off.Health));
         Assert.StartsWith("n2: 120 s ahead", off.Found, StringComparison.Ordinal);
         Assert.Contains("ntp", off.Fix, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(NodePhase.Following, 0, Health.Ok)]
+    [InlineData(NodePhase.Following, 1, Health.Warning)]
+    [InlineData(NodePhase.Syncing, 0, Health.Fault)]
+    public void A_node_is_as_well_as_its_health(NodePhase phase, int lost, object expected)
+    {
+        var status = HealthModel.Apply(
+            new NodeStatus { Name = "n1", PeerId = "", Version = "", Phase = phase }, new() { LostBlocks = lost });
+        Assert.All(NetworkChecks.States("n1", status), row => Assert.Equal(expected, row.Health));
+    }
+
+    [Theory]
+    [InlineData("Left", true, false, true)]
+    [InlineData("Evicted", true, true, true)]
+    [InlineData("Evicted", false, false, true)]
+    [InlineData("Evicted", true, false, false)]
+    [InlineData("Active", false, false, false)]
+    public void A_replaced_member_is_not_expected_to_run(string state, bool hasKey, bool wasDropped, bool isFormer)
+    {
+        Bytes32 first = default, second = new([.. Enumerable.Repeat((byte)1, 32)]);
+        var former = FormerMembers.Among(new() { ["n1"] = first, ["n2"] = hasKey ? second : null },
+            [new() { PublicKey = first, State = "Active" }, new() { PublicKey = second, State = state }],
+            wasDropped ? [first] : null);
+        Assert.Equal(isFormer ? "n2" : null, former.SingleOrDefault());
     }
 
     [Fact]

@@ -69,7 +69,7 @@ public class DashboardTests
         Assert.Contains("accrued266 666 666", result.GetProperty("payment").GetString(), StringComparison.Ordinal);
         Assert.Equal(
         [
-            "member | 8 | next | 5", "was silent for too long | 40 | – | 5", "wants to join Admit | – | – | 0",
+            "member | 8 | next | 5", "silent or replaced | 40 | – | 5", "wants to join Admit | – | – | 0",
         ], Texts("members"));
         Assert.Equal("shard 3: healthy, 20.0 MiB, 40 atoms, 3 holders, 1 lags", result.GetProperty("tile").GetString());
         Assert.Contains("20.0 MiB in 20 480 chunks", result.GetProperty("shard").GetString(), StringComparison.Ordinal);

@@ -73,6 +73,11 @@ sealed class ServicesActor : Keeper
             else
                 Sender.Tell(TableActor.Stopped);
         });
+        Receive<GetTableHealth>(get =>
+        {
+            if (Find("table") is { } table) table.Forward(get);
+            else Sender.Tell(new TableHealth(LacksLeader: _hasTable));
+        });
         Receive<WithdrawCall>(withdraw => Table()?.Tell(withdraw));
         Receive<FindHub>(find => Sender.Tell(new HubFound(Keep("mqtt", () => HubActor.Props(settings, find)))));
         Receive<ToReplica>(Send);

@@ -75,6 +75,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         Command<DeleteMessagesFailure>(_ => _isTrimming = false);
         Input<MemberStanding>(OnMembers);
         Command<Shown>(_ => _isShowing = false);
+        Command<GetTableHealth>(_ => Sender.Tell(new TableHealth(_desk.Leader is null)));
         Command<FlushDue>(_ => Flush());
     }
 

@@ -11,6 +11,7 @@ export interface Status {
   masterNumber: number; framesBehind: number; framesMade: number; framesFollowed: number; peers: number;
   shards: number; vdf?: Vdf; memoryBytes: number; uptimeSeconds: number; objects: number; proofsAccepted: number;
   proofsMissed: number; earnedUnits: string; earningsPending?: boolean; degraded: string[];
+  health?: { ready: boolean; issues: { check: string; isFault: boolean; message: string; fix: string }[] };
 }
 export interface Frame {
   number: number; selector: string; timestamp: string; prover: string; proverName: string; requests: number;

@@ -30,6 +30,7 @@ class App {
   private readonly name = el("b");
   private readonly phase = el("span", { class: "pill" });
   private readonly note = el("div", { class: "note", role: "status" });
+  private readonly health = el("div", { class: "health", role: "status" });
   private readonly page = el("div", {});
   private readonly nav = el("nav");
   private readonly links = new Map<string, { link: HTMLElement; page: Page }>();
@@ -52,7 +53,7 @@ class App {
       "stroke-width": "2.4", "stroke-linejoin": "round",
     }));
     root.append(el("header", {}, logo, el("span", { class: "brand" }, "QuilActors"), this.nav,
-      this.name, this.phase, theme), this.note, this.page);
+      this.name, this.phase, theme), this.note, this.health, this.page);
     this.addLink("/", "Overview", this.overview);
     this.addLink("/consensus", "Consensus", this.consensus);
     this.addLink("/earnings", "Earnings", this.earnings);
@@ -137,8 +138,13 @@ class App {
   private onStatus(status: Status): void {
     text(this.name, status.name);
     document.title = `${status.name} · QuilActors`;
-    text(this.phase, status.phase);
-    this.phase.className = `pill ${status.phase.toLowerCase()}`;
+    const ready = status.health?.ready ?? true;
+    const misleads = !ready && ["Following", "Leading"].includes(status.phase);
+    text(this.phase, misleads ? "Not ready" : status.phase);
+    this.phase.className = `pill ${misleads ? "degraded" : status.phase.toLowerCase()}`;
+    text(this.health, (status.health?.issues ?? [])
+      .map(issue => `${issue.isFault ? "Not ready" : "Warning"}: ${issue.message}; ${issue.fix}`).join("\n"));
+    this.health.classList.toggle("fault", !ready);
     this.phase.title = status.phaseReason;
     this.overview.onStatus(status);
     this.mesh.self = status.name;

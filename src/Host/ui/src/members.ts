@@ -5,7 +5,7 @@ import { group, who } from "./format";
 /** Each state as the API names it: in words, and the colour of its dot. */
 const states: Record<string, [string, string]> = {
   Active: ["member", "running"], Joining: ["joins", "busy"], Leaving: ["leaves", "busy"], Paused: ["away", ""],
-  Applicant: ["wants to join", "busy"], Left: ["left", ""], Evicted: ["was silent for too long", "failed"],
+  Applicant: ["wants to join", "busy"], Left: ["left", ""], Evicted: ["silent or replaced", "failed"],
   Kicked: ["broke the rules", "failed"], None: ["no member", ""],
 };
 

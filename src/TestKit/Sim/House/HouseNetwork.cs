@@ -170,7 +170,7 @@ public sealed class HouseNetwork
         if (_settings.FlushBytes is { } flushBytes)
             ports = ports with { Shelves = context.Node.Shelves, FlushBytes = flushBytes };
         ((Akka.Actor.ExtendedActorSystem)context.System).SystemActorOf(Keeper.Props(_world, context.Node), "keeper");
-        context.Node.View = new HouseView(NodeSupervisor.Start(context.System, ports));
+        context.Node.View = new HouseView(NodeSupervisor.Start(context.System, ports)) { Feed = ports.Feed };
     }
 
     /// <summary>A ring, which connects all, and random chords.</summary>
@@ -219,4 +219,7 @@ sealed class Keeper : ReceiveActor
 
 /// <summary>The doors of a node's tree, for those who look from outside.</summary>
 /// <param name="Actors">Of the present life.</param>
-public sealed record HouseView(NodeActors Actors);
+public sealed record HouseView(NodeActors Actors)
+{
+    internal AdminFeed? Feed { get; init; }
+}

@@ -1,0 +1,175 @@
+using Akka.Actor;
+using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Rollback;
+using QuilActors.Actors.Shards;
+using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Hypergraph.Replication;
+using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Ports;
+
+namespace QuilActors.Actors.Admin;
+
+/// <summary>What the probes of a whole node need to know.</summary>
+/// <param name="Founders">The members until the chain has been read.</param>
+sealed record ProbeSettings(IReadOnlyList<Bytes32> Founders, ShardPlacement Placement, bool HasServices);
+
+/// <summary>The newest measurements, for the health model and the metrics.</summary>
+/// <param name="Unreachable">Consensus addresses of active members.</param>
+sealed record NodeVitals(
+    HealthFacts Facts, BlockHealth Blocks, DiskSpace Space, IReadOnlyList<ShardInfo> Shards,
+    IReadOnlyList<Bytes32> Unreachable)
+{
+    public static readonly NodeVitals None = new(new(), new(0, 0, 0, default), default, [], []);
+
+    /// <summary>Members that hold a shard and can be reached.</summary>
+    public int ReplicasOf(ShardInfo shard) => shard.Holders.Except(Unreachable).Count();
+}
+
+/// <param name="Answer">Null if none came in time.</param>
+sealed record Probed(HealthProbes.Kind Kind, object? Answer);
+
+/// <summary>Measures whether the node can serve by trying it, with one probe of each kind under way at most. Part of
+/// the admin actor.</summary>
+sealed class HealthProbes(
+    AdminSettings settings, ProbeSettings node, NodeActors actors, AdminFeed feed, ActorSystem system, IActorRef self)
+{
+    static readonly TimeSpan Every = TimeSpan.FromSeconds(2), LagEvery = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+
+    /// <summary>Counting the stored bytes lists every block, so a large store is counted less often.</summary>
+    static readonly TimeSpan SpaceEvery = TimeSpan.FromSeconds(30), SpacePerBlock = TimeSpan.FromMilliseconds(5);
+
+    readonly Dictionary<Kind, TimeSpan> _due = [];
+    readonly AdminViews _views = new(settings);
+    readonly HgClient _client = new(actors.Net, Deadlines.Replica);
+    readonly ReplicationLag _lag = new();
+    readonly CounterWindow _repairs = new(HealthModel.RepairWindow);
+    readonly CounterWindow _accepted = new(HealthModel.ProofWindow), _missed = new(HealthModel.ProofWindow);
+    readonly MemberView[] _founders = [.. node.Founders.Select(static key => new MemberView
+    {
+        PublicKey = key,
+        Address = NodeIdentity.AddressOf(key),
+        PeerId = PeerId.FromEd25519(key.ToArray()).ToString(),
+    })];
+    BlockHealth _blocks = NodeVitals.None.Blocks;
+    DiskSpace _space;
+    TimeSpan? _leaderlessSince;
+    string? _readFailure;
+    bool _hasRead;
+
+    public enum Kind
+    {
+        Read,
+        Table,
+        Blocks,
+        Space,
+        Lag,
+    }
+
+    TimeSpan Now => system.Scheduler.MonotonicClock;
+
+    /// <summary>Starts the probes that are due, and sums up what is known.</summary>
+    public NodeVitals OnTurn(NodeStatus status, IReadOnlyList<ShardInfo> shards, ClockVerdict clock)
+    {
+        var active = feed.Members?.Items.Where(static one => one.State == nameof(MemberState.Active)).ToArray()
+            ?? _founders;
+        var heard = feed.Peers.Where(static peer => peer.SilentSeconds is null).Select(static peer => peer.Id)
+            .ToHashSet();
+        var others = active.Where(one => one.PeerId != status.PeerId).ToLookup(one => heard.Contains(one.PeerId));
+        if (feed.AreShardsRead)
+            StartDue(others[true], shards);
+        // Frames that a node catches up with tell of the proofs it missed while it was away.
+        if (status.EarningsPending || status.Phase is NodePhase.Starting or NodePhase.Recovering
+            || status.FramesBehind > AdminActor.FramesPerTurnMax)
+        {
+            _accepted.Clear();
+            _missed.Clear();
+        }
+        Bytes32[] unreachable = [.. others[false].Select(static one => one.Address)];
+        return new NodeVitals(new HealthFacts
+        {
+            IsStarting = !feed.AreShardsRead || !_hasRead,
+            IsOutsider = feed.Members?.State is "None" or nameof(MemberState.Left) or nameof(MemberState.Kicked),
+            ActiveMembers = active.Length,
+            Unreachable = [.. unreachable.Select(_views.NameOrAddress)],
+            ReadFailure = _readFailure,
+            LagBatches = _lag.Batches,
+            Lag = _lag.Time,
+            Leaderless = Now - _leaderlessSince,
+            State = RollbackStatus.Of(system).Verdict,
+            IsClockDisputed = clock.IsDisputed,
+            Disk = settings.Disk(),
+            MissingBlocks = _blocks.Missing,
+            LostBlocks = _blocks.Lost,
+            RecentRepairs = _repairs.Growth(_blocks.Repaired, Now),
+            RecentProofs =
+                (_accepted.Growth((long)status.ProofsAccepted, Now), _missed.Growth((long)status.ProofsMissed, Now)),
+        }, _blocks, _space, shards, unreachable);
+    }
+
+    public void On(Probed probed)
+    {
+        var pause = Every;
+        switch (probed.Kind, probed.Answer)
+        {
+            case (Kind.Read, ShardsSynced):
+                (_hasRead, _readFailure) = (true, null);
+                break;
+            case (Kind.Read, var failed):
+                _readFailure = (failed as ShardFailed)?.Reason
+                    ?? $"the shards did not answer within {(int)Patience.TotalSeconds} s";
+                pause = TimeSpan.Zero;
+                break;
+            case (Kind.Table, var table):
+                _leaderlessSince = table is TableHealth { LacksLeader: false } ? null : _leaderlessSince ?? Now;
+                break;
+            case (Kind.Blocks, BlockHealth blocks):
+                _blocks = blocks;
+                break;
+            case (Kind.Space, var space):
+                _space = space as DiskSpace? ?? _space;
+                pause = SpaceEvery + SpacePerBlock * _space.Blobs;
+                break;
+            case (Kind.Lag, Versions versions):
+                _lag.Measure(versions.Own.Items.Where(static shard => shard.Epoch != 0).Select(static shard
+                    => (shard.ShardId, VersionVector.Of(shard.Versions.Select(one => (one.Author, one.Sequence))))),
+                    versions.Others, Now);
+                pause = _lag.Batches > 0 ? Every : LagEvery;
+                break;
+        }
+        _due[probed.Kind] = Now + pause;
+    }
+
+    void StartDue(IEnumerable<MemberView> peers, IReadOnlyList<ShardInfo> shards)
+    {
+        Start(Kind.Read, () => actors.Shards.Ask<object>(new SyncShards(), Patience));
+        Start(Kind.Blocks, () => actors.Shards.Ask<object>(new GetBlockHealth(), Patience));
+        Start(Kind.Space, () => actors.Shards.Ask<object>(new GetDiskSpace(), TimeSpan.FromMinutes(10)));
+        if (node.HasServices)
+            Start(Kind.Table, () => actors.Files.Ask<object>(new GetTableHealth(), Patience));
+        if (shards.Count > 0)
+            Start(Kind.Lag, () => VersionsAsync(peers, node.Placement.Around(shards[0].ShardId).Generation));
+    }
+
+    void Start(Kind kind, Func<Task<object>> probe)
+    {
+        if (_due.GetValueOrDefault(kind) > Now)
+            return;
+        _due[kind] = TimeSpan.MaxValue;
+        _ = probe().PipeTo(self, success: answer => new Probed(kind, answer), failure: _ => new Probed(kind, null));
+    }
+
+    async Task<object> VersionsAsync(IEnumerable<MemberView> peers, uint generation)
+    {
+        var request = new GetVersions(generation);
+        var replies = await Task.WhenAll(peers.Select(peer => _client.AskAsync(peer.PublicKey, request)));
+        return new Versions(await actors.Shards.Ask<ShardList>(new GetShards(), Patience),
+            replies.OfType<VersionsReply>().SelectMany(static reply => reply.Shards)
+                .ToLookup(static one => one.Shard, static one => one.Versions));
+    }
+
+    sealed record Versions(ShardList Own, ILookup<uint, VersionVector> Others);
+}

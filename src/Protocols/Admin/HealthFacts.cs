@@ -1,0 +1,43 @@
+using QuilActors.Protocols.Rollback;
+
+namespace QuilActors.Protocols.Admin;
+
+/// <summary>The input of the <see cref="HealthModel"/> beside a node's status. The defaults are healthy.</summary>
+sealed record HealthFacts
+{
+    /// <summary>The shards have not completed their first consistent read.</summary>
+    public bool IsStarting { get; init; }
+
+    /// <summary>The node never joined or has left, so the members refuse its requests.</summary>
+    public bool IsOutsider { get; init; }
+
+    public int ActiveMembers { get; init; }
+
+    /// <summary>Names of the active members that are not connected, or silent.</summary>
+    public IReadOnlyList<string> Unreachable { get; init; } = [];
+
+    /// <summary>Why consistent reads fail; null if they succeed.</summary>
+    public string? ReadFailure { get; init; }
+
+    public long LagBatches { get; init; }
+
+    public TimeSpan Lag { get; init; }
+
+    /// <summary>How long the services table has had no leader; null if it has one or is not in use.</summary>
+    public TimeSpan? Leaderless { get; init; }
+
+    public StateVerdict State { get; init; } = StateVerdict.Intact;
+
+    public bool IsClockDisputed { get; init; }
+
+    /// <summary>Bytes; the total is 0 if it is not known.</summary>
+    public (long Free, long Total) Disk { get; init; }
+
+    public int MissingBlocks { get; init; }
+
+    public int LostBlocks { get; init; }
+
+    public long RecentRepairs { get; init; }
+
+    public (long Accepted, long Missed) RecentProofs { get; init; }
+}

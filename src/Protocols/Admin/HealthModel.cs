@@ -1,0 +1,124 @@
+using QuilActors.Protocols.Rollback;
+
+namespace QuilActors.Protocols.Admin;
+
+/// <summary>The one definition of a node's health, behind status, doctor, the probes, the metrics and the dashboard. A
+/// fault takes the node out of a load balancer. What all nodes share while they still serve, such as a lost block, is
+/// only a warning.</summary>
+static class HealthModel
+{
+    public const string Startup = "startup", Chain = "chain", Component = "component", Membership = "membership",
+        Quorum = "quorum", Shards = "shards", Services = "services", Learner = "learner", Clock = "clock",
+        Disk = "disk", Blocks = "blocks", Repairs = "repairs", Finality = "finality", Proofs = "proofs";
+
+    public static readonly IReadOnlyList<string> Checks =
+    [
+        Startup, Chain, Component, Membership, Quorum, Shards, Services, Learner, Clock, Disk, Blocks, Repairs,
+        Finality, Proofs,
+    ];
+
+    public static readonly TimeSpan RepairWindow = TimeSpan.FromHours(1), ProofWindow = TimeSpan.FromMinutes(5);
+
+    const int FreePercentMin = 5, FreePercentLow = 10, MissedProofsMin = 20;
+    const string SeeLog = "see `quil log`", SeePeers = "see `quil node peers` and `quil log`";
+
+    /// <summary>Calls wait out an ordinary election.</summary>
+    static readonly TimeSpan ElectionMax = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan LagMax = TimeSpan.FromSeconds(30);
+
+    /// <summary>Adds the health to a status, and lists what is broken among its degraded parts.</summary>
+    public static NodeStatus Apply(NodeStatus status, HealthFacts facts)
+    {
+        HealthIssue[] issues = [.. OfNode(status, facts).Concat(OfReplication(status, facts))
+            .Concat(OfStorage(facts)).OrderBy(static issue => !issue.IsFault)];
+        // The status has fields of its own for these, or they are ordinary states.
+        var broken = Array.FindAll(
+            issues, static issue => issue.Check is not (Startup or Chain or Component or Membership or Finality));
+        return status with
+        {
+            Health = new NodeHealth(issues),
+            Degraded = [.. status.Degraded, .. broken.Select(static issue => $"{issue.Check}: {issue.Message}")],
+        };
+    }
+
+    static bool IsCurrent(NodeStatus status) => status.Phase is NodePhase.Following or NodePhase.Leading;
+
+    static IEnumerable<HealthIssue> OfNode(NodeStatus status, HealthFacts facts)
+    {
+        var phase = status.PhaseReason.Length > 0 ? $"{status.Phase}: {status.PhaseReason}" : $"{status.Phase}";
+        if (status.ClockIsOff || facts.IsClockDisputed)
+            yield return Fault(Clock, $"Clock: {status.Clock}", "synchronise the clock: timedatectl set-ntp true");
+        if (status.Degraded.Count > 0)
+            yield return Fault(Component, phase, SeeLog);
+        else if (!IsCurrent(status) && status.Phase != NodePhase.Degraded)
+            yield return Fault(Chain,
+                phase + (status.FramesBehind > 0 ? $" ({status.FramesBehind} frames behind)" : ""),
+                "wait until it has caught up: `quil status -w`");
+        else if (!IsCurrent(status) && !(status.ClockIsOff && status.PhaseReason == $"Clock: {status.Clock}"))
+            yield return Fault(Chain, phase, SeePeers);
+        if (IsCurrent(status) && status.Final is { Reason.Length: > 0 } final)
+            yield return Warning(Finality, $"finality is delayed: {final.Reason}", "see `quil shard members`");
+        var (accepted, missed) = facts.RecentProofs;
+        if (missed >= MissedProofsMin && missed > accepted)
+            yield return Warning(Proofs, $"{missed} of the last {missed + accepted} storage proofs were missed",
+                "check the load on the processor, the disk and the network");
+    }
+
+    static IEnumerable<HealthIssue> OfReplication(NodeStatus status, HealthFacts facts)
+    {
+        var (members, present) = (facts.ActiveMembers, facts.ActiveMembers - facts.Unreachable.Count);
+        var absent = string.Join(", ", facts.Unreachable);
+        var hasQuorum = members == 0 || present > members / 2;
+        if (!hasQuorum)
+            yield return Fault(Quorum, $"no quorum: {present} of {members} members are here, {members / 2 + 1} are "
+                + "needed", $"bring back {absent}, or check this machine's network");
+        else if (present < members)
+            yield return Warning(Quorum, $"{present} of {members} members are reachable",
+                $"bring back or replace {absent}");
+        // A node that catches up may not have reached the frame in which it joined.
+        if (facts.IsOutsider && IsCurrent(status))
+        {
+            yield return Fault(Membership, "this node is not a member, so it serves no data", "`quil shard join`");
+            yield break;
+        }
+        if (facts.State.Learners is not StateParts.None and var parts)
+            yield return new(Learner, facts.State.IsLearner(StateParts.Shards | StateParts.Table),
+                $"catching up as a learner ({$"{parts}".ToLowerInvariant()}): {facts.State.Reason}",
+                "keep all other members running until it has caught up");
+        var behind = $"{facts.LagBatches} batches behind the other members";
+        if (facts.ReadFailure is { } failure && hasQuorum)
+            yield return Fault(Shards,
+                $"consistent reads fail: {(facts.LagBatches > 0 ? $"this node is {behind}" : failure)}", SeePeers);
+        else if (facts.IsStarting)
+            yield return Fault(Startup, "the shards are starting", "wait; if it lasts, " + SeeLog);
+        else if (facts.Lag > LagMax)
+            yield return Warning(Shards, $"replication lags by {(long)facts.Lag.TotalSeconds} s, {behind}", SeePeers);
+        if (facts.Leaderless > ElectionMax)
+            yield return Fault(Services, "the services table has no leader: queues, keys and MQTT are unavailable",
+                "a majority of the members must be running and caught up; " + SeeLog);
+    }
+
+    static IEnumerable<HealthIssue> OfStorage(HealthFacts facts)
+    {
+        var (free, total) = facts.Disk;
+        if (total > 0 && free * 100 <= total * FreePercentLow)
+            yield return new(Disk, free * 100 <= total * FreePercentMin,
+                $"the disk has {free * 100 / total} % free, more than {FreePercentMin} % are needed",
+                "free space on it; see `quil fs df`");
+        if (facts.LostBlocks > 0)
+            yield return Warning(Blocks, $"{CountOf(facts.LostBlocks)} lost: no member has an intact copy",
+                "`quil fs check` names the objects; upload them again or delete them");
+        if (facts.MissingBlocks > 0)
+            yield return Warning(Blocks, $"{CountOf(facts.MissingBlocks)} missing or damaged here, awaiting repair",
+                "make sure that all members run; `quil fs check` names the objects");
+        if (facts.RecentRepairs > 0)
+            yield return Warning(Repairs, $"{CountOf(facts.RecentRepairs)} repaired in the last hour",
+                "check this node's disk, and run `quil fs check`");
+    }
+
+    static string CountOf(long blocks) => blocks == 1 ? "1 block" : $"{blocks} blocks";
+
+    static HealthIssue Fault(string check, string message, string fix) => new(check, true, message, fix);
+
+    static HealthIssue Warning(string check, string message, string fix) => new(check, false, message, fix);
+}

@@ -1,0 +1,71 @@
+using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Rollback;
+
+namespace QuilActors.Actors.Tests.Admin;
+
+public sealed class HealthModelTests
+{
+    static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
+    static readonly NodeStatus Well = new() { Name = "n1", PeerId = "", Version = "", Phase = NodePhase.Following };
+
+    [Fact]
+    public void A_node_that_cannot_serve_is_not_ready()
+    {
+        Expect(false, "startup", new() { IsStarting = true });
+        Expect(false, "membership", new() { IsOutsider = true, ReadFailure = "refused" });
+        Expect(false, "quorum", new() { ActiveMembers = 4, Unreachable = ["n3", "n4"], ReadFailure = "no majority" });
+        Expect(false, "shards", new() { ReadFailure = "timed out" });
+        Expect(false, "services", new() { Leaderless = Minute });
+        Expect(false, "learner", new() { State = new(StateCheck.Local, StateParts.Shards) });
+        Expect(false, "learner", new() { State = new(StateCheck.Confirmed, StateParts.Table | StateParts.Chat) });
+        Expect(false, "clock", new() { IsClockDisputed = true });
+        Expect(false, "clock", new(), Well with { ClockIsOff = true });
+        Expect(false, "disk", new() { Disk = (50, 1000) });
+        Expect(false, "chain", new() { IsOutsider = true }, Well with { Phase = NodePhase.Syncing });
+    }
+
+    [Fact]
+    public void Warnings_leave_a_node_ready()
+    {
+        Expect(true, "quorum", new() { ActiveMembers = 4, Unreachable = ["n4"] });
+        Expect(true, "shards", new() { Lag = Minute });
+        Expect(true, "learner", new() { State = new(StateCheck.Confirmed, StateParts.Finality | StateParts.Chat) });
+        Expect(true, "disk", new() { Disk = (51, 1000) });
+        Expect(true, "blocks", new() { LostBlocks = 1 });
+        Expect(true, "blocks", new() { MissingBlocks = 1 });
+        Expect(true, "repairs", new() { RecentRepairs = 1 });
+        Expect(true, "proofs", new() { RecentProofs = (10, 100) });
+        Expect(true, null, new() { RecentProofs = (100, 30), Leaderless = Minute / 60, Disk = (11, 100) });
+    }
+
+    [Fact]
+    public void Old_events_leave_the_window()
+    {
+        var window = new CounterWindow(2 * Minute);
+        Assert.Equal([0, 2, 2, 0], ((long[])[5, 7, 7, 7]).Select((value, i) => window.Growth(value, i * Minute)));
+    }
+
+    [Fact]
+    public void Lag_grows_only_while_a_replica_fails_to_catch_up()
+    {
+        var lag = new ReplicationLag();
+        Assert.Equal((5, 0), Measure(5, 10, 0));
+        Assert.Equal((5, 0), Measure(15, 20, 1));
+        Assert.Equal((14, 1), Measure(16, 30, 2));
+        Assert.Equal((0, 0), Measure(31, 30, 3));
+
+        (int Batches, int Minutes) Measure(ulong own, ulong other, int minute)
+        {
+            lag.Measure([(0, VersionVector.Empty.With(default, own))],
+                new[] { VersionVector.Empty.With(default, other) }.ToLookup(_ => 0u), minute * Minute);
+            return ((int)lag.Batches, lag.Time.Minutes);
+        }
+    }
+
+    static void Expect(bool isReady, string? check, HealthFacts facts, NodeStatus? status = null)
+    {
+        var health = HealthModel.Apply(status ?? Well, facts).Health!;
+        Assert.Equal((isReady, check), (health.Ready, health.Issues.SingleOrDefault()?.Check));
+    }
+}
