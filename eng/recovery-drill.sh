@@ -42,7 +42,11 @@ wait_for() { # what, command...
   done
 }
 
-all_ready() { for node in n1 n2 n3; do wait_for "$node to be ready" is_ready $node; done; }
+all_ready() {
+  for node in n1 n2 n3; do wait_for "$node to be ready" is_ready $node; done
+  [ "$(q shard members | grep -cw Active)" = 3 ] || fail "not three active members: $(q shard members)"
+}
+
 more_uploads() { wait_for "further uploads" has_more_than $(($(acknowledged | wc -l) + 5)); }
 
 start() {
@@ -137,4 +141,5 @@ start
 compare "$work/before-backup"
 s3 n3 cp "$work/expected" s3://drill/after-restore --only-show-errors
 s3 n1 cp s3://drill/after-restore - | cmp - "$work/expected"
+all_ready
 say "passed"

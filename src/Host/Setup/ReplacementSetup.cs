@@ -49,6 +49,8 @@ static class ReplacementSetup
         roster.Set(node.Name, lostKey);
         roster.Write(layout.Home);
         DevnetSetup.WriteConfig(node, addresses[false], listen.Count == 0 ? null : listen, layout);
+        // The marker of the lost key would make the new node look rolled back.
+        File.Delete(Path.Combine(node.Folder, StateMarkerFile.MarkerName));
         var identity = NodeKeys.ReadOrCreate(node.Name, node.KeyFile);
         roster.Set(node.Name, identity.PublicKey);
         roster.Write(layout.Home);
