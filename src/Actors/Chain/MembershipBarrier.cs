@@ -32,7 +32,10 @@ sealed class MembershipBarrier(ChainSettings settings, MembershipStep step)
         else if (!_isTableReady && !_isReadingTable)
         {
             _isReadingTable = true;
-            _ = context.ActorSelection(settings.ServicesPath).Ask<TableSeen>(new ReadTable(), Deadlines.Files)
+            // Asking a selection would count real time, also in a simulation.
+            var services = ((ExtendedActorSystem)context.System).Provider.RootGuardian.GetChild(
+                settings.ServicesPath!.Split('/', StringSplitOptions.RemoveEmptyEntries));
+            _ = services.Ask<TableSeen>(new ReadTable(), Deadlines.Files)
                 .PipeTo(context.Self, failure: _ => new TableChecked(_ticket, false), success: seen
                     => new TableChecked(_ticket, seen.View is { } view
                         ? step.IsAllowedBy(view.Voters)

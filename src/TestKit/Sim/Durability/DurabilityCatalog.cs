@@ -65,8 +65,8 @@ static class DurabilityCatalog
         eventually("replicas-agree", run => Holds(run, Convergence.ReplicasAsync));
     }
 
-    /// <summary>With one of these workloads, nodes have the services and the LSM, and all dial each other. Two shards
-    /// and short storage proofs keep a seed cheap.</summary>
+    /// <summary>With one of these workloads, nodes have the services and the LSM, and all dial each other. Two shards,
+    /// slots of twice the length and short storage proofs keep a seed cheap.</summary>
     public static HouseSettings Adapt(Scenario scenario, HouseSettings settings)
         => !scenario.Workload.Any(workload => Workloads.Any(known => known.Kind == workload.Kind)) ? settings
             : settings with
@@ -76,12 +76,17 @@ static class DurabilityCatalog
                 FlushBytes = 8 << 10,
                 Dials = int.MaxValue,
                 ShardBits = 1,
+                Heartbeat = 2 * settings.Heartbeat,
                 Chain = settings.Chain with
                 {
                     StorageSteps = 1,
                     IndexSteps = 1,
                     ChallengeFrames = 8,
                     CheckpointFrames = 4,
+                    ConfirmFramesMin = 4,
+                    SlotMilliseconds = 2 * settings.Chain.SlotMilliseconds,
+                    PulseMilliseconds = 2 * settings.Chain.PulseMilliseconds,
+                    MinSpacingMilliseconds = 2 * settings.Chain.MinSpacingMilliseconds,
                 },
             };
 

@@ -241,9 +241,10 @@ sealed class Incidents(Cluster cluster)
     {
         cluster.RecordFault($"{node} asks to become {state}");
         while (await cluster.AskAsync(node, actors => actors.Consensus, new SetAim(aim)) as MemberStanding
-            is var standing && standing?.State != state)
+            is var standing && (standing?.State != state || standing.WaitsFor is not null))
         {
-            cluster.Incident = $"{node} is {standing?.State} at frame {standing?.Head}, and asks to become {state}";
+            cluster.Incident = $"{node} is {standing?.State} at frame {standing?.Head}, asks to become {state}, "
+                + $"and waits for: {standing?.WaitsFor}";
             await cluster.SleepAsync(1);
         }
     }
