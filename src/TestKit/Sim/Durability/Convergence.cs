@@ -70,8 +70,13 @@ static class Convergence
         return null;
     }
 
-    /// <summary>The name of a deleted object has only its bucket and key. Replicas drop it independently.</summary>
-    static bool IsTombstone(AtomInfo atom) => atom.Type == Vocabulary.ObjectName && atom.Properties.Count == 2;
+    /// <summary>The name of a deleted object or bucket. Replicas drop these independently.</summary>
+    static bool IsTombstone(AtomInfo atom) => atom.Type switch
+    {
+        Vocabulary.ObjectName => !atom.Properties.ContainsKey("osx:current"),
+        Vocabulary.Bucket => !atom.Properties.ContainsKey("osx:created"),
+        _ => false,
+    };
 
     static async Task<string[]?> DumpAsync(Cluster cluster, SimNode node)
     {
