@@ -174,7 +174,7 @@ sealed class RollbackGuard : EventSourcedActor, IWithTimers, IInspectable
     {
         var (before, verdict) = (_status.Verdict, _detector.Judge(Now));
         // A restart of this actor alone, as on a full disk, does not take back the check.
-        if (verdict.Episode == before.Episode && verdict.Check < before.Check)
+        if (verdict.Episode == before.Episode && verdict.Check < before.Check && !_detector.AwaitsChain)
             verdict = verdict with { Check = before.Check };
         if (verdict.Learners != StateParts.None && verdict.Episode != before.Episode)
             Log.Warning("this node is a learner and does not vote until it has caught up: {0}", verdict.Reason);

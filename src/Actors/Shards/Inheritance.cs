@@ -56,7 +56,8 @@ sealed class Inheritance(
         foreach (var parent in lastCuts is null ? [] : from.Numbers)
         {
             var held = await StandingAsync(parent);
-            _carried[parent] = _carried[parent].Union(held.Past);
+            if (!_carried[parent].Covers(held.Past))
+                ops += await CarryStateAsync(parent, held.Past);
             foreach (var (author, end) in held.Versions.Entries)
             {
                 while (_carried[parent][author] < end)
@@ -94,13 +95,34 @@ sealed class Inheritance(
         if (reply.Batches.Count == 0)
             throw new ChangeoverException($"shard {parent} has begun anew");
         var ops = reply.Batches.SelectMany(static bytes => PlainBatchCodec.Read(bytes.Span).Ops).ToList();
+        await CarryAsync(ops);
+        _carried[parent] = _carried[parent].With(author, done + (ulong)reply.Batches.Count);
+        return ops.Count;
+    }
+
+    // The repair of a fork has replaced batches after the last entry with a snapshot.
+    async Task<long> CarryStateAsync(uint parent, VersionVector cut)
+    {
+        var count = 0u;
+        for (var total = 1u; count < total;)
+        {
+            var reply = await ReadAsync<PastReply>(parent, new GetPast(parent, cut, count));
+            if (!ShardPast.TryRead(reply.Page, out var page))
+                throw new ChangeoverException($"shard {parent} returned no snapshot");
+            (count, total) = (count + (uint)page!.Ops.Count, reply.Total);
+            await CarryAsync(page.Ops);
+        }
+        _carried[parent] = _carried[parent].Union(cut);
+        return count;
+    }
+
+    async Task CarryAsync(IEnumerable<Op> ops)
+    {
         foreach (var heir in ops.GroupBy(op => to.ShardOf(op.Key.Id.Data)))
         {
             foreach (var part in Heritage.Parts(heir, rules, BatchPage.BlobsMax))
                 await AskAsync<Inherited>(heir.Key, new CarryOps(new ShardPast([], 0, default, OpSequence.Of(part))));
         }
-        _carried[parent] = _carried[parent].With(author, done + (ulong)reply.Batches.Count);
-        return ops.Count;
     }
 
     // As another member would ask.

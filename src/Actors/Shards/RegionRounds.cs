@@ -1,5 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors.Rollback;
+using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
@@ -193,8 +194,8 @@ sealed class RegionRounds(
         {
             foreach (var (index, shard) in shards.Placement.Numbers.Index())
             {
-                var target = _round.Read.TargetOf(index);
-                if (shards.HeldBy(shard)?.Covers(target) == true)
+                LogEnd[] target = [.. _round.Read.EndsOf(index).Where(end => !shards.HeldLately(shard, end))];
+                if (target.Length == 0)
                     continue;
                 if (!shards.IsUp(shard))
                 {

@@ -67,7 +67,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         _entries = new EntryWork(settings, _replica, client, Self,
             Context.ActorOf(ContentHasher.Props(settings, shard, blobs), "hasher"),
             Context.ActorOf(StorageProver.Props(settings.Blobs, blobs), "prover"));
-        OnMembers(new SetMembers(settings.Members));
+        OnMembers(settings.CurrentMembers);
         Recover<RecoveryCompleted>(_ => Recovered());
         Writing();
         Appending();
@@ -331,8 +331,9 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         Command<CatchUp>(message =>
         {
             var region = Sender;
-            WaitFor(message.Target, message.Within, reached
-                => region.Tell(new CaughtUp(message.Round, _name.Number, reached)));
+            WaitFor(new LogTips(message.Ends).Versions, message.Within, reached
+                => region.Tell(new CaughtUp(
+                    message.Round, _name.Number, reached && !message.Ends.Any(_replica.Contradicts))));
         });
         Command<Pulled>(OnPulled);
         Command<PullReady>(message =>
@@ -407,11 +408,13 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         // Batches from another peer are cheaper than a snapshot, and would reveal a fork: the others get a turn first.
         if (message.Reply is not HgRefused { Code: HgRefusal.Past })
             _compacted.Remove(message.Pull.Peer);
-        else if ((_past.Newest is not null || LacksBase)
-            && (_replica.Versions.IsEmpty || !_compacted.Add(message.Pull.Peer)))
+        else if (_replica.Versions.IsEmpty || !_compacted.Add(message.Pull.Peer))
         {
             // The first entry of a new shard may need this node's signature, and that needs the base.
-            _errands.CopyPast(message.Pull, _past.Newest, Gatherer(_past.Newest?.Cut ?? Heritage.Base));
+            if (LacksBase || _past.Newest?.Cut[message.Pull.Author] >= message.Pull.From)
+                _errands.CopyPast(message.Pull, _past.Newest, Gatherer(_past.Newest?.Cut ?? Heritage.Base));
+            else
+                OnCopied(new PastCopied(message.Pull, null, null));
             return;
         }
         var batches = new List<Batch>();
@@ -429,10 +432,15 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     // Taken only if it is what the members signed for the chain.
     void OnCopied(PastCopied message)
     {
+        if (message.Past is null)
+        {
+            // After repairing a fork a peer has neither these batches nor the state of the newest entry.
+            _errands.CopyBranch(message.Pull, Gatherer, ifComparableTo: _replica.Versions);
+            return;
+        }
         if (message is not { Past: { } past, Gathered: { } gathered } || !past.Versions.Covers(_replica.Past))
         {
-            if (message.Past is not null)
-                ShardLog.PastRefused(Context, _name, message.Pull.Peer);
+            ShardLog.PastRefused(Context, _name, message.Pull.Peer);
             _plan.OnPullFailed(message.Pull.Peer, Now);
             Pump();
             return;

@@ -79,13 +79,15 @@ sealed class ShardErrands(
         => _ = CopyAsync(pull, entry, gatherer).PipeTo(shard, failure: _ => new PastCopied(pull, null, null));
 
     /// <summary>Gets a peer's newest state with its blobs; answer: <see cref="BranchCopied"/>.</summary>
-    public void CopyBranch(Pull pull, Func<VersionVector, PastGatherer> gatherer)
+    /// <param name="ifComparableTo">Only if the peer has compacted nothing beyond these versions.</param>
+    public void CopyBranch(Pull pull, Func<VersionVector, PastGatherer> gatherer, VersionVector? ifComparableTo = null)
     {
         var failed = new BranchCopied(new PastCopied(pull, null, null), VersionVector.Empty);
         _ = RunAsync().PipeTo(shard, failure: _ => failed);
 
         async Task<BranchCopied> RunAsync()
             => await client.AskAsync(pull.Peer, new GetLogRange(replica.Shard.Number)) is LogRange range
+                && ifComparableTo?.Covers(range.Compacted) != false
                 ? new BranchCopied(await CopyAsync(pull, null, gatherer(range.Versions)), range.Compacted)
                 : failed;
     }

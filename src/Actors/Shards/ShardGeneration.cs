@@ -15,6 +15,8 @@ sealed class ShardGeneration : IDisposable
 {
     public const int FailuresMax = 3;
 
+    const int RecentTipsMax = 16;
+
     public static readonly TimeSpan FailureWindow = TimeSpan.FromMinutes(1);
 
     public static readonly TimeSpan RestartAfter = TimeSpan.FromSeconds(1);
@@ -22,6 +24,7 @@ sealed class ShardGeneration : IDisposable
     readonly IActorContext _context;
     readonly ShardHost[] _hosts;
     readonly LogTips?[] _held;
+    readonly Queue<LogTips>[] _recent;
     readonly bool[] _wasUp;
     readonly HashSet<uint> _moving = [];
     readonly List<(uint Shard, Instant At)> _stops = [];
@@ -30,6 +33,7 @@ sealed class ShardGeneration : IDisposable
     {
         (_context, Placement) = (context, placement);
         (_held, _wasUp) = (new LogTips?[placement.ShardCount], new bool[placement.ShardCount]);
+        _recent = [.. placement.Numbers.Select(static _ => new Queue<LogTips>())];
         _hosts = [.. placement.Numbers.Select(shard => new ShardHost(
             context, settings.Leases, new ShardId((int)shard), $"{shard}", lease => lease is FarLease far
                 ? FarShard.Props(settings, far, blobs)
@@ -72,7 +76,20 @@ sealed class ShardGeneration : IDisposable
     /// <summary>Null while it does not run, or reads its journal.</summary>
     public VersionVector? HeldBy(uint shard) => _held[Placement.IndexOf(shard)]?.Versions;
 
-    public void OnHeld(uint shard, LogTips? tips) => _held[Placement.IndexOf(shard)] = tips;
+    public void OnHeld(uint shard, LogTips? tips)
+    {
+        _held[Placement.IndexOf(shard)] = tips;
+        var recent = _recent[Placement.IndexOf(shard)];
+        if (recent.Count == RecentTipsMax)
+            recent.Dequeue();
+        if (tips is null) recent.Clear();
+        else recent.Enqueue(tips);
+    }
+
+    /// <summary>A log of the shard ended with this batch a moment ago, so a read need not ask the shard about it.
+    /// </summary>
+    public bool HeldLately(uint shard, LogEnd end)
+        => _recent[Placement.IndexOf(shard)].Any(tips => tips.Ends.Contains(end));
 
     public bool IsThere(uint shard) => !_context.Child($"{shard}").IsNobody();
 

@@ -97,7 +97,8 @@ sealed record PeerVersions(Bytes32 Peer, LogTips Tips, ulong View);
 
 sealed record PeerUp(Bytes32 Peer);
 
-sealed record CatchUp(long Round, VersionVector Target, TimeSpan Within);
+/// <param name="Ends">Of the logs of a quorum. The shard must have these very batches, not another branch.</param>
+sealed record CatchUp(long Round, IReadOnlyList<LogEnd> Ends, TimeSpan Within);
 
 sealed record CaughtUp(long Round, uint Shard, bool Reached);
 

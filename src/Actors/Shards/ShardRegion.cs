@@ -45,10 +45,12 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
     ShardRegion(ShardSettings settings)
     {
         _settings = settings;
-        _ring = new ReplicaRing(settings.Signer.PublicKey, new SetMembers(settings.Members));
+        _ring = new ReplicaRing(settings.Signer.PublicKey, settings.CurrentMembers);
         _blobs = Context.ActorOf(BlobKeeper.Props(settings), "blobs");
         _sweeper = Context.ActorOf(BlobSweeper.Props(settings.Blobs), "sweeper");
         _claims = Context.ActorOf(ClaimKeeper.Props(settings), "claims");
+        _blobs.Tell(_ring.Known);
+        _claims.Tell(_ring.Known);
         _rounds = new RegionRounds(settings, Context, () => (Now, _ring),
             time => Timers.StartSingleTimer(nameof(NextRound), new NextRound(), time));
         _barrier = new ReplicationBarrier(settings, Self, _rounds);
@@ -291,7 +293,7 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         });
         Receive<SetMembers>(message =>
         {
-            _ring = new ReplicaRing(_settings.Signer.PublicKey, message);
+            _ring = new ReplicaRing(_settings.Signer.PublicKey, _settings.CurrentMembers = message);
             foreach (var child in (IActorRef[])[_blobs, _claims, _changeover])
                 child.Tell(message);
             foreach (var shards in Both)

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
@@ -11,6 +12,8 @@ namespace QuilActors.Actors.Shards;
 public sealed record ShardSettings
 {
     internal const long DefaultLooseBytes = 12 << 20;
+
+    readonly StrongBox<SetMembers?> _currentMembers = new();
 
     /// <summary>The node's key: author of its batches, signer of entries.</summary>
     public required IOpSigner Signer { get; init; }
@@ -81,6 +84,14 @@ public sealed record ShardSettings
         };
 
     internal ScrubSettings Scrub { get; init; } = new();
+
+    /// <summary>The newest <see cref="SetMembers"/>. An actor that restarts must not fall back to the founders, whose
+    /// majority may be this node alone.</summary>
+    internal SetMembers CurrentMembers
+    {
+        get => _currentMembers.Value ?? new SetMembers(Members);
+        set => _currentMembers.Value = value;
+    }
 
     internal FreshTrees Fresh { get; } = new();
 

@@ -41,7 +41,7 @@ sealed class RollbackDetector(Bytes32 self, ReadOnlyMemory<byte> key, ulong run,
 
     /// <summary>A peer knows of a membership change that this node's chain has not reached, so a learner does not know
     /// yet from whom it must catch up.</summary>
-    public bool AwaitsChain => History.Learners != StateParts.None
+    public bool AwaitsChain => (History.Learners & (StateParts.Shards | StateParts.Table)) != 0
         && _replies.Any(reply => IsCredible(reply) && reply.Value.MembersChanged > _members!.Changed);
 
     StateStamp Stamp => new(run, History.Counter, TagOf(run, History.Counter));
@@ -106,11 +106,7 @@ sealed class RollbackDetector(Bytes32 self, ReadOnlyMemory<byte> key, ulong run,
         return isNews && IsAuthentic(reply.Stamp);
     }
 
-    public void OnDisconnected(Bytes32 peer)
-    {
-        if (_isConfirmed || (_replies.TryGetValue(peer, out var reply) && !IsCredible(new(peer, reply))))
-            _replies.Remove(peer);
-    }
+    public void OnDisconnected(Bytes32 peer) => _replies.Remove(peer);
 
     /// <summary>Acts as a witness. Only the first stamp of a run is stored at once; later ones are stored with this
     /// node's own next stamp.</summary>
@@ -139,7 +135,7 @@ sealed class RollbackDetector(Bytes32 self, ReadOnlyMemory<byte> key, ulong run,
 
     public StateVerdict Judge(TimeSpan now)
     {
-        _isConfirmed |= _members is not null && !AwaitsChain && HasHeardEnough(now);
+        _isConfirmed = _members is not null && !AwaitsChain && (_isConfirmed || HasHeardEnough(now));
         var check = _isConfirmed ? StateCheck.Confirmed
             : _members is null || IsOnlyMember ? StateCheck.Pending
             : StateCheck.Local;
@@ -148,14 +144,17 @@ sealed class RollbackDetector(Bytes32 self, ReadOnlyMemory<byte> key, ulong run,
 
     bool HasHeardEnough(TimeSpan now)
     {
-        if (now - _firstReplyAt >= Grace)
-            return true;
         if (!IsOnlyMember)
-            return _members!.Active.Count(one => one == self || _replies.ContainsKey(one)) > _members.Active.Count / 2;
-        // The only founder is a majority of the genesis, but the network may have grown since.
-        if ((!_isNew && History.Learners == StateParts.None) || _replies.Any(IsCredible))
+        {
+            return now - _firstReplyAt >= Grace
+                || _members!.Active.Count(one => one == self || _replies.ContainsKey(one)) > _members.Active.Count / 2;
+        }
+        // The only founder is a majority of the genesis, but the network may have grown since. A peer that knows of no
+        // change may be empty too.
+        if ((!_isNew && History.Learners == StateParts.None)
+            || _replies.Any(reply => IsCredible(reply) && reply.Value.MembersChanged > 0))
             return true;
-        return !_hadPeers && (!dialsPeers || now - _startedAt >= 2 * Grace);
+        return !_hadPeers && (!dialsPeers || now - _firstReplyAt >= Grace || now - _startedAt >= 2 * Grace);
     }
 
     void OnLoss(ulong counter, string reason)

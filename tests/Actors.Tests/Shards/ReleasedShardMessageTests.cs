@@ -8,7 +8,8 @@ public sealed class ReleasedShardMessageTests
     const ulong ReleasedHash = 0xA543994DAD02B113;
 
     /// <summary>The labels of the released messages whose fields were changed on purpose.</summary>
-    static readonly string[] Changed = ["WriteOps", "PeerVersions", "ShardStatus", "ShardRecovered", "BlobsFetched"];
+    static readonly string[] Changed =
+        ["CatchUp", "WriteOps", "PeerVersions", "ShardStatus", "ShardRecovered", "BlobsFetched"];
 
     [Fact]
     public void Released_messages_keep_their_labels_fields_and_order()

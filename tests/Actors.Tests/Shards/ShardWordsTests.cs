@@ -32,7 +32,8 @@ public sealed class ShardWordsTests
         new AtomList([new AtomInfo(1, "vertex", One, "t", 2, true, 0,
             new Dictionary<string, string> { ["a"] = "b" })], true),
         new ShardInfo(1, One, 2, 3, 4, 5, One, One, 6, [new AuthorVersion(One, 7)], [One], 8),
-        new CatchUp(1, Cut, TimeSpan.FromSeconds(3)),
+        new CatchUp(1, [new LogEnd(One, 7, One)], TimeSpan.FromSeconds(3)),
+        new PeerVersions(One, new LogTips([new LogEnd(One, 7, One)]), 9),
         new SweepSoon());
 
     [Theory]

@@ -83,6 +83,8 @@ public sealed class RollbackDetectorTests
         _witnesses[0].OnMembers(grown);
         Exchange(node, 1);
         node = Start(null, node.Marker, members: Founder);
+        _witnesses[1].OnMembers(Founder);
+        Exchange(node, 2);
         Assert.Equal(StateCheck.Pending, node.Judge(later).Check);
         Exchange(node, 1);
         Assert.Equal(StateCheck.Pending, node.Judge(later).Check);

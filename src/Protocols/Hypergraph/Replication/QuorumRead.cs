@@ -50,7 +50,7 @@ sealed class QuorumRead
         return IsReached;
     }
 
-    /// <summary>What the quorum holds of the shard with this index.</summary>
-    public VersionVector TargetOf(int index) => _counted.Select(state => state.Shards[index].Versions)
-        .Aggregate(static (all, one) => all.Covers(one) ? all : all.Union(one));
+    /// <summary>Where the logs of the other replicas in the quorum end, for the shard with this index.</summary>
+    public IEnumerable<LogEnd> EndsOf(int index)
+        => _counted.Where(state => !ReferenceEquals(state, _own)).SelectMany(state => state.Shards[index].Ends);
 }

@@ -18,6 +18,9 @@ sealed class RaftRecovery(long nonce, TimeSpan startedAt)
     /// <summary>Every committed entry is at or before this position. Null until a quorum has answered.</summary>
     public Position? Floor { get; private set; }
 
+    /// <summary>The members when the floor was set. It may be out of reach once one of them is gone.</summary>
+    public IReadOnlyList<Bytes32> Active { get; private set; } = [];
+
     /// <summary>The highest term that any replica reported.</summary>
     public long Term => _replies.Values.Max(static one => one.Reply.Term);
 
@@ -28,11 +31,12 @@ sealed class RaftRecovery(long nonce, TimeSpan startedAt)
         if (Floor is not null || reply.Nonce != nonce || members.Active.Count == 0)
             return false;
         _replies[from] = (reply, now);
-        var newest = _replies.Values.Select(static one => one.Reply)
-            .MaxBy(static one => (one.Position.Term, one.Position.Index))!;
-        if (!IsQuorumOf(members.Active, members) || !IsQuorumOf(newest.Voters, members))
+        // Only a replica that can be elected sets the floor, or no log might ever reach it.
+        var newest = _replies.Where(one => one.Value.Reply.Voters.Contains(one.Key))
+            .Select(static one => one.Value.Reply).MaxBy(static one => (one.Position.Term, one.Position.Index));
+        if (newest is null || !IsQuorumOf(members.Active, members) || !IsQuorumOf(newest.Voters, members))
             return false;
-        Floor = newest.Position;
+        (Floor, Active) = (newest.Position, members.Active);
         return true;
     }
 

@@ -200,6 +200,9 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
 
     void Recover(RaftRecovery recovery)
     {
+        // Nobody answers a node that is not a member; it recovers once it is admitted.
+        if (!Knows(self))
+            return;
         if (recovery.Floor is null)
         {
             foreach (var peer in Members.Active.Union(Members.Guests).Except([self]))
@@ -211,6 +214,8 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
             var episode = _verdict.Episode;
             log.WhenStored(() => Recovered = episode);
         }
+        else if (recovery.Active.Except(Members.Active).Any())
+            _recovery = new RaftRecovery(random.NextInt64(), Now);
     }
 
     void OnRecoveryReply(Bytes32 from, TableMessage.RecoveryReply reply)

@@ -53,6 +53,23 @@ public sealed class RaftRecoveryTests
     }
 
     [Fact]
+    public void A_newer_backup_of_a_node_that_cannot_be_elected_does_not_stall_the_voters()
+    {
+        var world = new TableWorld(3, newcomers: 1);
+        var tasks = new Caller(world, "task");
+        Submit(tasks, "in all backups");
+        var restore = world.Nodes[0].Backup() + world.Nodes[1].Backup();
+        Submit(tasks, "only in the backup of the guest");
+        (restore + world.Nodes[2].Backup())();
+        foreach (var node in Enumerable.Reverse(world.Nodes))
+        {
+            node.Start();
+            world.Run(20);
+        }
+        Assert.Equal(1, Count(tasks));
+    }
+
+    [Fact]
     public void A_learner_of_five_recovers_while_another_member_is_down()
     {
         var world = new TableWorld(5);
