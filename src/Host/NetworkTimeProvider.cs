@@ -7,5 +7,10 @@ namespace QuilActors.Host;
 /// rejects valid signatures nor revives expired ones.</summary>
 sealed class NetworkTimeProvider(ActorSystem system) : TimeProvider
 {
-    public override DateTimeOffset GetUtcNow() => new(Clock.Now(system).Ticks, TimeSpan.Zero);
+    public override DateTimeOffset GetUtcNow()
+    {
+        // The monotonic clock stops while a machine is suspended, so without a quorum the later time counts.
+        var time = NetworkTime.Of(system);
+        return new(time.Agreed?.Ticks ?? Math.Max(time.Now.Ticks, time.Wall.Ticks), TimeSpan.Zero);
+    }
 }

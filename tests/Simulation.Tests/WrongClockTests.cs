@@ -6,7 +6,6 @@ using QuilActors.Actors.Net;
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Os.Services;
 using QuilActors.Protocols.Consensus;
-using QuilActors.Protocols.Os.Buckets;
 using QuilActors.Protocols.Os.Keys;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Peers;

@@ -85,7 +85,8 @@ sealed class LocalBlobs(ShardSettings settings, IActorRef region, IActorRef keep
             room -= data.Length;
             copies.Add(damage == BlobDamage.None
                 ? new BlobCopy(CopyState.Intact, get.Detail == BlobDetail.Data ? data : default)
-                : new BlobCopy(damage == BlobDamage.Unreadable ? CopyState.Unknown : CopyState.Absent));
+                : new BlobCopy(damage == BlobDamage.Unreadable && !knownBad.Contains(hash)
+                    ? CopyState.Unknown : CopyState.Absent));
         }
         int[] bad = [.. Enumerable.Range(0, copies.Count).Where(i => copies[i].State != CopyState.Intact)];
         var standings = await StandingsAsync([.. bad.Select(i => get.Hashes[i])]);

@@ -29,7 +29,7 @@ sealed partial record BackupManifest(
     public IReadOnlyList<string> Journals()
         => [.. Files.Where(static file => file.IsJournal).Select(file => file.Node!)];
 
-    public static bool IsNodeName(string name) => !name.Contains('/') && SafeFolder.IsMatch(name);
+    public static bool IsNodeName(string name) => !name.Contains('/') && SafeFolder().IsMatch(name);
 
     /// <exception cref="SetupException">It is missing, damaged, of a newer format, or names an unsafe path.</exception>
     public static BackupManifest Read(string backup)
@@ -71,12 +71,12 @@ sealed partial record BackupManifest(
         var seen = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
         foreach (var name in Files.Select(static file => file?.Path ?? ""))
         {
-            if (!SafePath.IsMatch(name) || !seen.Add(name))
+            if (!SafePath().IsMatch(name) || !seen.Add(name))
                 throw Damaged($"{path} names an unsafe or repeated path: '{name}'");
         }
         foreach (var folder in DataFolders)
         {
-            if (!SafeFolder.IsMatch(folder ?? ""))
+            if (!SafeFolder().IsMatch(folder ?? ""))
                 throw Damaged($"{path} names an unsafe folder: '{folder}'");
         }
         return seen.Contains(HomePrefix + "genesis.json") ? this : throw Damaged($"{path} lists no genesis");
@@ -87,11 +87,11 @@ sealed partial record BackupManifest(
     static SetupException Damaged(string cause) => new(cause, DamageHint, SetupFault.Damaged);
 
     [GeneratedRegex($@"\A{Folder}\z")]
-    private static partial Regex SafeFolder { get; }
+    private static partial Regex SafeFolder();
 
     [GeneratedRegex($@"\A(blocks/[0-9]+\.pack|home/{Folder}/data/(journal|keyslots)\.db"
         + $@"|home/(keys/|{Folder}/)?[a-z][a-z-]*\.(json|key|pem|conf|check|password))\z")]
-    private static partial Regex SafePath { get; }
+    private static partial Regex SafePath();
 }
 
 /// <param name="Path">Relative to the backup, with forward slashes.</param>

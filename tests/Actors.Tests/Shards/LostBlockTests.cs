@@ -1,5 +1,4 @@
 using QuilActors.Actors.Os;
-using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Frames;
 

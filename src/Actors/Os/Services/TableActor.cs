@@ -188,7 +188,8 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         _desk.Members = new TableMembers([.. keys[true]], [.. keys[false]],
             keys[true].Order().SequenceEqual(_settings.Ports.Genesis.MemberKeys.Order()))
         {
-            Expelled = [.. standing.Members.Where(fact => fact.Member.State is MemberState.Evicted or MemberState.Kicked)
+            Expelled = [.. standing.Members
+                .Where(fact => fact.Member.State is MemberState.Evicted or MemberState.Kicked)
                 .Select(fact => fact.Member.PublicKey)],
         };
         _desk.OnVerdict(_verdict = _rollback.Verdict);

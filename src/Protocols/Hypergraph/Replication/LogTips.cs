@@ -34,6 +34,6 @@ sealed record LogTips(IReadOnlyList<LogEnd> Ends)
         }
     }
 
-    public static LogTips Read(ref CanonicalReader reader) => new(reader.List(
-        HypergraphLimits.AuthorsMax, (2 * Bytes32.Length) + 8, static (ref r) => new LogEnd(r.B32(), r.U64(), r.B32())));
+    public static LogTips Read(ref CanonicalReader reader) => new(reader.List(HypergraphLimits.AuthorsMax,
+        (2 * Bytes32.Length) + 8, static (ref r) => new LogEnd(r.B32(), r.U64(), r.B32())));
 }

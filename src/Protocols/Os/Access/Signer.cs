@@ -43,10 +43,10 @@ public sealed class Signer
     /// <exception cref="Refusal">The table did not say.</exception>
     public static Signer? Of(Answer answer) => answer.Open() is { Count: > 0 } found
         ? new((string)found[nameof(User)]!, (string)found[nameof(UserId)]!, (string)found[nameof(Secret)]!,
-            [.. found["Policies"]!.AsArray().Select(text => Policy.Parse((string)text!))])
+            [.. found[nameof(Policies)]!.AsArray().Select(text => Policy.Parse((string)text!))])
         {
-            Serial = (long?)found["Serial"] ?? 0,
-            PredecessorDeleted = (long?)found["PredecessorDeleted"] ?? 0,
+            Serial = (long?)found[nameof(Serial)] ?? 0,
+            PredecessorDeleted = (long?)found[nameof(PredecessorDeleted)] ?? 0,
         }
         : null;
 
