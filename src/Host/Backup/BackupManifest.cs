@@ -31,7 +31,7 @@ sealed partial record BackupManifest(
 
     public static bool IsNodeName(string name) => !name.Contains('/') && SafeFolder().IsMatch(name);
 
-    /// <exception cref="SetupException">It is missing, damaged, of a newer format, or names an unsafe path.</exception>
+    /// <exception cref="SetupException">It is missing, damaged, of a newer format, or names a bad path.</exception>
     public static BackupManifest Read(string backup)
     {
         var (path, checksum) = (Path.Combine(backup, FileName), Path.Combine(backup, ChecksumName));
@@ -72,12 +72,12 @@ sealed partial record BackupManifest(
         foreach (var name in Files.Select(static file => file?.Path ?? ""))
         {
             if (!SafePath().IsMatch(name) || !seen.Add(name))
-                throw Damaged($"{path} names an unsafe or repeated path: '{name}'");
+                throw Damaged($"{path} names an invalid or repeated path: '{name}'");
         }
         foreach (var folder in DataFolders)
         {
             if (!SafeFolder().IsMatch(folder ?? ""))
-                throw Damaged($"{path} names an unsafe folder: '{folder}'");
+                throw Damaged($"{path} names an invalid folder: '{folder}'");
         }
         return seen.Contains(HomePrefix + "genesis.json") ? this : throw Damaged($"{path} lists no genesis");
     }

@@ -122,8 +122,8 @@ public sealed class BackupTests : IAsyncLifetime
         await FillAsync("n1");
         var manifest = await CreateAsync();
         foreach (var path in (string[])["home/../x.key", At("x.key"), @"home/..\x.key", "home/n1/state.marker", ""])
-            await AssertRefusedAsync(manifest with { Files = [.. manifest.Files, new(path, 0, "")] }, "unsafe");
-        await AssertRefusedAsync(manifest with { DataFolders = [".."] }, "unsafe");
+            await AssertRefusedAsync(manifest with { Files = [.. manifest.Files, new(path, 0, "")] }, "invalid");
+        await AssertRefusedAsync(manifest with { DataFolders = [".."] }, "invalid");
         await AssertRefusedAsync(manifest with { Format = "quilactors-backup/2" }, "format");
         Directory.Delete(At("backup/home/keys"), recursive: true);
         Directory.CreateSymbolicLink(At("backup/home/keys"), At("home/keys"));
