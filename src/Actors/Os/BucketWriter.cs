@@ -13,6 +13,9 @@ sealed record PlanBucket(string Bucket, object Request, Instant Now);
 /// <summary>Creates, deletes and configures buckets, each as a fenced write.</summary>
 static class BucketWriter
 {
+    /// <summary>Leftover versions that one write removes.</summary>
+    const int OrphansMax = 200;
+
     public static async Task<object> RunAsync(FencedWriter writer, PlanBucket plan)
     {
         // Some clients create their bucket before every upload. A refusal needs no claim.
@@ -24,7 +27,7 @@ static class BucketWriter
             answer = await writer.RunAsync(IntentSubject.Of(plan.Bucket), ProposeAsync);
             if (answer is not Again again)
                 return answer;
-            if (await writer.ResolveAsync(again.Resolve, closesAll: true) is FilesFailed failed)
+            if (again.Resolve is { } key && await writer.ResolveAsync(key, closesAll: true) is FilesFailed failed)
                 return failed;
         }
         return new FilesFailed(FilesError.Busy, $"unfinished writes in '{plan.Bucket}' are being cleared; try again");
@@ -32,14 +35,15 @@ static class BucketWriter
         Task<object> ProposeAsync() => FileCommit.AskAsync(writer.Manager, plan);
     }
 
-    public static WriteProposal Propose(PlanBucket plan, ObjectCatalog catalog, IntentView intents)
+    public static WriteProposal Propose(
+        PlanBucket plan, ObjectCatalog catalog, IntentView intents, ShardPlacement placement)
     {
         var (bucket, nowMs) = (plan.Bucket, plan.Now.UnixMilliseconds);
         var exists = catalog.TryGetBucket(bucket, out _);
         return plan.Request switch
         {
             CreateBucket when exists => Refuse(FilesError.BucketAlreadyOwned, $"bucket '{bucket}' exists"),
-            // Objects left under this name become visible again: an earlier release may have acknowledged them.
+            CreateBucket when Orphans(bucket, catalog).Any() => RemoveOrphans(bucket, catalog, intents, placement),
             CreateBucket create => new(intents, new BucketCreated(bucket, Instant.FromUnixMilliseconds(nowMs)))
             {
                 Writes = [.. BucketOps.Exists(catalog, bucket, nowMs, create.HasLock)],
@@ -68,6 +72,28 @@ static class BucketWriter
         WriteProposal Refuse(FilesError error, string message) => new(intents, new FilesFailed(error, message));
     }
 
-    /// <summary>Plan again, after resolving the intents of this key.</summary>
-    sealed record Again(IntentSubject Resolve);
+    // A put that lost against DeleteBucket removes its File and leaves its name. Objects that still have their File
+    // are kept, since an earlier release may have acknowledged them.
+    static IEnumerable<(string Key, Bytes32 File, bool IsNamed)> Orphans(string bucket, ObjectCatalog catalog)
+        => catalog.VersionsOf(bucket).Where(one => catalog.File(one.File) is null);
+
+    static WriteProposal RemoveOrphans(
+        string bucket, ObjectCatalog catalog, IntentView intents, ShardPlacement placement)
+    {
+        var orphans = Orphans(bucket, catalog).Take(OrphansMax).ToList();
+        return new WriteProposal(intents, new Again(null))
+        {
+            Writes = ByShard(orphans.Select(one => one.IsNamed
+                ? new SetValue(Vertex(Vocabulary.ObjectAddress(bucket, one.Key)), 0, Vocabulary.Current, null)
+                : FencedOps.Unmark(Vertex(one.File)))),
+            Removals = ByShard(FileCommit.Removals(orphans.Select(static one => Vertex(one.File)))),
+        };
+
+        static AtomKey Vertex(Bytes32 address) => AtomKey.Vertex(Vocabulary.App, address);
+
+        OpBody[] ByShard(IEnumerable<OpBody> ops) => [.. ops.OrderBy(op => placement.ShardOf(op.Key.Id.Data))];
+    }
+
+    /// <summary>Plan again, after resolving the intents of this key if there is one.</summary>
+    sealed record Again(IntentSubject? Resolve);
 }

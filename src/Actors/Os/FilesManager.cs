@@ -163,7 +163,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         Receive<SetBucket>(message => ChangeBucket(message.Bucket, message));
         Receive<PlanBucket>(plan => AfterSync(sender => _intents.When(
             IntentSubject.Of(plan.Bucket), IntentWait.Readable, sender,
-            intents => sender.Tell(BucketWriter.Propose(plan, _catalog, intents)))));
+            intents => sender.Tell(BucketWriter.Propose(plan, _catalog, intents, _settings.Placement)))));
         Receive<ConfirmBucket>(message => AfterSync(sender => IfBucket(message.Bucket, IntentWait.Closed, sender,
             _ => sender.Tell(BucketOps.InfoOf(_catalog, message.Bucket)))));
         Receive<HeadBucket>(message =>
