@@ -240,14 +240,25 @@ public sealed class SettingsLoaderTests : IDisposable
     {
         var keys = new List<string>();
         Paths((HoconObject)SettingsLoader.LoadTree([], [], _ => null).Find("quil")!, "", keys);
-        // Records of other rooms hold gossip, score, comms and mix; other tests compare them with the reference. Links
-        // are no setting.
+        // Records of other projects hold gossip, score, comms, mix and the scrub; other tests compare them with the
+        // reference. Links are no setting.
         Assert.Equal(
             Properties(typeof(NodeSettings), "")
                 .Where(p => p is not ("gossip" or "links" or "comms" or "passphrasefile" or "mix"))
                 .Order(StringComparer.Ordinal),
             keys.Where(k => k.Split('.')[0] is not ("blossomsub" or "score" or "comms" or "mix"))
+                .Where(k => !k.StartsWith("files.scrub", StringComparison.Ordinal))
                 .Select(k => k.Replace("-", "", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public void Each_key_of_the_scrub_reaches_its_property_and_has_the_same_default()
+    {
+        Assert.Equal(new(), SettingsLoader.Read(SettingsLoader.LoadTree([], [], _ => null)).Files.Scrub);
+        var set = SettingsLoader.Read(SettingsLoader.LoadTree([],
+            ["quil.files.scrub.enabled=false", "quil.files.scrub.rate=1MiB", "quil.files.scrub.interval=4m"],
+            _ => null)).Files.Scrub;
+        Assert.Equal((false, 1L << 20, 4), (set.IsEnabled, set.BytesPerSecond, set.Interval.Minutes));
     }
 
     [Fact]
