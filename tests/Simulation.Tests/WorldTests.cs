@@ -141,6 +141,25 @@ public sealed class WorldTests
         Assert.Equal("fifo-per-sender", failure.Invariant);
     }
 
+    [Fact]
+    public void A_stashed_message_does_not_overtake_when_it_is_sent_again()
+    {
+        using var world = World.Create(1);
+        var received = new List<string>();
+        world.AddNode(context =>
+        {
+            // Only an eighth of the actors are checked.
+            for (var count = 0; count < 64; count++)
+            {
+                var actor = context.System.ActorOf(NodeProps.Of(() => new Stashing(received)));
+                foreach (var message in (string[])["same", "open", "other", "same"])
+                    actor.Tell(message);
+            }
+        });
+        world.Run(Minute);
+        Assert.Equal(2 * 64, received.Count(message => message == "same"));
+    }
+
     static WorldOptions Options(string mode) => new()
     {
         Chaos = mode == "fifo" ? Chaos.Fifo : mode == "random" ? Chaos.Random : Chaos.Pct(),
@@ -181,4 +200,19 @@ public sealed class WorldTests
     }
 
     sealed record Promise(string PersistenceId, long SequenceNr) : IPromise;
+
+    sealed class Stashing : ReceiveActor, IWithUnboundedStash
+    {
+        public Stashing(List<string> received)
+        {
+            Receive<string>(message => message == "open", _ =>
+            {
+                Become(() => Receive<string>(received.Add));
+                Stash.UnstashAll();
+            });
+            ReceiveAny(_ => Stash.Stash());
+        }
+
+        public IStash Stash { get; set; } = null!;
+    }
 }

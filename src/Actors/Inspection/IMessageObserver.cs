@@ -24,4 +24,10 @@ public interface IMessageObserver
     void OnTold(IActorRef receiver, object message, IActorRef? sender)
     {
     }
+
+    /// <summary>A message that <see cref="OnTold"/> reported has left the mailbox. Not called again when the message
+    /// comes back from a stash.</summary>
+    internal void OnDequeued(IActorRef receiver, object message, IActorRef? sender)
+    {
+    }
 }

@@ -99,7 +99,7 @@ public sealed class InspectedQueue : IMessageQueue, IUnboundedDequeBasedMessageQ
     {
         if (_begun != 0)
             Ended();
-        while (_first is { Count: > 0 } ? _first.TryPop(out envelope) : _queue.TryDequeue(out envelope))
+        while (_first is { Count: > 0 } ? _first.TryPop(out envelope) : TryDequeueNew(out envelope))
         {
             if (envelope.Message is Question question)
             {
@@ -136,6 +136,15 @@ public sealed class InspectedQueue : IMessageQueue, IUnboundedDequeBasedMessageQ
     {
         if (_mark.Processed != Processed)
             _mark = (Processed, _all.Now);
+    }
+
+    bool TryDequeueNew(out Envelope envelope)
+    {
+        if (!_queue.TryDequeue(out envelope))
+            return false;
+        if (_isFollowed && envelope.Message is not Question)
+            _all.Observer!.OnDequeued(Owner!, Plain(envelope.Message), envelope.Sender);
+        return true;
     }
 
     void Begin()

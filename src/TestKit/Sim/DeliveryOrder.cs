@@ -25,7 +25,8 @@ sealed class DeliveryOrder(World world, SimNode node)
             world.Break("mailbox-bound", $"{node.Name}{receiver}: over {world.Options.MailboxMax} messages wait");
     }
 
-    /// <summary>A message that is not among those told comes from a stash: it was given before.</summary>
+    /// <summary>Not for messages that return from a stash: the same instance may be waiting in the mailbox too.
+    /// </summary>
     public void Given(IActorRef receiver, object message, IActorRef? sender)
     {
         if (!_told.TryGetValue(receiver, out var waiting))

@@ -76,16 +76,15 @@ sealed class SimProcess : IVirtualHost, IMessageObserver
     }
 
     public void OnMessage(IActorRef receiver, long number, object message, IActorRef? sender)
-    {
-        if (Follows(number))
-            _order!.Given(receiver, message, sender);
-        _world.OnMessage(this, receiver, number, message);
-    }
+        => _world.OnMessage(this, receiver, number, message);
 
     public bool Follows(long number) => _order?.Follows(number) == true;
 
     public void OnTold(IActorRef receiver, object message, IActorRef? sender)
         => _order!.Told(receiver, message, sender);
+
+    void IMessageObserver.OnDequeued(IActorRef receiver, object message, IActorRef? sender)
+        => _order!.Given(receiver, message, sender);
 
     public void OnAsk(IActorRef receiver, object question, Task answer)
         => _asks.Enqueue((_world.Ticks, receiver, question, answer));
