@@ -11,6 +11,10 @@ public sealed record PeerConnected(PeerId Peer);
 /// it, until it connects again.</summary>
 public sealed record PeerDisconnected(PeerId Peer);
 
+/// <summary>On the event stream: new streams to a peer go over another connection now, although the peer was never
+/// disconnected. That happens when it restarts before its old connection has timed out.</summary>
+sealed record PeerReconnected(PeerId Peer);
+
 /// <summary>On the event stream: nothing comes from a connected peer, not even the answer to a ping. Its connection
 /// times out much later.</summary>
 public sealed record PeerSilent(PeerId Peer);

@@ -33,6 +33,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers
     PeerInfo? _info;
     PeerSource _source;
     long _lastRequest, _requestBytes;
+    long? _oldestId;
     int _attached, _looks;
 
     internal PeerSession(NetState state, PeerId peer, IActorRef manager, PeerEar ear)
@@ -404,6 +405,9 @@ sealed class PeerSession : ReceiveActor, IWithTimers
     {
         if (Oldest is not { } oldest)
             return;
+        if (_oldestId is { } before && before != oldest.Id)
+            Context.System.EventStream.Publish(new PeerReconnected(_peer));
+        _oldestId = oldest.Id;
         var partner = oldest.RemoteAddress.Reach;
         var told = (_identified.Listening ?? []).Select(address => address.WithPeer(null))
             .Where(address => address != oldest.RemoteAddress && address.IsFor(partner));

@@ -5,8 +5,9 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Topics;
 
 /// <summary>Which of our channels to a peer are open, wanted or to be tried again: after a close 100 ms, doubling to
-/// 10 s, at most 4 tries in 10 minutes. A peer that identify has not told to speak gossip within 2 s is asked all the
-/// same: its list may be older than its router. Frames that come before the peer is known wait here.</summary>
+/// 10 s, at most 4 tries in 10 minutes on one connection. A peer that identify has not told to speak gossip within 2 s
+/// is asked all the same: its list may be older than its router. Frames that come before the peer is known wait here.
+/// </summary>
 sealed class ChannelKeeper
 {
     public const int RetriesMax = 4;
@@ -134,6 +135,20 @@ sealed class ChannelKeeper
         var delay = RetryMin * Math.Pow(2, lost.Retries.Count);
         lost.Retries.Add(now);
         lost.RetryAt = now + (delay < RetryMax ? delay : RetryMax);
+    }
+
+    /// <summary>The peer has a new connection. Otherwise a peer that restarts five times would get no gossip for the
+    /// rest of the window, and no frame could become final without its votes.</summary>
+    public void ResetRetries(PeerId peer, Instant now)
+    {
+        foreach (var family in _links.GetValueOrDefault(peer)?.Families ?? [])
+        {
+            family.Retries.Clear();
+            if (family.IsFirst || !(family.RetryAt > now + RetryMin))
+                continue;
+            family.RetryAt = now + RetryMin;
+            _hasChanged = true;
+        }
     }
 
     /// <summary>The channels to open again now.</summary>

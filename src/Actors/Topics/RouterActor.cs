@@ -55,6 +55,7 @@ sealed class RouterActor : ReceiveActor, IWithTimers
     {
         Context.System.EventStream.Subscribe(Self, typeof(PeerConnected));
         Context.System.EventStream.Subscribe(Self, typeof(PeerDisconnected));
+        Context.System.EventStream.Subscribe(Self, typeof(PeerReconnected));
         Context.System.EventStream.Subscribe(Self, typeof(PeerIdentified));
         foreach (var version in WireVersion.All)
             _net.Tell(new RegisterChannelHandler(version.ProtocolId, Self, _settings.Router.RpcBytesMax));
@@ -100,6 +101,11 @@ sealed class RouterActor : ReceiveActor, IWithTimers
         Receive<PeerConnected>(_ => _net.Tell(new GetPeers()));
         Receive<PeerIdentified>(_ => _net.Tell(new GetPeers()));
         Receive<PeerDisconnected>(gone => Forget(gone.Peer));
+        Receive<PeerReconnected>(again =>
+        {
+            _channels.ResetRetries(again.Peer, Now);
+            Arm();
+        });
         Receive<PeerList>(OnPeers);
         Receive<FrameReceived>(OnFrame);
         Receive<ChannelOpened>(OnChannelOpened);

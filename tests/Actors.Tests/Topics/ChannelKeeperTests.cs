@@ -37,6 +37,27 @@ public sealed class ChannelKeeperTests
         Assert.Single(_keeper.TakeDue(Start + ChannelKeeper.RetryWindow));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_new_connection_gets_its_channel_although_the_retries_were_used_up(bool isLossFirst)
+    {
+        _keeper.Add(_peer, Start);
+        _keeper.TakeWanted(_peer, Protocols);
+        var now = Start;
+        for (var i = 0; i < ChannelKeeper.RetriesMax; i++)
+        {
+            _keeper.Lost(_peer, KeyFamily.Topic, now);
+            _keeper.TakeDue(now = _keeper.Deadline!.Value);
+        }
+        if (isLossFirst)
+            _keeper.Lost(_peer, KeyFamily.Topic, now);
+        _keeper.ResetRetries(_peer, now);
+        if (!isLossFirst)
+            _keeper.Lost(_peer, KeyFamily.Topic, now);
+        Assert.Equal(now + TimeSpan.FromMilliseconds(100), _keeper.Deadline);
+    }
+
     [Fact]
     public void Frames_of_an_unknown_peer_are_kept_up_to_a_bound_and_given_in_order()
     {
