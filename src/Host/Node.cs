@@ -292,7 +292,8 @@ public sealed class Node : IAsyncDisposable
             {
                 throw new TimeoutException(e.Message, e);
             }
-        });
+        })
+        { System = _system };
         var rootKey = new RootAccessKey(AccessKey.Read(settings.Node.AccessKeyFile));
         var time = new NetworkTimeProvider(_system!);
         var s3 = new S3Gateway(

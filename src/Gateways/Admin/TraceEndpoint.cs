@@ -1,5 +1,7 @@
 using System.Text.Json;
 using System.Threading.Channels;
+using Akka.Streams;
+using Akka.Streams.Dsl;
 using QuilActors.Actors.Inspection;
 
 namespace QuilActors.Gateways.Admin;
@@ -29,22 +31,16 @@ sealed class TraceEndpoint(AdminContext context)
             new BoundedChannelOptions(WaitingMax) { FullMode = BoundedChannelFullMode.DropWrite });
         using var trace = Begin(path, direction, limit, waiting.Writer);
         await JsonLines.BeginAsync(http);
-        using var end = new CancellationTokenSource(TimeSpan.FromSeconds(seconds), context.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(end.Token, http.RequestAborted);
-        try
-        {
-            while (await waiting.Reader.WaitToReadAsync(either.Token))
+        await Source.ChannelReader(waiting.Reader)
+            .TakeWithin(TimeSpan.FromSeconds(seconds))
+            .Via(http.RequestAborted.AsFlow<TraceLine>(cancelGracefully: true))
+            .SelectAsync(1, async message =>
             {
-                while (waiting.Reader.TryRead(out var message))
-                    await JsonLines.WriteAsync(http, JsonSerializer.SerializeToUtf8Bytes(
-                        message with { Skipped = trace.Skipped }, AdminJson.Default.TraceLine));
-                await http.Response.Body.FlushAsync(http.RequestAborted);
-            }
-        }
-        catch (OperationCanceledException) when (end.IsCancellationRequested)
-        {
-            // The time is over: the stream ends here.
-        }
+                await JsonLines.WriteAsync(http, JsonSerializer.SerializeToUtf8Bytes(
+                    message with { Skipped = trace.Skipped }, AdminJson.Default.TraceLine));
+                return message;
+            })
+            .RunWith(Sink.Ignore<TraceLine>(), context.System.Materializer());
     }
 
     ActorTrace Begin(string path, TraceDirection direction, int limit, ChannelWriter<TraceLine> waiting)

@@ -1,3 +1,5 @@
+using Akka.Streams.Dsl;
+
 namespace QuilActors.Gateways.Files;
 
 /// <summary>A piece of a block that a range needs.</summary>
@@ -38,23 +40,29 @@ public sealed class BlockReader(FilesClient files)
     public async Task CopyAsync(
         ObjectInfo info, ulong start, ulong length, Stream output, CancellationToken cancellation)
     {
-        var ahead = new Queue<(BlockSlice Slice, Task<BlockRead> Read)>(AheadMax);
-        try
+        var slices = Slices(info, start, length);
+        if (!slices.Skip(1).Any())
         {
-            foreach (var slice in Slices(info, start, length))
-            {
-                ahead.Enqueue((slice, files.AskAsync<BlockRead>(new ReadBlock(info, slice.Number), cancellation)));
-                if (ahead.Count == AheadMax)
-                    await WriteAsync(ahead.Dequeue(), output, cancellation);
-            }
-            while (ahead.TryDequeue(out var next))
-                await WriteAsync(next, output, cancellation);
+            // One block has nothing to overlap with, and starting a stream would cost more than reading it.
+            foreach (var slice in slices)
+                await WriteAsync(await ReadAsync(info, slice, cancellation), output, cancellation);
+            return;
         }
-        finally
-        {
-            await Task.WhenAll(ahead.Select(pair => pair.Read))
-                .ContinueWith(static _ => { }, TaskScheduler.Default);
-        }
+        var pipeline = new BlockPipeline(files.System);
+        await pipeline.RunAsync(Source.From(slices)
+            .TakeWhile(_ => !pipeline.HasFailed)
+            .SelectAsync(AheadMax, slice => ReadAsync(info, slice, cancellation))
+            .SelectAsync(1, async next
+                => !pipeline.HasFailed && await pipeline.TryAsync(WriteAsync(next, output, cancellation))));
+    }
+
+    /// <summary>Does not throw: a failed read counts only after the blocks before it are written.</summary>
+    async Task<(BlockSlice Slice, Task<BlockRead> Read)> ReadAsync(
+        ObjectInfo info, BlockSlice slice, CancellationToken cancellation)
+    {
+        var read = files.AskAsync<BlockRead>(new ReadBlock(info, slice.Number), cancellation);
+        await ((Task)read).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return (slice, read);
     }
 
     static async Task WriteAsync(

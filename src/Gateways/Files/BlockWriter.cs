@@ -1,3 +1,5 @@
+using Akka.Streams.Dsl;
+using Akka.Util;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Files;
@@ -94,40 +96,49 @@ public sealed class BlockWriter(FilesClient files, BlockBuffers buffers, TimePro
 
     async Task<ulong> WriteAsync(Bytes32 uploadId, ReadBody read, CancellationToken cancellation)
     {
-        var inFlight = new Queue<Task>(InFlightMax);
-        try
+        ulong size = 0;
+        if (await NextAsync() is not { } first)
+            return 0;
+        if (first.Length < FilesLimits.BlockBytes)
         {
-            ulong size = 0;
-            for (uint number = 0; ; number++)
-            {
-                var block = new BodyBlock();
-                try
-                {
-                    await FillAsync(uploadId, block, read, cancellation);
-                    if (block.Length == 0)
-                    {
-                        block.GiveBack();
-                        await Task.WhenAll(inFlight);
-                        return size;
-                    }
-                    size += (uint)block.Length;
-                    if (size > FilesLimits.ObjectBytesMax)
-                        throw new FilesException(FilesError.TooLarge, "the object or part is over 5 GiB");
-                    await buffers.EnterAsync(cancellation);
-                }
-                finally
-                {
-                    buffers.EndTurn(block);
-                }
-                inFlight.Enqueue(StoreAsync(uploadId, number, block, cancellation));
-                if (inFlight.Count == InFlightMax)
-                    await inFlight.Dequeue();
-            }
+            // The body has ended, and starting a stream would cost more than storing its only block.
+            await StoreAsync(uploadId, 0, first, cancellation);
+            return size;
         }
-        catch
+        var pipeline = new BlockPipeline(files.System);
+        await pipeline.RunAsync(Source.UnfoldAsync(0u, async number =>
+            {
+                var next = number == 0 ? Task.FromResult<BodyBlock?>(first) : pipeline.HasFailed ? null : NextAsync();
+                return next is not null && await pipeline.TryAsync(next) && await next is { } block
+                    ? Option<(uint, (uint Number, BodyBlock Block))>.Create((number + 1, (number, block)))
+                    : Option<(uint, (uint Number, BodyBlock Block))>.None;
+            })
+            .SelectAsyncUnordered(InFlightMax, next
+                => pipeline.TryAsync(StoreAsync(uploadId, next.Number, next.Block, cancellation))));
+        return size;
+
+        // Null at the end of the body. A block that is returned holds a place in the buffers until it is stored.
+        async Task<BodyBlock?> NextAsync()
         {
-            await Task.WhenAll(inFlight).ContinueWith(static _ => { }, TaskScheduler.Default);
-            throw;
+            var block = new BodyBlock();
+            try
+            {
+                await FillAsync(uploadId, block, read, cancellation);
+                if (block.Length == 0)
+                {
+                    block.GiveBack();
+                    return null;
+                }
+                size += (uint)block.Length;
+                if (size > FilesLimits.ObjectBytesMax)
+                    throw new FilesException(FilesError.TooLarge, "the object or part is over 5 GiB");
+                await buffers.EnterAsync(cancellation);
+                return block;
+            }
+            finally
+            {
+                buffers.EndTurn(block);
+            }
         }
     }
 

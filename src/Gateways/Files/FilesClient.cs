@@ -1,3 +1,5 @@
+using Akka.Actor;
+
 namespace QuilActors.Gateways.Files;
 
 /// <summary>Sends a message to the file primitive's actor and gives its answer, or throws
@@ -19,6 +21,9 @@ public sealed class FilesException(FilesError error, string message) : Exception
 /// <summary>Asks the file primitive (/user/os/files) with typed answers.</summary>
 public sealed class FilesClient(AskFiles ask)
 {
+    /// <summary>Runs the streams of uploads and downloads; null outside a node.</summary>
+    internal ActorSystem? System { get; init; }
+
     /// <exception cref="FilesException">It refused or failed.</exception>
     /// <exception cref="TimeoutException">No answer in time.</exception>
     public async Task<T> AskAsync<T>(object message, CancellationToken cancellation)

@@ -1,0 +1,85 @@
+using System.Collections.Concurrent;
+using System.Threading.Channels;
+using QuilActors.Actors.Os;
+using QuilActors.Gateways.Files;
+using QuilActors.Gateways.Tests.Fakes;
+using QuilActors.Tests.Shared;
+
+namespace QuilActors.Gateways.Tests.S3;
+
+/// <summary>Uploads and downloads of several blocks, whose answers the test gives in the order that it chooses.
+/// </summary>
+public sealed class BlockPipelineTests
+{
+    const int Block = FilesLimits.BlockBytes;
+
+    static readonly FilesFailed Lost = new(FilesError.Integrity, "the block is lost");
+
+    readonly Channel<(uint Number, TaskCompletionSource<object> Answer)> _asked
+        = Channel.CreateUnbounded<(uint, TaskCompletionSource<object>)>();
+
+    readonly ConcurrentQueue<object> _others = new();
+    readonly FakeFiles _files = new();
+
+    FilesClient Client => new((message, _) =>
+    {
+        if (((message as StoreBlock)?.Number ?? (message as ReadBlock)?.Number) is not { } number)
+        {
+            _others.Enqueue(message);
+            return Task.FromResult(_files.Answer(message));
+        }
+        var answer = new TaskCompletionSource<object>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _asked.Writer.TryWrite((number, answer));
+        return answer.Task;
+    });
+
+    [Fact]
+    public async Task A_failed_upload_is_aborted_after_its_last_answer_and_frees_its_buffers()
+    {
+        const int InFlight = FilesLimits.BlocksInFlightMax / 2;
+        _files.Answer(new CreateBucket("docs"));
+        var buffers = new BlockBuffers(InFlight, TimeProvider.System);
+        var upload = new BlockWriter(Client, buffers, TimeProvider.System).PutAsync(
+            new BeginUpload("docs", "a", "", new Dictionary<string, string>()),
+            static (buffer, _) => ValueTask.FromResult(buffer.Length), static () => new BodyEnd(new byte[16]), default);
+        var answers = await NextAsync(InFlight);
+        answers[1].SetResult(Lost);
+        // The failed block frees its place, and no further block of the endless body takes it.
+        await buffers.EnterAsync(default).WaitAsync(Hang.Limit);
+        Assert.DoesNotContain(_others, message => message is AbortUpload);
+
+        foreach (var (number, answer) in answers)
+            answer.TrySetResult(new BlockStored(number));
+        var failure = await Assert.ThrowsAsync<FilesException>(() => upload.WaitAsync(Hang.Limit));
+        Assert.Equal(Lost.Message, failure.Message);
+        Assert.IsType<AbortUpload>(_others.Last());
+        Assert.All(Enumerable.Range(1, InFlight - 1), _ => Assert.True(buffers.EnterAsync(default).IsCompleted));
+    }
+
+    [Fact]
+    public async Task A_download_writes_the_blocks_before_a_lost_one_in_order_and_none_after_it()
+    {
+        var info = new ObjectInfo("docs", "a", 3 * Block, "", "", default, FilesLimits.NoNotes, default, 3);
+        using var output = new MemoryStream();
+        var download = new BlockReader(Client).CopyAsync(info, 0, info.Size, output, default);
+        var answers = await NextAsync(3);
+        answers[2].SetResult(new BlockRead(2, Filled(3)));
+        answers[1].SetResult(Lost);
+        answers[0].SetResult(new BlockRead(0, Filled(1)));
+        await Assert.ThrowsAsync<FilesException>(() => download.WaitAsync(Hang.Limit));
+        Assert.Equal(Filled(1), output.ToArray());
+    }
+
+    static byte[] Filled(byte value) => [.. Enumerable.Repeat(value, Block)];
+
+    async Task<Dictionary<uint, TaskCompletionSource<object>>> NextAsync(int count)
+    {
+        var answers = new Dictionary<uint, TaskCompletionSource<object>>();
+        while (answers.Count < count)
+        {
+            var (number, answer) = await _asked.Reader.ReadAsync().AsTask().WaitAsync(Hang.Limit);
+            answers.Add(number, answer);
+        }
+        return answers;
+    }
+}
