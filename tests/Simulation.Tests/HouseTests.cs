@@ -24,22 +24,28 @@ public sealed class HouseTests
     }
 
     /// <summary>32 nodes for ten minutes with crashes, partitions and loss: what <c>quil sim campaign --seeds 200</c>
-    /// runs, or as many of the seeds as fit.</summary>
+    /// runs.</summary>
     [Fact]
     [Trait("speed", "slow")]
     public void The_default_scenario_holds_for_many_seeds_some_of_them_run_twice()
     {
         var catalog = new SimCatalog();
-        var result = new Campaign(ScenarioReader.Default(catalog), catalog)
-        {
-            Within = TimeSpan.FromSeconds(100),
-        }.Run(1, 200);
+        var result = new Campaign(ScenarioReader.Default(catalog), catalog).Run(1, 200);
         Assert.All(result.Runs, run => Assert.True(run.ExitCode == 0, run.Differs ?? run.Failure?.Report));
         Assert.InRange(result.Doubled, 1, 20);
         Assert.True(result.Runs.Sum(run => run.Actions.Count) > result.Runs.Count * 10);
-        // What is rare takes many seeds.
-        if (result.Runs.Count > 100)
-            Assert.Empty(result.NeverHit);
+        Assert.Empty(result.NeverHit);
+    }
+
+    [Fact]
+    public void A_check_of_progress_waits_for_new_frames_also_when_it_is_the_only_check()
+    {
+        var scenario = ScenarioReader.Text(
+            "sim { nodes = 3, pace = devnet, horizon = 30 s, link.default = lan, faults.points = 0\n"
+            + "eventually = [ { name = finality-goes-on, within = 1 m } ] }", "progress.conf", new SimCatalog());
+        var result = ScenarioRun.Execute(scenario, new SimCatalog());
+        Assert.True(result.Failure is null, result.Failure?.Report);
+        Assert.True(result.Time > scenario.Horizon, "the check held before any new frame was made");
     }
 
     [Fact]

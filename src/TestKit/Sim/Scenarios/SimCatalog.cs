@@ -33,13 +33,19 @@ public class SimCatalog : ISimCatalog
     /// <summary>With the node of the product as <c>house</c>.</summary>
     public SimCatalog()
     {
-        _systems.Add(House, run => run.Part(world => HouseNetwork.Build(
-            world, run.Scenario.Nodes, DurabilityCatalog.Adapt(run.Scenario, SettingsOf(run.Scenario) with
-            {
-                Crypto = run.Scenario.Crypto,
-                ShardBits = run.Scenario.Workload.Count > 0 ? ShardBits : 0,
-                Newcomers = run.Scenario.Workload.Any(workload => workload.Kind == Members) ? 1 : 0,
-            }))));
+        _systems.Add(House, run =>
+        {
+            run.Part(world => HouseNetwork.Build(
+                world, run.Scenario.Nodes, DurabilityCatalog.Adapt(run.Scenario, SettingsOf(run.Scenario) with
+                {
+                    Crypto = run.Scenario.Crypto,
+                    ShardBits = run.Scenario.Workload.Count > 0 ? ShardBits : 0,
+                    Newcomers = run.Scenario.Workload.Any(workload => workload.Kind == Members) ? 1 : 0,
+                })));
+            // These checks compare with the heads at the end of the faults, so they must watch from the start.
+            if (run.Scenario.Eventually.Any(check => HouseChecks.Eventually.ContainsKey(check.Name)))
+                Checks(run);
+        });
         _always.Add("builtin", _ => { });
         foreach (var (name, install) in HouseChecks.Always)
             _always.Add(name, run => install(Checks(run)));
