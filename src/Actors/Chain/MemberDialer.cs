@@ -2,7 +2,6 @@ using Akka.Actor;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Systems;
-using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Transport;
@@ -65,9 +64,8 @@ sealed class MemberDialer : ReceiveActor, IWithTimers
             return;
         var random = NodeChance.Of(Context.System).Random;
         var guides = list.Items.Where(peer => peer.Silence is null && peer.Protocols.Contains(ProtocolId)).ToList();
-        var missing = _standing.Members.Select(static one => one.Member)
-            .Where(member => member.State == MemberState.Active && member.PublicKey != _ports.Identity.PublicKey)
-            .Select(static member => member.PublicKey.ToArray())
+        var missing = _standing.ActiveKeys.Where(key => key != _ports.Identity.PublicKey)
+            .Select(static key => key.ToArray())
             .Where(key => guides.Count > 0 && !_peers.ContainsKey(PeerId.FromEd25519(key)));
         foreach (var key in missing.OrderBy(_ => random.Next()).Take(LookupsPerRound))
         {
@@ -85,8 +83,7 @@ sealed class MemberDialer : ReceiveActor, IWithTimers
             _net.Tell(new DialOnce(addresses, PeerSource.Exchange), ActorRefs.NoSender);
     }
 
-    bool IsMember(PeerId peer) => peer.Ed25519Key() is { } key && _standing.Members.Any(one
-        => one.Member.PublicKey == key && one.Member.State is not (MemberState.Left or MemberState.Kicked));
+    bool IsMember(PeerId peer) => peer.Ed25519Key() is { } key && _standing.CurrentKeys.Contains(key);
 
     sealed record RoundDue;
 }

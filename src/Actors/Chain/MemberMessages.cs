@@ -40,6 +40,16 @@ public sealed record MemberStanding(
     /// <summary>Finality may still need this node's votes, even if it has paused.</summary>
     public bool IsVoter { get; init; }
 
+    /// <summary>Keys of the members that count in quorums.</summary>
+    internal IReadOnlyList<Bytes32> ActiveKeys => KeysOf(static state => state == MemberState.Active);
+
+    /// <summary>Keys of all that have neither left nor been kicked.</summary>
+    internal IReadOnlyList<Bytes32> CurrentKeys
+        => KeysOf(static state => state is not (MemberState.Left or MemberState.Kicked));
+
+    internal IReadOnlyList<Bytes32> KeysOf(Func<MemberState, bool> matches)
+        => [.. Members.Where(one => matches(one.Member.State)).Select(static one => one.Member.PublicKey)];
+
     /// <summary>While the chain is starting.</summary>
     public static MemberStanding None { get; } = new(MemberAim.Out, null, 0, [], [], false);
 }

@@ -142,12 +142,8 @@ sealed class RollbackGuard : EventSourcedActor, IWithTimers, IInspectable
 
     void OnMembers(MemberStanding standing)
     {
-        if (standing.Members.Count == 0)
-            return;
-        IReadOnlyList<Bytes32> Keys(Func<MemberState, bool> isOne)
-            => [.. standing.Members.Where(one => isOne(one.Member.State)).Select(static one => one.Member.PublicKey)];
-        _detector.OnMembers(new Membership(Keys(static state => state == MemberState.Active),
-            Keys(static state => state is not (MemberState.Left or MemberState.Kicked)), standing.Changed));
+        if (standing.Members.Count > 0)
+            _detector.OnMembers(new Membership(standing.ActiveKeys, standing.CurrentKeys, standing.Changed));
     }
 
     void Input<T>(Action<T> take) => Command<T>(message =>

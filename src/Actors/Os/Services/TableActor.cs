@@ -182,15 +182,11 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
     {
         if (standing.Members.Count == 0)
             return;
-        var keys = standing.Members.Select(fact => fact.Member)
-            .Where(member => member.State is not (MemberState.Left or MemberState.Kicked))
-            .ToLookup(member => member.State == MemberState.Active, member => member.PublicKey);
-        _desk.Members = new TableMembers([.. keys[true]], [.. keys[false]],
-            keys[true].Order().SequenceEqual(_settings.Ports.Genesis.MemberKeys.Order()))
+        var active = standing.ActiveKeys;
+        _desk.Members = new TableMembers([.. active], [.. standing.CurrentKeys.Except(active)],
+            active.Order().SequenceEqual(_settings.Ports.Genesis.MemberKeys.Order()))
         {
-            Expelled = [.. standing.Members
-                .Where(fact => fact.Member.State is MemberState.Evicted or MemberState.Kicked)
-                .Select(fact => fact.Member.PublicKey)],
+            Expelled = [.. standing.KeysOf(static state => state is MemberState.Evicted or MemberState.Kicked)],
         };
         _desk.OnVerdict(_verdict = _rollback.Verdict);
     }
