@@ -15,6 +15,11 @@ public sealed class LauncherTests : IDisposable
             if [ -e broken ]; then echo 'A.cs(1,1): error CS1002'; exit 1; fi
             mkdir -p "$(dirname {Libraries})" && touch {Libraries} ;;
           test)
+            echo "soak=$QUIL_SOAK $*" >>runs
+            if [ -e results.trx ] && [ "$2" = tests/Cli.Tests ]; then
+              while [ "$1" != --results-directory ]; do shift; done
+              cp results.trx "$2"
+            fi
             if [ -e crashes ] && [ "$2" = tests/Host.Tests ]; then exit 1; fi
             echo 'Passed!  - Failed:     0, Passed:     2, Skipped:     1' ;;
         esac
@@ -28,7 +33,8 @@ public sealed class LauncherTests : IDisposable
             Directory.CreateDirectory(At(folder));
         foreach (var file in (string[])["Directory.Build.props", "Directory.Build.targets", "global.json", "src/A.cs"])
             Write(file, DateTime.UnixEpoch);
-        File.Copy(Path.Combine(Repository.Root, "quil"), At("quil"));
+        foreach (var file in (string[])["quil", "eng/run-tests.sh", "eng/test-report.awk"])
+            File.Copy(Path.Combine(Repository.Root, file), At(file));
         File.WriteAllText(At("tools/dotnet"), Dotnet);
         File.SetUnixFileMode(At("tools/dotnet"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
     }
@@ -76,6 +82,43 @@ public sealed class LauncherTests : IDisposable
         Assert.Equal((1, "10 passed, 1 failed, 5 skipped"), (exit, said.TrimEnd().Split('\n')[^1]));
     }
 
+    [Theory]
+    [InlineData("test", "speed!=slow", false)]
+    [InlineData("test --fast", "speed!=slow", false)]
+    [InlineData("test --fast --filter Raft", "speed!=slow&(Raft)", false)]
+    [InlineData("test --filter Raft", "Raft", false)]
+    [InlineData("test --all", null, false)]
+    [InlineData("test --soak", null, true)]
+    public void A_tier_selects_the_tests_of_every_project(string command, string? filter, bool isSoak)
+    {
+        Assert.Equal(0, Run(command).Exit);
+        var runs = File.ReadAllLines(At("runs")).Select(line => line.Split(' ')).ToArray();
+        Assert.Equal(6, runs.Length);
+        Assert.All(runs, run => Assert.Equal((isSoak, filter),
+            (run[0] == "soak=1", run.SkipWhile(word => word != "--filter").ElementAtOrDefault(1))));
+    }
+
+    [Fact]
+    public void Slow_and_skipped_tests_are_named_and_a_skip_that_is_not_listed_can_fail_the_run()
+    {
+        File.WriteAllText(At("results.trx"), """
+            <UnitTestResult testName="QuilActors.A.Rows(n: 1)" duration="00:01:01.0000000" outcome="Passed" />
+            <UnitTestResult testName="QuilActors.A.Rows(n: 2)" duration="00:00:02.0000000" outcome="Passed" />
+            <UnitTestResult testName="QuilActors.A.Needs" duration="00:00:00.0010000" outcome="NotExecuted">
+              <Message>install &quot;x&quot;</Message>
+            </UnitTestResult>
+            """);
+        var (exit, said) = Run("test");
+        Assert.Equal(0, exit);
+        Assert.Contains("63 s  A.Rows\n", said, StringComparison.Ordinal);
+        Assert.Contains("A.Needs: install \"x\"\n", said, StringComparison.Ordinal);
+
+        (exit, said) = Run("test", listedSkipsOnly: true);
+        Assert.Equal((1, "12 passed, 1 failed, 6 skipped"), (exit, said.TrimEnd().Split('\n')[^1]));
+        File.WriteAllText(At("tests/allowed-skips.txt"), "# A comment.\n\nA.Needs\n");
+        Assert.Equal(0, Run("test", listedSkipsOnly: true).Exit);
+    }
+
     string At(string path) => Path.Combine(_root, path);
 
     void Write(string path, DateTime changed)
@@ -84,13 +127,21 @@ public sealed class LauncherTests : IDisposable
         File.SetLastWriteTimeUtc(At(path), changed);
     }
 
-    (int Exit, string Said) Run(string command)
+    (int Exit, string Said) Run(string command, bool listedSkipsOnly = false)
     {
         using var launcher = Process.Start(new ProcessStartInfo("bash", ["-c", $"bash quil {command} 2>&1"])
         {
             WorkingDirectory = _root,
             RedirectStandardOutput = true,
-            Environment = { ["PATH"] = $"{At("tools")}:{Environment.GetEnvironmentVariable("PATH")}" },
+            Environment =
+            {
+                ["PATH"] = $"{At("tools")}:{Environment.GetEnvironmentVariable("PATH")}",
+                ["QUIL_LISTED_SKIPS_ONLY"] = listedSkipsOnly ? "1" : "",
+                ["QUIL_SOAK"] = "",
+                ["QUIL_NIGHTLY"] = "",
+                ["QUIL_SEEDS"] = "",
+                ["QUIL_CUTS"] = "",
+            },
         })!;
         var said = launcher.StandardOutput.ReadToEnd();
         launcher.WaitForExit();

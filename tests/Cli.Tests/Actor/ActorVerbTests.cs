@@ -134,7 +134,7 @@ public sealed class ActorVerbTests : IAsyncLifetime
     public async Task A_message_nobody_handles_is_a_dead_letter_with_class_and_type()
     {
         Assert.Equal(ExitCode.Ok, (await Run("actor", "tell", "/user/net", "hello")).Exit);
-        await Until(async () => (await Run("deadletters", "-o", "jsonl")).Output.Length > 0);
+        await Eventually.TrueAsync(async () => (await Run("deadletters", "-o", "jsonl")).Output.Length > 0);
         using var letter = JsonDocument.Parse((await Run("deadletters", "-o", "jsonl")).Output);
         Assert.Equal(("Unhandled", "/user/net", "String", 1), (letter.RootElement.GetProperty("class").GetString(),
             letter.RootElement.GetProperty("recipient").GetString(),
@@ -149,7 +149,7 @@ public sealed class ActorVerbTests : IAsyncLifetime
         var (exit, output, _) = await Run("actor", "state", "/user/shown");
         Assert.Equal((ExitCode.Ok, "key    <redacted>\nwords  [a, b]\n"), (exit, output));
         actor.Tell(new Work());
-        await Until(async () => (await Run("actor", "state", "/user/shown")).Exit != ExitCode.Ok);
+        await Eventually.TrueAsync(async () => (await Run("actor", "state", "/user/shown")).Exit != ExitCode.Ok);
         var busy = await Run("actor", "state", "/user/shown");
         Assert.Equal(ExitCode.Timeout, busy.Exit);
         Assert.Matches(@"^quil: busy: OnReceive\(Work\) for \d{4,} ms\nhint: ", busy.Error);
@@ -183,20 +183,13 @@ public sealed class ActorVerbTests : IAsyncLifetime
     {
         _server.Node.System.Log.Info("quiet");
         _server.Node.System.Log.Warning("loud");
-        await Until(async () => (await Run("log", "peek")).Output.Contains("loud", StringComparison.Ordinal));
+        await Eventually.TrueAsync(async ()
+            => (await Run("log", "peek")).Output.Contains("loud", StringComparison.Ordinal));
         var (exit, output, _) = await Run("log", "peek", "--level", "warning", "--actor", "f?k*", "-o", "jsonl");
         Assert.Equal(ExitCode.Ok, exit);
         using var line = JsonDocument.Parse(output);
         Assert.Equal("loud", line.RootElement.GetProperty("message").GetString());
         Assert.Empty((await Run("log", "peek", "--actor", "nobody")).Output);
-    }
-
-    static async Task Until(Func<Task<bool>> holds)
-    {
-        using var tick = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
-        using var limit = new CancellationTokenSource(Hang.Limit);
-        while (!await holds())
-            await tick.WaitForNextTickAsync(limit.Token);
     }
 
     sealed record Work;

@@ -100,7 +100,7 @@ public sealed class ClusterTests
         }
     }
 
-    [Os.ClientFact("[ \"$QUIL_SOAK\" = 1 ]")]
+    [Up.SoakFact]
     public async Task Shards_are_split_on_all_machines_while_clients_write_and_the_next_leader_has_the_new_ones()
     {
         await using var machines = new MachineProcesses(3);

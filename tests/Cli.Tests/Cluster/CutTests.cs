@@ -145,6 +145,6 @@ sealed class CutFactAttribute : FactAttribute
     public const string Rounds = "QUIL_CUTS";
 
     public CutFactAttribute() => Skip = Environment.GetEnvironmentVariable(Rounds) is null
-        ? $"takes minutes of real time; {Rounds}=50 runs 50 rounds"
+        ? $"takes minutes of real time; ./quil test --soak runs 50 rounds, {Rounds}=5 runs five"
         : Up.Machines.FaultsSkipReason ?? PostgresServer.WhyNot();
 }

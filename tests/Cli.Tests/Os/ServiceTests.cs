@@ -38,7 +38,7 @@ public sealed class ServiceTests(RunningNetwork network, Xunit.Abstractions.ITes
     public Task So_does_the_library_of_the_systems_aws_cli()
         => RunAsync("/usr/bin/python3", [Script("everyday.py"), "awscli", .. Gateways]);
 
-    [ClientFact("[ \"$QUIL_SOAK\" = 1 ] && type aws")]
+    [SoakFact("type aws")]
     public Task So_does_every_aws_cli() => RunAsync("bash",
     [
         "-ec", """
@@ -50,11 +50,11 @@ public sealed class ServiceTests(RunningNetwork network, Xunit.Abstractions.ITes
         Script("aws.sh"), Gateways[0], Layout.Nodes[0].TlsUrl, Bundle,
     ]);
 
-    [ClientFact("[ \"$QUIL_SOAK\" = 1 ] && type npm")]
+    [SoakFact("type npm")]
     public Task So_does_the_sdk_for_javascript()
         => RunAsync("bash", [Script("../../Clients/sdk.sh"), "js", Gateways[0]]);
 
-    [ClientFact("[ \"$QUIL_SOAK\" = 1 ]")]
+    [SoakFact]
     public Task So_does_the_sdk_for_dotnet()
         => RunAsync("bash", [Script("../../Clients/sdk.sh"), "dotnet", Gateways[0]]);
 
@@ -242,8 +242,10 @@ sealed class ClientFactAttribute : FactAttribute
     /// <summary>xUnit constructs each attribute several times during discovery.</summary>
     static readonly ConcurrentDictionary<string, bool> Results = new();
 
-    public ClientFactAttribute(string probe)
-        => Skip = Results.GetOrAdd(probe, Succeeds) ? null : $"this fails here: {probe}";
+    public ClientFactAttribute(string probe) => Skip = SkipReason(probe);
+
+    public static string? SkipReason(string probe)
+        => Results.GetOrAdd(probe, Succeeds) ? null : $"this fails here: {probe}";
 
     static bool Succeeds(string probe)
     {

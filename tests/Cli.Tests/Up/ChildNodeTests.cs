@@ -39,11 +39,9 @@ public sealed class ChildNodeTests : IDisposable
     }
 
     /// <summary>/dev/full refuses each byte as a full disk does.</summary>
-    [Fact]
+    [FullDeviceFact]
     public async Task A_node_runs_on_while_its_log_has_no_room()
     {
-        if (!File.Exists("/dev/full"))
-            return;
         var layout = FreeLayout();
         DevnetSetup.Prepare(layout);
         File.CreateSymbolicLink(layout.Nodes[0].LogFile, "/dev/full");

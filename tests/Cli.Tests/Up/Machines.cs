@@ -176,7 +176,10 @@ sealed class SoakFactAttribute : FactAttribute
 {
     public SoakFactAttribute() => Skip = SkipReason;
 
+    /// <param name="probe">A shell command that must succeed too.</param>
+    public SoakFactAttribute(string probe) => Skip = SkipReason ?? Os.ClientFactAttribute.SkipReason(probe);
+
     public static string? SkipReason => Environment.GetEnvironmentVariable("QUIL_SOAK") == "1"
         ? null
-        : "takes minutes of real time; QUIL_SOAK=1 runs it";
+        : "takes minutes of real time; ./quil test --soak runs it";
 }

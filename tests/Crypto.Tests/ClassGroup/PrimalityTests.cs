@@ -6,11 +6,9 @@ namespace QuilActors.Crypto.Tests.ClassGroup;
 
 public sealed class PrimalityTests
 {
-    [Fact]
+    [Avx512Fact]
     public void Eight_lanes_give_the_answers_of_one()
     {
-        if (!FermatLanes.IsSupported)
-            return;
         using var lanes = new FermatLanes();
         using var ring = IPrimalityRing.Create();
         var random = new Random(6);
@@ -91,11 +89,10 @@ public sealed class PrimalityTests
         Assert.False(PrimalityTest.IsPrime(primes[3] * primes[3]));
     }
 
-    [Fact]
+    [GmpFact]
     public void Random_odd_numbers_are_judged_as_by_gmp()
     {
-        if (!NativeLibrary.TryLoad("libgmp.so.10", out var gmp))
-            return;
+        var gmp = NativeLibrary.Load(OperatingSystem.IsMacOS() ? "libgmp.10.dylib" : "libgmp.so.10");
         var judge = Marshal.GetDelegateForFunctionPointer<ProbablyPrime>(
             NativeLibrary.GetExport(gmp, "__gmpz_probab_prime_p"));
         var random = new Random(6);

@@ -8,15 +8,14 @@ public sealed class SoakTests
     const int Segments = 20;
     const int CheckEvery = 1 << 16;
 
-    [Theory]
+    [GmpTheory]
     [InlineData(512)]
     [InlineData(1024)]
     [InlineData(2048)]
     public void Managed_and_mpn_agree_on_squarings_of_random_forms(int bits)
     {
         using var mpn = MpnArithmetic.TryCreate(out _);
-        if (mpn is null)
-            return;
+        Assert.NotNull(mpn);
         using var managed = new ManagedArithmetic();
         var d = Discriminant.FromSeed([8], bits);
         var table = new FormTable(d, 2);
@@ -34,15 +33,14 @@ public sealed class SoakTests
         }
     }
 
-    [Theory]
+    [GmpTheory]
     [InlineData(512)]
     [InlineData(1024)]
     [InlineData(2048)]
     public void Managed_and_mpn_agree_on_compositions(int bits)
     {
         using var mpn = MpnArithmetic.TryCreate(out _);
-        if (mpn is null)
-            return;
+        Assert.NotNull(mpn);
         using var managed = new ManagedArithmetic();
         var d = Discriminant.FromSeed([9], bits);
         var table = new FormTable(d, 4);

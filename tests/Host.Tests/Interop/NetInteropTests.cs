@@ -1,6 +1,5 @@
 using QuilActors.Actors.Net;
 using QuilActors.Host.Tests.Net;
-using QuilActors.Tests.Shared;
 
 namespace QuilActors.Host.Tests.Interop;
 
@@ -65,10 +64,7 @@ public sealed class NetInteropTests
         await using var node = new NetNode(2, new NetSettings { Bootstrap = [js.Address] });
         await node.Inbox.ExpectAsync<PeerConnected>();
         Assert.Equal(js.Id, (await node.Inbox.ExpectAsync<PeerIdentified>()).Peer);
-        using var deadline = new CancellationTokenSource(Hang.Limit);
-        using var ticks = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
-        while ((await node.PeersAsync()).Items is not [{ RoundTrip: not null }])
-            await ticks.WaitForNextTickAsync(deadline.Token);
+        await node.UntilAsync(list => list.Items is [{ RoundTrip: not null }]);
         await js.CommandAsync(new { cmd = "hangup", addr = $"/p2p/{node.Id}" });
         await node.Inbox.ExpectAsync<PeerDisconnected>();
         await node.Inbox.ExpectAsync<PeerConnected>();

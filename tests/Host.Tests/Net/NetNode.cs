@@ -52,17 +52,8 @@ sealed class NetNode : IAsyncDisposable
     public async Task<Multiaddr> ListensAtAsync() => (await UntilAsync(list => list.Listening.Count > 0)).Listening[0];
 
     /// <summary>Asks for the peers until they fit.</summary>
-    public async Task<PeerList> UntilAsync(Func<PeerList, bool> fits)
-    {
-        using var deadline = new CancellationTokenSource(Hang.Limit);
-        using var ticks = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
-        for (; ; )
-        {
-            if (await PeersAsync() is var list && fits(list))
-                return list;
-            await ticks.WaitForNextTickAsync(deadline.Token);
-        }
-    }
+    public Task<PeerList> UntilAsync(Func<PeerList, bool> fits)
+        => Eventually.ReadAsync(PeersAsync, fits, static list => string.Join('\n', list.Items));
 
     public void Tell(object message) => Net.Tell(message, Inbox.Ref);
 

@@ -27,7 +27,7 @@ public sealed class PeerNetworkTests
         var seen = await a.Inbox.ExpectAsync<PeerIdentified>();
         Assert.Contains("/ipfs/ping/1.0.0", seen.Protocols);
         await b.Inbox.ExpectAsync<PeerIdentified>();
-        var list = await UntilAsync(a, peers => peers.Items.Any(p => p.RoundTrip is not null));
+        var list = await a.UntilAsync(peers => peers.Items.Any(p => p.RoundTrip is not null));
         var peer = Assert.Single(list.Items);
         Assert.Equal((b.Id, PeerDirection.Outbound), (peer.Id, peer.Direction));
         Assert.Equal("quilactors/0.1", peer.Agent);
@@ -373,17 +373,6 @@ public sealed class PeerNetworkTests
     static async Task<string> FaultAsync(NetNode node) => (await node.Inbox.ExpectAsync<RequestFailed>()).Reason;
 
     static byte[] Frame(int i) => Enumerable.Repeat((byte)i, 1 + (i * 37 % 1500)).ToArray();
-
-    /// <summary>Asks again with each identify or ping; bounded by the deadline of the inbox.</summary>
-    static async Task<PeerList> UntilAsync(NetNode node, Func<PeerList, bool> fits)
-    {
-        using var deadline = new CancellationTokenSource(Deadline);
-        using var ticks = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
-        while (await ticks.WaitForNextTickAsync(deadline.Token))
-            if (await node.PeersAsync() is var list && fits(list))
-                return list;
-        throw new TimeoutException();
-    }
 
     /// <summary>Sends an empty request and tells when its stream ends.</summary>
     sealed class RawRequest(IPeerStream stream, ChannelWriter<string?> ends) : IStreamSink

@@ -1,4 +1,5 @@
 using QuilActors.Host.Setup;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Host.Tests.Setup;
 
@@ -25,11 +26,9 @@ public sealed class FullDiskTests : IDisposable
         Assert.NotEqual(longAgo, File.GetLastWriteTimeUtc(layout.Nodes[0].ConfigFile));
     }
 
-    [Fact]
+    [FullDeviceFact]
     public void A_log_that_takes_no_line_stops_nobody()
     {
-        if (!File.Exists("/dev/full"))
-            return;
         using var device = new FileStream("/dev/full", FileMode.Open, FileAccess.Write, FileShare.Write, 0);
         using var full = new StreamWriter(device) { AutoFlush = true };
         var log = new NodeLog(full);
