@@ -7,6 +7,7 @@ using QuilActors.Actors.Proving;
 using QuilActors.Actors.Topics;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors;
@@ -42,6 +43,9 @@ public sealed record NodePorts
     public TimeSpan GarbageGrace { get; init; } = TimeSpan.FromMinutes(10);
 
     internal Shards.ScrubSettings Scrub { get; init; } = new();
+
+    /// <inheritdoc cref="Shards.ShardSettings.ReplacedKeys"/>
+    internal Func<IReadOnlyList<Bytes32>> ReplacedKeys { get; init; } = static () => [];
 
     public Os.FilesQuota Quota { get; init; } = new();
 

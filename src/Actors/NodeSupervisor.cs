@@ -109,6 +109,7 @@ public static class NodeSupervisor
             Chain = consensus,
             Shelves = ports.Shelves,
             Scrub = ports.Scrub,
+            ReplacedKeys = ports.ReplacedKeys,
             LooseBytes = ports.FlushBytes,
         };
 }

@@ -143,6 +143,7 @@ public sealed class Node : IAsyncDisposable
             GarbageGrace = settings.Files.Gc.Grace,
             Quota = new(settings.Files.Quota.Bytes, settings.Files.Quota.Objects),
             Scrub = settings.Files.Scrub,
+            ReplacedKeys = () => home.ReplacedKeys,
             Keep = settings.Journal.Keep,
             Vault = await OpenVaultAsync(settings, identity, store),
             Comms = settings.Comms,

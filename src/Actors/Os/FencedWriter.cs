@@ -42,7 +42,8 @@ sealed record WriteProposal(IntentView Intents, object Answer)
 sealed class FencedWriter(ActorSystem system, ShardClient shards, IActorRef manager, Bytes32 seed)
 {
     /// <summary>An unfenced write that is acknowledged this soon after its quorum read began need not check its bucket
-    /// again: a writer that drains waits longer than this between its intent and its check.</summary>
+    /// again: a writer that drains waits longer than this between its intent and its check. After this time
+    /// the shard refuses the write if it would replace or remove anything.</summary>
     public static readonly TimeSpan Lease = TimeSpan.FromMilliseconds(400);
 
     static readonly TimeSpan Drain = Lease * 1.25;

@@ -1,3 +1,4 @@
+using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Intents;
@@ -41,9 +42,11 @@ sealed class NameWriter(FencedWriter writer, ChangeName asked)
         if (asked.Staging is { } staging && await staging.WriteAsync() is { } unstaged)
             return unstaged;
         // There may be nothing to delete only because of an earlier attempt that no majority has yet.
-        if (await writer.Shards.WriteInOrderAsync(plan.Ops.Count > 0 ? plan.Ops : [FencedOps.Barrier(_subject)])
-            is { } failed)
-            return failed;
+        var ops = plan.Ops.Count > 0 ? plan.Ops : [FencedOps.Barrier(_subject)];
+        // After the lease, versioning or object lock may protect what the plan replaces. Neither protects tags.
+        TimeSpan? expires = _change is NameChange.Tag ? null : readAt + FencedWriter.Lease;
+        if (await writer.Shards.WriteBeforeAsync(ops, expires) is { } failure)
+            return failure is WriteExpired ? null : ShardClient.FailureOf(failure);
         return writer.Monotonic - readAt < FencedWriter.Lease || !FencedOps.AddsVersion(_change, plan) ? planned
             : await ConfirmBucketAsync(found, plan.File!) ?? planned;
     }
@@ -67,7 +70,7 @@ sealed class NameWriter(FencedWriter writer, ChangeName asked)
         var proposal = new WriteProposal(found.Intents, Plan(found, isHeld: true)!);
         return proposal.Answer is not NameChanged { Plan: var plan } ? proposal : proposal with
         {
-            Writes = FencedOps.WritesOf(_change, plan),
+            Writes = FencedOps.WritesOf(_change, found.State, plan),
             Removals = [.. plan.Ops.OfType<RemoveAtom>()],
             Prepare = asked.Staging?.WriteAsync,
         };

@@ -40,6 +40,11 @@ sealed class ShardClient(IActorRef shards, ShardPlacement placement)
     public Task<object?> WriteBetweenAsync(IReadOnlyList<OpBody> ops, ulong after, ulong limit = ulong.MaxValue)
         => _routes.WriteInOrderAsync(ops, AskAsync, after, limit);
 
+    /// <summary>Writes in order; after this monotonic time, only if it overwrites nothing.</summary>
+    /// <returns>Null on success, otherwise the shard's answer.</returns>
+    public Task<object?> WriteBeforeAsync(IReadOnlyList<OpBody> ops, TimeSpan? expires)
+        => _routes.WriteInOrderAsync(ops, AskAsync, expires: expires);
+
     public static FilesFailed FailureOf(object answer)
         => answer is ShardFailed failed
             ? new FilesFailed(failed.Fault switch

@@ -8,13 +8,17 @@ namespace QuilActors.Actors.Shards;
 /// <summary>To the keeper: every referenced block that is not on the disk has been reported.</summary>
 sealed record InventoryTaken;
 
+/// <summary>To the keeper: before the start, no active member had these blocks.</summary>
+sealed record UnheldRead(Bytes32[] Hashes);
+
 /// <summary>Rebuilds the keeper's list of missing blocks after a start, then stops. Absent blocks follow from the
-/// shards, so no crash can hide one. Corrupt blocks still have files, so they are read from a note.</summary>
+/// shards, so no crash can hide one. Corrupt blocks still have files, so they are read from a note. Another note has
+/// the blocks that no member had, which cannot be found out again while a member is down.</summary>
 sealed class BlobInventory : ReceiveActor, IWithTimers
 {
     public const int NotedMax = 16_384;
 
-    const string Note = "missing-blocks";
+    public const string MissingNote = "missing-blocks", UnheldNote = "unheld-blocks";
 
     static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
@@ -41,19 +45,6 @@ sealed class BlobInventory : ReceiveActor, IWithTimers
     public static Props Props(ShardSettings settings, IActorRef region, LocalBlobs local)
         => NodeProps.Of(() => new BlobInventory(settings, region, local));
 
-    /// <summary>Stores the hashes, 32 bytes each, for the next start.</summary>
-    public static async Task NoteAsync(IBlobStore store, IEnumerable<Bytes32> hashes)
-    {
-        try
-        {
-            await store.KeepNoteAsync(Note, hashes.SelectMany(static hash => hash.ToArray()).ToArray());
-        }
-        catch (BlobStoreException)
-        {
-            // The scrub finds them again.
-        }
-    }
-
     protected override void PreStart() => Self.Tell(new Step());
 
     async Task<object> StepAsync()
@@ -61,8 +52,9 @@ sealed class BlobInventory : ReceiveActor, IWithTimers
         if (!_isNoteRead)
         {
             _isNoteRead = true;
-            var noted = await _store.NoteAsync(Note) ?? [];
-            Report([.. noted.Chunk(Bytes32.Length).Select(static one => new Bytes32(one))]);
+            if (await HashNotes.ReadAsync(_store, UnheldNote) is [_, ..] unheld)
+                _keeper.Tell(new UnheldRead(unheld), ActorRefs.NoSender);
+            Report([.. await HashNotes.ReadAsync(_store, MissingNote)]);
         }
         if (await _walk.PeekAsync() is not { } page)
             return new Stalled();

@@ -39,8 +39,8 @@ sealed class BlobKeeper : ReceiveActor, IWithTimers
     readonly BlobRepairs _repairs = new(Context.GetLogger());
     readonly IActorRef _region = Context.Parent;
     readonly IActorRef _self = Context.Self;
-    IReadOnlyList<Bytes32> _members = [], _sources = [];
-    Bytes32[] _unheld = [], _noted = [];
+    IReadOnlyList<Bytes32> _members = [], _guests = [], _sources = [];
+    Bytes32[] _unheld = [], _noted = [], _notedUnheld = [];
     ScrubProgress _scrub;
     bool _hasInventory, _isRetrying;
     long _ticks;
@@ -53,7 +53,7 @@ sealed class BlobKeeper : ReceiveActor, IWithTimers
         _transfers = new BlobTransfers(_client, Context.System, Self);
         _local = new LocalBlobs(settings, _region, Self);
         _fetcher = new BlobFetcher(_client, _local, Context.System.Scheduler);
-        OnMembers(new SetMembers(settings.Members));
+        OnMembers(settings.CurrentMembers);
         Receive<SetMembers>(OnMembers);
         Receive<StoreBlob>(message => Start(() => StoreAsync(message, _members)));
         Receive<ReadBlob>(message => Start(() => ReadAsync(message, _sources)));
@@ -98,8 +98,12 @@ sealed class BlobKeeper : ReceiveActor, IWithTimers
     void OnMembers(SetMembers known)
     {
         (_members, _sources) = (known.PublicKeys, Others([.. known.PublicKeys, .. known.Guests, .. known.Former]));
-        Missing.SetSources(Others(known.PublicKeys), Others(known.Guests));
+        _guests = Others(known.Guests);
+        SetSources();
     }
+
+    // The chain keeps a replaced key as an evicted member, but it will never answer again.
+    void SetSources() => Missing.SetSources(Others(_members), [.. _guests.Except(_settings.ReplacedKeys())]);
 
     void Repairing()
     {
@@ -114,6 +118,13 @@ sealed class BlobKeeper : ReceiveActor, IWithTimers
         {
             foreach (var hash in NotListed(message.Hashes))
                 Missing.Add(hash, isReferenced: true, Now);
+            PlanTick();
+        });
+        Receive<UnheldRead>(read =>
+        {
+            foreach (var hash in _notedUnheld = read.Hashes)
+                Missing.AddUnheld(hash);
+            TellUnheld();
             PlanTick();
         });
         Receive<Tick>(_ => OnTick());
@@ -139,10 +150,11 @@ sealed class BlobKeeper : ReceiveActor, IWithTimers
 
     void Take(RepairReport report)
     {
+        SetSources();
         _repairs.Take(report, Now);
         if (report.Searches.FirstOrDefault(static one => one.Fault is not null)?.Fault is { } fault)
             TellOfDisk(fault);
-        if (Missing.Unheld.Count != _unheld.Length)
+        if (!Missing.Unheld.SequenceEqual(_unheld))
             TellUnheld();
         PlanTick();
     }
@@ -159,7 +171,9 @@ sealed class BlobKeeper : ReceiveActor, IWithTimers
             TellUnheld();
         Bytes32[] listed = [.. Missing.Hashes.Take(BlobInventory.NotedMax)];
         if (listed.Length == 0 || !listed.SequenceEqual(_noted))
-            _ = BlobInventory.NoteAsync(_settings.Blobs, _noted = listed);
+            _ = HashNotes.KeepAsync(_settings.Blobs, BlobInventory.MissingNote, _noted = listed);
+        if (!_unheld.SequenceEqual(_notedUnheld))
+            _ = HashNotes.KeepAsync(_settings.Blobs, BlobInventory.UnheldNote, _notedUnheld = _unheld);
         if (listed.Length == 0)
             Timers.Cancel(nameof(Tick));
         Retry();

@@ -49,7 +49,7 @@ sealed class ClaimKeeper : ReceiveActor, IInspectable
         _settings = settings;
         _client = new HgClient(settings.Net, settings.RequestDeadline);
         _own = settings.Signer.PublicKey;
-        _members = settings.Members;
+        _members = settings.CurrentMembers.PublicKeys;
         // Tickets of a node that was started again are other ones.
         _tickets = (ulong)Clock.Now(_system).Ticks;
         Receive<SetMembers>(message => _members = message.PublicKeys);

@@ -67,6 +67,8 @@ sealed class FarShard : ReceiveActor, IInspectable
         // The shard slows writes for its own disk, and knows nothing of this one.
         Receive<WriteOps>(_ => _shelves?.Pace.IsOverrun == true, _ => Sender.Tell(
             new ShardFailed(ShardFault.Busy, $"the disk of the leading machine is behind with shard {_shard}")));
+        Receive<WriteOps>(write => _talk.Say(
+            write with { Expires = write.Expires - Context.System.Scheduler.HighResMonotonicClock }, Sender));
         ReceiveAny(message =>
         {
             if (ShardWords.Has(message)) _talk.Say(message, Sender);

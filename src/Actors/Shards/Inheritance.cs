@@ -72,17 +72,15 @@ sealed class Inheritance(
         var (number, hlc) = (0u, 0UL);
         foreach (var parent in parents)
         {
-            for (var (count, total) = (0u, 1u); count < total; number++)
+            await foreach (var (page, isLast) in ReadPagesAsync(parent, lastCuts![parent]))
             {
-                var reply = await ReadAsync<PastReply>(parent, new GetPast(parent, lastCuts![parent], count));
-                if (!ShardPast.TryRead(reply.Page, out var page))
-                    throw new ChangeoverException($"shard {parent} told no past");
-                (count, total, hlc) = (count + (uint)page!.Ops.Count, reply.Total, Math.Max(hlc, page.Hlc));
+                hlc = Math.Max(hlc, page.Hlc);
                 begun = page.Ends.Count > 0 && page.Begun < begun ? page.Begun : begun;
                 var ops = page.Ops.ToLookup(op => to.ShardOf(op.Key.Id.Data));
                 await Task.WhenAll(heirs.Select(heir => AskAsync<Inherited>(heir, new TakeBase(number,
                     Heritage.Page(new ShardName(to.App, heir), hlc, begun, ops[heir]),
-                    IsLast: count == total && parent == parents[^1]))));
+                    IsLast: isLast && parent == parents[^1]))));
+                number++;
             }
         }
     }
@@ -103,13 +101,10 @@ sealed class Inheritance(
     // The repair of a fork has replaced batches after the last entry with a snapshot.
     async Task<long> CarryStateAsync(uint parent, VersionVector cut)
     {
-        var count = 0u;
-        for (var total = 1u; count < total;)
+        var count = 0L;
+        await foreach (var (page, _) in ReadPagesAsync(parent, cut))
         {
-            var reply = await ReadAsync<PastReply>(parent, new GetPast(parent, cut, count));
-            if (!ShardPast.TryRead(reply.Page, out var page))
-                throw new ChangeoverException($"shard {parent} returned no snapshot");
-            (count, total) = (count + (uint)page!.Ops.Count, reply.Total);
+            count += page.Ops.Count;
             await CarryAsync(page.Ops);
         }
         _carried[parent] = _carried[parent].Union(cut);
@@ -122,6 +117,18 @@ sealed class Inheritance(
         {
             foreach (var part in Heritage.Parts(heir, rules, BatchPage.BlobsMax))
                 await AskAsync<Inherited>(heir.Key, new CarryOps(new ShardPast([], 0, default, OpSequence.Of(part))));
+        }
+    }
+
+    async IAsyncEnumerable<(ShardPast Page, bool IsLast)> ReadPagesAsync(uint parent, VersionVector cut)
+    {
+        for (var (count, total) = (0u, 1u); count < total;)
+        {
+            var reply = await ReadAsync<PastReply>(parent, new GetPast(parent, cut, count));
+            if (!ShardPast.TryRead(reply.Page, out var page))
+                throw new ChangeoverException($"shard {parent} returned no snapshot");
+            (count, total) = (count + (uint)page!.Ops.Count, reply.Total);
+            yield return (page, count == total);
         }
     }
 

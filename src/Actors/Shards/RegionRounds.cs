@@ -22,6 +22,8 @@ sealed class RegionRounds(
     /// <summary>Callers that wait; more are refused.</summary>
     const int AskersMax = 4096;
 
+    const string BaselineNote = "read-members";
+
     static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(200);
 
     /// <summary>How long after its deadline a write that waited for its shard is still done.</summary>
@@ -32,7 +34,7 @@ sealed class RegionRounds(
     readonly List<Asker> _held = [];
     readonly RollbackStatus _rollback = RollbackStatus.Of(context.System);
 
-    /// <summary>The members at the newest successful round, or when the node's state was confirmed.</summary>
+    /// <summary>The members at the newest successful round, also across restarts; null if unknown.</summary>
     IReadOnlyList<Bytes32>? _baseline;
     SyncRound? _round;
     long _rounds;
@@ -53,14 +55,24 @@ sealed class RegionRounds(
     public ReplicaState? OwnState
         => Shards.Tips is { } tips ? new ReplicaState(Ring.View, IsTrusted, MissedChanges <= 1, tips) : null;
 
-    int MissedChanges => _baseline is null || ReferenceEquals(_baseline, Ring.Members) ? 0
-        : _baseline.Except(Ring.Members).Count() + Ring.Members.Except(_baseline).Count();
+    int MissedChanges => _baseline is not null ? QuorumView.Distance(_baseline, Ring.Members)
+        : QuorumView.DistanceMax(settings.Members, Ring.Members, Ring.Known.Guests.Concat(Ring.Known.Former));
 
     ShardGeneration Shards => state().Shards;
 
     ReplicaRing Ring => state().Ring;
 
     Instant Now => Clock.Steady(context.System);
+
+    /// <summary>Answer: <see cref="BaselineRead"/>.</summary>
+    public void ReadBaseline() => _ = HashNotes.ReadAsync(settings.Blobs, BaselineNote)
+        .PipeTo(context.Self, success: members => new BaselineRead(members));
+
+    public void OnBaseline(BaselineRead read)
+    {
+        if (read.Members.Count > 0)
+            _baseline ??= read.Members;
+    }
 
     public void Write(WriteOps write, IActorRef sender)
     {
@@ -96,7 +108,6 @@ sealed class RegionRounds(
     {
         if (_rollback.Verdict.Check != StateCheck.Confirmed || Ring.IsStranger)
             return false;
-        _baseline ??= Ring.Members;
         if (IsTrusted && MissedChanges == 0)
             return false;
         if (_round is null && _askers.Count == 0)
@@ -234,6 +245,8 @@ sealed class RegionRounds(
             : _round.Read.Obstacle);
         // A loss that was detected meanwhile means that this node counted itself wrongly.
         reached &= _round.Episode == _rollback.Verdict.Episode;
+        if (reached && (_baseline is null || QuorumView.Distance(_baseline, _round.Members) > 0))
+            _ = HashNotes.KeepAsync(settings.Blobs, BaselineNote, _round.Members);
         if (reached)
             (_isSynced, _baseline) = (true, _round.Members);
         if (reached && !IsTrusted)

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Wire;
 
@@ -17,7 +18,7 @@ sealed record ReplicationProgress(object Ticket, IReadOnlyList<Bytes32> Holders)
 sealed class ReplicationBarrier(ShardSettings settings, IActorRef region, RegionRounds rounds)
 {
     readonly HgClient _client = new(settings.Net, settings.RequestDeadline);
-    (object Ticket, uint Generation, ulong View)? _current;
+    (object Ticket, ShardPlacement Placement, ulong View)? _current;
     IReadOnlyList<Bytes32> _holders = [];
     ReplicaState? _target;
     long _steps;
@@ -25,18 +26,22 @@ sealed class ReplicationBarrier(ShardSettings settings, IActorRef region, Region
 
     Bytes32 Own => settings.Signer.PublicKey;
 
-    public ReplicationProgress Check(object ticket, uint generation, ReplicaRing ring)
+    public ReplicationProgress Check(object ticket, ShardPlacement placement, ReplicaRing ring)
     {
-        if (!Equals(_current, (ticket, generation, ring.View)))
-            (_current, _target, _holders, _isBusy) = ((ticket, generation, ring.View), null, [], false);
+        if (!Equals(_current, (ticket, placement, ring.View)))
+            (_current, _target, _holders, _isBusy) = ((ticket, placement, ring.View), null, [], false);
         if (!_isBusy)
         {
             (var step, _isBusy) = (++_steps, true);
-            _ = (_target is { } target ? PollAsync(target, generation, ring) : ReadAsync()).PipeTo(region,
+            _ = (_target is { } target ? PollAsync(target, placement, ring) : ReadAsync()).PipeTo(region,
                 success: holders => new StepEnded(step, holders), failure: _ => new StepEnded(step, null));
         }
         return new ReplicationProgress(ticket, _holders);
     }
+
+    /// <summary>The target may name batches that the repair of a fork has replaced: the next check reads a new one.
+    /// </summary>
+    public void Reset() => _current = null;
 
     public void On(StepEnded ended)
     {
@@ -57,16 +62,32 @@ sealed class ReplicationBarrier(ShardSettings settings, IActorRef region, Region
     async Task<IReadOnlyList<Bytes32>?> ReadAsync()
         => await region.Ask<object>(new SyncShards(), Deadlines.Shards) is ShardsSynced ? [] : null;
 
-    async Task<IReadOnlyList<Bytes32>?> PollAsync(ReplicaState target, uint generation, ReplicaRing ring)
+    async Task<IReadOnlyList<Bytes32>?> PollAsync(ReplicaState target, ShardPlacement placement, ReplicaRing ring)
     {
         if (await BacklogAsync(ring, Own) is not BlockBacklog { Blocks: 0 })
             return [];
         // Batches first: they may name further blocks.
         var hold = await Task.WhenAll(ring.Others.Select(async member
-            => await _client.AskAsync(member, new GetReplicaState(generation)) is ReplicaState { IsTrusted: true } state
-                && state.Covers(target)
+            => await HasBatchesAsync(member, target, placement)
                 && await _client.AskAsync(member, new GetBlockBacklog()) is BlockBacklog { Blocks: 0 }));
         return [Own, .. ring.Others.Where((_, index) => hold[index])];
+    }
+
+    // A longer log contains the target only if it is on this replica's branch, so this replica catches up with it.
+    async Task<bool> HasBatchesAsync(Bytes32 member, ReplicaState target, ShardPlacement placement)
+    {
+        if (await _client.AskAsync(member, new GetReplicaState(placement.Generation))
+            is not ReplicaState { IsTrusted: true } state || !state.Covers(target))
+            return false;
+        region.Tell(new VersionsHeard(0, member, state, placement.Generation), ActorRefs.NoSender);
+        var verified = await Task.WhenAll(placement.Numbers.Select(async (shard, index) =>
+        {
+            LogEnd[] ahead = [.. state.Shards[index].Ends.Except(target.Shards[index].Ends)];
+            return ahead.Length == 0 || await region.Ask<object>(
+                new ToShard(shard, new VerifyLogs(ahead, settings.RequestDeadline)), Deadlines.Shards)
+                is CaughtUp { Reached: true };
+        }));
+        return !verified.Contains(false);
     }
 
     /// <param name="Holders">Null if the step failed.</param>

@@ -162,6 +162,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         _isCommitting = false;
         if (_isClosed)
             _writes.Refuse(new ShardFailed(ShardFault.Busy, "the shard was split or merged"));
+        _writes.RefuseExpired(Context.System.Scheduler.HighResMonotonicClock);
         if (_writes.TryTake(Clock.Now(Context.System)) is not { } next)
         {
             Pump();
@@ -328,13 +329,8 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             _links.OnConnected(message.Peer);
             Pump();
         });
-        Command<CatchUp>(message =>
-        {
-            var region = Sender;
-            WaitFor(new LogTips(message.Ends).Versions, message.Within, reached
-                => region.Tell(new CaughtUp(
-                    message.Round, _name.Number, reached && !message.Ends.Any(_replica.Contradicts))));
-        });
+        Command<CatchUp>(OnCatchUp);
+        Command<VerifyLogs>(message => OnCatchUp(new CatchUp(0, message.Ends, message.Within)));
         Command<Pulled>(OnPulled);
         Command<PullReady>(message =>
         {
@@ -359,6 +355,14 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             _wake = null;
             Pump();
         });
+    }
+
+    void OnCatchUp(CatchUp message)
+    {
+        var replyTo = Sender;
+        WaitFor(new LogTips(message.Ends).Versions, message.Within, reached
+            => replyTo.Tell(new CaughtUp(
+                message.Round, _name.Number, reached && !message.Ends.Any(_replica.Contradicts))));
     }
 
     void OnVersions(PeerVersions message)
@@ -398,7 +402,11 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         _links.OnBegunAnew(0);
         BeginWith(merge.Snapshot, gathered, () =>
         {
-            ShardLog.Merged(Context, _name, pull.Author, pull.Peer, merge.Salvage.Sum(static one => one.Ops.Count));
+            var kept = merge.Salvage.Sum(static one => one.Ops.Count);
+            if (message.IsFork)
+                ShardLog.Merged(Context, _name, pull.Author, pull.Peer, kept);
+            else
+                ShardLog.Copied(Context, _name, pull.Peer, kept);
             _plan.OnPulled();
         }, merge.Salvage);
     }
@@ -458,6 +466,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             _feed.TellGone(before);
             _feed.Flush(Context.Parent);
             Context.Parent.Tell(new ShardStatus(_name.Number, Tips));
+            Context.Parent.Tell(new SnapshotAdopted());
             _links.OnBegunAnew(_replica.Versions[Own]);
             foreach (var member in salvage is null ? _members : [])
                 _links.OnHolds(member, _plan.VersionsOf(member)[Own]);

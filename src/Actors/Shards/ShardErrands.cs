@@ -25,8 +25,9 @@ sealed record PullReady(Pull Pull, IReadOnlyList<Batch> Batches, bool HasBlobs);
 /// <param name="Gathered">Its atoms, whose blobs are here too; null when they are not those of the entry.</param>
 sealed record PastCopied(Pull Pull, ShardPast? Past, PastGatherer? Gathered);
 
-/// <summary>A replica on the winning branch of a forked log gave its newest state, or not.</summary>
-sealed record BranchCopied(PastCopied Copy, VersionVector Compacted);
+/// <summary>A replica gave its newest state, or not.</summary>
+/// <param name="IsFork">It is on the winning branch of a forked log. Otherwise this replica only lags behind.</param>
+sealed record BranchCopied(PastCopied Copy, VersionVector Compacted, bool IsFork = false);
 
 /// <summary>What a shard asks of other replicas and of the keeper of blobs. Each answer comes to the shard's actor as a
 /// message.</summary>
@@ -79,7 +80,8 @@ sealed class ShardErrands(
         => _ = CopyAsync(pull, entry, gatherer).PipeTo(shard, failure: _ => new PastCopied(pull, null, null));
 
     /// <summary>Gets a peer's newest state with its blobs; answer: <see cref="BranchCopied"/>.</summary>
-    /// <param name="ifComparableTo">Only if the peer has compacted nothing beyond these versions.</param>
+    /// <param name="ifComparableTo">For a replica that has seen no fork: only if the peer has compacted nothing beyond
+    /// these versions.</param>
     public void CopyBranch(Pull pull, Func<VersionVector, PastGatherer> gatherer, VersionVector? ifComparableTo = null)
     {
         var failed = new BranchCopied(new PastCopied(pull, null, null), VersionVector.Empty);
@@ -88,7 +90,8 @@ sealed class ShardErrands(
         async Task<BranchCopied> RunAsync()
             => await client.AskAsync(pull.Peer, new GetLogRange(replica.Shard.Number)) is LogRange range
                 && ifComparableTo?.Covers(range.Compacted) != false
-                ? new BranchCopied(await CopyAsync(pull, null, gatherer(range.Versions)), range.Compacted)
+                ? new BranchCopied(await CopyAsync(pull, null, gatherer(range.Versions)), range.Compacted,
+                    IsFork: ifComparableTo is null)
                 : failed;
     }
 

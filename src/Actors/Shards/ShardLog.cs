@@ -13,6 +13,10 @@ static class ShardLog
             "shard {0}: repaired the forked log of {1}: adopted the branch of {2} and kept {3} operations of this one",
             shard.Number, author.ToShortString(), peer.ToShortString(), ops);
 
+    public static void Copied(IActorContext context, ShardName shard, Bytes32 peer, int ops)
+        => context.GetLogger().Info("shard {0}: caught up from a snapshot of {1} and kept {2} operations that it lacks",
+            shard.Number, peer.ToShortString(), ops);
+
     public static void Forked(IActorContext context, ShardName shard, Bytes32 author, Bytes32 peer)
         => context.GetLogger().Warning("shard {0}: {1} has another branch of the log of {2}; merging them",
             shard.Number, peer.ToShortString(), author.ToShortString());

@@ -37,8 +37,13 @@ sealed record ShardFailed(ShardFault Fault, string Reason);
 /// <summary>To /user/shards: stamp, sign, journal and replicate these ops. Their blobs must be stored. Answer:
 /// <see cref="Written"/> after a majority has journalled them, <see cref="ShardFailed"/> or <see cref="ShardsAre"/>.
 /// The ops get timestamps above After and up to Limit; if it is too late for that, <see cref="RangePassed"/>.</summary>
-sealed record WriteOps(
-    uint Shard, IReadOnlyList<OpBody> Ops, IReadOnlyList<BlobRef> Blobs, ulong After = 0, ulong Limit = ulong.MaxValue);
+/// <param name="Expires">From this monotonic time on the ops must not overwrite anything; see
+/// <see cref="WriteExpired"/>. Between machines it is the time that is left.</param>
+sealed record WriteOps(uint Shard, IReadOnlyList<OpBody> Ops, IReadOnlyList<BlobRef> Blobs, ulong After = 0,
+    ulong Limit = ulong.MaxValue, TimeSpan? Expires = null);
+
+/// <summary>Nothing was written, because the ops came too late to remove an atom or replace a value.</summary>
+sealed record WriteExpired;
 
 /// <summary>Nothing was written, because the shard's hybrid clock has reached this value.</summary>
 sealed record RangePassed(ulong Hlc);
@@ -92,6 +97,9 @@ sealed record ShardStatus(uint Shard, LogTips Tips);
 /// <summary>From a shard to its region: its journal is read.</summary>
 sealed record ShardRecovered(uint Shard, LogTips Tips);
 
+/// <summary>From a shard to its region: a snapshot has replaced batches, possibly by those of another branch.</summary>
+sealed record SnapshotAdopted;
+
 /// <param name="View">The peer's <see cref="QuorumView"/>.</param>
 sealed record PeerVersions(Bytes32 Peer, LogTips Tips, ulong View);
 
@@ -99,6 +107,10 @@ sealed record PeerUp(Bytes32 Peer);
 
 /// <param name="Ends">Of the logs of a quorum. The shard must have these very batches, not another branch.</param>
 sealed record CatchUp(long Round, IReadOnlyList<LogEnd> Ends, TimeSpan Within);
+
+/// <summary>Like <see cref="CatchUp"/>, but <see cref="CaughtUp"/> goes to the sender, also from another machine.
+/// </summary>
+sealed record VerifyLogs(IReadOnlyList<LogEnd> Ends, TimeSpan Within);
 
 sealed record CaughtUp(long Round, uint Shard, bool Reached);
 

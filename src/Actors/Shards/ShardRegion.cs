@@ -49,8 +49,6 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         _blobs = Context.ActorOf(BlobKeeper.Props(settings), "blobs");
         _sweeper = Context.ActorOf(BlobSweeper.Props(settings.Blobs), "sweeper");
         _claims = Context.ActorOf(ClaimKeeper.Props(settings), "claims");
-        _blobs.Tell(_ring.Known);
-        _claims.Tell(_ring.Known);
         _rounds = new RegionRounds(settings, Context, () => (Now, _ring),
             time => Timers.StartSingleTimer(nameof(NextRound), new NextRound(), time));
         _barrier = new ReplicationBarrier(settings, Self, _rounds);
@@ -93,6 +91,7 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
             ReplicationLimits.RequestBytesMax, ReplicationLimits.RequestBytesMax));
         foreach (var fact in new[] { typeof(PeerConnected), typeof(HeadChanged), typeof(ChainRecovered) })
             Context.System.EventStream.Subscribe(Self, fact);
+        _rounds.ReadBaseline();
         Self.Tell(Rollback.RollbackStatus.Of(Context.System).Subscribe(Self));
     }
 
@@ -247,7 +246,9 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         Receive<NextRound>(_ => _rounds.Begin());
         Receive<VersionsHeard>(_rounds.OnVersions);
         Receive<CaughtUp>(_rounds.OnCaughtUp);
-        Receive<CheckReplication>(check => Sender.Tell(_barrier.Check(check.Ticket, Now.Placement.Generation, _ring)));
+        Receive<BaselineRead>(_rounds.OnBaseline);
+        Receive<CheckReplication>(check => Sender.Tell(_barrier.Check(check.Ticket, Now.Placement, _ring)));
+        Receive<SnapshotAdopted>(_ => _barrier.Reset());
         Receive<ReplicationBarrier.StepEnded>(_barrier.On);
         Receive<StateVerdict>(_ => CatchUpIfBehind());
         Receive<CatchUpDue>(_ => CatchUpIfBehind());
@@ -266,6 +267,8 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         Receive<ShardRecovered>(message =>
         {
             Of(message.Shard)?.OnRecovered(message, _ring.Known);
+            // It may have stopped before it could report a snapshot.
+            _barrier.Reset();
             _rounds.Begin();
         });
         Receive<ShardStopped>(message =>

@@ -40,15 +40,15 @@ sealed class ShardRoutes(ShardPlacement first)
     /// <summary>Ops that were planned as one batch. Where their shard was split meanwhile, none is made before a
     /// majority has those before it.</summary>
     /// <inheritdoc cref="WriteAsync"/>
-    public async Task<object?> WriteInOrderAsync(
-        IReadOnlyList<OpBody> ops, Func<object, Task<object>> ask, ulong after = 0, ulong limit = ulong.MaxValue)
+    public async Task<object?> WriteInOrderAsync(IReadOnlyList<OpBody> ops, Func<object, Task<object>> ask,
+        ulong after = 0, ulong limit = ulong.MaxValue, TimeSpan? expires = null)
     {
         for (var done = 0; done < ops.Count;)
         {
             var placement = Placement;
             var shard = placement.ShardOf(ops[done].Key.Id.Data);
             OpBody[] run = [.. ops.Skip(done).TakeWhile(op => placement.ShardOf(op.Key.Id.Data) == shard)];
-            var answer = await ask(Write(shard, run) with { After = after, Limit = limit });
+            var answer = await ask(Write(shard, run) with { After = after, Limit = limit, Expires = expires });
             if (answer is Written)
                 done += run.Length;
             else if (!Learn(answer))

@@ -48,8 +48,11 @@ sealed class ShardSeat : ReceiveActor, IWithTimers, IWithUnboundedStash, IDispos
         {
             if (_talk.Hear(word) is not var (message, ticket))
                 return;
-            if (message is WriteOps && ticket != 0)
+            if (message is WriteOps write && ticket != 0)
+            {
                 _writes.Add(ticket);
+                message = write with { Expires = write.Expires + Context.System.Scheduler.HighResMonotonicClock };
+            }
             if (message is FrameReached)
                 OnServing();
             if (message is MoreAtoms) TellPage();

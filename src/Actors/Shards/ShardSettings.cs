@@ -85,6 +85,9 @@ public sealed record ShardSettings
 
     internal ScrubSettings Scrub { get; init; } = new();
 
+    /// <summary>The lost keys that the operator has replaced so far.</summary>
+    internal Func<IReadOnlyList<Bytes32>> ReplacedKeys { get; init; } = static () => [];
+
     /// <summary>The newest <see cref="SetMembers"/>. An actor that restarts must not fall back to the founders, whose
     /// majority may be this node alone.</summary>
     internal SetMembers CurrentMembers

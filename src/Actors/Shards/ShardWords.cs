@@ -48,7 +48,7 @@ static class ShardWords
         typeof(WriteOps), typeof(RemoteRequest), typeof(ProveStorage), typeof(FindStandings), typeof(FindHolders),
         typeof(GetShardInfo), typeof(GetAtoms), typeof(GetStanding), typeof(TakeBase), typeof(CarryOps),
         typeof(SendRequest), typeof(SubmitRequest), typeof(FindMissing), typeof(FetchBlobs), typeof(PushBlobs),
-        typeof(MendBlob),
+        typeof(MendBlob), typeof(VerifyLogs),
     ];
 
     static readonly Type[] All =
@@ -63,7 +63,7 @@ static class ShardWords
         typeof(ShardStatus), typeof(ShardRecovered), typeof(BlobsReleased), typeof(SweepSoon), typeof(AtomsSeen),
         typeof(SeatEnded), typeof(LeaveShard), typeof(CloseShards), typeof(ShardStanding), typeof(Inherited),
         typeof(MoreAtoms), typeof(BlobsUnheld),
-        typeof(RangePassed),
+        typeof(RangePassed), typeof(WriteExpired), typeof(SnapshotAdopted),
     ];
 
     static readonly RecordCodec[] Codecs = [.. All.Select(RecordCodec.Of)];

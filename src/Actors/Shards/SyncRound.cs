@@ -13,6 +13,9 @@ sealed record Asker(IActorRef Sender, WriteOps? Write, Instant Deadline);
 /// <param name="Generation">Of the shards that it was asked about.</param>
 sealed record VersionsHeard(long Round, Bytes32 Member, ReplicaState? State, uint Generation = 0);
 
+/// <summary>The members at the last successful round before the start; empty if they are not known.</summary>
+sealed record BaselineRead(IReadOnlyList<Bytes32> Members);
+
 /// <summary>One consistent read: hear from a quorum what it holds, then catch up with it. A round answers all who
 /// asked before it began.</summary>
 /// <param name="Members">The active members when it began.</param>

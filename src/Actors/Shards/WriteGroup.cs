@@ -1,6 +1,7 @@
 using Akka.Actor;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Replication;
+using QuilActors.Protocols.Os.Intents;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Shards;
@@ -45,6 +46,20 @@ sealed class WriteGroup(ShardSettings settings, ShardReplica replica)
     {
         while (_writes.TryDequeue(out var next))
             next.Sender.Tell(why);
+    }
+
+    /// <summary>Refuses the writes that have expired and would overwrite something.</summary>
+    public void RefuseExpired(TimeSpan monotonic)
+    {
+        for (var left = _writes.Count; left > 0; left--)
+        {
+            var next = _writes.Dequeue();
+            if (next.Write.Expires <= monotonic
+                && next.Write.Ops.Any(op => FencedOps.Overwrites(op, replica.State.Find(op.Key))))
+                next.Sender.Tell(new WriteExpired());
+            else
+                _writes.Enqueue(next);
+        }
     }
 
     /// <summary>The next batch, of the first writes; null when there are none or they are refused.</summary>

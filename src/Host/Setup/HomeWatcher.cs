@@ -33,6 +33,8 @@ sealed class HomeWatcher : IAsyncDisposable
 
     public ConcurrentDictionary<string, string> PeerNames { get; } = new();
 
+    public IReadOnlyList<Bytes32> ReplacedKeys { get; private set; } = [];
+
     public void Start(ActorSystem system, AdminFeed feed) => _watching = WatchAsync(system, feed);
 
     public async ValueTask DisposeAsync()
@@ -92,6 +94,7 @@ sealed class HomeWatcher : IAsyncDisposable
                 return;
             _rosterWritten = written;
             var roster = Roster.Read(_home).WithKeysOf(HomeKeys.Widest(_home));
+            ReplacedKeys = [.. roster.Replaced.Select(static one => one.Key)];
             foreach (var (name, key) in roster.Replaced)
                 Name(key, $"{name}-replaced");
             foreach (var (name, key) in roster.Nodes)

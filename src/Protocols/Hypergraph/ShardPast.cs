@@ -7,7 +7,22 @@ namespace QuilActors.Protocols.Hypergraph;
 /// <param name="Author">Whose.</param>
 /// <param name="Sequence">Number of the last batch.</param>
 /// <param name="Hash">Of the last batch.</param>
-public readonly record struct LogEnd(Bytes32 Author, ulong Sequence, Bytes32 Hash);
+public readonly record struct LogEnd(Bytes32 Author, ulong Sequence, Bytes32 Hash)
+{
+    internal static void WriteAll(CanonicalWriter writer, IReadOnlyList<LogEnd> ends)
+    {
+        writer.Count(ends.Count);
+        foreach (var end in ends)
+        {
+            writer.B32(end.Author);
+            writer.U64(end.Sequence);
+            writer.B32(end.Hash);
+        }
+    }
+
+    internal static IReadOnlyList<LogEnd> ReadAll(ref CanonicalReader reader) => reader.List(
+        HypergraphLimits.AuthorsMax, (2 * Bytes32.Length) + 8, static (ref r) => new LogEnd(r.B32(), r.U64(), r.B32()));
+}
 
 /// <summary>A shard at a cut, without the batches that led there: what a replica keeps of the past, and what one
 /// without any past is given. Immutable.</summary>
@@ -29,13 +44,7 @@ public sealed record ShardPast(IReadOnlyList<LogEnd> Ends, ulong Hlc, Instant Be
         var output = new ArrayBufferWriter<byte>(1024 + Ops.Bytes.Length);
         var writer = new CanonicalWriter(output);
         writer.U8(Version);
-        writer.Count(Ends.Count);
-        foreach (var end in Ends)
-        {
-            writer.B32(end.Author);
-            writer.U64(end.Sequence);
-            writer.B32(end.Hash);
-        }
+        LogEnd.WriteAll(writer, Ends);
         writer.U64(Hlc);
         writer.I64(Begun.UnixMilliseconds);
         writer.Count(Ops.Count);
@@ -50,8 +59,7 @@ public sealed record ShardPast(IReadOnlyList<LogEnd> Ends, ulong Hlc, Instant Be
         var reader = new CanonicalReader(bytes.Span);
         if (reader.U8() != Version)
             reader.Fail();
-        var ends = reader.List(HypergraphLimits.AuthorsMax, 2 * Bytes32.Length + 8,
-            static (ref r) => new LogEnd(r.B32(), r.U64(), r.B32()));
+        var ends = LogEnd.ReadAll(ref reader);
         var (hlc, begun) = (reader.U64(), Instant.FromUnixMilliseconds(reader.I64()));
         var count = reader.Count(int.MaxValue, Bytes32.Length + Op.CoveredBytesMin);
         var ops = reader.Failed ? null : OpSequence.Read(bytes[^reader.Remaining..], count);

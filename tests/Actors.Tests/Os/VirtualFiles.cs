@@ -1,14 +1,17 @@
 using System.Security.Cryptography;
 using System.Text;
 using Akka.Actor;
+using Akka.Event;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Os;
+using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
 using QuilActors.Actors.Tests.Shards;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 using QuilActors.TestKit;
@@ -17,7 +20,7 @@ using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.Actors.Tests.Os;
 
-/// <summary>Three nodes with shards and files in virtual time, in the order of their keys. A test can cut a node off or
+/// <summary>Nodes with shards and files in virtual time, in the order of their keys. A test can cut a node off or
 /// crash it between any two messages.</summary>
 sealed class VirtualFiles
 {
@@ -28,10 +31,10 @@ sealed class VirtualFiles
     readonly ActorSystem _clients;
     readonly Node[] _nodes;
 
-    public VirtualFiles(int seed = 0, FilesQuota? quota = null)
+    public VirtualFiles(int seed = 0, FilesQuota? quota = null, int count = 3)
     {
         (Random, Quota, _clients) = (new Random(seed), quota ?? new FilesQuota(), _clock.Start());
-        _nodes = [.. Enumerable.Range(1, 3).Select(i => new OpSigner(Enumerable.Repeat((byte)i, 32).ToArray()))
+        _nodes = [.. Enumerable.Range(1, count).Select(i => new OpSigner(Enumerable.Repeat((byte)i, 32).ToArray()))
             .OrderBy(signer => signer.PublicKey).Select(signer => new Node(this, signer))];
     }
 
@@ -85,9 +88,9 @@ sealed class VirtualFiles
 
     public sealed class Node(VirtualFiles world, OpSigner signer)
     {
-        readonly MemoryJournal _journal = new();
-        readonly MemorySnapshots _snapshots = new();
-        readonly MemoryBlobs _blobs = new();
+        MemoryJournal _journal = new();
+        MemorySnapshots _snapshots = new();
+        MemoryBlobs _blobs = new();
         MemoryPlacement? _leases;
         Process? _process;
         IActorRef _files = ActorRefs.Nobody;
@@ -106,14 +109,37 @@ sealed class VirtualFiles
         /// <summary>How long each write of the files layer stalls before it reaches its shard.</summary>
         public Func<WriteOps, int> StallMs { get; set; } = _ => 0;
 
+        public List<string> Warnings { get; } = [];
+
+        /// <summary>Restarts with an empty disk, and does not notice the loss.</summary>
+        public void Wipe()
+        {
+            (_journal, _snapshots, _blobs, _leases) = (new(), new(), new(), null);
+            Restart();
+        }
+
+        /// <summary>As in a whole node, the state is confirmed only after the chain has named the members.</summary>
+        public async Task RestartAsync(SetMembers members)
+        {
+            var rollback = Start(new StateVerdict(StateCheck.Pending));
+            Shards.Tell(members);
+            await world.PassAsync(100);
+            rollback.Publish(StateVerdict.Intact);
+        }
+
         /// <summary>Requests that were in progress are never answered.</summary>
-        public void Restart()
+        public void Restart() => Start(StateVerdict.Intact);
+
+        RollbackStatus Start(StateVerdict verdict)
         {
             _process?.Kill();
             _process = new Process(world._clock, this);
             var system = VirtualSystems.Start(_process, "node", new EventStoresSetup(_journal, _snapshots),
                 new NodeSystemSetup { Random = new SimRandom(0, "node"), MeasuresTimes = false }, throughput: 100);
             FilesManager.RegisterCodecs(system);
+            var rollback = RollbackStatus.Of(system);
+            rollback.Publish(verdict);
+            system.EventStream.Subscribe(system.ActorOf(NodeProps.Of(() => new WarningLog(this))), typeof(Warning));
             Bytes32[] members = [.. world._nodes.Select(node => node.Key)];
             Shards = system.ActorOf(ShardRegion.Props(new ShardSettings
             {
@@ -133,6 +159,7 @@ sealed class VirtualFiles
                 Members = members,
                 Quota = world.Quota,
             }), "files");
+            return rollback;
         }
 
         public Task<object> AskAsync(object request) => _files.Ask<object>(request, TimeSpan.FromMinutes(5));
@@ -190,6 +217,11 @@ sealed class VirtualFiles
             if (!_isKilled)
                 host.Arm(dueMono, timer);
         }
+    }
+
+    sealed class WarningLog : ReceiveActor
+    {
+        public WarningLog(Node node) => Receive<Warning>(warning => node.Warnings.Add($"{warning.Message}"));
     }
 
     sealed class Network : ReceiveActor

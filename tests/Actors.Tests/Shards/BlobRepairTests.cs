@@ -23,6 +23,8 @@ public sealed class BlobRepairTests : VirtualTest
 
     readonly MemoryBlobs[] _disks = [new(), new(), new()];
     readonly IActorRef?[] _nodes = new IActorRef?[3];
+    readonly IReadOnlyList<Bytes32>[] _unheld = [[], [], []];
+    IReadOnlyList<Bytes32> _replaced = [];
     AtomMap _atoms = AtomMap.Empty();
     BlobStanding _standing = BlobStanding.Held;
     ScrubSettings _scrub = new() { IsEnabled = false };
@@ -79,6 +81,66 @@ public sealed class BlobRepairTests : VirtualTest
         _standing = BlobStanding.Gone;
         Run(Minute);
         Assert.Equal(new MissingBlockCount(0, 0), Count());
+    }
+
+    [Fact]
+    public void A_block_that_no_member_has_stays_out_of_entries_after_a_restart_while_a_member_is_down()
+    {
+        Start(0, 1, 2);
+        var hashes = Store(1, 100);
+        Assert.Equal(hashes, Ask<BlobsChecked>(0, new CheckBlobs(hashes)).Lost);
+        Run(Minute);
+        _nodes[2] = null;
+        for (var restarts = 0; restarts < 2; restarts++)
+        {
+            Start(0);
+            Run(Minute);
+            Assert.Equal(hashes, _unheld[0]);
+        }
+
+        Store(1, 100, 1);
+        Run(Minute);
+        Assert.Empty(_unheld[0]);
+        Start(0);
+        Assert.Empty(_unheld[0]);
+    }
+
+    [Fact]
+    public void An_evicted_member_may_have_a_block_until_its_key_is_replaced()
+    {
+        Start(0, 1);
+        _nodes[0]!.Tell(new SetMembers(Keys[..2], [Keys[2]], []), TestActor);
+        var hashes = Store(1, 100, 2);
+        Assert.Equal(hashes, Ask<BlobsChecked>(0, new CheckBlobs(hashes)).Missing);
+        _replaced = [Keys[2]];
+        Run(Minute);
+        Assert.Equal(new MissingBlockCount(0, 1), Count());
+    }
+
+    [Fact]
+    public void An_unreadable_block_is_served_from_another_member()
+    {
+        Start(0, 1, 2);
+        var (hash, log) = (Store(1, 100, 0, 1)[0], CreateTestProbe());
+        Sys.EventStream.Subscribe(log, typeof(Warning));
+        _disks[0].IsUnreadable = true;
+        Assert.Equal(100, Ask<BlobBytes>(0, new ReadBlob(hash)).Data.Length);
+        Assert.Contains($"{hash} was unreadable on this node and was repaired",
+            $"{Awaiting(log).ExpectMsg<Warning>(TimeSpan.Zero).Message}", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void One_read_error_at_the_only_holder_does_not_make_a_block_lost_but_a_lasting_one_does()
+    {
+        Start(0, 1, 2);
+        var hashes = Store(1, 100, 1);
+        _disks[1].IsUnreadable = true;
+        Assert.Equal(hashes, Ask<BlobsChecked>(0, new CheckBlobs(hashes)).Missing);
+        Run(Minute);
+        Assert.Equal(new MissingBlockCount(0, 1), Count());
+        _disks[1].IsUnreadable = false;
+        Run(Minute);
+        Assert.Equal((new MissingBlockCount(0, 0), 1), (Count(), _disks[0].Count));
     }
 
     [Fact]
@@ -154,6 +216,7 @@ public sealed class BlobRepairTests : VirtualTest
         {
             if (_nodes[node] is { } old)
                 Sys.Stop(old);
+            _unheld[node] = [];
             _nodes[node] = Sys.ActorOf(NodeProps.Of(() => new Region(this, node)));
         }
         Run(TimeSpan.FromMilliseconds(1));
@@ -187,11 +250,12 @@ public sealed class BlobRepairTests : VirtualTest
                 Members = Keys,
                 ShardBits = 0,
                 Scrub = test._scrub,
+                ReplacedKeys = () => test._replaced,
             }));
             Receive<GetAtomMap>(_ => Sender.Tell(test._atoms));
             Receive<FindStandings>(find
                 => Sender.Tell(new BlobStandings([.. find.Hashes.Select(_ => test._standing)], null)));
-            Receive<BlobsUnheld>(_ => { });
+            Receive<BlobsUnheld>(message => test._unheld[node] = message.Hashes);
             Receive<SendRequest>(send => _ = CarryAsync(send).PipeTo(Sender));
             ReceiveAny(keeper.Forward);
 

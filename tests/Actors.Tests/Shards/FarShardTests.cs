@@ -26,6 +26,21 @@ public sealed class FarShardTests
     }
 
     [Fact]
+    public async Task A_write_expires_on_another_machine_too()
+    {
+        TestMachines? machines = null;
+        await using var cluster = new TestCluster(1, spread: node => machines ??= new TestMachines(node));
+        await using var _ = machines;
+        var node = cluster[0];
+        await WriteAsync(node, "before");
+        var atom = (await node.AskShardsAsync<AtomMap>(new GetAtomMap(1))).All().First(static one => one.IsAlive);
+        var write = new WriteOps(1, [new RemoveAtom(atom.Key, 0)], []);
+        var now = node.System.Scheduler.HighResMonotonicClock;
+        await node.AskShardsAsync<WriteExpired>(write with { Expires = now });
+        await node.AskShardsAsync<Written>(write with { Expires = now + TimeSpan.FromHours(1) });
+    }
+
+    [Fact]
     public async Task Shards_move_between_machines_while_clients_write_and_read()
     {
         TestMachines? machines = null;

@@ -16,6 +16,9 @@ sealed class MemoryBlobs : IBlobStore
 
     public bool IsFull { get; set; }
 
+    /// <summary>Every read of a whole blob fails with an I/O error.</summary>
+    public bool IsUnreadable { get; set; }
+
     /// <summary>Takes blobs and has none of them.</summary>
     public bool IsForgetful { get; set; }
 
@@ -61,6 +64,8 @@ sealed class MemoryBlobs : IBlobStore
     public ValueTask<byte[]?> GetAsync(Bytes32 hash)
     {
         Interlocked.Increment(ref _reads);
+        if (IsUnreadable)
+            throw new BlobStoreException(BlobFault.Io, "input/output error");
         if (!_blobs.TryGetValue(hash, out var data))
             return new ValueTask<byte[]?>((byte[]?)null);
         return HasHash(hash, data)

@@ -23,17 +23,7 @@ sealed record LogTips(IReadOnlyList<LogEnd> Ends)
     public bool Contradicts(LogTips other)
         => Ends.Any(end => other.Of(end.Author) is var same && same.Sequence == end.Sequence && same.Hash != end.Hash);
 
-    public void Write(CanonicalWriter writer)
-    {
-        writer.Count(Ends.Count);
-        foreach (var end in Ends)
-        {
-            writer.B32(end.Author);
-            writer.U64(end.Sequence);
-            writer.B32(end.Hash);
-        }
-    }
+    public void Write(CanonicalWriter writer) => LogEnd.WriteAll(writer, Ends);
 
-    public static LogTips Read(ref CanonicalReader reader) => new(reader.List(HypergraphLimits.AuthorsMax,
-        (2 * Bytes32.Length) + 8, static (ref r) => new LogEnd(r.B32(), r.U64(), r.B32())));
+    public static LogTips Read(ref CanonicalReader reader) => new(LogEnd.ReadAll(ref reader));
 }

@@ -55,6 +55,14 @@ sealed class MissingBlocks
         block.KeepUntil = isReferenced ? TimeSpan.Zero : now + UnreferencedMax;
     }
 
+    /// <summary>Restores a block that was <see cref="Unheld"/> before a restart. It stays so until a copy is found.
+    /// </summary>
+    public void AddUnheld(Bytes32 hash)
+    {
+        _blocks.TryAdd(hash, new Entry());
+        _unheld.Add(hash);
+    }
+
     public bool Remove(Bytes32 hash)
     {
         if (!_blocks.Remove(hash, out var block))

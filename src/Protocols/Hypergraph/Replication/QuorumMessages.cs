@@ -9,6 +9,16 @@ static class QuorumView
 {
     public static ulong Of(IEnumerable<Bytes32> members) => BinaryPrimitives.ReadUInt64BigEndian(
         Hashes.Sha256([.. members.Order().SelectMany(static member => member.ToArray())]).ToArray());
+
+    /// <summary>How many nodes are in only one of the two sets.</summary>
+    public static int Distance(IReadOnlyList<Bytes32> one, IReadOnlyList<Bytes32> other)
+        => ReferenceEquals(one, other) ? 0 : one.Except(other).Count() + other.Except(one).Count();
+
+    /// <summary>The distance to assume for a replica that does not know the members of its last read: every node but an
+    /// active founder may have come or gone since.</summary>
+    public static int DistanceMax(
+        IReadOnlyList<Bytes32> founders, IReadOnlyList<Bytes32> active, IEnumerable<Bytes32> inactive)
+        => founders.Union(active).Union(inactive).Count() - founders.Intersect(active).Count();
 }
 
 /// <summary>Answer: <see cref="ReplicaState"/>. A replica that serves another generation of shards refuses.</summary>

@@ -28,7 +28,8 @@ sealed record WriteIntent(IntentSubject Subject, IReadOnlyList<RegisterId> Regis
 
     const int RegisterBytes = 2 * Bytes32.Length;
 
-    /// <summary>Register of a File that a fenced write made. Whatever replaces the File must be fenced too.</summary>
+    /// <summary>Register of a File that descends from a conditional write. Whatever replaces the File must be fenced.
+    /// </summary>
     public static readonly Bytes32 Fenced = Names.PropertyId(Vocabulary.OsxPrefix + "fenced");
 
     static readonly PrefixHash Addresses = new("QA/os/intent/v1");
