@@ -103,6 +103,34 @@ public sealed class WrongClockTests : IDisposable
         Assert.Equal(0, CountMessages(0));
     }
 
+    /// <summary>After a step back, the next frame must wait until its timestamp is later than that of the head.
+    /// </summary>
+    [Theory]
+    [InlineData(3, 0.8, 0)]
+    [InlineData(3, 5, 0)]
+    [InlineData(3, 25, 1)]
+    [InlineData(3, -5, 0)]
+    [InlineData(2, 20, 1)]
+    public void Frames_continue_when_all_clocks_step_by_some_seconds(int nodes, double step, int secondsApart)
+    {
+        Start(nodes);
+        foreach (var node in _world.Nodes)
+            _world.At(_world.Now + Second + (node.Index * secondsApart * Second)).ClockJump(node, step * Second);
+        var (highest, last, longest) = (0UL, _world.Now, TimeSpan.Zero);
+        _world.On<HeadChanged>((_, head) =>
+        {
+            if (head.Head.Number <= highest)
+                return;
+            longest = TimeSpan.FromTicks(Math.Max(longest.Ticks, (_world.Now - last).Ticks));
+            (highest, last) = (head.Head.Number, _world.Now);
+        });
+        _world.Run(25 * Second);
+        var allowed = (6 + Math.Max(0, -step)) * Second;
+        Assert.InRange(longest, TimeSpan.Zero, allowed);
+        Assert.InRange(_world.Now - last, TimeSpan.Zero, allowed);
+        Assert.DoesNotContain(_verdicts.Values, verdict => verdict.IsOff);
+    }
+
     [Fact]
     public void Members_that_joined_later_outvote_the_only_founder()
     {

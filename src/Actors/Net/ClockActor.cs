@@ -63,6 +63,7 @@ sealed class ClockActor : ReceiveActor, IWithTimers, IInspectable
             _consensus.Tell(GetMembers.Instance);
             Context.System.EventStream.Publish(new ClockCompared(_verdict));
         });
+        On<RenewDue>(static _ => { });
         On<NetworkTime.Wanted>(_ => _consensus.Tell(GetMembers.Instance));
         On<MemberStanding>(standing => SetMembers([.. standing.Members
             .Where(fact => fact.Member.State == MemberState.Active).Select(fact => fact.Member.PublicKey)]));
@@ -131,7 +132,10 @@ sealed class ClockActor : ReceiveActor, IWithTimers, IInspectable
 
     void RequestSamples()
     {
-        var (now, ageMax) = (_time.Monotonic, _quorum.Spread > QuorumClock.Tolerance ? RenewSoonAfter : RenewAfter);
+        var isUrgent = _quorum.IsUnsettled || _verdict.IsOff;
+        var (now, ageMax) = (_time.Monotonic, isUrgent ? RenewSoonAfter : RenewAfter);
+        if (isUrgent && _links.Count > 0 && !Timers.IsTimerActive(nameof(RenewDue)))
+            Timers.StartSingleTimer(nameof(RenewDue), new RenewDue(), RetryInterval);
         foreach (var (peer, link) in _links)
         {
             if (now < link.NotBefore || !_quorum.Members.Contains(peer)
@@ -198,6 +202,8 @@ sealed class ClockActor : ReceiveActor, IWithTimers, IInspectable
     }
 
     sealed record LookDue;
+
+    sealed record RenewDue;
 
     sealed class Link
     {

@@ -43,6 +43,10 @@ sealed class QuorumClock(PeerId self, Instant? origin = null)
     /// <summary>The largest difference between the wall clocks that were compared.</summary>
     public TimeSpan Spread { get; private set; }
 
+    /// <summary>Some clock is wrong, or this node's wall clock has left the agreed time. In the second case the other
+    /// clocks may have been set too, which only new samples can show.</summary>
+    public bool IsUnsettled => Spread > Tolerance || (Origin is { } agreed && agreed != _wallOrigin);
+
     int Quorum => (Members.Count / 2) + 1;
 
     /// <param name="asked">When the request was sent, on the monotonic clock.</param>

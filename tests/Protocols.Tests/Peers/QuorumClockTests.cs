@@ -47,6 +47,18 @@ public sealed class QuorumClockTests
         Assert.Equal(others, Error(Day));
     }
 
+    [Theory]
+    [InlineData(2)]
+    [InlineData(-20)]
+    public void A_small_step_keeps_the_agreement_and_asks_for_new_samples(int step)
+    {
+        Hear(0, 0);
+        Assert.Equal((0, false), (Error(0), _clock.IsUnsettled));
+        Assert.Equal((0, true), (Error(step), _clock.IsUnsettled));
+        Hear(step, step);
+        Assert.Equal((step, false), (Error(step), _clock.IsUnsettled));
+    }
+
     [Fact]
     public void A_member_with_a_wrong_clock_vouches_for_the_time_that_it_agreed_on_before()
     {
