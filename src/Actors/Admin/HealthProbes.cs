@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Shards;
@@ -46,6 +47,7 @@ sealed class HealthProbes(
     readonly AdminViews _views = new(settings);
     readonly HgClient _client = new(actors.Net, Deadlines.Replica);
     readonly ReplicationLag _lag = new();
+    readonly OlderMembers _older = new();
     readonly CounterWindow _repairs = new(HealthModel.RepairWindow);
     readonly CounterWindow _accepted = new(HealthModel.ProofWindow), _missed = new(HealthModel.ProofWindow);
     readonly MemberView[] _founders = [.. node.Founders.Select(static key => new MemberView
@@ -56,6 +58,7 @@ sealed class HealthProbes(
     })];
     BlockHealth _blocks = NodeVitals.None.Blocks;
     DiskSpace _space;
+    string[] _olderNames = [];
     TimeSpan? _leaderlessSince;
     string? _readFailure;
     bool _hasRead;
@@ -95,6 +98,7 @@ sealed class HealthProbes(
             IsOutsider = feed.Members?.State is "None" or nameof(MemberState.Left) or nameof(MemberState.Kicked),
             ActiveMembers = active.Length,
             Unreachable = [.. unreachable.Select(_views.NameOrAddress)],
+            OlderMembers = FindOlder(others[true]),
             ReadFailure = _readFailure,
             LagBatches = _lag.Batches,
             Lag = _lag.Time,
@@ -141,6 +145,17 @@ sealed class HealthProbes(
                 break;
         }
         _due[probed.Kind] = Now + pause;
+    }
+
+    /// <summary>Also logs the members that are new among them.</summary>
+    string[] FindOlder(IEnumerable<MemberView> members)
+    {
+        var older = _older.Find(feed.Peers.IntersectBy(members.Select(static one => one.PeerId), peer => peer.Id), Now);
+        string[] names = [.. members.Where(one => older.Contains(one.PeerId))
+            .Select(one => _views.NameOrAddress(one.Address))];
+        if (names.Except(_olderNames).Any() && HealthModel.OlderRelease(names) is var issue)
+            system.Log.Warning("{0}; {1}", issue.Message, issue.Fix);
+        return _olderNames = names;
     }
 
     void StartDue(IEnumerable<MemberView> peers, IReadOnlyList<ShardInfo> shards)

@@ -16,6 +16,9 @@ sealed record HealthFacts
     /// <summary>Names of the active members that are not connected, or silent.</summary>
     public IReadOnlyList<string> Unreachable { get; init; } = [];
 
+    /// <summary>Names of the active members that run an older release.</summary>
+    public IReadOnlyList<string> OlderMembers { get; init; } = [];
+
     /// <summary>Why consistent reads fail; null if they succeed.</summary>
     public string? ReadFailure { get; init; }
 

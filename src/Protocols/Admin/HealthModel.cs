@@ -9,12 +9,13 @@ static class HealthModel
 {
     public const string Startup = "startup", Chain = "chain", Component = "component", Membership = "membership",
         Quorum = "quorum", Shards = "shards", Services = "services", Learner = "learner", Clock = "clock",
-        Disk = "disk", Blocks = "blocks", Repairs = "repairs", Finality = "finality", Proofs = "proofs";
+        Disk = "disk", Blocks = "blocks", Repairs = "repairs", Finality = "finality", Proofs = "proofs",
+        Release = "release";
 
     public static readonly IReadOnlyList<string> Checks =
     [
         Startup, Chain, Component, Membership, Quorum, Shards, Services, Learner, Clock, Disk, Blocks, Repairs,
-        Finality, Proofs,
+        Finality, Proofs, Release,
     ];
 
     public static readonly TimeSpan RepairWindow = TimeSpan.FromHours(1), ProofWindow = TimeSpan.FromMinutes(5);
@@ -40,6 +41,10 @@ static class HealthModel
             Degraded = [.. status.Degraded, .. broken.Select(static issue => $"{issue.Check}: {issue.Message}")],
         };
     }
+
+    public static HealthIssue OlderRelease(IEnumerable<string> members) => Warning(Release,
+        $"an older release runs on {string.Join(", ", members)}, and a network of mixed releases is not supported",
+        "upgrade all members to the same release");
 
     static bool IsCurrent(NodeStatus status) => status.Phase is NodePhase.Following or NodePhase.Leading;
 
@@ -75,6 +80,8 @@ static class HealthModel
         else if (present < members)
             yield return Warning(Quorum, $"{present} of {members} members are reachable",
                 $"bring back or replace {absent}");
+        if (facts.OlderMembers.Count > 0)
+            yield return OlderRelease(facts.OlderMembers);
         // A node that catches up may not have reached the frame in which it joined.
         if (facts.IsOutsider && IsCurrent(status))
         {

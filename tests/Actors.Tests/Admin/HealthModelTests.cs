@@ -35,8 +35,20 @@ public sealed class HealthModelTests
         Expect(true, "blocks", new() { LostBlocks = 1 });
         Expect(true, "blocks", new() { MissingBlocks = 1 });
         Expect(true, "repairs", new() { RecentRepairs = 1 });
+        Expect(true, "release", new() { OlderMembers = ["n2"] });
         Expect(true, "proofs", new() { RecentProofs = (10, 100) });
         Expect(true, null, new() { RecentProofs = (100, 30), Leaderless = Minute / 60, Disk = (11, 100) });
+    }
+
+    [Fact]
+    public void A_member_is_older_if_it_lacks_the_witness_protocol_for_longer_than_a_start_takes()
+    {
+        var older = new OlderMembers();
+        PeerView old = new() { Id = "old", Agent = "quilactors/0.1" }, unidentified = new() { Id = "unidentified" };
+        var starting = old with { Id = "starting" };
+        Assert.Empty(older.Find([old, starting, unidentified], Minute));
+        Assert.Equal(["old"], older.Find(
+            [old, starting with { Protocols = [WitnessRequest.ProtocolId] }, unidentified], 2 * Minute));
     }
 
     [Fact]
