@@ -60,8 +60,10 @@ sealed class ReplaceVerb(CliContext context, ParseResult parsed, DevnetLayout la
         if (!isManaged)
             await RequireSilentAsync(witness, lost, cancel);
         Bytes32[] active = [.. members.Items.Where(one => one.State == Active).Select(one => one.PublicKey)];
+        var issues = await AskIssuesAsync(answers.Select(static one => one.Node), cancel);
         var plan = ReplacementPlan.Of(active, [lost, .. _roster.Replaced.Select(static one => one.Key),
-            .. KeysOf(layout.Nodes.Where(one => isManaged && !File.Exists(one.KeyFile)))]);
+            .. KeysOf(layout.Nodes.Where(one => isManaged && !File.Exists(one.KeyFile)))],
+            learners: KeysOf(issues[HealthModel.Learner]), isStalled: issues.Contains(HealthModel.Finality));
         if (plan.Step == ReplacementStep.Restore)
         {
             throw new CliException(ExitCode.Unavailable, "NoQuorum",
@@ -121,6 +123,19 @@ sealed class ReplaceVerb(CliContext context, ParseResult parsed, DevnetLayout la
         }
         return answers.Count > 0 ? answers : throw new CliException(ExitCode.Unavailable, "NoNode",
             $"no member answers in {layout.Home}", "start the other members, and run this on one of their machines");
+    }
+
+    /// <summary>The nodes that report a health issue, by the name of its check.</summary>
+    async Task<ILookup<string, NodeLayout>> AskIssuesAsync(IEnumerable<NodeLayout> nodes, CancellationToken cancel)
+    {
+        var issues = new List<(string Check, NodeLayout Node)>();
+        foreach (var other in nodes)
+        {
+            using var admin = AdminOf(other);
+            var status = await admin.GetAsync("status", AdminJson.Default.NodeStatus, cancel);
+            issues.AddRange((status.Health?.Issues ?? []).Select(issue => (issue.Check, other)));
+        }
+        return issues.ToLookup(static one => one.Check, static one => one.Node);
     }
 
     Bytes32 LostKey(string? text, MembersView members)

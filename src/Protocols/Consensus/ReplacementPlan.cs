@@ -18,10 +18,16 @@ enum ReplacementStep
 /// <param name="Survivors">The active members that are not lost, in ascending order.</param>
 sealed record ReplacementPlan(ReplacementStep Step, IReadOnlyList<Bytes32> Survivors)
 {
-    public static ReplacementPlan Of(IReadOnlyCollection<Bytes32> active, IEnumerable<Bytes32> lost)
+    /// <param name="learners">Members that catch up. They do not vote, and may wait for a lost member until a recovery
+    /// names it.</param>
+    /// <param name="isStalled">Finality is seen to have stopped, as it does for a learner that could not be asked.
+    /// </param>
+    public static ReplacementPlan Of(IReadOnlyCollection<Bytes32> active, IEnumerable<Bytes32> lost,
+        IEnumerable<Bytes32>? learners = null, bool isStalled = false)
     {
         Bytes32[] survivors = [.. active.Except(lost).Order()];
-        return new(survivors.Length >= Voter.Needed(active.Count) ? ReplacementStep.Join
+        var isFinalizing = !isStalled && survivors.Except(learners ?? []).Count() >= Voter.Needed(active.Count);
+        return new(isFinalizing || survivors.Length == active.Count ? ReplacementStep.Join
             : survivors.Length > active.Count / 2 ? ReplacementStep.Recover : ReplacementStep.Restore, survivors);
     }
 }

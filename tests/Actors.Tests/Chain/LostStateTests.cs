@@ -101,6 +101,24 @@ public sealed class LostStateTests
     }
 
     [Fact]
+    public void Of_four_members_with_one_lost_a_learner_votes_again_only_after_a_recovery()
+    {
+        using var world = Started(4, 12);
+        var survivors = world.Nodes.Take(3).ToArray();
+        world.Nodes[3].Kill();
+        Restore(survivors[0], new WatchedJournal());
+        Assert.False(world.Run(40, () => !IsLearner(survivors[0])));
+        world.Genesis = world.Genesis with
+        {
+            Recovery = new Recovery(world.Genesis.Filter, survivors[1].Head + 16,
+                [.. survivors.Select(node => node.Identity.PublicKey)]),
+        };
+        foreach (var node in survivors)
+            Restore(node, node.Journal.Backup(), node == survivors[0] ? Learner : StateVerdict.Intact);
+        AssertFinalityResumes(world);
+    }
+
+    [Fact]
     public void The_only_founder_on_an_empty_disk_takes_the_longer_chain_of_its_peer()
     {
         using var world = new ChainWorld(2);

@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Tests.Consensus;
 
@@ -40,6 +41,20 @@ public sealed class RecoveryTests
     public void A_replacement_evicts_only_if_finality_has_stopped_and_a_majority_is_left(int all, int lost, string step)
         => Assert.Equal(
             step, $"{ReplacementPlan.Of([.. _genesis.MemberKeys.Take(all)], _genesis.MemberKeys.Take(lost)).Step}");
+
+    [Theory]
+    [InlineData(4, 1, 1, false, "Recover")]
+    [InlineData(4, 1, 0, true, "Recover")]
+    [InlineData(7, 1, 1, false, "Join")]
+    [InlineData(7, 1, 2, false, "Recover")]
+    [InlineData(3, 0, 1, true, "Join")]
+    public void A_replacement_does_not_count_on_the_votes_of_learners(
+        int all, int lost, int learners, bool isStalled, string step)
+    {
+        var keys = Enumerable.Range(1, all).Select(i => new Bytes32([(byte)i, .. new byte[31]])).ToArray();
+        var plan = ReplacementPlan.Of(keys, keys[..lost], keys[^learners..], isStalled);
+        Assert.Equal((step, all - lost), ($"{plan.Step}", plan.Survivors.Count));
+    }
 
     [Theory]
     [InlineData("{", "no JSON")]
