@@ -94,6 +94,7 @@ public sealed class Node : IAsyncDisposable
     {
         FreePort.Require(settings.P2p.Listen.Address, settings.P2p.Listen.Port, settings.Node.Name,
             "set quil.p2p.listen to another");
+        PendingRestore.CheckDataFolder(settings);
         DataFolder.Make(settings.Node.Data);
         RequiredKeys.Check(settings.Node);
         var identity = NodeKeys.Read(settings.Node.Name, settings.Node.KeyFile);
@@ -103,6 +104,7 @@ public sealed class Node : IAsyncDisposable
             store = await StoreSetup.OpenAsync(
                 settings, identity, _ends.Push, output.Info, isAgain, cancel, cluster?.View);
         store.Node.Lost.Register(_hurry.Cancel);
+        await PendingRestore.CompleteAsync(settings, store.KeySlots);
         var genesis = GenesisSetup.Read(settings.Node.GenesisFile);
         var vdf = VdfSetup.Arithmetics(settings.Vdf);
         VdfSetup.Require(settings.Vdf, genesis.Profile);
@@ -137,7 +139,8 @@ public sealed class Node : IAsyncDisposable
             Transport = transport,
             Blobs = cluster?.Disks.Blobs ?? disk,
             Shelves = ShelfFolder.In(settings.Node.Data),
-            StateMarker = new StateMarkerFile(settings.Node.KeyFile, store.Shared is null ? settings.Node.Data : null),
+            StateMarker = await StateMarkerFile.OpenAsync(
+                settings.Node.KeyFile, store.Shared is null ? settings.Node.Data : null, store.KeySlots),
             Leases = leases,
             ClusterKey = SecretFile.ReadKey(settings.Node.ClusterKeyFile),
             GarbageGrace = settings.Files.Gc.Grace,

@@ -91,7 +91,9 @@ sealed class RollbackGuard : EventSourcedActor, IWithTimers, IInspectable
     {
         if (Context.System.Events().IsCopy)
             return;
-        _detector.Start(stored, _ports.StateMarker?.Marker ?? default, _ports.StateMarker?.FolderIdentity ?? 0, Now);
+        var marker = _ports.StateMarker;
+        _detector.Start(
+            stored, marker?.Marker ?? default, marker?.FolderIdentity ?? 0, Now, marker?.IsRestored == true);
         foreach (var fact in (Type[])
             [typeof(ChainRecovered), typeof(LearnerCaughtUp), typeof(PeerIdentified), typeof(PeerDisconnected)])
             Context.System.EventStream.Subscribe(Self, fact);

@@ -32,14 +32,16 @@ static class BackupCommand
         {
             var backup = Open(parsed.GetValue(folder)!);
             var faults = await backup.VerifyAsync(backup.Manifest.Files, cancel);
-            Print(context, parsed, BackupView.Of(backup.Folder, backup.Manifest) with { Damaged = faults });
+            var losses = faults.Count > 0 ? backup.Manifest.Losses : await backup.FindLossesAsync();
+            var view = BackupView.Of(backup.Folder, backup.Manifest);
+            Print(context, parsed, view with { Losses = losses, Damaged = faults });
             if (faults.Count > 0)
             {
                 throw new CliException(ExitCode.Integrity, "Damaged",
                     $"the backup has {Units.Count(faults.Count, "damaged file")}", BackupManifest.DamageHint);
             }
             context.Say(parsed, "all checksums match");
-            return backup.Manifest.Losses.Count == 0 ? ExitCode.Ok : throw Incomplete();
+            return losses.Count == 0 ? ExitCode.Ok : throw Incomplete();
         }, folder);
     }
 
@@ -47,7 +49,7 @@ static class BackupCommand
     {
         var folder = new Argument<string>("backup") { Description = "the folder of a backup" };
         var skip = new Option<bool>("--skip-damaged-blocks") { Description = "restore all blocks that are intact" };
-        var sets = ConfigOptions.SetOption("a setting below quil.journal, to restore into another database");
+        var sets = ConfigOptions.SetOption("quil.node.data or a setting below quil.journal: where to restore to");
         return Verb.Plain("restore", "Restore into an empty --home, or one --node of a home", async (parsed, cancel) =>
         {
             BackupSources.RequireLocal(context, parsed);

@@ -21,6 +21,9 @@ sealed class BackupCreation(IReadOnlyList<BackupSource> sources, Action<string> 
     /// <summary>Replaces the free space that the target's disk reports.</summary>
     public Func<long>? FreeBytes { get; init; }
 
+    /// <summary>Replaces the system call that reads from a pack.</summary>
+    public BlobPack.ReadAt? ReadPack { get; init; }
+
     /// <param name="target">The absolute path of a folder that does not exist yet.</param>
     /// <exception cref="SetupException">No backup was created.</exception>
     public async Task<BackupManifest> RunAsync(string target, CancellationToken cancel)
@@ -37,6 +40,7 @@ sealed class BackupCreation(IReadOnlyList<BackupSource> sources, Action<string> 
             // After the images: a journal may depend on the newest entry of the recovery file.
             AddFiles(writer);
             var saved = await SaveImagesAsync(writer, cancel);
+            _losses.AddRange(await JournalKeys.FindMissingSlotsAsync(writer.Folder, writer.Files));
             var blocks = AddBlocks(writer, cancel);
             NoteGaps(saved, genesis.MemberKeys.Count);
             var manifest = new BackupManifest(BackupManifest.CurrentFormat, created, $"{genesis.Filter}",
@@ -92,6 +96,14 @@ sealed class BackupCreation(IReadOnlyList<BackupSource> sources, Action<string> 
                 if (image is null)
                     continue;
                 _images.Enqueue((source, image));
+                if (JournalKeys.IsForeign(image.SlotOf(Keystore.SlotId), node.KeyFile))
+                {
+                    throw new SetupException(
+                        $"the key slots in {node.Data} do not open with the key of {source.Node}: that folder belongs "
+                        + "to another node, or they are damaged",
+                        "name the node that owns it with --node, and back up each container from inside; if the "
+                        + "folder is right, back up the other nodes with --node", SetupFault.Conflict);
+                }
             }
             catch (JournalCorruptException e)
             {
@@ -144,12 +156,14 @@ sealed class BackupCreation(IReadOnlyList<BackupSource> sources, Action<string> 
     int AddBlocks(BackupWriter writer, CancellationToken cancel)
     {
         progress("copying the blocks ...");
-        var collector = new BlobCollector(NativeFiles.OpenUnlocked);
+        var collector = new BlobCollector(NativeFiles.OpenUnlocked, ReadPack);
         writer.AddBlocks(_holds.Keys.SelectMany(source => collector.Read(source.Blobs)), cancel);
         var damaged = collector.Damaged.ToList();
         _losses.AddRange(damaged.Take(NamedBlocksMax).Select(static hash => $"block {hash} has no intact copy here"));
         if (damaged.Count > NamedBlocksMax)
             _losses.Add($"{damaged.Count - NamedBlocksMax} more blocks have no intact copy here");
+        _losses.AddRange(collector.UnreadablePacks.Select(
+            static pack => $"a part of {pack} cannot be read: blocks that only that part held are missing"));
         return collector.Count;
     }
 
@@ -165,6 +179,12 @@ sealed class BackupCreation(IReadOnlyList<BackupSource> sources, Action<string> 
         {
             if (!File.Exists(source.Settings.Node.KeyFile))
                 _losses.Add($"the key of {source.Node} is missing");
+            if (Path.TrimEndingDirectorySeparator(source.Settings.Node.Data) is var data
+                && data != Path.GetFullPath(Path.Combine(source.Home, source.Folder, "data")))
+            {
+                _notes.Add($"{source.Node} keeps its data in {data}: to restore it there, pass --node {source.Node} "
+                    + $"--set {SettingsText.Data}={data}");
+            }
             if (source.Settings.PassphraseFile is { } file)
                 _notes.Add($"the passphrase of {source.Node} ({file}) is left out on purpose: keep it separately");
             if (source.Settings.Cluster is not null)

@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using QuilActors.Host.Setup;
+using QuilActors.Storage.Journal;
 
 namespace QuilActors.Host.Backup;
 
@@ -29,7 +30,13 @@ sealed partial record BackupManifest(
     public IReadOnlyList<string> Journals()
         => [.. Files.Where(static file => file.IsJournal).Select(file => file.Node!)];
 
-    public static bool IsNodeName(string name) => !name.Contains('/') && SafeFolder().IsMatch(name);
+    /// <summary>A file in the data folder of a node or machine; null if the backup lacks it.</summary>
+    public BackupEntry? DataFile(string folder, string name)
+        => Files.FirstOrDefault(file => file.Path == $"{HomePrefix}{folder}/data/{name}");
+
+    public static bool IsNodeName(string name) => !name.Contains('/') && IsFolder(name);
+
+    public static bool IsFolder(string path) => SafeFolder().IsMatch(path);
 
     /// <exception cref="SetupException">It is missing, damaged, of a newer format, or names a bad path.</exception>
     public static BackupManifest Read(string backup)
@@ -76,9 +83,11 @@ sealed partial record BackupManifest(
         }
         foreach (var folder in DataFolders)
         {
-            if (!SafeFolder().IsMatch(folder ?? ""))
+            if (!IsFolder(folder ?? ""))
                 throw Damaged($"{path} names an invalid folder: '{folder}'");
         }
+        if (Files.FirstOrDefault(file => file.IsJournal && !seen.Contains(file.SlotsPath)) is { } journal)
+            throw Damaged($"{path} lists no key slots for {journal.Path}");
         return seen.Contains(HomePrefix + "genesis.json") ? this : throw Damaged($"{path} lists no genesis");
     }
 
@@ -100,6 +109,9 @@ sealed record BackupEntry(string Path, long Bytes, string Sha256)
     internal bool IsBlocks => Path.StartsWith(BackupManifest.BlocksPrefix, StringComparison.Ordinal);
 
     internal bool IsJournal => Path.EndsWith("/" + Host.Node.JournalFile, StringComparison.Ordinal);
+
+    /// <summary>For a journal: the path of its key slots.</summary>
+    internal string SlotsPath => Path[..^Host.Node.JournalFile.Length] + KeySlotFile.Name;
 
     /// <summary>The node that the file belongs to; null for what all nodes share.</summary>
     internal string? Node => Path.Split('/') is [_, var name and not "keys", _, ..] ? name : null;

@@ -1,6 +1,8 @@
+using QuilActors.Host.Setup;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Backup;
 using QuilActors.Storage.Blobs;
+using QuilActors.Storage.Journal;
 
 namespace QuilActors.Host.Backup;
 
@@ -11,12 +13,15 @@ sealed class BackupReader(string folder)
 
     public string Folder => folder;
 
+    /// <summary>Replaces the system call that reads from a pack.</summary>
+    public BlobPack.ReadAt? ReadPack { get; init; }
+
     public BackupManifest Manifest { get; } = BackupManifest.Read(folder);
 
     public string PathOf(BackupEntry entry) => Path.Combine(folder, entry.Path);
 
     /// <returns>A line for each damaged file.</returns>
-    public async Task<List<string>> VerifyAsync(IEnumerable<BackupEntry> entries, CancellationToken cancel)
+    public async Task<List<string>> VerifyAsync(IReadOnlyList<BackupEntry> entries, CancellationToken cancel)
     {
         var faults = new List<string>();
         foreach (var entry in entries)
@@ -24,7 +29,26 @@ sealed class BackupReader(string folder)
             if (await FaultOfAsync(entry, cancel) is { } fault)
                 faults.Add($"{entry.Path}: {fault}");
         }
+        // Only files with the right checksum are opened as databases.
+        foreach (var journal in faults.Count > 0 ? [] : entries.Where(static entry => entry.IsJournal))
+        {
+            if (await FaultOfKeysAsync(journal) is { } fault)
+                faults.Add($"{journal.SlotsPath}: {fault}");
+        }
         return faults;
+    }
+
+    /// <summary>What a backup without damaged files lacks, whether or not its manifest says so.</summary>
+    public async Task<List<string>> FindLossesAsync()
+    {
+        try
+        {
+            return [.. Manifest.Losses.Union(await JournalKeys.FindMissingSlotsAsync(folder, Manifest.Files))];
+        }
+        catch (JournalFaultException e)
+        {
+            throw new SetupException(e.Cause, BackupManifest.DamageHint, SetupFault.Damaged);
+        }
     }
 
     /// <summary>The blocks of a pack whose header is readable; the data is null where it is damaged.</summary>
@@ -33,11 +57,38 @@ sealed class BackupReader(string folder)
         var path = PathOf(entry);
         if (IsLinked(entry) || new FileInfo(path) is not { Exists: true, Length: > 0 })
             yield break;
-        using var pack = BlobPack.ForReading(path, File.OpenHandle(path));
-        foreach (var (hash, place, _) in pack.Scan(isTail: false))
+        using var pack = BlobPack.ForReading(path, File.OpenHandle(path), ReadPack);
+        // The caller compares the number of blocks with the manifest.
+        foreach (var (hash, place, _) in pack.Scan(isTail: false, onUnreadable: static () => { }))
+            yield return (hash, ReadIntact(hash, place));
+    }
+
+    static byte[]? ReadIntact(Bytes32 hash, BlobPlace place)
+    {
+        try
         {
-            yield return (hash, place.Length <= BlobCollector.BlobBytesMax && pack.Read(place) is var data
-                && BlobPack.HasHash(hash, data) ? data : null);
+            return place.Length <= BlobCollector.BlobBytesMax && place.Pack.Read(place) is var data
+                && BlobPack.HasHash(hash, data) ? data : null;
+        }
+        catch (IOException)
+        {
+            return null;
+        }
+    }
+
+    async Task<string?> FaultOfKeysAsync(BackupEntry journal)
+    {
+        try
+        {
+            return Manifest.Files.FirstOrDefault(
+                    file => file.Path == $"{BackupManifest.HomePrefix}{journal.Node}/node.key") is { } key
+                && JournalKeys.IsForeign(await SavedJournal.ReadSlotAsync(
+                    Path.Combine(folder, journal.SlotsPath), Keystore.SlotId), PathOf(key))
+                ? $"does not open with the key of {journal.Node}, so the journal is that of another node" : null;
+        }
+        catch (JournalFaultException e)
+        {
+            return $"cannot be read ({e.Cause})";
         }
     }
 

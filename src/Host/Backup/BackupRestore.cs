@@ -1,4 +1,3 @@
-using System.Text;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Wire;
@@ -20,14 +19,18 @@ sealed class BackupRestore(BackupReader backup, string home, Action<string> prog
 
     readonly List<PostgresRestore> _databases = [];
     readonly List<JournalLock> _locks = [];
+    readonly Dictionary<string, string> _data = [];
+    readonly RestoreMark _mark = new(Guid.NewGuid());
 
     /// <summary>The one node to restore; null for all.</summary>
     public string? Node { get; init; }
 
-    /// <summary>Pairs <c>path=value</c> that send the journals to another store.</summary>
+    /// <summary>Pairs <c>path=value</c> that name another data folder or journal store.</summary>
     public IReadOnlyList<string> Sets { get; init; } = [];
 
     public bool SkipsDamagedBlocks { get; init; }
+
+    RestoreSettings Settings => new(home, Sets);
 
     List<BackupEntry> Entries => [.. backup.Manifest.Files.Where(file => file.Node is null || IsChosen(file.Node))];
 
@@ -61,14 +64,22 @@ sealed class BackupRestore(BackupReader backup, string home, Action<string> prog
     {
         if (BackupFiles.IsWithin(home, backup.Folder))
             throw new SetupException($"{home} is inside the backup", "name another folder with --home");
-        if (Sets.FirstOrDefault(static set => !set.StartsWith("quil.journal.", StringComparison.Ordinal)) is { } other)
-            throw new SetupException($"'{other}' is not below quil.journal", "edit node.conf after the restore");
+        Settings.Check();
         if (!RestoreTarget.IsEmpty(home) && (Node is null || !File.Exists(Path.Combine(home, "genesis.json"))))
             throw Conflict($"{home} is not empty", "name an empty --home, or restore one node of it with --node");
-        if (Folders.Select(DataOf).FirstOrDefault(static data => !RestoreTarget.IsEmpty(data)) is { } used)
-            throw Conflict($"{used} is not empty", "stop the node and move that folder away; nothing is overwritten");
+        foreach (var folder in Folders)
+        {
+            var data = Settings.DataOf(folder);
+            if (_data.ContainsValue(data))
+                throw new SetupException($"several nodes would get the data folder {data}", "choose one with --node");
+            if (BackupFiles.IsWithin(data, backup.Folder))
+                throw new SetupException($"{data} is inside the backup", "name another data folder");
+            if (!RestoreTarget.IsEmpty(data))
+                throw Conflict($"{data} is not empty", "stop the node and move its data away; nothing is overwritten");
+            _data[folder] = data;
+        }
         progress("verifying the backup ...");
-        if (await backup.VerifyAsync(Entries.Where(file => !(SkipsDamagedBlocks && file.IsBlocks)), cancel)
+        if (await backup.VerifyAsync(Entries.FindAll(file => !(SkipsDamagedBlocks && file.IsBlocks)), cancel)
             is [var fault, ..])
         {
             throw new SetupException($"the backup is damaged: {fault}", $"{BackupManifest.DamageHint}; if `quil backup "
@@ -96,18 +107,25 @@ sealed class BackupRestore(BackupReader backup, string home, Action<string> prog
             _locks.Add(JournalLock.Take(Path.Combine(data, Host.Node.JournalFile)));
             target.Own(Path.Combine(data, Host.Node.JournalFile + ".lock"));
         }
-        var files = Entries.Where(static file => !file.IsBlocks)
-            .ToLookup(static file => file.Path == GenesisPath || Path.GetExtension(file.Path) == ".db");
-        foreach (var entry in files[false])
-            await target.CopyAsync(backup, entry, cancel);
+        foreach (var entry in Entries.Where(
+            static file => !file.IsBlocks && file.Path != GenesisPath && Path.GetExtension(file.Path) != ".db"))
+            await target.CopyAsync(backup, entry, target.PathOf(entry), cancel);
         RequireCurrentKey();
-        var last = files[true].OrderBy(static file => (file.Path == GenesisPath, file.IsJournal)).ToList();
+        var inFiles = new List<string>();
         foreach (var folder in Folders)
         {
-            var data = $"{BackupManifest.HomePrefix}{folder}/data/";
-            if (Configure(target, folder) is { Journal.Store: JournalStoreSetting.Postgres } settings
-                && last.RemoveAll(file => file.Path.StartsWith(data, StringComparison.Ordinal)) > 0)
-                await LoadDatabaseAsync(settings, Path.Combine(backup.Folder, data), cancel);
+            var settings = Settings.Store(target, folder);
+            if (backup.Manifest.Journals().Contains(folder.Split('/')[0]))
+            {
+                foreach (var path in (string[])[PendingRestore.CopyOf(settings), PendingRestore.NoteOf(settings)])
+                    target.Write(path, PendingRestore.Text(_mark.Id, settings));
+            }
+            if (backup.Manifest.DataFile(folder, Host.Node.JournalFile) is not { } journal)
+                continue;
+            if (settings.Journal.Store == JournalStoreSetting.Postgres)
+                await LoadDatabaseAsync(settings, backup.PathOf(journal), cancel);
+            else
+                inFiles.Add(folder);
         }
         var blocks = 0L;
         foreach (var folder in Folders)
@@ -116,11 +134,12 @@ sealed class BackupRestore(BackupReader backup, string home, Action<string> prog
             target.MakeTree(DataFolder.BlobsOf(DataOf(folder)));
             blocks = await WriteBlocksAsync(DataOf(folder), cancel);
         }
-        foreach (var entry in last.Where(static file => file.Path != GenesisPath))
-            await target.CopyAsync(backup, entry, cancel);
+        foreach (var folder in inFiles)
+            await CopyJournalAsync(target, folder, cancel);
         foreach (var database in _databases)
             await database.CommitAsync();
-        await target.CopyAsync(backup, last[^1], CancellationToken.None);
+        var genesis = Entries.First(static file => file.Path == GenesisPath);
+        await target.CopyAsync(backup, genesis, target.PathOf(genesis), CancellationToken.None);
         if (Node is null)
             OwnerOnly.TryClose(home);
         return blocks;
@@ -138,35 +157,28 @@ sealed class BackupRestore(BackupReader backup, string home, Action<string> prog
         }
     }
 
-    /// <summary>The settings of a restored folder. <see cref="Sets"/> are added to the files that came from the backup.
-    /// </summary>
-    NodeSettings Configure(RestoreTarget target, string folder)
+    async Task CopyJournalAsync(RestoreTarget target, string folder, CancellationToken cancel)
     {
-        var file = Path.Combine(home, folder, "node.conf");
-        var (before, tree) = (SettingsLoader.LoadTree([file], []), SettingsLoader.LoadTree([file], Sets));
-        var settings = SettingsLoader.Read(tree);
-        if (Path.TrimEndingDirectorySeparator(settings.Node.Data) != DataOf(folder))
+        var slots = await CopyAsync(KeySlotFile.Name);
+        await SavedJournal.MarkAsync(slots, _mark);
+        await CopyAsync(Host.Node.JournalFile);
+
+        async Task<string> CopyAsync(string name)
         {
-            throw Conflict($"{file} keeps the data in {settings.Node.Data}, not in {DataOf(folder)}",
-                "restore into an empty home, then move the data folder to that place");
+            var path = Path.Combine(DataOf(folder), name);
+            await target.CopyAsync(backup, backup.Manifest.DataFile(folder, name)!, path, cancel);
+            return path;
         }
-        var paths = new Dictionary<string, string>();
-        if (settings.Journal.Postgres.PasswordFile is { } password)
-            paths[SettingsText.PasswordFile] = password;
-        var changes = Encoding.UTF8.GetBytes("\n" + SettingsText.Changes(tree, before, paths));
-        string[] files = Sets.Count == 0 ? [] : [file, Path.Combine(home, folder.Split('/')[0], "journal.conf")];
-        foreach (var path in files.Where(target.HasCreated))
-            SecretFile.Write(path, [.. File.ReadAllBytes(path), .. changes]);
-        return settings;
     }
 
-    async Task LoadDatabaseAsync(NodeSettings settings, string image, CancellationToken cancel)
+    async Task LoadDatabaseAsync(NodeSettings settings, string journal, CancellationToken cancel)
     {
         var node = settings.Node;
         var address = StoreSetup.AddressOf(settings.Journal.Postgres, NodeKeys.Read(node.Name, node.KeyFile));
         progress($"loading the journal of {node.Name} into {address} ...");
         _databases.Add(new PostgresRestore(address));
-        if (!await _databases[^1].LoadAsync(image + Host.Node.JournalFile, image + KeySlotFile.Name, cancel))
+        var slots = Path.Combine(Path.GetDirectoryName(journal)!, KeySlotFile.Name);
+        if (!await _databases[^1].LoadAsync(journal, slots, _mark, cancel))
         {
             throw Conflict($"{address} already has a journal", "name an empty database with --set "
                 + "quil.journal.postgres.database=NAME, or restore into a file with --set quil.journal.store=sqlite");
@@ -207,7 +219,7 @@ sealed class BackupRestore(BackupReader backup, string home, Action<string> prog
 
     bool IsChosen(string node) => Node is null || node == Node;
 
-    string DataOf(string folder) => Path.GetFullPath(Path.Combine(home, folder, "data"));
+    string DataOf(string folder) => _data[folder];
 
     static SetupException Conflict(string cause, string hint) => new(cause, hint, SetupFault.Conflict);
 }

@@ -19,8 +19,10 @@ sealed record BackupSource(string Folder, HoconObject Tree, NodeSettings Setting
     public static BackupSource Of(HoconObject tree, string? folder = null)
     {
         var settings = SettingsLoader.Read(tree);
-        folder ??= BackupManifest.IsNodeName(settings.Node.Name) ? settings.Node.Name : "n1";
-        return new(folder, tree, settings);
+        var node = BackupManifest.IsNodeName(settings.Node.Name) ? settings.Node.Name : "n1";
+        // A machine returns to the folder in which `quil init` expects it.
+        var machine = $"{node}/{settings.Cluster?.Name}";
+        return new(folder ?? (BackupManifest.IsFolder(machine) ? machine : node), tree, settings);
     }
 
     /// <summary>All nodes of a home. The machines of a node come before the node's own settings.</summary>
@@ -54,7 +56,7 @@ sealed record BackupSource(string Folder, HoconObject Tree, NodeSettings Setting
         var up = Folder == Node ? "../" : "../../";
         var paths = NamedFiles().Where(static file => file.From is not null)
             .ToDictionary(static file => file.Setting, file => up + file.To);
-        (paths["quil.node.data"], paths["quil.admin.socket"], paths["quil.admin.token-file"])
+        (paths[SettingsText.Data], paths["quil.admin.socket"], paths["quil.admin.token-file"])
             = ("./data", "./quil.sock", "./admin.token");
         if (Settings.PassphraseFile is { } passphrase)
             paths["quil.comms.passphrase-file"] = passphrase;

@@ -17,6 +17,9 @@ sealed class BackupWriter(string target, Func<long>? freeBytes) : IDisposable
     readonly string _folder = $"{target}.partial-{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
     readonly Dictionary<string, BackupEntry> _files = [];
 
+    /// <summary>Where the files are until <see cref="Commit"/>.</summary>
+    public string Folder => _folder;
+
     public IReadOnlyList<BackupEntry> Files => [.. _files.Values];
 
     /// <summary>Adds a small file; one that several nodes name is stored once.</summary>

@@ -6,12 +6,15 @@ namespace QuilActors.Host.Backup;
 /// <summary>Writes resolved settings as lines of <c>path = value</c>.</summary>
 static class SettingsText
 {
-    public const string PasswordFile = "quil.journal.postgres.password-file";
+    public const string PasswordFile = "quil.journal.postgres.password-file", Data = "quil.node.data";
 
     /// <summary>The lines that turn <paramref name="basis"/> into <paramref name="tree"/>.</summary>
     /// <param name="paths">Settings that get these file paths instead of their values.</param>
-    public static string Changes(HoconObject tree, HoconObject basis, IReadOnlyDictionary<string, string> paths)
-        => string.Concat(Leaves("quil", tree.Find("quil")!).Except(Leaves("quil", basis.Find("quil")!))
+    /// <param name="isForced">Chooses settings that are written even if they are unchanged.</param>
+    public static string Changes(HoconObject tree, HoconObject basis, IReadOnlyDictionary<string, string> paths,
+        Func<string, bool>? isForced = null)
+        => string.Concat(Leaves("quil", tree.Find("quil")!)
+            .Except(Leaves("quil", basis.Find("quil")!).Where(leaf => isForced?.Invoke(leaf.Path) != true))
             .Where(leaf => !paths.ContainsKey(leaf.Path)).Select(static leaf => $"{leaf.Path} = {leaf.Text}\n")
             .Concat(paths.Select(static path => $"{path.Key} = {Quote(path.Value)}\n")));
 

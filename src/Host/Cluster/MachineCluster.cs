@@ -214,6 +214,7 @@ public sealed class MachineCluster : IAsyncDisposable
     {
         try
         {
+            PendingRestore.CheckDataFolder(settings);
             DataFolder.Make(settings.Node.Data);
             var folder = DataFolder.OpenBlobs(settings.Node.Data);
             Disk = folder;

@@ -97,7 +97,8 @@ public static class DevnetSetup
             .Append(layout.HasTls ? $"  mqtt.tls-listen = \"{new IPEndPoint(listen, node.MqttTlsPort)}\"\n" : "")
             .AppendLine($"  admin {{ listen = \"{new IPEndPoint(listen, node.AdminPort)}\", socket = \"./quil.sock\"")
             .AppendLine("          token-file = \"./admin.token\" }")
-            .AppendLine("}");
+            .AppendLine("}")
+            .Append(StorageSettings.IncludeIn(node.Folder));
         OwnerOnly.MakeFolder(node.Folder);
         SettingsFile.Write(node.ConfigFile, Encoding.UTF8.GetBytes(text.ToString()));
     }

@@ -32,7 +32,7 @@ public static class Keystore
                 "it takes the passphrase, and during a change the former one as a second line");
         }
         var wanted = lines is [not NoPassphrase, ..] ? lines[0] : null;
-        var nodeKey = Kdf.Derive(nodeSeed.Span, [], "qa/keystore/v1\0"u8);
+        var nodeKey = NodeKeyOf(nodeSeed.Span);
         try
         {
             var slot = await slots.Read(SlotId);
@@ -52,6 +52,20 @@ public static class Keystore
             CryptographicOperations.ZeroMemory(nodeKey);
         }
     }
+
+    /// <summary>Whether the slot was sealed with another node key, or is damaged. It needs no passphrase.</summary>
+    internal static bool IsForeign(byte[] slot, ReadOnlySpan<byte> nodeSeed)
+    {
+        if (slot is not [Version, _, ..])
+            return false;
+        var nodeKey = NodeKeyOf(nodeSeed);
+        var inner = Seal.Unwrap(nodeKey, slot.AsSpan(HeadBytes), slot[..HeadBytes]);
+        CryptographicOperations.ZeroMemory(nodeKey);
+        CryptographicOperations.ZeroMemory(inner);
+        return inner is null;
+    }
+
+    static byte[] NodeKeyOf(ReadOnlySpan<byte> nodeSeed) => Kdf.Derive(nodeSeed, [], "qa/keystore/v1\0"u8);
 
     static byte[] Wrap(byte[] masterKey, byte[] nodeKey, string? passphrase)
     {

@@ -63,7 +63,7 @@ static class MachineFiles
               mqtt.listen = "{{Listen(machine.GatewayPort + MqttOffset)}}"
               admin { listen = "{{Listen(machine.AdminPort)}}", socket = "./quil.sock", token-file = "./admin.token" }
             }
-
+            {{StorageSettings.IncludeIn(machine.Folder)}}
             """;
     }
 }

@@ -51,6 +51,7 @@ static class ReplacementSetup
         DevnetSetup.WriteConfig(node, addresses[false], listen.Count == 0 ? null : listen, layout);
         // The marker of the lost key would make the new node look rolled back.
         File.Delete(Path.Combine(node.Folder, StateMarkerFile.MarkerName));
+        File.Delete(Path.Combine(node.Folder, PendingRestore.FileName));
         var identity = NodeKeys.ReadOrCreate(node.Name, node.KeyFile);
         roster.Set(node.Name, identity.PublicKey);
         roster.Write(layout.Home);

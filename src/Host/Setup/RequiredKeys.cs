@@ -19,7 +19,8 @@ static class RequiredKeys
 
     public const string CopyHint = "copy it from another member, or from the folder `home` of a backup";
 
-    const string IdentityStream = "comms/identity";
+    /// <summary>A journal that has this stream has sealed events, and so needs its key slots.</summary>
+    public const string IdentityStream = "comms/identity";
 
     public static SetupException MissingNodeKey(string name, string path) => new(
         $"the key of {name} is missing: {path} is not there",

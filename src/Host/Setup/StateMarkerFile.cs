@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using QuilActors.Crypto.Memory;
 using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Backup;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host.Setup;
@@ -17,14 +18,12 @@ sealed class StateMarkerFile : IStateMarkerStore
     const int MarkerBytes = 1 + StateStamp.Bytes + 1;
 
     readonly string _path;
+    volatile Func<Task>? _settleRestore;
 
     /// <param name="data">Null if the journal is not in the data folder.</param>
     public StateMarkerFile(string keyFile, string? data)
     {
-        // The keys of several nodes may share a folder.
-        _path = Path.GetFileName(keyFile) == "node.key"
-            ? Path.Combine(Path.GetDirectoryName(keyFile)!, MarkerName)
-            : $"{keyFile}.{MarkerName}";
+        _path = Beside(keyFile, MarkerName);
         FolderIdentity = data is null ? 0 : IdentityOf(Path.Combine(data, SealName));
         if (new FileInfo(_path) is not { Exists: true, Length: MarkerBytes })
             return;
@@ -37,6 +36,22 @@ sealed class StateMarkerFile : IStateMarkerStore
 
     public StateMarker Marker { get; private set; }
 
+    public bool IsRestored => _settleRestore is not null;
+
+    /// <summary>Also reads the <see cref="RestoreMark"/> of the journal.</summary>
+    public static async Task<StateMarkerFile> OpenAsync(string keyFile, string? data, IKeySlots slots)
+    {
+        var file = new StateMarkerFile(keyFile, data);
+        if (await RestoreMark.ReadAsync(slots) is { IsPending: true } mark)
+            file._settleRestore = () => slots.Write(RestoreMark.SlotId, (mark with { IsPending = false }).ToArray());
+        return file;
+    }
+
+    /// <summary>The path of a file that belongs to one key. The keys of several nodes may share a folder.</summary>
+    public static string Beside(string keyFile, string name) => Path.GetFileName(keyFile) == "node.key"
+        ? Path.Combine(Path.GetDirectoryName(keyFile)!, name)
+        : $"{keyFile}.{name}";
+
     public Task WriteAsync(StateMarker marker)
     {
         Marker = marker;
@@ -45,7 +60,14 @@ sealed class StateMarkerFile : IStateMarkerStore
         writer.U8(Version);
         marker.Stamp.Write(writer);
         writer.Flag(marker.HasPeers);
-        return Task.Run(() => SecretFile.Write(_path, output.WrittenSpan));
+        return Task.Run(async () =>
+        {
+            // A marker is written only after the journal has stored that the node is a learner.
+            if (_settleRestore is { } settle)
+                await settle();
+            _settleRestore = null;
+            SecretFile.Write(_path, output.WrittenSpan);
+        });
     }
 
     static ulong IdentityOf(string seal)

@@ -49,7 +49,9 @@ sealed class RollbackDetector(Bytes32 self, ReadOnlyMemory<byte> key, ulong run,
     bool IsOnlyMember => _members!.Active is [var only] && only == self;
 
     /// <param name="folderIdentity">0 if unknown.</param>
-    public void Start(StateHistory stored, StateMarker marker, ulong folderIdentity, TimeSpan now)
+    /// <param name="isRestored">The journal is known to come from a backup.</param>
+    public void Start(
+        StateHistory stored, StateMarker marker, ulong folderIdentity, TimeSpan now, bool isRestored = false)
     {
         History = stored with { FolderIdentity = folderIdentity };
         (_isNew, _startedAt) = (stored.Runs.Count == 0, now);
@@ -60,6 +62,8 @@ sealed class RollbackDetector(Bytes32 self, ReadOnlyMemory<byte> key, ulong run,
                 ? "its data is missing although the node has run before"
                 : "its data is older than at its last run");
         }
+        else if (isRestored)
+            OnLoss(0, "its journal was restored from a backup");
         else if (stored.FolderIdentity != 0 && stored.FolderIdentity != folderIdentity && folderIdentity != 0)
             OnLoss(0, "its data folder is a copy or was restored from a backup");
         else

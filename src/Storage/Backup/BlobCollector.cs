@@ -7,17 +7,22 @@ namespace QuilActors.Storage.Backup;
 /// <summary>Reads one intact copy of each blob from the folders of several nodes, which may be running. The caller
 /// keeps a <see cref="DeletionHold"/> on each folder.</summary>
 /// <param name="open">Opens a file that another process has locked.</param>
-sealed class BlobCollector(Func<string, SafeFileHandle> open)
+/// <param name="readPack">Replaces the system call that reads from a pack.</param>
+sealed class BlobCollector(Func<string, SafeFileHandle> open, BlobPack.ReadAt? readPack = null)
 {
     /// <summary>Far more than any block or checkpoint; a longer file is damaged.</summary>
     public const int BlobBytesMax = 256 << 20;
 
     readonly HashSet<Bytes32> _collected = [], _damaged = [];
+    readonly SortedSet<string> _unreadable = new(StringComparer.Ordinal);
 
     public int Count => _collected.Count;
 
     /// <summary>Blobs of which only damaged copies were found so far.</summary>
     public IEnumerable<Bytes32> Damaged => _damaged.Except(_collected).Order();
+
+    /// <summary>Packs in which some record headers could not be read, so that the affected blobs are unknown.</summary>
+    public IEnumerable<string> UnreadablePacks => _unreadable;
 
     /// <summary>The blobs of a folder that no earlier folder supplied.</summary>
     public IEnumerable<(Bytes32 Hash, byte[] Data)> Read(string root)
@@ -54,7 +59,7 @@ sealed class BlobCollector(Func<string, SafeFileHandle> open)
             foreach (var path in paths)
             {
                 using var pack = OpenPack(path);
-                foreach (var (hash, place, givenMs) in pack?.Scan(isTail: false) ?? [])
+                foreach (var (hash, place, givenMs) in pack?.Scan(isTail: false, () => _unreadable.Add(path)) ?? [])
                 {
                     if (givenMs != 0)
                         yield return (hash, place);
@@ -67,7 +72,7 @@ sealed class BlobCollector(Func<string, SafeFileHandle> open)
     {
         try
         {
-            return BlobPack.ForReading(path, open(path));
+            return BlobPack.ForReading(path, open(path), readPack);
         }
         catch (FileNotFoundException)
         {

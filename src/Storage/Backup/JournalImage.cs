@@ -12,6 +12,9 @@ abstract class JournalImage : IAsyncDisposable
 
     protected List<(string Id, byte[] Slot)> Slots { get; set; } = [];
 
+    /// <summary>Null if there is no such slot.</summary>
+    public byte[]? SlotOf(string id) => Slots.Find(one => one.Id == id).Slot;
+
     /// <param name="journalFile">An empty file.</param>
     /// <param name="slotsFile">An empty file.</param>
     /// <exception cref="JournalFaultException">The journal is damaged, or the copy cannot be written.</exception>

@@ -17,7 +17,7 @@ sealed class PostgresRestore(PostgresAddress address) : IAsyncDisposable
 
     /// <returns>False if the database already has a journal of this node; it is left alone.</returns>
     /// <exception cref="JournalFaultException">The server cannot be reached or refuses.</exception>
-    public async Task<bool> LoadAsync(string journalFile, string slotsFile, CancellationToken cancel)
+    public async Task<bool> LoadAsync(string journalFile, string slotsFile, RestoreMark mark, CancellationToken cancel)
     {
         await (await PostgresStore.Open(address)).DisposeAsync();
         _target = await _sessions.OpenAlone("quil restore");
@@ -34,7 +34,8 @@ sealed class PostgresRestore(PostgresAddress address) : IAsyncDisposable
             foreach (var (table, columns) in PostgresImage.Tables)
                 await CopyAsync(source, _target, table, columns, cancel);
             await using var slots = JournalImage.Connect(slotsFile, SqliteOpenMode.ReadOnly);
-            foreach (var (id, slot) in await JournalImage.ReadSlotsAsync(slots))
+            foreach (var (id, slot) in (await JournalImage.ReadSlotsAsync(slots))
+                .Where(static one => one.Id != RestoreMark.SlotId).Append((RestoreMark.SlotId, mark.ToArray())))
             {
                 await _target.Execute("INSERT INTO snapshot VALUES(@id, 0, 0, @slot, @manifest, @codec)",
                     ("id", SnapshotKeySlots.Prefix + id), ("slot", slot), ("manifest", SealedEvent.Manifest),

@@ -23,14 +23,19 @@ sealed class BlobPack : IDisposable
     const int HeaderBytes = 48;
     const int GivenOffset = 8;
     const int Alignment = 8;
+    const int SectorBytes = 512;
 
     /// <summary>Stands where a blob was deleted for when it was given.</summary>
     static readonly byte[] Never = new byte[sizeof(long)];
 
     readonly string _path;
     readonly SafeFileHandle _file;
+    readonly ReadAt _read;
 
-    BlobPack(string path, SafeFileHandle file) => (_path, _file) = (path, file);
+    BlobPack(string path, SafeFileHandle file, ReadAt? read = null)
+        => (_path, _file, _read) = (path, file, read ?? RandomAccess.Read);
+
+    public delegate int ReadAt(SafeFileHandle file, Span<byte> buffer, long offset);
 
     /// <summary>Where the next record goes.</summary>
     public long End { get; private set; }
@@ -47,7 +52,7 @@ sealed class BlobPack : IDisposable
         FileAccess.ReadWrite, OperatingSystem.IsWindows() ? FileShare.Read : FileShare.None));
 
     /// <summary>For backups, which read beside the owner: on Unix its lock is advisory. Takes the handle.</summary>
-    public static BlobPack ForReading(string path, SafeFileHandle file) => new(path, file);
+    public static BlobPack ForReading(string path, SafeFileHandle file, ReadAt? read = null) => new(path, file, read);
 
     public static long RecordBytes(int length) => (HeaderBytes + (long)length + Alignment - 1) / Alignment * Alignment;
 
@@ -68,13 +73,24 @@ sealed class BlobPack : IDisposable
     /// that went bad cost no other blob.</summary>
     /// <param name="isTail">Writes to this pack may have been under way at a crash: each blob is read and checked, and
     /// what stands behind the last good one is cut off.</param>
-    public IEnumerable<(Bytes32 Hash, BlobPlace Place, long GivenMs)> Scan(bool isTail)
+    /// <param name="onUnreadable">Is told of each sector that cannot be read, which is then skipped. If it is null, the
+    /// error is thrown.</param>
+    public IEnumerable<(Bytes32 Hash, BlobPlace Place, long GivenMs)> Scan(bool isTail, Action? onUnreadable = null)
     {
         var length = RandomAccess.GetLength(_file);
         var header = new byte[HeaderBytes];
         for (var offset = 0L; offset + HeaderBytes <= length;)
         {
-            RandomAccess.Read(_file, header, offset);
+            try
+            {
+                _read(_file, header, offset);
+            }
+            catch (IOException) when (onUnreadable is not null)
+            {
+                onUnreadable();
+                offset += SectorBytes - offset % SectorBytes;
+                continue;
+            }
             var size = BinaryPrimitives.ReadInt32LittleEndian(header.AsSpan(4));
             var hash = new Bytes32(header.AsSpan(16));
             if (BinaryPrimitives.ReadUInt32LittleEndian(header) != CheckOf(header) || size <= 0
@@ -132,7 +148,7 @@ sealed class BlobPack : IDisposable
     public byte[] Read(BlobPlace place)
     {
         var data = new byte[place.Length];
-        RandomAccess.Read(_file, data, place.Offset + HeaderBytes);
+        _read(_file, data, place.Offset + HeaderBytes);
         return data;
     }
 

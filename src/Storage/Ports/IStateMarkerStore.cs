@@ -8,6 +8,9 @@ interface IStateMarkerStore
     /// <summary>Differs between a data folder and its copy; 0 if unknown.</summary>
     ulong FolderIdentity { get; }
 
+    /// <summary>The journal came from a backup, and no marker has been written since.</summary>
+    bool IsRestored => false;
+
     /// <summary>The newest marker; the default value if there is none.</summary>
     StateMarker Marker { get; }
 

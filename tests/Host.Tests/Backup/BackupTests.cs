@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using QuilActors.Crypto.Files;
 using QuilActors.Host.Backup;
 using QuilActors.Host.Settings;
@@ -7,31 +6,13 @@ using QuilActors.Protocols.Wire;
 using QuilActors.Shared.JournalTck;
 using QuilActors.Storage.Backup;
 using QuilActors.Storage.Blobs;
-using QuilActors.Storage.Events;
 using QuilActors.Storage.Journal;
 
 namespace QuilActors.Host.Tests.Backup;
 
 /// <summary>The stores of the nodes are open throughout, as they are in a running network.</summary>
-public sealed class BackupTests : IAsyncLifetime
+public sealed class BackupTests : BackupFixture
 {
-    static readonly byte[] Small = Bytes(1, 1_000), Large = Bytes(2, 100_000);
-
-    readonly string _folder = Directory.CreateTempSubdirectory("quil-test-").FullName;
-    readonly Stack<Func<ValueTask>> _ends = [];
-
-    public Task InitializeAsync()
-    {
-        DevnetSetup.Prepare(new DevnetLayout(At("home"), 2, DevnetLayout.DefaultBasePort));
-        return Task.CompletedTask;
-    }
-
-    public async Task DisposeAsync()
-    {
-        await CloseAsync();
-        Directory.Delete(_folder, recursive: true);
-    }
-
     [Fact]
     public async Task A_backup_has_the_state_at_its_start_whatever_is_written_or_deleted_meanwhile()
     {
@@ -133,7 +114,7 @@ public sealed class BackupTests : IAsyncLifetime
         {
             changed.Write(At("backup"));
             Assert.Contains(reason, (await Assert.ThrowsAsync<SetupException>(() => RestoreAsync("other"))).Message);
-            Assert.Equal(2, Directory.GetFileSystemEntries(_folder).Length);
+            Assert.Equal(2, Directory.GetFileSystemEntries(Root).Length);
         }
     }
 
@@ -145,7 +126,7 @@ public sealed class BackupTests : IAsyncLifetime
         var creation = new BackupCreation(Sources(), _ => { }) { FreeBytes = () => checks++ == 0 ? 1L << 40 : 0 };
         var full = await Assert.ThrowsAsync<SetupException>(() => creation.RunAsync(At("backup"), default));
         Assert.Equal(SetupFault.DiskFull, full.Fault);
-        Assert.Equal([At("home")], Directory.GetFileSystemEntries(_folder));
+        Assert.Equal([At("home")], Directory.GetFileSystemEntries(Root));
 
         await CreateAsync();
         Directory.CreateDirectory(At("other"));
@@ -213,6 +194,11 @@ public sealed class BackupTests : IAsyncLifetime
         await live.Database.Use(connection => connection.Scalar("CREATE DATABASE fresh"));
         await live.Database.Use(connection => connection.Scalar("ALTER DATABASE fresh SET synchronous_commit = off"));
         await RestoreAsync("other", null, "quil.journal.postgres.database=fresh");
+        DevnetSetup.Prepare(new DevnetLayout(At("other"), 2, DevnetLayout.DefaultBasePort));
+        var refused = await Assert.ThrowsAsync<SetupException>(
+            () => OpenAsync("other/n1", "quil.journal.store=sqlite"));
+        Assert.Contains("the database fresh", refused.Message);
+        await CloseAsync();
         var restored = await AssertRestoredAsync("other/n1");
         Assert.Equal("on", await restored.Database.Use(connection => connection.Scalar("SHOW synchronous_commit")));
         Assert.Null(restored.Database.DurabilityWarning);
@@ -220,7 +206,7 @@ public sealed class BackupTests : IAsyncLifetime
         var file = await AssertRestoredAsync("files/n2");
         Assert.IsType<SqliteFile>(file.Database);
 
-        await live.Database.Use(connection => connection.Scalar("ALTER SYSTEM SET fsync = off"));
+        await restored.Database.Use(connection => connection.Scalar("ALTER SYSTEM SET fsync = off"));
         await CloseAsync();
         server.Stop();
         server.GoOn();
@@ -231,96 +217,4 @@ public sealed class BackupTests : IAsyncLifetime
     [Fact]
     public async Task Journal_connections_flush_the_cache_of_the_drive()
         => Assert.Equal(1L, await (await FillAsync("n1")).Database.Use(one => one.Scalar("PRAGMA fullfsync")));
-
-    string At(string path) => Path.Combine(_folder, path);
-
-    string[] Tree(string path)
-        => [.. Directory.GetFileSystemEntries(At(path), "*", SearchOption.AllDirectories).Order()];
-
-    List<BackupSource> Sources(params string[] sets) => BackupSource.In(At("home"), sets, _ => null);
-
-    Task<BackupManifest> CreateAsync() => new BackupCreation(Sources(), _ => { }).RunAsync(At("backup"), default);
-
-    Task<long> RestoreAsync(string home, string? node = null, params string[] sets)
-        => new BackupRestore(new(At("backup")), At(home), _ => { }) { Node = node, Sets = sets }.RunAsync(default);
-
-    NodeSettings SettingsOf(string node, params string[] sets)
-        => SettingsLoader.Read(SettingsLoader.LoadTree([At($"{node}/node.conf")], sets, _ => null));
-
-    async Task AssertConflictAsync(string home, string? node)
-    {
-        var before = Tree(home);
-        var refused = await Assert.ThrowsAsync<SetupException>(() => RestoreAsync(home, node));
-        Assert.Equal(SetupFault.Conflict, refused.Fault);
-        Assert.Equal(before, Tree(home));
-    }
-
-    async Task<Stores> AssertRestoredAsync(string node)
-    {
-        var stores = await OpenAsync(node);
-        Assert.Equal([1], (await stores.Journal.Replay("stream", 1, 99, 99).SingleAsync()).Message);
-        Assert.Equal([1], await stores.Setup.KeySlots.Read("stream") ?? []);
-        var snapshot = await stores.Database.Snapshots.Load(
-            "stream", Akka.Persistence.SnapshotSelectionCriteria.Latest);
-        Assert.Equal([1], snapshot!.Snapshot);
-        Assert.Equal(Small, await stores.Blobs.GetAsync(Hash(Small)));
-        Assert.Equal(Large, await stores.Blobs.GetAsync(Hash(Large)));
-        await stores.WriteAsync(2);
-        Assert.Equal(2, await stores.Journal.Highest("stream"));
-        return stores;
-    }
-
-    async Task<Stores> FillAsync(string node, params string[] sets)
-    {
-        var stores = await OpenAsync($"home/{node}", sets);
-        await stores.WriteAsync(1);
-        await stores.Blobs.PutAsync(Hash(Small), Small);
-        await stores.Blobs.PutAsync(Hash(Large), Large);
-        return stores;
-    }
-
-    async Task<Stores> OpenAsync(string node, params string[] sets)
-    {
-        var settings = SettingsOf(node, sets);
-        var blobs = DataFolder.OpenBlobs(settings.Node.Data);
-        _ends.Push(() =>
-        {
-            blobs.Dispose();
-            return ValueTask.CompletedTask;
-        });
-        RequiredKeys.Check(settings.Node);
-        return new Stores(await StoreSetup.OpenAsync(
-            settings, NodeKeys.Read(node, settings.Node.KeyFile), _ends.Push, _ => { }, waits: false, default), blobs);
-    }
-
-    async Task CloseAsync()
-    {
-        while (_ends.TryPop(out var end))
-            await end();
-    }
-
-    static byte[] Bytes(int value, int length) => [.. Enumerable.Repeat((byte)value, length)];
-
-    static Bytes32 Hash(byte[] data) => new(SHA256.HashData(data));
-
-    static void Flip(string file, int offset)
-    {
-        var bytes = File.ReadAllBytes(file);
-        bytes[offset % bytes.Length] ^= 1;
-        File.WriteAllBytes(file, bytes);
-    }
-
-    sealed record Stores(StoreSetup Setup, BlobFolder Blobs)
-    {
-        public JournalDatabase Database => Setup.Actors.Database!;
-
-        public IJournal Journal => Database.Journal;
-
-        public async Task WriteAsync(byte number)
-        {
-            await Journal.Write([new("stream", [new(number, 1, [number], 1001, "m", "w", ["tag"])], null, 0)]);
-            await Database.Snapshots.Save(new("stream", number, 1, [number], 1001, "m"));
-            await Setup.KeySlots.Write("stream", [number]);
-        }
-    }
 }

@@ -39,6 +39,19 @@ public sealed class RollbackDetectorTests
         Assert.Contains("copy", Start(node.History, folder: 2).Judge(default).Reason, StringComparison.Ordinal);
     }
 
+    /// <summary>Release 205bd0d0 stored no history, and a database has no folder identity.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_restored_journal_makes_a_learner_without_other_evidence(bool hasHistory)
+    {
+        var stored = hasHistory ? Start(folder: 0).History : StateHistory.Empty;
+        Assert.Equal(StateParts.None, Start(stored, folder: 0).History.Learners);
+        var node = new RollbackDetector(Keys[0], Keys[0].ToArray(), ++_runs, dialsPeers: false);
+        node.Start(stored, default, 0, default, isRestored: true);
+        Assert.Equal(StateParts.All, node.History.Learners);
+    }
+
     [Fact]
     public void A_witness_reveals_each_restore_of_a_whole_machine_once()
     {

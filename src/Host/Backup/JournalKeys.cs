@@ -1,0 +1,33 @@
+using System.Buffers;
+using QuilActors.Host.Setup;
+using QuilActors.Storage.Backup;
+
+namespace QuilActors.Host.Backup;
+
+/// <summary>Checks that a node could start with a journal and its key slots.</summary>
+static class JournalKeys
+{
+    /// <summary>False if that cannot be told, because the keystore or a valid key is missing.</summary>
+    /// <param name="keyFile">Its permissions do not matter: a backup may be on a disk that has none.</param>
+    public static bool IsForeign(byte[]? keystore, string keyFile)
+    {
+        var seed = new byte[32];
+        return keystore is not null && File.Exists(keyFile)
+            && Convert.FromHexString(File.ReadAllText(keyFile).Trim(), seed, out _, out _) == OperationStatus.Done
+            && Keystore.IsForeign(keystore, seed);
+    }
+
+    /// <summary>A line for each saved journal that has sealed events and no keystore.</summary>
+    /// <param name="backup">The folder that has the files.</param>
+    public static async Task<List<string>> FindMissingSlotsAsync(string backup, IEnumerable<BackupEntry> files)
+    {
+        var losses = new List<string>();
+        foreach (var journal in files.Where(static file => file.IsJournal))
+        {
+            if (await SavedJournal.ReadSlotAsync(Path.Combine(backup, journal.SlotsPath), Keystore.SlotId) is null
+                && await SavedJournal.HasStreamAsync(Path.Combine(backup, journal.Path), RequiredKeys.IdentityStream))
+                losses.Add($"the key slots of {journal.Node} are missing, and with them its chat identity");
+        }
+        return losses;
+    }
+}
