@@ -126,7 +126,7 @@ public sealed class CommandTests
     }
 
     [Theory]
-    [InlineData("--at", "-1", "from 0 on", "journal", "replay", "x")]
+    [InlineData("--at", "-1", "from 0 upwards", "journal", "replay", "x")]
     [InlineData("--nodes", "8", "from 1 to 7", "up")]
     [InlineData("--every", "0", "from 0.1 to 60", "actor", "top")]
     [InlineData("--timeout", "0", "from 0.001 to 86400", "status")]
@@ -135,16 +135,16 @@ public sealed class CommandTests
         string option, string value, string bounds, params string[] verb)
     {
         var (_, _, error) = await Run(EmptyHome(), [.. verb, option, value]);
-        Assert.Equal($"quil: {option} '{value}' is no number {bounds}\n"
+        Assert.Equal($"quil: {option} '{value}' is not a number {bounds}\n"
             + $"hint: quil {string.Join(' ', verb.Take(2))} --help\n", error);
     }
 
     [Theory]
-    [InlineData("--nodes takes a whole number up to 2147483647, as 3, not 'x'", "sim", "run", "--nodes", "x")]
-    [InlineData("--seed takes a whole number from 0 on, as 3, not '-1'", "sim", "run", "--seed", "-1")]
-    [InlineData("--until takes a whole number, as 3, not 'end'", "sim", "replay", "trace", "--until", "end")]
-    [InlineData("--only takes a whole number up to 2147483647, as 3, not 'x'", "vdf", "prove", "--only", "x")]
-    [InlineData("<number> takes a whole number from 0 on, as 3, not 'last'", "frame", "get", "last")]
+    [InlineData("--nodes takes a whole number up to 2147483647, such as 3, not 'x'", "sim", "run", "--nodes", "x")]
+    [InlineData("--seed takes a whole number from 0 upwards, such as 3, not '-1'", "sim", "run", "--seed", "-1")]
+    [InlineData("--until takes a whole number, such as 3, not 'end'", "sim", "replay", "trace", "--until", "end")]
+    [InlineData("--only takes a whole number up to 2147483647, such as 3, not 'x'", "vdf", "prove", "--only", "x")]
+    [InlineData("<number> takes a whole number from 0 upwards, such as 3, not 'last'", "frame", "get", "last")]
     public async Task A_value_that_does_not_fit_is_shown_with_what_would(string message, params string[] arguments)
     {
         var (exit, _, error) = await Run(EmptyHome(), arguments);

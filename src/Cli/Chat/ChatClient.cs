@@ -4,13 +4,13 @@ using QuilActors.Protocols.Comms;
 
 namespace QuilActors.Cli.Chat;
 
-/// <summary>One conversation of a running node.</summary>
-/// <param name="with">Its name or id.</param>
+/// <summary>The admin API client for one conversation of a running node.</summary>
+/// <param name="with">The name or id of the conversation.</param>
 sealed class ChatClient(AdminClient admin, string with)
 {
     const int PageLines = 500;
 
-    /// <summary>Between two looks for what is new.</summary>
+    /// <summary>How often the node is polled for new messages.</summary>
     public static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(250);
 
     string Query => $"?with={Uri.EscapeDataString(with)}";

@@ -14,7 +14,7 @@ sealed class ChatCommand(CliContext context)
     public Command Build()
     {
         var with = new Argument<string?>("with")
-        { Description = "a node or a group to talk to; without, all are listed", Arity = ArgumentArity.ZeroOrOne };
+        { Description = "a node or a group to talk to; omit it to list all", Arity = ArgumentArity.ZeroOrOne };
         var chat = Verb.Ask(context, "chat", "Private messages with nodes and groups (experimental)",
             async (parsed, admin, print, cancel) =>
             {
@@ -30,7 +30,7 @@ sealed class ChatCommand(CliContext context)
             Verb.Ask(context, "ls", "Nodes and groups, who is here, what is unread",
                 (_, admin, print, cancel) => ListAsync(admin, print, cancel)),
             Send(always: null), History(), Who(), Verify(),
-            Order("create", "Makes a group", "is made", parsed => new(
+            Order("create", "Creates a group", "is made", parsed => new(
                 Members: string.Join(',', parsed.GetValue(members)!).Split(',', StringSplitOptions.RemoveEmptyEntries),
                 Route: RouteIn(parsed), ByMajority: parsed.GetValue(majority)), members, _mix, majority),
             Order("add", "Adds a node to a group; it reads nothing earlier", "takes the node in",
@@ -38,19 +38,19 @@ sealed class ChatCommand(CliContext context)
             Order("remove", "Removes a node from a group; it reads nothing later", "makes a key without the node",
                 parsed => new(Members: [parsed.GetValue(member)!]), member),
             Order("leave", "Leaves a group", "goes on without this node", _ => new()),
-            Order("heal", "Gives a group keys that a stolen state does not open", "begins a new epoch", _ => new()),
-            Order("clear", "Erases a history here for good", "has no history here any more", _ => new())])
+            Order("heal", "Replaces a group's keys after a compromise", "begins a new epoch", _ => new()),
+            Order("clear", "Erases a history on this node", "has no history here any more", _ => new())])
             chat.Add(verb);
         return chat;
     }
 
-    /// <param name="always">Null lets the user choose.</param>
+    /// <param name="always">The fixed route, or null to let the user choose.</param>
     public Command Send(Route? always)
     {
         var words = new Argument<string[]>("text")
         { Description = "the message; - reads it from standard input", Arity = ArgumentArity.OneOrMore };
-        var wait = new Option<bool>("--wait") { Description = "until the node has it, or the group's outbox" };
-        return About("send", "Sends one message; it arrives also when the other is away now",
+        var wait = new Option<bool>("--wait") { Description = "wait for delivery (to the outbox, for a group)" };
+        return About("send", "Sends one message; it is queued while the recipient is away",
             async (parsed, chat, print, cancel) =>
             {
                 var text = string.Join(' ', parsed.GetValue(words)!);
@@ -86,7 +86,7 @@ sealed class ChatCommand(CliContext context)
             await Task.Delay(ChatClient.LookInterval, cancel);
         }
         throw new CliException(ExitCode.Timeout, "Timeout", $"the message has not arrived within {seconds} s",
-            "the node goes on trying, so do not send it again; `quil chat ls` shows what waits");
+            "the node keeps trying, so do not send it again; `quil chat ls` counts undelivered messages");
     }
 
     static async Task ListAsync(AdminClient admin, Printer print, CancellationToken cancel) => print.List(
@@ -102,9 +102,9 @@ sealed class ChatCommand(CliContext context)
 
     Command History()
     {
-        var last = NumberOption.Of("--last", "so many of the newest lines", 0, long.MaxValue, 50L, "-n");
-        var follow = new Option<bool>("--follow", "-f") { Description = "go on with what comes" };
-        return About("history", "What was said", async (parsed, chat, print, cancel) =>
+        var last = NumberOption.Of("--last", "how many of the newest lines to show", 0, long.MaxValue, 50L, "-n");
+        var follow = new Option<bool>("--follow", "-f") { Description = "keep printing new messages" };
+        return About("history", "Shows earlier messages", async (parsed, chat, print, cancel) =>
         {
             var after = (await chat.ShowAsync(cancel)).Last - parsed.GetValue(last);
             if (!print.IsTable && !parsed.GetValue(follow))
@@ -135,7 +135,7 @@ sealed class ChatCommand(CliContext context)
 
     Command Verify()
     {
-        var digits = new Argument<string[]>("number") { Description = "the 60 digits that the other one sees" };
+        var digits = new Argument<string[]>("number") { Description = "the 60 digits that the other person sees" };
         return About("verify", "Shows a safety number, or checks it", async (parsed, chat, print, cancel) =>
         {
             var (typed, view) = (string.Concat(parsed.GetValue(digits) ?? []), await chat.ShowAsync(cancel));
@@ -146,7 +146,7 @@ sealed class ChatCommand(CliContext context)
             else
                 print.One(view.People[0], ChatJson.Default.PersonView);
             if (view.People[0].Trust != Trust.Verified)
-                context.Say(parsed, $"have theirs read to you, then: quil chat verify {view.Name} NUMBER");
+                context.Say(parsed, $"ask them to read out their number, then: quil chat verify {view.Name} NUMBER");
         }, digits);
     }
 
@@ -163,7 +163,7 @@ sealed class ChatCommand(CliContext context)
 
     Command About(string name, string description, Act act, params Symbol[] more)
     {
-        var with = new Argument<string>("name") { Description = "of a node or a group" };
+        var with = new Argument<string>("name") { Description = "a node or a group" };
         return Verb.Ask(context, name, description, (parsed, admin, print, cancel) =>
         {
             context.Say(parsed, Experiments.Notice);
@@ -173,7 +173,8 @@ sealed class ChatCommand(CliContext context)
 
     Route? RouteIn(ParseResult parsed) => (parsed.GetValue(_mix), parsed.GetValue(_mesh)) switch
     {
-        (true, true) => throw new CliException(ExitCode.Usage, "Usage", "--mix and --mesh are two routes", "take one"),
+        (true, true) => throw new CliException(
+            ExitCode.Usage, "Usage", "--mix and --mesh exclude each other", "give one of them"),
         (true, _) => Route.Mix,
         (_, true) => Route.Mesh,
         _ => null,

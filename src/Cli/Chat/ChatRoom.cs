@@ -3,8 +3,8 @@ using QuilActors.Protocols.Comms.Chat;
 
 namespace QuilActors.Cli.Chat;
 
-/// <summary>A conversation in a terminal: what is typed is sent, what comes is shown. It waits for a node that is
-/// restarted.</summary>
+/// <summary>An interactive chat session: sends typed lines and prints incoming ones. It survives a restart of the
+/// node.</summary>
 sealed class ChatRoom
 {
     const int FirstLines = 20;
@@ -102,7 +102,7 @@ sealed class ChatRoom
         var others = view.People.Where(static person => person.SafetyNumber is not null).ToList();
         others.ForEach(person => Note(ChatText.SafetyNumber(person)));
         if (others.Find(static person => person.Trust != Trust.Verified) is { } open)
-            Note($"have theirs read to you, then: /verify {open.Name} NUMBER");
+            Note($"ask them to read out their number, then type: /verify {open.Name} NUMBER");
     }
 
     async Task LookAsync(CancellationToken cancel)
@@ -148,7 +148,7 @@ sealed class ChatRoom
             Note(trouble);
         if (view.Epoch is { } epoch && epoch != _view.Epoch)
             Note($"the group has new keys (epoch {epoch})");
-        // --mesh turns the mix off once; the other may turn it on again.
+        // --mesh turns the mixnet off only once; the other party may turn it on again.
         if (_route == Route.Mesh && (_view.Route, view.Route) is (Route.Mesh, Route.Mix))
             _route = null;
         if (view.Route != _view.Route && _route is null)

@@ -3,12 +3,12 @@ using QuilActors.Protocols.Comms.Chat;
 
 namespace QuilActors.Cli.Chat;
 
-/// <summary>Conversations in words. All of it is fit for a terminal.</summary>
+/// <summary>Formats conversations for a terminal, with control characters escaped.</summary>
 static class ChatText
 {
     public static string Way(Route route) => route == Route.Mix ? "through the mix" : "over the mesh";
 
-    /// <summary>Further lines of a message are set in: none can pass for somebody else's.</summary>
+    /// <summary>Continuation lines are indented, so that a sender cannot fake a message from someone else.</summary>
     public static string Of(ChatLineView line)
     {
         var at = new DateTime(line.At.Ticks, DateTimeKind.Utc).ToLocalTime();

@@ -2,18 +2,18 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Earn;
 
-/// <summary>Adds up frames in two ways: what each should emit by the rules, and what the journal says that each prover
-/// was paid.</summary>
+/// <summary>Totals a range of frames in two ways: the emission that the rules require, and the payments to each prover
+/// that the journal records.</summary>
 sealed class EarnSums
 {
     readonly SortedDictionary<string, ProverSum> _provers = new(StringComparer.Ordinal);
 
     public int Frames { get; private set; }
 
-    /// <summary>Over the frames.</summary>
+    /// <summary>The required emission, summed over all frames.</summary>
     public UInt128 Emitted { get; private set; }
 
-    /// <summary>Over the provers.</summary>
+    /// <summary>The recorded payments, summed over all provers.</summary>
     public UInt128 Paid => _provers.Values.Aggregate(UInt128.Zero, static (sum, prover) => checked(sum + prover.All));
 
     /// <summary>The first frame whose payments are not what the rules say; null when there is none.</summary>
@@ -53,7 +53,7 @@ sealed class EarnSums
 }
 
 /// <summary>What one prover earned in a range of frames.</summary>
-/// <param name="Name">Of the node, or the beginning of its address.</param>
+/// <param name="Name">The node's name, or a prefix of its address.</param>
 sealed record ProverSum(string Name)
 {
     public Dictionary<string, UInt128> ByState { get; } = [];

@@ -5,8 +5,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Earn;
 
-/// <summary><c>quil earn explain</c>: accounts for every unit that frames paid, of a running node or a stored journal.
-/// </summary>
+/// <summary><c>quil earn explain</c>: audits every unit that frames paid, from a running node or a stored
+/// journal.</summary>
 static class ExplainCommand
 {
     static readonly string[] _states = ["accrued", "confirmed", "claimed", "reverted"];
@@ -15,7 +15,7 @@ static class ExplainCommand
     {
         var frames = new Option<string>("--frames")
         {
-            Description = "one frame, or the first and the last one; without it as many as an epoch has",
+            Description = "one frame or a range (default: as many frames as an epoch has)",
             HelpName = "7..9",
         };
         var epoch = new Option<ulong?>("--epoch") { Description = "the frames of one mesh epoch", HelpName = "number" };
@@ -62,8 +62,8 @@ static class ExplainCommand
         return epoch is null && ends.Length <= 2 && Number(ends[0], out var from) && Number(ends[^1], out var to)
             && from <= to
             ? (from, to)
-            : throw new CliException(ExitCode.Usage, "BadRange", $"{frames} is no range of frames",
-                "name one like --frames 7..9, or an epoch with --epoch");
+            : throw new CliException(ExitCode.Usage, "BadRange", $"'{frames}' is not a valid range of frames here",
+                "use either --frames FIRST..LAST, such as 7..9, or --epoch");
 
         static bool Number(string text, out ulong number)
             => ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);

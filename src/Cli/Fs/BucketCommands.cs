@@ -2,14 +2,14 @@ using QuilActors.Protocols.Os.Access;
 
 namespace QuilActors.Cli.Fs;
 
-/// <summary><c>quil fs show</c>, <c>versioning</c>, <c>versions</c>, <c>policy</c> and <c>expire</c>: what is set for a
-/// bucket, and what follows from it.</summary>
+/// <summary><c>quil fs show</c>, <c>versioning</c>, <c>versions</c>, <c>policy</c> and <c>expire</c>: bucket settings,
+/// object versions and lifecycle expiry.</summary>
 static class BucketCommands
 {
     public static Command Show(CliContext context)
     {
         var bucket = new Argument<string>("bucket");
-        return Verb.Ask(context, "show", "What is set for a bucket", async (parsed, admin, print, cancel) =>
+        return Verb.Ask(context, "show", "Show the settings of a bucket", async (parsed, admin, print, cancel) =>
         {
             var view = await FindAsync(admin, RemotePath.ParseBucket(parsed.GetValue(bucket)!), cancel);
             print.One(view, AdminJson.Default.BucketView,
@@ -24,9 +24,9 @@ static class BucketCommands
     public static Command Versioning(CliContext context)
     {
         var bucket = new Argument<string>("bucket");
-        var state = new Argument<string>("state") { Description = "off keeps the versions that are there" };
+        var state = new Argument<string>("state") { Description = "off keeps the existing versions" };
         state.AcceptOnlyFromAmong("on", "off");
-        return Verb.Ask(context, "versioning", "Keep what is replaced or deleted in a bucket as older versions",
+        return Verb.Ask(context, "versioning", "Keep replaced and deleted objects as older versions",
             (parsed, admin, _, cancel) => admin.DoAsync(HttpMethod.Put,
                 RemotePath.ParseBucket(parsed.GetValue(bucket)!).SettingRoute("versioning")
                 + $"&status={(parsed.GetValue(state) == "on" ? "Enabled" : "Suspended")}", null, cancel),
@@ -53,7 +53,7 @@ static class BucketCommands
         var path = new Argument<string>("path") { Description = "bucket; with --public also bucket/prefix" };
         var file = new Option<string?>("--file") { Description = "set the policy in this JSON file" };
         var open = new Option<bool>("--public") { Description = "let anybody read the objects, without a key" };
-        var remove = new Option<bool>("--remove") { Description = "take the policy away" };
+        var remove = new Option<bool>("--remove") { Description = "remove the policy" };
         return Verb.Ask(context, "policy", "Show or set who may use a bucket", async (parsed, admin, _, cancel) =>
         {
             var (name, isPublic, removes) = (parsed.GetValue(file), parsed.GetValue(open), parsed.GetValue(remove));
@@ -78,7 +78,7 @@ static class BucketCommands
     }
 
     public static Command Expire(CliContext context) => Verb.Ask(context, "expire",
-        "Delete now what the lifecycle rules of the buckets say has expired", async (_, admin, print, cancel) =>
+        "Apply the lifecycle rules of all buckets now", async (_, admin, print, cancel) =>
         {
             var done = await admin.PostAsync("storage/expire", null, AdminJson.Default.ExpiredView, cancel);
             print.One(done, AdminJson.Default.ExpiredView,

@@ -1,11 +1,10 @@
 namespace QuilActors.Cli.Fs;
 
-/// <summary><c>quil fs df</c> and <c>quil fs gc</c>: what objects take on the disks, and what deleted ones left.
-/// </summary>
+/// <summary><c>quil fs df</c> and <c>quil fs gc</c>: disk usage and garbage collection.</summary>
 static class DiskCommands
 {
     public static Command Df(CliContext context) => Verb.Plain(
-        "df", "What objects take on the disk of each node", async (parsed, cancel) =>
+        "df", "Show the disk usage of each node", async (parsed, cancel) =>
         {
             var found = new List<StorageView>();
             CliException? missing = null;
@@ -40,8 +39,8 @@ static class DiskCommands
 
     public static Command Gc(CliContext context)
     {
-        var dryRun = new Option<bool>("--dry-run") { Description = "only tell what would go" };
-        return Verb.Ask(context, "gc", "Remove at once what deleted objects left, also while somebody reads it",
+        var dryRun = new Option<bool>("--dry-run") { Description = "only report what would be removed" };
+        return Verb.Ask(context, "gc", "Remove the blocks of deleted objects now, even those being read",
             async (parsed, admin, print, cancel) =>
             {
                 var isDryRun = parsed.GetValue(dryRun);
@@ -55,7 +54,7 @@ static class DiskCommands
                 context.Print($"{(isDryRun ? "would remove" : "removed")} {found.Blocks} blocks, "
                     + Units.Bytes(found.Bytes));
                 if (found.Blocks > 0 && !isDryRun)
-                    context.Say(parsed, "they leave the disks when the chain has committed the shards without them");
+                    context.Say(parsed, "the space is freed when the chain has committed the shards without them");
             }, dryRun);
     }
 }

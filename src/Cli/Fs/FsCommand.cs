@@ -63,7 +63,7 @@ static class FsCommand
             switch (RemotePath.IsRemote(source), RemotePath.IsRemote(target))
             {
                 case (false, true) when parsed.GetValue(version) is not null:
-                    throw new CliException(ExitCode.Usage, "BadUsage", "a new version gets its id from the node",
+                    throw new CliException(ExitCode.Usage, "BadUsage", "an upload cannot choose its version id",
                         "leave out --version-id");
                 case (false, true):
                     await Upload(context, parsed, admin, print, source, target, cancel);
@@ -74,7 +74,7 @@ static class FsCommand
                     break;
                 default:
                     throw new CliException(ExitCode.Usage, "BadPath",
-                        "one of the two must be local and one in the network",
+                        "one path must be a local file and the other must begin with fs://",
                         "write for example: quil fs cp photo.jpg fs://docs/photo.jpg");
             }
         }, from, to, version);
@@ -84,7 +84,7 @@ static class FsCommand
         CliContext context, ParseResult parsed, AdminClient admin, Printer print, string source, string target,
         CancellationToken cancel)
     {
-        NamedFile.Require(source, "name a file of this machine; those in the network begin with fs://");
+        NamedFile.Require(source, "name a local file; paths in the network begin with fs://");
         var path = RemotePath.Parse(target);
         if (path.Key.Length == 0 || path.Key.EndsWith('/'))
             path = path with { Key = path.Key + Path.GetFileName(source) };
@@ -99,7 +99,7 @@ static class FsCommand
             print.One(stored, AdminJson.Default.ObjectView);
     }
 
-    /// <summary>Into a temporary file first: a broken download leaves what was there.</summary>
+    /// <summary>Writes to a temporary file first, so that a failed download does not damage an existing file.</summary>
     static async Task Download(
         CliContext context, ParseResult parsed, AdminClient admin, RemotePath path, string? version, string target,
         CancellationToken cancel)
@@ -128,7 +128,7 @@ static class FsCommand
     {
         var path = new Argument<string>("path") { Description = "bucket/key" };
         var version = VersionOption("read this version");
-        return Verb.Ask(context, "cat", "Bytes of an object to standard output", async (parsed, admin, _, cancel) =>
+        return Verb.Ask(context, "cat", "Write an object to standard output", async (parsed, admin, _, cancel) =>
         {
             var source = RemotePath.ParseObject(parsed.GetValue(path)!);
             await using var output = Console.OpenStandardOutput();
@@ -138,18 +138,18 @@ static class FsCommand
             }
             catch (HttpIOException e)
             {
-                throw Broken(source, e, "what was written is not whole; try again");
+                throw Broken(source, e, "the output is incomplete; try again");
             }
         }, path, version);
     }
 
     static CliException Broken(RemotePath path, HttpIOException e, string hint)
-        => new(ExitCode.Failed, "Broken", $"the download of {path} broke off: {e.Message}", hint);
+        => new(ExitCode.Failed, "Broken", $"the download of {path} was interrupted: {e.Message}", hint);
 
     static Command Stat(CliContext context)
     {
         var path = new Argument<string>("path") { Description = "bucket/key" };
-        var version = VersionOption("of this version");
+        var version = VersionOption("describe this version");
         return Verb.Ask(context, "stat", "Vertices, shards and holders of an object", async (parsed, admin, print,
             cancel) =>
         {
@@ -185,7 +185,7 @@ static class FsCommand
     static Command Rm(CliContext context)
     {
         var path = new Argument<string>("path") { Description = "bucket/key" };
-        var version = VersionOption("remove this version or delete marker for good");
+        var version = VersionOption("permanently remove this version or delete marker");
         return Verb.Ask(context, "rm", "Remove an object", (parsed, admin, _, cancel)
             => admin.DoAsync(HttpMethod.Delete,
                 RemotePath.ParseObject(parsed.GetValue(path)!).VersionRoute(parsed.GetValue(version)), null, cancel),

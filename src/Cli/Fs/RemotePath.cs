@@ -1,6 +1,6 @@
 namespace QuilActors.Cli.Fs;
 
-/// <summary>A place in the network: <c>fs://bucket/key</c>; <c>s3://</c> means the same. The scheme may be left out
+/// <summary>The path of a bucket or object: <c>fs://bucket/key</c> or <c>s3://bucket/key</c>. The scheme is optional
 /// where a local path makes no sense.</summary>
 /// <param name="Key">Empty: the bucket itself.</param>
 readonly record struct RemotePath(string Bucket, string Key)
@@ -41,7 +41,7 @@ readonly record struct RemotePath(string Bucket, string Key)
                 $"write fs://{path.Bucket}");
     }
 
-    // In the query, since Uri and servers resolve the dots of a path: fs://a/../b/c would be another object.
+    // The key goes in the query because Uri and servers normalise paths: fs://a/../b/c would be another object.
     public string ObjectRoute => $"object?bucket={Uri.EscapeDataString(Bucket)}&key={Uri.EscapeDataString(Key)}";
 
     /// <param name="version">Null for the current object.</param>
@@ -53,12 +53,12 @@ readonly record struct RemotePath(string Bucket, string Key)
     public string BucketRoute => $"bucket?name={Uri.EscapeDataString(Bucket)}";
 
     /// <summary>The name of a file for the object in <paramref name="folder"/>.</summary>
-    /// <exception cref="CliException">The last part of the key is no name of a file.</exception>
+    /// <exception cref="CliException">The last segment of the key is not a valid file name.</exception>
     public string FileIn(string folder)
     {
         var name = Key[(Key.LastIndexOf('/') + 1)..];
         return name is "" or "." or ".."
-            ? throw new CliException(ExitCode.Usage, "BadPath", $"{this} gives no name for a file",
+            ? throw new CliException(ExitCode.Usage, "BadPath", $"{this} does not end in a valid file name",
                 $"name one: quil fs cp '{this}' {Path.Combine(folder, "copy")}")
             : Path.Combine(folder, name);
     }

@@ -7,14 +7,14 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace QuilActors.Cli.Shell;
 
-/// <summary>The admin API of a running node, over its unix socket or its admin port. Every failure is a
-/// <see cref="CliException"/> with the exit code of its kind. The timeout is for an answer; what is transferred takes
-/// as long as its size and the load of the machines make it, while the node shows that it lives.</summary>
+/// <summary>A client for a node's admin API, over its unix socket or admin port. Every failure becomes a
+/// <see cref="CliException"/> with the matching exit code. The timeout limits the wait for a response; a transfer may
+/// take any time as long as the node passes liveness checks.</summary>
 sealed class AdminClient : IDisposable
 {
     const int CopyBufferBytes = 1 << 20;
 
-    /// <summary>A busy machine may need so long for the shortest answer.</summary>
+    /// <summary>The minimum timeout of a liveness check: a busy machine can take this long to respond.</summary>
     static readonly TimeSpan SignOfLifeMin = TimeSpan.FromSeconds(10);
 
     readonly HttpClient _http;
@@ -29,7 +29,7 @@ sealed class AdminClient : IDisposable
         _timeout = timeout;
     }
 
-    /// <summary>ID:SECRET of an access key, which the routes of graphs get in place of the token.</summary>
+    /// <summary>An access key as ID:SECRET, sent to the graph routes instead of the admin token.</summary>
     public string? GraphKey { get; set; }
 
     public static AdminClient ForSocket(string path, TimeSpan timeout)
@@ -63,11 +63,11 @@ sealed class AdminClient : IDisposable
         => (await SendAsync(method, path, body, cancel)).Dispose();
 
     /// <summary>The body of a GET, written to <paramref name="to"/> as it arrives.</summary>
-    /// <exception cref="IOException">It broke off.</exception>
+    /// <exception cref="IOException">The transfer was interrupted.</exception>
     public Task DownloadAsync(string path, Stream to, CancellationToken cancel)
         => ExchangeAsync(HttpMethod.Get, path, null, to, cancel);
 
-    /// <summary>The same for any request. Its answer may take any time to begin.</summary>
+    /// <summary>Sends a request and streams the response body, which may take any time to begin.</summary>
     public async Task ExchangeAsync(
         HttpMethod method, string path, HttpContent? body, Stream to, CancellationToken cancel)
     {
@@ -116,7 +116,7 @@ sealed class AdminClient : IDisposable
         catch (Exception e) when (e is WebSocketException or TimeoutException)
         {
             socket.Dispose();
-            // The plain request has the words for it: no node, no token, no such route.
+            // An ordinary request fails with the specific cause: no node, no token or no such route.
             if (e is WebSocketException)
                 await DoAsync(HttpMethod.Get, path, null, cancel);
             throw Silent();
@@ -138,8 +138,8 @@ sealed class AdminClient : IDisposable
             }
             catch (IOException)
             {
-                throw new CliException(ExitCode.Unavailable, "Broken", $"the stream of {_where} broke off",
-                    "the node ended; start it again");
+                throw new CliException(ExitCode.Unavailable, "Broken", $"the stream from {_where} was interrupted",
+                    "the node stopped; start it again");
             }
             if (line is null)
                 yield break;
@@ -200,8 +200,8 @@ sealed class AdminClient : IDisposable
             throw await FailureAsync(answer, cancel);
     }
 
-    /// <summary>Waits for a part of a transfer. Each time the timeout passes without it, the node must show that it
-    /// lives.</summary>
+    /// <summary>Waits for one step of a transfer, and checks the node's liveness each time the timeout
+    /// elapses.</summary>
     async Task<T> WhileAliveAsync<T>(Task<T> part, CancellationToken cancel)
     {
         while (true)
@@ -245,13 +245,13 @@ sealed class AdminClient : IDisposable
         }
         catch (IOException)
         {
-            throw new CliException(ExitCode.Unavailable, "Broken", $"the answer of {_where} broke off",
-                "the node ended while it answered; start it again");
+            throw new CliException(ExitCode.Unavailable, "Broken", $"the response from {_where} was interrupted",
+                "the node stopped while responding; start it again");
         }
         catch (JsonException e)
         {
-            throw new CliException(ExitCode.Failed, "BadAnswer", $"{_where} answered what this quil cannot read: "
-                + e.Message, "node and command are of different versions; use the same build for both");
+            throw new CliException(ExitCode.Failed, "BadAnswer", $"cannot parse the response from {_where}: "
+                + e.Message, "the node may run another version than this command; use the same build for both");
         }
     }
 
@@ -267,7 +267,7 @@ sealed class AdminClient : IDisposable
         }
         catch (JsonException)
         {
-            // Not ours: said below with the status alone.
+            // Not an error of the admin API, so only the HTTP status is reported.
         }
         return new CliException(ExitCode.Failed, "Failed",
             $"the node answered {(int)answer.StatusCode} {answer.ReasonPhrase}",

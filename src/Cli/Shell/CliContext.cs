@@ -4,11 +4,11 @@ using Spectre.Console;
 
 namespace QuilActors.Cli.Shell;
 
-/// <summary>What a verb needs from the outside: options, writers, the home folder, clients. Tests make one around
-/// string writers.</summary>
+/// <summary>A command's environment: global options, standard streams, the home folder and admin clients. Tests create
+/// one with string writers.</summary>
 sealed class CliContext(TextWriter output, TextWriter error, Func<string, string?> environment)
 {
-    /// <summary>ID:SECRET of the access key with which graphs are asked and changed.</summary>
+    /// <summary>The variable that holds the access key (ID:SECRET) for graph queries and updates.</summary>
     public const string KeyVariable = "QUIL_ACCESS_KEY";
 
     public GlobalOptions Options { get; } = new();
@@ -33,11 +33,11 @@ sealed class CliContext(TextWriter output, TextWriter error, Func<string, string
         ? home
         : Path.Combine(System.Environment.GetFolderPath(System.Environment.SpecialFolder.UserProfile), ".quil"));
 
-    /// <summary>The folder that this command line is about.</summary>
+    /// <summary>The home folder that this command line selects.</summary>
     public string HomeOf(ParseResult parsed)
         => parsed.GetValue(Options.Home) is { Length: > 0 } home ? Folder(home) : Home;
 
-    // No shell expands --home=~/x, nor what service files put into the environment.
+    // Shells do not expand the tilde in --home=~/x, and service managers do not expand it in variables.
     static string Folder(string path) => Path.GetFullPath(HomePath.Expand(path, Directory.GetCurrentDirectory()));
 
     public static CliContext ForConsole()
@@ -108,6 +108,6 @@ sealed class CliContext(TextWriter output, TextWriter error, Func<string, string
     /// <summary>One line of data, or several.</summary>
     public void Print(string line) => Output.WriteLine(Plain.Lines(line));
 
-    /// <summary>One line of cause or mend.</summary>
+    /// <summary>Writes an error or a hint to standard error, even with --quiet.</summary>
     public void Complain(string line) => Error.WriteLine(Plain.Lines(line));
 }

@@ -1,6 +1,6 @@
 namespace QuilActors.Cli.Shell;
 
-/// <summary>A failure that the user reads: one line of cause, one line of mend, an exit code.</summary>
+/// <summary>An error to show to the user: a one-line cause, a one-line remedy and an exit code.</summary>
 /// <param name="exitCode">One of <see cref="Shell.ExitCode"/>.</param>
 /// <param name="code">A stable word for scripts, e.g. <c>NoNode</c>.</param>
 sealed class CliException(int exitCode, string code, string message, string? hint = null, string? traceId = null)

@@ -3,7 +3,7 @@ using QuilActors.Cli.Actor;
 
 namespace QuilActors.Cli.Shell;
 
-/// <summary>The records that verbs print and the node does not send.</summary>
+/// <summary>JSON metadata for the records that commands print but the admin API does not define.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(ActorRate))]
 [JsonSerializable(typeof(Shard.ReplacementSteps))]

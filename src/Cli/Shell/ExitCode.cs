@@ -1,11 +1,11 @@
 namespace QuilActors.Cli.Shell;
 
-/// <summary>What a script reads from <c>$?</c>.</summary>
+/// <summary>The exit codes of <c>quil</c>.</summary>
 static class ExitCode
 {
     public const int Ok = 0;
     public const int Failed = 1;
-    /// <summary>Wrong use of the command line, or settings that are not valid.</summary>
+    /// <summary>An invalid command line or invalid settings.</summary>
     public const int Usage = 2;
     public const int NotFound = 3;
     public const int Denied = 4;

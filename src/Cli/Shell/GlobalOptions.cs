@@ -42,7 +42,7 @@ sealed class GlobalOptions
 
     public Option<bool> NoColor { get; } = new("--no-color") { Description = "no colours", Recursive = true };
 
-    /// <summary>Named where it helps: by the message of a fault of quil.</summary>
+    /// <summary>Hidden from the help; the message of an internal error mentions it.</summary>
     public Option<bool> Debug { get; } = new("--debug")
     { Description = "stack traces of errors", Recursive = true, Hidden = true };
 
@@ -52,7 +52,7 @@ sealed class GlobalOptions
 
     static OutputFormat Refuse(System.CommandLine.Parsing.ArgumentResult result)
     {
-        result.AddError($"'{result.Tokens[0].Value}' is no output format; use table, wide, json, jsonl or yaml");
+        result.AddError($"'{result.Tokens[0].Value}' is not an output format; use table, wide, json, jsonl or yaml");
         return default;
     }
 }

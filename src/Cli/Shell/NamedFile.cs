@@ -1,12 +1,12 @@
 namespace QuilActors.Cli.Shell;
 
-/// <summary>Files of this machine that the user names.</summary>
+/// <summary>Validates and reads local files that are named on the command line.</summary>
 static class NamedFile
 {
-    /// <summary>The path itself, if a file is there.</summary>
+    /// <summary>Returns the path if the file exists.</summary>
     /// <param name="path">As it was given.</param>
     /// <param name="hint">What to name instead.</param>
-    /// <exception cref="CliException">None is: the message says where it was looked for.</exception>
+    /// <exception cref="CliException">It does not exist; the message has the full path.</exception>
     public static string Require(string path, string hint)
     {
         if (File.Exists(path))
@@ -16,10 +16,10 @@ static class NamedFile
             Directory.Exists(full) ? $"{full} is a folder, not a file" : $"there is no file {full}", hint);
     }
 
-    /// <summary>The path itself, if it is a file or can become one.</summary>
+    /// <summary>Returns the path if a file exists or can be created there.</summary>
     /// <param name="path">As it was given.</param>
     /// <param name="hint">What to name instead.</param>
-    /// <exception cref="CliException">It is a folder, or in one that is not there.</exception>
+    /// <exception cref="CliException">The path is a folder, or its parent does not exist.</exception>
     public static string RequireFolder(string path, string hint)
         => Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(path))) && !Directory.Exists(path)
             ? path

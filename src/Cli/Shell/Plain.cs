@@ -3,15 +3,15 @@ using System.Text;
 
 namespace QuilActors.Cli.Shell;
 
-/// <summary>Text for a terminal. Names, log lines and errors come from users and peers: a character that would move the
-/// cursor, set colours or turn the order of letters round is written as JSON escapes it, so JSON keeps its meaning.
-/// </summary>
+/// <summary>Escapes untrusted text for a terminal. Names, log lines and errors come from users and peers, and could
+/// otherwise move the cursor, set colours or reverse the text direction. The escapes are those of JSON, so JSON output
+/// keeps its meaning.</summary>
 static class Plain
 {
     static readonly SearchValues<char> Steering = SearchValues.Create([.. All(
-        // C0 with escape, delete and C1, whose U+009B is "escape [" in one character.
+        // C0 controls (including ESC), DEL and C1 controls (U+009B is equivalent to "ESC [").
         ('\0', '\x1f'), ('\x7f', '\x9f'),
-        // Marks, embeddings, overrides and isolates of direction; separators of lines; what has no width.
+        // Bidirectional controls, line separators and zero-width characters.
         ('\u061c', '\u061c'), ('\u200b', '\u200b'), ('\u200e', '\u200f'), ('\u2028', '\u202e'), ('\u2060', '\u206f'),
         ('\ufeff', '\ufeff'))]);
 
@@ -21,7 +21,7 @@ static class Plain
     /// <summary>One line: line breaks and tabs are escaped too.</summary>
     public static string Line(string text) => Escape(text, Steering);
 
-    /// <summary>Several lines.</summary>
+    /// <summary>Keeps line feeds and tabs.</summary>
     public static string Lines(string text) => Escape(text, SteeringLines);
 
     static string Escape(string text, SearchValues<char> steering)

@@ -6,11 +6,11 @@ using Spectre.Console;
 
 namespace QuilActors.Cli.Shell;
 
-/// <summary>Prints what a verb found in the format that the user asked for. Tables are for people and may change; the
-/// JSON fields are a promise.</summary>
+/// <summary>Prints a command's result in the requested format. Tables are for people and may change; JSON fields are
+/// stable.</summary>
 sealed class Printer(CliContext context, OutputFormat format, bool colors)
 {
-    // Data for programs and people, never embedded in a page: no escapes that only HTML needs.
+    // The output is never embedded in HTML, so it needs no HTML escapes.
     static readonly JsonSerializerOptions Indented = new()
     { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
     static readonly JsonSerializerOptions Compact = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
@@ -44,7 +44,7 @@ sealed class Printer(CliContext context, OutputFormat format, bool colors)
     }
 
     /// <summary>One item of a stream, as it comes: a line of text or of JSON.</summary>
-    /// <param name="below">For people: lines below that of <paramref name="text"/>; null for none.</param>
+    /// <param name="below">Optional detail lines, printed in the table formats only.</param>
     public void Line<T>(T value, JsonTypeInfo<T> type, Func<T, string> text, Func<T, string?>? below = null)
     {
         context.Print(Format switch
@@ -57,7 +57,7 @@ sealed class Printer(CliContext context, OutputFormat format, bool colors)
         context.Output.Flush();
     }
 
-    /// <summary>A list that ends but may be long: as a line each, as it comes, or as one document of all.</summary>
+    /// <summary>Prints a finite but long list line by line; JSON and YAML collect it into one document.</summary>
     public async Task Stream<T>(
         IAsyncEnumerable<T> items, JsonTypeInfo<T> type, Func<T, string> text, Func<T, string?>? below = null)
     {
@@ -73,7 +73,7 @@ sealed class Printer(CliContext context, OutputFormat format, bool colors)
             Document(new JsonObject { ["items"] = nodes });
     }
 
-    /// <summary>One thing: lines of name and value, or its document.</summary>
+    /// <summary>Prints one record as name-value lines, or as a document.</summary>
     public void One<T>(T value, JsonTypeInfo<T> type, params (string Name, string Value)[] lines)
     {
         if (!IsTable)

@@ -3,12 +3,12 @@ using System.CommandLine.Invocation;
 
 namespace QuilActors.Cli.Shell;
 
-/// <summary>Help that fits on a screen: of the verbs that are not for the first day it lists only the names.</summary>
+/// <summary>Root help that fits on one screen: advanced commands are listed by name only.</summary>
 sealed class ShortHelp(params (string Purpose, Command[] Verbs)[] rows) : SynchronousCommandLineAction
 {
     public override bool ClearsParseErrors => true;
 
-    /// <summary>With its verbs.</summary>
+    /// <summary>Installs this help action and adds its commands to the root.</summary>
     public void AddTo(RootCommand root)
     {
         root.Options.OfType<HelpOption>().Single().Action = this;
@@ -20,7 +20,7 @@ sealed class ShortHelp(params (string Purpose, Command[] Verbs)[] rows) : Synchr
     {
         if (parseResult.CommandResult.Command is not RootCommand)
             return new HelpAction().Invoke(parseResult);
-        // Only now: a hidden verb is neither completed nor suggested.
+        // Hide them only while printing help, because hidden commands are neither completed nor suggested.
         foreach (var verb in rows.SelectMany(static row => row.Verbs))
             verb.Hidden = true;
         new HelpAction().Invoke(parseResult);

@@ -2,8 +2,8 @@ using System.Runtime.InteropServices;
 
 namespace QuilActors.Cli.Shell;
 
-/// <summary>The signals that ask this process to end. The first one cancels <see cref="Stop"/>; a verb that does not
-/// end within 30 s after it is ended.</summary>
+/// <summary>Handles termination signals. The first one cancels <see cref="Stop"/>; the process exits if the command has
+/// not finished 30 s later.</summary>
 sealed class StopSignals : IDisposable
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
@@ -12,9 +12,9 @@ sealed class StopSignals : IDisposable
     readonly List<PosixSignalRegistration> _registrations = [];
     readonly Timer _limit = new(_ => Environment.Exit(ExitCode.Interrupted));
 
-    /// <param name="hasParent">This is a node that <c>quil up</c> started. Ctrl-C, and the end of a terminal, reach
-    /// every process in it: they are for the parent, which asks its nodes once more how they are and then ends them.
-    /// SIGTERM is for this process alone.</param>
+    /// <param name="hasParent">True for a node started by <c>quil up</c>. A terminal sends SIGINT and SIGHUP to the
+    /// whole process group; the node ignores them so that the parent can read its final status before stopping it.
+    /// SIGTERM still applies.</param>
     public StopSignals(bool hasParent)
     {
         On(PosixSignal.SIGTERM, End);

@@ -12,7 +12,7 @@ static class Units
         return string.Create(CultureInfo.InvariantCulture, $"{units / UnitsPerQuil}.{fraction:D4} QUIL");
     }
 
-    /// <summary>So many of them: 1 block, 2 blocks.</summary>
+    /// <summary>A count with its noun: 1 block, 2 blocks.</summary>
     public static string Count(long number, string one)
         => string.Create(CultureInfo.InvariantCulture, $"{number} {one}{(number == 1 ? "" : "s")}");
 

@@ -1,6 +1,6 @@
 namespace QuilActors.Cli.Shell;
 
-/// <summary>Short forms for building verbs.</summary>
+/// <summary>Factory methods for commands.</summary>
 static class Verb
 {
     public static Command Group(string name, string description, params Command[] verbs)
@@ -11,7 +11,7 @@ static class Verb
         return command;
     }
 
-    /// <summary>A verb that asks a node.</summary>
+    /// <summary>A command that calls a node's admin API.</summary>
     public static Command Ask(
         CliContext context, string name, string description,
         Func<ParseResult, AdminClient, Printer, CancellationToken, Task> run, params Symbol[] parameters)

@@ -2,12 +2,12 @@ using System.CommandLine.Parsing;
 
 namespace QuilActors.Cli.Shell;
 
-/// <summary>What is wrong with a command line, a sentence each.</summary>
+/// <summary>Describes the usage errors of a command line, one sentence each.</summary>
 static class WrongUse
 {
     public static IReadOnlyList<string> Of(ParseResult parsed)
     {
-        // A verb that takes a name would take a mistyped option for it. Behind a lone -- anything is a name.
+        // The parser would accept a mistyped option as an argument. After a lone --, that is intended.
         var mistyped = parsed.Tokens.TakeWhile(token => token.Type != TokenType.DoubleDash).FirstOrDefault(token =>
             token.Type == TokenType.Argument && token.Value.StartsWith("--", StringComparison.Ordinal));
         if (mistyped is not null)
@@ -21,8 +21,7 @@ static class WrongUse
             : [$"a verb is missing: {verbs}"];
     }
 
-    /// <summary>The parser names a type of .NET where a value does not fit: say it in words. A list of what there is
-    /// comes with a line each.</summary>
+    /// <summary>Rewrites a parser error as one line, replacing .NET type names with a description.</summary>
     static string Sentence(ParseError error)
     {
         var (name, type) = error.SymbolResult switch
@@ -41,12 +40,12 @@ static class WrongUse
         var one = Nullable.GetUnderlyingType(type) ?? type.GetElementType() ?? type;
         return Type.GetTypeCode(one) switch
         {
-            TypeCode.Int32 => $"a whole number up to {int.MaxValue}, as 3",
-            TypeCode.Int64 => "a whole number, as 3",
-            TypeCode.UInt32 => $"a whole number from 0 to {uint.MaxValue}, as 3",
-            TypeCode.UInt64 => "a whole number from 0 on, as 3",
-            TypeCode.Double => "a number, as 2.5",
-            _ when one == typeof(TimeSpan) => "a time in hours, minutes and seconds, as 0:01:30",
+            TypeCode.Int32 => $"a whole number up to {int.MaxValue}, such as 3",
+            TypeCode.Int64 => "a whole number, such as 3",
+            TypeCode.UInt32 => $"a whole number from 0 to {uint.MaxValue}, such as 3",
+            TypeCode.UInt64 => "a whole number from 0 upwards, such as 3",
+            TypeCode.Double => "a number, such as 2.5",
+            _ when one == typeof(TimeSpan) => "a time in hours, minutes and seconds, such as 0:01:30",
             _ => $"a value of {one.Name}",
         };
     }

@@ -4,8 +4,8 @@ using System.Text.Json.Nodes;
 
 namespace QuilActors.Cli.Shell;
 
-/// <summary>Writes a JSON document as block YAML. Every text is in quotes where plain YAML could read it as something
-/// else.</summary>
+/// <summary>Writes a JSON document as block YAML. Strings are quoted wherever YAML could read them as another
+/// type.</summary>
 static class Yaml
 {
     public static string Of(JsonNode? node)

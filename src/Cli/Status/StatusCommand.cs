@@ -1,11 +1,11 @@
 namespace QuilActors.Cli.Status;
 
-/// <summary><c>quil status</c>: phase, head, peers, delay function, earnings of one node.</summary>
+/// <summary><c>quil status</c>: the health, phase, head, peers, VDF and earnings of one node.</summary>
 static class StatusCommand
 {
     public static Command Build(CliContext context)
     {
-        var watch = new Option<bool>("--watch", "-w") { Description = "again each second" };
+        var watch = new Option<bool>("--watch", "-w") { Description = "repeat every second" };
         return Verb.Ask(context, "status", "Phase, head, peers and earnings of a node", async (parsed, admin, print,
             cancel)
             => await Verb.Repeat(parsed.GetValue(watch), async () =>

@@ -7,12 +7,12 @@ using QuilActors.Host.Setup;
 
 namespace QuilActors.Cli.Up;
 
-/// <summary>One node of a local network as a child process. Its standard output and error go to its log file; the last
-/// lines of error are kept to explain an early death.</summary>
+/// <summary>One node of a local network, run as a child process. Its standard output and error go to its log file; the
+/// last error lines are kept to explain an early exit.</summary>
 sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>? sets = null) : IDisposable
 {
-    /// <summary>Settings for little memory that the program cannot carry itself: two heaps of native memory instead of
-    /// eight for each core.</summary>
+    /// <summary>Memory settings that must be in place before the process starts: two malloc arenas instead of eight per
+    /// core.</summary>
     static readonly (string Name, string Value)[] Thrift = [("MALLOC_ARENA_MAX", "2")];
 
     const int ErrorLinesKept = 20;
@@ -29,7 +29,7 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
 
     public NodeLayout Layout { get; } = layout;
 
-    /// <summary>A command that runs the one behind it, as on another machine; empty for none.</summary>
+    /// <summary>An optional command prefix that runs the node, for example in another network namespace.</summary>
     public IReadOnlyList<string> On { get; init; } = [];
 
     public bool IsRunning => Running is not null;
@@ -56,7 +56,7 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
         get { lock (_gate) return _lines; }
     }
 
-    /// <summary>The newest line of its log as a person would say it; empty while there is none.</summary>
+    /// <summary>The message of the newest log line; empty if there is none.</summary>
     public string LastWords
     {
         get { lock (_gate) return MessageOf(_lastLine); }
@@ -84,14 +84,14 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
         get { lock (_gate) return string.Join('\n', _errors); }
     }
 
-    /// <summary>Others look while it is started again: a process that is disposed, or not started yet, would throw.
-    /// </summary>
+    /// <summary>The process if it is running. Locked because other threads read it during a restart, and a disposed or
+    /// unstarted process throws.</summary>
     Process? Running
     {
         get { lock (_gate) return _process is { HasExited: false } ? _process : null; }
     }
 
-    /// <summary>Why it ended by itself, in its own words.</summary>
+    /// <summary>The reason for an unexpected exit, taken from the node's standard error.</summary>
     public CliException WhyEnded()
     {
         if (_startFailure is { } failure)
@@ -100,7 +100,7 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
         var cause = lines.LastOrDefault(l => l.StartsWith("quil: ", StringComparison.Ordinal))?["quil: ".Length..];
         var hint = lines.LastOrDefault(l => l.StartsWith("hint: ", StringComparison.Ordinal))?["hint: ".Length..];
         return new CliException(ExitCode is > 0 and < 10 ? ExitCode.Value : Shell.ExitCode.Failed, "NodeEnded",
-            $"{Layout.Name} ended with exit code {ExitCode}: {cause ?? lines.LastOrDefault() ?? "it said nothing"}",
+            $"{Layout.Name} ended with exit code {ExitCode}: {cause ?? lines.LastOrDefault() ?? "no error output"}",
             hint ?? $"see {Layout.LogFile}");
     }
 
@@ -122,8 +122,8 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
         }
     }
 
-    /// <summary>Starts <c>quil run</c> with the node's settings. It ends itself when this process is gone: the child
-    /// watches its standard input.</summary>
+    /// <summary>Starts <c>quil run</c> with the node's settings. The child exits when its standard input closes, so it
+    /// cannot outlive this process.</summary>
     public void Start()
     {
         lock (_gate)
@@ -151,7 +151,7 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
             .. allowWrite ? ["--allow-write"] : (string[])[],
             .. (sets ?? []).SelectMany(set => (string[])["--set", set])])
             start.ArgumentList.Add(argument);
-        // Three nodes share a laptop. What the user has set counts.
+        // Several nodes share one computer. Variables that the user has set take precedence.
         foreach (var (name, value) in Thrift)
             start.Environment.TryAdd(name, value);
         var process = Process.Start(start)!;
@@ -164,7 +164,7 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
         Tell(process, _links);
     }
 
-    /// <summary>Sets what is wrong with its ways to the others, also when it is started again.</summary>
+    /// <summary>Sets the faults injected into its links to other nodes. They persist across restarts.</summary>
     public void SetLinks(string links)
     {
         _links = links;
@@ -181,11 +181,11 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
         }
         catch (IOException)
         {
-            // It has just ended; the next start is told.
+            // It has just exited; Start sends the faults again.
         }
     }
 
-    /// <summary>SIGKILL: nothing is flushed, nothing said goodbye.</summary>
+    /// <summary>Sends SIGKILL: no flush and no graceful shutdown.</summary>
     public async Task KillAsync(CancellationToken cancel)
     {
         if (Running is not { } running)
@@ -194,9 +194,8 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
         await running.WaitForExitAsync(cancel);
     }
 
-    /// <summary>Asks the node to end by closing its standard input. It is killed when it is silent for
-    /// <paramref name="silence"/>, and after <paramref name="most"/> whatever it does. True when it ended by itself.
-    /// </summary>
+    /// <summary>Asks the node to stop by closing its standard input. Kills it after <paramref name="silence"/> without
+    /// progress, or after <paramref name="most"/> in any case. Returns true if it stopped by itself.</summary>
     public async Task<bool> StopAsync(TimeSpan silence, TimeSpan most)
     {
         if (Running is not { } running)
@@ -236,12 +235,12 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
         before?.Dispose();
     }
 
-    /// <summary>Null on a disk without room: the node itself may still run, to have something deleted.</summary>
+    /// <summary>Returns null on a full disk: the node must still run, so that data can be deleted.</summary>
     FileStream? OpenLog()
     {
         try
         {
-            // Without a buffer: what a full disk refused is not tried again with the next line.
+            // Unbuffered, so that a write which failed on a full disk is not retried with the next line.
             return new FileStream(
                 Layout.LogFile, FileMode.Append, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0);
         }

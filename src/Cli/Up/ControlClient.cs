@@ -3,17 +3,17 @@ using System.Text.Json.Nodes;
 
 namespace QuilActors.Cli.Up;
 
-/// <summary>Sends orders to the <c>quil up</c> that owns a home folder.</summary>
+/// <summary>Sends control requests to the <c>quil up</c> process that owns a home folder.</summary>
 sealed class ControlClient(string socketPath) : IDisposable
 {
-    /// <summary>More than a network may need to stop.</summary>
+    /// <summary>Longer than a network can take to stop.</summary>
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     readonly HttpClient _http = new(UnixSocketHandler.To(socketPath))
     { BaseAddress = new Uri("http://up"), Timeout = Patience };
 
     /// <summary>The status of the answer, or null when no <c>quil up</c> listens.</summary>
-    /// <exception cref="CliException">The order failed, or was not done in time.</exception>
+    /// <exception cref="CliException">The request failed or timed out.</exception>
     public async Task<HttpStatusCode?> SendAsync(string order, CancellationToken cancel)
     {
         try
@@ -30,15 +30,15 @@ sealed class ControlClient(string socketPath) : IDisposable
         catch (TaskCanceledException) when (!cancel.IsCancellationRequested)
         {
             throw new CliException(ExitCode.Timeout, "Timeout",
-                $"`quil up` did not say within {Patience.TotalSeconds:0} s that it is done",
+                $"`quil up` did not complete the request within {Patience.TotalSeconds:0} s",
                 "the machine may be busy: see `quil status`, and what `quil up` prints");
         }
     }
 
-    /// <summary>Whether a <c>quil up</c> listens. It knows no such order: it answers and does nothing.</summary>
+    /// <summary>Whether a <c>quil up</c> is listening. Probes an unknown route, which has no effect.</summary>
     public async Task<bool> IsServedAsync(CancellationToken cancel) => await SendAsync("/", cancel) is not null;
 
-    /// <summary>A failure on its way from the process that has the nodes.</summary>
+    /// <summary>Serialises an error for the control server's response.</summary>
     public static string Write(CliException e)
         => new JsonObject { ["exit"] = e.ExitCode, ["code"] = e.Code, ["message"] = e.Message, ["hint"] = e.Hint }
             .ToJsonString();

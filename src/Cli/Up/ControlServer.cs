@@ -6,9 +6,9 @@ using QuilActors.Host.Setup;
 
 namespace QuilActors.Cli.Up;
 
-/// <summary>Takes orders for a local network on a unix socket that only its owner may open: <c>POST /kill/n2</c>,
-/// <c>/restart/n2</c>, <c>/links?sides=n1,n2|n3</c>, <c>/stop</c>. Answers when it is done: 204, 404 for an unknown
-/// node, 409 where the order makes no sense, 422 with the cause where it failed.</summary>
+/// <summary>The control API of a local network, on a unix socket that only its owner can open: <c>POST /kill/n2</c>,
+/// <c>/restart/n2</c>, <c>/links?sides=n1,n2|n3</c>, <c>/stop</c>. It responds on completion: 204, 404 for an unknown
+/// node, 409 for a node in the wrong state, or 422 with the cause of a failure.</summary>
 sealed class ControlServer : IAsyncDisposable
 {
     readonly WebApplication _app;
@@ -47,7 +47,7 @@ sealed class ControlServer : IAsyncDisposable
         await _app.DisposeAsync();
     }
 
-    /// <summary>What is not named stays; nothing named heals all.</summary>
+    /// <summary>Omitted parameters keep their values; a request without any removes all faults.</summary>
     static IResult OnLinks(Devnet devnet, string? sides, int? delay, int? loss)
     {
         if (sides is null && delay is null && loss is null)

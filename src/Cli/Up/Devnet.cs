@@ -4,15 +4,15 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Cli.Up;
 
-/// <summary>The child processes of a local network: started together, ended together, one at a time killed and
-/// restarted.</summary>
+/// <summary>The child processes of a local network. They start and stop together, and can be killed or restarted one at
+/// a time.</summary>
 /// <param name="layout">Folders and ports.</param>
 /// <param name="allowWrite">Whether actors may be changed from outside.</param>
 /// <param name="sets">Settings of all nodes, as pairs <c>path=value</c>.</param>
 sealed class Devnet(DevnetLayout layout, bool allowWrite, IReadOnlyList<string>? sets = null) : IDisposable
 {
-    /// <summary>With a node that is to end: so long with a silent one, so long with any. The longer one is less than a
-    /// second Ctrl-C waits.</summary>
+    /// <summary>Shutdown timeouts for a stalled node and for any node. Both are shorter than the deadline of
+    /// <see cref="StopSignals"/>.</summary>
     static readonly TimeSpan StopSilence = TimeSpan.FromSeconds(10), StopPatience = TimeSpan.FromSeconds(20);
 
     readonly SemaphoreSlim _oneOrder = new(1, 1);
@@ -23,7 +23,8 @@ sealed class Devnet(DevnetLayout layout, bool allowWrite, IReadOnlyList<string>?
     public IReadOnlyList<ChildNode> Nodes { get; } = [.. layout.Nodes
         .Select(n => new ChildNode(n, allowWrite, sets))];
 
-    /// <summary>With a node that was started again: by then it answers, has ended, or reads a long journal.</summary>
+    /// <summary>How long a restart waits. By then the node responds, has exited, or is replaying a long
+    /// journal.</summary>
     public TimeSpan StartPatience { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <exception cref="SetupException">A port of the layout is taken.</exception>
@@ -55,7 +56,7 @@ sealed class Devnet(DevnetLayout layout, bool allowWrite, IReadOnlyList<string>?
 
     public ChildNode? Find(string name) => Nodes.FirstOrDefault(n => n.Layout.Name == name);
 
-    /// <summary>A node that ended although nobody asked for it.</summary>
+    /// <summary>The first node that exited unexpectedly, if any.</summary>
     public ChildNode? FindCrashed() => Failed() is [var first, ..] ? first : null;
 
     /// <summary>All nodes that ended by themselves or could not be started.</summary>
@@ -80,8 +81,8 @@ sealed class Devnet(DevnetLayout layout, bool allowWrite, IReadOnlyList<string>?
         }
     }
 
-    /// <summary>Starts a node that is down; one that runs is killed first. Done when it answers, or works for a while.
-    /// </summary>
+    /// <summary>Starts a node, killing it first if it is running. Completes when it responds or after
+    /// <see cref="StartPatience"/>.</summary>
     /// <exception cref="CliException">A port is taken, or it ended at once. It stays down, and the others go on.
     /// </exception>
     public async Task RestartAsync(ChildNode node, CancellationToken cancel)
@@ -92,7 +93,7 @@ sealed class Devnet(DevnetLayout layout, bool allowWrite, IReadOnlyList<string>?
             lock (_downOnPurpose)
                 _downOnPurpose.Add(node);
             await node.KillAsync(cancel);
-            // On a busy machine the node itself would find out only after this order is answered.
+            // On a busy machine the node itself would detect a taken port only after this request completes.
             var taken = PortsOf(Layout, node.Layout).Where(static one => !FreePort.Is(IPAddress.Loopback, one));
             if (taken.ToList() is [var port, ..])
             {
@@ -128,11 +129,11 @@ sealed class Devnet(DevnetLayout layout, bool allowWrite, IReadOnlyList<string>?
         }
         catch (OperationCanceledException)
         {
-            // It works: a long journal takes long.
+            // Still starting: replaying a long journal takes time.
         }
     }
 
-    /// <summary>Ends all nodes; the names of those that had to be killed.</summary>
+    /// <summary>Stops all nodes and returns the names of those that had to be killed.</summary>
     public async Task<IReadOnlyList<string>> StopAsync()
     {
         lock (_downOnPurpose)

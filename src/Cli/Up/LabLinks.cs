@@ -2,16 +2,16 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Cli.Up;
 
-/// <summary>What is wrong with the ways between the nodes of a local network.</summary>
-/// <param name="Sides">Which nodes hear each other; empty while all do.</param>
-/// <param name="DelayMilliseconds">Of every way.</param>
-/// <param name="LossPercent">Of every way.</param>
+/// <summary>The faults injected into the links between the nodes of a local network.</summary>
+/// <param name="Sides">The sides of the partition; empty if there is none.</param>
+/// <param name="DelayMilliseconds">The delay on every link.</param>
+/// <param name="LossPercent">The loss rate on every link.</param>
 sealed record LabLinks(IReadOnlyList<IReadOnlyList<string>> Sides, int DelayMilliseconds, int LossPercent)
 {
     public static LabLinks None { get; } = new([], 0, 0);
 
     /// <summary>Reads <c>n1,n2|n3</c>: each node on one side.</summary>
-    /// <returns>Null with the reason when it is not so.</returns>
+    /// <returns>The sides, or null with the reason in <paramref name="fault"/>.</returns>
     public static IReadOnlyList<IReadOnlyList<string>>? ReadSides(
         string text, IReadOnlyCollection<string> nodes, out string fault)
     {
@@ -25,7 +25,7 @@ sealed record LabLinks(IReadOnlyList<IReadOnlyList<string>> Sides, int DelayMill
         return fault.Length > 0 ? null : sides;
     }
 
-    /// <summary>What a node is told, as <see cref="Host.Net.LinkFaults"/> reads it.</summary>
+    /// <summary>One node's faults in the format that <see cref="Host.Net.LinkFaults"/> parses.</summary>
     public string For(string node, IReadOnlyDictionary<string, PeerId> peers) => string.Join(' ', peers
         .Where(peer => peer.Key != node && (IsCut(node, peer.Key) || DelayMilliseconds > 0 || LossPercent > 0))
         .Select(peer => string.Create(CultureInfo.InvariantCulture,

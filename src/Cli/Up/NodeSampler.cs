@@ -2,19 +2,19 @@ using System.Diagnostics;
 
 namespace QuilActors.Cli.Up;
 
-/// <summary>Asks every node of a local network how it is. A late answer is waited for beside the others and counts when
-/// it comes.</summary>
+/// <summary>Polls the status of every node of a local network. A slow node does not delay the others; its response is
+/// used when it arrives.</summary>
 sealed class NodeSampler(IReadOnlyList<ChildNode> nodes) : IDisposable
 {
-    /// <summary>An answer in this time is in time.</summary>
+    /// <summary>A node that takes longer to respond is reported as slow.</summary>
     static readonly TimeSpan Prompt = TimeSpan.FromSeconds(2);
 
-    /// <summary>Then a question is put anew.</summary>
+    /// <summary>After this time a request is abandoned and sent again.</summary>
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     readonly Line[] _lines = [.. nodes.Select(n => new Line(n))];
 
-    /// <summary>What is known of each node, in order. Waits only for those who answered in time before.</summary>
+    /// <summary>Samples each node, in order. Waits only for nodes whose last response was on time.</summary>
     public async Task<IReadOnlyList<NodeSample>> TakeAsync(CancellationToken cancel)
     {
         foreach (var line in _lines)
@@ -39,7 +39,7 @@ sealed class NodeSampler(IReadOnlyList<ChildNode> nodes) : IDisposable
             line.Dispose();
     }
 
-    /// <summary>One node and the question that is out to it.</summary>
+    /// <summary>Polls one node, with at most one request in flight.</summary>
     sealed class Line(ChildNode node) : IDisposable
     {
         readonly AdminClient _admin = AdminClient.ForSocket(node.Layout.AdminSocket, Patience);
@@ -94,15 +94,15 @@ sealed class NodeSampler(IReadOnlyList<ChildNode> nodes) : IDisposable
             }
             catch (CliException e)
             {
-                // Down, not up yet, or busy. One that says why it cannot answer is alive.
+                // Down, starting or busy. An error response still proves that the node is alive.
                 isAnswer = e.Code is not ("NoNode" or "Timeout" or "Broken");
             }
             return new Reply(status, isAnswer, start, Stopwatch.GetElapsedTime(askedAt));
         }
     }
 
-    /// <param name="Status">Null when the node told none.</param>
-    /// <param name="IsAnswer">It said something.</param>
+    /// <param name="Status">Null if the request failed.</param>
+    /// <param name="IsAnswer">The node responded, possibly with an error.</param>
     /// <param name="Start">Which process of the node was asked.</param>
     sealed record Reply(NodeStatus? Status, bool IsAnswer, int Start, TimeSpan Took);
 }

@@ -1,6 +1,6 @@
 namespace QuilActors.Cli.Up;
 
-/// <summary>How a node of a local network is, seen from outside.</summary>
+/// <summary>The state of a node as <c>quil up</c> observes it.</summary>
 enum NodeState
 {
     /// <summary>Its process runs and has not answered yet.</summary>
@@ -18,15 +18,14 @@ enum NodeState
 
 /// <summary>What is known of a node at one moment.</summary>
 /// <param name="Status">The newest answer of its process; null while it has none.</param>
-/// <param name="Earned">What it had earned when that was known last, whether it runs or not; null: not known yet.
-/// </param>
+/// <param name="Earned">Its last known earnings, even if it is down; null if not known yet.</param>
 sealed record NodeSample(string Name, NodeState State, NodeStatus? Status, UInt128? Earned)
 {
-    /// <summary>What it had accrued and lost again, known like <see cref="Earned"/>.</summary>
+    /// <summary>Its last known reverted earnings.</summary>
     public UInt128 Reverted { get; init; }
 }
 
-/// <summary>Remembers the answers of one node over the starts of its process.</summary>
+/// <summary>Tracks the last known status of one node across restarts.</summary>
 sealed class NodeTrack(string name)
 {
     NodeStatus? _status;
@@ -48,7 +47,7 @@ sealed class NodeTrack(string name)
             (_earned, _reverted) = (status.EarnedUnits, status.RevertedUnits);
     }
 
-    /// <summary>The answer is out for longer than it should be.</summary>
+    /// <summary>Records that the pending request is overdue.</summary>
     public void OnWaiting() => _late = true;
 
     /// <param name="start">The newest process.</param>

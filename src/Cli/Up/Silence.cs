@@ -1,28 +1,30 @@
 namespace QuilActors.Cli.Up;
 
-/// <summary>What shows that a process goes on.</summary>
+/// <summary>Counters that show whether a process is making progress.</summary>
 /// <param name="Lines">Lines it wrote to its log.</param>
-/// <param name="Answers">Answers it gave to questions.</param>
+/// <param name="Answers">Requests it responded to.</param>
 /// <param name="Worked">Processor time it used.</param>
 readonly record struct LifeSigns(long Lines, long Answers, TimeSpan Worked);
 
-/// <summary>Tells a slow process from a silent one: only silence ends the patience with it. A busy machine makes all
-/// things slow, so no time by itself says that something does not work.</summary>
-/// <param name="limit">Silence that lasts so long is one.</param>
-/// <param name="now">On a clock that only counts up.</param>
+/// <summary>A watchdog that distinguishes a stalled process from a slow one. On a busy machine everything is slow, so
+/// only time without progress counts.</summary>
+/// <param name="limit">The time without progress after which the process is stalled.</param>
+/// <param name="now">The time on a monotonic clock.</param>
 sealed class Silence(TimeSpan limit, TimeSpan now)
 {
-    /// <summary>Work is a sixtieth of the limit or more: a process that hangs still runs its timers.</summary>
+    /// <summary>Processor time counts as progress from 1/60 of the limit, because a hung process still runs its
+    /// timers.</summary>
     const int WorkShare = 60;
 
-    /// <summary>Who looks less often did not look all the time: it was stopped or starved itself.</summary>
+    /// <summary>One polling interval counts for at most 1/10 of the limit: a longer one means that the watchdog itself
+    /// was suspended or starved.</summary>
     const int LookShare = 10;
 
     LifeSigns _last;
     TimeSpan _looked = now;
     TimeSpan _silent;
 
-    /// <summary>Takes the newest signs; true once the process was silent for the whole limit.</summary>
+    /// <summary>Records the counters; returns true once there has been no progress for the whole limit.</summary>
     public bool IsOver(LifeSigns signs, TimeSpan now)
     {
         var step = now - _looked;

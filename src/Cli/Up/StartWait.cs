@@ -1,8 +1,8 @@
 namespace QuilActors.Cli.Up;
 
-/// <summary>The wait for the first answer of each node. It has no end as long as they go on: a machine may be busy, a
-/// journal long.</summary>
-/// <param name="answersOf">Answers a node gave so far, also those that only say why it has none.</param>
+/// <summary>Waits for the first status of each node. There is no deadline while a node makes progress, because the
+/// machine may be busy or the journal long.</summary>
+/// <param name="answersOf">Counts a node's responses so far, including errors.</param>
 sealed class StartWait(IReadOnlyList<ChildNode> nodes, Func<ChildNode, long> answersOf, TimeSpan now)
 {
     static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(60);
@@ -16,7 +16,7 @@ sealed class StartWait(IReadOnlyList<ChildNode> nodes, Func<ChildNode, long> ans
 
     public TimeSpan Elapsed { get; private set; }
 
-    /// <summary>Who is waited for, and what they do.</summary>
+    /// <summary>Lists the nodes that are still starting, each with its last log message.</summary>
     public string Text => "waiting for " + string.Join(", ", _awaited.Select(
         node => Said(node.LastWords) is { Length: > 0 } words ? $"{node.Layout.Name} ({words})" : node.Layout.Name));
 
@@ -34,8 +34,8 @@ sealed class StartWait(IReadOnlyList<ChildNode> nodes, Func<ChildNode, long> ans
             {
                 var words = Said(node.LastWords);
                 timeouts.Add(new CliException(ExitCode.Timeout, "StartTimeout",
-                    $"{node.Layout.Name} did nothing for {SilenceMax.TotalSeconds:0} s; "
-                    + (words.Length > 0 ? $"its last words: {words}" : "it never said anything"),
+                    $"{node.Layout.Name} made no progress for {SilenceMax.TotalSeconds:0} s; "
+                    + (words.Length > 0 ? $"its last log message: {words}" : "it has logged nothing"),
                     $"see {node.Layout.LogFile}"));
             }
         }
@@ -45,7 +45,7 @@ sealed class StartWait(IReadOnlyList<ChildNode> nodes, Func<ChildNode, long> ans
             : timeouts;
     }
 
-    /// <summary>The start of it, without what would move the cursor.</summary>
+    /// <summary>Truncates a log message and blanks its control characters.</summary>
     static string Said(string words)
     {
         const int CharsMax = 160;

@@ -64,7 +64,7 @@ static class UpCommand
         if (scale is { } factor && double.TryParse(text.AsSpan(0, text.Length - 1),
             System.Globalization.CultureInfo.InvariantCulture, out var number) && number is > 0 and < 1e6)
             return TimeSpan.FromSeconds(number * factor);
-        result.AddError($"'{text}' is no time; write for example 60s, 10m or 1h");
+        result.AddError($"'{text}' is not a valid duration; write for example 60s, 10m or 1h");
         return null;
     }
 }

@@ -4,7 +4,7 @@ using Spectre.Console;
 
 namespace QuilActors.Cli.Up;
 
-/// <summary>What a person sees of <c>quil up</c>: a box of addresses and a line that ticks.</summary>
+/// <summary>The terminal output of <c>quil up</c>: a box of addresses and a live status line.</summary>
 sealed class UpScreen(CliContext context, ParseResult parsed)
 {
     static readonly TimeSpan SaidEvery = TimeSpan.FromSeconds(10);
@@ -40,13 +40,13 @@ sealed class UpScreen(CliContext context, ParseResult parsed)
     static string GatewaysOf(NodeLayout node, DevnetLayout layout)
         => layout.HasTls ? $"{node.GatewayUrl}  {node.TlsUrl}" : node.GatewayUrl;
 
-    /// <summary>What to type next, so that it reaches this network.</summary>
+    /// <summary>Commands to try next, with the options that select this network.</summary>
     public IReadOnlyList<string> Suggestions(DevnetLayout layout) =>
     [
         Quil("actor tree", layout), $"{Quil("lab kill n2", layout)}, then {Quil("lab restart n2", layout)}",
     ];
 
-    /// <summary>Names who is waited for: at once where a person looks on, else now and then.</summary>
+    /// <summary>Lists the nodes that are still starting: continuously on a terminal, otherwise periodically.</summary>
     public void ShowWait(StartWait wait, bool isLive)
     {
         if (isLive && _terminal)
@@ -75,7 +75,7 @@ sealed class UpScreen(CliContext context, ParseResult parsed)
         }
     }
 
-    /// <summary>Removes the line that ticks, so that a message can be printed.</summary>
+    /// <summary>Erases the status line so that a message can be printed.</summary>
     public void ClearLine()
     {
         if (_lineLength == 0)
@@ -98,7 +98,7 @@ sealed class UpScreen(CliContext context, ParseResult parsed)
 
     static int LineWidth => Math.Max(20, Console.WindowWidth - 1);
 
-    /// <summary>In the place of the one before. A line that is longer than the terminal would stay.</summary>
+    /// <summary>Overwrites the status line. It is truncated because a wrapped line could not be overwritten.</summary>
     void ShowLine(string line)
     {
         var width = LineWidth;
@@ -107,7 +107,7 @@ sealed class UpScreen(CliContext context, ParseResult parsed)
         _lineLength = line.Length;
     }
 
-    /// <summary>A node that is too busy to give one has its dashboard all the same.</summary>
+    /// <summary>The dashboard link, or the command that fetches it if the node is too busy to respond.</summary>
     static async Task<string> LinkAsync(NodeLayout node, CancellationToken cancel)
     {
         using var admin = AdminClient.ForSocket(node.AdminSocket, TimeSpan.FromSeconds(10));
@@ -121,7 +121,8 @@ sealed class UpScreen(CliContext context, ParseResult parsed)
         }
     }
 
-    /// <summary>As this program was called: an installed one has no launcher.</summary>
+    /// <summary>A command line that invokes quil the way the user did: by the launcher script or as an installed
+    /// tool.</summary>
     string Quil(string words, DevnetLayout layout)
     {
         var quil = context.Environment("QUIL_LAUNCHER") is { Length: > 0 } launcher ? launcher : "quil";

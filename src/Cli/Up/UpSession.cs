@@ -4,11 +4,12 @@ using QuilActors.Host.Setup;
 
 namespace QuilActors.Cli.Up;
 
-/// <summary>One run of <c>quil up</c>: prepare, start, tick, stop, sum up.</summary>
+/// <summary>One run of <c>quil up</c>: prepares the home, starts and monitors the nodes, prints a summary and stops
+/// them.</summary>
 sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layout, UpOptions options)
 {
     static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
-    /// <summary>Heads differ while a frame travels: the summary waits that long for them to meet.</summary>
+    /// <summary>Heads differ while a frame propagates; the summary waits this long for them to converge.</summary>
     static readonly TimeSpan SettlePatience = TimeSpan.FromSeconds(5);
 
     readonly Stopwatch _clock = Stopwatch.StartNew();
@@ -66,7 +67,7 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
         }
     }
 
-    // Before anything in its home is written.
+    // Must run before anything in the home is written.
     async Task RequireStoppedAsync(CancellationToken cancel)
     {
         using var control = new ControlClient(layout.ControlSocket);
@@ -130,7 +131,7 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
         return ExitCode.Ok;
     }
 
-    /// <summary>Samples until the heads of all nodes that run are equal, or gives the last ones.</summary>
+    /// <summary>Samples until all running nodes have the same head; on timeout, returns the last samples.</summary>
     async Task<IReadOnlyList<NodeSample>> Settle(NodeSampler sampler)
     {
         using var limit = new CancellationTokenSource(SettlePatience);
@@ -143,7 +144,7 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
         }
         catch (OperationCanceledException)
         {
-            // They did not meet: the summary says so.
+            // The heads did not converge, which the summary reports.
         }
         return samples;
     }

@@ -38,13 +38,13 @@ sealed record UpSummary(
     /// <summary>The most frames that a node's head is ahead of the newest final one; null when no node knows.</summary>
     public ulong? FinalLag { get; init; }
 
-    /// <summary>Units that nodes had accrued in frames which left the chain again, of all nodes together.</summary>
+    /// <summary>The units of all nodes that were accrued in frames which were later reverted.</summary>
     public string Reverted { get; init; } = "0";
 
     /// <summary>Units that final frames emitted: the sum of their emissions.</summary>
     public string Minted { get; init; } = "0";
 
-    /// <summary>Made from what is known of each node. What a node that is down had earned stays.</summary>
+    /// <summary>Builds the summary. Nodes that are down contribute their last known earnings.</summary>
     public static UpSummary Of(IReadOnlyList<NodeSample> samples, double? firstFrameSeconds)
     {
         var known = samples.Select(s => s.Status).OfType<NodeStatus>().ToArray();
@@ -70,7 +70,7 @@ sealed record UpSummary(
         };
     }
 
-    /// <summary>All nodes that run told one head just now.</summary>
+    /// <summary>Whether all running nodes have just reported the same head.</summary>
     public static bool AreHeadsEqual(IReadOnlyList<NodeSample> samples)
     {
         var running = samples.Where(s => s.State != NodeState.Down).ToArray();

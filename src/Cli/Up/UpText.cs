@@ -1,13 +1,13 @@
 namespace QuilActors.Cli.Up;
 
-/// <summary>How a local network is, in words.</summary>
+/// <summary>Formats the status line and the summary of <c>quil up</c>.</summary>
 static class UpText
 {
     const string Gap = "  ";
 
-    /// <summary>The line that ticks. Where it is too long, what says least is left out.</summary>
+    /// <summary>The status line. The least important parts are dropped if it is too long.</summary>
     /// <param name="samples">What is known of each node.</param>
-    /// <param name="width">Characters that there is room for.</param>
+    /// <param name="width">The available columns.</param>
     public static string Line(IReadOnlyList<NodeSample> samples, int width = int.MaxValue)
     {
         var known = samples.Select(s => s.Status).OfType<NodeStatus>().ToArray();
@@ -44,7 +44,7 @@ static class UpText
         static string Quil(string units) => Units.Quil(UInt128.Parse(units, CultureInfo.InvariantCulture));
     }
 
-    /// <summary>Of all nodes together; of those that run or not.</summary>
+    /// <summary>The total earnings of all nodes, including those that are down.</summary>
     static string Earned(IReadOnlyList<NodeSample> samples)
     {
         var known = samples.Where(s => s.Earned is not null).ToArray();
@@ -61,7 +61,7 @@ static class UpText
         return words.Length == 0 ? "all up" : string.Join(", ", words);
     }
 
-    /// <summary>Empty for a node that does what it should.</summary>
+    /// <summary>Empty for a healthy node.</summary>
     static string WordOf(NodeSample sample) => sample switch
     {
         { State: NodeState.Up, Status.Phase: NodePhase.Following or NodePhase.Leading } => "",
