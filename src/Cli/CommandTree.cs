@@ -30,8 +30,8 @@ using QuilActors.Host.Setup;
 
 namespace QuilActors.Cli;
 
-/// <summary>All verbs, and what happens around each: errors become a line of cause, a line of mend and an exit code.
-/// </summary>
+/// <summary>Builds the command tree and runs a command, turning each error into a message, a hint and an exit
+/// code.</summary>
 static class CommandTree
 {
     public static async Task<int> RunAsync(CliContext context, IReadOnlyList<string> arguments)
@@ -70,7 +70,7 @@ static class CommandTree
         catch (HoconException e)
         {
             Report(context, parsed, new CliException(ExitCode.Usage, "Settings", e.Message,
-                "mend the line, then: quil node config validate"));
+                "fix the line, then run: quil node config validate"));
             return ExitCode.Usage;
         }
         catch (SetupException e)
@@ -98,7 +98,7 @@ static class CommandTree
         catch (Exception e) when (!parsed.GetValue(context.Options.Debug))
         {
             Report(context, parsed, new CliException(ExitCode.Failed, e.GetType().Name, e.Message,
-                "this is a fault of quil; --debug prints where it happened"));
+                "this is a bug in quil; --debug prints the stack trace"));
             return ExitCode.Failed;
         }
     }

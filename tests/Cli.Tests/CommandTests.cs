@@ -69,8 +69,8 @@ public sealed class CommandTests
     [InlineData("quil.p2p.peers-max = 64", 0, "the settings are valid\n")]
     [InlineData("quil { gateway.listen = \"localhost:1\", blossomsub.history-bytes-max = 64 mb }", 0,
         "the settings are valid\n")]
-    [InlineData("", 0, "nothing is set: they are the defaults\n")]
-    [InlineData("mine { a = 1 }", 0, "not read: 'mine' in FILE:1:1; settings stand below quil\n")]
+    [InlineData("", 0, "nothing is set: the defaults apply\n")]
+    [InlineData("mine { a = 1 }", 0, "not read: 'mine' in FILE:1:1; settings belong under quil\n")]
     [InlineData("p2p { peers-max = 64 }", 2, "FILE:1:1  p2p  is not read: it stands below quil: quil.p2p\n")]
     [InlineData("QUIL { P2P { Peers-Max = 64 } }", 2, "FILE:1:1  QUIL  is not read; did you mean \"quil\"?\n")]
     [InlineData("quil.P2P.Peers-Max = 64", 2, "did you mean \"p2p\"?\n")]
@@ -194,7 +194,7 @@ public sealed class CommandTests
     }
 
     [Theory]
-    [InlineData("--nodes", "-5", "must be 1..100000\nhint: mend the scenario or the option")]
+    [InlineData("--nodes", "-5", "must be 1..100000\nhint: fix the scenario or the option")]
     [InlineData("--for", "abc", "")]
     [InlineData("--crypto", "none", "")]
     public async Task An_override_that_a_scenario_cannot_take_is_named_by_its_option(

@@ -10,10 +10,10 @@ static class ActorChanges
     public static IEnumerable<Command> Build(CliContext context) =>
     [
         Tell(context),
-        Change(context, "stop", "Ends an actor and all below it"),
-        Change(context, "restart", "Makes an actor anew, as its supervisor would"),
-        Change(context, "suspend", "Holds the messages of an actor and of all below it"),
-        Change(context, "resume", "Takes one suspend back"),
+        Change(context, "stop", "Stop an actor and its descendants"),
+        Change(context, "restart", "Restart an actor as its supervisor would"),
+        Change(context, "suspend", "Pause message processing for an actor and its descendants"),
+        Change(context, "resume", "Undo one suspension of an actor"),
     ];
 
     static Command Change(CliContext context, string action, string description)
@@ -24,8 +24,8 @@ static class ActorChanges
             var done = await admin.PostAsync($"actors/{action}?{ActorCommand.Query(parsed.GetValue(path)!)}", null,
                 AdminJson.Default.ActorActionView, cancel);
             if (!done.Done)
-                throw new CliException(ExitCode.Timeout, "NotYet", $"{done.Path} was told to {action} and still lives",
-                    $"it handles a message; see `quil actor state {done.Path}`");
+                throw new CliException(ExitCode.Timeout, "NotYet", $"{done.Path} has not completed the {action} yet",
+                    $"it is still handling a message; see `quil actor state {done.Path}`");
             Say(context, parsed, print, done);
         }, path);
     }
@@ -33,11 +33,11 @@ static class ActorChanges
     static Command Tell(CliContext context)
     {
         var path = ActorCommand.PathArgument();
-        var text = new Argument<string>("message") { Description = "text, a number or the name of a signal" };
+        var text = new Argument<string>("message") { Description = "the text, number or signal to send" };
         var kind = new Option<string>("--as")
-        { Description = "text, number or signal (poison-pill, kill)", DefaultValueFactory = _ => "text" };
+        { Description = "message type; the signals are poison-pill and kill", DefaultValueFactory = _ => "text" };
         kind.AcceptOnlyFromAmong("text", "number", "signal");
-        return Verb.Ask(context, "tell", "Sends an actor one message", async (parsed, admin, print, cancel) =>
+        return Verb.Ask(context, "tell", "Send a message to an actor", async (parsed, admin, print, cancel) =>
         {
             var body = new StringContent(JsonSerializer.Serialize(
                 Request(parsed.GetValue(kind)!, parsed.GetValue(text)!), AdminJson.Default.TellRequest),
@@ -52,10 +52,11 @@ static class ActorChanges
     {
         "number" => long.TryParse(text, System.Globalization.CultureInfo.InvariantCulture, out var number)
             ? new TellRequest(null, number, null)
-            : throw new CliException(ExitCode.Usage, "Usage", $"'{text}' is no 64-bit number", "write for example 42"),
+            : throw new CliException(ExitCode.Usage, "Usage", $"'{text}' is not a 64-bit integer",
+                "use a value like 42"),
         "signal" => text is "poison-pill" or "kill"
             ? new TellRequest(null, null, text)
-            : throw new CliException(ExitCode.Usage, "Usage", $"'{text}' is no signal", "use poison-pill or kill"),
+            : throw new CliException(ExitCode.Usage, "Usage", $"unknown signal '{text}'", "use poison-pill or kill"),
         _ => new TellRequest(text, null, null),
     };
 

@@ -1,19 +1,20 @@
 namespace QuilActors.Cli.Actor;
 
-/// <summary><c>quil actor ls</c>: all actors page by page, or the first of an order.</summary>
+/// <summary><c>quil actor ls</c>: lists all actors, or the top few in a sort order.</summary>
 static class ActorList
 {
     const int PageMax = 1000;
 
     public static Command Build(CliContext context)
     {
-        var path = new Argument<string>("path") { Description = "subtree", DefaultValueFactory = _ => "/user" };
+        var path = new Argument<string>("path")
+        { Description = "root of the subtree to list", DefaultValueFactory = _ => "/user" };
         var sort = new Option<string>("--sort")
-        { Description = "tree, mailbox, cpu, restarts, age or processed", DefaultValueFactory = _ => "tree" };
+        { Description = "sort order", DefaultValueFactory = _ => "tree" };
         sort.AcceptOnlyFromAmong("tree", "mailbox", "cpu", "restarts", "age", "processed");
-        var top = NumberOption.Of("--top", "at most so many", 1, int.MaxValue, int.MaxValue);
-        var type = new Option<string?>("--type") { Description = "only actors of that class", HelpName = "class" };
-        return Verb.Ask(context, "ls", "Actors as a list", async (parsed, admin, print, cancel) =>
+        var top = NumberOption.Of("--top", "maximum number of actors to list", 1, int.MaxValue, int.MaxValue);
+        var type = new Option<string?>("--type") { Description = "list only actors of this class", HelpName = "class" };
+        return Verb.Ask(context, "ls", "List actors", async (parsed, admin, print, cancel) =>
         {
             var items = await FetchAsync(admin, parsed.GetValue(path)!, parsed.GetValue(sort)!, parsed.GetValue(type),
                 parsed.GetValue(top), cancel);

@@ -2,13 +2,13 @@ using System.Text.Json.Nodes;
 
 namespace QuilActors.Cli.Actor;
 
-/// <summary><c>quil actor show</c> and <c>state</c>: one actor from outside and from inside.</summary>
+/// <summary><c>quil actor show</c> and <c>state</c>: an actor's statistics and internal state.</summary>
 static class ActorShow
 {
     public static Command Build(CliContext context)
     {
         var path = ActorCommand.PathArgument();
-        var command = Verb.Ask(context, "show", "All that is known of one actor", async (parsed, admin, print, cancel)
+        var command = Verb.Ask(context, "show", "Show an actor's details", async (parsed, admin, print, cancel)
             =>
         {
             var detail = await FetchAsync(admin, parsed.GetValue(path)!, cancel);
@@ -21,16 +21,16 @@ static class ActorShow
     public static Command BuildState(CliContext context)
     {
         var path = ActorCommand.PathArgument();
-        return Verb.Ask(context, "state", "What an actor tells of its state", async (parsed, admin, print, cancel) =>
+        return Verb.Ask(context, "state", "Show an actor's internal state", async (parsed, admin, print, cancel) =>
         {
             var detail = await FetchAsync(admin, parsed.GetValue(path)!, cancel);
             if (detail.Busy.Length > 0)
                 throw new CliException(ExitCode.Timeout, "Busy", detail.Busy,
-                    "it handles one message at a time; ask again, or see `quil actor show`");
+                    "the actor is handling another message; try again, or see `quil actor show`");
             if (!detail.Inspectable)
                 throw new CliException(ExitCode.Failed, "NotInspectable",
-                    $"{detail.Actor.Path} is a {detail.Actor.Type}, which tells nothing of its state",
-                    "see `quil actor show` for what is known of it");
+                    $"{detail.Actor.Path} is a {detail.Actor.Type}, which does not expose its state",
+                    "see `quil actor show` for its statistics");
             if (!print.IsTable)
             {
                 print.Document(new JsonObject(detail.State.Select(v

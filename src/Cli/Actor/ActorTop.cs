@@ -2,15 +2,16 @@ using System.Diagnostics;
 
 namespace QuilActors.Cli.Actor;
 
-/// <summary><c>quil actor top</c>: the busiest actors, from two looks a moment apart.</summary>
+/// <summary><c>quil actor top</c>: ranks actors by their activity between two samples.</summary>
 static class ActorTop
 {
     public static Command Build(CliContext context)
     {
-        var every = NumberOption.Of("--every", "seconds between two looks, 0.1 to 60", 0.1, 60.0, 1.0);
-        var top = NumberOption.Of("--top", "lines", 1, 1000, 20);
-        var once = new Option<bool>("--once") { Description = "one table, then end; also where output is no terminal" };
-        return Verb.Ask(context, "top", "The busiest actors, live", async (parsed, admin, print, cancel) =>
+        var every = NumberOption.Of("--every", "seconds between samples, 0.1 to 60", 0.1, 60.0, 1.0);
+        var top = NumberOption.Of("--top", "number of actors to show", 1, 1000, 20);
+        var once = new Option<bool>("--once")
+        { Description = "print one sample and exit; implied when a table is not printed to a terminal" };
+        return Verb.Ask(context, "top", "Watch the busiest actors", async (parsed, admin, print, cancel) =>
         {
             using var tick = new PeriodicTimer(TimeSpan.FromSeconds(parsed.GetValue(every)));
             var live = !parsed.GetValue(once) && print.IsTable && !Console.IsOutputRedirected
@@ -68,9 +69,9 @@ static class ActorTop
 }
 
 /// <summary>A line of <c>quil actor top -o jsonl</c>.</summary>
-/// <param name="MessagesPerSecond">Handled between the two looks.</param>
-/// <param name="CpuPercent">Of one core, extrapolated from one message in 64; null times before the first of them.
-/// </param>
+/// <param name="MessagesPerSecond">Messages handled per second between the two samples.</param>
+/// <param name="CpuPercent">Percent of one core, extrapolated from one message in 64. The timings are null until a
+/// message has been sampled.</param>
 sealed record ActorRate(
     string Path, string Type, double MessagesPerSecond, double CpuPercent, int Mailbox,
     double? HandlingP50Microseconds, double? HandlingP99Microseconds, double? WaitingP99Microseconds);

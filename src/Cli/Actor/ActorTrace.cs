@@ -6,28 +6,27 @@ static class ActorTrace
     public static Command Build(CliContext context)
     {
         var path = ActorCommand.PathArgument();
-        var onlyIn = new Option<bool>("--in") { Description = "only messages it handles" };
-        var onlyOut = new Option<bool>("--out") { Description = "only messages it sent" };
+        var onlyIn = new Option<bool>("--in") { Description = "show only messages that the actor receives" };
+        var onlyOut = new Option<bool>("--out") { Description = "show only messages that the actor sends" };
         var limit = new Option<int>("--limit")
         {
-            Description = "messages shown per second, 1 to 10000",
+            Description = "maximum messages shown per second, 1 to 10000",
             HelpName = "100/s",
             DefaultValueFactory = _ => 100,
             CustomParser = ParseLimit,
         };
         var duration = new Option<TimeSpan>("--for")
         {
-            Description = "how long, 1s to 1h",
+            Description = "duration of the trace, 1s to 1h",
             HelpName = "10s",
             DefaultValueFactory = _ => TimeSpan.FromSeconds(10),
             CustomParser = result => ParseDuration(result),
         };
-        return Verb.Ask(context, "trace", "The messages of an actor as it handles and sends them", async (parsed, admin,
-            print, cancel) =>
+        return Verb.Ask(context, "trace", "Trace an actor's messages", async (parsed, admin, print, cancel) =>
         {
             if (parsed.GetValue(onlyIn) && parsed.GetValue(onlyOut))
-                throw new CliException(ExitCode.Usage, "Usage", "--in and --out exclude each other",
-                    "leave both out to see both");
+                throw new CliException(ExitCode.Usage, "Usage", "--in and --out cannot be combined",
+                    "omit both to see both directions");
             var direction = parsed.GetValue(onlyIn) ? "in" : parsed.GetValue(onlyOut) ? "out" : "both";
             var seconds = (long)parsed.GetValue(duration).TotalSeconds;
             var query = $"actors/trace?{ActorCommand.Query(parsed.GetValue(path)!)}&direction={direction}"
@@ -50,7 +49,7 @@ static class ActorTrace
 
     static string Or(string path) => path.Length == 0 ? "nobody" : path;
 
-    /// <summary>100 or 100/s.</summary>
+    /// <summary>Parses a rate written as 100 or 100/s.</summary>
     static int ParseLimit(System.CommandLine.Parsing.ArgumentResult result)
     {
         var text = result.Tokens[0].Value;
@@ -58,7 +57,7 @@ static class ActorTrace
         if (int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var limit)
             && limit is >= 1 and <= 10_000)
             return limit;
-        result.AddError($"'{text}' is no limit; write for example 100/s, at most 10000/s");
+        result.AddError($"'{text}' is not a valid limit: use 1/s to 10000/s");
         return 0;
     }
 
@@ -70,7 +69,7 @@ static class ActorTrace
         if (scale > 0 && int.TryParse(text[..^1], NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             && (long)number * scale is >= 1 and <= 3600)
             return TimeSpan.FromSeconds(number * scale);
-        result.AddError($"'{text}' is no time from 1s to 1h; write for example 10s or 5m");
+        result.AddError($"'{text}' is not a valid duration: use 1s to 1h, such as 10s or 5m");
         return default;
     }
 }

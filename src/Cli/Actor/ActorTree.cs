@@ -9,11 +9,12 @@ static class ActorTree
 
     public static Command Build(CliContext context)
     {
-        var path = new Argument<string>("path") { Description = "subtree", DefaultValueFactory = _ => "/user" };
-        var depth = NumberOption.Of("--depth", $"levels, 0 to {DepthMax}", 0, DepthMax, 8);
-        var mailbox = new Option<bool>("--mailbox") { Description = "mailbox depth, also where nothing waits" };
-        var watch = new Option<bool>("--watch", "-w") { Description = "again each second" };
-        return Verb.Ask(context, "tree", "Actors with mailbox depth and restarts", async (parsed, admin, print, cancel)
+        var path = new Argument<string>("path")
+        { Description = "root of the subtree to show", DefaultValueFactory = _ => "/user" };
+        var depth = NumberOption.Of("--depth", $"number of levels to show, 0 to {DepthMax}", 0, DepthMax, 8);
+        var mailbox = new Option<bool>("--mailbox") { Description = "show the mailbox depth even when it is 0" };
+        var watch = new Option<bool>("--watch", "-w") { Description = "refresh every second" };
+        return Verb.Ask(context, "tree", "Show the supervision tree", async (parsed, admin, print, cancel)
             => await Verb.Repeat(parsed.GetValue(watch), async () =>
             {
                 var root = await admin.GetAsync(

@@ -1,12 +1,12 @@
 namespace QuilActors.Cli.Actor;
 
-/// <summary><c>quil deadletters</c>: messages that reached nobody.</summary>
+/// <summary><c>quil deadletters</c>: lists undelivered actor messages.</summary>
 static class DeadLettersCommand
 {
     public static Command Build(CliContext context)
     {
-        var follow = new Option<bool>("--follow", "-f") { Description = "each one as it comes, until Ctrl-C" };
-        return Verb.Ask(context, "deadletters", "Messages that reached nobody", async (parsed, admin, print, cancel) =>
+        var follow = new Option<bool>("--follow", "-f") { Description = "print new dead letters until Ctrl-C" };
+        return Verb.Ask(context, "deadletters", "List undelivered messages", async (parsed, admin, print, cancel) =>
         {
             if (parsed.GetValue(follow))
             {

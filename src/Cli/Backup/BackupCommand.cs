@@ -12,7 +12,8 @@ static class BackupCommand
 
     static Command Create(CliContext context)
     {
-        var folder = new Argument<string>("folder") { Description = "a new folder, preferably on another disk" };
+        var folder = new Argument<string>("folder")
+        { Description = "new folder for the backup, preferably on another disk" };
         var config = new ConfigOptions();
         return Verb.Plain("create", "Back up all nodes of a home, or one (--node, --config)", async (parsed, cancel) =>
         {
@@ -28,7 +29,7 @@ static class BackupCommand
     static Command Verify(CliContext context)
     {
         var folder = new Argument<string>("backup") { Description = "the folder of a backup" };
-        return Verb.Plain("verify", "Read a whole backup and name what is damaged", async (parsed, cancel) =>
+        return Verb.Plain("verify", "Check a whole backup for damage", async (parsed, cancel) =>
         {
             var backup = Open(parsed.GetValue(folder)!);
             var faults = await backup.VerifyAsync(backup.Manifest.Files, cancel);
@@ -48,8 +49,10 @@ static class BackupCommand
     static Command Restore(CliContext context)
     {
         var folder = new Argument<string>("backup") { Description = "the folder of a backup" };
-        var skip = new Option<bool>("--skip-damaged-blocks") { Description = "restore all blocks that are intact" };
-        var sets = ConfigOptions.SetOption("quil.node.data or a setting below quil.journal: where to restore to");
+        var skip = new Option<bool>("--skip-damaged-blocks")
+        { Description = "skip damaged blocks and restore the rest" };
+        var sets = ConfigOptions.SetOption(
+            "override where data is restored: quil.node.data or a setting under quil.journal");
         return Verb.Plain("restore", "Restore into an empty --home, or one --node of a home", async (parsed, cancel) =>
         {
             BackupSources.RequireLocal(context, parsed);
@@ -96,7 +99,7 @@ static class BackupCommand
             "name a folder that `quil backup create` wrote");
 
     static string FullPath(string path) => string.IsNullOrWhiteSpace(path)
-        ? throw new CliException(ExitCode.Usage, "NoFile", "the name of the folder is empty", "name the backup")
+        ? throw new CliException(ExitCode.Usage, "NoFile", "the folder name is empty", "give a folder path")
         : Path.TrimEndingDirectorySeparator(
             Path.GetFullPath(Hocon.HomePath.Expand(path, Directory.GetCurrentDirectory())));
 
@@ -114,7 +117,7 @@ static class BackupCommand
         ]);
 }
 
-/// <summary>What the three verbs print.</summary>
+/// <summary>The output of create, verify and restore.</summary>
 sealed record BackupView(
     string Path, DateTimeOffset Created, string Network, IReadOnlyList<string> Nodes, long Blocks, long Bytes,
     IReadOnlyList<string> Notes, IReadOnlyList<string> Losses, IReadOnlyList<string> Damaged)

@@ -23,7 +23,7 @@ static class BackupSources
         foreach (var source in sources)
             await RequireSameStoresAsync(source, cancel);
         return sources.Count > 0 ? sources : throw new CliException(ExitCode.NotFound, "NoNetwork",
-            $"{home} has no settings of {node ?? "a node"}", "name the home with --home, or one node with --config");
+            $"{home} has no settings for {node ?? "any node"}", "name the home with --home, or one node with --config");
     }
 
     public static void RequireLocal(CliContext context, ParseResult parsed)
@@ -48,7 +48,7 @@ static class BackupSources
         }
         catch (CliException)
         {
-            // It is down or stands by.
+            // The node is down or on standby.
             return;
         }
         var missing = running.Where(row => IsStore(row.Path)

@@ -3,17 +3,17 @@ using System.Text.Json;
 
 namespace QuilActors.Cli.Cluster;
 
-/// <summary><c>quil cluster</c>: the machines that are a node together.</summary>
+/// <summary><c>quil cluster</c>: manages the machines that together run one node.</summary>
 static class ClusterCommand
 {
-    public static Command Build(CliContext context) => Verb.Group("cluster", "Machines that are a node together",
+    public static Command Build(CliContext context) => Verb.Group("cluster", "Manage a node's machines",
         Ls(context),
         Moves(context),
-        Change(context, "leave", "Ends a machine's process once another one has what it did", "leaves"),
-        Change(context, "down", "Takes out a machine that does not answer", "is taken out"));
+        Change(context, "leave", "Hand a machine's work over to the others, then stop its process", "leaves"),
+        Change(context, "down", "Remove an unreachable machine from the cluster", "is taken out"));
 
     static Command Ls(CliContext context)
-        => Verb.Ask(context, "ls", "All machines, and what they do", async (_, admin, print, cancel)
+        => Verb.Ask(context, "ls", "List the machines and their roles", async (_, admin, print, cancel)
             => print.List((await admin.GetAsync("cluster", AdminJson.Default.Machines, cancel)).Items,
                 AdminJson.Default.MachineView,
                 new("MACHINE", m => m.IsSelf ? $"{m.Name} *" : m.Name),
@@ -27,7 +27,7 @@ static class ClusterCommand
                 new("ADDRESS", m => m.Address)));
 
     static Command Moves(CliContext context) => Verb.Ask(context, "moves",
-        "When the node and its shards went to other machines", async (_, admin, print, cancel)
+        "List moves of the node and its shards between machines", async (_, admin, print, cancel)
             => print.List((await admin.GetAsync("cluster/moves", AdminJson.Default.MachineMoves, cancel)).Items,
                 AdminJson.Default.MachineMove,
                 new("TIME", m => InstantConverter.ToText(m.Time)),
@@ -42,7 +42,10 @@ static class ClusterCommand
     static Command Change(CliContext context, string name, string description, string done)
     {
         var machine = new Argument<string?>("machine")
-        { Description = "its name; else the one that is asked", Arity = ArgumentArity.ZeroOrOne };
+        {
+            Description = "machine name; defaults to the machine that gets the request",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
         return Verb.Ask(context, name, description, async (parsed, admin, print, cancel) =>
         {
             var body = new StringContent(

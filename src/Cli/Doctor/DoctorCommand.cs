@@ -1,16 +1,15 @@
 namespace QuilActors.Cli.Doctor;
 
-/// <summary><c>quil doctor</c>: looks for what keeps nodes from working and says what to do. Exit code 1 when it finds
-/// a fault.</summary>
+/// <summary><c>quil doctor</c>: diagnoses problems and suggests fixes. Exits with code 1 if it finds a fault.</summary>
 static class DoctorCommand
 {
     public static Command Build(CliContext context)
-        => Verb.Plain("doctor", "Looks for what is wrong here, and what to do", async (parsed, cancel) =>
+        => Verb.Plain("doctor", "Diagnose problems and suggest fixes", async (parsed, cancel) =>
         {
             var findings = new List<Finding>();
             var home = context.HomeOf(parsed);
             var network = await NetworkChecks.Run(home, context.Environment, cancel);
-            // Others know more of a clock than the machine itself.
+            // A clock comparison between nodes is more reliable than the local check.
             findings.AddRange(MachineChecks.Run(home).Where(
                 machine => machine.Health != Health.Ok || network.All(found => found.Check != machine.Check)));
             findings.AddRange(network);
@@ -21,7 +20,7 @@ static class DoctorCommand
             if (faults == 0)
                 return ExitCode.Ok;
             context.Complain($"quil: {Units.Count(faults, "fault")} found");
-            context.Complain("hint: follow the column FIX, then run quil doctor again");
+            context.Complain("hint: follow the FIX column, then run quil doctor again");
             return ExitCode.Failed;
         });
 }

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace QuilActors.Cli.Doctor;
 
-/// <summary>How one check went.</summary>
+/// <summary>The outcome of a check.</summary>
 enum Health
 {
     Ok,
@@ -11,7 +11,7 @@ enum Health
 }
 
 /// <summary>What one check found.</summary>
-/// <param name="Check">What was looked at.</param>
+/// <param name="Check">The name of the check.</param>
 /// <param name="Health">Ok, Warning (works, but not well) or Fault.</param>
 /// <param name="Found">The state, or the cause.</param>
 /// <param name="Fix">What to do; empty when all is well.</param>

@@ -14,7 +14,7 @@ static class FormerMembers
                 : null),
             members.Items, Try(() => GenesisSetup.Read(layout.GenesisFile).Recovery?.MemberKeys));
 
-    /// <param name="keys">By the node's name; null for a key that is gone.</param>
+    /// <param name="keys">Public keys by node name; null for a lost key.</param>
     /// <param name="kept">The members that the newest recovery kept; null if there was none.</param>
     internal static HashSet<string> Among(
         Dictionary<string, Bytes32?> keys, IReadOnlyList<MemberView> members, IReadOnlyList<Bytes32>? kept)
@@ -24,7 +24,7 @@ static class FormerMembers
             var own = members.Where(member => node.Value is { } key
                 ? member.PublicKey == key
                 : !keys.ContainsValue(member.PublicKey)).ToList();
-            // One that was evicted only for being silent comes back when it is started.
+            // A member evicted only for inactivity rejoins when it is started.
             return own.Count > 0 && own.TrueForAll(member
                 => member.State is nameof(MemberState.Left) or nameof(MemberState.Kicked)
                     || (member.State == nameof(MemberState.Evicted)

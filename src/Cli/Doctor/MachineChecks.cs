@@ -4,7 +4,7 @@ using QuilActors.Protocols.Vdf;
 
 namespace QuilActors.Cli.Doctor;
 
-/// <summary>The machine: native libraries, clock, disk.</summary>
+/// <summary>Checks the local machine: native libraries, VDF speed, clock and disk.</summary>
 static class MachineChecks
 {
     const long FreeBytesLow = 1L << 30;
@@ -18,8 +18,8 @@ static class MachineChecks
     {
         const string check = "libsodium";
         return NativeLibraries.SodiumFault() is { } fault
-            ? Finding.Fault(check, fault, "build again, or install the system's (package libsodium23)")
-            : Finding.Good(check, "keys are right");
+            ? Finding.Fault(check, fault, "rebuild quil, or install the system package libsodium23")
+            : Finding.Good(check, "self-test passed");
     }
 
     static Finding Gmp()
@@ -33,7 +33,7 @@ static class MachineChecks
         }
         return VdfArithmetics.TryCreate("mpn", out _, out _)
             ? Finding.Good(check, arithmetics.Note)
-            : Finding.Warning(check, arithmetics.Note, "install libgmp (package libgmp10) for a faster clock");
+            : Finding.Warning(check, arithmetics.Note, "install libgmp (package libgmp10) for a faster VDF");
     }
 
     static ConsensusProfile ProfileOf(string home)
@@ -44,7 +44,7 @@ static class MachineChecks
         }
         catch (Exception e) when (e is SetupException or IOException or UnauthorizedAccessException)
         {
-            // What `quil up` would make.
+            // The profile that `quil up` would use.
             return ConsensusProfile.Devnet;
         }
     }
@@ -67,7 +67,7 @@ static class MachineChecks
     {
         const string check = "clock";
         return now < ClockEarliest
-            ? Finding.Fault(check, $"says {now:yyyy-MM-dd}, before this program was made", "set the clock (NTP)")
+            ? Finding.Fault(check, $"reads {now:yyyy-MM-dd}, which is in the past", "set the clock (NTP)")
             : Finding.Good(check, $"{now:yyyy-MM-ddTHH:mm:ssZ}");
     }
 

@@ -6,7 +6,7 @@ using QuilActors.Host.Setup;
 
 namespace QuilActors.Cli.Doctor;
 
-/// <summary>The local network of the home folder: settings, ports, nodes, quorum.</summary>
+/// <summary>Checks the local network in the home folder: settings, ports, nodes and quorum.</summary>
 static class NetworkChecks
 {
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(5);
@@ -59,7 +59,7 @@ static class NetworkChecks
     {
         var check = $"{node.Name} settings";
         if (!File.Exists(node.ConfigFile))
-            return Finding.Fault(check, $"{node.ConfigFile} is not there", "start the network again with `quil up`");
+            return Finding.Fault(check, $"{node.ConfigFile} is missing", "start the network again with `quil up`");
         try
         {
             SettingsLoader.Read(SettingsLoader.LoadTree([node.ConfigFile], [], environment));
@@ -72,7 +72,7 @@ static class NetworkChecks
         }
     }
 
-    /// <summary>What the nodes found when they compared their clocks with others'; nothing before.</summary>
+    /// <summary>Reports the nodes' clock comparisons; empty until one has been made.</summary>
     internal static IEnumerable<Finding> Clock(List<NodeStatus> statuses)
     {
         const string check = "clock";
@@ -120,7 +120,7 @@ static class NetworkChecks
         {
             // It holds its ports and counts for the quorum.
             return (null, null, Finding.Warning(node.Name, $"slow: no answer within {AnswerWithin.TotalSeconds:0} s",
-                $"see how busy this machine is, and {node.LogFile}"));
+                $"check this machine's load and {node.LogFile}"));
         }
         catch (CliException e)
         {
@@ -167,11 +167,11 @@ static class NetworkChecks
     {
         const string check = "quorum";
         var needed = nodes / 2 + 1;
-        var found = $"{alive} of {nodes} nodes run";
+        var found = $"{alive} of {nodes} nodes are running";
         if (alive < needed)
-            return Finding.Fault(check, $"{found}, {needed} are needed to store", "start them: quil up");
+            return Finding.Fault(check, $"{found}, but writes need {needed}", "start them: quil up");
         return alive < nodes
-            ? Finding.Warning(check, $"{found}, enough to store", "start the others: quil lab restart NAME")
+            ? Finding.Warning(check, $"{found}, enough for writes", "start the others: quil lab restart NAME")
             : Finding.Good(check, found);
     }
 }

@@ -1,6 +1,6 @@
 namespace QuilActors.Cli.Env;
 
-/// <summary><c>quil completion</c>: a script that lets a shell ask quil for the next word.</summary>
+/// <summary><c>quil completion</c>: prints a shell script for tab completion.</summary>
 static class CompletionCommand
 {
     const string Bash = """
@@ -27,9 +27,9 @@ static class CompletionCommand
 
     public static Command Build(CliContext context)
     {
-        var shell = new Argument<string>("shell") { Description = "bash, zsh or fish" };
+        var shell = new Argument<string>("shell") { Description = "the shell to print the script for" };
         shell.AcceptOnlyFromAmong("bash", "zsh", "fish");
-        return Verb.Plain("completion", "A completion script for your shell", (parsed, _) =>
+        return Verb.Plain("completion", "Print a shell completion script", (parsed, _) =>
         {
             context.Print(parsed.GetValue(shell) switch { "bash" => Bash, "zsh" => Zsh, _ => Fish });
             return Task.FromResult(ExitCode.Ok);

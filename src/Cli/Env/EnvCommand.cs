@@ -4,15 +4,16 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Cli.Env;
 
-/// <summary><c>quil env</c>: what other tools need to speak to a local network, for <c>eval "$(quil env)"</c>.
-/// </summary>
+/// <summary><c>quil env</c>: prints environment variables that point other tools at the local network, for <c>eval
+/// "$(quil env)"</c>.</summary>
 static class EnvCommand
 {
     public static Command Build(CliContext context)
     {
-        var format = new Option<string>("--format") { Description = "sh or json", DefaultValueFactory = _ => "sh" };
+        var format = new Option<string>("--format")
+        { Description = "print shell exports or JSON", DefaultValueFactory = _ => "sh" };
         format.AcceptOnlyFromAmong("sh", "json");
-        return Verb.Plain("env", "Environment for aws-cli and others", (parsed, _) =>
+        return Verb.Plain("env", "Print environment variables for AWS clients", (parsed, _) =>
         {
             var folder = context.HomeOf(parsed);
             var layout = DevnetFile.Read(folder) ?? throw new CliException(ExitCode.Unavailable, "NoNetwork",

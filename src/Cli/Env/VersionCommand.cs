@@ -7,7 +7,7 @@ namespace QuilActors.Cli.Env;
 static class VersionCommand
 {
     public static Command Build(CliContext context)
-        => Verb.Plain("version", "Version of quil and of its runtime", (_, _) =>
+        => Verb.Plain("version", "Print the versions of quil and .NET", (_, _) =>
         {
             var version = typeof(VersionCommand).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!;
             context.Print($"quil {version.InformationalVersion}");

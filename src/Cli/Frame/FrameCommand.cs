@@ -23,26 +23,27 @@ static class FrameCommand
         new("BYTES", f => f.SizeBytes.ToString(CultureInfo.InvariantCulture), Right: true, WideOnly: true),
     ];
 
-    public static Command Build(CliContext context) => Verb.Group("frame", "Frames of the chain",
+    public static Command Build(CliContext context) => Verb.Group("frame", "Inspect the chain's frames",
         Head(context), Get(context), Ls(context), Watch(context), Compare(context));
 
     static Command Head(CliContext context)
-        => Verb.Ask(context, "head", "The newest frame", async (_, admin, print, cancel)
+        => Verb.Ask(context, "head", "Show the newest frame", async (_, admin, print, cancel)
             => Show(print, await admin.GetAsync("frames/head", AdminJson.Default.FrameView, cancel)));
 
     static Command Get(CliContext context)
     {
         var number = new Argument<ulong>("number") { Description = "the frame's number" };
-        return Verb.Ask(context, "get", "One frame", async (parsed, admin, print, cancel)
+        return Verb.Ask(context, "get", "Show a frame by number", async (parsed, admin, print, cancel)
             => Show(print, await admin.GetAsync($"frames/{parsed.GetValue(number)}", AdminJson.Default.FrameView,
                 cancel)), number);
     }
 
     static Command Ls(CliContext context)
     {
-        var from = new Option<ulong?>("--from") { Description = "first number; without it the newest" };
-        var count = NumberOption.Of("--count", "1 to 256", 1, 256, 20);
-        return Verb.Ask(context, "ls", "Frames in order", async (parsed, admin, print, cancel) =>
+        var from = new Option<ulong?>("--from")
+        { Description = "first frame number; by default the newest frames are listed" };
+        var count = NumberOption.Of("--count", "number of frames, 1 to 256", 1, 256, 20);
+        return Verb.Ask(context, "ls", "List frames in order", async (parsed, admin, print, cancel) =>
         {
             var query = $"frames?count={parsed.GetValue(count)}"
                 + (parsed.GetValue(from) is { } first ? $"&from={first}" : "");
@@ -52,7 +53,7 @@ static class FrameCommand
     }
 
     static Command Compare(CliContext context)
-        => Verb.Ask(context, "compare", "Forks, and what the rules of other releases would make of them",
+        => Verb.Ask(context, "compare", "List forks and the branch that other fork-choice rules would pick",
             async (_, admin, print, cancel) => print.List(
                 (await admin.GetAsync("consensus", AdminJson.Default.ConsensusView, cancel)).Forks,
                 AdminJson.Default.ForkView,
@@ -64,7 +65,7 @@ static class FrameCommand
                     f => f.PreferredBy.Contains(rule.Name) ? "this branch" : "the head"))]));
 
     static Command Watch(CliContext context)
-        => Verb.Ask(context, "watch", "Each new frame as it comes", async (_, admin, print, cancel) =>
+        => Verb.Ask(context, "watch", "Print new frames until Ctrl-C", async (_, admin, print, cancel) =>
         {
             ulong? last = null;
             using var tick = new PeriodicTimer(TimeSpan.FromMilliseconds(250));

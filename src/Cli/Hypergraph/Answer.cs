@@ -4,7 +4,7 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Cli.Hypergraph;
 
-/// <summary>What a query gave. It is printed when it is whole, so that a program never reads half of one.</summary>
+/// <summary>A query result, buffered in a temporary file so that a partial result is never printed.</summary>
 sealed class Answer(CliContext context) : IAsyncDisposable
 {
     const int ColumnCharsMax = 80;
@@ -23,11 +23,11 @@ sealed class Answer(CliContext context) : IAsyncDisposable
         }
         catch (IOException e) when (!FullDisk.Is(e))
         {
-            throw new CliException(ExitCode.Unavailable, "Broken", "the answer broke off", "see `quil status`");
+            throw new CliException(ExitCode.Unavailable, "Broken", "the response was interrupted", "see `quil status`");
         }
     }
 
-    /// <summary>Letter for letter, unless a terminal would obey some of them.</summary>
+    /// <summary>Prints the result verbatim, but neutralises control characters on a terminal.</summary>
     public void Copy()
     {
         using var text = SavedText.Open(Rewound());
@@ -42,7 +42,7 @@ sealed class Answer(CliContext context) : IAsyncDisposable
             context.Output.Write(buffer, 0, count);
     }
 
-    /// <summary>Results in JSON, JSON-LD, or for people Turtle: as <c>-o</c> wants it.</summary>
+    /// <summary>Prints a JSON, JSON-LD or Turtle result in the format that <c>-o</c> selects.</summary>
     public void Show(Printer print)
     {
         if (Rewound().ReadByte() is not ('{' or '['))
@@ -84,7 +84,7 @@ sealed class Answer(CliContext context) : IAsyncDisposable
         _ => $"{term?["value"]}" + (term?["xml:lang"] is { } language ? $" @{language}" : ""),
     });
 
-    // The tables of other verbs are laid out for dozens of rows; here may be a million, and one cell of pages.
+    // The usual table layout suits dozens of rows; a result may have a million rows and very long cells.
     void Table(string[] columns, JsonArray rows)
     {
         var lines = rows.Select(row => Array.ConvertAll(columns, name => Cell(row![name])))

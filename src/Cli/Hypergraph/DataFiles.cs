@@ -4,23 +4,23 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Cli.Hypergraph;
 
-/// <summary>Files of rows, documents or a property graph, and what the user says of them.</summary>
+/// <summary>Reads CSV, JSON and property graph files, and defines the options that map them to RDF.</summary>
 sealed class DataFiles(CliContext context)
 {
     const int SampleBytes = 64 << 10;
     const int NamesShown = 50;
 
-    /// <summary>Of all files so far.</summary>
+    /// <summary>The columns of all files read so far.</summary>
     readonly HashSet<string> _columns = [];
 
     readonly Option<string?> _table = new("--as")
-    { Description = "CSV, JSON: the table; else the name of the file", HelpName = "name" };
+    { Description = "table name for CSV or JSON records; defaults to the file name", HelpName = "name" };
 
     readonly Option<string?> _key = new("--key")
-    { Description = "what names a record; else id or _id. Or: none", HelpName = "column,.." };
+    { Description = "columns that identify a record, or 'none'; defaults to id or _id", HelpName = "column,.." };
 
     readonly Option<string[]> _references = new("--ref")
-    { Description = "a column that has keys of a table; repeatable", HelpName = "column=table" };
+    { Description = "treat a column as a foreign key into a table; repeatable", HelpName = "column=table" };
 
     public static IReadOnlyList<string> Syntaxes { get; } = ["csv", "json", "jsonl"];
 
@@ -28,7 +28,7 @@ sealed class DataFiles(CliContext context)
 
     public static bool Has(string syntax) => syntax is "tsv" or "ndjson" || Syntaxes.Contains(syntax);
 
-    /// <summary>Null for a file of RDF, also for JSON that is JSON-LD.</summary>
+    /// <summary>Returns null for RDF files, including JSON-LD.</summary>
     public IEnumerable<DataRecord>? Read(
         ParseResult parsed, string file, string syntax, Stream bytes, BlankNodes blanks)
         => syntax switch
@@ -36,14 +36,15 @@ sealed class DataFiles(CliContext context)
             "csv" or "tsv" => Tables.Read(bytes, ShapeOf(parsed, file), blanks, doubt =>
             {
                 if (!parsed.GetValue(context.Options.Quiet))
-                    context.Complain($"{file}: {doubt}; a header like name:string says that this is meant");
+                    context.Complain($"{file}: {doubt}; if this is intended, use a typed header like name:string");
             }),
             "jsonl" or "ndjson" => new Documents(ShapeOf(parsed, file), blanks).ReadLines(bytes),
             "json" when !IsLinked(bytes) => new Documents(ShapeOf(parsed, file), blanks).Read(bytes),
             _ => null,
         };
 
-    /// <summary>When all files are read: a reference may be meant for only one of them.</summary>
+    /// <summary>Checks that each --ref matched a column. Call it after the last file, since a reference may apply to
+    /// only one.</summary>
     public void RequireReferences(ParseResult parsed)
     {
         string[] unknown = [.. References(parsed).Select(static one => one.Column)
@@ -53,7 +54,7 @@ sealed class DataFiles(CliContext context)
         var shown = _columns.Take(NamesShown).Select(static name => GraphException.Excerpt(name));
         throw new CliException(ExitCode.Usage, "Usage",
             $"--ref names no column or field: '{string.Join("', '", unknown)}'",
-            _columns.Count == 0 ? "it is for rows and documents, and these files have none"
+            _columns.Count == 0 ? "--ref applies to CSV rows and JSON documents, and these files have none"
             : $"there are {string.Join(", ", shown)}"
                 + (_columns.Count > NamesShown ? $" and {_columns.Count - NamesShown} more" : ""));
     }
@@ -63,7 +64,7 @@ sealed class DataFiles(CliContext context)
         var sample = new byte[SampleBytes];
         var read = bytes.ReadAtLeast(sample, SampleBytes, throwOnEndOfStream: false);
         bytes.Position = 0;
-        // Without its zeros UTF-16 has these words too.
+        // Dropping zero bytes makes the search work for UTF-16 too.
         var text = Encoding.Latin1.GetString(sample, 0, read).Replace("\0", "", StringComparison.Ordinal);
         return ((string[])["\"@context\"", "\"@graph\"", "\"@id\""])
             .Any(word => text.Contains(word, StringComparison.Ordinal));
@@ -73,7 +74,7 @@ sealed class DataFiles(CliContext context)
     {
         var table = parsed.GetValue(_table) ?? (file == "-" ? "" : Path.GetFileNameWithoutExtension(file));
         if (string.IsNullOrWhiteSpace(table))
-            throw new CliException(ExitCode.Usage, "Usage", "the records have no table", "name one by --as");
+            throw new CliException(ExitCode.Usage, "Usage", "the records have no table name", "set one with --as");
         var references = References(parsed);
         return new DataShape(table)
         {
@@ -90,5 +91,5 @@ sealed class DataFiles(CliContext context)
             => pair.Split('=', 2, StringSplitOptions.TrimEntries) is [not "" and var column, not "" and var other]
                 ? (column, other)
                 : throw new CliException(ExitCode.Usage, "Usage", $"--ref '{pair}' is not COLUMN=TABLE",
-                    "as in --ref author=people"))];
+                    "for example: --ref author=people"))];
 }

@@ -4,34 +4,39 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Cli.Hypergraph;
 
-/// <summary><c>quil hg log</c>: events in one order.</summary>
+/// <summary><c>quil hg log</c>: appends to and reads totally ordered event logs.</summary>
 static class EventLogCommand
 {
     const int InputBytesMax = 64 << 20;
 
     public static Command Build(CliContext context)
     {
-        var name = new Argument<string>("name") { Description = "of the log" };
+        var name = new Argument<string>("name") { Description = "name of the event log" };
         var events = new Argument<string[]>("event")
-        { Description = "any text; or - for each line of standard input", Arity = ArgumentArity.OneOrMore };
-        var from = NumberOption.Of("--from", "the first position", 0, long.MaxValue, 1L);
-        var limit = NumberOption.Of("--limit", "at most so many; 0 for all", 0, int.MaxValue, 0);
-        var follow = new Option<bool>("--follow", "-f") { Description = "wait for more, until Ctrl-C" };
-        return Verb.Group("log", "Events in one order for all nodes",
-            NodeGraph.VerbOf(context, "append", "Add events; prints their positions", async (parsed, graph, cancel) =>
-            {
-                var given = parsed.GetValue(events)!;
-                var positions = await graph.EventLog(parsed.GetValue(name)!)
-                    .AppendAsync(given is ["-"] ? await LinesAsync(cancel) : given, cancel);
-                await context.Printer(parsed).Stream(
-                    positions.Select(static position => new AppendedView(position)).ToAsyncEnumerable(),
-                    ModelJson.Default.AppendedView, static one => $"{one.Position}");
-            }, name, events),
-            NodeGraph.VerbOf(context, "read", "Print events from a position on", (parsed, graph, cancel) =>
+        {
+            Description = "event text, or - to read one event per line from standard input",
+            Arity = ArgumentArity.OneOrMore,
+        };
+        var from = NumberOption.Of("--from", "position of the first event to print", 0, long.MaxValue, 1L);
+        var limit = NumberOption.Of("--limit", "maximum number of events; 0 for all", 0, int.MaxValue, 0);
+        var follow = new Option<bool>("--follow", "-f") { Description = "print new events until Ctrl-C" };
+        return Verb.Group("log", "Use event logs that have the same order on all nodes",
+            NodeGraph.VerbOf(context, "append", "Append events and print their positions",
+                async (parsed, graph, cancel) =>
+                {
+                    var given = parsed.GetValue(events)!;
+                    var positions = await graph.EventLog(parsed.GetValue(name)!)
+                        .AppendAsync(given is ["-"] ? await LinesAsync(cancel) : given, cancel);
+                    await context.Printer(parsed).Stream(
+                        positions.Select(static position => new AppendedView(position)).ToAsyncEnumerable(),
+                        ModelJson.Default.AppendedView, static one => $"{one.Position}");
+                }, name, events),
+            NodeGraph.VerbOf(context, "read", "Print the events of a log", (parsed, graph, cancel) =>
             {
                 var (print, most, follows) = (context.Printer(parsed), parsed.GetValue(limit), parsed.GetValue(follow));
                 if (follows && most == 0 && print.Format is OutputFormat.Json or OutputFormat.Yaml)
-                    throw new CliException(ExitCode.Usage, "Usage", "--follow never ends a document", "take -o jsonl");
+                    throw new CliException(ExitCode.Usage, "Usage",
+                        "--follow without --limit cannot print JSON or YAML", "use -o jsonl");
                 var all = ReadAsync(graph.EventLog(parsed.GetValue(name)!), parsed.GetValue(from), follows, cancel);
                 return print.Stream(most == 0 ? all : all.Take(most), ModelJson.Default.LoggedEvent, static one
                     => $"{one.Position}  {Term.OfTime(one.Time.ToUnixTimeMilliseconds()).Text}  {one.Value}");

@@ -10,8 +10,11 @@ static class GraphVerb
     public static Command Build(CliContext context)
     {
         var user = new Argument<string?>("user")
-        { Description = $"else the one whose key is in {CliContext.KeyVariable}", Arity = ArgumentArity.ZeroOrOne };
-        return Verb.Ask(context, "graph", "The IRI of a user's own graph", async (parsed, admin, print, cancel) =>
+        {
+            Description = $"user name; defaults to the owner of the key in {CliContext.KeyVariable}",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        return Verb.Ask(context, "graph", "Print the IRI of a user's graph", async (parsed, admin, print, cancel) =>
         {
             var iri = parsed.GetValue(user) is { } name
                 ? await OfUserAsync(admin, name, cancel)
@@ -29,14 +32,14 @@ static class GraphVerb
         return GraphRights.GraphOf($"{JsonNode.Parse(answer.ToArray())!["User"]!["UserId"]}").Text;
     }
 
-    /// <summary>The service description names that graph, and no other.</summary>
+    /// <summary>Reads the caller's graph from the SPARQL service description, which names no other graph.</summary>
     static async Task<string> OfKeyAsync(AdminClient admin, CancellationToken cancel)
     {
         using var answer = new MemoryStream();
         await admin.DownloadAsync("sparql", answer, cancel);
         return Array.Find(Encoding.UTF8.GetString(answer.ToArray()).Split('<', '>'),
                 static word => word.StartsWith(GraphRights.IriFront, StringComparison.Ordinal))
-            ?? throw new CliException(ExitCode.Usage, "Usage", "the admin has all graphs, and none of its own",
+            ?? throw new CliException(ExitCode.Usage, "Usage", "the admin can use all graphs but has none of its own",
                 $"name a user, or set {CliContext.KeyVariable} to ID:SECRET of a user's key");
     }
 }

@@ -5,15 +5,15 @@ static class HypergraphCommand
 {
     public static Command Build(CliContext context)
     {
-        var limit = NumberOption.Of("--limit", "1 to 1000", 1, 1000, 100);
+        var limit = NumberOption.Of("--limit", "maximum number of atoms, 1 to 1000", 1, 1000, 100);
         var prefix = new Option<string>("--prefix")
-        { Description = "first hex digits of the address", DefaultValueFactory = _ => "" };
+        { Description = "list only addresses that start with these hex digits", DefaultValueFactory = _ => "" };
         var sparql = new SparqlVerbs(context);
-        return Verb.Group("hg", "Graphs by SPARQL, and their atoms",
+        return Verb.Group("hg", "Query and change the hypergraph",
             sparql.Query(), sparql.Update(), sparql.Explain(), GraphVerb.Build(context),
             LoadCommand.Build(context), sparql.Dump(), sparql.Parse(),
             SchemaCommand.Build(context), KeyValueCommand.Build(context), EventLogCommand.Build(context),
-            Verb.Ask(context, "ls", "Atoms in order of address",
+            Verb.Ask(context, "ls", "List atoms by address",
             async (parsed, admin, print, cancel) => print.List(
                 (await admin.GetAsync($"hypergraph/atoms?limit={parsed.GetValue(limit)}&prefix="
                     + Uri.EscapeDataString(parsed.GetValue(prefix)!), AdminJson.Default.Atoms, cancel)).Items,

@@ -3,18 +3,19 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Cli.Hypergraph;
 
-/// <summary><c>quil hg kv</c>: texts by their keys.</summary>
+/// <summary><c>quil hg kv</c>: a key-value store for text.</summary>
 static class KeyValueCommand
 {
     public static Command Build(CliContext context)
     {
         var store = new Option<string>("--store")
-        { Description = "each has keys of its own", HelpName = "name", DefaultValueFactory = _ => "kv" };
-        var key = new Argument<string>("key") { Description = "any text" };
-        var value = new Argument<string>("value") { Description = "any text, or - for standard input" };
-        var prefix = new Argument<string>("prefix") { Description = "of the keys", DefaultValueFactory = _ => "" };
-        return Verb.Group("kv", "Texts by their keys",
-            NodeGraph.VerbOf(context, "put", "Store a value in place of the last", async (parsed, graph, cancel)
+        { Description = "name of the key-value store", HelpName = "name", DefaultValueFactory = _ => "kv" };
+        var key = new Argument<string>("key") { Description = "the key, which may be any text" };
+        var value = new Argument<string>("value") { Description = "text to store, or - for standard input" };
+        var prefix = new Argument<string>("prefix")
+        { Description = "list only keys with this prefix", DefaultValueFactory = _ => "" };
+        return Verb.Group("kv", "Use a key-value store for text",
+            NodeGraph.VerbOf(context, "put", "Set the value of a key", async (parsed, graph, cancel)
                 => await graph.KeyValues(parsed.GetValue(store)!).PutAsync(parsed.GetValue(key)!,
                     parsed.GetValue(value) is not "-" and { } text ? text : await InputAsync(cancel), cancel),
                 key, value, store),
@@ -34,7 +35,7 @@ static class KeyValueCommand
                 if (!await graph.KeyValues(parsed.GetValue(store)!).RemoveAsync(parsed.GetValue(key)!, cancel))
                     throw Missing(parsed);
             }, key, store),
-            NodeGraph.VerbOf(context, "ls", "Keys in their order", async (parsed, graph, cancel) =>
+            NodeGraph.VerbOf(context, "ls", "List keys in order", async (parsed, graph, cancel) =>
             {
                 var keys = await graph.KeyValues(parsed.GetValue(store)!).KeysAsync(parsed.GetValue(prefix)!, cancel);
                 await context.Printer(parsed).Stream(keys.Select(static one => new KeyView(one)).ToAsyncEnumerable(),
@@ -46,7 +47,7 @@ static class KeyValueCommand
             "`quil hg kv ls` lists the keys");
     }
 
-    // UTF-16 takes two bytes for one.
+    // Allow twice the limit, since the input may be UTF-16.
     static async Task<string> InputAsync(CancellationToken cancel)
         => SavedText.Read(new MemoryStream(await NamedFile.ReadAsync("-", 2 * HypergraphLimits.BodyBytesMax, cancel)));
 }

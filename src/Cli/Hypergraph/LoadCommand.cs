@@ -6,14 +6,15 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Cli.Hypergraph;
 
-/// <summary><c>quil hg load</c>: all files are read and checked first, then sent in parts. Blank nodes are named by
-/// the hash of all that is loaded, so a part that is sent again changes nothing.</summary>
+/// <summary><c>quil hg load</c>: validates all files, then uploads them in parts. Blank node names derive from a hash
+/// of the whole input, so resending a part is idempotent.</summary>
 sealed class LoadCommand(CliContext context, ParseResult parsed)
 {
     const int PartCharsMax = 256 << 10;
     const int BarWidth = 30;
 
-    /// <summary>Before each line that waits: it is added, begins a record that replaces, or goes on with one.</summary>
+    /// <summary>Prefixes of buffered lines: a plain insert, the first line of a replacing record, and a later line of
+    /// one.</summary>
     const char Added = '+', Begins = '=', GoesOn = '.';
 
     static readonly TimeSpan OnTerminal = TimeSpan.FromMilliseconds(200);
@@ -28,10 +29,15 @@ sealed class LoadCommand(CliContext context, ParseResult parsed)
     {
         var files = new RdfFiles(context);
         var names = new Argument<string[]>("file")
-        { Description = "of RDF, CSV or JSON, also as .gz; - for standard input", Arity = ArgumentArity.OneOrMore };
-        var graph = new Option<string?>("--graph") { Description = "in place of the default graph", HelpName = "iri" };
-        var skip = NumberOption.Of("--skip", "statements that a load that broke off has stored", 0, long.MaxValue, 0L);
-        return RdfFiles.VerbOf("load", "Store RDF, rows, documents or a property graph", async (parsed, cancel) =>
+        {
+            Description = "RDF, CSV or JSON files, optionally .gz; - for standard input",
+            Arity = ArgumentArity.OneOrMore,
+        };
+        var graph = new Option<string?>("--graph")
+        { Description = "load into this named graph instead of the default graph", HelpName = "iri" };
+        var skip = NumberOption.Of("--skip", "number of statements to skip, to resume an interrupted load",
+            0, long.MaxValue, 0L);
+        return RdfFiles.VerbOf("load", "Load RDF, CSV, JSON or a property graph", async (parsed, cancel) =>
         {
             var load = new LoadCommand(context, parsed);
             await using var lines = new StreamWriter(RdfFiles.Scratch());
@@ -45,7 +51,7 @@ sealed class LoadCommand(CliContext context, ParseResult parsed)
         }, [names, graph, .. files.Options, skip]);
     }
 
-    /// <summary>A record that replaces is in one part, with others of its like only.</summary>
+    /// <summary>Splits the input into parts. A replacing record is never split or mixed with plain inserts.</summary>
     static IEnumerable<(string Lines, int Count, bool Replaces)> Parts(Stream bytes, long skip)
     {
         bytes.Position = 0;
@@ -58,7 +64,7 @@ sealed class LoadCommand(CliContext context, ParseResult parsed)
             if (skip == -1 && line[0] == GoesOn)
             {
                 throw new CliException(ExitCode.Usage, "Usage", "--skip ends inside a record",
-                    "take the number that the load printed when it broke off, or leave it out");
+                    "use the number that the interrupted load printed, or omit --skip");
             }
             if (count > 0 && line[0] != GoesOn && (part.Length >= PartCharsMax || replaces != (line[0] == Begins)))
             {
@@ -127,6 +133,6 @@ sealed class LoadCommand(CliContext context, ParseResult parsed)
         if (_drawn > 0)
             context.Error.Write(new string(' ', _drawn) + "\r");
         if (done > 0 && done < _total)
-            context.Complain($"{done} of {_total} statements are stored; the same command with --skip {done} goes on");
+            context.Complain($"{done} of {_total} statements are stored; to resume, run it again with --skip {done}");
     }
 }

@@ -11,7 +11,7 @@ sealed record AppendedView(long Position);
 /// <param name="Graph">Null for the default graph.</param>
 sealed record MisfitView(string? Graph, string Record, string Field, string Message);
 
-/// <param name="Items">The first of the misfits.</param>
+/// <param name="Items">The first schema violations.</param>
 sealed record CheckView(int Records, int Misfits, IReadOnlyList<MisfitView> Items);
 
 /// <summary>What <c>quil hg kv</c>, <c>log</c> and <c>schema</c> print.</summary>

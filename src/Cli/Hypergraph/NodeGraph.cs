@@ -7,12 +7,13 @@ namespace QuilActors.Cli.Hypergraph;
 /// <summary>The chosen node as the endpoint of a <see cref="Graph"/>.</summary>
 sealed class NodeGraph(AdminClient admin) : ISparqlEndpoint
 {
-    /// <summary>A verb on the default graph, or on that of <c>--graph</c>.</summary>
+    /// <summary>Builds a command that works on the default graph, or the one named by <c>--graph</c>.</summary>
     public static Command VerbOf(
         CliContext context, string name, string description, Func<ParseResult, Graph, CancellationToken, Task> run,
         params Symbol[] parameters)
     {
-        var named = new Option<string?>("--graph") { Description = "in place of the default graph", HelpName = "iri" };
+        var named = new Option<string?>("--graph")
+        { Description = "use this named graph instead of the default graph", HelpName = "iri" };
         return RdfFiles.VerbOf(name, description, async (parsed, cancel) =>
         {
             using var graph = new Graph(new NodeGraph(context.Admin(parsed)));
@@ -30,7 +31,7 @@ sealed class NodeGraph(AdminClient admin) : ISparqlEndpoint
         }
         catch (IOException)
         {
-            throw new CliException(ExitCode.Unavailable, "Broken", "the answer broke off", "see `quil status`");
+            throw new CliException(ExitCode.Unavailable, "Broken", "the response was interrupted", "see `quil status`");
         }
         answer.Position = 0;
         return await SparqlRows.ReadAsync(answer, cancel);

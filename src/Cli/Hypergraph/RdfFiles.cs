@@ -6,24 +6,25 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Cli.Hypergraph;
 
-/// <summary>Files of statements that the user names.</summary>
+/// <summary>Reads the files named on the command line as RDF statements.</summary>
 sealed class RdfFiles(CliContext context)
 {
     readonly DataFiles _data = new(context);
 
     Option<string?> Base { get; } = new("--base")
-    { Description = "of relative IRIs; else the address of their file", HelpName = "iri" };
+    { Description = "base for relative IRIs; defaults to the file's URL", HelpName = "iri" };
 
     Option<string?> Syntax { get; } = new("--syntax")
     {
-        Description = "of files whose ending does not tell it",
+        Description = "input format; by default the file extension decides",
         HelpName = string.Join('|', [.. RdfFormat.OfTriples, .. DataFiles.Syntaxes]),
     };
 
     /// <summary>For a verb that reads files.</summary>
     public Symbol[] Options => [Base, Syntax, .. _data.Options];
 
-    /// <summary>A verb in which a refusal ends like the same one of a node.</summary>
+    /// <summary>Builds a command that reports a local graph error just as it would the same error from a
+    /// node.</summary>
     public static Command VerbOf(
         string name, string description, Func<ParseResult, CancellationToken, Task> run, params Symbol[] parameters)
         => Verb.Plain(name, description, async (parsed, cancel) =>
@@ -40,14 +41,15 @@ sealed class RdfFiles(CliContext context)
             }
         }, parameters);
 
-    /// <summary>The first of the names that is one of the formats.</summary>
+    /// <summary>Returns the format of the first name that matches one.</summary>
     public static RdfFormat Choose(IReadOnlyList<RdfFormat> among, params string[] names)
         => names.Select(name => RdfFormat.Find(among, name)).OfType<RdfFormat>().FirstOrDefault()
             ?? throw new GraphException(
-                GraphFault.Format, $"the format '{names[0]}' does not fit", $"take one of {string.Join(", ", among)}");
+                GraphFault.Format, $"the format '{names[0]}' is not supported here",
+                $"use one of {string.Join(", ", among)}");
 
-    /// <summary>For what may be larger than the memory. It has no name, so it is gone however the command ends.
-    /// </summary>
+    /// <summary>Opens a temporary file for data that may not fit in memory. It is unlinked at once, so it never
+    /// outlives the command.</summary>
     public static FileStream Scratch()
     {
         var file = new FileStream(Path.GetTempFileName(), FileMode.Open, FileAccess.ReadWrite, FileShare.Delete);
@@ -60,8 +62,9 @@ sealed class RdfFiles(CliContext context)
         : null;
 
     /// <param name="file"><c>-</c> is standard input.</param>
-    /// <param name="graph">Gets what the file has in its default graph; null: that stays so.</param>
-    /// <param name="scope">Of its blank nodes.</param>
+    /// <param name="graph">The target of statements in the file's default graph; null keeps them in the default
+    /// graph.</param>
+    /// <param name="scope">The scope of the file's blank nodes.</param>
     public async Task ReadAsync(
         ParseResult parsed, string file, string? graph, string scope, Action<DataRecord> take, CancellationToken cancel)
     {
@@ -100,7 +103,7 @@ sealed class RdfFiles(CliContext context)
         catch (GraphException refused)
         {
             throw new GraphException(refused.Fault, $"{file}: {refused.Message}",
-                refused.Hint is "" ? $"it was read as {syntax}; --syntax names another format" : refused.Hint);
+                refused.Hint is "" ? $"it was read as {syntax}; choose another format with --syntax" : refused.Hint);
         }
         catch (Exception e) when (e is UnauthorizedAccessException or InvalidDataException)
         {
@@ -108,8 +111,8 @@ sealed class RdfFiles(CliContext context)
         }
     }
 
-    /// <summary>After the last file.</summary>
-    /// <exception cref="CliException">An option has named what none of them has.</exception>
+    /// <summary>Call after the last file has been read.</summary>
+    /// <exception cref="CliException">A --ref option names a column that no file has.</exception>
     public void End(ParseResult parsed) => _data.RequireReferences(parsed);
 
     static async Task<Stream> SeekableAsync(Stream bytes, CancellationToken cancel)

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Hypergraph.Schemas;
 
 namespace QuilActors.Cli.Hypergraph;
 
-/// <summary><c>quil hg schema</c>: compiles a schema, and holds it against an older one or against data.</summary>
+/// <summary><c>quil hg schema</c>: compiles a schema and checks it against an older schema or against data.</summary>
 sealed class SchemaCommand(CliContext context)
 {
     const int SchemaBytesMax = 4 << 20;
@@ -15,26 +15,26 @@ sealed class SchemaCommand(CliContext context)
     readonly Argument<string> _file = new("file") { Description = "the schema in Turtle, or - for standard input" };
 
     readonly Option<string?> _space = new("--csharp")
-    { Description = "print records of C# in this namespace, not JSON", HelpName = "namespace" };
+    { Description = "print C# records in this namespace instead of JSON", HelpName = "namespace" };
 
     readonly Option<bool> _inverted = new("--legacy-inverted")
-    { Description = "rdfs:range names the owner of a property, rdfs:domain its type" };
+    { Description = "read rdfs:range as the owner of a property and rdfs:domain as its type" };
 
     readonly Option<string?> _older = new("--older")
-    { Description = "fail unless it only adds to this schema", HelpName = "file" };
+    { Description = "fail unless the schema only adds to this older schema", HelpName = "file" };
 
-    readonly Option<bool> _check = new("--check") { Description = "list what does not fit it in a node's graphs" };
+    readonly Option<bool> _check = new("--check") { Description = "validate the node's graphs against the schema" };
 
     readonly Option<string[]> _data = new("--data")
-    { Description = "the same in this file; repeatable", HelpName = "file" };
+    { Description = "validate this file instead of the node's graphs; repeatable", HelpName = "file" };
 
     readonly Option<string?> _graph = new("--graph")
-    { Description = "check only this one, or: default", HelpName = "iri" };
+    { Description = "validate only this graph: an IRI or 'default'", HelpName = "iri" };
 
     public static Command Build(CliContext context)
     {
         var verb = new SchemaCommand(context);
-        return RdfFiles.VerbOf("schema", "Compile a schema to JSON or C#, or check data by it", verb.RunAsync,
+        return RdfFiles.VerbOf("schema", "Compile a schema to JSON or C#, or validate data against it", verb.RunAsync,
             [verb._file, verb._space, verb._inverted, verb._older, verb._check, verb._data, verb._graph,
                 .. verb._files.Options]);
     }
@@ -49,7 +49,7 @@ sealed class SchemaCommand(CliContext context)
         if (checks ? space is not null : parsed.GetValue(_graph) is not null)
         {
             throw new CliException(ExitCode.Usage, "Usage",
-                checks ? "a check prints no C#" : "--graph is for a check",
+                checks ? "--csharp cannot be combined with --check or --data" : "--graph needs --check or --data",
                 checks ? "run it once with --csharp and once without" : "add --check");
         }
         var schema = await CompileAsync(parsed, file, cancel);
@@ -57,7 +57,7 @@ sealed class SchemaCommand(CliContext context)
             .Faults(await CompileAsync(parsed, older, cancel), schema)
             .Select(one => $"{(one.IsInOlder ? older : file)}: {one.Fault}").ToList() is { Count: > 0 } faults)
         {
-            throw Refusal($"{file} cannot follow {older}", faults,
+            throw Refusal($"{file} is not compatible with {older}", faults,
                 "a schema may only add classes, and fields with a qa:default");
         }
         if (checks)
@@ -134,7 +134,8 @@ sealed class SchemaCommand(CliContext context)
                 misfits.Count > shown.Count ? $"these are the first {shown.Count}" : null);
         }
         if (check.Records == 0)
-            context.Say(parsed, "nothing is of a class of the schema; that of the rows of people.csv is data:people");
+            context.Say(parsed,
+                "no record belongs to a schema class; for example, rows of people.csv have the class data:people");
 
         static string Name(Term term) => term.Kind == TermKind.Blank ? $"{term}" : term.Text;
     }

@@ -4,7 +4,8 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Cli.Hypergraph;
 
-/// <summary><c>quil hg query|explain|update|dump|parse</c>. With files of data they run here, else in a node.</summary>
+/// <summary><c>quil hg query|explain|update|dump|parse</c>. They run in this process when given data files, and
+/// otherwise on a node.</summary>
 sealed class SparqlVerbs(CliContext context)
 {
     const int TextBytesMax = 64 << 20;
@@ -12,20 +13,20 @@ sealed class SparqlVerbs(CliContext context)
     readonly RdfFiles _files = new(context);
 
     readonly Argument<string> _text = new("sparql")
-    { Description = "the text, a file with it, or - for standard input" };
+    { Description = "SPARQL text, a file that contains it, or - for standard input" };
 
     readonly Option<string[]> _data = new("--data")
-    { Description = "use this file and no node; repeatable", HelpName = "file" };
+    { Description = "run locally on this file instead of on a node; repeatable", HelpName = "file" };
 
     readonly Option<string[]> _graphs = new("--graph")
-    { Description = "the same as a named graph", HelpName = "iri=file" };
+    { Description = "run locally with this file as a named graph; repeatable", HelpName = "iri=file" };
 
     readonly Option<string?> _format = new("--format")
-    { Description = "rows: json, xml, csv, tsv; statements: " + string.Join(", ", RdfFormat.OfTriples) };
+    { Description = "output format; rows: json, xml, csv, tsv; statements: " + string.Join(", ", RdfFormat.OfTriples) };
 
     Symbol[] Input => [_text, _data, _graphs, .. _files.Options];
 
-    public Command Query() => RdfFiles.VerbOf("query", "Ask in SPARQL", async (parsed, cancel) =>
+    public Command Query() => RdfFiles.VerbOf("query", "Run a SPARQL query", async (parsed, cancel) =>
     {
         var (text, print, asked) = (await TextAsync(parsed, cancel), context.Printer(parsed), parsed.GetValue(_format));
         string[] formats = asked is not null ? [asked] : print.IsTable ? ["ttl", "json"] : ["json"];
@@ -46,8 +47,8 @@ sealed class SparqlVerbs(CliContext context)
 
     public Command Explain()
     {
-        var analyze = new Option<bool>("--analyze") { Description = "run it, and count the rows of each step" };
-        return RdfFiles.VerbOf("explain", "The plan of a query", async (parsed, cancel) =>
+        var analyze = new Option<bool>("--analyze") { Description = "run the query and count the rows of each step" };
+        return RdfFiles.VerbOf("explain", "Show the plan of a SPARQL query", async (parsed, cancel) =>
         {
             var (text, runs) = (await TextAsync(parsed, cancel), parsed.GetValue(analyze));
             await using var answer = new Answer(context);
@@ -59,7 +60,7 @@ sealed class SparqlVerbs(CliContext context)
         }, [.. Input, analyze]);
     }
 
-    public Command Update() => RdfFiles.VerbOf("update", "Insert and delete in SPARQL", async (parsed, cancel) =>
+    public Command Update() => RdfFiles.VerbOf("update", "Run a SPARQL update", async (parsed, cancel) =>
     {
         var text = await TextAsync(parsed, cancel);
         if (await DataAsync(parsed, cancel) is { } data)
@@ -76,8 +77,9 @@ sealed class SparqlVerbs(CliContext context)
 
     public Command Dump()
     {
-        var graph = new Option<string?>("--graph") { Description = "only this one, or: default", HelpName = "iri" };
-        return RdfFiles.VerbOf("dump", "Print what users have stored, as N-Quads", async (parsed, cancel) =>
+        var graph = new Option<string?>("--graph")
+        { Description = "print only this graph: an IRI or 'default'", HelpName = "iri" };
+        return RdfFiles.VerbOf("dump", "Print the statements that users stored, as N-Quads", async (parsed, cancel) =>
         {
             var which = parsed.GetValue(graph) switch
             {
@@ -94,7 +96,7 @@ sealed class SparqlVerbs(CliContext context)
 
     public Command Parse()
     {
-        var file = new Argument<string>("file") { Description = "of RDF, CSV or JSON, or - for standard input" };
+        var file = new Argument<string>("file") { Description = "RDF, CSV or JSON file, or - for standard input" };
         return RdfFiles.VerbOf("parse", "Check a file and print it as N-Quads; needs no node", async (parsed, cancel) =>
         {
             var quads = new QuadSet();
@@ -139,13 +141,13 @@ sealed class SparqlVerbs(CliContext context)
         return SavedText.Read(new MemoryStream(await NamedFile.ReadAsync(file, TextBytesMax, cancel)));
     }
 
-    /// <summary>Null where no file is named.</summary>
+    /// <summary>Loads the files of --data and --graph; null if there are none.</summary>
     async Task<QuadSet?> DataAsync(ParseResult parsed, CancellationToken cancel)
     {
         var named = (parsed.GetValue(_graphs) ?? []).Select(pair => pair.LastIndexOf('=') is > 0 and var at
             ? (Graph: (string?)pair[..at], File: pair[(at + 1)..])
             : throw new CliException(ExitCode.Usage, "Usage", $"--graph '{pair}' is not IRI=FILE",
-                "a graph of a node is named in the text, by FROM or GRAPH"));
+                "to select a graph on a node, use FROM or GRAPH in the query"));
         QuadSet? quads = null;
         foreach (var (number, (graph, file)) in named
             .Concat((parsed.GetValue(_data) ?? []).Select(file => ((string?)null, file))).Index())

@@ -6,7 +6,7 @@ namespace QuilActors.Cli.Journal;
 /// <summary><c>quil journal</c>: the events that a node's state is made of.</summary>
 static class JournalCommand
 {
-    public static Command Build(CliContext context) => Verb.Group("journal", "The events of a node's actors",
+    public static Command Build(CliContext context) => Verb.Group("journal", "Inspect a node's event journal",
         List(context), Show(context), Replay(context), Verify(context), JournalCopy.BuildExport(context),
         JournalCopy.BuildImport(context));
 
@@ -14,9 +14,9 @@ static class JournalCommand
     { Description = "persistence id, the first column of `quil journal ls`" };
 
     public static CliException NoStream(string id)
-        => new(ExitCode.NotFound, "NoStream", $"no events of {id}", "see `quil journal ls`");
+        => new(ExitCode.NotFound, "NoStream", $"the journal has no events for {id}", "see `quil journal ls`");
 
-    /// <summary>A verb on the journal of a running or a stopped node.</summary>
+    /// <summary>Builds a command that works on the journal of a running or stopped node.</summary>
     public static Command On(
         CliContext context, string name, string description,
         Func<ParseResult, IJournalAccess, Printer, CancellationToken, Task<int>> run, params Symbol[] parameters)
@@ -37,7 +37,7 @@ static class JournalCommand
     }
 
     static Command List(CliContext context)
-        => On(context, "ls", "Event streams, and what waits", async (_, journal, print, cancel) =>
+        => On(context, "ls", "List event streams and pending journal work", async (_, journal, print, cancel) =>
         {
             var view = await journal.ListAsync("", cancel);
             var items = view.Items.ToList();
@@ -64,13 +64,13 @@ static class JournalCommand
     static Command Show(CliContext context)
     {
         var id = IdArgument();
-        var from = NumberOption.Of("--from", "first event", 1L, long.MaxValue, 1L);
-        var to = NumberOption.Of("--to", "last event", 1L, long.MaxValue, long.MaxValue);
-        return On(context, "show", "The events of one stream", async (parsed, journal, print, cancel) =>
+        var from = NumberOption.Of("--from", "sequence number of the first event", 1L, long.MaxValue, 1L);
+        var to = NumberOption.Of("--to", "sequence number of the last event", 1L, long.MaxValue, long.MaxValue);
+        return On(context, "show", "Print the events of a stream", async (parsed, journal, print, cancel) =>
         {
             var (first, last) = (parsed.GetValue(from), parsed.GetValue(to));
             if (first > last)
-                throw new CliException(ExitCode.Usage, "EmptyRange", $"no event is from {first} to {last}",
+                throw new CliException(ExitCode.Usage, "EmptyRange", $"the range from {first} to {last} is empty",
                     "--from must not be above --to");
             var events = EventsAsync(journal, parsed.GetValue(id)!, first, last, cancel);
             await print.Stream(events, AdminJson.Default.JournalEventView, e => Text(e, print.Format));
@@ -81,8 +81,9 @@ static class JournalCommand
     static Command Replay(CliContext context)
     {
         var id = IdArgument();
-        var at = NumberOption.Of("--at", "the last event to take; without it all", 0L, long.MaxValue, long.MaxValue);
-        return Verb.Ask(context, "replay", "The state an actor had, rebuilt beside it without effects",
+        var at = NumberOption.Of("--at", "sequence number of the last event to replay; defaults to the newest",
+            0L, long.MaxValue, long.MaxValue);
+        return Verb.Ask(context, "replay", "Rebuild and show an actor's earlier state, without side effects",
             async (parsed, admin, print, cancel) =>
             {
                 var state = await admin.GetAsync(
@@ -95,13 +96,13 @@ static class JournalCommand
                         ? $"event {state.Number}: snapshot {state.Snapshot} and {state.Events} events"
                         : $"event {state.Number}: {state.Events} events"),
                     .. state.Inspectable ? state.State.Select(value => ($"  {value.Name}", value.Value))
-                        : [("state", $"a {state.Type} tells nothing of it")],
+                        : [("state", $"a {state.Type} does not expose its state")],
                 ]);
             }, id, at);
     }
 
     static Command Verify(CliContext context)
-        => On(context, "verify", "Reads all events and snapshots; exit 8 if something is wrong",
+        => On(context, "verify", "Check all events and snapshots; exit code 8 if any is damaged",
             async (_, journal, print, cancel) =>
         {
             var faults = 0;

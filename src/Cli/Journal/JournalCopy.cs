@@ -10,8 +10,10 @@ static class JournalCopy
 {
     public static Command BuildExport(CliContext context)
     {
-        var id = new Argument<string?>("id") { Description = "one stream", Arity = ArgumentArity.ZeroOrOne };
-        return JournalCommand.On(context, "export", "Events and snapshots as lines of JSON, for `quil journal import`",
+        var id = new Argument<string?>("id")
+        { Description = "persistence id; defaults to all streams", Arity = ArgumentArity.ZeroOrOne };
+        return JournalCommand.On(context, "export",
+            "Print events and snapshots as JSON Lines for `quil journal import`",
             async (parsed, journal, _, cancel) =>
             {
                 var stream = parsed.GetValue(id);
@@ -27,11 +29,11 @@ static class JournalCopy
     public static Command BuildImport(CliContext context)
     {
         var file = new Argument<string>("from")
-        { Description = "what export wrote (- for standard input), or a SQLite file with an event_journal table" };
+        { Description = "a journal export (- for standard input), or a SQLite file with an event_journal table" };
         var allowWrite = new Option<bool>("--allow-write")
-        { Description = "write to the journal of a node that does not run" };
+        { Description = "allow writing to the journal of a stopped node" };
         var target = new JournalSource(context, allowWrite);
-        return Verb.Plain("import", "Adds events and snapshots that are not there yet", async (parsed, cancel) =>
+        return Verb.Plain("import", "Import events and snapshots that the journal lacks", async (parsed, cancel) =>
         {
             var source = parsed.GetValue(file)!;
             await using var input = source == "-" ? await KeepInputAsync(cancel) : null;
@@ -44,8 +46,8 @@ static class JournalCopy
         }, file, allowWrite, target.File);
     }
 
-    /// <summary>An export names all objects, and the shell makes the file of <c>&gt; FILE</c> for everybody to read:
-    /// it becomes the owner's alone. Devices and pipes have no owner of that kind.</summary>
+    /// <summary>Restricts a redirected output file to its owner: an export names every object, and the shell creates
+    /// <c>&gt; FILE</c> world-readable. Devices and pipes are left alone.</summary>
     static void CloseOutput(CliContext context)
     {
         if (OperatingSystem.IsLinux() && ReferenceEquals(context.Output, Console.Out)
@@ -54,7 +56,7 @@ static class JournalCopy
             SecretFile.Close(file);
     }
 
-    /// <summary>Standard input as a file that ends with its stream: an import may read it twice.</summary>
+    /// <summary>Copies standard input to a temporary file, because an import may read it twice.</summary>
     static async Task<FileStream> KeepInputAsync(CancellationToken cancel)
     {
         var kept = new FileStream(Path.GetTempFileName(), new FileStreamOptions

@@ -3,15 +3,15 @@ using QuilActors.Host.Settings;
 
 namespace QuilActors.Cli.Journal;
 
-/// <summary>Finds the journal that a verb is about: the file named by <c>--file</c>, else that of the running node,
-/// else the one that the settings of the node name.</summary>
-/// <param name="context">Of the command line.</param>
+/// <summary>Finds the journal for a command: the file given by <c>--file</c>, otherwise the running node's, otherwise
+/// the one in the node's settings.</summary>
+/// <param name="context">The command's context.</param>
 /// <param name="allowWrite">Permits a verb to change the journal of a stopped node, and to make one that is missing;
 /// null for a verb that only reads.</param>
 sealed class JournalSource(CliContext context, Option<bool>? allowWrite = null)
 {
     public Option<string?> File { get; } = new("--file")
-    { Description = "the journal.db of a node that does not run", HelpName = "path" };
+    { Description = "use this journal.db of a stopped node", HelpName = "path" };
 
     /// <exception cref="CliException">No node answers, and its journal is not there.</exception>
     public async Task<IJournalAccess> OpenAsync(ParseResult parsed, CancellationToken cancel)
@@ -34,7 +34,7 @@ sealed class JournalSource(CliContext context, Option<bool>? allowWrite = null)
             admin.Dispose();
             RequireWrite(parsed);
             var place = StoppedJournal.FileOf(settings) ?? $"its database on {settings.Journal.Postgres.Host}";
-            context.Say(parsed, $"the node does not run: {(allowWrite is null ? "reading" : "writing")} {place}");
+            context.Say(parsed, $"the node is not running: {(allowWrite is null ? "reading" : "writing")} {place}");
             return await StoppedJournal.OpenAsync(settings, toWrite: allowWrite is not null);
         }
         catch

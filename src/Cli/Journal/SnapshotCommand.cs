@@ -1,19 +1,20 @@
 namespace QuilActors.Cli.Journal;
 
-/// <summary><c>quil snapshot</c>: stored states, from which a recovery begins.</summary>
+/// <summary><c>quil snapshot</c>: manages the snapshots that persistent actors recover from.</summary>
 static class SnapshotCommand
 {
-    public static Command Build(CliContext context) => Verb.Group("snapshot", "Stored states of a node's actors",
+    public static Command Build(CliContext context) => Verb.Group("snapshot", "Manage actor snapshots",
         List(context), Create(context), Delete(context));
 
     static Command List(CliContext context)
     {
-        var id = new Argument<string?>("id") { Description = "one stream", Arity = ArgumentArity.ZeroOrOne };
-        return Verb.Ask(context, "ls", "Snapshots, oldest first", async (parsed, admin, print, cancel) =>
+        var id = new Argument<string?>("id")
+        { Description = "persistence id; defaults to all streams", Arity = ArgumentArity.ZeroOrOne };
+        return Verb.Ask(context, "ls", "List snapshots, oldest first", async (parsed, admin, print, cancel) =>
         {
             var stream = Uri.EscapeDataString(parsed.GetValue(id) ?? "");
             var snapshots = await admin.GetAsync($"snapshots?id={stream}", AdminJson.Default.Snapshots, cancel);
-            // No snapshots are an answer, a stream that is not there is none: the node says so when asked for events.
+            // An empty list is valid, but an unknown stream is an error, which only the events route reports.
             if (snapshots.Items.Count == 0 && stream.Length > 0)
                 await admin.GetAsync($"journal/events?id={stream}&limit=1", AdminJson.Default.JournalPageView, cancel);
             print.List(snapshots.Items, AdminJson.Default.SnapshotView, new("STREAM", s => s.Id),
@@ -26,7 +27,7 @@ static class SnapshotCommand
     static Command Create(CliContext context)
     {
         var id = JournalCommand.IdArgument();
-        return Verb.Ask(context, "create", "Stores the present state of an actor", async (parsed, admin, print, cancel)
+        return Verb.Ask(context, "create", "Snapshot an actor's current state", async (parsed, admin, print, cancel)
             =>
         {
             var made = await admin.PostAsync(Path(parsed.GetValue(id)!), null, AdminJson.Default.SnapshotView, cancel);
@@ -40,8 +41,8 @@ static class SnapshotCommand
     {
         var id = JournalCommand.IdArgument();
         var number = new Argument<long>("event")
-        { Description = "its number, the second column of `quil snapshot ls`" };
-        return Verb.Ask(context, "delete", "Deletes one snapshot", async (parsed, admin, _, cancel) =>
+        { Description = "sequence number of the snapshot, the second column of `quil snapshot ls`" };
+        return Verb.Ask(context, "delete", "Delete a snapshot", async (parsed, admin, _, cancel) =>
         {
             await admin.DoAsync(HttpMethod.Delete,
                 $"{Path(parsed.GetValue(id)!)}&number={parsed.GetValue(number)}", null, cancel);

@@ -5,31 +5,31 @@ using QuilActors.Protocols.Comms.Identities;
 
 namespace QuilActors.Cli.Key;
 
-/// <summary>The backup that a command line names, and its passphrase, which never reaches a node.</summary>
+/// <summary>Reads and writes an identity backup file. Its passphrase is never sent to a node.</summary>
 sealed class BackupFile(CliContext context)
 {
     const int BytesMax = 64 << 10;
     const string Variable = "QUIL_PASSPHRASE";
     const string Mend = "name a file that `quil key backup` wrote";
 
-    readonly Argument<string> _file = new("file") { Description = "the backup" };
+    readonly Argument<string> _file = new("file") { Description = "identity backup file" };
     readonly Option<string?> _passphraseFile = new("--passphrase-file")
     {
-        Description = $"has the passphrase [default: ${Variable}, else it is asked for]",
+        Description = $"read the passphrase from this file [default: ${Variable}, or a prompt]",
         HelpName = "FILE",
     };
 
     public Symbol[] Parameters => [_file, _passphraseFile];
 
     public string PathOf(ParseResult parsed) => parsed.GetValue(_file) is { Length: > 0 } path ? Path.GetFullPath(path)
-        : throw new CliException(ExitCode.Usage, "NoFile", "the name of the file is empty", "name the backup");
+        : throw new CliException(ExitCode.Usage, "NoFile", "the file name is empty", "give the path of the backup");
 
-    /// <summary>Never over another file, which may be the only copy of another identity.</summary>
+    /// <summary>Never overwrites a file, since it may be the only copy of another identity.</summary>
     public void Write(ParseResult parsed, HeldIdentity identity)
     {
-        var path = NamedFile.RequireFolder(PathOf(parsed), "name a new file in a folder that is there");
+        var path = NamedFile.RequireFolder(PathOf(parsed), "name a new file in an existing folder");
         if (File.Exists(path))
-            throw new CliException(ExitCode.Conflict, "Exists", $"{path} is there already", "name a new file");
+            throw new CliException(ExitCode.Conflict, "Exists", $"{path} already exists", "name a new file");
         var backup = IdentityBackup.Of(identity, Passphrase(parsed, isNew: true), RandomNumberGenerator.GetBytes);
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
         if (!OperatingSystem.IsWindows())
@@ -48,7 +48,7 @@ sealed class BackupFile(CliContext context)
             if (isMade)
                 File.Delete(path);
             throw new CliException(
-                ExitCode.Failed, "NotWritten", $"{path} cannot be written: {e.Message}", "name another place");
+                ExitCode.Failed, "NotWritten", $"{path} cannot be written: {e.Message}", "choose another path");
         }
     }
 
@@ -58,10 +58,10 @@ sealed class BackupFile(CliContext context)
         var bytes = new FileInfo(path).Length > BytesMax ? [] : await NamedFile.ReadAsync(path, BytesMax, cancel);
         using var text = new StreamReader(new MemoryStream(bytes), detectEncodingFromByteOrderMarks: true);
         if (!IdentityBackup.TryParse(await text.ReadToEndAsync(cancel), out var backup, out var fault))
-            throw new CliException(ExitCode.Integrity, "BadBackup", $"{path} is no usable backup: {fault}", Mend);
+            throw new CliException(ExitCode.Integrity, "BadBackup", $"{path} is not a usable backup: {fault}", Mend);
         return backup.Open(Passphrase(parsed, isNew: false))
             ?? throw new CliException(ExitCode.Denied, "WrongPassphrase", $"the passphrase does not open {path}",
-                "the file is whole; give the passphrase that it was written with");
+                "the file is intact; give the passphrase that it was written with");
     }
 
     string Passphrase(ParseResult parsed, bool isNew)
@@ -74,7 +74,7 @@ sealed class BackupFile(CliContext context)
         if (!hasTerminal || Typed("passphrase of the backup: ") is not { Length: > 0 } typed)
         {
             throw new CliException(ExitCode.Usage, "NoPassphrase", "a backup needs a passphrase",
-                $"type one at a terminal, name --passphrase-file, or set {Variable}");
+                $"type one at a terminal, use --passphrase-file, or set {Variable}");
         }
         return !isNew || Typed("once more: ") == typed ? typed
             : throw new CliException(ExitCode.Usage, "NoPassphrase", "the two passphrases differ", "try again");
@@ -82,7 +82,7 @@ sealed class BackupFile(CliContext context)
 
     string Typed(string prompt)
     {
-        // As a signal it would only ask this command to end, which waits for a key.
+        // As a signal, Ctrl-C would only request cancellation, which does not interrupt ReadKey.
         Console.TreatControlCAsInput = true;
         context.Error.Write(prompt);
         try

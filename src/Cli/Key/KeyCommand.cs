@@ -7,29 +7,30 @@ using QuilActors.Protocols.Comms.Identities;
 
 namespace QuilActors.Cli.Key;
 
-/// <summary><c>quil key</c>: the identities under which a node talks in private.</summary>
+/// <summary><c>quil key</c>: manages a node's identities for private messaging.</summary>
 static class KeyCommand
 {
     static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(500);
 
-    public static Command Build(CliContext context) => Verb.Group("key", "Identities for chats (experimental)",
+    public static Command Build(CliContext context) => Verb.Group("key", "Manage chat identities (experimental)",
         List(context), Show(context), Create(context), Backup(context), Verify(context), Restore(context),
         Rotate(context), Recover(context), Veto(context), Remove(context));
 
-    static Command List(CliContext context) => Ask(context, "ls", "The identities of a node", static async call
+    static Command List(CliContext context) => Ask(context, "ls", "List the node's identities", static async call
         => KeyText.List(call.Print, (await call.Admin.GetAsync("keys", KeyJson.Default.Keys, call.Cancel)).Items));
 
     static Command Show(CliContext context)
     {
         var whose = Whose();
-        return Ask(context, "show", "Whether an identity, anybody's, has a successor", async call
+        return Ask(context, "show", "Show any identity's status and successor", async call
             => KeyText.One(call.Print, await call.ShowAsync(call.Parsed.GetValue(whose))), whose);
     }
 
     static Command Create(CliContext context)
     {
-        var bare = new Option<bool>("--no-recovery") { Description = "without PCAS-L: it can have no successor" };
-        return Ask(context, "create", "Go on under a new identity; the former one is kept", async call =>
+        var bare = new Option<bool>("--no-recovery")
+        { Description = "omit the PCAS-L recovery key, so the identity can never have a successor" };
+        return Ask(context, "create", "Switch to a new identity and keep the previous one", async call =>
         {
             var query = call.Parsed.GetValue(bare) ? "?recovery=none" : "";
             KeyText.One(call.Print, await call.PostAsync("create" + query));
@@ -43,16 +44,16 @@ static class KeyCommand
         var (file, whose) = (new BackupFile(context), Whose());
         var only = new Option<bool>("--recovery-only")
         {
-            Description = "only the key that names a successor; it can neither read nor sign",
+            Description = "back up only the recovery key, which can name a successor but cannot decrypt or sign",
         };
-        return Ask(context, "backup", "Write an identity into a file, under a passphrase", async call =>
+        return Ask(context, "backup", "Write an identity to a passphrase-protected file", async call =>
         {
             using var once = AgreementKey.Create(RandomNumberGenerator.GetBytes);
             var answer = await call.Admin.PostAsync("keys/backup" + Of(call.Parsed.GetValue(whose)),
                 Body(new KeyExportRequest(once.Public, call.Parsed.GetValue(only)), KeyJson.Default.KeyExportRequest),
                 KeyJson.Default.SealedKeyView, call.Cancel);
             var identity = HeldIdentity.Open(once, answer.Box) ?? throw new CliException(ExitCode.Integrity,
-                "Integrity", "the node's answer is no identity", "use the version of quil that the node runs");
+                "Integrity", "the node did not return a valid identity", "use the version of quil that the node runs");
             file.Write(call.Parsed, identity);
             KeyText.Backup(call.Print, file.PathOf(call.Parsed), identity);
         }, [.. file.Parameters, whose, only]);
@@ -69,7 +70,7 @@ static class KeyCommand
     static Command Restore(CliContext context)
     {
         var file = new BackupFile(context);
-        return Ask(context, "restore", "Go on under the identity of a backup", async call =>
+        return Ask(context, "restore", "Switch to the identity in a backup", async call =>
         {
             var (before, restored) = await call.SendAsync("restore", file);
             KeyText.One(call.Print, restored);
@@ -79,7 +80,7 @@ static class KeyCommand
     }
 
     static Command Rotate(CliContext context) => Ask(
-        context, "rotate", "Go on under a new identity that the chain names as the successor", static async call =>
+        context, "rotate", "Switch to a new identity and record it on chain as the successor", static async call =>
         {
             var old = await call.FollowAsync(await call.PostAsync("rotate"));
             var successor = await call.RequireOwnSuccessorAsync(old);
@@ -92,13 +93,13 @@ static class KeyCommand
     static Command Recover(CliContext context)
     {
         var file = new BackupFile(context);
-        return Ask(context, "recover", "Name this node's identity as the successor of a backup's", async call =>
+        return Ask(context, "recover", "Make this node's identity the successor of the one in a backup", async call =>
         {
             var old = await call.FollowAsync((await call.SendAsync("recover", file)).Answer);
             await call.RequireOwnSuccessorAsync(old);
             KeyText.One(call.Print, old);
-            call.Say("peers of the old identity see another safety number, and its groups must add this node; they "
-                + $"can check it by: quil key show {old.Address}");
+            call.Say("peers of the old identity see a new safety number, and its groups must add this node; they "
+                + $"can verify the change with: quil key show {old.Address}");
         }, file.Parameters);
     }
 
@@ -111,20 +112,20 @@ static class KeyCommand
             if (key.Standing != KeyStanding.Vetoed)
                 throw Decided(CommsError.PcasExpired, "the veto came too late", key);
             KeyText.One(call.Print, key);
-            call.Say("the identity goes on, but its key for recovery is spent: it can have no successor any more");
+            call.Say("the identity stays valid, but its recovery key is spent: it can no longer have a successor");
         }, whose);
     }
 
     static Command Remove(CliContext context)
     {
-        var whose = new Argument<string>("address") { Description = "see `quil key ls`" };
+        var whose = new Argument<string>("address") { Description = "identity address from `quil key ls`" };
         return Ask(context, "rm", "Erase the keys of a former identity", async call
             => KeyText.One(call.Print, await call.PostAsync("rm" + Of(call.Parsed.GetValue(whose)))), whose);
     }
 
     static Argument<string?> Whose() => new("address")
     {
-        Description = "without it the identity in use",
+        Description = "identity address; defaults to the identity in use",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
@@ -168,7 +169,7 @@ static class KeyCommand
         public Task<KeyView> PostAsync(string verb, HttpContent? body = null)
             => Admin.PostAsync("keys/" + verb, body, KeyJson.Default.KeyView, Cancel);
 
-        /// <summary>Gives the node what a backup has.</summary>
+        /// <summary>Sends the identity in a backup to the node, encrypted to the node's current identity.</summary>
         public async Task<(KeyView InUseBefore, KeyView Answer)> SendAsync(string verb, BackupFile file)
         {
             var inUse = await ShowAsync(null);
@@ -177,14 +178,14 @@ static class KeyCommand
             return (inUse, await PostAsync(verb, Body(new SealedKeyView(box), KeyJson.Default.SealedKeyView)));
         }
 
-        /// <summary>Tells each step until final frames have decided.</summary>
+        /// <summary>Reports progress until the outcome is final on the chain.</summary>
         public async Task<KeyView> FollowAsync(KeyView key)
         {
             if (key.Pending is not null)
-                Say("this needs final frames; the node goes on by itself after Ctrl-C or a restart");
+                Say("this needs final frames; the node continues even after Ctrl-C or a restart");
             for (string? said = null; key.Pending is not null || key.Standing == KeyStanding.Unknown;)
             {
-                var step = key.Pending ?? "waiting until the node is in step with the chain";
+                var step = key.Pending ?? "waiting for the node to catch up with the chain";
                 if (step != said)
                     Say($"{step} ...");
                 said = step;
@@ -198,6 +199,6 @@ static class KeyCommand
             => old is { Standing: not KeyStanding.Vetoed, Successor: { } address }
                 && await ShowAsync(address) is { Held: >= KeyHolding.AllKeys } successor
                 ? successor
-                : throw Decided(CommsError.PcasSpent, "the chain has decided otherwise", old);
+                : throw Decided(CommsError.PcasSpent, "the chain did not accept this successor", old);
     }
 }

@@ -2,14 +2,14 @@ using QuilActors.Protocols.Comms.Identities;
 
 namespace QuilActors.Cli.Key;
 
-/// <summary>Identities in words.</summary>
+/// <summary>Formats identities for output.</summary>
 static class KeyText
 {
-    /// <summary>What follows when another identity is in use.</summary>
-    public const string Changed = "sessions begin anew under this identity: peers see a changed safety number, and "
-        + "groups must add this node again; the history of chats stays";
+    /// <summary>The notice printed after a switch of identity.</summary>
+    public const string Changed = "sessions restart under this identity: peers see a changed safety number, and "
+        + "groups must add this node again; chat history is kept";
 
-    public const string BackUp = "no backup has this identity yet: quil key backup FILE";
+    public const string BackUp = "this identity is not backed up yet; run: quil key backup FILE";
 
     public static void List(Printer print, IReadOnlyList<KeyView> keys) => print.List(keys, KeyJson.Default.KeyView,
         new("ADDRESS", static key => key.Address),
@@ -44,7 +44,7 @@ static class KeyText
             + $"about {Units.Duration(TimeSpan.FromSeconds(key.SecondsLeft ?? 0))}",
         KeyStanding.Succeeded => $"replaced in frame {key.FromFrame}",
         KeyStanding.Vetoed => "a recovery was vetoed",
-        _ => "not known: the node is not in step with the chain",
+        _ => "not known: the node has not caught up with the chain",
     } + (key.IsFinal == false ? " (not final)" : "");
 
     static string Of(KeyHolding held) => held switch

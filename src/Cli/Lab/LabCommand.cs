@@ -4,39 +4,40 @@ using QuilActors.Host.Setup;
 
 namespace QuilActors.Cli.Lab;
 
-/// <summary><c>quil lab</c>: faults in a running local network. <c>quil stop</c> ends it.</summary>
+/// <summary><c>quil lab</c> injects faults into a running local network; <c>quil stop</c> stops the network.</summary>
 static class LabCommand
 {
-    public static Command Build(CliContext context) => Verb.Group("lab", "Faults in a local network",
-        Order(context, "kill", "End a node at once, as kill -9 does"),
-        Order(context, "restart", "Start a node that is down (one that runs is killed first)"),
+    public static Command Build(CliContext context) => Verb.Group("lab", "Inject faults into the local network",
+        Order(context, "kill", "Kill a node immediately, like kill -9"),
+        Order(context, "restart", "Start a node, killing it first if it is running"),
         Partition(context), Delay(context), Drop(context),
-        Verb.Plain("heal", "Mend all ways between the nodes", (parsed, cancel)
-            => LinkAsync(context, parsed, "", "all nodes hear each other again", cancel)));
+        Verb.Plain("heal", "Remove all injected partitions, delays and packet loss", (parsed, cancel)
+            => LinkAsync(context, parsed, "", "all links between the nodes are restored", cancel)));
 
     static Command Partition(CliContext context)
     {
-        var sides = new Argument<string>("sides") { Description = "each node once, like \"n1,n2|n3\"" };
-        return Verb.Plain("partition", "Cut the network into parts that do not hear each other", (parsed, cancel)
+        var sides = new Argument<string>("sides")
+        { Description = "groups of nodes that name each node once, like \"n1,n2|n3\"" };
+        return Verb.Plain("partition", "Split the network into groups that cannot reach each other", (parsed, cancel)
             => LinkAsync(context, parsed, "?sides=" + Uri.EscapeDataString(parsed.GetValue(sides)!),
-                $"cut into {parsed.GetValue(sides)}; `quil status` and the dashboards show who goes on", cancel),
+                $"partitioned into {parsed.GetValue(sides)}; `quil status` shows which nodes make progress", cancel),
             sides);
     }
 
     static Command Delay(CliContext context)
     {
-        var time = new Argument<int>("milliseconds") { Description = "one way, 0 to 5,000" }.Between(0, 5_000);
-        return Verb.Plain("delay", "Let all that nodes send each other come later", (parsed, cancel)
+        var time = new Argument<int>("milliseconds") { Description = "one-way delay, 0 to 5,000" }.Between(0, 5_000);
+        return Verb.Plain("delay", "Delay all traffic between the nodes", (parsed, cancel)
             => LinkAsync(context, parsed, Invariant($"?delay={parsed.GetValue(time)}"),
-                Invariant($"everything comes {parsed.GetValue(time)} ms later"), cancel), time);
+                Invariant($"traffic is delayed by {parsed.GetValue(time)} ms"), cancel), time);
     }
 
     static Command Drop(CliContext context)
     {
-        var share = new Argument<int>("percent") { Description = "0 to 90" }.Between(0, 90);
-        return Verb.Plain("drop", "Lose a share of all packets: TCP sends them again, 200 ms later", (parsed, cancel)
+        var share = new Argument<int>("percent") { Description = "share of packets to lose, 0 to 90" }.Between(0, 90);
+        return Verb.Plain("drop", "Simulate packet loss, with TCP retransmission after 200 ms", (parsed, cancel)
             => LinkAsync(context, parsed, Invariant($"?loss={parsed.GetValue(share)}"),
-                Invariant($"{parsed.GetValue(share)} % are lost"), cancel), share);
+                Invariant($"{parsed.GetValue(share)} % of packets are lost"), cancel), share);
     }
 
     static Argument<int> Between(this Argument<int> argument, int least, int most)
@@ -45,7 +46,7 @@ static class LabCommand
         {
             if (result.Tokens.Count > 0 && (!int.TryParse(result.Tokens[0].Value, out var value)
                 || value < least || value > most))
-                result.AddError(Invariant($"'{result.Tokens[0].Value}' is not {least} to {most}"));
+                result.AddError(Invariant($"'{result.Tokens[0].Value}' is not an integer from {least} to {most}"));
         });
         return argument;
     }
@@ -69,7 +70,7 @@ static class LabCommand
 
     static Command Order(CliContext context, string verb, string description)
     {
-        var node = new Argument<string>("node") { Description = "n1, n2, ..." };
+        var node = new Argument<string>("node") { Description = "node name, such as n2" };
         return Verb.Plain(verb, description, async (parsed, cancel) =>
         {
             var name = parsed.GetValue(node)!;

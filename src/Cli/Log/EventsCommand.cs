@@ -1,18 +1,18 @@
 namespace QuilActors.Cli.Log;
 
-/// <summary><c>quil events</c>: what happens in a node, as it happens.</summary>
+/// <summary><c>quil events</c>: streams a node's events.</summary>
 static class EventsCommand
 {
     public static Command Build(CliContext context)
     {
         var types = new Option<string[]>("--type")
         {
-            Description = $"only these: {string.Join(", ", AdminEvents.All)}",
+            Description = $"show only these event types: {string.Join(", ", AdminEvents.All)}",
             HelpName = "type",
             DefaultValueFactory = _ => [],
         };
         types.AcceptOnlyFromAmong([.. AdminEvents.All]);
-        return Verb.Ask(context, "events", "What happens in a node, until Ctrl-C", async (parsed, admin, print, cancel)
+        return Verb.Ask(context, "events", "Print a node's events until Ctrl-C", async (parsed, admin, print, cancel)
             =>
         {
             var wanted = string.Join(',', parsed.GetValue(types)!);

@@ -3,17 +3,18 @@ namespace QuilActors.Cli.Log;
 /// <summary><c>quil log</c>: the newest lines of a node's log, from its memory.</summary>
 static class LogCommand
 {
-    public static Command Build(CliContext context) => Verb.Group("log", "The log of a running node",
-        Verbs(context, "tail", "The newest lines, and each that comes, until Ctrl-C", follow: true),
-        Verbs(context, "peek", "The newest lines", follow: false));
+    public static Command Build(CliContext context) => Verb.Group("log", "Read the log of a running node",
+        Verbs(context, "tail", "Print recent log lines, then new ones until Ctrl-C", follow: true),
+        Verbs(context, "peek", "Print recent log lines", follow: false));
 
     static Command Verbs(CliContext context, string name, string description, bool follow)
     {
-        var actor = new Option<string?>("--actor") { Description = "path or source, with * and ?", HelpName = "glob" };
+        var actor = new Option<string?>("--actor")
+        { Description = "filter by actor path or log source; * and ? are wildcards", HelpName = "glob" };
         var level = new Option<string>("--level")
-        { Description = "least of debug, info, warning, error", DefaultValueFactory = _ => "debug" };
+        { Description = "minimum log level", DefaultValueFactory = _ => "debug" };
         level.AcceptOnlyFromAmong("debug", "info", "warning", "error");
-        var count = NumberOption.Of("--count", "lines of the past, 0 to 1000", 0, 1000, follow ? 10 : 100, "-n");
+        var count = NumberOption.Of("--count", "number of recent lines, 0 to 1000", 0, 1000, follow ? 10 : 100, "-n");
         return Verb.Ask(context, name, description, async (parsed, admin, print, cancel) =>
         {
             var query = $"logs?level={parsed.GetValue(level)}&count={parsed.GetValue(count)}"

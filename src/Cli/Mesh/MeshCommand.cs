@@ -1,13 +1,13 @@
 namespace QuilActors.Cli.Mesh;
 
-/// <summary><c>quil mesh</c>: who forwards which topic or mask to whom, seen from one node.</summary>
+/// <summary><c>quil mesh</c>: a node's gossip mesh for each topic and mask.</summary>
 static class MeshCommand
 {
     public static Command Build(CliContext context) => Verb.Group(
-        "mesh", "Meshes of the gossip network", List(context), Graph(context), Watch(context));
+        "mesh", "Inspect the gossip meshes", List(context), Graph(context), Watch(context));
 
     static Command List(CliContext context)
-        => Verb.Ask(context, "ls", "Meshes by topic and mask", async (_, admin, print, cancel) =>
+        => Verb.Ask(context, "ls", "List meshes by topic and mask", async (_, admin, print, cancel) =>
         {
             var meshes = await admin.GetAsync("mesh", AdminJson.Default.Meshes, cancel);
             print.List(meshes.Items, AdminJson.Default.MeshView,
@@ -24,9 +24,9 @@ static class MeshCommand
 
     static Command Graph(CliContext context)
     {
-        var dot = new Option<bool>("--dot") { Description = "as a graph for Graphviz" };
-        var key = new Option<string?>("--key") { Description = "only this topic or mask", HelpName = "key" };
-        return Verb.Ask(context, "graph", "Meshes as a graph: the node, its mesh, other subscribers", async (
+        var dot = new Option<bool>("--dot") { Description = "print in Graphviz DOT format" };
+        var key = new Option<string?>("--key") { Description = "show only this topic or mask", HelpName = "key" };
+        return Verb.Ask(context, "graph", "Draw the node's mesh peers and other subscribers", async (
             parsed, admin, print, cancel) =>
         {
             var status = await admin.GetAsync("status", AdminJson.Default.NodeStatus, cancel);
@@ -46,7 +46,7 @@ static class MeshCommand
     }
 
     static Command Watch(CliContext context)
-        => Verb.Ask(context, "watch", "Grafts and prunes as they happen, until Ctrl-C", async (
+        => Verb.Ask(context, "watch", "Print mesh grafts and prunes until Ctrl-C", async (
             _, admin, print, cancel) =>
         {
             await foreach (var item in admin.LinesAsync(

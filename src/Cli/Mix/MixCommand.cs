@@ -7,12 +7,12 @@ static class MixCommand
 {
     /// <param name="others">Verbs that use the mix.</param>
     public static Command Build(CliContext context, params Command[] others)
-        => Verb.Group("mix", "The mixnet: hides who talks to whom (experimental)", [.. others, Stats(context)]);
+        => Verb.Group("mix", "Use the mixnet to hide who talks to whom (experimental)", [.. others, Stats(context)]);
 
     static Command Stats(CliContext context)
     {
-        var watch = new Option<bool>("--watch", "-w") { Description = "again each second" };
-        return Verb.Plain("stats", "Phase, slots, missing nodes and blames (experimental)", async (parsed, cancel) =>
+        var watch = new Option<bool>("--watch", "-w") { Description = "refresh every second" };
+        return Verb.Plain("stats", "Show the mixnet's state and faults (experimental)", async (parsed, cancel) =>
         {
             context.Complain(Experiments.Notice);
             using var admin = context.Admin(parsed);
@@ -48,7 +48,7 @@ static class MixCommand
             yield return ("missing", Names(mix.Missing));
         }
         if (mix.Differing.Count > 0)
-            yield return ("differing", $"{Names(mix.Differing)}: behind with the chain, or quil.mix is set otherwise");
+            yield return ("differing", $"{Names(mix.Differing)}: behind on the chain, or quil.mix differs");
         yield return ("own boxes", $"{mix.Waiting} waiting, {mix.Dropped} dropped");
         yield return ("blames",
             Names([.. mix.Blames.Select(static one => $"{one.Member} ({one.Offence})").Distinct()]));

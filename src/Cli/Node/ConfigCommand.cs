@@ -7,13 +7,13 @@ namespace QuilActors.Cli.Node;
 /// <summary><c>quil node config</c>: settings without a running node.</summary>
 static class ConfigCommand
 {
-    public static Command Build(CliContext context) => Verb.Group("config", "Settings, without a running node",
+    public static Command Build(CliContext context) => Verb.Group("config", "Inspect settings; needs no node",
         Show(context), Validate(context));
 
     static Command Show(CliContext context)
     {
         var sources = new ConfigOptions();
-        return Verb.Plain("show", "All settings with the place where each was written", (parsed, _) =>
+        return Verb.Plain("show", "Show all settings and where each was set", (parsed, _) =>
         {
             var tree = sources.LoadTree(context, parsed);
             var printer = context.Printer(parsed);
@@ -28,15 +28,15 @@ static class ConfigCommand
     static Command Validate(CliContext context)
     {
         var sources = new ConfigOptions();
-        return Verb.Plain("validate", "Reads the settings and reports all that is wrong", (parsed, _) =>
+        return Verb.Plain("validate", "Check the settings and report every problem", (parsed, _) =>
         {
             var tree = sources.LoadTree(context, parsed);
             var settings = SettingsLoader.Read(tree);
             context.Say(parsed, "the settings are valid");
             if (settings.Listing.All(row => row.Origin == SettingsListing.DefaultOrigin))
-                context.Say(parsed, "nothing is set: they are the defaults");
+                context.Say(parsed, "nothing is set: the defaults apply");
             foreach (var key in tree.Keys.Where(key => key != "quil" && !tree.IsReferredTo(key)))
-                context.Say(parsed, $"not read: '{key}' in {tree.KeyOrigin(key)}; settings stand below quil");
+                context.Say(parsed, $"not read: '{key}' in {tree.KeyOrigin(key)}; settings belong under quil");
             return Task.FromResult(ExitCode.Ok);
         }, sources.All);
     }
@@ -63,14 +63,17 @@ static class ConfigCommand
     };
 }
 
-/// <summary>Where settings come from: <c>--config FILE</c> and <c>--set path=value</c>, each as often as wanted.
-/// </summary>
+/// <summary>The repeatable options <c>--config FILE</c> and <c>--set path=value</c>.</summary>
 sealed class ConfigOptions
 {
     readonly Option<string[]> _files = new("--config")
-    { Description = "a settings file; later ones win", HelpName = "file", DefaultValueFactory = _ => [] };
+    {
+        Description = "settings file; repeatable, and later files take precedence",
+        HelpName = "file",
+        DefaultValueFactory = _ => [],
+    };
 
-    readonly Option<string[]> _sets = SetOption("one setting");
+    readonly Option<string[]> _sets = SetOption("override a setting; repeatable");
 
     public Symbol[] All => [_files, _sets];
 
@@ -81,8 +84,8 @@ sealed class ConfigOptions
     public static Option<string[]> SetOption(string description) => new("--set")
     { Description = description, HelpName = "path=value", DefaultValueFactory = _ => [] };
 
-    /// <summary>The tree; <paramref name="flags"/> are pairs like those of --set and stand above all. Without
-    /// --config the node.conf of the chosen node in the home folder, where it is there.</summary>
+    /// <summary>Loads the settings. <paramref name="flags"/> have the form of --set and override everything. Without
+    /// --config, reads the chosen node's node.conf in the home folder, if it exists.</summary>
     public HoconObject LoadTree(CliContext context, ParseResult parsed, params string[] flags)
     {
         var files = parsed.GetValue(_files)!;

@@ -1,11 +1,10 @@
 namespace QuilActors.Cli.Node;
 
-/// <summary><c>quil dashboard</c>: an address that opens the dashboard once.</summary>
+/// <summary><c>quil dashboard</c>: prints a single-use login URL.</summary>
 static class DashboardCommand
 {
     public static Command Build(CliContext context)
-        => Verb.Ask(context, "dashboard", "An address that opens a node's dashboard, good for one use", async (_, admin,
-            print, cancel) =>
+        => Verb.Ask(context, "dashboard", "Print a single-use dashboard URL", async (_, admin, print, cancel) =>
         {
             var link = await FetchAsync(admin, cancel);
             if (print.IsTable)

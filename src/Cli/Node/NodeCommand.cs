@@ -3,11 +3,11 @@ namespace QuilActors.Cli.Node;
 /// <summary><c>quil node</c>: what one node knows of itself and of its peers.</summary>
 static class NodeCommand
 {
-    public static Command Build(CliContext context) => Verb.Group("node", "A node and its peers",
+    public static Command Build(CliContext context) => Verb.Group("node", "Inspect a node and its peers",
         Info(context), Peers(context), Score(context), Topics(context), ConfigCommand.Build(context));
 
     static Command Info(CliContext context)
-        => Verb.Ask(context, "info", "Identity and version", async (_, admin, print, cancel) =>
+        => Verb.Ask(context, "info", "Show the node's identity and version", async (_, admin, print, cancel) =>
         {
             var status = await admin.GetAsync("status", AdminJson.Default.NodeStatus, cancel);
             print.One(status, AdminJson.Default.NodeStatus, ("name", status.Name), ("peer id", status.PeerId),
@@ -16,7 +16,7 @@ static class NodeCommand
         });
 
     static Command Peers(CliContext context)
-        => Verb.Ask(context, "peers", "Connected peers", async (parsed, admin, print, cancel) =>
+        => Verb.Ask(context, "peers", "List connected peers", async (parsed, admin, print, cancel) =>
         {
             var peers = await admin.GetAsync("peers", AdminJson.Default.Peers, cancel);
             print.List(peers.Items, AdminJson.Default.PeerView,
@@ -46,18 +46,18 @@ static class NodeCommand
     {
         var peer = new Argument<string?>("peer")
         {
-            Description = "id or name of one peer",
+            Description = "peer id or name; defaults to all peers",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var explain = new Option<bool>("--explain") { Description = "every term, by topic and mask" };
-        return Verb.Ask(context, "score", "Mesh scores of the peers", async (parsed, admin, print, cancel) =>
+        var explain = new Option<bool>("--explain") { Description = "show every term of the score, by topic and mask" };
+        return Verb.Ask(context, "score", "Show the gossip scores of peers", async (parsed, admin, print, cancel) =>
         {
             var scores = (await admin.GetAsync("scores", AdminJson.Default.Scores, cancel)).Items;
             if (parsed.GetValue(peer) is { } wanted)
             {
                 scores = [.. scores.Where(s => s.Peer == wanted || s.Name == wanted)];
                 if (scores.Count == 0)
-                    throw new CliException(ExitCode.NotFound, "NoPeer", $"no score of '{wanted}'",
+                    throw new CliException(ExitCode.NotFound, "NoPeer", $"no score for peer '{wanted}'",
                         "see `quil node score`");
             }
             if (parsed.GetValue(explain) && print.IsTable)
@@ -78,7 +78,7 @@ static class NodeCommand
     }
 
     static Command Topics(CliContext context)
-        => Verb.Ask(context, "topics", "Gossip topics and their meshes", async (_, admin, print, cancel) =>
+        => Verb.Ask(context, "topics", "List gossip topics and their meshes", async (_, admin, print, cancel) =>
         {
             var topics = await admin.GetAsync("topics", AdminJson.Default.Topics, cancel);
             print.List(topics.Items, AdminJson.Default.TopicView,

@@ -1,6 +1,6 @@
 namespace QuilActors.Cli.Node;
 
-/// <summary>A score with every term, as lines for people.</summary>
+/// <summary>Prints a peer score term by term.</summary>
 static class ScoreText
 {
     public static void Explain(TextWriter output, ScoreView score)
@@ -25,7 +25,7 @@ static class ScoreText
         }
     }
 
-    /// <summary>No minus in front of nothing.</summary>
+    /// <summary>Rounds without producing negative zero.</summary>
     static double Points(double value) => Math.Round(value, 2) is var rounded && rounded == 0 ? 0 : rounded;
 
     static void Line(TextWriter output, FormattableString line)

@@ -1,7 +1,7 @@
 namespace QuilActors.Cli.Oblivious;
 
-/// <summary>Keeps the last hint for the next command. It says nothing of what was asked, and it is used only if it has
-/// the digest that the node names: a file that is missing, old or half written costs a download and no more.</summary>
+/// <summary>Caches the last lookup hint between commands. The hint reveals nothing about the query and is used only if
+/// its digest matches the node's, so a missing, stale or partial file costs only a download.</summary>
 sealed class HintFile(string home)
 {
     readonly string _path = Path.Combine(home, "oblivious-hint.v1");
@@ -22,7 +22,7 @@ sealed class HintFile(string home)
     {
         try
         {
-            // Asking for all room first leaves no stump on a full disk.
+            // Preallocation avoids leaving a truncated file on a full disk.
             using var file = File.OpenHandle(_path, FileMode.Create, FileAccess.Write, preallocationSize: hint.Length);
             RandomAccess.Write(file, hint, 0);
         }

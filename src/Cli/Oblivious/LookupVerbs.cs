@@ -26,11 +26,11 @@ static class LookupVerbs
             Arity = ArgumentArity.OneOrMore,
         };
         var oblivious = new Option<bool>("--oblivious")
-        { Description = "experimental: the node learns neither the address nor whether it is there" };
+        { Description = "experimental: hide from the node both the address and whether it exists" };
         var reveal = NumberOption.Of("--reveal-bits",
-            "with --oblivious: first bits of the address that the node may learn, for a smaller table", 0,
+            "with --oblivious: number of leading address bits to reveal, for a smaller lookup table", 0,
             KeyRange.BitsMax, 0);
-        return Verb.Plain("get", "Atoms by address or name", async (parsed, cancel) =>
+        return Verb.Plain("get", "Get atoms by address or name", async (parsed, cancel) =>
         {
             var (asked, isOblivious) = (parsed.GetValue(names)!, parsed.GetValue(oblivious));
             if (!isOblivious && parsed.GetResult(reveal) is { Implicit: false })
@@ -47,25 +47,26 @@ static class LookupVerbs
                 Print(context, context.Printer(parsed), all);
             return asked.Where((_, i) => found[i].Count == 0).ToArray() is { Length: > 0 } missing
                 ? throw new CliException(ExitCode.NotFound, AdminErrors.NotFound,
-                    $"nothing at {string.Join(", ", missing)}", "it was never there, or is deleted; see `quil hg ls`")
+                    $"nothing at {string.Join(", ", missing)}", "it never existed or was deleted; see `quil hg ls`")
                 : ExitCode.Ok;
         }, names, oblivious, reveal);
     }
 
     static Command Member(CliContext context)
     {
-        var edge = new Argument<string>("hyperedge") { Description = "its address; the node learns it" };
-        var number = new Argument<string>("number") { Description = "from 0; the node does not learn it" };
-        return Verb.Plain("member", "One member of a hyperedge, without telling which (experimental)",
+        var edge = new Argument<string>("hyperedge") { Description = "hyperedge address, visible to the node" };
+        var number = new Argument<string>("number") { Description = "member index from 0, hidden from the node" };
+        return Verb.Plain("member", "Get a hyperedge member without revealing which one (experimental)",
             async (parsed, cancel) =>
             {
                 var address = AddressOf(parsed.GetValue(edge)!);
                 if (!uint.TryParse(parsed.GetValue(number), CultureInfo.InvariantCulture, out var position))
-                    throw WrongUse($"'{parsed.GetValue(number)}' is no number of a member", "they count from 0");
+                    throw WrongUse($"'{parsed.GetValue(number)}' is not a valid member index", "indexes start at 0");
                 using var admin = context.Admin(parsed);
                 var member = await Reader(context, parsed, admin, "the hyperedge, not the member", cancel)
                     .MemberAsync(address, position) ?? throw new CliException(ExitCode.NotFound, AdminErrors.NotFound,
-                        $"the hyperedge has no member {position}", "they count from 0; `quil hg ls -o wide` counts");
+                        $"the hyperedge has no member {position}",
+                        "indexes start at 0; `quil hg ls -o wide` shows the member count");
                 context.Printer(parsed).One(member, LookupJson.Default.MemberSheet, ("address", member.Address),
                     ("kind", member.Kind), ("role", $"{member.Role}"), ("position", $"{member.Position}"));
                 return ExitCode.Ok;
@@ -96,7 +97,7 @@ static class LookupVerbs
     {
         if (!text.Contains('/', StringComparison.Ordinal))
         {
-            return AddressDigits.Parse(text) ?? throw WrongUse($"'{text}' is no address",
+            return AddressDigits.Parse(text) ?? throw WrongUse($"'{text}' is not a valid address",
                 "give 16 to 64 hex digits as `quil hg ls` shows them, or fs://bucket/key");
         }
         var (bucket, key) = RemotePath.Parse(text);

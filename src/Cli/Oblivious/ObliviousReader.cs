@@ -10,9 +10,9 @@ namespace QuilActors.Cli.Oblivious;
 
 /// <summary>Runs the clients of oblivious lookups in this process: keys and positions never leave it.</summary>
 /// <param name="exchange">Carries a request to the node, and its reply back.</param>
-/// <param name="hint">Of the large table that was read last.</param>
-/// <param name="say">Tells the user.</param>
-/// <param name="cancel">Ends all waiting.</param>
+/// <param name="hint">The cached hint of the last large table that was read.</param>
+/// <param name="say">Prints a progress message.</param>
+/// <param name="cancel">Cancels the lookup.</param>
 [Experimental(Experiments.Diagnostic)]
 sealed class ObliviousReader(
     Func<byte[], Task<byte[]>> exchange, HintFile hint, Action<string> say, CancellationToken cancel)
@@ -31,7 +31,7 @@ sealed class ObliviousReader(
     /// <summary>The atoms of each address.</summary>
     public async Task<IReadOnlyList<AtomSheet>[]> FindAsync(IReadOnlyList<AddressDigits> addresses, int revealedBits)
     {
-        // No reply is opened before the last request is sent: what the node sees must not depend on what was found.
+        // Send every request before decoding any reply, so that what the node sees cannot depend on the results.
         var unopened = new Dictionary<ulong, Func<LookupResult>>();
         foreach (var keys in addresses.Select(static address => address.Key).Order()
             .GroupBy(key => KeyRange.Around(key, revealedBits)))
@@ -67,7 +67,7 @@ sealed class ObliviousReader(
             if (replies.Exists(static reply => reply is [(byte)ObliviousStatus.Stale, ..]))
                 continue;
             if (client.IsBehind)
-                say("much is being written: the answer is of the time when the node began its table");
+                say("the node is under heavy writes: the result dates from when it began building its table");
             return lookups.Zip(replies, static (lookup, reply) => (Func<LookupResult>)(() => lookup.Open(reply)));
         }
         throw Failure(ObliviousStatus.Stale);
@@ -115,10 +115,11 @@ sealed class ObliviousReader(
             ObliviousStatus.Stale or ObliviousStatus.Busy => (ExitCode.Unavailable,
                 "the node is busy with other tables", "try again, or ask another node"),
             ObliviousStatus.TooLarge => (ExitCode.Conflict, "the node has too many atoms for one table",
-                "let it know the first bits of the address, e.g. --reveal-bits 4; each bit halves the table"),
+                "reveal the first bits of the address, e.g. --reveal-bits 4; each bit halves the table"),
             ObliviousStatus.CheckFailed => (ExitCode.Integrity, "the node's answer fails its checks",
-                "ask another node; to ask this one again would tell it that the fault met your key"),
-            _ => (ExitCode.Failed, "node and command do not understand each other", "use the same build for both"),
+                "ask another node; retrying here would reveal that the fault affected your key"),
+            _ => (ExitCode.Failed, "the node and this command use incompatible protocols",
+                "use the same build for both"),
         };
         return new CliException(exit, status.ToString(), message, hint);
     }

@@ -9,30 +9,31 @@ sealed class AccessCommand(CliContext context) : ServiceCommand(context, "iam")
 {
     const string PolicyName = "quil";
 
-    readonly Argument<string> _user = Word("user", "a name");
-    readonly Option<string> _policy = Text("--policy", "the file of an IAM policy");
-    readonly Option<string[]> _allow = new("--allow") { Description = "or actions, as s3:GetObject,sqs:*" };
-    readonly Option<string[]> _on = new("--on") { Description = "an ARN that they are allowed on; else all" };
+    readonly Argument<string> _user = Word("user", "user name");
+    readonly Option<string> _policy = Text("--policy", "file with an IAM policy");
+    readonly Option<string[]> _allow = new("--allow")
+    { Description = "actions to allow instead of --policy, e.g. s3:GetObject,sqs:*" };
+    readonly Option<string[]> _on = new("--on") { Description = "resource ARN for --allow; defaults to all resources" };
 
     public Command Build()
     {
         var key = Word("key", "the id of an access key");
-        return Verb.Group("access", "Access keys with policies, also for IAM clients",
-            Of("create", "Makes a key, and its user if need be; the secret is shown once", CreateAsync,
+        return Verb.Group("access", "Manage users, access keys and policies (IAM)",
+            Of("create", "Create an access key, and its user if needed; the secret is shown once", CreateAsync,
                 _user, _policy, _allow, _on),
-            Of("allow", "Replaces the policy that this command gave a user", async run => await run.DoAsync(
+            Of("allow", "Replace the user's policy set by `quil access`", async run => await run.DoAsync(
                 "PutUserPolicy", await PolicyAsync(run) ?? throw WrongRights(), "in force within 3 s"),
                 _user, _policy, _allow, _on),
-            Of("ls", "Users, their keys and policies", run => run.ListAsync("DescribeUsers", "Users",
+            Of("ls", "List users with their keys and policies", run => run.ListAsync("DescribeUsers", "Users",
                 Column("USER", "UserName"), new("KEYS", user => string.Join(", ",
                     ServiceRun.Items(user["Keys"]).Select(one => $"{one["AccessKeyId"]} {one["Status"]}"))),
                 Column("POLICIES", "Policies"))),
-            Of("revoke", "Deletes a key", run => run.DoAsync(
+            Of("revoke", "Delete an access key", run => run.DoAsync(
                 "DeleteAccessKey", new() { ["AccessKeyId"] = run.Get(key) }, "it fails everywhere within 3 s"), key),
-            Of("rm", "Deletes a user with keys and policies", RemoveAsync, _user));
+            Of("rm", "Delete a user with all its keys and policies", RemoveAsync, _user));
     }
 
-    static CliException WrongRights() => new(ExitCode.Usage, "Usage", "say what is allowed in one way",
+    static CliException WrongRights() => new(ExitCode.Usage, "Usage", "give exactly one of --policy and --allow",
         "--policy FILE, or --allow ACTIONS with or without --on ARN");
 
     JsonObject In(ServiceRun run, JsonObject input)
@@ -41,7 +42,7 @@ sealed class AccessCommand(CliContext context) : ServiceCommand(context, "iam")
         return input;
     }
 
-    /// <summary>Null when none is given.</summary>
+    /// <summary>Builds the PutUserPolicy request; null if no policy option was given.</summary>
     async Task<JsonObject?> PolicyAsync(ServiceRun run)
     {
         var text = (run.Get(_policy), run.Get(_allow) ?? [], run.Get(_on) ?? []) switch
@@ -64,7 +65,7 @@ sealed class AccessCommand(CliContext context) : ServiceCommand(context, "iam")
             return null;
         try
         {
-            // Before a user is made for it.
+            // Validate now, so that no user is created for an invalid policy.
             Policy.Parse(text);
             return In(run, new() { ["PolicyName"] = PolicyName, ["PolicyDocument"] = text });
         }
@@ -85,7 +86,7 @@ sealed class AccessCommand(CliContext context) : ServiceCommand(context, "iam")
         {
             await run.CallAsync("CreateUser", In(run, []));
             if (policy is null)
-                run.Say("the user has no right yet; see `quil access allow --help`");
+                run.Say("the user has no permissions yet; see `quil access allow --help`");
         }
         run.Show((await run.CallAsync("CreateAccessKey", In(run, [])))["AccessKey"]!);
         if (policy is not null)

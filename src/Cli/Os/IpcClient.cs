@@ -6,7 +6,7 @@ using QuilActors.Protocols.Os.Mqtt;
 
 namespace QuilActors.Cli.Os;
 
-/// <summary>As much of an MQTT 5 client as <c>quil ipc</c> needs, over the admin API.</summary>
+/// <summary>A minimal MQTT 5 client for <c>quil ipc</c>, over the admin API's WebSocket.</summary>
 sealed class IpcClient(WebSocket socket) : IDisposable
 {
     const ushort SubscribeId = 1, PublishId = 2;
@@ -14,9 +14,9 @@ sealed class IpcClient(WebSocket socket) : IDisposable
     readonly PacketCodec _codec = new(MqttProtocolVersion.V500);
     readonly byte[] _buffer = new byte[32 << 10];
 
-    /// <param name="session">Null for one that ends with the connection.</param>
+    /// <param name="session">The client id of a persistent session; null for a clean session.</param>
     /// <param name="filters">Subscribed to with QoS 1.</param>
-    /// <param name="cancel">Gives up.</param>
+    /// <param name="cancel">Cancels the operation.</param>
     public async Task SubscribeAsync(string? session, IReadOnlyList<string> filters, CancellationToken cancel)
     {
         await SendAsync(new MqttConnectPacket
@@ -38,7 +38,7 @@ sealed class IpcClient(WebSocket socket) : IDisposable
         }, cancel);
     }
 
-    /// <summary>Behind the subscription, so no answer can be missed.</summary>
+    /// <summary>Publishes a request. Call it after subscribing, so that no response is missed.</summary>
     public Task AskAsync(string topic, byte[] payload, string responseTopic, CancellationToken cancel)
         => SendAsync(new MqttPublishPacket
         {
@@ -49,8 +49,8 @@ sealed class IpcClient(WebSocket socket) : IDisposable
             ResponseTopic = responseTopic,
         }, cancel);
 
-    /// <param name="subscribed">Called when the subscription holds.</param>
-    /// <param name="cancel">Gives up.</param>
+    /// <param name="subscribed">Called when the subscription is acknowledged.</param>
+    /// <param name="cancel">Cancels the operation.</param>
     public async Task<MqttPublishPacket> NextAsync(Action? subscribed, CancellationToken cancel)
     {
         while (true)
@@ -82,7 +82,7 @@ sealed class IpcClient(WebSocket socket) : IDisposable
             _ => SendAsync(new MqttPubRecPacket { PacketIdentifier = message.PacketIdentifier }, cancel),
         };
 
-    /// <summary>Done when the node has read all that was sent.</summary>
+    /// <summary>Disconnects, and completes once the node has read everything that was sent.</summary>
     public async Task LeaveAsync(CancellationToken cancel)
     {
         await SendAsync(new MqttDisconnectPacket(), cancel);
@@ -92,7 +92,7 @@ sealed class IpcClient(WebSocket socket) : IDisposable
         }
         catch (WebSocketException)
         {
-            // The node was faster.
+            // The node closed the connection first.
         }
     }
 
@@ -107,12 +107,12 @@ sealed class IpcClient(WebSocket socket) : IDisposable
             return;
         var (exit, why) = code switch
         {
-            0x83 or 0x88 => (ExitCode.Unavailable, "no majority of the members answers"),
-            0x8B => (ExitCode.Unavailable, "the node stops"),
+            0x83 or 0x88 => (ExitCode.Unavailable, "a majority of the members cannot be reached"),
+            0x8B => (ExitCode.Unavailable, "the node is shutting down"),
             0x8E => (ExitCode.Conflict, "another client took the session over"),
             0x97 => (ExitCode.Conflict, "a quota is used up"),
             0x98 => (ExitCode.Conflict, "the session was removed"),
-            0x85 => (ExitCode.Usage, "the name of the session is too long, or no text"),
+            0x85 => (ExitCode.Usage, "the session name is too long or is not valid text"),
             0x95 => (ExitCode.Usage, "the message is too large"),
             _ => (ExitCode.Failed, $"{(MqttDisconnectReasonCode)code}"),
         };

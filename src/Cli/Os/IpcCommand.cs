@@ -10,29 +10,29 @@ sealed class IpcCommand(CliContext context) : ServiceCommand(context, "ipc")
 {
     const int CallSeconds = 30, CallSecondsMax = 86_400;
 
-    readonly Argument<string> _topic = Word("topic", "levels with / between them");
-    readonly Argument<string> _message = Word("message", "text; - reads it from standard input");
+    readonly Argument<string> _topic = Word("topic", "MQTT topic, with levels separated by /");
+    readonly Argument<string> _message = Word("message", "message text, or - for standard input");
 
     public Command Build()
     {
-        var client = Word("client", "its id");
-        return Verb.Group("ipc", "Messages by topic: what the clients of MQTT send", Publish(), Subscribe(), Call(),
-            Verb.Group("session", "Sessions of clients",
-                Of("ls", "Those that are connected or away", run => run.ListAsync("ListSessions", "Sessions",
+        var client = Word("client", "MQTT client id");
+        return Verb.Group("ipc", "Publish and subscribe to MQTT topics", Publish(), Subscribe(), Call(),
+            Verb.Group("session", "Manage MQTT client sessions",
+                Of("ls", "List connected and offline sessions", run => run.ListAsync("ListSessions", "Sessions",
                     Column("CLIENT", "ClientId"), Column("USER", "User"), Column("STATE", "State"),
                     Column("FILTERS", "Subscriptions", true), Column("IN FLIGHT", "InFlight", true),
                     Column("WAITING", "Waiting", true), Column("DROPPED", "Dropped", true))),
-                Of("show", "One with its filters", async run => run.Show(
+                Of("show", "Show a session and its subscriptions", async run => run.Show(
                     await run.CallAsync("GetSession", new() { ["ClientId"] = run.Get(client) })), client),
-                Of("rm", "Disconnects a client and forgets what waits for it", run => run.DoAsync(
+                Of("rm", "Disconnect a client and discard its session and queued messages", run => run.DoAsync(
                     "DeleteSession", new() { ["ClientId"] = run.Get(client) }, "removed"), client)),
-            Verb.Group("retained", "The message that each topic keeps for new subscribers",
-                Of("ls", "Topics that have one", run => run.ListAsync("ListRetained", "Messages",
+            Verb.Group("retained", "Manage the messages that topics retain for new subscribers",
+                Of("ls", "List retained messages", run => run.ListAsync("ListRetained", "Messages",
                     Column("TOPIC", "Topic"), Column("QOS", "Qos", true), Column("BYTES", "Bytes", true),
                     Column("BEGINS", "Preview"))),
-                Of("show", "One, with its payload in base64", async run => run.Show(
+                Of("show", "Show a retained message, with its payload in base64", async run => run.Show(
                     await run.CallAsync("GetRetained", new() { ["Topic"] = run.Get(_topic) })), _topic),
-                Of("rm", "Forgets one", run => run.DoAsync(
+                Of("rm", "Delete a retained message", run => run.DoAsync(
                     "DeleteRetained", new() { ["Topic"] = run.Get(_topic) }, "removed"), _topic)));
     }
 
@@ -49,16 +49,18 @@ sealed class IpcCommand(CliContext context) : ServiceCommand(context, "ipc")
         }.Tidy();
     }
 
-    static CliException Wrong(string text, string what) => new(ExitCode.Usage, "Usage", $"'{text}' is no {what}",
-        $"at most {MqttLimits.TopicBytesMax} bytes and {MqttLimits.LevelsMax} levels; only filters have + for a level "
-        + "and # for all at the end");
+    static CliException Wrong(string text, string what) => new(ExitCode.Usage, "Usage",
+        $"'{text}' is not a valid {what}",
+        $"use at most {MqttLimits.TopicBytesMax} bytes and {MqttLimits.LevelsMax} levels; only filters may contain "
+        + "+ (one level) or a final # (all remaining levels)");
 
     Command Publish()
     {
-        var qos = NumberOption.Of("--qos", "0 is not kept for subscribers that are away", 0, 2, 1);
-        var retain = new Option<bool>("--retain") { Description = "keep it for those who subscribe later" };
-        var expiry = Seconds("--expiry", "not delivered later than this");
-        return Of("pub", "Publishes a message", async run => await run.DoAsync("Publish", new()
+        var qos = NumberOption.Of("--qos",
+            "quality of service, 0 to 2; QoS 0 messages are not queued for offline subscribers", 0, 2, 1);
+        var retain = new Option<bool>("--retain") { Description = "retain the message for future subscribers" };
+        var expiry = Seconds("--expiry", "discard the message if it is not delivered within this time");
+        return Of("pub", "Publish a message", async run => await run.DoAsync("Publish", new()
         {
             ["Topic"] = run.Get(_topic),
             ["Payload"] = Convert.ToBase64String(Encoding.UTF8.GetBytes(await run.TextAsync(run.Get(_message)))),
@@ -72,12 +74,13 @@ sealed class IpcCommand(CliContext context) : ServiceCommand(context, "ipc")
     {
         var filters = new Argument<string[]>("filter")
         {
-            Description = "+ stands for a level, # for all that follow",
+            Description = "topic filters; + matches one level, # all remaining levels",
             Arity = new ArgumentArity(1, MqttLimits.SubscriptionsMax),
         };
-        var count = NumberOption.Of("--count", "end after so many; 0: at Ctrl-C", 0, int.MaxValue, 0);
-        var session = Text("--session", "a client id under which messages wait while this does not run");
-        return Verb.Ask(Context, "sub", "Prints messages as they come", async (parsed, admin, print, cancel) =>
+        var count = NumberOption.Of("--count", "exit after this many messages; 0 runs until Ctrl-C",
+            0, int.MaxValue, 0);
+        var session = Text("--session", "client id of a persistent session, which queues messages between runs");
+        return Verb.Ask(Context, "sub", "Subscribe and print messages", async (parsed, admin, print, cancel) =>
         {
             if (parsed.GetValue(filters)!.FirstOrDefault(filter => !Topics.IsFilter(filter)) is { } wrong)
                 throw Wrong(wrong, "filter");
@@ -96,8 +99,8 @@ sealed class IpcCommand(CliContext context) : ServiceCommand(context, "ipc")
 
     Command Call()
     {
-        var wait = Seconds("--wait", $"for the answer; else {CallSeconds}s");
-        return Verb.Ask(Context, "call", "Publishes a request and prints the first answer to its response topic",
+        var wait = Seconds("--wait", $"how long to wait for the response [default: {CallSeconds}s]");
+        return Verb.Ask(Context, "call", "Publish a request and print the first response",
             async (parsed, admin, print, cancel) =>
             {
                 var (topic, answers) = (parsed.GetValue(_topic)!, $"reply/{Guid.NewGuid():N}");

@@ -10,56 +10,60 @@ sealed class KmsCommand(CliContext context) : ServiceCommand(context, "kms")
 {
     const int PlainBytesMax = 4_096, CipherBytesMax = 16_384;
 
-    readonly Argument<string> _key = Word("key", "its name or id");
-    readonly Argument<string> _file = Word("file", "- is standard input");
-    readonly Option<string> _out = Text("--out", "a file for the bytes; else they are printed in base64");
-    readonly Option<string> _algorithm = Text("--algorithm", "as `quil kms show` lists them; else the first");
+    readonly Argument<string> _key = Word("key", "key name or id");
+    readonly Argument<string> _file = Word("file", "input file, or - for standard input");
+    readonly Option<string> _out = Text("--out", "write raw bytes to this file instead of printing base64");
+    readonly Option<string> _algorithm = Text("--algorithm",
+        "signing algorithm; defaults to the first that `quil kms show` lists");
 
     public Command Build()
     {
-        var signature = Word("signature", "its file, as bytes or base64");
-        var spec = Text("--spec", "SYMMETRIC_DEFAULT if not said; ECC_NIST_P256, ECC_ED25519, RSA_2048, HMAC_256, ...");
-        var usage = Text("--usage", "of a key pair: SIGN_VERIFY if not said, ENCRYPT_DECRYPT or KEY_AGREEMENT");
-        var user = Word("user", "as `quil access ls` names it");
-        var allow = Text("--allow", "operations, as Encrypt,Decrypt; else all that compute with the key");
-        return Verb.Group("kms", "Keys that encrypt and sign, also for KMS clients",
-            Of("ls", "All keys", run => run.ListAsync("DescribeKeys", "Keys", Column("ID", "KeyId"),
+        var signature = Word("signature", "signature file, raw or base64");
+        var spec = Text("--spec",
+            "key type: SYMMETRIC_DEFAULT (default), ECC_NIST_P256, ECC_ED25519, RSA_2048, HMAC_256, ...");
+        var usage = Text("--usage", "purpose of a key pair: SIGN_VERIFY (default), ENCRYPT_DECRYPT or KEY_AGREEMENT");
+        var user = Word("user", "user name from `quil access ls`");
+        var allow = Text("--allow", "operations to grant, e.g. Encrypt,Decrypt; defaults to all cryptographic ones");
+        return Verb.Group("kms", "Manage and use encryption and signing keys (KMS)",
+            Of("ls", "List keys", run => run.ListAsync("DescribeKeys", "Keys", Column("ID", "KeyId"),
                 Column("NAMES", "Aliases"), Column("SPEC", "KeySpec"), Column("STATE", "KeyState"),
                 Column("VERSION", "Version", true))),
-            Of("create", "Makes a key of this name",
+            Of("create", "Create a key with the given name",
                 run => CreateAsync(run, run.Get(spec)?.ToUpperInvariant(), run.Get(usage)), _key, spec, usage),
-            Of("show", "What is known of a key", async run => run.Show(await DescribeAsync(run)), _key),
-            Of("encrypt", "Encrypts up to 4,096 bytes with a symmetric key", async run => await GiveAsync(
+            Of("show", "Show a key's metadata", async run => run.Show(await DescribeAsync(run)), _key),
+            Of("encrypt", "Encrypt up to 4,096 bytes with a symmetric key", async run => await GiveAsync(
                 run, "Encrypt", "CiphertextBlob", In(run, new()
                 { ["Plaintext"] = Convert.ToBase64String(await run.ReadAsync(run.Get(_file), PlainBytesMax)) })),
                 _key, _file, _out),
-            Of("decrypt", "The reverse; the ciphertext names its key", async run => await GiveAsync(run, "Decrypt",
+            Of("decrypt", "Decrypt a file with the key that encrypted it", async run => await GiveAsync(run, "Decrypt",
                 "Plaintext", new() { ["CiphertextBlob"] = await Base64Async(run, run.Get(_file)) }), _file, _out),
-            Of("sign", "Signs a file", async run => await GiveAsync(run, "Sign", "Signature", await SignedAsync(run)),
+            Of("sign", "Sign a file", async run => await GiveAsync(run, "Sign", "Signature", await SignedAsync(run)),
                 _key, _file, _algorithm, _out),
-            Of("verify", "Checks a signature; exit code 8 if it is wrong", async run =>
+            Of("verify", "Verify a signature; exit code 8 if it is invalid", async run =>
             {
                 var input = await SignedAsync(run);
                 input["Signature"] = await Base64Async(run, run.Get(signature));
                 await run.DoAsync("Verify", input, "the signature is right");
             }, _key, _file, signature, _algorithm),
-            Of("public", "The public key, as PEM", async run =>
+            Of("public", "Print a public key as PEM", async run =>
             {
                 var key = await run.CallAsync("GetPublicKey", In(run, []));
                 key["Pem"] = PemEncoding.WriteString("PUBLIC KEY", Convert.FromBase64String($"{key["PublicKey"]}"));
                 run.Show(key, "Pem");
             }, _key),
-            Of("share", "Lets a user work with a key, by a grant",
+            Of("share", "Grant a user the use of a key",
                 run => ShareAsync(run, run.Get(user), run.Get(allow)), _key, user, allow),
-            Of("shares", "The grants of a key", async run => run.List(await GrantsAsync(run, null),
+            Of("shares", "List a key's grants", async run => run.List(await GrantsAsync(run, null),
                 new("USER", grant => $"{grant["GranteePrincipal"]}".Split('/')[^1]), Column("OPERATIONS", "Operations"),
                 Column("CONTEXT", "Constraints")), _key),
-            Of("unshare", "Revokes a user's grants", run => UnshareAsync(run, run.Get(user)), _key, user),
-            Order("rotate", "Encrypts with new material from now on", "RotateKeyOnDemand", "rotated"),
-            Order("disable", "Stops all use of a key", "DisableKey", "disabled"),
-            Order("enable", "Allows it again", "EnableKey", "enabled"),
-            Order("rm", "Destroys a key in 30 days", "ScheduleKeyDeletion", "it goes in 30 days, unless restored"),
-            Order("restore", "Takes that back", "CancelKeyDeletion", "it stays, disabled"));
+            Of("unshare", "Revoke a user's grants on a key", run => UnshareAsync(run, run.Get(user)), _key, user),
+            Order("rotate", "Switch to new key material for future encryption", "RotateKeyOnDemand", "rotated"),
+            Order("disable", "Disable all use of a key", "DisableKey", "disabled"),
+            Order("enable", "Enable a disabled key", "EnableKey", "enabled"),
+            Order("rm", "Schedule a key for deletion in 30 days", "ScheduleKeyDeletion",
+                "the key will be deleted in 30 days, unless restored"),
+            Order("restore", "Cancel a key's scheduled deletion", "CancelKeyDeletion",
+                "the key is kept, but disabled"));
     }
 
     static async Task<string> Base64Async(ServiceRun run, string file)
@@ -113,7 +117,7 @@ sealed class KmsCommand(CliContext context) : ServiceCommand(context, "kms")
             throw new CliException(ExitCode.NotFound, "NotFound", $"{user} has no grant", "see `quil kms shares KEY`");
         foreach (var grant in grants)
             await run.CallAsync("RevokeGrant", In(run, new() { ["GrantId"] = $"{grant["GrantId"]}" }));
-        run.Say($"revoked; what the policies of {user} and of the key allow stays");
+        run.Say($"revoked; the policies of {user} and of the key still apply");
     }
 
     Task<List<JsonNode>> GrantsAsync(ServiceRun run, string? user)
@@ -124,8 +128,10 @@ sealed class KmsCommand(CliContext context) : ServiceCommand(context, "kms")
     {
         var known = ServiceRun.Items((await DescribeAsync(run))["SigningAlgorithms"]).Select(one => $"{one}").ToList();
         var algorithm = known.Find(one => one == (run.Get(_algorithm)?.ToUpperInvariant() ?? one))
-            ?? throw new CliException(ExitCode.Usage, "Usage", "the key does not sign so", known.Count > 0
-                ? $"take one of {string.Join(", ", known)}" : "make one: quil kms create NAME --spec ECC_NIST_P256");
+            ?? throw new CliException(ExitCode.Usage, "Usage", "the key cannot sign with this algorithm",
+                known.Count > 0
+                    ? $"use one of {string.Join(", ", known)}"
+                    : "create a signing key: quil kms create NAME --spec ECC_NIST_P256");
         var (isWhole, file) = (algorithm.StartsWith("ED", StringComparison.Ordinal), run.Get(_file));
         return In(run, new()
         {

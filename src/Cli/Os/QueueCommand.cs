@@ -5,38 +5,43 @@ namespace QuilActors.Cli.Os;
 /// <summary><c>quil queue</c>.</summary>
 sealed class QueueCommand(CliContext context) : ServiceCommand(context, "sqs")
 {
-    readonly Argument<string> _queue = Word("queue", "its name; one that ends in .fifo keeps the order");
-    readonly Option<long?> _visibility = Seconds("--visibility", "so long others do not get a received message");
-    readonly Option<long?> _delay = Seconds("--delay", "until a message can be received, at most 15m");
-    readonly Option<long?> _retention = Seconds("--retention", "until a message is dropped, 1m to 14d");
-    readonly Option<string> _deadLetters = Text("--dead-letters", "the queue for messages that are received too often");
-    readonly Option<int> _receives = NumberOption.Of("--receives", "how often, with --dead-letters", 1, 1_000, 5);
+    readonly Argument<string> _queue = Word("queue", "queue name; FIFO queues end in .fifo");
+    readonly Option<long?> _visibility = Seconds("--visibility", "how long a received message stays hidden");
+    readonly Option<long?> _delay = Seconds("--delay", "delay before a message can be received, at most 15m");
+    readonly Option<long?> _retention = Seconds("--retention", "how long messages are kept, 1m to 14d");
+    readonly Option<string> _deadLetters = Text("--dead-letters",
+        "dead-letter queue for messages that exceed --receives");
+    readonly Option<int> _receives = NumberOption.Of("--receives",
+        "number of receives before a message moves to the dead-letter queue", 1, 1_000, 5);
 
     public Command Build()
     {
         Symbol[] settings = [_queue, _visibility, _delay, _retention, _deadLetters, _receives];
-        var to = Text("--to", "another queue than those that they came from");
-        var count = NumberOption.Of("--count", "at most so many", 1, 100, 10, "-n");
-        return Verb.Group("queue", "Queues, also for SQS clients",
-            Of("ls", "Queues and how many messages they have", run => run.ListAsync("DescribeQueues", "Queues",
+        var to = Text("--to", "destination queue; defaults to each message's source queue");
+        var count = NumberOption.Of("--count", "maximum number of messages, 1 to 100", 1, 100, 10, "-n");
+        return Verb.Group("queue", "Manage and use message queues (SQS)",
+            Of("ls", "List queues with their message counts", run => run.ListAsync("DescribeQueues", "Queues",
                 Column("QUEUE", "Name"), Column("VISIBLE", "Visible", true), Column("IN FLIGHT", "InFlight", true),
                 Column("DELAYED", "Delayed", true), Column("DEAD LETTERS", "DeadLetters"))),
-            Of("create", "Makes a queue", run => SetAsync(run, "CreateQueue", "is there"), settings),
-            Of("set", "Changes a queue", run => SetAsync(run, "SetQueueAttributes", "is changed"), settings),
-            Of("show", "The attributes of a queue", async run => run.Show((await run.CallAsync(
+            Of("create", "Create a queue", run => SetAsync(run, "CreateQueue", "is there"), settings),
+            Of("set", "Change a queue's attributes",
+                run => SetAsync(run, "SetQueueAttributes", "is changed"), settings),
+            Of("show", "Show a queue's attributes", async run => run.Show((await run.CallAsync(
                 "GetQueueAttributes", In(run, new() { ["AttributeNames"] = "All" })))["Attributes"]!), _queue),
             Send(), Receive(),
-            Of("peek", "The oldest messages; they stay as they are", async run => run.List(
+            Of("peek", "Show the oldest messages without receiving them", async run => run.List(
                 await MessagesAsync(run, "PeekMessages", new() { ["MaxNumberOfMessages"] = run.Get(count) }),
                 Column("ID", "MessageId"), new("RECEIVED", one => $"{one["Attributes"]!["ApproximateReceiveCount"]}"),
                 Column("BODY", "Body")), _queue, count),
-            Of("purge", "Deletes all messages", run => run.DoAsync("PurgeQueue", In(run, []), "purged"), _queue),
-            Of("redrive", "Moves dead letters back", async run => await run.DoAsync("StartMessageMoveTask", new()
-            {
-                ["SourceArn"] = await run.QueueArnAsync(run.Get(_queue)),
-                ["DestinationArn"] = run.Get(to) is { } other ? await run.QueueArnAsync(other) : null,
-            }, "they are being moved; see `quil queue ls`"), _queue, to),
-            Of("rm", "Deletes a queue with its messages",
+            Of("purge", "Delete all messages in a queue",
+                run => run.DoAsync("PurgeQueue", In(run, []), "purged"), _queue),
+            Of("redrive", "Move messages out of a dead-letter queue",
+                async run => await run.DoAsync("StartMessageMoveTask", new()
+                {
+                    ["SourceArn"] = await run.QueueArnAsync(run.Get(_queue)),
+                    ["DestinationArn"] = run.Get(to) is { } other ? await run.QueueArnAsync(other) : null,
+                }, "they are being moved; see `quil queue ls`"), _queue, to),
+            Of("rm", "Delete a queue and its messages",
                 run => run.DoAsync("DeleteQueue", In(run, []), "deleted"), _queue));
     }
 
@@ -70,10 +75,10 @@ sealed class QueueCommand(CliContext context) : ServiceCommand(context, "sqs")
 
     Command Send()
     {
-        var body = Word("text", "the message; - reads it from standard input");
-        var group = Text("--group", "FIFO: messages of one group keep their order");
-        var id = Text("--id", "FIFO: a second message with this id within 5 minutes is dropped");
-        return Of("send", "Sends a message", async run => run.Show(await run.CallAsync("SendMessage", In(run, new()
+        var body = Word("text", "message text, or - for standard input");
+        var group = Text("--group", "FIFO message group; messages in a group keep their order");
+        var id = Text("--id", "FIFO deduplication id; a repeat within 5 minutes is dropped");
+        return Of("send", "Send a message", async run => run.Show(await run.CallAsync("SendMessage", In(run, new()
         {
             ["MessageBody"] = await run.TextAsync(run.Get(body)),
             ["DelaySeconds"] = run.Get(_delay),
@@ -84,10 +89,11 @@ sealed class QueueCommand(CliContext context) : ServiceCommand(context, "sqs")
 
     Command Receive()
     {
-        var count = NumberOption.Of("--count", "at most so many", 1, 10, 1, "-n");
-        var wait = Seconds("--wait", "for a message to come, at most 20s");
-        var keep = new Option<bool>("--keep") { Description = "do not delete them: they come again" };
-        return Of("recv", "Prints messages, then deletes them", async run =>
+        var count = NumberOption.Of("--count", "maximum number of messages, 1 to 10", 1, 10, 1, "-n");
+        var wait = Seconds("--wait", "how long to wait for a message, at most 20s");
+        var keep = new Option<bool>("--keep")
+        { Description = "do not delete the messages; they return after the visibility timeout" };
+        return Of("recv", "Receive, print and delete messages", async run =>
         {
             var messages = await MessagesAsync(run, "ReceiveMessage", new()
             {

@@ -7,18 +7,19 @@ namespace QuilActors.Cli.Os;
 /// <summary><c>quil schedule</c>.</summary>
 sealed class ScheduleCommand(CliContext context) : ServiceCommand(context, "scheduler")
 {
-    readonly Argument<string> _name = Word("name", "of the schedule, or GROUP/NAME");
+    readonly Argument<string> _name = Word("name", "schedule name, or GROUP/NAME");
     readonly Argument<string> _expression = Word(
-        "expression", "'30 2 * * *', 'cron(0 8 ? * MON-FRI *)', 'rate(5 minutes)' or 'at(2030-01-31T08:00:00)'");
-    readonly Option<string> _zone = Text("--zone", "as Europe/Berlin; else UTC");
+        "expression",
+        "when to fire: '30 2 * * *', 'cron(0 8 ? * MON-FRI *)', 'rate(5 minutes)' or 'at(2030-01-31T08:00:00)'");
+    readonly Option<string> _zone = Text("--zone", "time zone, e.g. Europe/Berlin [default: UTC]");
 
     public Command Build()
     {
-        var queue = Text("--queue", "gets a message at each slot");
-        var topic = Text("--topic", "or this one of MQTT does, like sns/NAME");
-        var body = Text("--message", "its text; else the time of the slot");
-        return Verb.Group("schedule", "Messages at set times, also for Scheduler clients",
-            Of("create", "Makes a schedule", async run => await run.DoAsync("CreateSchedule", In(run, new()
+        var queue = Text("--queue", "queue to send the message to");
+        var topic = Text("--topic", "MQTT topic of the form sns/NAME to publish to, instead of --queue");
+        var body = Text("--message", "message text; defaults to the scheduled time");
+        return Verb.Group("schedule", "Send messages on a schedule (EventBridge Scheduler)",
+            Of("create", "Create a schedule", async run => await run.DoAsync("CreateSchedule", In(run, new()
             {
                 ["ScheduleExpression"] = run.Get(_expression),
                 ["ScheduleExpressionTimezone"] = run.Get(_zone),
@@ -28,12 +29,13 @@ sealed class ScheduleCommand(CliContext context) : ServiceCommand(context, "sche
                     ["Input"] = run.Get(body) ?? "<aws.scheduler.scheduled-time>",
                 },
             }), "scheduled"), _name, _expression, queue, topic, body, _zone),
-            Of("ls", "Schedules and their next slots", run => run.ListAsync("ListSchedules", "Schedules",
+            Of("ls", "List schedules and when they fire next", run => run.ListAsync("ListSchedules", "Schedules",
                 new("SCHEDULE", one => $"{one["GroupName"]}/{one["Name"]}"), Column("WHEN", "ScheduleExpression"),
                 Column("STATE", "State"), Column("NEXT", "NextSlot"), Column("LAST FAULT", "LastFault"))),
-            Of("show", "All of one", async run => run.Show(await run.CallAsync("GetSchedule", In(run, []))), _name),
-            Turn("disable", "Stops its firing", "DISABLED"), Turn("enable", "Lets it fire again", "ENABLED"),
-            Of("rm", "Deletes one", run => run.DoAsync("DeleteSchedule", In(run, []), "deleted"), _name), Next());
+            Of("show", "Show a schedule",
+                async run => run.Show(await run.CallAsync("GetSchedule", In(run, []))), _name),
+            Turn("disable", "Disable a schedule", "DISABLED"), Turn("enable", "Enable a schedule", "ENABLED"),
+            Of("rm", "Delete a schedule", run => run.DoAsync("DeleteSchedule", In(run, []), "deleted"), _name), Next());
     }
 
     static async Task<string> TargetAsync(ServiceRun run, string? queue, string? topic) => (queue, topic) switch
@@ -43,7 +45,8 @@ sealed class ScheduleCommand(CliContext context) : ServiceCommand(context, "sche
             + $"{(await run.CallAsync("GetCallerIdentity", [], "sts"))["Account"]}:{last}",
         (null, { } name) => throw new CliException(ExitCode.Usage, "Usage",
             $"a schedule sends only to topics named sns/NAME, not to {name}", $"--topic sns/{name.Split('/')[^1]}"),
-        _ => throw new CliException(ExitCode.Usage, "Usage", "say one target", "--queue NAME, or --topic sns/NAME"),
+        _ => throw new CliException(ExitCode.Usage, "Usage", "give exactly one target",
+            "--queue NAME, or --topic sns/NAME"),
     };
 
     JsonObject In(ServiceRun run, JsonObject input)
@@ -62,8 +65,8 @@ sealed class ScheduleCommand(CliContext context) : ServiceCommand(context, "sche
 
     Command Next()
     {
-        var count = NumberOption.Of("--count", "so many", 1, 1_000, 5, "-n");
-        return Of("next", "The next slots of an expression; needs no node", run =>
+        var count = NumberOption.Of("--count", "number of firing times to print", 1, 1_000, 5, "-n");
+        return Of("next", "Print an expression's next firing times; needs no node", run =>
         {
             try
             {

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace QuilActors.Cli.Os;
 
-/// <summary>The verbs of one service.</summary>
+/// <summary>Base class for the commands of a service such as SQS or KMS.</summary>
 abstract class ServiceCommand(CliContext context, string service)
 {
     protected CliContext Context => context;
@@ -34,7 +34,7 @@ abstract class ServiceCommand(CliContext context, string service)
             if (factor > 0 && double.TryParse(text[..^unit.Length], NumberStyles.Float, CultureInfo.InvariantCulture,
                 out var count) && count is >= 0 and < 1e9)
                 return (long)Math.Ceiling(count * factor);
-            result.AddError($"{name} '{result.Tokens[0].Value}' is no time like 30s, 15m, 2h or 4d");
+            result.AddError($"{name} '{result.Tokens[0].Value}' is not a duration like 30s, 15m, 2h or 4d");
             return null;
         },
     };

@@ -24,7 +24,7 @@ sealed class ServiceRun(
         return await admin.PostAsync($"os/{other ?? service}/{action}", body, ServiceJson.Default.JsonObject, cancel);
     }
 
-    /// <summary>Calls, and says that it is done.</summary>
+    /// <summary>Calls an action and reports success.</summary>
     public async Task DoAsync(string action, JsonObject input, string done)
     {
         var answer = await CallAsync(action, input);
@@ -64,7 +64,7 @@ sealed class ServiceRun(
             print.List([.. items.Select(item => Camel(item)!.AsObject())], ServiceJson.Default.JsonObject);
     }
 
-    /// <param name="field">What a table shows alone, so that a shell can take it; null for all.</param>
+    /// <param name="field">The only field to print in table format, for use in scripts; null prints all.</param>
     public void Show(JsonNode answer, string? field = null)
     {
         var view = Camel(answer)!.AsObject();
@@ -78,7 +78,7 @@ sealed class ServiceRun(
 
     public Task<byte[]> ReadAsync(string file, int bytesMax) => NamedFile.ReadAsync(file, bytesMax, cancel);
 
-    /// <summary>UTF-8, or what its byte order mark says.</summary>
+    /// <summary>Reads a file as UTF-8, unless a byte order mark names another encoding.</summary>
     public async Task<string> ReadTextAsync(string file)
     {
         using var reader = new StreamReader(
@@ -89,7 +89,8 @@ sealed class ServiceRun(
         }
         catch (DecoderFallbackException)
         {
-            throw new CliException(ExitCode.Usage, "NoText", $"{file} is no text", "save it as UTF-8, or use base64");
+            throw new CliException(ExitCode.Usage, "NoText", $"{file} is not valid text",
+                "save it as UTF-8, or use base64");
         }
     }
 
@@ -106,7 +107,7 @@ sealed class ServiceRun(
         _ => $"{value}",
     };
 
-    /// <summary>Names that a user gave stay as they are.</summary>
+    /// <summary>Converts property names to camel case, except user-defined message attributes.</summary>
     static JsonNode? Camel(JsonNode? node) => node switch
     {
         JsonObject fields => new JsonObject(fields.Select(one => KeyValuePair.Create(

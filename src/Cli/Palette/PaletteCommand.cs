@@ -1,10 +1,10 @@
 namespace QuilActors.Cli.Palette;
 
-/// <summary><c>quil palette</c>: what a node can be asked.</summary>
+/// <summary><c>quil palette</c>: lists the admin API's commands. A palette is a group of related commands.</summary>
 static class PaletteCommand
 {
-    public static Command Build(CliContext context) => Verb.Group("palette", "What a node can be asked", Verb.Ask(
-        context, "ls", "Commands that the node serves, by palette", async (_, admin, print, cancel) =>
+    public static Command Build(CliContext context) => Verb.Group("palette", "Inspect the admin API", Verb.Ask(
+        context, "ls", "List the node's commands and API routes, by group", async (_, admin, print, cancel) =>
         {
             var palettes = (await admin.GetAsync("palettes", AdminJson.Default.Palettes, cancel)).Items;
             if (!print.IsTable)

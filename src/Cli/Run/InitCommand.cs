@@ -5,26 +5,28 @@ using QuilActors.Protocols.Consensus;
 
 namespace QuilActors.Cli.Run;
 
-/// <summary><c>quil init</c>: keys, genesis and settings of a network, to be run node by node.</summary>
+/// <summary><c>quil init</c>: creates the keys, genesis and settings of a network whose nodes are started
+/// separately.</summary>
 static class InitCommand
 {
     public static Command Build(CliContext context)
     {
         var nodes = UpCommand.NodesOption();
-        var machines = NumberOption.Of("--machines", "that run n1 together", 1, DevnetLayout.MachinesMax, 0);
+        var machines = NumberOption.Of("--machines", "number of machines in n1's cluster",
+            1, DevnetLayout.MachinesMax, 0);
         var basePort = NumberOption.Of(
             "--base-port", "gateway port of n1", 1_300, 60_000, DevnetLayout.DefaultBasePort);
         var addresses = new Option<string?>("--addresses")
         {
-            Description = "IP of each node; with --machines of those first, then of the other nodes",
+            Description = "IP address of each node; with --machines, list n1's machines first",
             HelpName = "ip,ip,..",
         };
         var profile = new Option<string?>("--profile")
         {
-            Description = "devnet, or mainnet: slots of 10 s, fees, a machine for each node [default: devnet]",
+            Description = "consensus profile: devnet (default), or mainnet (10 s slots, fees, one machine per node)",
             HelpName = "NAME",
         };
-        return Verb.Plain("init", "Make keys, genesis and settings of a network", (parsed, _) =>
+        return Verb.Plain("init", "Create a network's keys, genesis and settings", (parsed, _) =>
         {
             var home = context.HomeOf(parsed);
             var layout = new DevnetLayout(home, UpCommand.NodeCount(parsed, nodes, home), parsed.GetValue(basePort));
@@ -57,6 +59,6 @@ static class InitCommand
         return hosts.Length == count && parts.Length == count
             ? hosts
             : throw new CliException(ExitCode.Usage, "BadAddresses", $"--addresses must name {count} IP addresses",
-                "write for example --addresses 10.0.0.1,10.0.0.2,10.0.0.3");
+                "for example: --addresses 10.0.0.1,10.0.0.2,10.0.0.3");
     }
 }

@@ -10,7 +10,7 @@ namespace QuilActors.Cli.Run;
 /// <summary><c>quil run</c>: one node in this process, until it is told to stop.</summary>
 static class RunCommand
 {
-    /// <summary>How <c>quil up</c> starts its nodes.</summary>
+    /// <summary>Passed by <c>quil up</c> to the nodes that it starts.</summary>
     public static readonly Option<bool> ExitWithParent = new("--exit-with-parent")
     { Description = "stop when standard input is closed", Hidden = true };
 
@@ -20,7 +20,7 @@ static class RunCommand
         var allowWrite = AllowWriteOption();
         var join = new Option<string[]>("--join")
         {
-            Description = "another machine of this node; not needed where they share a database",
+            Description = "join this node's cluster through another machine; not needed with a shared database",
             HelpName = "host:port",
             DefaultValueFactory = _ => [],
         };
@@ -47,17 +47,17 @@ static class RunCommand
                 if (end.IsForked)
                 {
                     throw new CliException(ExitCode.Integrity, "Forked", $"the node ended: {end.Reason}",
-                        "the members must agree which branch counts; `quil journal show finality/..` has the votes");
+                        "the members must agree on a branch; `quil journal show finality/..` shows the votes");
                 }
                 if (!end.StandsBy)
                     throw new CliException(ExitCode.Failed, "NodeEnded", $"the node ended: {end.Reason}",
-                        "see the log lines above; start it again, it recovers from its journal");
+                        "see the log above; when restarted, the node recovers from its journal");
             }
             return ExitCode.Ok;
         }, [.. sources.All, allowWrite, join, ExitWithParent]);
     }
 
-    /// <summary>Why it ended by itself; null when it was told to stop.</summary>
+    /// <summary>Runs the node and returns why it ended; null if it was asked to stop.</summary>
     static async Task<NodeEnd?> RunAsync(
         NodeSettings settings, TextWriter output, bool isAgain, MachineCluster? cluster, CancellationToken stop)
     {
@@ -73,7 +73,7 @@ static class RunCommand
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            // It stood by for another machine.
+            // Stopped while on standby.
             return null;
         }
     }
@@ -87,10 +87,10 @@ static class RunCommand
     }
 
     public static Option<bool> AllowWriteOption() => new("--allow-write")
-    { Description = "let actors be told, stopped, restarted, suspended and resumed" };
+    { Description = "allow admin commands that change actors, journals, snapshots or the cluster" };
 
-    /// <summary>A pipe that the parent holds: it closes when the parent closes it, and when the parent dies. Each line
-    /// says what is wrong with the ways to other nodes.</summary>
+    /// <summary>Stops the node when the pipe from its parent closes, which also happens if the parent dies. Each line
+    /// read describes the link faults to inject.</summary>
     static Task WatchStandardInput(CancellationTokenSource stop, LinkFaults links) => Task.Run(async () =>
     {
         using var input = new StreamReader(Console.OpenStandardInput());

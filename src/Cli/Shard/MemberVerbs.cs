@@ -7,13 +7,13 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Shard;
 
-/// <summary><c>quil shard members|join|leave|pause|resume|admit</c>: who holds the shards, leads and votes.</summary>
+/// <summary><c>quil shard members|join|leave|pause|resume|admit|recover</c>: manages network membership.</summary>
 static class MemberVerbs
 {
     static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
 
     public static Command Members(CliContext context)
-        => Verb.Ask(context, "members", "Who holds the shards, leads and votes", async (_, admin, print, cancel) =>
+        => Verb.Ask(context, "members", "List the network's members", async (_, admin, print, cancel) =>
         {
             var members = await admin.GetAsync("members", AdminJson.Default.MembersView, cancel);
             print.List(members.Items, AdminJson.Default.MemberView,
@@ -28,50 +28,52 @@ static class MemberVerbs
         });
 
     public static Command Join(CliContext context) => Aim(context, "join",
-        "Have a node take part: hold the shards, lead and vote", nameof(MemberState.Active));
+        "Make the node a member, which holds shards, leads and votes", nameof(MemberState.Active));
 
     public static Command Resume(CliContext context) => Aim(context, "resume",
-        "End a pause", nameof(MemberState.Active));
+        "Resume the node's paused membership", nameof(MemberState.Active));
 
     public static Command Pause(CliContext context) => Aim(context, "pause",
-        "Have a node take no part for a while; the others go on without it", nameof(MemberState.Paused));
+        "Pause the node's membership; the others continue without it", nameof(MemberState.Paused));
 
     public static Command Leave(CliContext context) => Aim(context, "leave",
-        "Have a node take part no more", nameof(MemberState.Left));
+        "End the node's membership", nameof(MemberState.Left));
 
     public static Command Admit(CliContext context)
     {
-        var who = new Argument<string>("who") { Description = "key or address; see `quil shard members -o wide`" };
-        const string what = "Let somebody join who does not have the network's key";
+        var who = new Argument<string>("who")
+        { Description = "the applicant's public key or address; see `quil shard members -o wide`" };
+        const string what = "Vote to admit a node that does not have the network key";
         return Verb.Ask(context, "admit", what, async (parsed, admin, print, cancel) =>
         {
             var text = parsed.GetValue(who)!.Trim();
             if (!CoinAddress.TryParse(text, out var id, out var fault))
             {
                 throw new CliException(
-                    ExitCode.Usage, "BadId", $"'{text}' is no key or address", fault);
+                    ExitCode.Usage, "BadId", $"'{text}' is not a valid key or address", fault);
             }
             var body = new StringContent(
                 JsonSerializer.Serialize(new AdmitRequest(id), AdminJson.Default.AdmitRequest), Encoding.UTF8,
                 "application/json");
             var members = await admin.PostAsync("members/admit", body, AdminJson.Default.MembersView, cancel);
             if (print.IsTable)
-                context.Say(parsed, "this member admits it; it joins when more than two thirds of them do");
+                context.Say(parsed,
+                    "this member admits the node; it joins once more than two thirds of the members do");
             else
                 print.One(members, AdminJson.Default.MembersView);
         }, who);
     }
 
-    /// <summary>Prints what all who go on need; it changes nothing.</summary>
+    /// <summary>Prints the recovery file for the surviving members, without changing anything.</summary>
     public static Command Recover(CliContext context)
     {
         var who = new Argument<string[]>("nodes")
         {
-            Description = "those who go on: names, addresses or keys of `quil shard members`",
+            Description = "the surviving members: names, addresses or keys from `quil shard members`",
             Arity = ArgumentArity.OneOrMore,
         };
-        var after = NumberOption.Of("--in", "frames until the others are out", 16, 1_000_000, 600);
-        const string what = "Print the file by which some members go on when the others are lost for good";
+        var after = NumberOption.Of("--in", "frames until the lost members are evicted", 16, 1_000_000, 600);
+        const string what = "Print a recovery file that lets members continue after others are permanently lost";
         return Verb.Ask(context, "recover", what, async (parsed, admin, _, cancel) =>
         {
             var members = await admin.GetAsync("members", AdminJson.Default.MembersView, cancel);
@@ -79,12 +81,12 @@ static class MemberVerbs
                 one => one.State == nameof(MemberState.Active) && text.Trim() is var name && name.Length > 0
                     && (one.Name == name || CoinAddress.TryParse(name, out var id, out var _)
                         && (one.Address == id || one.PublicKey == id)))?.PublicKey
-                ?? throw new CliException(ExitCode.NotFound, "NoMember", $"'{text}' is no member",
+                ?? throw new CliException(ExitCode.NotFound, "NoMember", $"'{text}' is not an active member",
                     "see `quil shard members`"))];
             var recovery = Recovery.After(RecoveryOf(members), members.Filter,
                 members.Frame + (ulong)parsed.GetValue(after), [.. keys.Distinct().Order()]);
             context.Print(recovery.ToJson().TrimEnd());
-            context.Say(parsed, "put this as recovery.json beside genesis.json of all who go on, before frame "
+            context.Say(parsed, "save this as recovery.json beside genesis.json on every survivor, before frame "
                 + $"{recovery.From}; they read it without a restart");
         }, who, after);
     }
@@ -93,10 +95,12 @@ static class MemberVerbs
     public static Recovery? RecoveryOf(MembersView members) => members.Recoveries.Aggregate(
         (Recovery?)null, (previous, one) => Recovery.After(previous, members.Filter, one.From, one.Members));
 
-    /// <summary>Says what the node wants to be, and waits until it is: it goes on by itself in any case.</summary>
+    /// <summary>Builds a command that requests a membership state and waits for it. The node continues even if the
+    /// command exits.</summary>
     static Command Aim(CliContext context, string name, string description, string state)
     {
-        var noWait = new Option<bool>("--no-wait") { Description = "only say so; the node goes on by itself" };
+        var noWait = new Option<bool>("--no-wait")
+        { Description = "return at once; the change continues in the background" };
         return Verb.Ask(context, name, description, (parsed, admin, _, cancel)
             => ReachAsync(context, parsed, admin, name, state, !parsed.GetValue(noWait), cancel), noWait);
     }
@@ -119,7 +123,7 @@ static class MemberVerbs
                 .ToString(CultureInfo.InvariantCulture)));
     }
 
-    // Who is out already is there, however it came to be.
+    // A node that never joined or was evicted counts as having left.
     static bool IsThere(MembersView members, string state) => members.State == state
         ? members.WaitsFor is null && (state == nameof(MemberState.Active) || !members.IsVoter)
         : state == nameof(MemberState.Left) && members.State is "None" or nameof(MemberState.Evicted);
@@ -127,13 +131,13 @@ static class MemberVerbs
     static string Step(MembersView members) => members.State switch
     {
         "None" or nameof(MemberState.Left) or nameof(MemberState.Evicted) or nameof(MemberState.Kicked)
-            => "asks to be admitted; more than two thirds of the members must agree ...",
-        _ when members.Copies => "copies what the members have ...",
+            => "waiting for admission; more than two thirds of the members must agree ...",
+        _ when members.Copies => "copying data from the members ...",
         _ when members.WaitsFor is { } data => $"{data} ...",
-        nameof(MemberState.Joining) => "has it all; the members learn of it once a frame with its word is final ...",
+        nameof(MemberState.Joining) => "data copied; waiting for the confirmation to become final ...",
         nameof(MemberState.Paused) when members.IsVoter
             => "paused; keep it running until a checkpoint is final without its vote ...",
-        nameof(MemberState.Leaving) => "takes part no more; waits until all know ...",
-        _ => "sent; it counts once a frame with it is final ...",
+        nameof(MemberState.Leaving) => "leaving; waiting until all members know ...",
+        _ => "request sent; waiting for it to become final ...",
     };
 }

@@ -1,6 +1,6 @@
 namespace QuilActors.Cli.Shard;
 
-/// <summary><c>quil shard plan|split|merge</c>: how many shards there are.</summary>
+/// <summary><c>quil shard plan|split|merge</c>: shows and changes the shard count.</summary>
 static class PlanVerbs
 {
     const string Steady = "steady";
@@ -8,19 +8,21 @@ static class PlanVerbs
     static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(500);
 
     public static Command Plan(CliContext context)
-        => Verb.Ask(context, "plan", "How many shards there are, and how far a split or merge is",
+        => Verb.Ask(context, "plan", "Show the shard count and the progress of a split or merge",
             async (_, admin, print, cancel) => Print(print, await GetAsync(admin, cancel)));
 
     public static Command Split(CliContext context)
-        => Change(context, "split", "Make two shards of each, on all members, while they serve");
+        => Change(context, "split", "Split every shard in two on all members, without downtime");
 
     public static Command Merge(CliContext context)
-        => Change(context, "merge", "Make one shard of each two, on all members, while they serve");
+        => Change(context, "merge", "Merge the shards in pairs on all members, without downtime");
 
-    /// <summary>Says it, and waits until it is so: the network goes on by itself in any case.</summary>
+    /// <summary>Builds a command that requests resharding and waits for it. The network continues even if the command
+    /// exits.</summary>
     static Command Change(CliContext context, string name, string description)
     {
-        var noWait = new Option<bool>("--no-wait") { Description = "only say so; the network goes on by itself" };
+        var noWait = new Option<bool>("--no-wait")
+        { Description = "return at once; resharding continues in the background" };
         return Verb.Ask(context, name, description, async (parsed, admin, print, cancel) =>
         {
             var asked = await admin.PostAsync("shards/" + name, null, AdminJson.Default.ShardPlanView, cancel);
@@ -36,7 +38,7 @@ static class PlanVerbs
             if (plan.Step == Steady && plan.Shards != asked.Goal)
             {
                 throw new CliException(ExitCode.Conflict, "ShardsStay", $"there are {plan.Shards} shards, not "
-                    + $"{asked.Goal}: no frame took the wish, or that of another member was first", "ask again");
+                    + $"{asked.Goal}: no frame included the request, or another member's came first", "try again");
             }
             Print(print, plan);
         }, noWait);

@@ -11,8 +11,8 @@ namespace QuilActors.Cli.Shard;
 /// <summary><c>quil shard replace</c>: a new key takes the place of a member whose key is lost.</summary>
 sealed class ReplaceVerb(CliContext context, ParseResult parsed, DevnetLayout layout, NodeLayout node)
 {
-    /// <summary>Frames until the eviction, where all survivors read this home and where a person must copy a file.
-    /// </summary>
+    /// <summary>Frames until eviction: few if all survivors share this home, more if an operator must copy a
+    /// file.</summary>
     const int LocalFrames = 24, RemoteFrames = 600;
 
     const string Active = nameof(MemberState.Active);
@@ -25,12 +25,12 @@ sealed class ReplaceVerb(CliContext context, ParseResult parsed, DevnetLayout la
     {
         var name = new Argument<string>("node") { Description = "the lost node: n1, n2, ..." };
         var key = new Option<string?>("--key")
-        { Description = "its public key, if the home has no record of it", HelpName = "hex" };
+        { Description = "the lost node's public key, if the home has no record of it", HelpName = "hex" };
         var address = new Option<string?>("--address")
         { Description = "IP of the new machine, if it differs from the lost one", HelpName = "ip" };
         var frames = NumberOption.Of("--in",
             $"frames until the lost member is evicted; {LocalFrames} on one machine", 16, 1_000_000, RemoteFrames);
-        return Verb.Plain("replace", "Give the place of a lost member to a new key", async (parsed, cancel) =>
+        return Verb.Plain("replace", "Replace a lost member with a new key", async (parsed, cancel) =>
         {
             var home = context.HomeOf(parsed);
             var layout = DevnetFile.Read(home) ?? throw new CliException(ExitCode.NotFound, "NoNetwork",
@@ -40,7 +40,8 @@ sealed class ReplaceVerb(CliContext context, ParseResult parsed, DevnetLayout la
                     $"the network has no node {parsed.GetValue(name)}", $"its nodes are n1 to n{layout.NodeCount}");
             IPAddress? host = null;
             if (parsed.GetValue(address) is { } text && !IPAddress.TryParse(text, out host))
-                throw new CliException(ExitCode.Usage, "BadAddresses", $"'{text}' is no IP address", "write 10.0.0.3");
+                throw new CliException(ExitCode.Usage, "BadAddresses", $"'{text}' is not a valid IP address",
+                    "use a form like 10.0.0.3");
             await new ReplaceVerb(context, parsed, layout, node).RunAsync(parsed.GetValue(key), host,
                 parsed.GetResult(frames) is { Implicit: false } ? parsed.GetValue(frames) : null, cancel);
             return ExitCode.Ok;
@@ -147,7 +148,8 @@ sealed class ReplaceVerb(CliContext context, ParseResult parsed, DevnetLayout la
             && (text is null ? !_roster.Knows(key) : $"{key}" == text.Trim())).ToList() is [var only]
             ? only
             : throw new CliException(ExitCode.NotFound, "NoMember",
-                text is null ? $"the home has no record of the key of {node.Name}" : $"'{text}' is no lost member",
+                text is null ? $"the home has no record of the key of {node.Name}"
+                    : $"'{text}' is not the key of a lost member",
                 "name it with --key; `quil shard members -o wide` lists the keys");
     }
 
@@ -157,14 +159,15 @@ sealed class ReplaceVerb(CliContext context, ParseResult parsed, DevnetLayout la
         var peers = await admin.GetAsync("peers", AdminJson.Default.Peers, cancel);
         if (peers.Items.Any(peer => peer.Id == $"{PeerOf(lost)}" && peer.SilentSeconds is null))
         {
-            throw new CliException(ExitCode.Conflict, "Running", $"{node.Name} is running: {witness.Name} hears it",
+            throw new CliException(ExitCode.Conflict, "Running",
+                $"{node.Name} is running: {witness.Name} is connected to it",
                 "check the name; a member that still runs should use `quil shard leave`");
         }
     }
 
     Recovery Schedule(MembersView members, ReplacementPlan plan, int frames)
     {
-        // The file, since a node may not have read what an interrupted run wrote.
+        // Prefer the file: a node may not yet have read what an interrupted run wrote.
         var last = GenesisSetup.Read(layout.GenesisFile).Recovery ?? MemberVerbs.RecoveryOf(members);
         var recovery = last is not null && last.From > members.Frame && last.MemberKeys.SequenceEqual(plan.Survivors)
             ? last

@@ -3,18 +3,18 @@ using System.Text.Json;
 
 namespace QuilActors.Cli.Shard;
 
-/// <summary><c>quil shard</c>: the parts of the hypergraph and who holds them.</summary>
+/// <summary><c>quil shard</c>: manages the hypergraph's shards and the members that hold them.</summary>
 static class ShardCommand
 {
     public static Command Build(CliContext context)
-        => Verb.Group("shard", "Shards, and the members who hold them", Ls(context), Show(context), Move(context),
+        => Verb.Group("shard", "Manage shards and network membership", Ls(context), Show(context), Move(context),
             PlanVerbs.Plan(context), PlanVerbs.Split(context), PlanVerbs.Merge(context),
             MemberVerbs.Members(context), MemberVerbs.Join(context), MemberVerbs.Leave(context),
             MemberVerbs.Pause(context), MemberVerbs.Resume(context), MemberVerbs.Admit(context),
             ReplaceVerb.Build(context), MemberVerbs.Recover(context));
 
     static Command Ls(CliContext context)
-        => Verb.Ask(context, "ls", "All shards", async (_, admin, print, cancel)
+        => Verb.Ask(context, "ls", "List shards", async (_, admin, print, cancel)
             => print.List((await admin.GetAsync("shards", AdminJson.Default.Shards, cancel)).Items,
                 AdminJson.Default.ShardView,
                 new("SHARD", s => s.Id.ToString(CultureInfo.InvariantCulture), Right: true),
@@ -32,8 +32,8 @@ static class ShardCommand
     static Command Move(CliContext context)
     {
         var to = new Option<string?>("--to")
-        { Description = "the machine, where several stand by", HelpName = "machine" };
-        const string what = "Leaves all shards of a node, and the node, to another of its machines";
+        { Description = "target machine, if several are on standby", HelpName = "machine" };
+        const string what = "Hand the node and all its shards over to another of its machines";
         return Verb.Ask(context, "move", what, async (parsed, admin, print, cancel) =>
         {
             var body = new StringContent(
@@ -47,14 +47,14 @@ static class ShardCommand
         }, to);
     }
 
-    /// <summary>0 stands for a shard that does not run there now.</summary>
+    /// <summary>Epoch 0 means that the shard is not running on the node.</summary>
     static string EpochOf(ShardView shard)
         => shard.Epoch == 0 ? "-" : shard.Epoch.ToString(CultureInfo.InvariantCulture);
 
     static Command Show(CliContext context)
     {
-        var id = new Argument<uint>("shard") { Description = "its number" };
-        return Verb.Ask(context, "show", "One shard", async (parsed, admin, print, cancel) =>
+        var id = new Argument<uint>("shard") { Description = "shard number" };
+        return Verb.Ask(context, "show", "Show a shard", async (parsed, admin, print, cancel) =>
         {
             var s = await admin.GetAsync($"shards/{parsed.GetValue(id)}", AdminJson.Default.ShardView, cancel);
             print.One(s, AdminJson.Default.ShardView,

@@ -4,8 +4,8 @@ using QuilActors.TestKit.Sim.Scenarios;
 
 namespace QuilActors.Cli.Sim;
 
-/// <summary>One seed of a campaign in a process of its own: what depends on the process shows as another hash.
-/// </summary>
+/// <summary>Reruns one seed in a separate process, where process-dependent behaviour shows up as a different trace
+/// hash.</summary>
 sealed class SecondProcess : IDisposable
 {
     readonly Process _process;

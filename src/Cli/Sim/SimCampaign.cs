@@ -4,7 +4,7 @@ using QuilActors.TestKit.Sim.Scenarios;
 
 namespace QuilActors.Cli.Sim;
 
-/// <summary><c>quil sim campaign</c>: many seeds, a sample of them twice.</summary>
+/// <summary><c>quil sim campaign</c>: runs many seeds, and reruns a sample to check determinism.</summary>
 static class SimCampaign
 {
     public static Command Build(CliContext context)
@@ -12,16 +12,20 @@ static class SimCampaign
         var options = new SimOptions();
         var seeds = new Option<string>("--seeds")
         {
-            Description = "a range, or how many from 1 on",
+            Description = "seeds to run: a range A..B, or N for 1..N",
             HelpName = "A..B|N",
             DefaultValueFactory = _ => "100",
         };
         var jobs = NumberOption.Of(
-            "--jobs", "seeds at a time, 1 to 64", 1, 64, Math.Min(64, Environment.ProcessorCount));
+            "--jobs", "number of seeds to run in parallel, 1 to 64", 1, 64, Math.Min(64, Environment.ProcessorCount));
         var twice = new Option<string>("--double")
-        { Description = "share of the seeds run twice", HelpName = "5%", DefaultValueFactory = _ => "5%" };
+        {
+            Description = "percentage of seeds to run twice, to check determinism",
+            HelpName = "5%",
+            DefaultValueFactory = _ => "5%",
+        };
         var folder = new Option<string?>("--out")
-        { Description = "write a scenario and a report per failing seed there", HelpName = "DIR" };
+        { Description = "folder for the scenario and report of each failing seed", HelpName = "DIR" };
         return Verb.Plain("campaign", "Run many seeds of a scenario", (parsed, cancel) =>
         {
             var (first, last) = Range(parsed.GetValue(seeds)!);
@@ -39,7 +43,7 @@ static class SimCampaign
             if (foreign is { IsEqual: false, Seed: var seed })
             {
                 var words = $"{options.Words(parsed)}--seed {seed}";
-                context.Complain($"seed {seed}: another process gives another trace; to see where they part:\n"
+                context.Complain($"seed {seed}: the trace differs in a second process; to see where it diverges:\n"
                     + $"  quil sim run {words} --trace other.jsonl\n"
                     + $"  quil sim replay {words} --against other.jsonl");
             }
@@ -107,7 +111,7 @@ static class SimCampaign
         foreach (var name in result.NeverHit)
             context.Output.WriteLine($"  never: {name}");
         if (result.NeverHit.Count > 0)
-            context.Output.WriteLine("  what never happened was not tried out: take more seeds or a longer time");
+            context.Output.WriteLine("  these cases were not exercised: use more seeds or a longer duration");
         context.Output.WriteLine(string.Create(CultureInfo.InvariantCulture,
             $"{elapsed.TotalSeconds:0.0} s, {events / elapsed.TotalSeconds / 1e6:0.00} M events/s, "
             + $"{hours / elapsed.TotalSeconds:0.0} node-hours/s"));
@@ -122,12 +126,13 @@ static class SimCampaign
             && ulong.TryParse(parts[1], CultureInfo.InvariantCulture, out var last) && first <= last)
             return (first, last);
         throw new CliException(ExitCode.Usage, "OutOfRange",
-            $"--seeds '{text}' is neither a number nor a range as 1..200", "see quil sim campaign --help");
+            $"--seeds '{text}' is not a positive number or a range like 1..200", "see quil sim campaign --help");
     }
 
     static double Share(string text)
         => double.TryParse(text.TrimEnd('%'), CultureInfo.InvariantCulture, out var share) && share is >= 0 and <= 100
             ? share / 100
-            : throw new CliException(ExitCode.Usage, "OutOfRange", $"--double '{text}' is no share as 5%",
+            : throw new CliException(ExitCode.Usage, "OutOfRange",
+                $"--double '{text}' is not a percentage from 0 to 100",
                 "see quil sim campaign --help");
 }

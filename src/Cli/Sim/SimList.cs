@@ -7,7 +7,7 @@ namespace QuilActors.Cli.Sim;
 static class SimList
 {
     public static Command Build(CliContext context) => Verb.Plain(
-        "list", "The names a scenario may use: systems, workloads, invariants, fault points",
+        "list", "List the systems, workloads, invariants and fault points that scenarios can use",
         (parsed, _) => Task.FromResult(Print(context, parsed)));
 
     static int Print(CliContext context, ParseResult parsed)

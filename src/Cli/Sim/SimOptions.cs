@@ -3,34 +3,34 @@ using QuilActors.TestKit.Sim.Scenarios;
 
 namespace QuilActors.Cli.Sim;
 
-/// <summary>What the verbs of <c>quil sim</c> have in common: the scenario and what overrides it.</summary>
+/// <summary>The options shared by the <c>quil sim</c> commands: the scenario and its overrides.</summary>
 sealed class SimOptions
 {
     public Argument<string?> File { get; } = new("file")
     {
-        Description = "a scenario; without one the default: 32 nodes with crashes, partitions and loss",
+        Description = "scenario file; the default has 32 nodes with crashes, partitions and loss",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
-    public Option<ulong?> Seed { get; } = new("--seed") { Description = "the root of all chance" };
+    public Option<ulong?> Seed { get; } = new("--seed") { Description = "seed for all randomness in the run" };
 
-    public Option<int?> Nodes { get; } = new("--nodes") { Description = "nodes instead of the scenario's" };
+    public Option<int?> Nodes { get; } = new("--nodes") { Description = "override the scenario's node count" };
 
     public Option<string?> For { get; } = new("--for")
     {
-        Description = "virtual time with faults instead of the scenario's",
+        Description = "override how long the scenario injects faults, in virtual time",
         HelpName = "10m",
     };
 
     public Option<string?> Crypto { get; } = new("--crypto")
     {
-        Description = "fake, or real for at most 16 nodes",
+        Description = "use fake cryptography, or real for at most 16 nodes",
         HelpName = "fake|real",
     };
 
     public Symbol[] All => [File, Seed, Nodes, For, Crypto];
 
-    /// <summary>The scenario under the options; says which of its faults cannot happen.</summary>
+    /// <summary>Reads the scenario with its overrides, and warns about faults scheduled after its horizon.</summary>
     /// <exception cref="CliException">An override is out of range, or the file is not there.</exception>
     public Scenario Read(CliContext context, ParseResult parsed)
     {
@@ -66,12 +66,11 @@ sealed class SimOptions
                 ? $"{one.Option.Name} {one.Value} {problem.Message}"
                 : $"{problem}");
             throw new CliException(ExitCode.Usage, "Scenario", string.Join('\n', problems),
-                "mend the scenario or the option; docs/SIMULATION.md has the keys, `quil sim list` the names");
+                "fix the scenario or the option; see docs/SIMULATION.md for keys and `quil sim list` for names");
         }
     }
 
-    /// <summary>The words behind <c>quil sim VERB</c> that give the same scenario again, as a program gets them.
-    /// </summary>
+    /// <summary>The arguments after <c>quil sim VERB</c> that reproduce this scenario.</summary>
     public IReadOnlyList<string> Arguments(ParseResult parsed)
     {
         var words = new List<string>();
@@ -86,10 +85,10 @@ sealed class SimOptions
         return words;
     }
 
-    /// <summary>The same for people, to be typed into a shell; with a blank behind each.</summary>
+    /// <summary>Those arguments quoted for a shell, each followed by a space.</summary>
     public string Words(ParseResult parsed) => string.Concat(Arguments(parsed).Select(word => Quoted(word) + " "));
 
-    /// <summary>A word as a shell takes it for one.</summary>
+    /// <summary>Quotes an argument for a shell if necessary.</summary>
     public static string Quoted(string word)
         => word.Length > 0 && word.All(c => char.IsAsciiLetterOrDigit(c) || "-_./=:,%+@".Contains(c))
             ? word

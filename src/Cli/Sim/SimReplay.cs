@@ -5,8 +5,8 @@ using QuilActors.TestKit.Sim.Scenarios;
 
 namespace QuilActors.Cli.Sim;
 
-/// <summary><c>quil sim replay</c>: the same run again, up to an event or the first message that fits; or two of them
-/// up to where they part.</summary>
+/// <summary><c>quil sim replay</c>: repeats a run up to an event or a matching message, or finds where two runs
+/// diverge.</summary>
 static class SimReplay
 {
     const int Neighbours = 40;
@@ -14,19 +14,19 @@ static class SimReplay
     public static Command Build(CliContext context)
     {
         var options = new SimOptions();
-        var until = new Option<long?>("--until") { Description = "stop before this event", HelpName = "E" };
+        var until = new Option<long?>("--until") { Description = "stop before this event number", HelpName = "E" };
         var breakOn = new Option<string?>("--break-on")
         {
-            Description = "stop before the first message that fits",
+            Description = "stop before the first matching message",
             HelpName = "actor=GLOB,type=T",
         };
-        var twice = new Option<bool>("--twice") { Description = "run it twice side by side and show where they part" };
+        var twice = new Option<bool>("--twice") { Description = "run the seed twice and show where the runs diverge" };
         var against = new Option<string?>("--against")
         {
-            Description = "show where it parts from a run of another process or machine, kept by quil sim run --trace",
+            Description = "show where the run diverges from a trace saved by `quil sim run --trace`",
             HelpName = "TRACE",
         };
-        const string description = "Run a seed again and stop where something happens; --debug waits for a debugger";
+        const string description = "Replay a seed up to an event or message; --debug waits for a debugger";
         return Verb.Plain("replay", description, (parsed, _) =>
         {
             var (end, pattern, trace) = (parsed.GetValue(until), parsed.GetValue(breakOn), parsed.GetValue(against));
@@ -34,7 +34,7 @@ static class SimReplay
                 return Task.FromResult(Replay(context, parsed, options, end, Pattern(pattern)));
             if (end is null && pattern is null)
                 return Task.FromResult(Compare(context, options.Read(context, parsed), trace));
-            throw new CliException(ExitCode.Usage, "OutOfRange", "a comparison stops where two runs part, nowhere else",
+            throw new CliException(ExitCode.Usage, "OutOfRange", "--twice and --against stop only where runs diverge",
                 "leave out --until and --break-on");
         }, [.. options.All, until, breakOn, twice, against]);
     }
@@ -60,7 +60,7 @@ static class SimReplay
             var watch = Stopwatch.StartNew();
             var result = ScenarioRun.Execute(scenario, new SimCatalog(), world =>
             {
-                // What is thrown before a message would reach the actor's supervisor: the next event is not begun.
+                // Throwing from BeforeMessage would reach the actor's supervisor, so stop before the next event.
                 var isFound = false;
                 world.BeforeEvent = _ =>
                 {
@@ -83,7 +83,7 @@ static class SimReplay
             SimRun.Print(context, parsed, scenario, result, watch.Elapsed);
             if (until is null && pattern is (null, null))
                 return result.ExitCode;
-            context.Complain($"quil: the run went to its end, event {result.Events}: nothing to stop before came\n"
+            context.Complain($"quil: the run ended at event {result.Events} without meeting the stop condition\n"
                 + "hint: quil sim run --trace FILE writes the types of all messages");
             return result.ExitCode == 0 ? ExitCode.NotFound : result.ExitCode;
         }
@@ -100,11 +100,11 @@ static class SimReplay
         context.Output.WriteLine($"stopped at event {world.Events}, {world.Now}, before {what}");
     }
 
-    /// <summary>The path with its node, as a stop prints it, or without.</summary>
+    /// <summary>Matches an actor path with or without its node prefix.</summary>
     static bool IsActor(string? pattern, SimNode node, string path)
         => pattern is null || Fits(pattern, $"{node.Name}{path}") || Fits(pattern, path);
 
-    /// <summary>The full name, as the trace has it, or its end behind a dot or plus.</summary>
+    /// <summary>Matches the full type name, as in the trace, or a suffix after a dot or plus.</summary>
     static bool IsType(string? pattern, Type type)
     {
         var name = type.FullName ?? type.Name;
@@ -147,6 +147,6 @@ static class SimReplay
             Thread.Sleep(100);
     }
 
-    /// <summary>The place was reached; nothing is wrong.</summary>
+    /// <summary>Ends the run when the stop condition is met; not an error.</summary>
     sealed class StoppedException : Exception;
 }

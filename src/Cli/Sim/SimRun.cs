@@ -11,7 +11,7 @@ static class SimRun
     {
         var options = new SimOptions();
         var trace = new Option<string?>("--trace")
-        { Description = "write every event as a line of JSON", HelpName = "FILE" };
+        { Description = "write every event to this file as JSON Lines", HelpName = "FILE" };
         return Verb.Plain("run", "Run one seed of a scenario",
             (parsed, _) => Task.FromResult(Run(context, parsed, options, parsed.GetValue(trace))),
             [.. options.All, trace]);

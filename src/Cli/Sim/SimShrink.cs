@@ -9,8 +9,12 @@ static class SimShrink
     {
         var options = new SimOptions();
         var folder = new Option<string>("--out")
-        { Description = "where the small scenario goes", HelpName = "DIR", DefaultValueFactory = _ => "sim-failures" };
-        return Verb.Plain("shrink", "Make the scenario of a failing seed small",
+        {
+            Description = "folder for the minimised scenario",
+            HelpName = "DIR",
+            DefaultValueFactory = _ => "sim-failures",
+        };
+        return Verb.Plain("shrink", "Minimise the scenario of a failing seed",
             (parsed, _) => Task.FromResult(Shrink(context, parsed, options, parsed.GetValue(folder)!)),
             [.. options.All, folder]);
     }

@@ -12,7 +12,7 @@ static class TraceFile
         + $"\"k\":\"{record.Kind.ToString().ToLowerInvariant()}\",\"type\":{Quoted(record.Type)},"
         + $"\"h\":\"{record.Payload:x16}\"}}");
 
-    /// <exception cref="CliException">It is not there, or a line is no record.</exception>
+    /// <exception cref="CliException">The file is missing, or a line is not a trace record.</exception>
     public static IEnumerable<TraceRecord> Read(string path)
     {
         const string hint = "make one with quil sim run --trace FILE";
@@ -26,7 +26,7 @@ static class TraceFile
                 or FormatException or ArgumentException)
             {
                 throw new CliException(
-                    ExitCode.Usage, "NoTrace", $"line {index + 1} of {path} is no record of a trace", hint);
+                    ExitCode.Usage, "NoTrace", $"line {index + 1} of {path} is not a valid trace record", hint);
             }
         });
     }

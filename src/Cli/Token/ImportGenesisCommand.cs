@@ -2,19 +2,19 @@ using QuilActors.Protocols.Ledger;
 
 namespace QuilActors.Cli.Token;
 
-/// <summary><c>quil import-genesis</c>: reads balances from before the chain and tells what they come to,
-/// or says what the first frame of the mainnet is.</summary>
+/// <summary><c>quil import-genesis</c>: validates and totals a file of pre-genesis balances, or describes the mainnet's
+/// genesis frame.</summary>
 static class ImportGenesisCommand
 {
     const string Hint = "name a file of balances, as [{\"peerId\": \"Qm..\", \"reward\": \"123\"}]";
 
-    /// <summary>Some hundred thousand balances; those that were published have a thousand.</summary>
+    /// <summary>Enough for several hundred thousand balances; the published files have about a thousand.</summary>
     const int BytesMax = 64 << 20;
 
     public static Command Build(CliContext context)
     {
-        var file = new Argument<string>("file") { Description = "JSON with the balances of peers" };
-        return Verb.Plain("import-genesis", "Check balances from before the chain", async (parsed, cancel) =>
+        var file = new Argument<string>("file") { Description = "JSON file of peer balances, or the mainnet genesis" };
+        return Verb.Plain("import-genesis", "Check and total pre-genesis balances", async (parsed, cancel) =>
         {
             var path = NamedFile.Require(parsed.GetValue(file)!, Hint);
             var json = await NamedFile.ReadAsync(path, BytesMax, cancel);

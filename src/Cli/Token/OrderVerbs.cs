@@ -10,7 +10,8 @@ static class OrderVerbs
         CliContext context, string name, string description,
         Func<ParseResult, AdminClient, CancellationToken, Task<HttpContent?>> body, params Symbol[] parameters)
     {
-        var wait = new Option<bool>("--wait") { Description = "until it is final, not only included in a frame" };
+        var wait = new Option<bool>("--wait")
+        { Description = "wait until the order is final, not just included in a frame" };
         return Verb.Ask(context, name, description, async (parsed, admin, _, cancel) =>
         {
             var order = await admin.PostAsync(
@@ -21,7 +22,7 @@ static class OrderVerbs
 
     public static Command Wait(CliContext context)
     {
-        var id = new Argument<long>("order") { Description = "its number; see `quil token orders`" };
+        var id = new Argument<long>("order") { Description = "order number from `quil token orders`" };
         return Verb.Ask(context, "wait", "Wait until an order is final", async (parsed, admin, _, cancel)
             => await FollowAsync(
                 context, parsed, admin, await GetAsync(admin, parsed.GetValue(id), cancel), untilFinal: true, cancel),
@@ -29,7 +30,7 @@ static class OrderVerbs
     }
 
     public static Command List(CliContext context)
-        => Verb.Ask(context, "orders", "Recent orders, and which are final", async (_, admin, print, cancel)
+        => Verb.Ask(context, "orders", "List recent orders and their state", async (_, admin, print, cancel)
             => print.List(
                 (await admin.GetAsync("token/orders", AdminJson.Default.Orders, cancel)).Items,
                 AdminJson.Default.OrderView,

@@ -3,8 +3,8 @@ using QuilActors.Protocols.Ledger;
 
 namespace QuilActors.Cli.Token;
 
-/// <summary>Draws a projection as SVG: what is issued a day and the stored world on logarithmic scales, the supply on a
-/// plain one with a line at two billion.</summary>
+/// <summary>Draws a projection as SVG: daily issuance and stored data on logarithmic scales, and supply on a linear
+/// scale with a line at two billion.</summary>
 static class SupplyPlot
 {
     const int Width = 800;
@@ -16,8 +16,8 @@ static class SupplyPlot
     const double Line = 2e9;
 
     /// <param name="at">The projection.</param>
-    /// <param name="other">The same under the next generation of the emission; null where there is none.</param>
-    /// <param name="days">How far.</param>
+    /// <param name="other">The projection under the next emission generation; null if there is none.</param>
+    /// <param name="days">The number of days to plot.</param>
     public static string Draw(Func<int, SupplyPoint> at, Func<int, SupplyPoint>? other, int days)
     {
         SupplyPoint[] points = [.. Enumerable.Range(0, Points + 1).Select(i => at((int)((long)i * days / Points)))];
@@ -92,7 +92,7 @@ static class SupplyPlot
         }
     }
 
-    /// <summary>The next of 1, 2, 5, 10, 20, ...</summary>
+    /// <summary>Rounds up to 1, 2 or 5 times a power of ten.</summary>
     static double Step(double least)
     {
         var power = Math.Pow(10, Math.Floor(Math.Log10(least)));

@@ -9,13 +9,13 @@ namespace QuilActors.Cli.Token;
 /// <summary><c>quil token</c>: the coins of a node.</summary>
 static class TokenCommand
 {
-    public static Command Build(CliContext context) => Verb.Group("token", "Coins: own, claim, send",
+    public static Command Build(CliContext context) => Verb.Group("token", "Show, claim and send coins",
         Balance(context), Coins(context), Transfer(context), Claim(context), Split(context), Merge(context),
         OrderVerbs.List(context), OrderVerbs.Wait(context), VerifiedBalance.Build(context));
 
     static Argument<string?> Whose() => new("address")
     {
-        Description = "of another node; without it the node's own",
+        Description = "owner's address; defaults to the node's own",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
@@ -24,7 +24,7 @@ static class TokenCommand
     static Command Balance(CliContext context)
     {
         var whose = Whose();
-        return Verb.Ask(context, "balance", "What a node owns, and what it can claim", async (parsed, admin, print,
+        return Verb.Ask(context, "balance", "Show the balance and claimable earnings", async (parsed, admin, print,
             cancel) =>
         {
             var view = await admin.GetAsync(
@@ -42,7 +42,7 @@ static class TokenCommand
     static Command Coins(CliContext context)
     {
         var whose = Whose();
-        return Verb.Ask(context, "coins", "Each coin, the largest first", async (parsed, admin, print, cancel)
+        return Verb.Ask(context, "coins", "List coins, largest first", async (parsed, admin, print, cancel)
             => print.List(
                 (await admin.GetAsync(
                     "token/coins" + Of(parsed.GetValue(whose)), AdminJson.Default.Coins, cancel)).Items,
@@ -54,8 +54,9 @@ static class TokenCommand
 
     static Command Transfer(CliContext context)
     {
-        var to = new Argument<string>("address") { Description = "who gets it; see `quil token balance` there" };
-        var amount = new Argument<string>("amount") { Description = "in QUIL, e.g. 1.5" };
+        var to = new Argument<string>("address")
+        { Description = "recipient's address, shown by `quil token balance` on its node" };
+        var amount = new Argument<string>("amount") { Description = "amount in QUIL, e.g. 1.5" };
         var yes = new Option<bool>("--yes") { Description = "do not ask before paying an unknown address" };
         return OrderVerbs.Placing(context, "transfer", "Send coins to another node", async (parsed, admin, cancel) =>
         {
@@ -81,17 +82,17 @@ static class TokenCommand
     }
 
     static Command Claim(CliContext context) => Order(context, "claim",
-        "Make a coin of what was earned in final frames", static _ => null);
+        "Turn the earnings of final frames into a coin", static _ => null);
 
     static Command Split(CliContext context)
     {
-        var coin = new Argument<string>("coin") { Description = "see `quil token coins`" };
+        var coin = new Argument<string>("coin") { Description = "coin id from `quil token coins`" };
         var amounts = new Argument<string[]>("amounts")
         {
-            Description = "2 to 100, in QUIL; together as much as the coin",
+            Description = "2 to 100 amounts in QUIL that add up to the coin's value",
             Arity = new ArgumentArity(2, Coin.AtOnceMax),
         };
-        return Order(context, "split", "Make several coins of one", parsed
+        return Order(context, "split", "Split a coin into several", parsed
             => Body(new SplitRequest(Id(parsed.GetValue(coin)!, "coin"), [.. parsed.GetValue(amounts)!.Select(Amount)]),
                 AdminJson.Default.SplitRequest), coin, amounts);
     }
@@ -100,10 +101,10 @@ static class TokenCommand
     {
         var coins = new Argument<string[]>("coins")
         {
-            Description = "2 to 100; without them the smallest ones",
+            Description = "2 to 100 coin ids; defaults to the smallest coins",
             Arity = new ArgumentArity(0, Coin.AtOnceMax),
         };
-        return Order(context, "merge", "Make one coin of several", parsed
+        return Order(context, "merge", "Merge several coins into one", parsed
             => Body(new MergeRequest([.. parsed.GetValue(coins)!.Select(static coin => Id(coin, "coin"))]),
                 AdminJson.Default.MergeRequest), coins);
     }
@@ -120,7 +121,7 @@ static class TokenCommand
         => new(JsonSerializer.Serialize(value, type), Encoding.UTF8, "application/json");
 
     static Bytes32 Id(string text, string what) => Bytes32.TryParse(text.Trim(), out var id) ? id
-        : throw new CliException(ExitCode.Usage, "BadId", $"'{text}' is no {what}", "it has 64 hex digits");
+        : throw new CliException(ExitCode.Usage, "BadId", $"'{text}' is not a valid {what} id", "use 64 hex digits");
 
     /// <summary>An amount in QUIL as exact units: 1 QUIL has 8,000,000,000.</summary>
     internal static UInt128 Amount(string text)
@@ -129,7 +130,7 @@ static class TokenCommand
             && quil > 0 && quil < decimal.MaxValue / Emission.UnitsPerQuil
             && quil * Emission.UnitsPerQuil is var units && units == decimal.Truncate(units))
             return (UInt128)units;
-        throw new CliException(ExitCode.Usage, "BadAmount", $"'{text}' is no amount of QUIL",
-            "write it like 1.5; the smallest part is 0.000000000125");
+        throw new CliException(ExitCode.Usage, "BadAmount", $"'{text}' is not a valid amount of QUIL",
+            "use a positive number like 1.5, in multiples of 0.000000000125");
     }
 }

@@ -12,28 +12,31 @@ static class TokenomicsCommand
     const int RingsMax = 64;
 
     public static Command Build(CliContext context)
-        => Verb.Group("tokenomics", "What the rules of emission lead to", Project(context));
+        => Verb.Group("tokenomics", "Model the emission of QUIL", Project(context));
 
     static Command Project(CliContext context)
     {
         var era = new Option<string>("--era")
         {
-            Description = "basis: by the size of the stored world; score: by the number of cores",
+            Description = "emission model: basis depends on the amount of stored data, score on the number of cores",
             DefaultValueFactory = _ => "basis",
         };
         era.AcceptOnlyFromAmong("basis", "score");
-        var world = NumberOption.Of("--world", "basis: GiB stored at the start", 1.0, 1e12, 64);
-        var cores = NumberOption.Of("--cores", "score: cores at the start", 1.0, 1e9, 100_000);
-        var proof = NumberOption.Of("--proof-seconds", "score: time of a core for a proof", 1.0, 1e6, 30);
-        var doubling = NumberOption.Of("--doubling", "days in which world or cores double", 1.0, 1e5, 260);
+        var world = NumberOption.Of("--world", "with --era basis: GiB stored at the start", 1.0, 1e12, 64);
+        var cores = NumberOption.Of("--cores", "with --era score: number of cores at the start", 1.0, 1e9, 100_000);
+        var proof = NumberOption.Of("--proof-seconds", "with --era score: seconds per proof on one core", 1.0, 1e6, 30);
+        var doubling = NumberOption.Of("--doubling", "days for the stored data or the core count to double",
+            1.0, 1e5, 260);
         var difficulty = NumberOption.Of(
-            "--difficulty", "basis: of the delay function; 10^8 changes the formula", 1UL, uint.MaxValue, 160_000UL);
-        var rings = NumberOption.Of("--rings", $"basis: rings of provers, 1 to {RingsMax}", 1, RingsMax, RingsMax);
-        var years = NumberOption.Of("--years", $"how far, 1 to {YearsMax}", 1, YearsMax, 10);
+            "--difficulty", "with --era basis: VDF difficulty; the formula changes at 10^8",
+            1UL, uint.MaxValue, 160_000UL);
+        var rings = NumberOption.Of("--rings", $"with --era basis: number of prover rings, 1 to {RingsMax}",
+            1, RingsMax, RingsMax);
+        var years = NumberOption.Of("--years", $"number of years to project, 1 to {YearsMax}", 1, YearsMax, 10);
         var every = NumberOption.Of("--every", "days between two rows", 1, YearsMax * DaysPerYear, DaysPerYear);
-        var csv = new Option<string>("--csv") { Description = "write the rows to a file", HelpName = "file" };
-        var svg = new Option<string>("--svg") { Description = "draw them into a file", HelpName = "file" };
-        return Verb.Plain("project", "The supply of QUIL over the years, under assumptions", async (parsed, cancel) =>
+        var csv = new Option<string>("--csv") { Description = "write the rows to a CSV file", HelpName = "file" };
+        var svg = new Option<string>("--svg") { Description = "write a plot to an SVG file", HelpName = "file" };
+        return Verb.Plain("project", "Project the supply of QUIL over the years", async (parsed, cancel) =>
         {
             var isBasis = parsed.GetValue(era) == "basis";
             Func<int, SupplyPoint> at = isBasis
@@ -53,7 +56,7 @@ static class TokenomicsCommand
                 await WriteAsync(table, Csv(rows), cancel);
             if (parsed.GetValue(svg) is { } plot)
             {
-                // From 10^8 on the generation is another one: drawn beside it.
+                // The next emission generation starts at difficulty 10^8; plot it for comparison.
                 await WriteAsync(plot, SupplyPlot.Draw(
                     at, isBasis ? day => Basis(100_000_000, day) : null, days), cancel);
             }

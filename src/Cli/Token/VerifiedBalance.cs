@@ -7,18 +7,20 @@ using QuilActors.Protocols.Vdf;
 
 namespace QuilActors.Cli.Token;
 
-/// <summary><c>quil token verify</c>: asks any node, and believes only what the genesis proves.</summary>
+/// <summary><c>quil token verify</c>: a light client that checks any node's balance proof, trusting only the
+/// genesis.</summary>
 static class VerifiedBalance
 {
     public static Command Build(CliContext context)
     {
-        var owner = new Argument<string>("address") { Description = "whose coins; see `quil token balance` there" };
+        var owner = new Argument<string>("address")
+        { Description = "owner's address, shown by `quil token balance` on its node" };
         var file = new Option<string?>("--genesis")
         {
-            Description = "the genesis that is trusted [default: genesis.json of the network's folder]",
+            Description = "trusted genesis file [default: genesis.json in the home folder]",
             HelpName = "FILE",
         };
-        return Verb.Ask(context, "verify", "What somebody owned at least, as the genesis alone proves", async (
+        return Verb.Ask(context, "verify", "Prove a minimum balance, trusting only the genesis", async (
             parsed, admin, print, cancel) =>
         {
             if (!CoinAddress.TryParse(parsed.GetValue(owner)!, out var address, out var wrong))
@@ -48,5 +50,5 @@ static class VerifiedBalance
                 header.VdfInput().ToArray(), header.Difficulty, header.VdfOutput.Span).IsValid;
 
     static CliException Unproved(string fault) => new(ExitCode.Integrity, "Integrity",
-        $"the answer proves nothing: {fault}", "ask another node with --endpoint, or name the right --genesis");
+        $"the balance proof is invalid: {fault}", "ask another node with --endpoint, or name the right --genesis");
 }

@@ -4,10 +4,10 @@ using System.Runtime.InteropServices;
 
 namespace QuilActors.Cli.Vdf;
 
-/// <summary>The processor that a measurement runs on, and the measuring thread's place on it.</summary>
+/// <summary>Identifies the CPU and pins a benchmark to one core.</summary>
 static class Processor
 {
-    /// <summary>As the system calls it, with the number of its cores.</summary>
+    /// <summary>The CPU's model name and core count.</summary>
     public static string Name()
     {
         const string names = "/proc/cpuinfo", field = "model name";
@@ -19,7 +19,7 @@ static class Processor
     }
 
     /// <summary>Runs something on one core where the system allows.</summary>
-    /// <param name="action">Told whether it is so.</param>
+    /// <param name="action">Receives whether pinning succeeded.</param>
     public static T Pinned<T>(Func<bool, T> action)
     {
         if (!OperatingSystem.IsLinux() && !OperatingSystem.IsWindows())

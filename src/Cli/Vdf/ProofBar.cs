@@ -3,8 +3,8 @@ using QuilActors.Protocols.Vdf;
 
 namespace QuilActors.Cli.Vdf;
 
-/// <summary>How far a proof is, on standard error: one line that changes on a terminal, else a line now and then.
-/// </summary>
+/// <summary>A progress bar for a proof on standard error: redrawn in place on a terminal, otherwise printed
+/// periodically.</summary>
 sealed class ProofBar(CliContext context, ParseResult parsed, uint difficulty)
 {
     const int Width = 30;

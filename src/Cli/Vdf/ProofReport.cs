@@ -5,7 +5,7 @@ namespace QuilActors.Cli.Vdf;
 /// <summary>The verdict on one record.</summary>
 /// <param name="Reason">Why it is refused; empty for a valid one.</param>
 /// <param name="Part">Which half of the proof: <c>Y</c>, <c>Pi</c> or empty.</param>
-/// <param name="AsExpected">Whether the record's own word agrees; null when it has none.</param>
+/// <param name="AsExpected">Whether the verdict matches the record's expected verdict; null if it has none.</param>
 /// <param name="Linked">Whether the challenge follows from the record's core, peer and input; null when it has none.
 /// </param>
 /// <param name="Follows">Whether its input is the commitment of the record before; null when one is not known.</param>
@@ -14,12 +14,12 @@ sealed record ProofReport(
     double DiscriminantMilliseconds, double AlgebraMilliseconds, bool? AsExpected,
     bool? Linked, bool? Follows);
 
-/// <summary>One real proof made again.</summary>
+/// <summary>The result of recomputing a recorded proof.</summary>
 /// <param name="Same">Whether the bytes are those of the record.</param>
 sealed record ReplayReport(
     int Index, string Name, string Profile, uint Difficulty, bool Same, double Seconds, double SquaringsPerSecond);
 
-/// <summary>One size on one or two paths.</summary>
+/// <summary>Benchmark results for one discriminant size and arithmetic implementation.</summary>
 sealed record BenchReport
 {
     public required int Bits { get; init; }
@@ -43,16 +43,16 @@ sealed record BenchReport
 
     public double? SquaringMilliseconds { get; init; }
 
-    /// <summary>Squarings done to the proof made, its self-check included.</summary>
+    /// <summary>Time from the last squaring to the finished proof, including its self-check.</summary>
     public double? ProofMilliseconds { get; init; }
 
     /// <summary>The proof's time over that of its squarings.</summary>
     public double? ProofShare { get; init; }
 
-    /// <summary>Without the discriminant.</summary>
+    /// <summary>Verification time, excluding the derivation of the discriminant.</summary>
     public double? VerifyMilliseconds { get; init; }
 
-    /// <summary>That time over the one of as many squarings as the challenge prime has bits.</summary>
+    /// <summary>Verification time divided by the time for one squaring per bit of the challenge prime.</summary>
     public double? VerifyRatio { get; init; }
 
     /// <summary>The rate of the first second over that of the rest; null for shorter measurements.</summary>

@@ -2,10 +2,10 @@ using QuilActors.Protocols.Vdf;
 
 namespace QuilActors.Cli.Vdf;
 
-/// <summary>Reads what the verbs of the delay function are given.</summary>
+/// <summary>Parses the arguments of the VDF commands.</summary>
 static class VdfArguments
 {
-    /// <exception cref="CliException">No hexadecimal digits.</exception>
+    /// <exception cref="CliException">The text is not hexadecimal.</exception>
     public static byte[] Hex(string text, string option)
     {
         try
@@ -22,7 +22,7 @@ static class VdfArguments
     public static VdfProfile Profile(string name, string option)
         => VdfProfile.TryFind(name, out var profile)
             ? profile
-            : throw Unreadable($"{option} '{name}' is none of {string.Join(", ", VdfProfile.All)}");
+            : throw Unreadable($"{option} '{name}' is not one of {string.Join(", ", VdfProfile.All)}");
 
     /// <exception cref="CliException">Unreadable; names record and field.</exception>
     public static IReadOnlyList<ProofRecord> Records(byte[] file)

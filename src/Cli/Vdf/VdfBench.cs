@@ -3,11 +3,11 @@ using QuilActors.Protocols.Vdf;
 
 namespace QuilActors.Cli.Vdf;
 
-/// <summary><c>quil vdf bench</c>: squarings a second on this machine, paths in turns. Exit code 8 when two paths
-/// disagree on a byte of a proof.</summary>
+/// <summary><c>quil vdf bench</c>: measures squarings per second, alternating between arithmetic implementations. Exits
+/// with code 8 if their proofs differ.</summary>
 static class VdfBench
 {
-    /// <summary>Squarings of one run whose rate is measured; a new one is begun when it is through.</summary>
+    /// <summary>Squarings per measured run; a new run starts when one finishes.</summary>
     const uint RunSquarings = 200_000;
     const int SliceSquarings = 2_048;
     const int Seeds = 8;
@@ -15,15 +15,24 @@ static class VdfBench
     public static Command Build(CliContext context)
     {
         var bits = new Option<string>("--bits")
-        { Description = "sizes", HelpName = "512,1024,2048", DefaultValueFactory = _ => "512,1024,2048" };
-        var seconds = NumberOption.Of("--seconds", "of squaring per size and path, 0.05 to 600", 0.05, 600.0, 3.0);
+        {
+            Description = "discriminant sizes in bits: any of 256, 512, 1024, 2048",
+            HelpName = "512,1024,2048",
+            DefaultValueFactory = _ => "512,1024,2048",
+        };
+        var seconds = NumberOption.Of("--seconds", "seconds to measure each size and implementation, 0.05 to 600",
+            0.05, 600.0, 3.0);
         var path = new Option<string>("--path")
-        { Description = "mpn, managed, both, or auto: what this machine has", DefaultValueFactory = _ => "auto" };
+        {
+            Description = "arithmetic implementation: mpn (GMP), managed, both, or auto for all available",
+            DefaultValueFactory = _ => "auto",
+        };
         path.AcceptOnlyFromAmong("auto", "mpn", "managed", "both");
         var difficulty = new Option<uint>("--difficulty")
-        { Description = "squarings of the whole proof", DefaultValueFactory = _ => 200_000 };
-        var noProof = new Option<bool>("--no-proof") { Description = "rates only" };
-        return Verb.Plain("bench", "Squarings a second on this machine", (parsed, cancel) =>
+        { Description = "number of squarings in the timed proof", DefaultValueFactory = _ => 200_000 };
+        var noProof = new Option<bool>("--no-proof")
+        { Description = "measure only squaring, not proving or verifying" };
+        return Verb.Plain("bench", "Measure VDF speed on this machine", (parsed, cancel) =>
         {
             var profiles = Profiles(parsed.GetValue(bits)!);
             var length = TimeSpan.FromSeconds(parsed.GetValue(seconds));
@@ -52,7 +61,8 @@ static class VdfBench
             "512" => VdfProfile.Devnet512,
             "1024" => VdfProfile.QuilActors1024,
             "2048" => VdfProfile.QuilActors2048,
-            _ => throw new CliException(ExitCode.Usage, "OutOfRange", $"--bits '{one}' is none of 256, 512, 1024, 2048",
+            _ => throw new CliException(ExitCode.Usage, "OutOfRange",
+                $"--bits '{one}' is not one of 256, 512, 1024, 2048",
                 "see quil vdf bench --help"),
         })];
 
@@ -67,7 +77,8 @@ static class VdfBench
             var proofs = arithmetics.ConvertAll(a => difficulty is { } t ? Proof(profile, a, t, cancel) : null);
             if (proofs.Exists(p => p is not null && !p.Bytes.AsSpan().SequenceEqual(proofs[0]!.Bytes)))
             {
-                throw new CliException(ExitCode.Integrity, "PathsDisagree", $"the paths disagree on a {profile} proof",
+                throw new CliException(ExitCode.Integrity, "PathsDisagree",
+                    $"mpn and managed disagree on a {profile} proof",
                     "do not prove on this machine; report it with the output of quil doctor");
             }
             return [.. arithmetics.Select((a, i) => new BenchReport
@@ -119,8 +130,8 @@ static class VdfBench
         return watch.Elapsed.TotalMilliseconds / Seeds;
     }
 
-    // The median rate of slices, the paths in turns so that a change of the clock rate meets all of them; and that of
-    // the first second, if more followed.
+    // Returns the median rate of the slices, and that of the first second if the run was longer. Implementations
+    // alternate, so a change in CPU frequency affects them equally.
     static List<(double Steady, double? First)> Rates(
         VdfProfile profile, List<VdfArithmetic> arithmetics, TimeSpan length, CancellationToken cancel)
     {
@@ -186,7 +197,7 @@ static class VdfBench
         var start = Stopwatch.GetTimestamp();
         if (!verifier.Verify(Challenge(1), difficulty, bytes, cancel).IsValid)
         {
-            throw new CliException(ExitCode.Integrity, "WrongProof", $"the own {profile} proof does not verify",
+            throw new CliException(ExitCode.Integrity, "WrongProof", $"the computed {profile} proof does not verify",
                 "do not prove on this machine; report it with the output of quil doctor");
         }
         return new Timed(bytes, times[VdfStage.Square],

@@ -4,29 +4,29 @@ using QuilActors.Protocols.Vdf;
 
 namespace QuilActors.Cli.Vdf;
 
-/// <summary><c>quil vdf prove</c>: a proof as a record that <c>quil vdf verify -</c> takes, or the proofs of a file
-/// made again and compared byte by byte.</summary>
+/// <summary><c>quil vdf prove</c>: prints a proof record for <c>quil vdf verify -</c>, or recomputes the proofs in a
+/// file and compares their bytes.</summary>
 static class VdfProve
 {
     public static Command Build(CliContext context)
     {
-        var challenge = new Option<string>("--challenge") { Description = "bytes", HelpName = "hex" };
+        var challenge = new Option<string>("--challenge") { Description = "VDF input in hex", HelpName = "hex" };
         var difficulty = new Option<uint>("--difficulty")
-        { Description = "squarings, 1 to the profile's maximum", HelpName = "squarings" };
+        { Description = "number of squarings, 1 to the profile's maximum", HelpName = "squarings" };
         var profile = new Option<string>("--profile")
-        { Description = "delay function", DefaultValueFactory = _ => VdfProfile.Devnet512.Name };
+        { Description = "VDF parameter profile", DefaultValueFactory = _ => VdfProfile.Devnet512.Name };
         var path = new Option<string>("--path")
-        { Description = "auto, mpn or managed", DefaultValueFactory = _ => "auto" };
+        { Description = "arithmetic implementation; mpn uses GMP", DefaultValueFactory = _ => "auto" };
         path.AcceptOnlyFromAmong("auto", "mpn", "managed");
         var replay = new Option<string?>("--replay")
-        { Description = "make the valid proofs of this file again and compare them", HelpName = "file" };
+        { Description = "recompute and compare the valid proofs in this file", HelpName = "file" };
         var only = new Option<int[]>("--only")
         {
-            Description = "with --replay: the records of these indices",
+            Description = "with --replay: recompute only the records at these indexes",
             HelpName = "index",
             AllowMultipleArgumentsPerToken = true
         };
-        return Verb.Plain("prove", "Compute one proof, or those of a file again", async (parsed, cancel) =>
+        return Verb.Plain("prove", "Compute a proof, or recompute those in a file", async (parsed, cancel) =>
         {
             using var arithmetic = VdfCommand.Arithmetics(parsed.GetValue(path)!).Create();
             if (parsed.GetValue(replay) is { } file)
@@ -65,7 +65,7 @@ static class VdfProve
         if (!profile.Accepts(difficulty))
             throw Wrong($"--difficulty must be 1..{profile.DifficultyMax} for {profile}");
         if (!profile.Accepts(challenge))
-            throw Wrong($"--challenge has {challenge.Length} bytes, which {profile} does not take");
+            throw Wrong($"--challenge has {challenge.Length} bytes, which {profile} does not accept");
     }
 
     static CliException Wrong(string message)
@@ -93,13 +93,13 @@ static class VdfProve
         var records = VdfArguments.Records(await NamedFile.ReadAsync(file, ProofFile.BytesMax, cancel))
             .Where(record => record.Expected != false && (only.Length == 0 || only.Contains(record.Index))).ToArray();
         if (records.Length == 0)
-            throw Wrong($"no record of {file} is to be proved");
+            throw Wrong($"{file} has no matching record to prove");
         var reports = new List<ReplayReport>();
         foreach (var record in records)
         {
             var challenge = record.Challenge.ToArray();
             if (!record.Profile.Accepts(challenge) || !record.Profile.Accepts(record.Difficulty))
-                throw Wrong($"record {record.Index}: {record.Profile} does not take its challenge or difficulty");
+                throw Wrong($"record {record.Index}: {record.Profile} does not accept its challenge or difficulty");
             var watch = Stopwatch.StartNew();
             var proof = Prove(
                 context, parsed, new(record.Profile, arithmetic), challenge, record.Difficulty, cancel);

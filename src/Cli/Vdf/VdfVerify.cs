@@ -3,26 +3,32 @@ using QuilActors.Protocols.Vdf;
 
 namespace QuilActors.Cli.Vdf;
 
-/// <summary><c>quil vdf verify</c>: checks proofs of a file. Exit code 8 when one is invalid, with <c>--expect</c> when
-/// one is not what its record says.</summary>
+/// <summary><c>quil vdf verify</c>: verifies the proofs in a file. Exits with code 8 if one is invalid or, with
+/// <c>--expect</c>, has an unexpected verdict.</summary>
 static class VdfVerify
 {
     const int JobsMax = 64;
 
     public static Command Build(CliContext context)
     {
-        var file = new Argument<string>("file") { Description = "JSON, JSON Lines or raw bytes; - for standard input" };
-        var expect = new Option<bool>("--expect") { Description = "compare with the verdict in each record" };
-        var jobs = NumberOption.Of("--jobs", $"threads, 1 to {JobsMax}", 1, JobsMax, 1);
+        var file = new Argument<string>("file")
+        { Description = "proof file in JSON, JSON Lines or raw bytes; - for standard input" };
+        var expect = new Option<bool>("--expect")
+        { Description = "compare each result with the record's expected verdict" };
+        var jobs = NumberOption.Of("--jobs", $"number of threads, 1 to {JobsMax}", 1, JobsMax, 1);
         var profile = new Option<string>("--profile")
-        { Description = "with --raw", DefaultValueFactory = _ => VdfProfile.Quilibrium2048.Name };
-        var raw = new Option<bool>("--raw") { Description = "the file is one proof in bytes" };
+        {
+            Description = "with --raw: VDF parameter profile",
+            DefaultValueFactory = _ => VdfProfile.Quilibrium2048.Name,
+        };
+        var raw = new Option<bool>("--raw") { Description = "read the file as one binary proof" };
         var challenge = new Option<string>("--challenge")
-        { Description = "with --raw", HelpName = "hex", DefaultValueFactory = _ => "" };
-        var difficulty = new Option<uint>("--difficulty") { Description = "with --raw", HelpName = "squarings" };
+        { Description = "with --raw: VDF input in hex", HelpName = "hex", DefaultValueFactory = _ => "" };
+        var difficulty = new Option<uint>("--difficulty")
+        { Description = "with --raw: number of squarings", HelpName = "squarings" };
         var nonReduced = new Option<bool>("--allow-non-reduced-proof")
-        { Description = "quilibrium-2048 only: take any form of pi's class, for replaying history" };
-        return Verb.Plain("verify", "Check proofs of a file", async (parsed, cancel) =>
+        { Description = "quilibrium-2048 only: accept a non-reduced form of pi, to replay historical proofs" };
+        return Verb.Plain("verify", "Verify the proofs in a file", async (parsed, cancel) =>
         {
             var bytes = await NamedFile.ReadAsync(parsed.GetValue(file)!, ProofFile.BytesMax, cancel);
             IReadOnlyList<ProofRecord> records = parsed.GetValue(raw)

@@ -51,7 +51,7 @@ public sealed class DoctorTests : IDisposable
         Assert.Contains("quil up", Of(findings, "n1")["fix"]!.GetValue<string>(), StringComparison.Ordinal);
         Assert.Contains("did you mean \"name\"?", Of(findings, "n1 settings")["found"]!.GetValue<string>(),
             StringComparison.Ordinal);
-        Assert.Contains("is not there", Of(findings, "n2 settings")["found"]!.GetValue<string>(),
+        Assert.Contains("is missing", Of(findings, "n2 settings")["found"]!.GetValue<string>(),
             StringComparison.Ordinal);
         Assert.Equal("Fault", Of(findings, "quorum")["health"]!.GetValue<string>());
         Assert.Contains("hint: ", error, StringComparison.Ordinal);

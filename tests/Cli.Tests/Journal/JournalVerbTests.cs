@@ -177,7 +177,7 @@ public sealed class JournalVerbTests : IAsyncLifetime, IDisposable
 
         var shown = await RunStopped("journal", "show", "counter", "-o", "jsonl");
         Assert.Equal((await Run("journal", "show", "counter", "-o", "jsonl")).Output, shown.Output);
-        Assert.StartsWith("the node does not run: reading ", shown.Error, StringComparison.Ordinal);
+        Assert.StartsWith("the node is not running: reading ", shown.Error, StringComparison.Ordinal);
         Assert.Equal(ExitCode.Ok, (await RunStopped("journal", "verify", "--file", Db)).Exit);
         Assert.Equal(ExitCode.NotFound, (await RunStopped("journal", "show", "nobody")).Exit);
         Assert.Equal(ExitCode.NotFound, (await RunStopped("journal", "export", "nobody")).Exit);

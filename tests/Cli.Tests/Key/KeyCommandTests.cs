@@ -23,7 +23,7 @@ public sealed class KeyCommandTests(RunningNetwork network)
         Assert.False(OwnerOnly.IsOpen(file));
         await Key(ExitCode.Denied, "is in use", "rm", first!);
         Assert.NotEqual(first, await Key(ExitCode.Ok, "safety number", "create"));
-        await Key(ExitCode.Conflict, "there already", "backup", file);
+        await Key(ExitCode.Conflict, "already exists", "backup", file);
         await Key(ExitCode.Ok, "", "rm", first!);
         await Key(ExitCode.NotFound, "does not hold", "backup", file + 2, first!);
         await Key(ExitCode.Usage, "60 characters", "show", first![..^1]);
@@ -31,7 +31,7 @@ public sealed class KeyCommandTests(RunningNetwork network)
         await Key(ExitCode.Ok, "groups must add", "restore", file);
         Assert.Equal(first, await Key(ExitCode.Ok, "", "show"));
         Assert.Equal(first, await Key(ExitCode.Ok, "", "verify", file));
-        await Key(ExitCode.Integrity, "no usable backup", "verify", Path.Combine(network.Home, "genesis.json"));
+        await Key(ExitCode.Integrity, "not a usable backup", "verify", Path.Combine(network.Home, "genesis.json"));
         _passphrase = "wrong";
         await Key(ExitCode.Denied, "does not open", "verify", file);
         _passphrase = null;

@@ -15,9 +15,9 @@ public sealed class LookupVerbTests : IRecordSource, IDisposable
     readonly List<(byte[] Request, byte[] Reply)> _transcript = [];
 
     [Theory]
-    [InlineData(ExitCode.Usage, "quil: 'abc' is no address", "get", "abc")]
+    [InlineData(ExitCode.Usage, "quil: 'abc' is not a valid address", "get", "abc")]
     [InlineData(ExitCode.Usage, "quil: without --oblivious", "get", "fs://a/b", "--reveal-bits", "0")]
-    [InlineData(ExitCode.Usage, "quil: 'x' is no number", "member", "0123456789abcdef", "x")]
+    [InlineData(ExitCode.Usage, "quil: 'x' is not a valid member index", "member", "0123456789abcdef", "x")]
     [InlineData(ExitCode.Unavailable, "quil: no node", "get", " 0x0123456789ABCDEF\r")]
     [InlineData(ExitCode.Unavailable, "experimental:", "get", "--oblivious", "fs://a/b")]
     [InlineData(ExitCode.Unavailable, "experimental:", "member", "0123456789abcdef", "0")]
