@@ -3,7 +3,7 @@ using QuilActors.Actors.Inspection;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>The running actors: looked at by anyone who may read, changed only where the node allows it.</summary>
+/// <summary>Routes that inspect running actors and, with <c>allow-write</c>, control them.</summary>
 sealed class ActorEndpoints(AdminContext context) : ICommandPalette
 {
     const int DepthMax = 32;
@@ -81,8 +81,8 @@ sealed class ActorEndpoints(AdminContext context) : ICommandPalette
         var (path, _) = Target(http);
         return Inspector.Of(context.System).Resume(path)
             ? DoneAsync(http, path, "resume", true)
-            : throw new AdminException(409, AdminErrors.Conflict, $"nobody suspended {path}",
-                "only what `quil actor suspend` held can be resumed");
+            : throw new AdminException(409, AdminErrors.Conflict, $"{path} was not suspended by an operator",
+                "only an actor suspended with `quil actor suspend` can be resumed");
     }
 
     public async Task TellAsync(HttpContext http)
@@ -100,7 +100,7 @@ sealed class ActorEndpoints(AdminContext context) : ICommandPalette
         { Text: null, Number: null, Signal: "poison-pill" } => PoisonPill.Instance,
         { Text: null, Number: null, Signal: "kill" } => Kill.Instance,
         _ => throw AdminException.BadRequest(
-            "a body of {\"text\":\"..\"}, {\"number\":1} or {\"signal\":\"poison-pill\" or \"kill\"} is needed"),
+            "the body must be {\"text\":\"..\"}, {\"number\":1} or {\"signal\":\"poison-pill\" or \"kill\"}"),
     };
 
     Task DoAsync(HttpContext http, string action, Func<Inspector, string, bool> act)
@@ -112,16 +112,16 @@ sealed class ActorEndpoints(AdminContext context) : ICommandPalette
     static Task DoneAsync(HttpContext http, string path, string action, bool done)
         => AdminReply.JsonAsync(http, new ActorActionView(path, action, done), AdminJson.Default.ActorActionView);
 
-    /// <summary>The actor to change, if it may be changed at all.</summary>
+    /// <summary>Resolves the actor that a request wants to change, and checks that this is allowed.</summary>
     (string Path, IActorRef Actor) Target(HttpContext http)
     {
         context.RequireWrite("change its actors");
         if (http.Request.Query["path"].ToString().Length == 0)
-            throw AdminException.BadRequest("path is missing");
+            throw AdminException.BadRequest("the query parameter 'path' is required");
         var path = "/" + string.Join('/', Path(http).Split('/', StringSplitOptions.RemoveEmptyEntries));
         if (path is "/" or "/user" or "/system" || path.StartsWith("/system/", StringComparison.Ordinal))
-            throw new AdminException(403, AdminErrors.Denied, $"{path} belongs to the engine",
-                "only actors below /user can be changed; `quil stop` ends a local network");
+            throw new AdminException(403, AdminErrors.Denied, $"{path} is a system actor",
+                "only actors below /user can be changed; `quil stop` stops a local network");
         return (path, Inspector.Of(context.System).Resolve(path) ?? throw NoActor(path));
     }
 
@@ -138,7 +138,7 @@ sealed class ActorEndpoints(AdminContext context) : ICommandPalette
 
     internal static string Path(HttpContext http)
         => http.Request.Query["path"].ToString() is { Length: > 0 } path
-            ? path.StartsWith('/') ? path : throw AdminException.BadRequest("a path begins with /")
+            ? path.StartsWith('/') ? path : throw AdminException.BadRequest("an actor path must begin with '/'")
             : "/user";
 
     internal static AdminException NoActor(string path)

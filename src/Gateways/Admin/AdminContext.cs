@@ -6,7 +6,7 @@ using QuilActors.Gateways.Metrics;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>What the admin edge serves.</summary>
+/// <summary>The parts of a running node that the admin API needs.</summary>
 public sealed record AdminContext
 {
     public required ActorSystem System { get; init; }
@@ -20,21 +20,21 @@ public sealed record AdminContext
 
     public required FilesClient Files { get; init; }
 
-    /// <summary>Queues, keys and the others; null for none.</summary>
+    /// <summary>Client for queues, keys and the other services; null omits their route.</summary>
     public Services.ServicesClient? Services { get; init; }
 
-    /// <summary>Open the routes of graphs as the token does; null for none.</summary>
+    /// <summary>Root access keys, which the graph routes accept like the admin token; null for none.</summary>
     public SigV4.IAccessKeys? RootKeys { get; init; }
 
     /// <summary>MQTT over WebSocket; null for none.</summary>
     public Mqtt.MqttGateway? Mqtt { get; init; }
 
-    /// <summary>Memory of uploads, shared with no other edge.</summary>
+    /// <summary>Upload buffers, not shared with the S3 gateway.</summary>
     public required BlockBuffers Buffers { get; init; }
 
     public required MetricsText Metrics { get; init; }
 
-    /// <summary>Opens the TCP port for programs; the unix socket needs none, a browser gets one of its own.</summary>
+    /// <summary>The bearer token for the TCP port. The Unix socket needs none, and browsers use a session.</summary>
     public required string Token { get; init; }
 
     /// <summary>Where a browser on this machine finds the dashboard, e.g. <c>http://127.0.0.1:8601</c>.</summary>
@@ -43,28 +43,28 @@ public sealed record AdminContext
     /// <summary>Whether the TCP port listens beyond the loopback interface.</summary>
     public bool IsOpenToOthers { get; init; }
 
-    /// <summary>Whether actors may be told, stopped, restarted, suspended and resumed from outside.</summary>
+    /// <summary>Enables the routes that change actors, the journal, shard placement and cluster machines.</summary>
     public bool AllowWrite { get; init; }
 
-    /// <summary>Null where no other machine can take the node over.</summary>
+    /// <summary>Null if no other machine can take over the node.</summary>
     public Handover? Handover { get; init; }
 
     /// <summary>Null where the node has no cluster.</summary>
     public ClusterAccess? Cluster { get; init; }
 
-    /// <summary>What SPARQL is answered from; null for nothing.</summary>
+    /// <summary>The database that answers SPARQL; null if there is none.</summary>
     public Storage.Graphs.GraphDatabase? Graphs { get; init; }
 
-    /// <summary>The settings in force.</summary>
+    /// <summary>The effective settings.</summary>
     public IReadOnlyList<ConfigEntryView> Config { get; init; } = [];
 
     /// <summary>Bytes of the journal's files; 0 where it is in a database.</summary>
     public Func<long> JournalBytes { get; init; } = static () => 0;
 
-    /// <summary>A host's own reasons why the node should get no work, beyond its health. Called per probe.</summary>
+    /// <summary>Reasons for not being ready that the host adds to the health checks. Called per probe.</summary>
     public Func<IReadOnlyList<string>> NotReady { get; init; } = static () => [];
 
-    /// <summary>For the recoveries that the node follows.</summary>
+    /// <summary>Supplies the list of network recoveries.</summary>
     internal Protocols.Consensus.Genesis? Genesis { get; init; }
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
@@ -72,12 +72,13 @@ public sealed record AdminContext
     /// <summary>Longest wait for an actor's answer.</summary>
     public TimeSpan AskTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>The collector's view has the sum of the hour; before its first one the ledger is asked.</summary>
+    /// <summary>Returns the feed's earnings, which include the last hour's sum. Until the feed has any, asks the
+    /// ledger.</summary>
     public async Task<EarningsView> EarningsAsync() => Feed.Earnings ?? Views.EarningsOf(
         await Actors.Consensus.Ask<ChainEarnings>(new GetEarnings(0), AskTimeout),
         Feed.Status?.Phase ?? NodePhase.Starting, 0);
 
-    /// <exception cref="AdminException">The node lets nobody change what it runs and stores.</exception>
+    /// <exception cref="AdminException"><see cref="AllowWrite"/> is off.</exception>
     public void RequireWrite(string what)
     {
         if (!AllowWrite)

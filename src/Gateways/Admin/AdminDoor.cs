@@ -7,7 +7,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>Who may ask the admin port, how faults are told, and the routes of all palettes.</summary>
+/// <summary>The request pipeline of the admin port: error responses, authentication and route mapping.</summary>
 sealed class AdminDoor(
     string token, bool allowWrite, bool hasCluster, bool isOpenToOthers, TimeProvider time, ILogger log)
 {
@@ -15,11 +15,10 @@ sealed class AdminDoor(
 
     readonly AdminGuard _guard = new(token, allowWrite, hasCluster, time);
 
-    /// <summary>Throws unless an id and a secret are an access key in force. Null where no key opens a route.
-    /// </summary>
+    /// <summary>Throws unless the id and secret are a valid access key. Null if no route accepts keys.</summary>
     public Func<HttpContext, string, string, Task>? AdmitKey { get; init; }
 
-    /// <summary>Before anything is mapped.</summary>
+    /// <summary>Adds the middleware. Call it before mapping any route.</summary>
     public void Open(WebApplication app)
     {
         app.Use(GuardAsync);
@@ -27,11 +26,11 @@ sealed class AdminDoor(
         app.Use(CheckCallerAsync);
     }
 
-    /// <summary>Maps palettes, sessions, and an answer for everything else.</summary>
-    /// <param name="app">Where.</param>
-    /// <param name="dashboardUrl">Of links to the dashboard.</param>
+    /// <summary>Maps the palettes, the session routes and a fallback for the rest of <c>/api</c>.</summary>
+    /// <param name="app">Receives the routes.</param>
+    /// <param name="dashboardUrl">Base URL for dashboard links.</param>
     /// <param name="palettes">The routes.</param>
-    /// <param name="rest">Answers what has no route; null: that it has none.</param>
+    /// <param name="rest">The fallback; null responds with 404.</param>
     public void Map(
         IEndpointRouteBuilder app, string dashboardUrl, IReadOnlyList<ICommandPalette> palettes,
         RequestDelegate? rest = null)
@@ -59,7 +58,7 @@ sealed class AdminDoor(
         }
         catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)
         {
-            // The client is gone: nobody is left to answer.
+            // The client disconnected, so no response can be sent.
         }
         catch (Exception exception)
         {
@@ -67,20 +66,21 @@ sealed class AdminDoor(
             if (error is null)
             {
                 Log.RequestFailed(log, AdminReply.TraceId(http), exception);
-                error = new AdminException(500, AdminErrors.Internal, "the node failed", "its log has the trace id");
+                error = new AdminException(
+                    500, AdminErrors.Internal, "internal error in the node", "search the node's log for the trace id");
             }
             await AdminReply.ErrorAsync(http, error);
         }
         await body.FinishAsync();
     }
 
-    /// <summary>Asks the endpoint that routing chose, not the path: routing knows more spellings of a path than any
-    /// comparison of text. Where it chose none, a caller is needed too.</summary>
+    /// <summary>Authenticates by the matched endpoint's metadata rather than by the path, because routing accepts more
+    /// spellings of a path than a text comparison would. Unmatched requests need authentication too.</summary>
     async Task CheckCallerAsync(HttpContext http, RequestDelegate next)
     {
         var about = http.GetEndpoint()?.Metadata;
         var key = AdmitKey is null ? null : _guard.KeyIn(http);
-        // As for MQTT, a key is good under any name of the machine; and some clients send none before they are asked.
+        // As with MQTT, an access key works under any host name. Some clients send it only after a challenge.
         var isForOthers = about?.GetMetadata<ForOtherMachines>() is not null || key is not null
             || AdminGuard.WaitsToBeAsked(http);
         if (!isOpenToOthers || !isForOthers)
@@ -96,9 +96,10 @@ sealed class AdminDoor(
     {
         var request = await AdminReply.ReadAsync(http, AdminJson.Default.SessionRequest, SessionBytesMax);
         if (request?.Token is not { } token)
-            throw AdminException.BadRequest("a body of {\"token\":\"..\"} is needed");
+            throw AdminException.BadRequest("the body must be {\"token\":\"..\"}");
         var session = _guard.TryOpenSession(http, token)
-            ?? throw new AdminException(401, AdminErrors.Denied, "this token was used, is too old, or is none",
+            ?? throw new AdminException(401, AdminErrors.Denied,
+                "the dashboard token is invalid, expired or already used",
                 "`quil dashboard` prints a new address");
         await AdminReply.JsonAsync(http, session, AdminJson.Default.SessionView);
     }

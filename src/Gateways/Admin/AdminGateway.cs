@@ -5,21 +5,21 @@ using QuilActors.Gateways.Oblivious;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>The routes of the admin port and the unix socket; the table is in this room's README.</summary>
+/// <summary>The admin API, served on the admin port and the Unix socket. See docs/openapi.json.</summary>
 public sealed class AdminGateway
 {
     AdminGateway()
     {
     }
 
-    /// <summary>Adds the guard and all routes. Needs routing in the services. Whatever is mapped on this port needs a
-    /// caller who is known, unless its endpoint says <c>AllowAnonymous</c>.</summary>
+    /// <summary>Adds the middleware and all routes; the routing services must be registered. Every endpoint of
+    /// <paramref name="app"/> then requires authentication unless it is marked <c>AllowAnonymous</c>.</summary>
     public static void MapQuilAdmin(WebApplication app, AdminContext context, ILogger<AdminGateway> log)
     {
-        var door = new AdminDoor(context.Token, context.AllowWrite, context.Cluster is not null,
+        var pipeline = new AdminDoor(context.Token, context.AllowWrite, context.Cluster is not null,
             context.IsOpenToOthers, context.Time, log)
         { AdmitKey = (http, id, secret) => Sparql.KeyHolder.AdmitAsync(context, http, id, secret) };
-        door.Open(app);
+        pipeline.Open(app);
         var probes = new ProbeEndpoints(context);
         foreach (var (path, answer) in (ReadOnlySpan<(string, RequestDelegate)>)[
             ("/livez", ProbeEndpoints.LiveAsync), ("/readyz", probes.ReadyAsync), ("/healthz", probes.HealthAsync),
@@ -27,7 +27,7 @@ public sealed class AdminGateway
             app.MapGet(path, answer).AllowAnonymous().WithMetadata(new ForOtherMachines());
         var mqtt = new Mqtt.MqttEndpoints(context.Mqtt);
         mqtt.Map(app);
-        door.Map(app, context.DashboardUrl,
+        pipeline.Map(app, context.DashboardUrl,
         [
             new NodeEndpoints(context), new MeshEndpoints(context), new ActorEndpoints(context),
             new JournalEndpoints(context), new LogEndpoints(context), new ObjectEndpoints(context),
@@ -42,15 +42,14 @@ public sealed class AdminGateway
         ]);
     }
 
-    /// <summary>The same port of a machine where the node does not run: only what is about machines is answered.
-    /// </summary>
+    /// <summary>Maps the admin port of a standby machine: only probes, metrics, sessions and cluster routes.</summary>
     public static void MapStandBy(WebApplication app, StandByContext context, ILogger<AdminGateway> log)
     {
-        var door = new AdminDoor(context.Token, context.AllowWrite, hasCluster: true,
+        var pipeline = new AdminDoor(context.Token, context.AllowWrite, hasCluster: true,
             context.IsOpenToOthers, TimeProvider.System, log);
-        door.Open(app);
+        pipeline.Open(app);
         app.MapGet("/livez", ProbeEndpoints.LiveAsync).AllowAnonymous().WithMetadata(new ForOtherMachines());
-        // Its S3 gateway serves while the node runs anywhere.
+        // A standby's S3 gateway relays requests, so it is ready whenever some machine leads.
         app.MapGet("/readyz", http =>
         {
             var isReady = context.Cluster.State().Leader is not null;
@@ -59,21 +58,21 @@ public sealed class AdminGateway
         }).AllowAnonymous().WithMetadata(new ForOtherMachines());
         app.MapGet("/metrics", http => ProbeEndpoints.MetricsAsync(http, context.Metrics))
             .AllowAnonymous().WithMetadata(new ForOtherMachines());
-        door.Map(app, context.DashboardUrl, [new ClusterEndpoints(context.Cluster, context.AllowWrite)],
+        pipeline.Map(app, context.DashboardUrl, [new ClusterEndpoints(context.Cluster, context.AllowWrite)],
             _ => throw new AdminException(503, AdminErrors.Unavailable, context.Why(),
-                "ask the machine that leads; see `quil cluster ls`"));
+                "send the request to the leading machine; see `quil cluster ls`"));
     }
 }
 
-/// <summary>What the admin edge serves while another machine is the node.</summary>
+/// <summary>What the admin API needs on a standby machine, while another machine runs the node.</summary>
 public sealed record StandByContext
 {
     public required ClusterAccess Cluster { get; init; }
 
-    /// <summary>Of this machine's process.</summary>
+    /// <summary>The metrics of this process.</summary>
     public required MetricsText Metrics { get; init; }
 
-    /// <summary>Opens the TCP port for programs.</summary>
+    /// <summary>The bearer token for the TCP port.</summary>
     public required string Token { get; init; }
 
     public string DashboardUrl { get; init; } = "";
@@ -82,8 +81,8 @@ public sealed record StandByContext
 
     public bool AllowWrite { get; init; }
 
-    /// <summary>That this machine stands by, and for which one.</summary>
+    /// <summary>The message for refused requests, which names the leading machine.</summary>
     public string Why() => Cluster.State().Leader is { } leader
-        ? $"this machine stands by; {leader.Name} is the node now"
-        : "this machine stands by; no machine is the node now";
+        ? $"this machine stands by; {leader.Name} currently runs the node"
+        : "this machine stands by; no machine currently runs the node";
 }

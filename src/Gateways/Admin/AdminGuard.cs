@@ -5,16 +5,16 @@ using QuilActors.Gateways.Sparql;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>Marks a connection that came over the node's own unix socket: only its owner can open that file.</summary>
+/// <summary>Marks a connection over the node's Unix socket, which only the file's owner can open.</summary>
 public sealed class LocalSocketFeature;
 
-/// <summary>On an endpoint that tells no secret: other machines may ask it by any name where the port is open to them.
-/// </summary>
+/// <summary>Endpoint metadata that skips the Host check if the port listens beyond loopback. It is for endpoints that
+/// reveal no secrets to unauthenticated callers.</summary>
 sealed class ForOtherMachines;
 
-/// <summary>Lets requests of the admin port in: the Host header names the loopback interface (so a stranger's page
-/// cannot reach the port by a name of its own), the API needs the token or the session cookie of a one-time token, and
-/// with the cookie a change needs a header that other pages cannot send. Sessions are signed, not stored.</summary>
+/// <summary>Authenticates admin requests. The Host header must name loopback, which prevents DNS rebinding. The API
+/// needs the admin token, or a session cookie obtained with a one-time token. With the cookie, a write also needs a
+/// CSRF header. Sessions are signed, not stored.</summary>
 sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProvider time)
 {
     public const string CsrfHeader = "x-quil-csrf";
@@ -54,20 +54,21 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
             var changes = !HttpMethods.IsGet(http.Request.Method) && !HttpMethods.IsHead(http.Request.Method);
             if (!changes || Same(http.Request.Headers[CsrfHeader].ToString(), Csrf(cookie)))
                 return;
-            throw new AdminException(403, AdminErrors.Denied, $"a change needs the header {CsrfHeader}");
+            throw new AdminException(403, AdminErrors.Denied,
+                $"a write with a session cookie needs a valid {CsrfHeader} header");
         }
         if (TakesBasic(http))
             throw AskForPassword(http, "an access key or the admin token is needed");
         throw new AdminException(401, AdminErrors.Denied, "the admin token is needed",
-            "programs need what is in admin.token (quil: in QUIL_TOKEN), browsers an address of `quil dashboard`");
+            "send the contents of admin.token (quil: set QUIL_TOKEN); in a browser, use the URL from `quil dashboard`");
     }
 
-    /// <summary>What a program gives for graphs that is not the token. Also on the unix socket: who names a key there
-    /// wants no more than its rights.</summary>
+    /// <summary>The Basic credentials of a graph request, unless the password is the admin token. This also applies on
+    /// the Unix socket: a caller that sends a key there gets only that key's permissions.</summary>
     public (string Id, string Secret)? KeyIn(HttpContext http)
         => BasicIn(http) is var (name, password) && !IsToken(password) ? (name.Trim(), password.Trim()) : null;
 
-    /// <summary>It could give a password, and has shown nothing.</summary>
+    /// <summary>Whether the request may use Basic authentication and has no credentials yet.</summary>
     public static bool WaitsToBeAsked(HttpContext http)
         => TakesBasic(http) && http.Request.Headers is { Authorization.Count: 0, Cookie.Count: 0 };
 
@@ -78,10 +79,10 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
             + "(quil: QUIL_ACCESS_KEY=ID:SECRET), or admin.token as password (quil: QUIL_TOKEN)");
     }
 
-    /// <summary>Words that open one session each.</summary>
+    /// <summary>The dashboard's login tokens.</summary>
     public OneTimeTokens Tokens { get; } = new(time);
 
-    /// <summary>Swaps a one-time token for a session cookie. Null: it is none, or was used.</summary>
+    /// <summary>Exchanges a one-time token for a session cookie. Null if the token is not valid.</summary>
     public SessionView? TryOpenSession(HttpContext http, string given)
     {
         if (!Tokens.TryUse(given.Trim()))
@@ -99,7 +100,7 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
         return new SessionView(Csrf(cookie), allowWrite, hasCluster);
     }
 
-    /// <summary>The CSRF word of the caller's session; empty when it has none.</summary>
+    /// <summary>The caller's session. Its CSRF token is empty if there is no session.</summary>
     public SessionView Session(HttpContext http)
         => http.Request.Cookies[CookieName(http)] is { } cookie && IsSession(cookie)
             ? new SessionView(Csrf(cookie), allowWrite, hasCluster)
@@ -118,13 +119,13 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
 
     static bool TakesBasic(HttpContext http) => SparqlEndpoints.Serve(http) && !IsBrowser(http);
 
-    /// <summary>It would remember a password, and add it to what a stranger's page sends.</summary>
+    /// <summary>Browsers may not use Basic: they cache the password and attach it to cross-site requests.</summary>
     static bool IsBrowser(HttpContext http)
         => http.Request.Headers.Origin.Count > 0 || http.Request.Headers.ContainsKey("Sec-Fetch-Site");
 
     static bool IsLocalSocket(HttpContext http) => http.Features.Get<LocalSocketFeature>() is not null;
 
-    /// <summary>Cookies know no ports, so the nodes of one machine must not share a name.</summary>
+    /// <summary>Cookies are not scoped by port, so each node on a host needs its own cookie name.</summary>
     static string CookieName(HttpContext http) => $"quil_session_{http.Request.Host.Port}";
 
     bool IsToken(string given)

@@ -24,11 +24,12 @@ sealed class AdminException(int status, string code, string message, string hint
     public static AdminException NotFound(string message, string hint = "")
         => new(404, AdminErrors.NotFound, message, hint);
 
-    /// <summary>The node lets nobody change what it runs and stores.</summary>
-    public static AdminException NoChange(string what) => new(403, AdminErrors.Denied, $"this node lets nobody {what}",
+    /// <summary>The error for an operation that needs <c>allow-write</c>.</summary>
+    public static AdminException NoChange(string what) => new(403, AdminErrors.Denied,
+        $"this node does not allow clients to {what}",
         "start it with --allow-write, or set quil.admin.allow-write = on");
 
-    /// <summary>Null for an exception that no rule knows.</summary>
+    /// <summary>Maps an expected exception to an API error; null for an unexpected one.</summary>
     public static AdminException? From(Exception exception) => exception switch
     {
         AdminException known => known,
@@ -36,7 +37,7 @@ sealed class AdminException(int status, string code, string message, string hint
         Refusal { Code: Refusal.Unavailable } away => new(503, AdminErrors.Unavailable, away.Message),
         Refusal key when key.Code.StartsWith("KMS.", StringComparison.Ordinal)
             => new(409, AdminErrors.Conflict, key.Message, "see `quil kms ls`"),
-        AskTimeoutException or TimeoutException => new(504, AdminErrors.Timeout, "no answer in time",
+        AskTimeoutException or TimeoutException => new(504, AdminErrors.Timeout, "the request timed out in the node",
             "the node is busy; see `quil actor tree --mailbox`"),
         BadHttpRequestException bad => new(bad.StatusCode, AdminErrors.BadRequest, bad.Message),
         _ => null,
@@ -63,7 +64,7 @@ sealed class AdminException(int status, string code, string message, string hint
             FilesError.OverQuota => (403, AdminErrors.Denied, "delete objects, or raise quil.files.quota"),
             FilesError.Integrity => (500, AdminErrors.Integrity, "see the node's log"),
             FilesError.InvalidBucketName => (400, AdminErrors.BadRequest,
-                "take 3 to 63 of a-z, 0-9, dots and dashes, with a letter or digit at both ends"),
+                "use 3 to 63 lower-case letters, digits, dots or dashes, with a letter or digit at both ends"),
             FilesError.InvalidKey or FilesError.InvalidBlock or FilesError.TooLarge
                 or FilesError.InvalidPart or FilesError.InvalidPartOrder or FilesError.PartTooSmall
                 => (400, AdminErrors.BadRequest, ""),
@@ -73,7 +74,7 @@ sealed class AdminException(int status, string code, string message, string hint
     }
 }
 
-/// <summary>Writes the answers of the admin API.</summary>
+/// <summary>Reads JSON requests and writes JSON responses.</summary>
 static class AdminReply
 {
     public static async Task JsonAsync<T>(HttpContext http, T value, JsonTypeInfo<T> type, int status = 200)
@@ -84,7 +85,7 @@ static class AdminReply
         await JsonSerializer.SerializeAsync(http.Response.Body, value, type, http.RequestAborted);
     }
 
-    /// <summary>The body; null when it is no JSON of that kind.</summary>
+    /// <summary>Deserializes the body; null if it is not valid JSON of that type.</summary>
     /// <exception cref="AdminException">It has more than <paramref name="bytesMax"/> bytes.</exception>
     public static async Task<T?> ReadAsync<T>(HttpContext http, JsonTypeInfo<T> type, int bytesMax)
         where T : class
@@ -121,7 +122,7 @@ static class AdminReply
         return JsonAsync(http, view, AdminJson.Default.ErrorView, error.Status);
     }
 
-    /// <summary>Made on first use; also a header of the answer.</summary>
+    /// <summary>The request's trace id. The first call creates it and sets the response header.</summary>
     public static string TraceId(HttpContext http)
     {
         const string Header = "x-quil-trace-id";

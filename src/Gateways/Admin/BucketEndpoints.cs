@@ -6,7 +6,7 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>What is set for a bucket, for the node's owner, whom no policy binds.</summary>
+/// <summary>Routes for bucket configuration. Bucket policies do not restrict the admin API.</summary>
 sealed class BucketEndpoints(AdminContext context) : ICommandPalette
 {
     public string Name => "bucket";
@@ -57,11 +57,11 @@ sealed class BucketEndpoints(AdminContext context) : ICommandPalette
     {
         var (bucket, prefix) = (await FindAsync(http), http.Request.Query["prefix"].ToString());
         if (prefix.AsSpan().ContainsAny("*?$"))
-            throw AdminException.BadRequest("the prefix has none of * ? $");
+            throw AdminException.BadRequest("the prefix must not contain '*', '?' or '$'");
         var text = BucketPolicy.PublicReading(bucket.Name, prefix);
         if (bucket.TextOf(BucketSetting.Policy) is { } other && other != text)
-            throw new AdminException(409, AdminErrors.Conflict, $"'{bucket.Name}' has another policy",
-                $"see `quil fs policy {bucket.Name}`; --remove takes it away");
+            throw new AdminException(409, AdminErrors.Conflict, $"'{bucket.Name}' already has another policy",
+                $"see `quil fs policy {bucket.Name}`; --remove deletes it");
         await SetAsync(http, BucketSetting.Policy, text);
     }
 

@@ -4,22 +4,22 @@ using QuilActors.Protocols.Ledger;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>What the dashboard shows of consensus and money, beside status and earnings.</summary>
+/// <summary>Routes for the dashboard's views of consensus and token supply.</summary>
 sealed class ChainEndpoints(AdminContext context) : ICommandPalette
 {
     const int SupplyYears = 10, SupplyPoints = 60, DaysPerYear = 365;
 
-    /// <summary>Days in which the stored world doubles.</summary>
+    /// <summary>Assumed doubling time of the stored data, in days.</summary>
     const double DoublingDays = 260;
 
-    /// <summary>GiB that are stored at the start: a middle, and two ends.</summary>
+    /// <summary>GiB stored at the start in the middle, low and high scenarios.</summary>
     const double World = 64, WorldSmall = 16, WorldLarge = 1024;
     const ulong Difficulty = 160_000, NextDifficulty = 100_000_000;
     const int Rings = 64;
 
     static readonly SupplyView _supply = new(
-        $"Assumed: {World} GiB stored at the start, twice as much every {DoublingDays} days. More data means less "
-            + "issued. Dashed: what is issued with a difficulty of 10^8 or more, and the supply with "
+        $"Assumed: {World} GiB stored at the start, doubling every {DoublingDays} days. More data lowers the "
+            + "issuance. Dashed lines: issuance at a difficulty of 10^8 or more, and the supply with "
             + $"{WorldSmall} or {WorldLarge} GiB at the start.",
         [.. Enumerable.Range(0, SupplyPoints + 1).Select(
             static i => PointOf(i * SupplyYears * DaysPerYear / SupplyPoints))]);

@@ -5,10 +5,10 @@ using Route = QuilActors.Protocols.Comms.Route;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>Conversations and their lines.</summary>
+/// <summary>Routes for conversations, groups and chat messages.</summary>
 sealed class ChatEndpoints(AdminContext context) : ICommandPalette
 {
-    /// <summary>The longest message, each byte of it escaped.</summary>
+    /// <summary>Fits the longest message with every byte escaped.</summary>
     const int BodyBytesMax = 128 << 10;
 
     const int LinesUsual = 50;
@@ -47,7 +47,7 @@ sealed class ChatEndpoints(AdminContext context) : ICommandPalette
     {
         var limit = NumberIn(http, "limit") ?? LinesUsual;
         if (limit is < 1 or > ReadLines.LimitMax)
-            throw AdminException.BadRequest($"limit is 1 to {ReadLines.LimitMax}");
+            throw AdminException.BadRequest($"limit must be 1 to {ReadLines.LimitMax}");
         var lines = await AskAsync<ChatLines>(new ReadLines(WithIn(http), NumberIn(http, "after"), (int)limit));
         await AdminReply.JsonAsync(http, new ItemList<ChatLineView>(lines.Items), ChatJson.Default.Lines);
     }
@@ -64,18 +64,18 @@ sealed class ChatEndpoints(AdminContext context) : ICommandPalette
             is { With: not null, Route: null or Route.Mesh or Route.Mix } asked && asked.Members?.Contains(null) != true
             ? asked
             : throw AdminException.BadRequest(
-                "the body is JSON as {\"with\":\"n2\",\"text\":\"hello\"}; see docs/CHAT.md");
+                "the body must be JSON such as {\"with\":\"n2\",\"text\":\"hello\"}; see docs/CHAT.md");
 
     static string WithIn(HttpContext http) => http.Request.Query["with"].ToString();
 
     static string MemberIn(ChatRequest asked)
-        => asked.Members is [var member] ? member : throw AdminException.BadRequest("members names one node");
+        => asked.Members is [var member] ? member : throw AdminException.BadRequest("members must list one node");
 
     static long? NumberIn(HttpContext http, string name) => http.Request.Query[name].ToString() switch
     {
         "" => null,
         var text when long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) => number,
-        _ => throw AdminException.BadRequest($"{name} is a whole number from 0 on"),
+        _ => throw AdminException.BadRequest($"{name} must be a non-negative integer"),
     };
 
     Task<T> AskAsync<T>(IChatMessage message) => CommsAnswers.AskAsync<T>(context.Actors.Comms, message);

@@ -3,15 +3,15 @@ using QuilActors.Protocols.Machines;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>The machines that are this node together, for the admin edge.</summary>
-/// <param name="State">What this machine knows of them.</param>
-/// <param name="Moves">What it has seen go from one to another, the newest first.</param>
-/// <param name="Leave">Asks the machine of that name to end in its own time.</param>
-/// <param name="Drop">Takes one out that does not answer.</param>
+/// <summary>The admin API's access to the cluster of machines that run this node.</summary>
+/// <param name="State">This machine's view of the cluster.</param>
+/// <param name="Moves">The moves between machines that it has observed, newest first.</param>
+/// <param name="Leave">Asks the named machine to leave gracefully.</param>
+/// <param name="Drop">Removes an unresponsive machine.</param>
 public sealed record ClusterAccess(
     Func<ClusterState> State, Func<IReadOnlyList<MachineMove>> Moves, Action<string> Leave, Action<string> Drop);
 
-/// <summary>Machines of the node: any of them answers.</summary>
+/// <summary>Routes for the node's cluster. Every machine serves them, standbys included.</summary>
 sealed class ClusterEndpoints(ClusterAccess? cluster, bool allowWrite) : ICommandPalette
 {
     const int BodyBytesMax = 4 << 10;
@@ -29,7 +29,7 @@ sealed class ClusterEndpoints(ClusterAccess? cluster, bool allowWrite) : IComman
 
     ClusterAccess Cluster => cluster ?? throw new AdminException(
         409, AdminErrors.Conflict, "this node runs on one machine",
-        "see \"A node on several machines\" in docs/OPERATING.md, and `quil init --machines`");
+        "`quil init --machines` sets up a node on several machines");
 
     Task ListAsync(HttpContext http)
     {
@@ -57,7 +57,7 @@ sealed class ClusterEndpoints(ClusterAccess? cluster, bool allowWrite) : IComman
         var machine = await FindAsync(http, state);
         if (!machine.IsReachable)
             throw new AdminException(409, AdminErrors.Conflict, $"{machine.Machine.Name} does not answer",
-                $"take it out: quil cluster down {machine.Machine.Name}");
+                $"remove it with: quil cluster down {machine.Machine.Name}");
         Cluster.Leave(machine.Machine.Name);
         await AnswerAsync(http, machine);
     }
@@ -72,7 +72,7 @@ sealed class ClusterEndpoints(ClusterAccess? cluster, bool allowWrite) : IComman
     static Task AnswerAsync(HttpContext http, MachineState machine)
         => AdminReply.JsonAsync(http, new MachineRequest(machine.Machine.Name), AdminJson.Default.MachineRequest);
 
-    /// <summary>The machine that the request names; the one that is asked when it names none.</summary>
+    /// <summary>The machine that the request names, or this machine if it names none.</summary>
     async Task<MachineState> FindAsync(HttpContext http, ClusterState state)
     {
         if (!allowWrite)
@@ -83,6 +83,6 @@ sealed class ClusterEndpoints(ClusterAccess? cluster, bool allowWrite) : IComman
             : state.Machines.FirstOrDefault(one => one.Machine.Address == state.Self)?.Machine.Name;
         return state.Machines.FirstOrDefault(one => one.Machine.Name == name) ?? throw AdminException.NotFound(
             $"there is no machine '{name}'",
-            $"there is {string.Join(", ", state.Machines.Select(static one => one.Machine.Name))}");
+            $"known machines: {string.Join(", ", state.Machines.Select(static one => one.Machine.Name))}");
     }
 }

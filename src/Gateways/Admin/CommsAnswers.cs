@@ -3,7 +3,7 @@ using QuilActors.Protocols.Comms;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>Refusals of private communication as errors of the admin API.</summary>
+/// <summary>Asks the chat and identity actors, and maps their refusals to admin API errors.</summary>
 static class CommsAnswers
 {
     /// <exception cref="AdminException">It was refused.</exception>

@@ -4,9 +4,9 @@ using System.Text.Json;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>GET /api/v1/events: server-sent events from the node's ring. Each viewer has its own place; it gets at most
-/// four bunches per second and a comment after 15 s of silence. Written by hand because the framework's writer knows no
-/// comments. With <c>format=jsonl</c> each event is a line of JSON instead.</summary>
+/// <summary>GET /api/v1/events: server-sent events from the node's ring buffer. Each client has its own cursor and gets
+/// at most four batches per second, and a keep-alive comment after 15 s of silence. ASP.NET's writer is not used
+/// because it cannot send comments. With <c>format=jsonl</c> each event is a line of JSON instead.</summary>
 sealed class EventStreamEndpoint(AdminContext context)
 {
     static readonly TimeSpan _pace = TimeSpan.FromMilliseconds(250);
@@ -22,7 +22,7 @@ sealed class EventStreamEndpoint(AdminContext context)
         http.Response.Headers.CacheControl = "no-store";
         http.Response.Headers["X-Accel-Buffering"] = "no";
         using var place = ring.Join();
-        // A new viewer fetches the past by REST, so it starts at the newest state.
+        // A new client fetches history from the other routes, so it starts at the newest event.
         var resumed = ulong.TryParse(http.Request.Headers["Last-Event-ID"].ToString(), NumberStyles.None,
             CultureInfo.InvariantCulture, out var after);
         if (!resumed)

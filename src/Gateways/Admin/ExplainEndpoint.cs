@@ -6,7 +6,7 @@ using QuilActors.Protocols.Ledger;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>Accounts of frames, as lines of JSON.</summary>
+/// <summary>Streams the reward calculation of each frame as JSON Lines.</summary>
 sealed class ExplainEndpoint(AdminContext context)
 {
     readonly EarningsDesk? _desk = EarningsDesk.Of(context.System);
@@ -15,17 +15,17 @@ sealed class ExplainEndpoint(AdminContext context)
     {
         var query = new AccountQuery(Number(http, "from"), Number(http, "to"), Number(http, "epoch"), Profiles(http));
         if (query.From > query.To)
-            throw AdminException.BadRequest("from must not be above to");
-        var desk = _desk ?? throw AdminException.NotFound("this node has no journal");
+            throw AdminException.BadRequest($"from ({query.From}) must not be greater than to ({query.To})");
+        var audit = _desk ?? throw AdminException.NotFound("this node has no journal");
         var known = await context.Actors.Consensus.Ask<ChainEarnings>(new GetEarnings(0), context.AskTimeout);
         await JsonLines.AllAsync(
-            http, desk.ExplainAsync(query, context.Views.NameOf, known.Rejected), AdminJson.Default.FrameAccountView);
+            http, audit.ExplainAsync(query, context.Views.NameOf, known.Rejected), AdminJson.Default.FrameAccountView);
     }
 
     static ulong? Number(HttpContext http, string name)
         => http.Request.Query[name].ToString() is not { Length: > 0 } text ? null
             : uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number
-            : throw AdminException.BadRequest($"{name} is a number");
+            : throw AdminException.BadRequest($"{name} must be an integer from 0 to {uint.MaxValue}");
 
     static RewardProfile[] Profiles(HttpContext http)
         => [.. http.Request.Query["profile"].ToString().Split(',', StringSplitOptions.RemoveEmptyEntries).Distinct()

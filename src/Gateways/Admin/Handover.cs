@@ -1,6 +1,6 @@
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>The way to leave a node with all its shards to another machine.</summary>
-/// <param name="Machines">Those that stand by now.</param>
-/// <param name="To">Ends the node here and leaves it to that one.</param>
+/// <summary>Planned failover: hands the node and all its shards over to a standby machine.</summary>
+/// <param name="Machines">Lists the current standbys.</param>
+/// <param name="To">Stops the node here so that the named machine takes over.</param>
 public sealed record Handover(Func<Task<IReadOnlyList<string>>> Machines, Action<string> To);

@@ -1,7 +1,7 @@
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>A group of things that a node can be asked. Its routes are mapped from this list, which `quil palette ls`
-/// shows, so that neither knows more than the other.</summary>
+/// <summary>A named group of admin routes. Routing and `quil palette ls` both read this list, so they cannot
+/// disagree.</summary>
 interface ICommandPalette
 {
     /// <summary>One word, e.g. <c>actor</c>.</summary>
@@ -10,12 +10,12 @@ interface ICommandPalette
     IReadOnlyList<PaletteCommand> Commands { get; }
 }
 
-/// <summary>One route and the verbs that do the same.</summary>
+/// <summary>One admin route and the CLI commands that use it.</summary>
 /// <param name="Verbs">E.g. <c>quil actor tree</c>.</param>
 /// <param name="Method">GET, POST, PUT or DELETE.</param>
 /// <param name="Route">Below <c>/api/v1/</c>.</param>
-/// <param name="Handler">Answers it.</param>
-/// <param name="NeedsAllowWrite">Refused unless the node allows changes.</param>
+/// <param name="Handler">Handles the request.</param>
+/// <param name="NeedsAllowWrite">Whether the handler requires <c>allow-write</c>; the handler checks it.</param>
 sealed record PaletteCommand(
     string Verbs, string Method, string Route, RequestDelegate Handler, bool NeedsAllowWrite = false)
 {

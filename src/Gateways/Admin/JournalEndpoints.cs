@@ -3,10 +3,10 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>Journal and snapshots: read by anyone who may read, changed only where the node allows it.</summary>
+/// <summary>Routes for the journal and its snapshots. Changes need <c>allow-write</c>.</summary>
 sealed class JournalEndpoints(AdminContext context) : ICommandPalette
 {
-    /// <summary>Bytes of one line of an import: a snapshot of 64 MiB in base 64 and its other fields.</summary>
+    /// <summary>The longest line of an import: a 64 MiB snapshot in Base64, plus its other fields.</summary>
     const int LineBytesMax = 90 << 20;
 
     const string ChangeJournal = "change its journal";
@@ -75,7 +75,7 @@ sealed class JournalEndpoints(AdminContext context) : ICommandPalette
     public async Task ImportAsync(HttpContext http)
     {
         context.RequireWrite(ChangeJournal);
-        // An import reads its records twice: what does not fit into memory is kept in a file until the answer.
+        // An import reads the body twice. A large body is buffered in a file until the response is sent.
         http.Request.EnableBuffering();
         try
         {
@@ -121,7 +121,7 @@ sealed class JournalEndpoints(AdminContext context) : ICommandPalette
         var id = Id(http);
         var number = NodeEndpoints.Number(http, "number", 1, long.MaxValue, -1);
         if (number < 0)
-            throw AdminException.BadRequest("number is missing");
+            throw AdminException.BadRequest("the query parameter 'number' is required");
         try
         {
             if (!await Shelf.DeleteAsync(id, number))
@@ -139,7 +139,7 @@ sealed class JournalEndpoints(AdminContext context) : ICommandPalette
 
     static string Id(HttpContext http) => http.Request.Query["id"].ToString() is { Length: > 0 } id
         ? id
-        : throw AdminException.BadRequest("id is missing");
+        : throw AdminException.BadRequest("the query parameter 'id' is required");
 
     static AdminException NoStream(string id) => AdminException.NotFound($"no events of {id}", "see `quil journal ls`");
 

@@ -7,17 +7,17 @@ using QuilActors.Actors.Admin;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>Streams of JSON lines: one object per line, until the reader goes.</summary>
+/// <summary>Reads and writes JSON Lines streams: one JSON object per line.</summary>
 static class JsonLines
 {
     public const string ContentType = "application/x-ndjson";
 
-    /// <summary>Of a body at once. The line that a read ends in is searched again with the next one.</summary>
+    /// <summary>Read size. It is large because an incomplete line is scanned again after each read.</summary>
     const int ReadBytes = 1 << 20;
 
     static readonly byte[] _end = "\n"u8.ToArray();
 
-    /// <summary>Begins the answer, so that the reader sees the stream is open before the first line.</summary>
+    /// <summary>Sends the response headers, so that the client sees an open stream before the first line.</summary>
     public static Task BeginAsync(HttpContext http)
     {
         http.Response.ContentType = ContentType;
@@ -31,7 +31,7 @@ static class JsonLines
         await http.Response.Body.WriteAsync(_end, http.RequestAborted);
     }
 
-    /// <summary>Each item as it comes.</summary>
+    /// <summary>Streams all items as the response.</summary>
     public static async Task AllAsync<T>(HttpContext http, IAsyncEnumerable<T> items, JsonTypeInfo<T> type)
     {
         await BeginAsync(http);
@@ -39,8 +39,8 @@ static class JsonLines
             await WriteAsync(http, JsonSerializer.SerializeToUtf8Bytes(item, type));
     }
 
-    /// <summary>The lines of a request's body, which must be buffered: each enumeration begins anew.</summary>
-    /// <exception cref="AdminException">A line is too long or no JSON of that kind.</exception>
+    /// <summary>Parses the request body, which must be buffered: each enumeration rewinds it.</summary>
+    /// <exception cref="AdminException">A line is too long, or is not valid JSON of that type.</exception>
     public static async IAsyncEnumerable<T> ReadAsync<T>(
         HttpContext http, JsonTypeInfo<T> type, int lineBytesMax, [EnumeratorCancellation] CancellationToken cancel)
     {
@@ -84,12 +84,12 @@ static class JsonLines
         }
         catch (JsonException)
         {
-            throw AdminException.BadRequest($"line {number} is no {typeof(T).Name}");
+            throw AdminException.BadRequest($"line {number} is not a valid {typeof(T).Name}");
         }
     }
 
-    /// <summary>Events of a ring behind <paramref name="after"/> and all that come. A reader that is too slow loses the
-    /// oldest ones.</summary>
+    /// <summary>Streams the events after <paramref name="after"/> until the client disconnects. A slow client misses
+    /// the oldest ones.</summary>
     public static async Task FollowAsync(
         HttpContext http, EventRing ring, ulong after, Func<ReadOnlyMemory<byte>, bool> fits)
     {

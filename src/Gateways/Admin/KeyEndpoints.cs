@@ -4,7 +4,7 @@ using QuilActors.Protocols.Comms.Identities;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>The identities of this node. <c>?address=</c> names another than the one in use.</summary>
+/// <summary>Routes for the node's identities. <c>?address=</c> selects one other than the active identity.</summary>
 sealed class KeyEndpoints(AdminContext context) : ICommandPalette
 {
     const int BodyBytesMax = 4 << 10;
@@ -30,7 +30,8 @@ sealed class KeyEndpoints(AdminContext context) : ICommandPalette
     async Task ExportAsync(HttpContext http)
     {
         if (await AdminReply.ReadAsync(http, KeyJson.Default.KeyExportRequest, BodyBytesMax) is not ({ } to, var only))
-            throw AdminException.BadRequest("to is an X25519 public key of 64 hex digits; see docs/IDENTITIES.md");
+            throw AdminException.BadRequest(
+                "'to' must be an X25519 public key of 64 hex digits; see docs/IDENTITIES.md");
         await AskAsync(http, new ExportIdentity(AddressIn(http), to, only), KeyJson.Default.SealedKeyView);
     }
 
@@ -41,7 +42,7 @@ sealed class KeyEndpoints(AdminContext context) : ICommandPalette
 
     static async Task<byte[]> BoxInAsync(HttpContext http)
         => (await AdminReply.ReadAsync(http, KeyJson.Default.SealedKeyView, BodyBytesMax))?.Box
-            ?? throw AdminException.BadRequest("box is a sealed identity in base64; see docs/IDENTITIES.md");
+            ?? throw AdminException.BadRequest("'box' must be an encrypted identity in Base64; see docs/IDENTITIES.md");
 
     static IdentityAddress? AddressIn(HttpContext http) => !http.Request.Query.TryGetValue("address", out var text)
         ? null

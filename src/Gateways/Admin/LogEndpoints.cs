@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>The newest lines of the node's log and the messages that reached nobody, once or as they come.</summary>
+/// <summary>Routes that list or follow recent log entries, dead letters and events.</summary>
 sealed class LogEndpoints(AdminContext context) : ICommandPalette
 {
     const int LinesMax = 1000;
@@ -51,7 +51,7 @@ sealed class LogEndpoints(AdminContext context) : ICommandPalette
     static bool Matches(string pattern, ReadOnlySpan<char> text)
         => FileSystemName.MatchesSimpleExpression(pattern, text, ignoreCase: false);
 
-    /// <summary>The path as other verbs take it: <c>/user/topics</c> of <c>quil://quil/user/topics</c>.</summary>
+    /// <summary>The actor path of a log source: <c>/user/topics</c> for <c>quil://quil/user/topics</c>.</summary>
     static ReadOnlySpan<char> PathOf(string source)
     {
         var address = source.IndexOf("://", StringComparison.Ordinal);

@@ -5,7 +5,7 @@ using QuilActors.Protocols.Frames;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>Who leads, votes and stores, and this node's place among them.</summary>
+/// <summary>Routes that list the network's members and request membership changes.</summary>
 sealed class MemberEndpoints(AdminContext context) : ICommandPalette
 {
     const int BodyBytesMax = 1 << 10;
@@ -29,9 +29,9 @@ sealed class MemberEndpoints(AdminContext context) : ICommandPalette
     {
         var asked = await AdminReply.ReadAsync(http, AdminJson.Default.AdmitRequest, BodyBytesMax);
         if (asked?.Who is not { } who)
-            throw AdminException.BadRequest("who is a public key or an address of 64 hex digits");
+            throw AdminException.BadRequest("'who' must be an address, or a public key of 64 hex digits");
         var known = await AskAsync(GetMembers.Instance);
-        // An address is of use only while its owner asks.
+        // An address can be resolved to a key only if its owner is an applicant or a member.
         var key = known.Applicants.Concat(known.Members.Select(static one => one.Member.PublicKey))
             .Where(key => ChainHashes.AddressOf(key) == who).DefaultIfEmpty(who).First();
         await AnswerAsync(http, new AdmitMember(key));
@@ -49,6 +49,6 @@ sealed class MemberEndpoints(AdminContext context) : ICommandPalette
         var standing = await context.Actors.Consensus.Ask<MemberStanding>(question, context.AskTimeout);
         return standing.Head > 0 || standing.Members.Count > 0 ? standing
             : throw new AdminException(
-                503, AdminErrors.Unavailable, "the chain is being read", "try again in a second");
+                503, AdminErrors.Unavailable, "the node is still loading the chain", "try again in a second");
     }
 }

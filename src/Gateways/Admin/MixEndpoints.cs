@@ -6,7 +6,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>How the mix is doing.</summary>
+/// <summary>The route for mixnet statistics.</summary>
 sealed class MixEndpoints(AdminContext context) : ICommandPalette
 {
     public string Name => "mix";
@@ -16,7 +16,7 @@ sealed class MixEndpoints(AdminContext context) : ICommandPalette
     async Task StatsAsync(HttpContext http)
     {
         if (context.Actors.Mix.IsNobody())
-            throw new AdminException(503, AdminErrors.Unavailable, "this node was started without a mix");
+            throw new AdminException(503, AdminErrors.Unavailable, "this node was started without the mixnet");
         var stats = await context.Actors.Mix.Ask<MixStats>(new GetMixStats(), context.AskTimeout);
         await AdminReply.JsonAsync(http, ViewOf(stats), MixJson.Default.MixView);
     }

@@ -1,7 +1,6 @@
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>Leaves the node's shards to another of its machines. They go together and the node with them: each is the
-/// node's own replica, beside its chain.</summary>
+/// <summary>Hands the node over to a standby machine. Its shard replicas and its chain all move together.</summary>
 sealed class MoveEndpoint(AdminContext context)
 {
     const int BodyBytesMax = 4 << 10;
@@ -11,15 +10,15 @@ sealed class MoveEndpoint(AdminContext context)
         context.RequireWrite("move its shards");
         var asked = await AdminReply.ReadAsync(http, AdminJson.Default.MoveRequest, BodyBytesMax);
         if (context.Handover is not { } handover)
-            throw new AdminException(409, AdminErrors.Conflict, "the journal of this node is a file of this machine",
-                "other members hold each shard too; for a machine that stands by set quil.journal.store = postgres");
+            throw new AdminException(409, AdminErrors.Conflict, "this node cannot move: its journal is a local file",
+                "other members hold each shard too; to use a standby machine, set quil.journal.store = postgres");
         var machines = await handover.Machines();
         if (machines.Count == 0)
             throw new AdminException(409, AdminErrors.Conflict, "no other machine stands by",
                 "start `quil run` there with the same key file and the same database");
         var to = asked?.To is { Length: > 0 } name
             ? machines.FirstOrDefault(machine => machine == name) ?? throw AdminException.NotFound(
-                $"no machine '{name}' stands by", $"there is {string.Join(", ", machines)}")
+                $"no machine '{name}' stands by", $"standby machines: {string.Join(", ", machines)}")
             : machines.Count == 1 ? machines[0] : throw AdminException.BadRequest(
                 $"more than one machine stands by: name one of {string.Join(", ", machines)}");
         handover.To(to);

@@ -3,14 +3,14 @@ using QuilActors.Gateways.SigV4;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>The bucket and the object that a request names. In the query any name arrives as it is. In the path, dots
-/// between slashes are folders to clients, proxies and Kestrel, and the request may then mean another object or even
-/// another route; a path that still shows such dots is refused, because nothing says what it was meant to be.</summary>
+/// <summary>Extracts the bucket and object key from a request. The query string carries any name unchanged. In a path,
+/// clients, proxies and Kestrel normalise dot segments, which can select another object or even another route. A path
+/// that still has dot segments is therefore refused as ambiguous.</summary>
 static class NamedInRequest
 {
     const string ObjectPrefix = "/api/v1/objects/";
 
-    /// <exception cref="AdminException">No bucket is named, or not for sure.</exception>
+    /// <exception cref="AdminException">The name is missing or ambiguous.</exception>
     public static string Bucket(HttpContext http)
     {
         var inPath = http.Request.RouteValues["bucket"]?.ToString();
@@ -19,19 +19,19 @@ static class NamedInRequest
         return inPath ?? Item(http, "name");
     }
 
-    /// <exception cref="AdminException">No object is named, or not for sure.</exception>
+    /// <exception cref="AdminException">The name is missing or ambiguous.</exception>
     public static (string Bucket, string Key) Object(HttpContext http)
     {
         if (!http.Request.RouteValues.ContainsKey("target"))
             return (Item(http, "bucket"), Item(http, "key"));
-        // From the target as it came: in the decoded path %2F and %252F are one.
+        // Use the raw target: the decoded path does not distinguish %2F from %252F.
         var path = PathOf(http);
         RequireNoDots(path);
         var start = path.IndexOf(ObjectPrefix, StringComparison.Ordinal);
         if (start >= 0 && PercentEncoding.TryDecode(path[(start + ObjectPrefix.Length)..], out var decoded)
             && decoded.IndexOf('/', StringComparison.Ordinal) is var slash and > 0 && slash + 1 < decoded.Length)
             return (decoded[..slash], decoded[(slash + 1)..]);
-        throw AdminException.BadRequest("the path is /api/v1/objects/{bucket}/{key} in UTF-8");
+        throw AdminException.BadRequest("the path must be /api/v1/objects/{bucket}/{key} in UTF-8");
     }
 
     static string PathOf(HttpContext http)
@@ -45,11 +45,11 @@ static class NamedInRequest
     {
         if (path.Split('/').Any(static segment
             => segment.Replace("%2e", ".", StringComparison.OrdinalIgnoreCase) is "." or ".."))
-            throw new AdminException(400, AdminErrors.BadRequest, "a path with '.' or '..' between slashes is unclear",
+            throw new AdminException(400, AdminErrors.BadRequest, "a path with a '.' or '..' segment is ambiguous",
                 "name the object in the query: /api/v1/object?bucket=..&key=..");
     }
 
-    /// <summary>Strict, unlike Request.Query, which reads all bytes that are not UTF-8 as the same character.</summary>
+    /// <summary>Decodes a query parameter strictly. Request.Query would replace invalid UTF-8.</summary>
     static string Item(HttpContext http, string name)
     {
         var start = name + "=";
@@ -58,6 +58,6 @@ static class NamedInRequest
         return item is not null && PercentEncoding.TryDecode(item[start.Length..].Replace('+', ' '), out var value)
             && value.Length > 0
             ? value
-            : throw AdminException.BadRequest($"{name} is needed in the query, in UTF-8");
+            : throw AdminException.BadRequest($"the query parameter '{name}' is required and must be valid UTF-8");
     }
 }

@@ -6,7 +6,7 @@ using QuilActors.Actors.Shards;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>Status, frames, earnings, shards: everything that is only looked at.</summary>
+/// <summary>Routes for status, peers, frames, earnings, shards, atoms and settings.</summary>
 sealed class NodeEndpoints(AdminContext context) : ICommandPalette
 {
     const int FramesMax = 256;
@@ -50,7 +50,7 @@ sealed class NodeEndpoints(AdminContext context) : ICommandPalette
         if (text is not null)
             number = ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var parsed)
                 ? parsed
-                : throw AdminException.BadRequest("a frame number is decimal");
+                : throw AdminException.BadRequest("a frame number must be a non-negative integer");
         switch (await AskAsync<object>(context.Actors.Consensus, new GetFrame(number)))
         {
             case ChainFrame frame:
@@ -113,7 +113,7 @@ sealed class NodeEndpoints(AdminContext context) : ICommandPalette
         var limit = (int)Number(http, "limit", 1, AtomsMax, 100);
         var prefix = http.Request.Query["prefix"].ToString().ToLowerInvariant();
         if (prefix.Length > 64 || !prefix.All(char.IsAsciiHexDigitLower))
-            throw AdminException.BadRequest("prefix is the first hex digits of an address");
+            throw AdminException.BadRequest("prefix must be the start of an address: up to 64 hex digits");
         var list = await AskAsync<AtomList>(context.Actors.Shards, new ListAtoms(
             null, http.Request.Query["type"].ToString(), prefix.Length == 0 ? limit : AtomsScannedMax));
         var items = list.Items.Select(AdminViews.AtomOf)
@@ -145,6 +145,6 @@ sealed class NodeEndpoints(AdminContext context) : ICommandPalette
     static TimeSpan SinceOf(HttpContext http)
         => http.Request.Query["since"].ToString() is { Length: > 0 } text
             ? Since.TryParse(text, out var span) ? span
-                : throw AdminException.BadRequest("since is a number with s, m, h or d")
+                : throw AdminException.BadRequest("since must be a number followed by s, m, h or d, such as 30m")
             : TimeSpan.FromHours(1);
 }

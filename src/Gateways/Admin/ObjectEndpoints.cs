@@ -5,8 +5,7 @@ using QuilActors.Gateways.S3;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>Buckets and objects for the node's owner. Each is named in the query; in the path too, for plain names.
-/// </summary>
+/// <summary>Routes for buckets and objects. Names go in the query string; simple names also work in the path.</summary>
 sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
 {
     readonly BlockWriter _writer = new(context.Files, context.Buffers, context.Time);
@@ -93,7 +92,7 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
         var (bucket, key) = NamedInRequest.Object(http);
         var type = http.Request.ContentType is { Length: > 0 } given ? given : "application/octet-stream";
         if (!S3Headers.CanCarry(type))
-            throw AdminException.BadRequest("the content type has a control character");
+            throw AdminException.BadRequest("the content type must not contain a control character");
         var begin = new BeginUpload(bucket, key, type, new Dictionary<string, string>())
         {
             Condition = ConditionHeaders.Read(http.Request.Headers),
@@ -132,7 +131,7 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
     {
         var query = http.Request.Query;
         if (query["bucket"].ToString() is not { Length: > 0 } bucket)
-            throw AdminException.BadRequest("bucket is needed");
+            throw AdminException.BadRequest("the query parameter 'bucket' is required");
         return new ListObjects(
             bucket, query["prefix"].ToString(), query["delimiter"].ToString(), query["after"].ToString(),
             (int)NodeEndpoints.Number(http, "max", 0, FilesLimits.ListItemsMax, FilesLimits.ListItemsMax));

@@ -2,13 +2,13 @@ using System.Security.Cryptography;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>Words that open one session each. They wait in memory only: a new start forgets them.</summary>
+/// <summary>Single-use login tokens for the dashboard. They are kept in memory, so a restart revokes them.</summary>
 sealed class OneTimeTokens(TimeProvider time)
 {
-    /// <summary>Words that wait; a new one pushes the oldest out.</summary>
+    /// <summary>The maximum number of unused tokens; one more evicts the oldest.</summary>
     public const int WaitingMax = 64;
 
-    /// <summary>How long a word is good.</summary>
+    /// <summary>How long a token is valid.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromHours(24);
 
     readonly Lock _gate = new();
@@ -26,7 +26,7 @@ sealed class OneTimeTokens(TimeProvider time)
         return issued;
     }
 
-    /// <summary>True once for each word issued.</summary>
+    /// <summary>Consumes a token. True if it was issued, unused and not expired.</summary>
     public bool TryUse(string token)
     {
         var now = time.GetUtcNow();

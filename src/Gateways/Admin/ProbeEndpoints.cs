@@ -3,7 +3,7 @@ using QuilActors.Gateways.Metrics;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>Probes and metrics: no token, no secret.</summary>
+/// <summary>Health probes and metrics. They need no token and must reveal no secrets.</summary>
 sealed class ProbeEndpoints(AdminContext context)
 {
     public static Task LiveAsync(HttpContext http) => http.Response.WriteAsync("ok\n", http.RequestAborted);

@@ -4,7 +4,7 @@ using QuilActors.Actors.Shards;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>Split and merge of the shards.</summary>
+/// <summary>Routes for resharding: split, merge and progress.</summary>
 sealed class ShardPlanEndpoints(AdminContext context) : ICommandPalette
 {
     public string Name => "shards";
@@ -18,11 +18,11 @@ sealed class ShardPlanEndpoints(AdminContext context) : ICommandPalette
 
     static string TextOf(ShardChangeStep step) => step switch
     {
-        ShardChangeStep.Asked => "the wish counts once a frame with it is final",
-        ShardChangeStep.Closing => "the shards make their last entries, which must become final too",
-        ShardChangeStep.Copying => "the new shards are filled; the old ones still serve",
-        ShardChangeStep.Switching => "the new shards are ready; the members change over together",
-        ShardChangeStep.Settling => "the new shards serve, and make their first entries",
+        ShardChangeStep.Asked => "the request takes effect once the frame that includes it is final",
+        ShardChangeStep.Closing => "the old shards are committing their last entries, which must become final too",
+        ShardChangeStep.Copying => "data is being copied to the new shards; the old ones still serve requests",
+        ShardChangeStep.Switching => "the new shards are ready; the members are switching to them together",
+        ShardChangeStep.Settling => "the new shards serve requests and are committing their first entries",
         _ => "no split or merge is under way",
     };
 

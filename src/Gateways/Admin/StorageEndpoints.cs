@@ -1,9 +1,9 @@
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>What objects take on the disks, and what deleted ones left there.</summary>
+/// <summary>Routes for disk usage, garbage collection and integrity checks.</summary>
 sealed class StorageEndpoints(AdminContext context) : ICommandPalette
 {
-    /// <summary>A prefix and a key, with every byte escaped.</summary>
+    /// <summary>Fits a prefix and a key with every byte escaped.</summary>
     const int CheckBytesMax = 16 << 10;
 
     public string Name => "storage";
@@ -37,7 +37,7 @@ sealed class StorageEndpoints(AdminContext context) : ICommandPalette
     {
         if (await AdminReply.ReadAsync(http, CheckJson.Default.CheckRequest, CheckBytesMax)
             is not { Bucket.Length: > 0 } request)
-            throw AdminException.BadRequest("the body names no bucket");
+            throw AdminException.BadRequest("the body must be JSON with a 'bucket' field");
         await AdminReply.JsonAsync(
             http, await context.Files.AskAsync<CheckPage>(request, http.RequestAborted), CheckJson.Default.CheckPage);
     }

@@ -8,7 +8,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>Coins: whose there are, and what this node does with its own.</summary>
+/// <summary>Routes for balances, coins and the orders of this node's wallet.</summary>
 sealed class TokenEndpoints(AdminContext context) : ICommandPalette
 {
     const int BodyBytesMax = 16 << 10;
@@ -70,7 +70,8 @@ sealed class TokenEndpoints(AdminContext context) : ICommandPalette
             .Select(static coin => new CoinView(coin.Id, coin.Amount, coin.OriginFrame))]), AdminJson.Default.Coins);
     }
 
-    /// <summary>The newest certificate may be a moment older or newer than the newest final frame.</summary>
+    /// <summary>Returns a balance proof for light clients. It retries, because the newest certificate can briefly be
+    /// older or newer than the newest final frame.</summary>
     async Task LightAsync(HttpContext http)
     {
         var owner = AddressIn(http) ?? Own;
@@ -83,8 +84,8 @@ sealed class TokenEndpoints(AdminContext context) : ICommandPalette
                 if (trail is null)
                 {
                     throw new AdminException(503, AdminErrors.Unavailable,
-                        "this node has not seen how the members of the genesis handed over to those of today",
-                        "ask a node that followed the chain then");
+                        "this node lacks the proof of the membership changes since genesis",
+                        "ask a node that followed the chain when the members changed");
                 }
                 var links = trail.Links.Count == 0 ? null : Canonical.ToArray(trail);
                 await AdminReply.JsonAsync(
@@ -100,7 +101,7 @@ sealed class TokenEndpoints(AdminContext context) : ICommandPalette
     {
         if (!long.TryParse(http.Request.RouteValues["id"]?.ToString(), NumberStyles.None, CultureInfo.InvariantCulture,
             out var id))
-            throw AdminException.BadRequest("the number of an order is decimal");
+            throw AdminException.BadRequest("an order id must be a non-negative integer");
         await AnswerAsync(http, new GetOrder(id));
     }
 
@@ -108,7 +109,7 @@ sealed class TokenEndpoints(AdminContext context) : ICommandPalette
     {
         var asked = await ReadAsync(http, AdminJson.Default.TransferRequest);
         if (asked.To is not { } to || asked.Units is not { } units || units == 0)
-            throw AdminException.BadRequest("to is an address, units more than zero");
+            throw AdminException.BadRequest("'to' must be an address, and 'units' must be greater than zero");
         await AnswerAsync(http, new PayOrder(to, units));
     }
 
@@ -117,7 +118,7 @@ sealed class TokenEndpoints(AdminContext context) : ICommandPalette
         var asked = await ReadAsync(http, AdminJson.Default.SplitRequest);
         if (asked is not { Coin: { } coin, Units: { Count: >= 2 and <= Coin.AtOnceMax } units }
             || units.Contains(UInt128.Zero))
-            throw AdminException.BadRequest($"units are 2 to {Coin.AtOnceMax} amounts, none of them zero");
+            throw AdminException.BadRequest($"a split needs a coin and 2 to {Coin.AtOnceMax} amounts above zero");
         await AnswerAsync(http, new CoinOrder(new Split(coin, units)));
     }
 
@@ -130,7 +131,7 @@ sealed class TokenEndpoints(AdminContext context) : ICommandPalette
                 .OrderBy(static coin => coin.Amount).Take(Coin.AtOnceMax).Select(static coin => coin.Id)];
         }
         if (coins.Count is < 2 or > Coin.AtOnceMax || coins.Distinct().Count() < coins.Count)
-            throw AdminException.BadRequest($"there must be 2 to {Coin.AtOnceMax} coins, each once");
+            throw AdminException.BadRequest($"a merge needs 2 to {Coin.AtOnceMax} coins, without duplicates");
         await AnswerAsync(http, new CoinOrder(new Merge(coins)));
     }
 
@@ -167,10 +168,10 @@ sealed class TokenEndpoints(AdminContext context) : ICommandPalette
 
     static async Task<T> ReadAsync<T>(HttpContext http, JsonTypeInfo<T> type) where T : class
         => await AdminReply.ReadAsync(http, type, BodyBytesMax)
-            ?? throw AdminException.BadRequest("the body is not what this path takes; see docs/OPERATING.md");
+            ?? throw AdminException.BadRequest($"the body is not a valid {typeof(T).Name}; see docs/openapi.json");
 
     static AdminException Starting()
-        => new(503, AdminErrors.Unavailable, "the chain is being read", "try again in a second");
+        => new(503, AdminErrors.Unavailable, "the node is still loading the chain", "try again in a second");
 
     Task<T> AskAsync<T>(IActorRef actor, object question) => actor.Ask<T>(question, context.AskTimeout);
 }

@@ -6,13 +6,13 @@ using QuilActors.Actors.Inspection;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>GET /api/v1/actors/trace: messages of one actor as lines of JSON, for a time.</summary>
+/// <summary>GET /api/v1/actors/trace: streams one actor's messages as JSON Lines for a limited time.</summary>
 sealed class TraceEndpoint(AdminContext context)
 {
     const int SecondsMax = 3600;
     const int PerSecondMax = 10_000;
 
-    /// <summary>Messages that wait for a slow reader; what comes then is lost.</summary>
+    /// <summary>Messages buffered for a slow client; further ones are dropped.</summary>
     const int WaitingMax = 1000;
 
     public async Task HandleAsync(HttpContext http)
@@ -52,7 +52,7 @@ sealed class TraceEndpoint(AdminContext context)
         }
         catch (InvalidOperationException e)
         {
-            throw new AdminException(409, AdminErrors.Conflict, e.Message, "end another one first");
+            throw new AdminException(409, AdminErrors.Conflict, e.Message, "stop another trace first");
         }
     }
 }

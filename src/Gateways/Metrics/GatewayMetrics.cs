@@ -3,14 +3,14 @@ using System.Globalization;
 
 namespace QuilActors.Gateways.Metrics;
 
-/// <summary>Counts the requests of the edges.</summary>
+/// <summary>Request counts and durations of the S3 and service gateways.</summary>
 public sealed class GatewayMetrics(Meter meter)
 {
     readonly Counter<long> _requests = meter.CreateCounter<long>(
         "quil_gateway_requests_total", description: "Requests by service, operation and HTTP status.");
 
     readonly Histogram<double> _seconds = meter.CreateHistogram<double>(
-        "quil_gateway_request_seconds", "s", "Seconds from head to end of a request.");
+        "quil_gateway_request_seconds", "s", "Time from a request's headers to the end of its response.");
 
     public void Request(string service, string operation, int status, double seconds)
     {

@@ -21,7 +21,7 @@ static class HealthMetrics
             description: "1 while a part catches up after its state was lost or rolled back.");
         Gauge("quil_members_active", now => now.Facts.ActiveMembers, "Active members of the network.");
         Gauge("quil_members_reachable", now => now.Facts.ActiveMembers - now.Unreachable.Count,
-            "Active members that this node hears, itself included.");
+            "Active members that this node can reach, itself included.");
         Gauge("quil_replication_lag_batches", now => now.Facts.LagBatches,
             "Batches that other members have and this node lacks.");
         Gauge("quil_replication_lag_seconds", now => now.Facts.Lag.TotalSeconds,

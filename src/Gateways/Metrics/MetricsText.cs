@@ -4,9 +4,9 @@ using System.Text;
 
 namespace QuilActors.Gateways.Metrics;
 
-/// <summary>Keeps the values of a process's meters and writes them in the text format 0.0.4 of Prometheus: HELP and
-/// TYPE once, escaped labels, cumulative buckets. What is read on demand has only the series that it tells of now. At
-/// most 1,024 series per instrument; the rest folds into the label value <c>_other</c>. Thread-safe.</summary>
+/// <summary>A Prometheus exporter (text format 0.0.4) for .NET meters. An observable instrument exports only the series
+/// that it reports in the current scrape. Each instrument has at most 1,024 series; further ones are folded into the
+/// label value <c>_other</c>. Thread-safe.</summary>
 public sealed class MetricsText : IDisposable
 {
     public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";
@@ -15,7 +15,7 @@ public sealed class MetricsText : IDisposable
 
     static readonly double[] _buckets = [0.001, 0.005, 0.01, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30];
 
-    /// <summary>Held while one text is made: the series of another one would count as gone.</summary>
+    /// <summary>Serialises scrapes: concurrent ones would drop each other's series as stale.</summary>
     readonly Lock _writing = new();
     readonly Lock _lock = new();
     readonly SortedDictionary<string, Family> _families = new(StringComparer.Ordinal);
@@ -24,7 +24,7 @@ public sealed class MetricsText : IDisposable
     ulong _overflow;
     long _round;
 
-    /// <param name="isOurs">Which meters are written.</param>
+    /// <param name="isOurs">Selects the meters to export.</param>
     public MetricsText(Func<Meter, bool> isOurs)
     {
         _listener.InstrumentPublished = (instrument, listener) =>
@@ -40,8 +40,8 @@ public sealed class MetricsText : IDisposable
 
     public void Dispose() => _listener.Dispose();
 
-    /// <summary>Adds a histogram that is counted elsewhere: meters have none that can be read on demand. Null leaves it
-    /// out.</summary>
+    /// <summary>Adds a histogram that is aggregated elsewhere, since .NET has no observable histogram. It is omitted
+    /// while <paramref name="read"/> returns null.</summary>
     public void AddHistogram(string name, string help, Func<BucketCounts?> read)
     {
         lock (_lock)
@@ -143,7 +143,7 @@ public sealed class MetricsText : IDisposable
     {
         public SortedDictionary<string, Series> Series { get; } = new(StringComparer.Ordinal);
 
-        /// <summary>Drops what an instrument that is read on demand did not tell of any more.</summary>
+        /// <summary>Drops the series that an observable instrument no longer reports.</summary>
         public void Forget(long before)
         {
             if (!isObservable)
@@ -171,7 +171,7 @@ public sealed class MetricsText : IDisposable
 
         public double Value { get; private set; }
 
-        /// <summary>The text for which it was told last.</summary>
+        /// <summary>The number of the scrape in which it was last reported.</summary>
         public long Round { get; set; }
 
         public void Add(string type, double value, bool absolute)

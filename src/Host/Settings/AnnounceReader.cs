@@ -5,8 +5,7 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Host.Settings;
 
-/// <summary>Reads <c>quil.p2p.announce</c>: addresses as <c>listen</c> has them, names with a port, or multiaddrs.
-/// </summary>
+/// <summary>Reads <c>quil.p2p.announce</c>: a list of <c>ip:port</c>, <c>host:port</c> or multiaddrs.</summary>
 static class AnnounceReader
 {
     const string Key = "announce";
@@ -44,9 +43,9 @@ static class AnnounceReader
                 + "node.example:8336";
             return false;
         }
-        error = address.Peer is not null ? $"'{text}' must end behind the port: others learn the id by themselves"
+        error = address.Peer is not null ? $"'{text}' must end after the port: remove the /p2p/ id"
             : address.Port == 0 ? $"'{text}' needs a port"
-            : address.Reach == Reach.Nowhere ? $"'{text}' is no address that others can dial"
+            : address.Reach == Reach.Nowhere ? $"'{text}' is not an address that others can dial"
             : "";
         return error.Length == 0;
     }

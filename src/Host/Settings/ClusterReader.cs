@@ -8,12 +8,12 @@ namespace QuilActors.Host.Settings;
 /// <summary>Reads <c>quil.cluster</c>.</summary>
 static class ClusterReader
 {
-    /// <summary>The port after it must be one too.</summary>
+    /// <summary>The next port is used too, so it must also be valid.</summary>
     const int PortMax = 65_534;
 
     const int CopiesMax = 16;
 
-    /// <returns>Null without a certificate: nothing listens for other machines then.</returns>
+    /// <returns>Null if no certificate is set, which disables clustering.</returns>
     public static ClusterSettings? Read(HoconReader c, JournalStoreSetting journal, SettingsProblems problems)
     {
         var listen = SettingsLoader.EndPoint(c, "listen", problems);
@@ -23,13 +23,13 @@ static class ClusterReader
         var discovery = c.OneOfOrNull<MachineDiscovery>("discovery")
             ?? (journal == JournalStoreSetting.Postgres ? MachineDiscovery.Database : MachineDiscovery.Seeds);
         if (discovery == MachineDiscovery.Database && journal != JournalStoreSetting.Postgres)
-            problems.Add($"{c.FullPath}.discovery", "database needs quil.journal.store = postgres");
+            problems.Add($"{c.FullPath}.discovery", "can be database only with quil.journal.store = postgres");
         if (discovery == MachineDiscovery.Dns && join.Count == 0)
-            problems.Add($"{c.FullPath}.join", "must name whom to look up, e.g. machines.example:8602");
+            problems.Add($"{c.FullPath}.join", "must list a host name for DNS discovery, e.g. machines.example:8602");
         var roles = ReadRoles(c, problems);
         if (join.Count > 0 && roles.HasFlag(MachineRoles.Network) && journal != JournalStoreSetting.Postgres)
             problems.Add($"{c.FullPath}.roles", "must be worker to join others: without quil.journal.store = postgres "
-                + "one machine has the journal");
+                + "only one machine has the journal");
         var certificate = c.PathOrNull("certificate");
         var settings = new ClusterSettings(
             listen, c.TextOrNull("host"), join, discovery, ReadName(c, problems), roles,

@@ -3,15 +3,15 @@ using QuilActors.Protocols.Machines;
 
 namespace QuilActors.Host.Settings;
 
-/// <summary>Several machines that are one node together. Without a certificate there is no cluster.</summary>
-/// <param name="Listen">For the other machines; the port after it is for their streams.</param>
-/// <param name="Host">Where the others dial this machine; null finds it out.</param>
+/// <summary>This machine's settings in a cluster that runs one node. A cluster requires a certificate.</summary>
+/// <param name="Listen">The address for cluster traffic; the next port carries streams.</param>
+/// <param name="Host">The host that other machines dial; null detects it.</param>
 /// <param name="Join">Machines to join, as <c>host:port</c>.</param>
-/// <param name="Discovery">How others are found.</param>
-/// <param name="Name">Tells the machine from the others; null: its host name and port.</param>
-/// <param name="Roles">What it does.</param>
-/// <param name="Copies">Machines that get each blob, while there are so many.</param>
-/// <param name="Certificate">Absolute path of its key and certificate.</param>
+/// <param name="Discovery">How the other machines are found.</param>
+/// <param name="Name">The machine's unique name; null uses its host name and port.</param>
+/// <param name="Roles">Whether it may lead, work for the leader, or both.</param>
+/// <param name="Copies">How many machines store each blob, if the cluster has that many.</param>
+/// <param name="Certificate">Absolute path of the file with its key and certificate.</param>
 public sealed record ClusterSettings(
     IPEndPoint Listen, string? Host, IReadOnlyList<DnsEndPoint> Join, MachineDiscovery Discovery, string? Name,
     MachineRoles Roles, int Copies, string Certificate);
@@ -19,12 +19,12 @@ public sealed record ClusterSettings(
 /// <summary>How a machine finds the others.</summary>
 public enum MachineDiscovery
 {
-    /// <summary>They are listed.</summary>
+    /// <summary>From the static list in <c>join</c>.</summary>
     Seeds,
 
-    /// <summary>The names that are listed have an address for each.</summary>
+    /// <summary>From all DNS addresses of the names in <c>join</c>.</summary>
     Dns,
 
-    /// <summary>They tell of themselves in the database of the node's journal.</summary>
+    /// <summary>Machines register in the journal's database.</summary>
     Database,
 }

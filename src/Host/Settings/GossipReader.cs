@@ -31,7 +31,7 @@ static class GossipReader
         };
         checks.Done();
         gossip.Done();
-        // What could not be read has a placeholder, which says nothing of the others.
+        // Invalid values were replaced by placeholders, so checks across settings would report false problems.
         if (!problems.All().Any(p => IsBelow(p, gossip) || IsBelow(p, score)))
         {
             foreach (var problem in settings.Router.Problems())
@@ -150,7 +150,7 @@ static class GossipReader
             if (IPNetwork.TryParse(text, out var net))
                 found.Add(net);
             else
-                problems.Add($"{c.FullPath}.whitelist", $"'{text}' is no net such as 10.0.0.0/8");
+                problems.Add($"{c.FullPath}.whitelist", $"'{text}' is not a valid CIDR range such as 10.0.0.0/8");
         }
         return found;
     }

@@ -6,7 +6,7 @@ public sealed record HgSettings(QuerySettings Query);
 
 /// <summary>Budgets of one SPARQL query or update.</summary>
 /// <param name="Memory">In bytes, like <paramref name="Text"/>.</param>
-/// <param name="AtOnce">Requests that run.</param>
+/// <param name="AtOnce">The maximum number of concurrent requests.</param>
 public sealed record QuerySettings(
     TimeSpan Time, long Rows, long ResultRows, long Memory, int Text, TimeSpan Regex, int AtOnce);
 

@@ -29,7 +29,7 @@ static class KeepReader
                 ? (new KeepRule(Frames: frames), null)
                 : Wrong($"must be at least {KeepRule.FramesMin} frames");
         }
-        // Without a unit it could be any of them.
+        // A bare number could be a count, an age or a size.
         if (text.Length > 0 && char.IsAsciiDigit(text[^1]))
             return Wrong("needs a unit: 100000 frames, 7 d, 800 MiB, or all");
         if (Units.TryDuration(text, out var nanoseconds, out _))
@@ -43,7 +43,7 @@ static class KeepReader
             return bytes >= KeepRule.BytesMin ? (new KeepRule(Bytes: bytes), null)
                 : Wrong($"must be at least {KeepRule.BytesMin >> 20} MiB");
         }
-        return Wrong("must be like 100000 frames, 7 d, 800 MiB, or all");
+        return Wrong("must be a count (100000 frames), an age (7 d), a size (800 MiB), or all");
     }
 
     static (KeepRule, string?) Wrong(string fault) => (KeepRule.All, fault);

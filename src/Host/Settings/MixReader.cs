@@ -7,7 +7,7 @@ namespace QuilActors.Host.Settings;
 /// <summary>Reads <c>quil.mix</c>.</summary>
 static class MixReader
 {
-    /// <summary>The shares of one layer still fit into one request.</summary>
+    /// <summary>The largest batch for which the shares of one layer fit into one request.</summary>
     const int SlotsMax = 48 * 48;
 
     enum LowRedundancy
@@ -40,7 +40,7 @@ static class MixReader
         {
             problems.Add($"{c.FullPath}.link-rate",
                 $"a mixer would send {Math.Ceiling(rules.ShuffleBytes / rules.Round.TotalSeconds / (1 << 20))} MiB a "
-                + "second; allow that, or take fewer slots or a longer round");
+                + "second; raise this limit, or use fewer slots or a longer round");
         }
         var settings = new MixSettings
         {

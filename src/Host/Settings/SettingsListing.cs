@@ -3,17 +3,17 @@ using QuilActors.Protocols.Admin;
 
 namespace QuilActors.Host.Settings;
 
-/// <summary>The settings in force as rows: path, value, where it was written.</summary>
+/// <summary>Lists the effective settings as rows of path, value and origin.</summary>
 public static class SettingsListing
 {
-    /// <summary>The origin of a value that nobody has set.</summary>
+    /// <summary>The origin of a default value.</summary>
     public const string DefaultOrigin = "default";
 
-    /// <summary>Parts of names that secrets have. Settings name their files only, so no value of that kind should be
-    /// there; if one is, it is not shown.</summary>
+    /// <summary>Words that mark a key as secret. Settings hold only the paths of secret files, so redaction is a
+    /// precaution.</summary>
     static readonly string[] _secret = ["key", "token", "secret", "password"];
 
-    /// <summary>In the order of the files.</summary>
+    /// <summary>Lists the settings in file order.</summary>
     public static IReadOnlyList<ConfigEntryView> Of(HoconObject tree)
     {
         var entries = new List<ConfigEntryView>();

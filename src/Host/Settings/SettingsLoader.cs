@@ -9,7 +9,7 @@ using QuilActors.Storage.Postgres;
 namespace QuilActors.Host.Settings;
 
 /// <summary>Reads the settings of a node: the embedded reference.conf, then files, then <c>--set</c> pairs. Reading
-/// goes on after a fault, so that one run reports all.</summary>
+/// continues after an error, so that one run reports all errors.</summary>
 public static class SettingsLoader
 {
     /// <summary>The name of the lowest layer in messages.</summary>
@@ -18,7 +18,7 @@ public static class SettingsLoader
     const string LocalName = "localhost:";
 
     /// <summary>The merged and resolved tree; every value knows its origin.</summary>
-    /// <param name="files">Paths, lowest first.</param>
+    /// <param name="files">Paths; later files override earlier ones.</param>
     /// <param name="sets">Pairs <c>path=value</c>.</param>
     /// <param name="environment">Default: the process environment.</param>
     /// <exception cref="HoconException">A syntax error, a missing file, an undefined substitution.</exception>
@@ -66,7 +66,7 @@ public static class SettingsLoader
             Mqtt = ReadMqtt(quil.Child("mqtt"), problems),
         };
         if (settings is { Mqtt.TlsListen: not null, Gateway.Tls: null })
-            problems.Add("quil.mqtt.tls-listen", "needs quil.gateway.tls.listen too, whose certificate it has");
+            problems.Add("quil.mqtt.tls-listen", "needs quil.gateway.tls.listen too, because it uses that certificate");
         quil.Done();
         return settings;
     }
@@ -132,7 +132,7 @@ public static class SettingsLoader
             if (protocol is { } known && !found.Contains(known))
                 found.Add(known);
             else
-                problems.Add($"{c.FullPath}.security", $"'{name}' is not noise or tls, each once");
+                problems.Add($"{c.FullPath}.security", $"'{name}' is unknown or repeated: list noise, tls or both");
         }
         if (found.Count == 0)
             problems.Add($"{c.FullPath}.security", "must list noise, tls or both");
@@ -195,7 +195,7 @@ public static class SettingsLoader
             problems.Add($"{c.FullPath}.key-file", "needs certificate-file too");
         foreach (var name in names.Where(name => Uri.CheckHostName(
             name.StartsWith("*.", StringComparison.Ordinal) ? name[2..] : name) == UriHostNameType.Unknown))
-            problems.Add($"{c.FullPath}.names", $"'{name}' is no host name and no address");
+            problems.Add($"{c.FullPath}.names", $"'{name}' is not a valid host name or IP address");
         c.Done();
         return listen is null ? null : new TlsSettings(listen, certificate, key, names);
     }
@@ -206,7 +206,7 @@ public static class SettingsLoader
             EndPointOrNull(c, "listen", problems), c.TextList("origins"), EndPointOrNull(c, "tls-listen", problems));
         foreach (var origin in settings.Origins.Where(origin => !Uri.TryCreate(origin, UriKind.Absolute, out var url)
             || !origin.Equals(url.GetLeftPart(UriPartial.Authority), StringComparison.OrdinalIgnoreCase)))
-            problems.Add($"{c.FullPath}.origins", $"'{origin}' must be like https://app.example:8443");
+            problems.Add($"{c.FullPath}.origins", $"'{origin}' must be an origin such as https://app.example:8443");
         c.Done();
         return settings;
     }

@@ -2,7 +2,7 @@ using Akka.Configuration;
 
 namespace QuilActors.Host.Settings;
 
-/// <summary>What Akka.NET gets of a node's settings.</summary>
+/// <summary>Derives the Akka.NET configuration from a node's settings.</summary>
 static class SystemSettings
 {
     public static Config Of(NodeSettings settings) => ConfigurationFactory.ParseString($$"""

@@ -7,7 +7,7 @@ namespace QuilActors.Host.Settings;
 /// <summary>Reads <c>quil.vdf</c>.</summary>
 static class VdfReader
 {
-    /// <summary>Stands for whatever the chain was founded with.</summary>
+    /// <summary>The value that accepts whatever the genesis specifies.</summary>
     const string Genesis = "genesis";
 
     const int ThreadsMax = 64;
@@ -38,7 +38,7 @@ static class VdfReader
         var name = c.Text("profile").ToLowerInvariant();
         if (!VdfProfile.TryFind(name, out var profile) && name != Genesis)
             problems.Add($"{c.FullPath}.profile",
-                $"'{name}' is none of {Genesis}, {string.Join(", ", VdfProfile.All)}");
+                $"'{name}' is not a valid profile: use one of {Genesis}, {string.Join(", ", VdfProfile.All)}");
         return profile;
     }
 

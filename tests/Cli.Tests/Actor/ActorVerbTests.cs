@@ -43,7 +43,7 @@ public sealed class ActorVerbTests : IAsyncLifetime
         var (exit, output, error) = await Run(closed, ["actor", .. verb]);
         Assert.Equal(ExitCode.Denied, exit);
         Assert.Empty(output);
-        Assert.Equal("quil: this node lets nobody change its actors\n"
+        Assert.Equal("quil: this node does not allow clients to change its actors\n"
             + "hint: start it with --allow-write, or set quil.admin.allow-write = on\n", error);
         Assert.Equal(0, Inspector.Of(closed.Node.System).Tree("/user/net")!.Restarts);
     }
@@ -112,7 +112,7 @@ public sealed class ActorVerbTests : IAsyncLifetime
         Assert.Equal(ExitCode.Ok, (await Run("actor", "resume", "/user/net")).Exit);
         var again = await Run("actor", "resume", "/user/net");
         Assert.Equal(ExitCode.Conflict, again.Exit);
-        Assert.StartsWith("quil: nobody suspended /user/net\n", again.Error, StringComparison.Ordinal);
+        Assert.StartsWith("quil: /user/net was not suspended by an operator\n", again.Error, StringComparison.Ordinal);
     }
 
     [Fact]

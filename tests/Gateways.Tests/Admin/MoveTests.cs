@@ -14,8 +14,9 @@ public sealed class MoveTests
         var moved = new List<string>();
         Handover Between(params string[] machines)
             => new(() => Task.FromResult<IReadOnlyList<string>>(machines), moved.Add);
-        Assert.Equal((403, "this node lets nobody move its shards"), await Move(false, Between("b"), "{}"));
-        Assert.Equal((409, "the journal of this node is a file of this machine"), await Move(true, null, "{}"));
+        Assert.Equal((403, "this node does not allow clients to move its shards"),
+            await Move(false, Between("b"), "{}"));
+        Assert.Equal((409, "this node cannot move: its journal is a local file"), await Move(true, null, "{}"));
         Assert.Equal((409, "no other machine stands by"), await Move(true, Between(), "{}"));
         Assert.Equal((404, "no machine 'd' stands by"), await Move(true, Between("b", "c"), "{\"to\":\"d\"}"));
         Assert.Equal(400, (await Move(true, Between("b", "c"), "{}")).Status);

@@ -8,7 +8,7 @@ public sealed class ShardPlanTests
 {
     [Theory]
     [InlineData(false, "GET", "plan", 200, "steady 4")]
-    [InlineData(false, "POST", "split", 403, "this node lets nobody split the shards")]
+    [InlineData(false, "POST", "split", 403, "this node does not allow clients to split the shards")]
     [InlineData(true, "POST", "split", 200, "asked 8")]
     [InlineData(true, "POST", "merge", 409, "not now")]
     public async Task Anybody_sees_the_plan_and_a_node_that_allows_it_changes_it(

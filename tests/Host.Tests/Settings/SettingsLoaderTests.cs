@@ -149,8 +149,9 @@ public sealed class SettingsLoaderTests : IDisposable
         {
             ("7", "needs a unit: 100000 frames, 7 d, 800 MiB, or all"), ("10 frames", "must be at least 4096 frames"),
             ("-5000 frames", "must be at least 4096 frames"), ("5 m", "must be at least 1 h"),
-            ("1 MiB", "must be at least 16 MiB"), ("7 weeks", "must be like 100000 frames, 7 d, 800 MiB, or all"),
-            ("none", "must be like 100000 frames, 7 d, 800 MiB, or all"),
+            ("1 MiB", "must be at least 16 MiB"),
+            ("7 weeks", "must be a count (100000 frames), an age (7 d), a size (800 MiB), or all"),
+            ("none", "must be a count (100000 frames), an age (7 d), a size (800 MiB), or all"),
         })
         {
             var problem = Assert.Single(
@@ -179,14 +180,14 @@ public sealed class SettingsLoaderTests : IDisposable
                 """)]).P2p.Announce.Select(address => $"{address}"));
 
     [Theory]
-    [InlineData("0.0.0.0:8336", "no address that others can dial")]
-    [InlineData("/ip6/::/tcp/1", "no address that others can dial")]
+    [InlineData("0.0.0.0:8336", "not an address that others can dial")]
+    [InlineData("/ip6/::/tcp/1", "not an address that others can dial")]
     [InlineData("203.0.113.7", "must be an address with a port")]
     [InlineData("2001:db8::7", "must be an address with a port")]
     [InlineData("203.0.113.7:0", "needs a port")]
     [InlineData("203.0.113:8336", "must be an address with a port")]
     [InlineData("/ip4/1.2.3/tcp/1", "'1.2.3' is not a host of kind ip4")]
-    [InlineData("/ip4/1.2.3.4/tcp/1/p2p/12D3KooWBtg3aaRMjxwedh83aGiUkwSxDwUZkzuJcfaqUmo7R3pq", "behind the port")]
+    [InlineData("/ip4/1.2.3.4/tcp/1/p2p/12D3KooWBtg3aaRMjxwedh83aGiUkwSxDwUZkzuJcfaqUmo7R3pq", "after the port")]
     public void An_announced_address_that_nobody_can_dial_is_named_with_its_line(string text, string fault)
     {
         var file = Config($"quil.p2p {{\n  announce = [\"8.1.1.1:1\", \"{text}\"]\n}}");
