@@ -7,7 +7,7 @@ using QuilActors.Host.Setup;
 
 namespace QuilActors.Host;
 
-/// <summary>The admin port and the unix socket beside it.</summary>
+/// <summary>The admin API's HTTP server, on a TCP port and a Unix socket.</summary>
 sealed class AdminPort : IAsyncDisposable
 {
     readonly WebApplication _app;
@@ -15,15 +15,15 @@ sealed class AdminPort : IAsyncDisposable
 
     AdminPort(WebApplication app, string socket) => (_app, _socket) = (app, socket);
 
-    /// <summary>Where the port really is.</summary>
+    /// <summary>The bound address.</summary>
     public Uri Url => GatewayServer.UrlOf(_app);
 
     /// <param name="listen">The port.</param>
     /// <param name="socket">Path of the socket, mode 0600; empty for none.</param>
     /// <param name="map">Adds the routes.</param>
-    /// <param name="logs">Of the server.</param>
-    /// <param name="cancel">Ends the start.</param>
-    /// <exception cref="ListenerException">The port or the socket cannot be had.</exception>
+    /// <param name="logs">The server's logger factory.</param>
+    /// <param name="cancel">Cancels startup.</param>
+    /// <exception cref="ListenerException">The port or socket cannot be bound.</exception>
     public static async Task<AdminPort> StartAsync(
         IPEndPoint listen, string socket, Action<WebApplication> map, ILoggerFactory logs, CancellationToken cancel)
     {

@@ -23,10 +23,10 @@ static class Dashboard
 
     static readonly Assembly _assembly = typeof(Dashboard).Assembly;
 
-    /// <summary>False where only the page is there that says so.</summary>
+    /// <summary>False if the build has only the placeholder page.</summary>
     public static bool IsBuilt => _assembly.GetManifestResourceInfo(Prefix + Index) is not null;
 
-    /// <summary>The page itself holds nothing of the node; what it shows comes from the API.</summary>
+    /// <summary>Needs no authentication: the static files contain no node data, which comes from the API.</summary>
     public static void Map(WebApplication app)
         => app.MapFallback("{**path}", (RequestDelegate)ServeAsync).AllowAnonymous();
 

@@ -25,7 +25,7 @@ public sealed class ListenerException(string what, string address, Exception cau
     /// <summary>Address and port, or path.</summary>
     public string Address { get; } = address;
 
-    /// <summary>Whether another program has it.</summary>
+    /// <summary>Whether another program is using the address.</summary>
     public bool IsInUse { get; } = Inner(cause) is AddressInUseException;
 
     static string Why(Exception cause) => Inner(cause) is AddressInUseException
@@ -36,12 +36,13 @@ public sealed class ListenerException(string what, string address, Exception cau
 }
 
 /// <summary>Where the node listens for HTTP.</summary>
-/// <param name="Gateway">The S3 edge. Port 0 takes a free one; null: the machine listens for it.</param>
+/// <param name="Gateway">The S3 endpoint. Port 0 picks a free port; null if the cluster machine owns the
+/// listener.</param>
 /// <param name="Admin">The dashboard and the admin API.</param>
 /// <param name="Socket">Path of the unix socket of the admin API, mode 0600; empty for none.</param>
 public sealed record GatewayListeners(IPEndPoint? Gateway, IPEndPoint Admin, string Socket)
 {
-    /// <summary>The S3 edge over HTTPS too; null for none.</summary>
+    /// <summary>The S3 endpoint's HTTPS listener; null for none.</summary>
     public GatewayTls? Tls { get; init; }
 }
 
@@ -54,14 +55,14 @@ public sealed class GatewayServer : IAsyncDisposable
 
     GatewayServer(WebApplication? s3, AdminPort admin) => (_s3, _admin) = (s3, admin);
 
-    /// <summary>Where the S3 edge really listens.</summary>
+    /// <summary>The bound address of the S3 gateway.</summary>
     public Uri GatewayUrl => UrlOf(_s3!);
 
-    /// <summary>Where the dashboard really is.</summary>
+    /// <summary>The bound address of the dashboard.</summary>
     public Uri AdminUrl => _admin.Url;
 
     /// <summary>Starts both, or neither.</summary>
-    /// <exception cref="ListenerException">A port or the socket cannot be had.</exception>
+    /// <exception cref="ListenerException">A port or the socket cannot be bound.</exception>
     public static async Task<GatewayServer> StartAsync(
         GatewayListeners listeners, S3Gateway s3, AdminContext admin, ILoggerFactory logs,
         CancellationToken cancellation = default)
@@ -111,10 +112,10 @@ public sealed class GatewayServer : IAsyncDisposable
     internal static string AddressOf(IPEndPoint plain, GatewayTls? tls)
         => tls is null ? $"{plain}" : $"{plain} and {tls.Listen}";
 
-    /// <param name="logs">Of the server.</param>
-    /// <param name="listen">Names its ports.</param>
+    /// <param name="logs">The server's logger factory.</param>
+    /// <param name="listen">Configures the listeners.</param>
     /// <param name="add">Adds services; null for none.</param>
-    /// <param name="farewell">So long open requests may go on when it is stopped; null: five seconds.</param>
+    /// <param name="farewell">The shutdown grace period for open requests; null means five seconds.</param>
     internal static WebApplication Build(
         ILoggerFactory logs, Action<KestrelServerOptions> listen, Action<IServiceCollection>? add = null,
         TimeSpan? farewell = null)
@@ -129,7 +130,7 @@ public sealed class GatewayServer : IAsyncDisposable
             S3Gateway.Configure(options);
             listen(options);
         });
-        // What is read ahead of a body that waits for its turn: else a megabyte for each connection.
+        // Limit read-ahead for queued request bodies; the default is a megabyte per connection.
         builder.WebHost.UseSockets(static sockets => sockets.MaxReadBufferSize = 128 << 10);
         add?.Invoke(builder.Services);
         return builder.Build();

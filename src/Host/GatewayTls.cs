@@ -11,7 +11,7 @@ using QuilActors.Host.Setup;
 
 namespace QuilActors.Host;
 
-/// <summary>The gateway's port for HTTPS. Files of the operator are read again when they change, so a renewal needs no
+/// <summary>The gateway's HTTPS listener. Certificate files are reloaded when they change, so renewal needs no
 /// restart.</summary>
 public sealed class GatewayTls
 {
@@ -29,11 +29,11 @@ public sealed class GatewayTls
     public IPEndPoint Listen => _settings.Listen;
 
     /// <summary>Null where the node has no such port.</summary>
-    /// <exception cref="SetupException">The files hold no certificate with its key.</exception>
+    /// <exception cref="SetupException">The files do not contain a certificate and its key.</exception>
     public static GatewayTls? Of(NodeSettings settings) => settings.Gateway.Tls is { } tls
         ? new GatewayTls(tls, Path.GetDirectoryName(settings.Node.ClusterKeyFile)!) : null;
 
-    /// <summary>Says the scheme as a proxy would, so that it also reaches the node on another machine.</summary>
+    /// <summary>Sets X-Forwarded-Proto, so that the scheme survives forwarding to another machine.</summary>
     internal static void TellScheme(WebApplication app) => app.Use((http, next) =>
     {
         if (http.Request.IsHttps)
@@ -51,7 +51,8 @@ public sealed class GatewayTls
         });
     });
 
-    /// <summary>Files that do not fit together, as in the middle of a renewal, leave the old one in use.</summary>
+    /// <summary>Reloads changed files. If they do not match, as during a renewal, the old certificate stays in
+    /// use.</summary>
     internal SslStreamCertificateContext Newest()
     {
         lock (_renewing)
@@ -86,10 +87,10 @@ public sealed class GatewayTls
     static SslStreamCertificateContext Read(TlsSettings settings)
     {
         var (file, keyFile) = (settings.CertificateFile!, settings.KeyFile ?? settings.CertificateFile!);
-        const string Hint = "quil.gateway.tls.certificate-file has the certificate and then its chain as PEM, and "
-            + "key-file its key without a passphrase";
+        const string Hint = "quil.gateway.tls.certificate-file must contain the PEM certificate and then its chain, "
+            + "and key-file its unencrypted key";
         if (((string[])[file, keyFile]).FirstOrDefault(path => !File.Exists(path)) is { } missing)
-            throw new SetupException($"{missing} is not there", Hint);
+            throw new SetupException($"{missing} does not exist", Hint);
         try
         {
             var (text, chain) = (File.ReadAllText(file), new X509Certificate2Collection());
@@ -100,11 +101,11 @@ public sealed class GatewayTls
         }
         catch (Exception e) when (e is CryptographicException or ArgumentException)
         {
-            throw new SetupException($"{file} and {keyFile} hold no certificate with its key", Hint);
+            throw new SetupException($"{file} and {keyFile} do not contain a certificate and its key", Hint);
         }
     }
 
-    /// <summary>Windows takes no key for TLS that exists in memory only.</summary>
+    /// <summary>Windows cannot use an in-memory key for TLS.</summary>
     static SslStreamCertificateContext ContextOf(X509Certificate2 certificate, X509Certificate2Collection chain)
         => SslStreamCertificateContext.Create(OperatingSystem.IsWindows()
             ? X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), null)

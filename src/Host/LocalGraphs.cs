@@ -7,21 +7,21 @@ using QuilActors.Storage.Sparql;
 
 namespace QuilActors.Host;
 
-/// <summary>Documents, queries and updates without a node, for the command line. The budgets are a node's, but for
-/// time: who waits for it can end it. Each refusal is a <see cref="GraphException"/>.</summary>
+/// <summary>Parses, queries and updates RDF without a node, for the command line. A node's limits apply, except the
+/// time limit, since the user can cancel. Errors are thrown as <see cref="GraphException"/>.</summary>
 public static class LocalGraphs
 {
     public static Task ReadAsync(Stream bytes, RdfFormat format, string? baseIri, string scope, Action<Quad> take)
         => Run(() => RdfDocuments.Read(bytes, format, baseIri, new BlankNodes(scope), take));
 
-    /// <summary>Turtle with the places of its terms.</summary>
+    /// <summary>Parses Turtle, keeping the source position of each term.</summary>
     public static Task<List<PlacedQuad>> ReadPlacedAsync(byte[] turtle, string? baseIri)
         => OwnThread.Run(() => PlacedTurtle.Read(turtle, baseIri));
 
     public static void Write(IEnumerable<Quad> quads, RdfFormat format, TextWriter output)
         => AnswerWriter.Write(quads, format, output);
 
-    /// <param name="choose">Of the formats that fit the answer.</param>
+    /// <param name="choose">Picks one of the formats that suit the result.</param>
     public static Task QueryAsync(
         IQuadSource source, string text, string? baseIri, Func<IReadOnlyList<RdfFormat>, RdfFormat> choose,
         TextWriter output) => Run(() =>
@@ -33,7 +33,7 @@ public static class LocalGraphs
     public static Task ExplainAsync(IQuadSource source, string text, string? baseIri, bool analyze, TextWriter output)
         => Run(() => new Query(text, Request(baseIri)).Explain(source, analyze, output));
 
-    /// <returns>The graphs after it.</returns>
+    /// <returns>The updated graphs.</returns>
     public static Task<IQuadSource> UpdateAsync(IQuadSource source, string text, string? baseIri)
         => OwnThread.Run<IQuadSource>(() => new Update(text, Request(baseIri)).Run(source));
 

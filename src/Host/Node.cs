@@ -34,19 +34,19 @@ using QuilActors.Storage.Shelves;
 
 namespace QuilActors.Host;
 
-/// <summary>One running node: files, journal, sockets and the actor tree, put together and taken apart.</summary>
+/// <summary>The composition root of a node: starts and stops its files, journal, sockets and actor tree.</summary>
 public sealed class Node : IAsyncDisposable
 {
     /// <summary>The journal's name in a node's data folder.</summary>
     public const string JournalFile = "journal.db";
 
-    /// <summary>Blocks of request bodies that are read at once, and as many that are on their way to the replicas: more
-    /// would take memory and win no speed.</summary>
+    /// <summary>The maximum number of request body blocks being read, and likewise being replicated. More would cost
+    /// memory without adding speed.</summary>
     const int BodyBlocksMax = 8;
 
     readonly Stack<Func<ValueTask>> _ends = new();
 
-    /// <summary>Cancelled when it ends because another machine is the node, or none can be.</summary>
+    /// <summary>Cancelled to skip graceful draining when another machine has taken over, or none can lead.</summary>
     readonly CancellationTokenSource _hurry = new();
 
     ActorSystem? _system;
@@ -55,17 +55,18 @@ public sealed class Node : IAsyncDisposable
     {
     }
 
-    /// <summary>Completes when the node cannot go on by itself: its chain stopped for good, its actor system ended, or
-    /// another machine is this node now.</summary>
+    /// <summary>Completes when the node cannot continue: its chain stopped, its actor system terminated, or another
+    /// machine took over.</summary>
     public Task<NodeEnd> Ended { get; private set; } = null!;
 
-    /// <summary>Starts a node, or nothing.</summary>
+    /// <summary>Starts a node, and releases everything if that fails.</summary>
     /// <param name="settings">Its settings.</param>
-    /// <param name="log">Gets a line for each thing worth telling.</param>
-    /// <param name="isAgain">Whether it ran before in this process: then it waits for a database that is away.</param>
-    /// <param name="cancel">Ends the waiting for its turn.</param>
-    /// <param name="cluster">This machine among those of the node; null where it has no others.</param>
-    /// <exception cref="SetupException">Files, ports or the disk are not as the node needs them.</exception>
+    /// <param name="log">Receives the log.</param>
+    /// <param name="isAgain">Whether this is a restart within the process; if so, it waits for an unreachable
+    /// database.</param>
+    /// <param name="cancel">Cancels waiting on standby.</param>
+    /// <param name="cluster">This machine's cluster membership; null for a single machine.</param>
+    /// <exception cref="SetupException">A file, port or disk is unusable.</exception>
     public static async Task<Node> StartAsync(
         NodeSettings settings, TextWriter log, bool isAgain, CancellationToken cancel, MachineCluster? cluster = null)
     {
@@ -82,7 +83,7 @@ public sealed class Node : IAsyncDisposable
         }
     }
 
-    /// <summary>Stops in the reverse order of the start: edges, actors, sockets, journal.</summary>
+    /// <summary>Stops in reverse startup order: gateways, actors, sockets, journal.</summary>
     public async ValueTask DisposeAsync()
     {
         while (_ends.TryPop(out var end))
@@ -93,7 +94,7 @@ public sealed class Node : IAsyncDisposable
         NodeSettings settings, TextWriter log, bool isAgain, MachineCluster? cluster, CancellationToken cancel)
     {
         FreePort.Require(settings.P2p.Listen.Address, settings.P2p.Listen.Port, settings.Node.Name,
-            "set quil.p2p.listen to another");
+            "set quil.p2p.listen to another port");
         PendingRestore.CheckDataFolder(settings);
         DataFolder.Make(settings.Node.Data);
         RequiredKeys.Check(settings.Node);
@@ -115,7 +116,7 @@ public sealed class Node : IAsyncDisposable
         _ends.Push(transport.DisposeAsync);
         var disk = cluster?.Disk ?? OwnDisk(settings.Node.Data);
         if (!DataFolder.TryClose(settings.Node.Data))
-            output.Info($"other users of this machine may read what is in {settings.Node.Data}: its rights are fixed");
+            output.Info($"cannot restrict the permissions of {settings.Node.Data}: other users may read its contents");
 
         var leases = store.Leases;
         if (cluster is not null && store.Shared is not null)
@@ -228,8 +229,8 @@ public sealed class Node : IAsyncDisposable
         return folder;
     }
 
-    /// <summary>A stopped chain is told to the log and to peers by the end of the node: a wrong chain would be worse.
-    /// </summary>
+    /// <summary>Waits for the node to end. A stopped chain ends the whole node, which the log and peers notice;
+    /// following a wrong chain would be worse.</summary>
     async Task<NodeEnd> EndAsync(
         AdminFeed feed, Task<string> moved, StoreSetup store, ClusterView? cluster, NodeLog log)
     {
@@ -252,7 +253,7 @@ public sealed class Node : IAsyncDisposable
         if (first == moved)
             return new NodeEnd($"{await moved} takes over", StandsBy: true);
         if (first == dropped && first != lost.Task)
-            return new NodeEnd("the other machines go on without this one", StandsBy: true);
+            return new NodeEnd("this machine was removed from the cluster", StandsBy: true);
         if (first == lost.Task)
             return new NodeEnd("another machine took over, or the database did not answer for "
                 + $"{LeaseTimes.LostAfter.TotalSeconds:0} s", StandsBy: true);
@@ -262,7 +263,7 @@ public sealed class Node : IAsyncDisposable
             return new NodeEnd("the database restarted", StandsBy: true);
         return new NodeEnd(first == feed.ChainStopped
             ? $"the chain stopped: {await feed.ChainStopped}"
-            : "a part that it cannot do without failed", StandsBy: false)
+            : "an essential component failed", StandsBy: false)
         { IsForked = feed.IsForked };
     }
 
@@ -350,8 +351,8 @@ public sealed class Node : IAsyncDisposable
             s3, admin, logs, cancel);
     }
 
-    /// <summary>A port that is taken does not keep the node from starting: <c>quil up</c> gives one also to networks
-    /// whose ports were chosen without it.</summary>
+    /// <summary>A port conflict does not prevent startup, because <c>quil up</c> also assigns MQTT ports to networks
+    /// whose ports were chosen without them.</summary>
     void OpenMqtt(System.Net.IPEndPoint? listen, MqttGateway gateway, GatewayTls? tls)
     {
         try
@@ -361,12 +362,12 @@ public sealed class Node : IAsyncDisposable
         }
         catch (ListenerException e)
         {
-            _system!.Log.Warning("{0}; the node goes on without it, or set quil.mqtt.{1} to another", e.Message,
-                tls is null ? "listen" : "tls-listen");
+            _system!.Log.Warning("{0}; continuing without it; to enable it, set quil.mqtt.{1} to another port",
+                e.Message, tls is null ? "listen" : "tls-listen");
         }
     }
 
-    /// <summary>Loopback also where the port is open to all: the guard lets in no other host.</summary>
+    /// <summary>Uses loopback for a wildcard listener, because the admin guard rejects other host names.</summary>
     internal static string DashboardUrl(System.Net.IPEndPoint listen)
         => $"http://{new System.Net.IPEndPoint(
             listen.Address.Equals(System.Net.IPAddress.Any) ? System.Net.IPAddress.Loopback
@@ -393,8 +394,8 @@ public sealed class Node : IAsyncDisposable
             p2p.Listen.Address.ToString(), (ushort)p2p.Listen.Port)],
         Bootstrap = [.. p2p.Bootstrap.Select(text => Multiaddr.TryParse(text, out var address)
             ? address
-            : throw new SetupException($"quil.p2p.bootstrap: '{text}' is no address",
-                "write for example /ip4/10.0.0.2/tcp/8336/p2p/12D3Koo.."))],
+            : throw new SetupException($"quil.p2p.bootstrap: '{text}' is not a valid multiaddress",
+                "use a form like /ip4/10.0.0.2/tcp/8336/p2p/12D3Koo.."))],
         Announce = p2p.Announce,
         PeersMax = p2p.PeersMax,
         Discovery = new DiscoverySettings { Mode = p2p.Discovery, PeersWanted = p2p.PeersWanted },
@@ -411,7 +412,7 @@ public sealed class Node : IAsyncDisposable
         => typeof(Node).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion
             .Split('+')[0];
 
-    /// <summary>The world's faults at the start, in words; null for a fault of ours.</summary>
+    /// <summary>Translates an environmental startup failure for the user; null for a bug.</summary>
     internal static SetupException? Explain(Exception e) => e switch
     {
         JournalFaultException fault => new SetupException(fault.Cause, fault.Mend ?? "see the node's log", fault switch
@@ -426,14 +427,14 @@ public sealed class Node : IAsyncDisposable
         IOException when FullDisk.Is(e) => new SetupException(
             $"the disk of the node is full: {e.Message}", FullDisk.Hint, SetupFault.DiskFull),
         IOException or UnauthorizedAccessException => new SetupException(e.Message,
-            "make room on the disk, and make the data folder writable"),
+            "check that the disk has free space and the data folder is writable"),
         _ => null,
     };
 }
 
 /// <summary>Why a node ended by itself.</summary>
-/// <param name="Reason">For people.</param>
-/// <param name="StandsBy">Another machine is the node now: start again, and wait for the turn.</param>
+/// <param name="Reason">A human-readable cause.</param>
+/// <param name="StandsBy">Whether the node should restart on standby, as when another machine took over.</param>
 public sealed record NodeEnd(string Reason, bool StandsBy)
 {
     /// <summary>The members made two branches final: a new start would end the same way.</summary>

@@ -16,8 +16,8 @@ static class NodeHost
     static readonly Config Ending = ConfigurationFactory.ParseString(
         $"akka.coordinated-shutdown.phases.actor-system-terminate.timeout = {EndMax.TotalSeconds:0}s");
 
-    /// <param name="stores">Of the actors.</param>
-    /// <param name="settings">Of the actor system.</param>
+    /// <param name="stores">The journal and snapshot stores.</param>
+    /// <param name="settings">The actor system's configuration.</param>
     /// <param name="start">Starts the actors.</param>
     /// <param name="serve">Starts the servers.</param>
     public static IHost Build(
@@ -41,7 +41,7 @@ static class NodeHost
         return host;
     }
 
-    /// <summary>The command line hears signals; a process may have several nodes.</summary>
+    /// <summary>Leaves signal handling to the command line, since a process may run several nodes.</summary>
     sealed class NoSignals : IHostLifetime
     {
         public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

@@ -23,11 +23,11 @@ public sealed class NodeLog(TextWriter output) : ILogSink
             logEvent.Message.ToString(), logEvent.Cause);
     }
 
-    /// <summary>A line before there are actors.</summary>
+    /// <summary>Logs a line without the actor system.</summary>
     public void Info(string message) => Write(DateTime.UtcNow.Ticks, "info", "quil", message, null);
 
-    /// <summary>All messages, the innermost calls and this program's own, each line once. Whole, a lost database
-    /// connection takes 30 kB, which collectors of logs cut or drop.</summary>
+    /// <summary>Shortens an exception to its messages, its innermost stack frames and this program's frames, without
+    /// duplicates. In full, a lost database connection takes 30 kB, which log collectors truncate or drop.</summary>
     static string TextOf(Exception cause)
     {
         var frames = 0;
@@ -58,7 +58,7 @@ public sealed class NodeLog(TextWriter output) : ILogSink
             }
             catch (IOException)
             {
-                // A full disk or a reader that is gone: the node goes on without its log.
+                // The disk is full or the reader is gone: keep running without the log.
             }
         }
     }

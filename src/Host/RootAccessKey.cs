@@ -3,7 +3,7 @@ using QuilActors.Host.Setup;
 
 namespace QuilActors.Host;
 
-/// <summary>The one access key of a node: the root key of its file.</summary>
+/// <summary>Looks up the secret of the node's root access key.</summary>
 sealed class RootAccessKey(AccessKey key) : IAccessKeys
 {
     public string? Secret(string accessKeyId)

@@ -5,11 +5,11 @@ using LogLevel = Microsoft.Extensions.Logging.LogLevel;
 
 namespace QuilActors.Host;
 
-/// <summary>Gives what the HTTP servers and their edges log to the node's log, so that <c>quil log</c> has it too.
-/// </summary>
+/// <summary>Forwards the logs of HTTP servers and gateways to the node's log, so that <c>quil log</c> shows
+/// them.</summary>
 sealed class ServerLog(ActorSystem system) : ILoggerProvider
 {
-    /// <param name="categoryName">A type with its namespace; its own name stands in the log.</param>
+    /// <param name="categoryName">A full type name; only its last part is logged.</param>
     public ILogger CreateLogger(string categoryName)
         => new Source(system.EventStream, categoryName[(categoryName.LastIndexOf('.') + 1)..]);
 

@@ -3,13 +3,12 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Host;
 
-/// <summary>Gives back to the machine what a start or a burst of uploads has left. The runtime would keep it for a next
-/// burst, which may never come. During a burst it has the older generations collected before they grow large.
-/// </summary>
+/// <summary>A garbage collection policy that returns memory to the OS after startup or a burst of uploads, when the
+/// runtime would keep it. During a burst it collects the older generations before they grow large.</summary>
 public sealed class SpareMemory : IDisposable
 {
-    /// <summary>The runtime lets it reach 100 MiB while writes come in, nearly all of it garbage, and its limit cannot
-    /// be set in the program's own files.</summary>
+    /// <summary>The size limit for generation 1. Under writes the runtime lets it reach 100 MiB of mostly garbage, and
+    /// that budget cannot be set in the program's configuration files.</summary>
     const long MiddleBytesMax = 12 << 20;
 
     static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(30);
@@ -33,18 +32,18 @@ public sealed class SpareMemory : IDisposable
         _timer.Dispose();
     }
 
-    /// <summary>Whether it is time to look through all memory, which stops the process for up to a second per GiB in
-    /// use: the node does little, and an eighth of what it has has come since the last time.</summary>
-    /// <param name="allocated">Bytes since the last look, with memory that was lent.</param>
-    /// <param name="committed">Bytes that the runtime has of the machine.</param>
-    /// <param name="kept">What was left of them after the last time.</param>
+    /// <summary>Whether a full collection is due: the node is mostly idle, and over an eighth of its committed memory
+    /// is new since the last one. It pauses the process for up to a second per GiB in use.</summary>
+    /// <param name="allocated">Bytes allocated since the last check, including pooled buffers.</param>
+    /// <param name="committed">Bytes that the runtime has committed.</param>
+    /// <param name="kept">Bytes still committed after the last full collection.</param>
     public static bool IsDue(long allocated, long committed, long kept)
         => allocated < 1L << 30 && committed - kept > Math.Max(16 << 20, committed / 8) && committed < 2L << 30;
 
-    /// <summary>Whether the oldest generation is collected now, before the runtime would: it has grown by a quarter,
-    /// and is small enough for a short stop.</summary>
+    /// <summary>Whether to collect generation 2 early: it has grown by a quarter and is small enough for a short
+    /// pause.</summary>
     /// <param name="bytes">Its size, with the large objects.</param>
-    /// <param name="least">The least since it was last collected here.</param>
+    /// <param name="least">Its minimum size since the last forced collection.</param>
     public static bool IsOldDue(long bytes, long least)
         => bytes - least > Math.Max(12 << 20, least / 4) && bytes < 256 << 20;
 
@@ -70,7 +69,7 @@ public sealed class SpareMemory : IDisposable
             return;
         var last = GC.GetGCMemoryInfo();
         _oldLeast = Math.Min(_oldLeast, OldBytes(last));
-        // Large blocks would need the memory again at once.
+        // Skip while large buffers are being rented: the memory would be needed again at once.
         var isLending = LentBytes.Total > _lent;
         _lent = LentBytes.Total;
         if (!isLending && IsOldDue(OldBytes(last), _oldLeast))
@@ -85,7 +84,7 @@ public sealed class SpareMemory : IDisposable
         _ = new Bait(this);
     }
 
-    /// <summary>Garbage from its birth, so it hears of the next collection.</summary>
+    /// <summary>An unreferenced object whose finalizer signals the next collection.</summary>
     sealed class Bait(SpareMemory owner)
     {
         ~Bait() => owner.OnCollected();

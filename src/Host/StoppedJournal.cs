@@ -13,7 +13,7 @@ using QuilActors.Storage.Journal;
 
 namespace QuilActors.Host;
 
-/// <summary>The journal of a node that does not run. While its file is open no node can start on it.</summary>
+/// <summary>Direct access to a stopped node's journal. No node can start on the file while it is open.</summary>
 public sealed class StoppedJournal : IJournalAccess
 {
     internal const string DamageHint = JournalCorruptException.Remedy;
@@ -54,7 +54,7 @@ public sealed class StoppedJournal : IJournalAccess
     }
 
     /// <summary>Opens the journal that the settings of a node name.</summary>
-    /// <param name="settings">Of the node.</param>
+    /// <param name="settings">The node's settings.</param>
     /// <param name="toWrite">Keeps the node from starting meanwhile, on other machines too.</param>
     /// <exception cref="SetupException">It is damaged, cannot be reached, or in use by a running node.</exception>
     public static async Task<StoppedJournal> OpenAsync(NodeSettings settings, bool toWrite)
@@ -103,16 +103,16 @@ public sealed class StoppedJournal : IJournalAccess
 
     public IAsyncEnumerable<JournalCheckView> CheckAsync(CancellationToken cancel) => _desk.CheckAsync();
 
-    /// <summary>Nobody is known by name here.</summary>
+    /// <summary>Node names are not available offline.</summary>
     public IAsyncEnumerable<FrameAccountView> ExplainAsync(AccountQuery query, CancellationToken cancel)
         => EarningsDesk.Of(_system)!.ExplainAsync(query, static _ => "", [], cancel);
 
     public Task<IReadOnlyList<EarningEntryView>> HistoryAsync(string since, CancellationToken cancel)
         => !Since.TryParse(since, out var span)
-            ? throw new SetupException($"{since} is no time", "say how far back with s, m, h or d, e.g. 90m")
+            ? throw new SetupException($"'{since}' is not a valid duration", "use a number with s, m, h or d, e.g. 90m")
             : _owner is not { } owner
             ? throw new SetupException(
-                "a journal alone does not say whose it is", "leave --file out and name the node with --node")
+                "a journal file does not identify its node", "leave --file out and name the node with --node")
             : EarningsDesk.Of(_system)!.HistoryAsync(owner, span, cancel);
 
     public IAsyncEnumerable<JournalRecord> ExportAsync(string? id, CancellationToken cancel)
@@ -141,7 +141,7 @@ public sealed class StoppedJournal : IJournalAccess
         using var cancel = new CancellationTokenSource();
         try
         {
-            // Told that it has to wait for another machine, it does not.
+            // Cancel instead of waiting if another machine holds the lease.
             return await StoreSetup.OpenAsync(settings, identity, ends.Push, _ => cancel.Cancel(), waits: false,
                 cancel.Token);
         }

@@ -39,14 +39,14 @@ static class BackupFiles
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // What stays lacks the file that is written last, so it is not mistaken for a result.
+            // The leftovers lack the file that is written last, so they cannot be mistaken for a complete result.
         }
     }
 
     public static SetupException NoRoom(string target) => new($"the disk of {target} has too little free space",
         "free some space or choose another disk; nothing of this attempt was kept", SetupFault.DiskFull);
 
-    /// <summary>An error of a disk or database in words; null for any other.</summary>
+    /// <summary>Translates a disk or database error for the user; null for any other exception.</summary>
     public static SetupException? Explain(Exception e, string target) => e switch
     {
         JournalFullException or BlobStoreException { Fault: BlobFault.DiskFull } => NoRoom(target),

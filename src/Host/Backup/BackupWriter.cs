@@ -9,7 +9,7 @@ namespace QuilActors.Host.Backup;
 
 /// <summary>Fills a temporary folder beside the target, and renames it when all of it is durable. Disposing it before
 /// then removes the folder.</summary>
-/// <param name="freeBytes">Room on the target's disk; null to ask the disk.</param>
+/// <param name="freeBytes">Returns the free space on the target's disk; null queries the disk.</param>
 sealed class BackupWriter(string target, Func<long>? freeBytes) : IDisposable
 {
     const long PackBytesMax = 256 << 20, RoomStep = 4 << 20;

@@ -7,7 +7,7 @@ namespace QuilActors.Host.Backup;
 /// <summary>Checks that a node could start with a journal and its key slots.</summary>
 static class JournalKeys
 {
-    /// <summary>False if that cannot be told, because the keystore or a valid key is missing.</summary>
+    /// <summary>Whether the keystore belongs to another key; false if the keystore or a valid key is missing.</summary>
     /// <param name="keyFile">Its permissions do not matter: a backup may be on a disk that has none.</param>
     public static bool IsForeign(byte[]? keystore, string keyFile)
     {
@@ -17,7 +17,7 @@ static class JournalKeys
             && Keystore.IsForeign(keystore, seed);
     }
 
-    /// <summary>A line for each saved journal that has sealed events and no keystore.</summary>
+    /// <summary>Reports each saved journal that has encrypted events but no keystore.</summary>
     /// <param name="backup">The folder that has the files.</param>
     public static async Task<List<string>> FindMissingSlotsAsync(string backup, IEnumerable<BackupEntry> files)
     {

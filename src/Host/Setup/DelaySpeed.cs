@@ -4,12 +4,12 @@ using QuilActors.Protocols.Vdf;
 
 namespace QuilActors.Host.Setup;
 
-/// <summary>How fast this machine runs the delay function of a chain.</summary>
-/// <param name="PerSecond">Squarings a second of one thread.</param>
-/// <param name="Bits">Of the discriminant.</param>
+/// <summary>The measured VDF speed of this machine.</summary>
+/// <param name="PerSecond">Squarings per second on one thread.</param>
+/// <param name="Bits">The discriminant size.</param>
 public readonly record struct DelaySpeed(double PerSecond, int Bits)
 {
-    /// <summary>What a proof adds to its squarings, at most.</summary>
+    /// <summary>An upper bound on proving time as a fraction of squaring time.</summary>
     const double ProofShare = 0.15;
 
     static readonly TimeSpan Measured = TimeSpan.FromMilliseconds(100);
@@ -33,7 +33,7 @@ public readonly record struct DelaySpeed(double PerSecond, int Bits)
         return new((run.Position - from) / Stopwatch.GetElapsedTime(begun).TotalSeconds, profile.DiscriminantBits);
     }
 
-    /// <summary>From the first squaring of a frame to its proof.</summary>
+    /// <summary>Estimates the time to evaluate and prove one frame's VDF.</summary>
     public TimeSpan FrameOf(ConsensusProfile chain)
     {
         ArgumentNullException.ThrowIfNull(chain);

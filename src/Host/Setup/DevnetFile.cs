@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace QuilActors.Host.Setup;
 
-/// <summary>What a home folder remembers of its network: how many nodes and which ports.</summary>
+/// <summary><c>devnet.json</c>: the node count and ports of a home's network.</summary>
 public sealed record DevnetFile(int NodeCount, int BasePort)
 {
     const string FileName = "devnet.json";
@@ -31,9 +31,9 @@ public sealed record DevnetFile(int NodeCount, int BasePort)
         }
         catch (JsonException)
         {
-            // Said below.
+            // Reported below.
         }
-        throw new SetupException($"{path} is damaged", "delete it and run `quil up` again; no data is in it");
+        throw new SetupException($"{path} is damaged", "delete it and run `quil up` again; it holds no user data");
     }
 }
 

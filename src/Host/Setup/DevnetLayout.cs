@@ -9,7 +9,7 @@ public sealed record DevnetLayout(string Home, int NodeCount, int BasePort)
 {
     public const int NodesMax = 7;
 
-    /// <summary>That run one node together.</summary>
+    /// <summary>The maximum number of machines in a node's cluster.</summary>
     public const int MachinesMax = 16;
 
     public const int DefaultBasePort = 8600;
@@ -41,13 +41,13 @@ public sealed record DevnetLayout(string Home, int NodeCount, int BasePort)
 
     public string KeysFolder => Path.Combine(Home, "keys");
 
-    /// <summary>32 bytes under which all nodes seal object keys.</summary>
+    /// <summary>The 32-byte key with which all nodes encrypt object keys.</summary>
     public string ClusterKeyFile => Path.Combine(KeysFolder, "cluster.key");
 
     /// <summary>The root access key of the gateway.</summary>
     public string AccessKeyFile => Path.Combine(KeysFolder, "access.json");
 
-    /// <summary>The socket on which <c>quil up</c> takes orders: kill, restart, stop.</summary>
+    /// <summary>The socket on which <c>quil up</c> accepts kill, restart and stop commands.</summary>
     public string ControlSocket => Path.Combine(Home, "up.sock");
 }
 
@@ -77,11 +77,11 @@ public sealed record NodeLayout(string Name, string Folder, int GatewayPort, int
 
     public string TlsUrl => $"https://127.0.0.1:{TlsPort}";
 
-    /// <summary>Likewise. A node on several machines has the one before it.</summary>
+    /// <summary>Also used only with TLS. The preceding port is a clustered node's MQTT port.</summary>
     public int MqttTlsPort => GatewayPort + 5;
 
     public string MqttTlsUrl => $"mqtts://127.0.0.1:{MqttTlsPort}";
 
-    /// <summary>Those without which it does not start.</summary>
+    /// <summary>The ports that the node needs in order to start.</summary>
     public IReadOnlyList<int> Ports => [GatewayPort, AdminPort, P2pPort];
 }

@@ -6,16 +6,16 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Host.Setup;
 
-/// <summary>Makes the files of a local network: keys, genesis and a settings file per node. What is there already is
-/// kept, so a network goes on where it stopped. A node whose key is lost is left out.</summary>
+/// <summary>Creates a local network's keys, genesis and per-node settings. Existing keys and data are kept, so the
+/// network resumes where it stopped. A node whose key is lost is skipped.</summary>
 public static class DevnetSetup
 {
     /// <param name="layout">Folders and ports.</param>
     /// <param name="hosts">Addresses of the nodes where each has a machine (or container) of its own: they then listen
     /// on all interfaces. Null: all on this machine, loopback only.</param>
-    /// <param name="machines">So many run the first node together, 0 for one as any other. <paramref name="hosts"/> has
-    /// theirs first then.</param>
-    /// <param name="profile">Null: that of the network, or devnet for a new one.</param>
+    /// <param name="machines">The size of the first node's cluster, or 0 for no cluster. These machines come first in
+    /// <paramref name="hosts"/>.</param>
+    /// <param name="profile">Null keeps an existing network's profile, and means devnet for a new one.</param>
     /// <exception cref="SetupException">The folder holds another network, or cannot be written.</exception>
     public static void Prepare(
         DevnetLayout layout, IReadOnlyList<IPAddress>? hosts = null, int machines = 0, ConsensusProfile? profile = null)
@@ -51,19 +51,19 @@ public static class DevnetSetup
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new SetupException($"cannot write the network's files: {e.Message}",
-                $"make room and make {layout.Home} writable, or set QUIL_HOME to another folder");
+                $"free disk space and make {layout.Home} writable, or set QUIL_HOME to another folder");
         }
     }
 
-    /// <summary>The settings of all that is to be run, as <see cref="Prepare"/> wrote them.</summary>
+    /// <summary>The settings file of each process to run, as written by <see cref="Prepare"/>.</summary>
     public static IEnumerable<string> ConfigFiles(DevnetLayout layout, int machines)
     {
         var together = layout.Machines(machines, shareHost: false);
         return together.Concat(layout.Nodes.Skip(Math.Min(machines, 1))).Select(static place => place.ConfigFile);
     }
 
-    /// <summary>Other users lose their rights on the network's folders. The home itself keeps them where it holds more
-    /// than the network: it may be a folder that people share.</summary>
+    /// <summary>Restricts the network's folders to their owner. The home itself is left alone if it has unrelated
+    /// contents, since it may be shared.</summary>
     static void Close(DevnetLayout layout)
     {
         var own = new DevnetLayout(layout.Home, DevnetLayout.NodesMax, layout.BasePort).Nodes
@@ -76,7 +76,7 @@ public static class DevnetSetup
             OwnerOnly.TryClose(layout.Home);
     }
 
-    /// <summary>Ports may change from run to run: the file is written anew each time.</summary>
+    /// <summary>Regenerates the settings file on each run, since ports may change.</summary>
     internal static void WriteConfig(
         NodeLayout node, IEnumerable<Multiaddr> peers, IReadOnlyList<IPAddress>? hosts, DevnetLayout layout)
     {

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace QuilActors.Host.Setup;
 
-/// <summary>Tells of a taken port before anything is started.</summary>
+/// <summary>Detects port conflicts before startup.</summary>
 public static class FreePort
 {
     /// <param name="address">Where the node will listen.</param>

@@ -2,12 +2,12 @@ using QuilActors.Storage.Blobs;
 
 namespace QuilActors.Host.Setup;
 
-/// <summary>A disk without room, in words.</summary>
+/// <summary>Recognises disk-full errors.</summary>
 public static class FullDisk
 {
     /// <summary>What to do about it.</summary>
     public const string Hint = "free space on it; a network that is up gives back what `quil fs rm` deletes";
 
-    /// <summary>Whether an exception means one.</summary>
+    /// <summary>Whether the exception was caused by a full disk.</summary>
     public static bool Is(Exception exception) => DiskFull.Is(exception);
 }

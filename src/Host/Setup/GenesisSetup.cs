@@ -14,19 +14,21 @@ public static class GenesisSetup
     /// </summary>
     const int DevnetShardBits = 2;
 
-    /// <summary>Few, since a shard opens them between its writes; the next challenge asks for others.</summary>
+    /// <summary>Kept small, since a shard proves these steps between writes; each challenge samples different
+    /// ones.</summary>
     const int IndexSteps = 4;
 
-    /// <summary>Beside the genesis, where members were lost for good.</summary>
+    /// <summary>The file beside the genesis that evicts permanently lost members.</summary>
     public const string RecoveryFile = "recovery.json";
 
     static readonly TaggedHash FilterTag = new("qa/genesis");
 
-    /// <exception cref="SetupException">The file is missing or no usable genesis.</exception>
+    /// <exception cref="SetupException">The file is missing or invalid.</exception>
     public static Genesis Read(string path)
     {
         if (!File.Exists(path))
-            throw new SetupException($"{path} is not there", $"every node needs the genesis: {RequiredKeys.CopyHint}");
+            throw new SetupException($"{path} does not exist",
+                $"every node needs the genesis: {RequiredKeys.CopyHint}");
         try
         {
             if (new FileInfo(path).Length > GenesisFile.BytesMax)
@@ -40,14 +42,14 @@ public static class GenesisSetup
         }
         catch (GenesisException e)
         {
-            throw new SetupException($"{path}: {e.Message}", "copy the file anew from another node of the network");
+            throw new SetupException($"{path}: {e.Message}", "copy the file again from another node of the network");
         }
     }
 
-    /// <summary>The genesis of a local network of these nodes. Where there is one already the nodes may be more: those
-    /// that it does not name follow the chain until they join.</summary>
-    /// <param name="profile">Null: that of the file, or devnet for a new one.</param>
-    /// <exception cref="SetupException">The file is of more nodes, of others, or of another profile.</exception>
+    /// <summary>Reads or creates the genesis of a local network. Nodes that an existing genesis does not name follow
+    /// the chain until they join.</summary>
+    /// <param name="profile">Null keeps an existing file's profile, and means devnet for a new one.</param>
+    /// <exception cref="SetupException">The file names other members or another profile.</exception>
     public static Genesis ReadOrCreate(
         string path, IReadOnlyList<NodeIdentity> members, ConsensusProfile? profile = null)
     {
@@ -71,11 +73,11 @@ public static class GenesisSetup
     {
         var known = Read(path);
         return profile is null || profile.Name == known.Profile.Name ? known
-            : throw new SetupException($"{path} is of a {known.Profile.Name}, and a network keeps its profile",
+            : throw new SetupException($"{path} uses the {known.Profile.Name} profile, which cannot be changed",
                 $"use another folder (QUIL_HOME) for a {profile.Name}");
     }
 
     internal static SetupException OtherNodes(string path, int founders) => new(
-        $"{path} is of a network of {founders} nodes",
+        $"{path} belongs to a network of {founders} nodes",
         $"use --nodes {founders}, or another folder (QUIL_HOME, --ephemeral)");
 }

@@ -56,7 +56,8 @@ static class HomeKeys
         if (roster.Nodes.Count >= founders.Count && founders.Count > 0 && !founders.Any(roster.Knows))
         {
             throw new SetupException(
-                $"{layout.GenesisFile} is of another network: it names none of these nodes", RequiredKeys.CopyHint);
+                $"{layout.GenesisFile} belongs to another network: it names none of these nodes",
+                RequiredKeys.CopyHint);
         }
         var known = Math.Max(founders.Count, DevnetFile.Read(layout.Home)?.NodeCount ?? 0);
         foreach (var node in layout.Nodes.Skip(known).Where(static node => !WasSetUp(node)))

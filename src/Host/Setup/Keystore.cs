@@ -5,31 +5,32 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host.Setup;
 
-/// <summary>The master key of all sealed journals. Its slot is: version, whether it has a passphrase, and under a key
-/// from the node's seed either the master key or its <see cref="PassphraseBox"/>. With one wrap inside the other, a
-/// wrong node key is told from a wrong passphrase.</summary>
+/// <summary>Stores the master key of all encrypted journals. Its slot holds a version, a passphrase flag, and the
+/// master key or its <see cref="PassphraseBox"/>, wrapped with a key derived from the node's seed. The nested wrapping
+/// distinguishes a wrong node key from a wrong passphrase.</summary>
 public static class Keystore
 {
     internal const string SlotId = "keystore";
     const string Setting = "quil.comms.passphrase-file";
 
-    /// <summary>In the place of the new passphrase: there is to be none.</summary>
+    /// <summary>Given as the new passphrase, removes passphrase protection.</summary>
     const string NoPassphrase = "-";
 
     const byte Version = 1;
     const int HeadBytes = 2;
 
-    /// <summary>Makes the key at the first start. Later it writes only once it has opened what is there.</summary>
+    /// <summary>Opens the master key, creating it on first start. An existing slot is rewritten only after it has been
+    /// decrypted.</summary>
     /// <param name="passphraseFile">Its first line is the passphrase; during a change the second is the former one.
     /// </param>
-    /// <exception cref="SetupException">The passphrase is missing or wrong, or the node key is another.</exception>
+    /// <exception cref="SetupException">The passphrase is missing or wrong, or the node key does not match.</exception>
     public static async Task<byte[]> OpenAsync(IKeySlots slots, ReadOnlyMemory<byte> nodeSeed, string? passphraseFile)
     {
         var lines = string.IsNullOrWhiteSpace(passphraseFile) ? [] : PassphraseFile.ReadLines(passphraseFile);
         if (lines.Length > 2)
         {
             throw new SetupException($"the passphrase file {passphraseFile} has {lines.Length} lines",
-                "it takes the passphrase, and during a change the former one as a second line");
+                "write the passphrase on one line; when changing it, put the old one on a second line");
         }
         var wanted = lines is [not NoPassphrase, ..] ? lines[0] : null;
         var nodeKey = NodeKeyOf(nodeSeed.Span);
@@ -53,7 +54,7 @@ public static class Keystore
         }
     }
 
-    /// <summary>Whether the slot was sealed with another node key, or is damaged. It needs no passphrase.</summary>
+    /// <summary>Whether the slot was encrypted with another node key, or is damaged. Needs no passphrase.</summary>
     internal static bool IsForeign(byte[] slot, ReadOnlySpan<byte> nodeSeed)
     {
         if (slot is not [Version, _, ..])
@@ -79,12 +80,12 @@ public static class Keystore
     {
         if (slot is not [Version, var hasPassphrase, ..])
         {
-            throw new SetupException("the keystore is of a newer version, or damaged",
+            throw new SetupException("the keystore was written by a newer version, or is damaged",
                 "run the version that wrote it, or restore the node's data from a backup", SetupFault.Damaged);
         }
         var head = slot[..HeadBytes];
         var inner = Seal.Unwrap(nodeKey, slot.AsSpan(HeadBytes), head)
-            ?? throw new SetupException("the keystore was sealed with another node key, or is damaged",
+            ?? throw new SetupException("the keystore was encrypted with another node key, or is damaged",
                 "put back the key that this node had, or give the new key a data folder and journal of its own");
         if (hasPassphrase == 0)
             return (inner, null);
@@ -94,8 +95,9 @@ public static class Keystore
                 return (masterKey, passphrase);
         }
         throw lines.Length == 0
-            ? new SetupException("the keystore is sealed with a passphrase", $"set {Setting} to the file that has it")
+            ? new SetupException("the keystore is encrypted with a passphrase",
+                $"set {Setting} to the file that has it")
             : new SetupException($"the passphrase in {file} does not open the keystore",
-                "write the right one into it; to change it, start once with the new one and below it the former one");
+                "correct the file; to change the passphrase, start once with the new one above the old one");
     }
 }

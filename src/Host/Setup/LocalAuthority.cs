@@ -5,16 +5,16 @@ using System.Text;
 
 namespace QuilActors.Host.Setup;
 
-/// <summary>The authority behind a gateway that has no certificate of its own. Clients are given its certificate as a
-/// file; it is put into no store of the system.</summary>
+/// <summary>A local certificate authority for gateways without a certificate. Clients get its certificate as a file; it
+/// is never added to a system trust store.</summary>
 public static class LocalAuthority
 {
     const int Years = 20;
 
-    /// <summary>Some clients refuse a server's certificate that holds for longer.</summary>
+    /// <summary>Some clients reject server certificates with a longer validity.</summary>
     const int ServerDays = 820;
 
-    /// <summary>What clients are to trust.</summary>
+    /// <summary>The CA certificate that clients should trust.</summary>
     /// <param name="keys">The folder of the network's keys.</param>
     public static string BundleFile(string keys) => Path.Combine(keys, "tls-ca.pem");
 
@@ -55,7 +55,7 @@ public static class LocalAuthority
         var file = Path.Combine(keys, "tls-ca.key");
         if (File.Exists(BundleFile(keys)) && !File.Exists(file))
         {
-            throw new SetupException($"the key of the TLS authority is missing: {file} is not there",
+            throw new SetupException($"the key of the TLS authority is missing: {file} does not exist",
                 $"{RequiredKeys.CopyHint}; or delete {BundleFile(keys)} too, and give all clients the new one");
         }
         if (!File.Exists(file))
@@ -71,7 +71,7 @@ public static class LocalAuthority
         }
         catch (Exception e) when (e is CryptographicException or ArgumentException)
         {
-            throw new SetupException($"{file} holds no key with its certificate",
+            throw new SetupException($"{file} does not contain a key and its certificate",
                 $"{RequiredKeys.CopyHint}; or delete it and {BundleFile(keys)}, and give all clients the new one");
         }
     }
@@ -89,7 +89,7 @@ public static class LocalAuthority
         Put(file, $"{key.ExportPkcs8PrivateKeyPem()}\n{authority.ExportCertificatePem()}\n", overwrite: false);
     }
 
-    /// <summary>Nodes that share the folder may start at once: the authority of the first one counts.</summary>
+    /// <summary>Writes atomically. If nodes that share the folder start together, the first one's CA wins.</summary>
     static void Put(string file, string text, bool overwrite)
     {
         var own = $"{file}.{RandomNumberGenerator.GetHexString(8)}";

@@ -4,15 +4,13 @@ using QuilActors.Host.Cluster;
 
 namespace QuilActors.Host.Setup;
 
-/// <summary>Files of the machines that run a network's first node together: a folder each, below that of the node, with
-/// a certificate and settings.</summary>
+/// <summary>Creates a subfolder with a certificate and settings for each machine in the first node's cluster.</summary>
 static class MachineFiles
 {
-    /// <summary>The cluster has two ports, of which a node on one machine uses the first for MQTT.</summary>
+    /// <summary>MQTT moves up, because the cluster's two ports start at a single-machine node's MQTT port.</summary>
     const int ClusterOffset = 2, MqttOffset = 4;
 
-    /// <summary>Writes them. A certificate that is there stays, and so does what the operator wrote of the database.
-    /// </summary>
+    /// <summary>Writes the files, keeping existing certificates and the operator's database settings.</summary>
     /// <param name="node">The node.</param>
     /// <param name="machines">Its machines.</param>
     /// <param name="hosts">Their addresses where each has a host of its own; null: all on this one.</param>

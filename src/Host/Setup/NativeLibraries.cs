@@ -4,21 +4,21 @@ using QuilActors.Protocols.Comms;
 
 namespace QuilActors.Host.Setup;
 
-/// <summary>Whether the native libraries do what the node needs of them.</summary>
+/// <summary>Self-tests for the native libraries.</summary>
 public static class NativeLibraries
 {
     // RFC 8032, section 7.1, test 1.
     const string Seed = "9d61b19deffd5a60ba844af492ec2cc44449c5697b326919703bac031cae7f60";
     const string PublicKey = "d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a";
 
-    /// <summary>Null when libsodium is there and right; else the cause in one line.</summary>
+    /// <summary>Returns null if libsodium loads and works, otherwise a one-line cause.</summary>
     public static string? SodiumFault()
     {
         try
         {
             var made = Convert.ToHexStringLower(Ed25519.PublicKeyFromSeed(Convert.FromHexString(Seed)));
             return made != PublicKey ? "libsodium computes wrong keys"
-                : !AgreesWithPlatform() ? "libsodium computes wrong sums or ciphertexts"
+                : !AgreesWithPlatform() ? "libsodium computes wrong MACs or ciphertexts"
                 : null;
         }
         catch (Exception e) when (e is SodiumMissingException or DllNotFoundException or EntryPointNotFoundException)
@@ -27,7 +27,7 @@ public static class NativeLibraries
         }
     }
 
-    /// <exception cref="EntryPointNotFoundException">A system's library is older than ML-KEM.</exception>
+    /// <exception cref="EntryPointNotFoundException">The system library predates ML-KEM.</exception>
     static bool AgreesWithPlatform()
     {
         var (key, nonce) = (Convert.FromHexString(Seed), new byte[Aead.NonceBytes]);

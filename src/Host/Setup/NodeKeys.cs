@@ -15,7 +15,7 @@ public static class NodeKeys
     /// <exception cref="SetupException">The file is missing or cannot be used.</exception>
     public static NodeIdentity Read(string name, string keyFile) => Identity(name, SecretFile.ReadKey(keyFile));
 
-    /// <summary>The peer that a key file makes a node.</summary>
+    /// <summary>Returns the peer id of a key file.</summary>
     /// <exception cref="SetupException">The file is missing or cannot be used.</exception>
     public static PeerId PeerOf(string keyFile) => Read("", keyFile).PeerId;
 

@@ -2,16 +2,15 @@ using QuilActors.Crypto.Files;
 
 namespace QuilActors.Host.Setup;
 
-/// <summary>Folders and files for their owner alone. A journal has the names and the metadata of all objects in clear,
-/// so other users of the machine must not read it. On Windows a folder has the rights of the one above it.</summary>
+/// <summary>Restricts files and folders to their owner. A journal holds all object names and metadata in plaintext, so
+/// other local users must not read it. On Windows, folders inherit their parent's permissions.</summary>
 public static class OwnerOnly
 {
     const UnixFileMode FolderMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
     const UnixFileMode Others = UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.GroupExecute
         | UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
 
-    /// <summary>Makes a folder that only its owner can enter, and those above it alike. What is there stays as it is.
-    /// </summary>
+    /// <summary>Creates a folder and any missing parents with mode 0700. Existing folders are unchanged.</summary>
     public static void MakeFolder(string path)
     {
         if (Directory.Exists(path))
@@ -25,12 +24,12 @@ public static class OwnerOnly
         NativeFiles.SyncName(path);
     }
 
-    /// <summary>Whether others than the owner have any right on a file or folder.</summary>
+    /// <summary>Whether the group or others have any permission on a path.</summary>
     public static bool IsOpen(string path)
         => !OperatingSystem.IsWindows() && (File.GetUnixFileMode(path) & Others) != 0;
 
-    /// <summary>Takes the rights of others from a file or folder.</summary>
-    /// <returns>False: they keep them, since it belongs to somebody else or its disk knows no rights.</returns>
+    /// <summary>Removes all group and other permissions from a path.</summary>
+    /// <returns>False if that fails because another user owns it or the file system has no permissions.</returns>
     public static bool TryClose(string path)
     {
         if (OperatingSystem.IsWindows() || !IsOpen(path))
@@ -46,8 +45,8 @@ public static class OwnerOnly
         return !IsOpen(path);
     }
 
-    /// <summary>The same for a folder and those in it. The outermost is the last one, so one that is closed needs no
-    /// second look, and what broke off is done again.</summary>
+    /// <summary>Restricts a folder tree, children first. A restricted folder can therefore be skipped, and an
+    /// interrupted run resumes correctly.</summary>
     public static bool TryCloseFolders(string path)
     {
         if (!IsOpen(path))

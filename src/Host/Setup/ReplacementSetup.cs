@@ -32,7 +32,7 @@ static class ReplacementSetup
 
     /// <summary>Creates key and settings, and corrects the node's address in the other settings files of the home.
     /// </summary>
-    /// <param name="host">Of the new machine; null if the address stays.</param>
+    /// <param name="host">The new machine's address; null if it is unchanged.</param>
     /// <returns>The peers whose address the new node knows.</returns>
     public static IReadOnlyList<PeerId> Create(DevnetLayout layout, NodeLayout node, Bytes32 lostKey, IPAddress? host)
     {

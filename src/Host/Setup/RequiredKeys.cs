@@ -7,8 +7,8 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host.Setup;
 
-/// <summary>Stops a start when a key of an existing network is missing or wrong. A new key in its place would split the
-/// data into a part that each key can open.</summary>
+/// <summary>Refuses to start if a key of an existing network is missing or wrong. Generating a new key would leave part
+/// of the data readable only with the old one.</summary>
 static class RequiredKeys
 {
     /// <summary>A fingerprint of the cluster key, beside the genesis and in each data folder.</summary>
@@ -19,11 +19,11 @@ static class RequiredKeys
 
     public const string CopyHint = "copy it from another member, or from the folder `home` of a backup";
 
-    /// <summary>A journal that has this stream has sealed events, and so needs its key slots.</summary>
+    /// <summary>A journal with this stream has encrypted events, and so needs its key slots.</summary>
     public const string IdentityStream = "comms/identity";
 
     public static SetupException MissingNodeKey(string name, string path) => new(
-        $"the key of {name} is missing: {path} is not there",
+        $"the key of {name} is missing: {path} does not exist",
         $"copy it from a backup, run `quil backup restore BACKUP --node {name}` if the whole folder is lost, "
         + $"or give the node a new key with `quil shard replace {name}`");
 
@@ -44,7 +44,7 @@ static class RequiredKeys
     {
         if (!File.Exists(path))
         {
-            throw new SetupException($"the root access key is missing: {path} is not there",
+            throw new SetupException($"the root access key is missing: {path} does not exist",
                 CopyHint + "; to change it for all clients, take the access.json of `quil init --home EMPTY_FOLDER`");
         }
     }
@@ -54,7 +54,7 @@ static class RequiredKeys
     {
         if (!File.Exists(path))
         {
-            throw new SetupException($"the cluster key is missing: {path} is not there",
+            throw new SetupException($"the cluster key is missing: {path} does not exist",
                 CopyHint + "; no other key can read the stored data");
         }
         var fingerprint = FingerprintOf(path);
@@ -71,8 +71,8 @@ static class RequiredKeys
     public static void RecordClusterKey(string path, string folder) => SettingsFile.WriteIfRoom(
         Path.Combine(folder, FingerprintFile), Encoding.ASCII.GetBytes(FingerprintOf(path) + "\n"));
 
-    /// <summary>Refuses a journal with sealed events whose key slots are gone. In PostgreSQL the slots are part of the
-    /// journal and cannot be lost separately.</summary>
+    /// <summary>Refuses a journal with encrypted events whose key slots are gone. In PostgreSQL the slots are part of
+    /// the journal and cannot be lost separately.</summary>
     public static async Task CheckKeySlotsAsync(IKeySlots slots, IJournal journal, string data)
     {
         var reset = Path.Combine(data, ResetFile);

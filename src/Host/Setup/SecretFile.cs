@@ -28,7 +28,7 @@ public static class SecretFile
     /// <summary>Makes the name of a new or renamed file survive a power failure.</summary>
     internal static void SyncName(string path) => NativeFiles.SyncName(path);
 
-    /// <summary>Takes the rights of others from a file that is there, where that is possible.</summary>
+    /// <summary>Restricts an existing file to its owner, if possible.</summary>
     public static void Close(string path) => OwnerOnly.TryClose(path);
 
     /// <exception cref="SetupException">The file is missing, or group or others may read it.</exception>
@@ -36,7 +36,7 @@ public static class SecretFile
     {
         if (!File.Exists(path))
         {
-            throw new SetupException($"{path} is not there",
+            throw new SetupException($"{path} does not exist",
                 "copy it back from a backup; for a new network, create the node's files with `quil init` or `quil up`");
         }
         if (OwnerOnly.IsOpen(path))
@@ -55,7 +55,7 @@ public static class SecretFile
         return key;
     }
 
-    /// <exception cref="SetupException">The file is missing, open to others, or holds no 64 hex digits.</exception>
+    /// <exception cref="SetupException">The file is missing, accessible to others, or not 64 hex digits.</exception>
     public static byte[] ReadKey(string path)
     {
         var text = Encoding.ASCII.GetString(Read(path)).Trim();

@@ -2,8 +2,8 @@ using QuilActors.Crypto.Files;
 
 namespace QuilActors.Host.Setup;
 
-/// <summary>Files that are made anew at each start: written only when they change, and whole or not at all, so that a
-/// full disk takes nothing away.</summary>
+/// <summary>Writes files that are regenerated on each start: atomically and only on change, so that a full disk cannot
+/// destroy them.</summary>
 static class SettingsFile
 {
     public static void Write(string path, ReadOnlySpan<byte> content)

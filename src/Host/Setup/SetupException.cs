@@ -12,12 +12,12 @@ public enum SetupFault
     /// <summary>Stored data is damaged.</summary>
     Damaged,
 
-    /// <summary>What is to be stored does not go with what is there.</summary>
+    /// <summary>The data to store conflicts with existing data.</summary>
     Conflict,
 }
 
-/// <summary>The machine or the files are not as a node needs them; the message names the cause, <see cref="Hint"/> the
-/// mend.</summary>
+/// <summary>A problem with a node's machine or files. The message gives the cause, and <see cref="Hint"/> the
+/// remedy.</summary>
 public sealed class SetupException(string message, string hint, SetupFault fault = SetupFault.Setup)
     : Exception(message)
 {

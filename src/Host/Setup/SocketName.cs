@@ -3,12 +3,11 @@ using System.Text;
 
 namespace QuilActors.Host.Setup;
 
-/// <summary>A name by which a unix socket can be opened however deep its folder is. Systems take about 100 bytes: for a
-/// longer path there is a link to the folder until this is disposed, which may be as soon as the socket is open.
-/// </summary>
+/// <summary>Works around the limit of about 100 bytes on Unix socket paths with a temporary symlink to the folder. It
+/// can be disposed as soon as the socket is open.</summary>
 public sealed class SocketName : IDisposable
 {
-    /// <summary>macOS has 104 bytes with the closing zero, Linux 108.</summary>
+    /// <summary>macOS allows 104 bytes including the terminating zero, Linux 108.</summary>
     const int BytesMax = 103;
 
     readonly string? _link;
@@ -24,7 +23,7 @@ public sealed class SocketName : IDisposable
         Short = Path.Combine(_link, Path.GetFileName(path));
     }
 
-    /// <summary>What the system is given.</summary>
+    /// <summary>The path to bind or connect to.</summary>
     public string Short { get; }
 
     public void Dispose()

@@ -10,11 +10,11 @@ using QuilActors.Storage.Postgres;
 
 namespace QuilActors.Host.Setup;
 
-/// <summary>Where a node's events are and who may write them, as its settings say.</summary>
-/// <param name="Actors">What the actor system gets of them.</param>
+/// <summary>Opens the event stores and write leases that a node's settings specify.</summary>
+/// <param name="Actors">The stores for the actor system.</param>
 /// <param name="Leases">Who may run which shard.</param>
-/// <param name="Node">The lease of all that is no shard: with it ends the node.</param>
-/// <param name="KeySlots">Beside the journal's file, or in its database, where the next machine finds them.</param>
+/// <param name="Node">The lease for everything except the shards; the node stops if it is lost.</param>
+/// <param name="KeySlots">Stored beside the journal file, or in the database so that they survive a failover.</param>
 sealed record StoreSetup(EventStoresSetup Actors, IShardPlacement Leases, Lease Node, IKeySlots KeySlots)
 {
     /// <summary>The leases, where other machines can take them; null for a file.</summary>
@@ -24,15 +24,15 @@ sealed record StoreSetup(EventStoresSetup Actors, IShardPlacement Leases, Lease 
 
     static readonly TimeSpan PatienceWithoutWord = TimeSpan.FromSeconds(1);
 
-    /// <summary>Opens the stores and waits until no other process is this node.</summary>
-    /// <param name="settings">Of the node.</param>
-    /// <param name="identity">Whose events they are.</param>
-    /// <param name="own">Takes what is to be closed at the end, in the order of opening.</param>
-    /// <param name="say">Told when there is another one to wait for.</param>
-    /// <param name="waits">Whether a database that is away is waited for too.</param>
-    /// <param name="cancel">Ends the waiting.</param>
+    /// <summary>Opens the stores and waits for the node's lease.</summary>
+    /// <param name="settings">The node's settings.</param>
+    /// <param name="identity">The node that owns the events.</param>
+    /// <param name="own">Registers cleanup actions, in the order of opening.</param>
+    /// <param name="say">Called with a message when the node has to wait.</param>
+    /// <param name="waits">Whether to wait for an unreachable database.</param>
+    /// <param name="cancel">Cancels the wait.</param>
     /// <param name="cluster">What is known of the node's other machines; null without a cluster.</param>
-    /// <exception cref="JournalFaultException">The store is not as the node needs it.</exception>
+    /// <exception cref="JournalFaultException">The store is unusable.</exception>
     public static async Task<StoreSetup> OpenAsync(
         NodeSettings settings, NodeIdentity identity, Action<Func<ValueTask>> own, Action<string> say, bool waits,
         CancellationToken cancel, ClusterView? cluster = null)
@@ -58,7 +58,7 @@ sealed record StoreSetup(EventStoresSetup Actors, IShardPlacement Leases, Lease 
         return file;
     }
 
-    /// <summary>In a cluster only a member on the side that goes on asks for the lease.</summary>
+    /// <summary>In a cluster, only a machine on the surviving side of a partition requests the lease.</summary>
     static async Task<Lease> TakeNodeAsync(IShardPlacement leases, ClusterView? cluster, CancellationToken cancel)
     {
         while (cluster is not null)
@@ -75,13 +75,13 @@ sealed record StoreSetup(EventStoresSetup Actors, IShardPlacement Leases, Lease 
             }
             catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
             {
-                // It waits until it is on the larger side again.
+                // Wait until this machine is on the majority side again.
             }
         }
         return await leases.Acquire(ShardId.Node, cancel);
     }
 
-    /// <summary>Opens a database only to read: beside whoever writes, and without a lease.</summary>
+    /// <summary>Opens a database for reading, without a lease and alongside any writer.</summary>
     /// <exception cref="JournalFaultException">The server cannot be reached or refuses.</exception>
     public static Task<PostgresStore> OpenToReadAsync(PostgresSettings settings, NodeIdentity identity)
         => PostgresStore.Open(AddressOf(settings, identity));
@@ -105,9 +105,9 @@ sealed record StoreSetup(EventStoresSetup Actors, IShardPlacement Leases, Lease 
         return (store.Database, placement);
     }
 
-    /// <param name="address">Where it is.</param>
-    /// <param name="sayAway">Told once of a server that is away, which is waited for; null: that is a fault.</param>
-    /// <param name="cancel">Ends the waiting.</param>
+    /// <param name="address">The database's address.</param>
+    /// <param name="sayAway">Called once before retrying an unreachable server; if null, the error is thrown.</param>
+    /// <param name="cancel">Cancels the wait.</param>
     static async Task<PostgresStore> ConnectAsync(
         PostgresAddress address, Action<string>? sayAway, CancellationToken cancel)
     {

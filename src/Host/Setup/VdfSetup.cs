@@ -9,10 +9,10 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host.Setup;
 
-/// <summary>The settings <c>quil.vdf</c> in the terms of provers and verifiers.</summary>
+/// <summary>Configures provers and verifiers from <c>quil.vdf</c>.</summary>
 static class VdfSetup
 {
-    /// <exception cref="SetupException">The path that is asked for cannot be used.</exception>
+    /// <exception cref="SetupException">The requested arithmetic implementation is unavailable.</exception>
     public static VdfArithmetics Arithmetics(VdfSettings settings)
         => VdfArithmetics.TryCreate(settings.Path.ToString(), out var made, out var fault)
             ? made
@@ -31,9 +31,9 @@ static class VdfSetup
     public static VdfProverSettings Prover(VdfSettings settings, IBlobStore blobs, VdfMetrics metrics)
         => new(settings.Slice, settings.ProofWorkers, new(blobs), metrics);
 
-    /// <summary>The actors, by name, that make and check proofs for another machine. That one keeps what must outlive a
-    /// crash itself.</summary>
-    /// <exception cref="SetupException">The path that is asked for cannot be used.</exception>
+    /// <summary>The worker actors that prove and verify for another machine. The requesting machine stores whatever
+    /// must survive a crash.</summary>
+    /// <exception cref="SetupException">The requested arithmetic implementation is unavailable.</exception>
     public static (string Name, Props Props)[] Servants(VdfSettings settings)
     {
         var arithmetics = Arithmetics(settings);

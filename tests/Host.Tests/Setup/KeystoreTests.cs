@@ -31,7 +31,7 @@ public sealed class KeystoreTests : IDisposable
     {
         var key = await OpenAsync(null);
         Assert.Equal(key, await OpenAsync("old"));
-        await RefusedAsync(null, "sealed with a passphrase");
+        await RefusedAsync(null, "encrypted with a passphrase");
         await RefusedAsync("new", "does not open");
         Assert.Equal(key, await OpenAsync("new\nold\n"));
         await RefusedAsync("old", "does not open");
@@ -57,7 +57,7 @@ public sealed class KeystoreTests : IDisposable
         await OpenAsync(null);
         await RefusedAsync(" \n", "is empty");
         await RefusedAsync("a\nb\nc", "3 lines");
-        await RefusedAsync("päss", "no text", Encoding.Latin1);
+        await RefusedAsync("päss", "not text", Encoding.Latin1);
         await Assert.ThrowsAsync<SetupException>(() => Keystore.OpenAsync(_slots, _seed, _file + ".missing"));
         _seed[0]++;
         await RefusedAsync(null, "another node key");

@@ -42,7 +42,7 @@ public sealed class SecretFileTests : IDisposable
 
     [Fact]
     public void A_missing_key_is_named()
-        => Assert.Contains("is not there", Assert.Throws<SetupException>(
+        => Assert.Contains("does not exist", Assert.Throws<SetupException>(
             () => SecretFile.ReadKey(File("none.key"))).Message, StringComparison.Ordinal);
 
     [Fact]
