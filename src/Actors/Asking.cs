@@ -3,17 +3,17 @@ using Akka.Actor.Internal;
 
 namespace QuilActors.Actors;
 
-/// <summary>Asks with a deadline on the clock of the actor system, which in a simulation is virtual. Akka.NET's own
-/// ask counts real time. In this namespace and those below it the name finds this one.</summary>
+/// <summary>The ask pattern with timeouts on the actor system's scheduler, which is virtual in a simulation. Akka.NET's
+/// Ask uses real time; in this namespace and those below it, this extension takes precedence.</summary>
 public static class Asking
 {
-    /// <summary>Tells a question and gives the answer.</summary>
-    /// <exception cref="AskTimeoutException">None came in time.</exception>
+    /// <summary>Sends a request and returns the reply.</summary>
+    /// <exception cref="AskTimeoutException">No reply arrived in time.</exception>
     public static async Task<T> Ask<T>(this IActorRef target, object question, TimeSpan timeout)
     {
         var system = SystemOf(target);
         if (system is null)
-            throw new AskTimeoutException($"{target} is no actor of this node");
+            throw new AskTimeoutException($"{target} is not an actor of this node");
         var answered = new TaskCompletionSource<object>();
         var answer = new AnswerRef(system, answered, target, question.GetType(), timeout);
         var late = new Cancelable(system.Scheduler);
@@ -23,7 +23,7 @@ public static class Asking
         try
         {
             return await answered.Task is T expected ? expected : throw new InvalidCastException(
-                $"{target.Path.ToStringWithoutAddress()} gave another answer than {typeof(T).Name}");
+                $"the reply from {target.Path.ToStringWithoutAddress()} is not a {typeof(T).Name}");
         }
         finally
         {
@@ -31,7 +31,7 @@ public static class Asking
         }
     }
 
-    /// <summary>Ends after a while on the clock of the actor system.</summary>
+    /// <summary>Completes after a delay on the actor system's scheduler.</summary>
     public static Task Delay(this ActorSystem system, TimeSpan span)
     {
         var over = new TaskCompletionSource();
@@ -39,7 +39,7 @@ public static class Asking
         return over.Task;
     }
 
-    /// <summary>Has something happen in a turn of its own, as part of no actor.</summary>
+    /// <summary>Runs an action on the default dispatcher, outside any actor's context.</summary>
     public static void Later(this ActorSystem system, Action action)
         => system.Dispatchers.DefaultGlobalDispatcher.Schedule(action);
 
@@ -47,9 +47,9 @@ public static class Asking
         => (target as ActorRefWithCell)?.Underlying.System as ExtendedActorSystem
             ?? InternalCurrentActorCellKeeper.Current?.System as ExtendedActorSystem;
 
-    /// <summary>The sender of one question. What awaits the answer goes on in a turn of its own: inside of whoever
-    /// answers it would run as that actor. The scheduler keeps a cancelled timer for seconds, so this holds neither
-    /// question nor answer.</summary>
+    /// <summary>The reply address of one request. The continuation is dispatched separately, because inline it would
+    /// run in the replying actor's context. The scheduler retains cancelled timers for seconds, so this keeps neither
+    /// the request nor the reply alive.</summary>
     sealed class AnswerRef(
         ExtendedActorSystem system, TaskCompletionSource<object> answered, IActorRef target, Type question,
         TimeSpan timeout) : MinimalActorRef

@@ -22,19 +22,19 @@ sealed class CanonicalCodec<T>(string manifest) : IEventCodec where T : class, I
 
     public object Decode(ReadOnlySpan<byte> bytes)
         => Canonical.TryRead<T>(bytes, out var record) ? record
-            : throw new InvalidDataException($"an event of manifest '{manifest}' cannot be read");
+            : throw new InvalidDataException($"cannot decode an event with manifest '{manifest}'");
 }
 
-/// <summary>Stores records in their canonical encoding, compressed: what is said of many members and shards names the
-/// same hashes again and again. Its length comes first.</summary>
-/// <param name="read">How an earlier version of the record is read, which is never written.</param>
+/// <summary>Stores a record as its uncompressed length and its Brotli-compressed canonical encoding. Records about many
+/// members and shards repeat the same hashes, so they compress well.</summary>
+/// <param name="read">Decodes an earlier version of the record; if set, the codec is read-only.</param>
 sealed class PackedCodec<T>(string manifest, CanonicalRead<T>? read = null) : IEventCodec
     where T : class, ICanonical<T>
 {
     const int LengthBytes = 4;
     const int PlainBytesMax = 64 * 1024 * 1024;
 
-    /// <summary>Higher ones win nothing: most of a frame is hashes and signatures.</summary>
+    /// <summary>Higher levels gain nothing: most of a frame is hashes and signatures.</summary>
     const int Quality = 3;
     const int WindowBits = 16;
 
@@ -57,7 +57,7 @@ sealed class PackedCodec<T>(string manifest, CanonicalRead<T>? read = null) : IE
 
     public object Decode(ReadOnlySpan<byte> bytes)
         => TryUnpack(bytes, out var plain) && TryRead(plain, out var record) ? record
-            : throw new InvalidDataException($"an event of manifest '{manifest}' cannot be read");
+            : throw new InvalidDataException($"cannot decode an event with manifest '{manifest}'");
 
     bool TryRead(byte[] plain, [NotNullWhen(true)] out T? record)
     {
@@ -78,7 +78,7 @@ sealed class PackedCodec<T>(string manifest, CanonicalRead<T>? read = null) : IE
     }
 }
 
-/// <summary>Reads events as an earlier version of this program wrote them; new ones are never written so.</summary>
+/// <summary>A read-only codec for events written by an earlier version.</summary>
 sealed class OldCodec<T>(string manifest, CanonicalRead<T> read) : IEventCodec where T : class, ICanonical<T>
 {
     public int Identifier => CanonicalCodec<T>.CanonicalBinary;
@@ -95,6 +95,6 @@ sealed class OldCodec<T>(string manifest, CanonicalRead<T> read) : IEventCodec w
         var record = read(ref reader);
         return reader.Complete
             ? record
-            : throw new InvalidDataException($"an event of manifest '{manifest}' cannot be read");
+            : throw new InvalidDataException($"cannot decode an event with manifest '{manifest}'");
     }
 }

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors;
 
-/// <summary>The only place where the engine's clock becomes the time that cores see, and back.</summary>
+/// <summary>Converts between the actor system's clock and the time that protocol cores see.</summary>
 public static class Clock
 {
     /// <summary>The best estimate of the date and time: the wall clock, corrected by what the members last agreed on.
@@ -18,9 +18,9 @@ public static class Clock
     /// </summary>
     internal static Instant Steady(ActorSystem system) => NetworkTime.Of(system).Steady;
 
-    /// <summary>Stands the one timer of a core.</summary>
-    /// <param name="due">What the actor gets then.</param>
-    /// <param name="stands">For when it stands; null for no timer.</param>
+    /// <summary>Sets, moves or cancels a protocol core's single timer.</summary>
+    /// <param name="due">The message to deliver at the deadline.</param>
+    /// <param name="stands">The currently scheduled deadline; null if there is no timer.</param>
     internal static void Stand(
         this ITimerScheduler timers, object due, ref Instant? stands, Instant? deadline, Instant now)
     {

@@ -1,24 +1,24 @@
 namespace QuilActors.Actors;
 
-/// <summary>How long each part of a request waits for the part below it, from the inside out. Each waits longer than
-/// the one before it, so that whoever gives up first knows why, and the client's own patience ends last.</summary>
+/// <summary>Request timeouts, from the innermost layer outwards. Each is longer than the previous one, so the layer
+/// that knows the cause times out first and the client last.</summary>
 public static class Deadlines
 {
-    /// <summary>One answer of another replica, and hearing from a majority of them.</summary>
+    /// <summary>Waiting for one replica's reply, or for replies from a majority.</summary>
     public static readonly TimeSpan Replica = TimeSpan.FromSeconds(5);
 
-    /// <summary>A write until a majority has it, and before it each of its blocks.</summary>
+    /// <summary>Replicating a write, or one of its blocks, to a majority.</summary>
     public static readonly TimeSpan Write = TimeSpan.FromSeconds(14);
 
-    /// <summary>One of several writers of a name until it is its turn.</summary>
+    /// <summary>Waiting for the lock on a name that has several writers.</summary>
     public static readonly TimeSpan Claim = TimeSpan.FromSeconds(15);
 
-    /// <summary>A consistent read until this node has caught up with a majority.</summary>
+    /// <summary>Catching up with a majority for a consistent read.</summary>
     public static readonly TimeSpan Sync = TimeSpan.FromSeconds(20);
 
-    /// <summary>Whatever is asked of the shards.</summary>
+    /// <summary>Any request to the shards.</summary>
     public static readonly TimeSpan Shards = TimeSpan.FromSeconds(25);
 
-    /// <summary>Whatever a gateway asks of the node. S3 clients wait 60 s.</summary>
+    /// <summary>Any request from a gateway to the node. S3 clients wait 60 s.</summary>
     public static readonly TimeSpan Files = TimeSpan.FromSeconds(55);
 }

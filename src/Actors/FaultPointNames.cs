@@ -1,13 +1,13 @@
 namespace QuilActors.Actors;
 
-/// <summary>Places in the shells where an outcome is rare in the field and a simulation may force it. Each name is used
-/// once.</summary>
+/// <summary>Fault injection points, where a simulation can force an outcome that is rare in production. Each name is
+/// used in one place.</summary>
 public static class FaultPointNames
 {
     /// <summary>A request of a peer is answered with a refusal, as when it is overloaded.</summary>
     public const string RequestRefused = "net.request-refused";
 
-    /// <summary>A frame finds its lane full.</summary>
+    /// <summary>The send queue for a network frame is full.</summary>
     public const string LaneFull = "net.lane-full";
 
     /// <summary>A signature check is lost, as when its worker fails.</summary>

@@ -50,7 +50,7 @@ sealed class NetworkTime : IExtension
     /// </summary>
     public void RequireQuorum() => Publish(null, isAgreed: false, Wall - Monotonic, ActorRefs.Nobody);
 
-    /// <param name="wallOrigin">Of the wall clock when the result was derived.</param>
+    /// <param name="wallOrigin">Wall time minus monotonic time when the result was derived.</param>
     /// <param name="source">Is sent <see cref="Wanted"/>.</param>
     public void Publish(Instant? origin, bool isAgreed, Instant wallOrigin, IActorRef source)
         => _reading = new Reading(origin, isAgreed, wallOrigin, source);

@@ -3,21 +3,21 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors;
 
-/// <summary>Who a node is: one Ed25519 key names it to peers and to the chain.</summary>
+/// <summary>A node's identity: one Ed25519 key, from which its peer id and chain address derive.</summary>
 public sealed class NodeIdentity
 {
     static readonly TaggedHash AddressTag = new("qa/addr");
 
     readonly byte[] _seed;
 
-    /// <param name="name">For logs and people; not unique in the world.</param>
+    /// <param name="name">A display name, not globally unique.</param>
     /// <param name="seed">32 bytes, secret.</param>
     /// <param name="publicKey">The key of this seed.</param>
     /// <exception cref="ArgumentException">The seed is not 32 bytes long.</exception>
     public NodeIdentity(string name, ReadOnlySpan<byte> seed, Bytes32 publicKey)
     {
         if (seed.Length != 32)
-            throw new ArgumentException("a seed has 32 bytes", nameof(seed));
+            throw new ArgumentException("the seed must be 32 bytes long", nameof(seed));
         Name = name;
         _seed = seed.ToArray();
         PublicKey = publicKey;
@@ -39,6 +39,6 @@ public sealed class NodeIdentity
 
     public static Bytes32 AddressOf(Bytes32 publicKey) => AddressTag.Of(publicKey.ToArray());
 
-    /// <summary>Name and peer id; the seed stays inside.</summary>
+    /// <summary>Returns the name and peer id, never the seed.</summary>
     public override string ToString() => $"{Name} {PeerId}";
 }

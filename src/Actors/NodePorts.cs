@@ -12,8 +12,8 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors;
 
-/// <summary>What a node gets from outside. Host gives real ports, a simulation its own; the tree above them is the
-/// same. Journal, snapshots, clock and chance come with the actor system.</summary>
+/// <summary>A node's injected dependencies. The host supplies real ones and a simulation fakes, under the same actor
+/// tree. The journal, snapshots, clock and randomness come from the actor system.</summary>
 public sealed record NodePorts
 {
     public required NodeIdentity Identity { get; init; }
@@ -24,7 +24,7 @@ public sealed record NodePorts
 
     public required IBlobStore Blobs { get; init; }
 
-    /// <summary>Null: shards keep all atoms in memory.</summary>
+    /// <summary>Storage for the LSM's sorted runs; if null, shards keep all atoms in memory.</summary>
     public IShelfStore? Shelves { get; init; }
 
     /// <summary>Bytes of operations that the shards buffer before they flush them to <see cref="Shelves"/>.</summary>
@@ -36,10 +36,10 @@ public sealed record NodePorts
     /// <summary>Who may run which shard; its leases guard the journal's writes.</summary>
     public required IShardPlacement Leases { get; init; }
 
-    /// <summary>32 secret bytes that all nodes of the network share: object keys are sealed under them.</summary>
+    /// <summary>The 32-byte secret that all nodes share, which encrypts object keys.</summary>
     public required ReadOnlyMemory<byte> ClusterKey { get; init; }
 
-    /// <summary>How long the blocks of a deleted or overwritten object stay for those who read it.</summary>
+    /// <summary>How long the blocks of a deleted or overwritten object are kept for reads in progress.</summary>
     public TimeSpan GarbageGrace { get; init; } = TimeSpan.FromMinutes(10);
 
     internal Shards.ScrubSettings Scrub { get; init; } = new();
@@ -49,19 +49,19 @@ public sealed record NodePorts
 
     public Os.FilesQuota Quota { get; init; } = new();
 
-    /// <summary>How much of the chain's past stays in the journal.</summary>
+    /// <summary>How much chain history the journal retains.</summary>
     public KeepRule Keep { get; init; } = KeepRule.All;
 
-    /// <summary>So many bytes fit for keys.</summary>
+    /// <summary>Returns the given number of cryptographically secure random bytes.</summary>
     public required Func<int, byte[]> RandomBytes { get; init; }
 
-    /// <summary>Makes the prover of one clock: it speaks as <see cref="VdfProverActor"/> does.</summary>
+    /// <summary>Creates a clock's prover, which uses the messages of <see cref="VdfProverActor"/>.</summary>
     public required Props VdfProver { get; init; }
 
-    /// <summary>Makes /user/verifiers: it speaks as <see cref="VdfVerifierPool"/> does.</summary>
+    /// <summary>Creates /user/verifiers, which uses the messages of <see cref="VdfVerifierPool"/>.</summary>
     public required Props VdfVerifiers { get; init; }
 
-    /// <summary>For the secrets of private messages; a node without one has none.</summary>
+    /// <summary>Stores the secrets of private messaging; null disables it.</summary>
     public Vault? Vault { get; init; }
 
     public CommsSettings Comms { get; init; } = new();

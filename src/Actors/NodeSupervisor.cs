@@ -21,8 +21,8 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors;
 
-/// <summary>Starts the actors of a node below /user, each after those it speaks to. docs/ARCHITECTURE.md has the tree
-/// and what the failure of a part does.</summary>
+/// <summary>Starts a node's actors under /user in dependency order. docs/ARCHITECTURE.md describes the tree and its
+/// failure handling.</summary>
 public static class NodeSupervisor
 {
     public static NodeActors Start(ActorSystem system, NodePorts ports)
@@ -74,7 +74,7 @@ public static class NodeSupervisor
         return actors;
     }
 
-    /// <summary>Makes the events of all persistent actors of a node readable; once per system.</summary>
+    /// <summary>Registers the event codecs of all persistent actors. Call it once per system.</summary>
     public static void RegisterCodecs(ActorSystem system)
     {
         OsSupervisor.RegisterCodecs(system);

@@ -14,18 +14,18 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Actors.Admin;
 
-/// <summary>/user/admin: collects what the admin API shows, a few times per second, from facts and answers of the other
-/// actors, and puts it into the <see cref="AdminFeed"/>. So viewers never add to the load of the actors they watch.
-/// It asks the chain once per turn and the rest once per second, and never twice while an answer is out.</summary>
+/// <summary>/user/admin: collects the admin API's data from events and other actors into the <see cref="AdminFeed"/>,
+/// so that viewers add no load to the actors they watch. It polls the chain on every tick and the others once a second,
+/// with one outstanding request of each kind.</summary>
 public sealed class AdminActor : ReceiveActor, IWithTimers
 {
-    /// <summary>Frames whose events are caught up with after a pause.</summary>
+    /// <summary>The maximum number of missed frame events to emit in one tick.</summary>
     public const int FramesPerTurnMax = 16;
 
     const int TurnsPerSecond = 4;
     const int TreeDepthMax = 8;
 
-    /// <summary>Actors in the event of the tree; the upper levels come first.</summary>
+    /// <summary>The maximum number of actors in a tree event; upper levels come first.</summary>
     const int TreeActorsMax = 1000;
 
     const string LetterEvent = "deadletter";
@@ -33,7 +33,7 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
     /// <summary>Reorganisations that are remembered.</summary>
     const int ReorgsMax = 32;
 
-    /// <summary>Turns after which an answer that is still out is asked for again.</summary>
+    /// <summary>Ticks after which an unanswered request is retried.</summary>
     const int PatienceTurns = 20;
 
     readonly AdminSettings _settings;
@@ -96,7 +96,7 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
             if (fact.Undone.Count > 0)
                 _feed.Reorgs = [new ReorgView(Clock.Now(Context.System), fact.Undone.Count, fact.Applied.Count,
                     fact.Head.Number, fact.HeadSelector), .. _feed.Reorgs.Take(ReorgsMax - 1)];
-            // Frames that took the place of others are told again.
+            // Emit events for the frames that replaced reverted ones.
             if (fact.Undone.Count > 0 && fact.Applied.Count > 0 && fact.Applied[0].Header.Number <= _frameTold)
                 _frameTold = fact.Applied[0].Header.Number - 1;
         });
@@ -137,7 +137,7 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
     void OnTurn()
     {
         _turn++;
-        // Before the questions of this turn, which would show as waiting messages.
+        // Capture the tree first, or this tick's requests would show up in mailbox depths.
         if (_turn % TurnsPerSecond == 1 && _feed.Events.Readers > 0
             && Inspector.Of(Context.System).Tree("/user", TreeDepthMax, TreeActorsMax) is { } tree)
             Emit(AdminEvents.Actor, tree, AdminJson.Default.ActorView);
@@ -155,7 +155,7 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
         Publish();
     }
 
-    /// <summary>Asks unless the answer is still out. A lost one is forgotten after a while.</summary>
+    /// <summary>Sends a request unless the previous one is still outstanding and has not timed out.</summary>
     void Ask(IActorRef actor, string name, object question)
     {
         if (_asked.TryGetValue(name, out var turn) && _turn - turn < PatienceTurns)
@@ -186,7 +186,7 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
     void OnEarnings(ChainEarnings ledger)
     {
         _asked.Remove(nameof(GetEarnings));
-        // A chain that starts anew: what was known holds until its journals are read.
+        // The chain is restarting: keep the previous values until it has recovered.
         if (!ledger.IsRead)
             return;
         var phase = _chain is null ? NodePhase.Starting : AdminViews.PhaseOf(_chain.Phase);

@@ -4,8 +4,8 @@ using QuilActors.Protocols.Admin;
 
 namespace QuilActors.Actors.Admin;
 
-/// <summary>What /user/admin collected last, for readers on any thread: they look here instead of asking actors. Each
-/// value is whole and immutable.</summary>
+/// <summary>A thread-safe cache of what /user/admin last collected, which readers use instead of querying actors. Each
+/// value is immutable and replaced atomically.</summary>
 public sealed class AdminFeed
 {
     readonly TaskCompletionSource<string> _chainStopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -27,7 +27,7 @@ public sealed class AdminFeed
         internal set => _status = value;
     }
 
-    /// <summary>Each shard has read its journal since the start, and files are known.</summary>
+    /// <summary>Whether every shard has recovered from its journal and the files are known.</summary>
     public bool AreShardsRead
     {
         get => _areShardsRead;
@@ -61,7 +61,7 @@ public sealed class AdminFeed
         internal set => _deadLetters = value;
     }
 
-    /// <summary>The newest ones since the start, newest first.</summary>
+    /// <summary>Recent reorganisations, newest first.</summary>
     public IReadOnlyList<ReorgView> Reorgs
     {
         get => _reorgs;
@@ -82,8 +82,7 @@ public sealed class AdminFeed
         internal set => _connectionEnds = value;
     }
 
-    /// <summary>Completes with the reason when the chain of this node stopped for good: only a new start goes on.
-    /// </summary>
+    /// <summary>Completes with the reason when the node's chain has stopped and needs a restart of the node.</summary>
     public Task<string> ChainStopped => _chainStopped.Task;
 
     internal NodeVitals Vitals
@@ -103,8 +102,8 @@ public sealed class AdminFeed
         _chainStopped.TrySetResult(fact.Reason);
     }
 
-    /// <summary>Lines of the log, written by <see cref="LogFeed"/>. A ring of its own: a storm of lines pushes no fact
-    /// out of the events.</summary>
+    /// <summary>Log lines from <see cref="LogFeed"/>. They have their own buffer so that a burst cannot evict other
+    /// events.</summary>
     public EventRing Logs { get; } = new();
 
     /// <summary>Dead letters one by one.</summary>

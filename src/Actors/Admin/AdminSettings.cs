@@ -2,24 +2,24 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Admin;
 
-/// <summary>What a node tells of itself that no actor knows.</summary>
+/// <summary>Information for the admin API that comes from the host rather than from an actor.</summary>
 public sealed record AdminSettings
 {
     public required NodeIdentity Identity { get; init; }
 
-    /// <summary>Of the build.</summary>
+    /// <summary>The build version.</summary>
     public required string Version { get; init; }
 
     /// <summary>The VDF's code path, e.g. <c>mpn</c>.</summary>
     public string VdfPath { get; init; } = "";
 
-    /// <summary>Names of nodes by consensus address, as far as the operator gave them.</summary>
+    /// <summary>Known node names by consensus address.</summary>
     public IReadOnlyDictionary<Bytes32, string> Names { get; init; } = new Dictionary<Bytes32, string>();
 
     /// <summary>The same names by peer id.</summary>
     public IReadOnlyDictionary<string, string> PeerNames { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>How often the overview is renewed: 4 Hz.</summary>
+    /// <summary>The refresh interval of the overview.</summary>
     public TimeSpan Turn { get; init; } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Working set of the process in bytes.</summary>

@@ -11,7 +11,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Admin;
 
-/// <summary>Answers of actors as the records of the admin API.</summary>
+/// <summary>Converts actor replies to admin API records.</summary>
 public sealed class AdminViews(AdminSettings settings)
 {
     const ulong UnitsPerQuil = 8_000_000_000;
@@ -44,7 +44,7 @@ public sealed class AdminViews(AdminSettings settings)
             ? null
             : new HeadView(head.Number, chain.HeadSelector, head.Timestamp, head.Prover, NameOf(head.Prover));
 
-    /// <param name="head">Number of the newest head; the votes are told a moment later.</param>
+    /// <param name="head">The newest head's number, which the finality state may briefly lag behind.</param>
     public FinalityView FinalityOf(FinalityState finality, ulong head) => new(
         finality.Final.Number, finality.Final.Selector, head - Math.Min(head, finality.Final.Number),
         ReasonOf(finality));
@@ -66,7 +66,7 @@ public sealed class AdminViews(AdminSettings settings)
             + string.Join(", ", silent.Select(NameOrAddress).Order(StringComparer.Ordinal));
     }
 
-    /// <summary>Who wants to join comes behind those who did.</summary>
+    /// <summary>Lists the members, followed by the applicants.</summary>
     public MembersView MembersOf(MemberStanding standing) => new()
     {
         Aim = $"{standing.Aim}",

@@ -3,11 +3,11 @@ using QuilActors.Protocols.Admin;
 
 namespace QuilActors.Actors.Admin;
 
-/// <summary>How the members agree, as the records of the admin API.</summary>
+/// <summary>Converts consensus state to admin API records.</summary>
 public sealed class ConsensusViews(AdminViews views)
 {
-    /// <param name="round">Of the reel.</param>
-    /// <param name="chain">With the votes.</param>
+    /// <param name="round">The reel's current round.</param>
+    /// <param name="chain">The chain's status, including votes.</param>
     /// <param name="reorgs">Newest first.</param>
     public ConsensusView Of(ChainRound round, ChainStatus chain, IReadOnlyList<ReorgView> reorgs) => new()
     {

@@ -4,8 +4,8 @@ using QuilActors.Protocols.Admin;
 
 namespace QuilActors.Actors.Admin;
 
-/// <summary>Dead letters by class, recipient, sender and type. When it is full the kind seen longest ago
-/// goes.</summary>
+/// <summary>Counts dead letters by class, recipient, sender and type, evicting the least recently seen entry when
+/// full.</summary>
 sealed class DeadLetterLog
 {
     public const int KindsMax = 256;
@@ -15,10 +15,10 @@ sealed class DeadLetterLog
     readonly LinkedList<DeadLetterView> _newestFirst = [];
     readonly Dictionary<(string, string, string, string), LinkedListNode<DeadLetterView>> _kinds = [];
 
-    /// <summary>All letters since the start, also of kinds that went.</summary>
+    /// <summary>All dead letters since startup, including evicted entries.</summary>
     public ulong Total { get; private set; }
 
-    /// <summary>Why nobody got it: its receiver has ended, or there never was one.</summary>
+    /// <summary>Classifies a dead letter by whether its recipient has stopped or never existed.</summary>
     public static string ClassOf(DeadLetter letter)
         => letter.Recipient is ActorRefWithCell ? "StaleIncarnation" : "UnknownPath";
 

@@ -1,10 +1,10 @@
 namespace QuilActors.Actors.Admin;
 
-/// <summary>On the event stream: something of this node does not work. Shown in <c>quil status</c> until a
-/// <see cref="SubjectRestored"/> of the same subject.</summary>
+/// <summary>Published on the event stream when a component is degraded. <c>quil status</c> shows it until a
+/// <see cref="SubjectRestored"/> with the same subject.</summary>
 /// <param name="Subject">Path or name, e.g. <c>/user/shards</c>.</param>
-/// <param name="Reason">One line for people.</param>
+/// <param name="Reason">A one-line, human-readable cause.</param>
 public sealed record SubjectDegraded(string Subject, string Reason);
 
-/// <summary>On the event stream: it works again.</summary>
+/// <summary>Published on the event stream when a degraded component has recovered.</summary>
 public sealed record SubjectRestored(string Subject);

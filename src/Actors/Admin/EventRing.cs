@@ -3,19 +3,19 @@ using QuilActors.Protocols.Admin;
 namespace QuilActors.Actors.Admin;
 
 /// <summary>One event as it goes over the wire.</summary>
-/// <param name="Id">Rises by one.</param>
+/// <param name="Id">A consecutive sequence number.</param>
 /// <param name="Type">One of <see cref="AdminEvents"/>.</param>
 /// <param name="Data">UTF-8 JSON without line breaks.</param>
 public readonly record struct AdminEvent(ulong Id, string Type, ReadOnlyMemory<byte> Data);
 
-/// <summary>The newest events of a node for any number of readers, each with its own place. A state event (overview,
-/// actor) takes the place of the one before it. Thread-safe.</summary>
+/// <summary>A thread-safe ring buffer of recent events; each reader keeps its own cursor. A state event (overview,
+/// actor) replaces the previous one of its type.</summary>
 public sealed class EventRing
 {
     /// <summary>Events that are kept.</summary>
     public const int EventsMax = 4096;
 
-    /// <summary>Bytes of data that are kept; also what a reader may fall behind.</summary>
+    /// <summary>The buffer's capacity in bytes, which bounds how far a reader may fall behind.</summary>
     public const int BytesMax = 1 << 20;
 
     readonly Lock _lock = new();
@@ -27,7 +27,7 @@ public sealed class EventRing
     long _bytes;
     int _readers;
 
-    /// <summary>Readers now; the tree of actors is only collected for them.</summary>
+    /// <summary>The number of active readers. The actor tree is collected only while there are any.</summary>
     public int Readers => Volatile.Read(ref _readers);
 
     /// <summary>Id of the newest event; 0 before the first.</summary>
@@ -40,7 +40,7 @@ public sealed class EventRing
         }
     }
 
-    /// <summary>Id of the oldest fact that is kept; one above <see cref="Last"/> when none is.</summary>
+    /// <summary>Id of the oldest buffered non-state event; <see cref="Last"/> + 1 if there is none.</summary>
     public ulong Oldest
     {
         get
@@ -58,7 +58,7 @@ public sealed class EventRing
             var added = new AdminEvent(++_last, type, data);
             if (IsState(type))
             {
-                // Held apart, so that one kind of state can never push the facts out.
+                // Stored separately, so that frequent state events never evict other events.
                 _states[type] = added;
             }
             else
@@ -77,8 +77,8 @@ public sealed class EventRing
         changed.SetResult();
     }
 
-    /// <summary>Events behind <paramref name="after"/>, in order, and the task that ends at the next one. Lost: facts
-    /// behind that place are gone, so the reader must fetch what it shows anew.</summary>
+    /// <summary>Returns the events after <paramref name="after"/> in order, and a task that completes on the next
+    /// event. Lost means that unread events were evicted, so the reader must resynchronise.</summary>
     public (IReadOnlyList<AdminEvent> Events, bool Lost, Task Changed) Read(ulong after)
     {
         lock (_lock)

@@ -84,7 +84,7 @@ sealed class HealthProbes(
         var others = active.Where(one => one.PeerId != status.PeerId).ToLookup(one => heard.Contains(one.PeerId));
         if (feed.AreShardsRead)
             StartDue(others[true], shards);
-        // Frames that a node catches up with tell of the proofs it missed while it was away.
+        // Ignore frames replayed during catch-up: they report proofs missed while the node was offline.
         if (status.EarningsPending || status.Phase is NodePhase.Starting or NodePhase.Recovering
             || status.FramesBehind > AdminActor.FramesPerTurnMax)
         {
@@ -147,7 +147,7 @@ sealed class HealthProbes(
         _due[probed.Kind] = Now + pause;
     }
 
-    /// <summary>Also logs the members that are new among them.</summary>
+    /// <summary>Finds members on an older release, and logs a warning when a new one appears.</summary>
     string[] FindOlder(IEnumerable<MemberView> members)
     {
         var older = _older.Find(feed.Peers.IntersectBy(members.Select(static one => one.PeerId), peer => peer.Id), Now);

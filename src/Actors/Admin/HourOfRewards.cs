@@ -3,8 +3,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Admin;
 
-/// <summary>The rewards of the last hour by frame, so that the ledger is asked for its whole history only at first and
-/// after a leap.</summary>
+/// <summary>Caches the last hour's rewards by frame, so that the full history is fetched only at startup and after a
+/// gap.</summary>
 sealed class HourOfRewards
 {
     /// <summary>An hour of one frame per second.</summary>
@@ -14,15 +14,14 @@ sealed class HourOfRewards
 
     readonly SortedDictionary<ulong, FrameRewardEntry> _frames = [];
 
-    /// <summary>Whether nothing between the entries was missed.</summary>
+    /// <summary>Whether the cached entries have no gaps.</summary>
     bool _isWhole;
 
     /// <summary>Entries to ask for: all of them, or the newest.</summary>
     public int Missing(int newest) => _isWhole ? newest : FramesMax;
 
-    /// <summary>Takes the answer; an entry of a frame known replaces it. The history has a line for each frame that was
-    /// reverted too: when its newest part does not begin with what is known, such lines may be among those missed.
-    /// </summary>
+    /// <summary>Merges entries, replacing those of known frames. If the first entry does not match the cache, entries
+    /// for reverted frames may have been missed, so the next request fetches everything.</summary>
     public void Take(IReadOnlyList<FrameRewardEntry> entries)
     {
         if (entries.Count == 0)
@@ -36,7 +35,7 @@ sealed class HourOfRewards
             _frames.Remove(_frames.First().Key);
     }
 
-    /// <summary>It may have become final meanwhile.</summary>
+    /// <summary>Ignores finality, which may have changed since the entry was cached.</summary>
     static bool IsSame(FrameRewardEntry known, FrameRewardEntry entry)
         => known.Selector == entry.Selector && known.IsReverted == entry.IsReverted;
 

@@ -6,8 +6,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Admin;
 
-/// <summary>The node's log for those who look from outside: each line goes into the feed, then to the log itself.
-/// </summary>
+/// <summary>A log sink that copies each line to the admin feed before passing it on.</summary>
 public sealed class LogFeed(ILogSink log, AdminFeed feed) : ILogSink
 {
     /// <summary>The type of the events in <see cref="AdminFeed.Logs"/>.</summary>

@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace QuilActors.Actors.Admin;
 
-/// <summary>The actors of a node that answer inspection.</summary>
+/// <summary>References to the top-level actors that the admin API queries.</summary>
 /// <param name="Net">/user/net.</param>
 /// <param name="Topics">/user/topics.</param>
 /// <param name="Consensus">/user/consensus.</param>

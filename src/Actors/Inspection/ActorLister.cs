@@ -5,10 +5,10 @@ using QuilActors.Protocols.Admin;
 
 namespace QuilActors.Actors.Inspection;
 
-/// <summary>Actors as records, in trees and pages.</summary>
+/// <summary>Builds trees and paged lists of actor views.</summary>
 static class ActorLister
 {
-    /// <summary>Level by level, so that a limit cuts the lowest first.</summary>
+    /// <summary>Builds the tree breadth-first, so that the limit drops the deepest actors first.</summary>
     public static ActorView Tree(
         InspectedQueue top, IReadOnlyList<InspectedQueue> all, int depth, int limit)
     {
@@ -33,7 +33,7 @@ static class ActorLister
         return root.Take(below);
     }
 
-    /// <summary>In tree order the place is the path of the last actor shown, in others how many were.</summary>
+    /// <summary>Returns one page. The cursor is the number of actors already listed.</summary>
     public static ActorPageView List(InspectedQueue top, IReadOnlyList<InspectedQueue> all, ActorQuery query)
     {
         var below = all.ToLookup(static queue => ParentOf(queue.Path), StringComparer.Ordinal);
@@ -42,7 +42,8 @@ static class ActorLister
         if (query.Order != ActorOrder.Tree)
             fitting = [.. fitting.OrderByDescending(queue => KeyOf(queue, query.Order)).ThenBy(q => q.Number)];
         if (!int.TryParse(query.After ?? "0", NumberStyles.None, CultureInfo.InvariantCulture, out var skip))
-            throw new FormatException($"'{query.After}' is no place in this list");
+            throw new FormatException(
+                $"'{query.After}' is not a valid cursor: use the 'next' value of the previous page");
         var page = fitting.Skip(skip).Take(query.Limit).Select(queue
             => ViewOf(queue, below[queue.Path].Count())).ToList();
         var next = skip + page.Count;
@@ -73,8 +74,7 @@ static class ActorLister
         };
     }
 
-    /// <summary>An actor that awaits or persists is busy; suspended is one that an operator or a failure holds.
-    /// </summary>
+    /// <summary>An actor that is awaiting or persisting is busy; one paused by an operator is suspended.</summary>
     static string StateOf(InspectedQueue queue, ActorCell? cell, ActorBase? actor)
         => cell is null || actor is null ? "starting"
             : cell.IsTerminated ? "terminated"

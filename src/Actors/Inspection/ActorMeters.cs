@@ -3,8 +3,8 @@ using Akka.Actor;
 
 namespace QuilActors.Actors.Inspection;
 
-/// <summary>The meter <c>quil.actor</c> of one system. Times are those of the one message in 64 that is timed; depths
-/// are counted when somebody reads them.</summary>
+/// <summary>The <c>quil.actor</c> metrics of an actor system. Timings sample one message in 64; depths are computed
+/// when read.</summary>
 public sealed class ActorMeters : IDisposable
 {
     /// <summary>The meter's name.</summary>
@@ -21,22 +21,23 @@ public sealed class ActorMeters : IDisposable
     {
         _all = InspectedActors.Of(system);
         _waiting = _meter.CreateHistogram<double>(
-            "quil.actor.mailbox.time", "s", "How long messages waited, sampled.");
+            "quil.actor.mailbox.time", "s", "Time that messages waited in actor mailboxes (sampled).");
         _handling = _meter.CreateHistogram<double>(
-            "quil.actor.processing.time", "s", "How long messages were handled, sampled.");
-        _restarts = _meter.CreateCounter<long>("quil.actor.restarts", null, "Actors made anew.");
-        _deadLetters = _meter.CreateCounter<long>("quil.actor.deadletters", null, "Messages that reached nobody.");
+            "quil.actor.processing.time", "s", "Time that actors spent handling a message (sampled).");
+        _restarts = _meter.CreateCounter<long>("quil.actor.restarts", null, "Actor restarts.");
+        _deadLetters = _meter.CreateCounter<long>("quil.actor.deadletters", null,
+            "Undelivered or unhandled actor messages, by class.");
         // A series that appears with its first event hides that event from rate().
         _restarts.Add(0);
         foreach (var @class in Admin.DeadLetterLog.Classes)
             _deadLetters.Add(0, new KeyValuePair<string, object?>("class", @class));
         _meter.CreateObservableGauge("quil.actor.mailbox.depth", () => Sums(static queue => queue.Count), null,
-            "Messages waiting, by path with * for numbered and generated names.");
+            "Messages in actor mailboxes, by path; * replaces numbered and generated names.");
         _meter.CreateObservableGauge("quil.actor.stash",
-            () => Sums(static queue => ActorLister.StashSizeOf(queue)), null, "Messages put aside.");
-        // A mailbox here never makes a sender wait; the series stays for those who read it.
+            () => Sums(static queue => ActorLister.StashSizeOf(queue)), null, "Messages in actor stashes, by path.");
+        // These mailboxes never block a sender; the series is kept for compatibility.
         _meter.CreateObservableGauge("quil.actor.mailbox.contention", () => Sums(static _ => 0),
-            null, "Waits of senders for a mailbox, of living actors.");
+            null, "Times that a sender waited for a mailbox. Always 0; kept for compatibility.");
     }
 
     /// <summary>Measures <paramref name="system"/> until it is disposed.</summary>
@@ -62,7 +63,7 @@ public sealed class ActorMeters : IDisposable
 
     internal void DeadLetter(string @class) => _deadLetters.Add(1, new KeyValuePair<string, object?>("class", @class));
 
-    /// <summary>Names of many actors of one kind, so that a path is one series.</summary>
+    /// <summary>Replaces numbered and generated names with *, so that similar actors share one series.</summary>
     internal static string FamilyOf(string path)
         => string.Join('/', path.Split('/').Select(static name => IsOneOfMany(name) ? "*" : name));
 

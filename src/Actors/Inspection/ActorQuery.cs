@@ -3,7 +3,7 @@ namespace QuilActors.Actors.Inspection;
 /// <summary>Which actors of a tree to list, and in which order.</summary>
 public sealed record ActorQuery
 {
-    /// <summary>Actors of one page.</summary>
+    /// <summary>The maximum page size.</summary>
     public const int LimitMax = 1000;
 
     /// <summary>The top of the tree; it is listed too.</summary>
@@ -15,17 +15,17 @@ public sealed record ActorQuery
     /// <summary>The name of the actor's type; null for all.</summary>
     public string? Type { get; init; }
 
-    /// <summary>What the page before names as the next; null for the first.</summary>
+    /// <summary>The cursor from the previous page; null for the first page.</summary>
     public string? After { get; init; }
 
-    /// <summary>At most so many, 1 to <see cref="LimitMax"/>.</summary>
+    /// <summary>The page size, 1 to <see cref="LimitMax"/>.</summary>
     public int Limit { get; init; } = LimitMax;
 }
 
 /// <summary>The order of a list of actors.</summary>
 public enum ActorOrder
 {
-    /// <summary>A parent before its children, these in the order they were made. A page costs only itself.</summary>
+    /// <summary>Depth-first, with siblings in creation order.</summary>
     Tree,
 
     /// <summary>Most messages waiting first.</summary>

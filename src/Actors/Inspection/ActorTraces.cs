@@ -6,7 +6,7 @@ namespace QuilActors.Actors.Inspection;
 /// <summary>The traces of one system. Thread-safe.</summary>
 sealed class ActorTraces(ActorSystem system)
 {
-    /// <summary>Traces at once.</summary>
+    /// <summary>The maximum number of concurrent traces.</summary>
     public const int TracesMax = 8;
 
     volatile ActorTrace[] _open = [];
@@ -30,7 +30,7 @@ sealed class ActorTraces(ActorSystem system)
             _open = [.. _open.Where(open => open != trace)];
     }
 
-    /// <summary>On the thread of whoever handles the message.</summary>
+    /// <summary>Called on the thread that handles the message.</summary>
     public void See(IActorRef receiver, object message, IActorRef? sender)
     {
         foreach (var trace in _open)
@@ -51,7 +51,7 @@ public enum TraceDirection
     Both,
 }
 
-/// <summary>Shows the messages of one actor, also behind its restarts, until it is disposed.</summary>
+/// <summary>Traces one actor's messages, across restarts, until disposed.</summary>
 public sealed class ActorTrace : IDisposable
 {
     readonly ActorTraces _all;
@@ -68,7 +68,7 @@ public sealed class ActorTrace : IDisposable
         ActorTraces all, IActorRef actor, TraceDirection direction, int perSecondMax, Action<TraceLine> sink)
         => (_all, _actor, _direction, _perSecondMax, _sink) = (all, actor, direction, perSecondMax, sink);
 
-    /// <summary>Messages that were not shown because there were too many in their second.</summary>
+    /// <summary>The number of messages dropped by the rate limit.</summary>
     public long Skipped => Interlocked.Read(ref _skipped);
 
     /// <inheritdoc />
@@ -90,7 +90,7 @@ public sealed class ActorTrace : IDisposable
             message.GetType().Name, TextOf(message), Skipped));
     }
 
-    /// <summary>A message whose own code fails while it is shown is no failure of the actor.</summary>
+    /// <summary>An exception while formatting a message must not fail the actor.</summary>
     static string TextOf(object message)
     {
         try

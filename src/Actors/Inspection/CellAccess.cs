@@ -5,8 +5,8 @@ using Akka.Dispatch;
 
 namespace QuilActors.Actors.Inspection;
 
-/// <summary>What Akka.NET's cells know of their actors but do not show. All of it is read only, in one place, and a
-/// test fails when a version of Akka.NET has it no longer.</summary>
+/// <summary>Read-only access to the internals of Akka.NET's actor cells. A test fails if an Akka.NET version removes
+/// one of them.</summary>
 static class CellAccess
 {
     static readonly FieldInfo State = Field(typeof(ActorCell), "_state");

@@ -1,14 +1,14 @@
 namespace QuilActors.Actors.Inspection;
 
-/// <summary>Takes how full one pool is.</summary>
+/// <summary>Receives the usage of one bounded buffer.</summary>
 /// <param name="pool">Its name in reports.</param>
 /// <param name="fill">Items or bytes in it.</param>
 /// <param name="max">Its limit.</param>
 delegate void PoolGauge(string pool, long fill, long max);
 
-/// <summary>An actor that keeps what peers send. A simulation measures it after each of its turns.</summary>
+/// <summary>An actor that buffers data from peers. A simulation checks the buffers' bounds after each turn.</summary>
 interface IHasPools
 {
-    /// <summary>Quick, without effects.</summary>
+    /// <summary>Reports each buffer. Must be fast and free of side effects.</summary>
     void Measure(PoolGauge gauge);
 }

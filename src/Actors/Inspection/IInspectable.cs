@@ -1,9 +1,9 @@
 namespace QuilActors.Actors.Inspection;
 
-/// <summary>An actor that shows its state; asked by system message, also while it is suspended.</summary>
+/// <summary>An actor that exposes its state for inspection.</summary>
 public interface IInspectable
 {
-    /// <summary>Names and values; each value is shown by <see cref="StateText"/>. Runs in the actor's own turn: quick,
-    /// without effects.</summary>
+    /// <summary>Returns named values, which <see cref="StateText"/> formats. Runs on the actor's thread, and must be
+    /// fast and free of side effects.</summary>
     IReadOnlyDictionary<string, object?> Inspect();
 }

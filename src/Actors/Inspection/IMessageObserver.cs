@@ -6,18 +6,18 @@ namespace QuilActors.Actors.Inspection;
 public interface IMessageObserver
 {
     /// <summary>The actor is about to handle the message.</summary>
-    /// <param name="receiver">Whose turn it is.</param>
-    /// <param name="number">Which actor of its system, from 1 on.</param>
-    /// <param name="message">What it was told.</param>
-    /// <param name="sender">Who told it; null for nobody.</param>
+    /// <param name="receiver">The receiving actor.</param>
+    /// <param name="number">The actor's creation index in its system, from 1.</param>
+    /// <param name="message">The message.</param>
+    /// <param name="sender">The sender, or null.</param>
     void OnMessage(IActorRef receiver, long number, object message, IActorRef? sender);
 
-    /// <summary>Somebody asks an actor something; the task ends with the answer or without one.</summary>
+    /// <summary>Called for each ask; the task completes with the reply or fails.</summary>
     void OnAsk(IActorRef receiver, object question, Task answer)
     {
     }
 
-    /// <summary>Whether <see cref="OnTold"/> is wanted of that actor; asked once, when it is made.</summary>
+    /// <summary>Whether to call <see cref="OnTold"/> for this actor; checked once, at its creation.</summary>
     bool Follows(long number) => false;
 
     /// <summary>A message was put into the mailbox of an actor that is followed.</summary>

@@ -1,7 +1,7 @@
 namespace QuilActors.Actors.Inspection;
 
-/// <summary>A message that others will count on: nobody gets it before the event it follows from is durable. A
-/// simulation looks at each.</summary>
+/// <summary>A message that must not be delivered before the event it depends on is durable. Simulations check this for
+/// every such message.</summary>
 public interface IPromise
 {
     /// <summary>The event stream.</summary>

@@ -2,11 +2,11 @@ using System.Buffers;
 
 namespace QuilActors.Actors.Inspection;
 
-/// <summary>A persistent actor that shows what follows from its events. After each recovery a simulation compares it
-/// with what the actor had behind the same event before.</summary>
+/// <summary>A persistent actor whose event-sourced state can be hashed. After each recovery, a simulation compares it
+/// with the earlier state at the same sequence number.</summary>
 public interface IStateHash
 {
-    /// <summary>Writes the state: behind equal events equal bytes, on every machine. Nothing that is not from events.
-    /// </summary>
+    /// <summary>Writes only state derived from events. The same events must give the same bytes on every
+    /// machine.</summary>
     void WriteState(IBufferWriter<byte> to);
 }

@@ -5,6 +5,6 @@ namespace QuilActors.Actors.Inspection;
 /// <summary>A message whose content counts in a simulation's trace hash, not only its type.</summary>
 public interface ITraceHash
 {
-    /// <summary>Writes what tells two such messages apart: equal content, equal bytes, on every machine.</summary>
+    /// <summary>Writes the identifying content. Equal content must give equal bytes on every machine.</summary>
     void WriteTrace(IBufferWriter<byte> to);
 }

@@ -6,7 +6,7 @@ using QuilActors.Protocols.Admin;
 
 namespace QuilActors.Actors.Inspection;
 
-/// <summary>All actors of one system by path, as their mailboxes know them. Thread-safe.</summary>
+/// <summary>A thread-safe registry of an actor system's mailboxes, by actor path.</summary>
 sealed class InspectedActors
 {
     static readonly ConditionalWeakTable<ActorSystem, InspectedActors> All = [];
@@ -32,7 +32,7 @@ sealed class InspectedActors
 
     public ActorTraces Traces { get; }
 
-    /// <summary>Of the monotonic clock, 100 ns; never 0.</summary>
+    /// <summary>Monotonic time in 100 ns ticks; never 0.</summary>
     public long Now => _system.Scheduler.HighResMonotonicClock.Ticks | 1;
 
     public ActorMeters? Meters { get; set; }
@@ -54,7 +54,7 @@ sealed class InspectedActors
     public InspectedQueue? Find(string path)
         => _byPath.GetValueOrDefault(path.Length > 1 ? path.TrimEnd('/') : path);
 
-    /// <summary>Hears of restarts.</summary>
+    /// <summary>Subscribes to actor restarts.</summary>
     public void Listen() => _system.EventStream.Subscribe(new RestartsRef(this, _system), typeof(ActorRestarted));
 
     void OnRestarted(ActorRestarted restarted)

@@ -8,8 +8,8 @@ using QuilActors.Protocols.Admin;
 
 namespace QuilActors.Actors.Inspection;
 
-/// <summary>The mailbox of every actor of a node: it counts, times, traces, and has questions answered in its actor's
-/// own turn, which the actor never sees.</summary>
+/// <summary>The instrumented mailbox of every actor in a node. It counts, times and traces messages, and runs
+/// inspection requests on the actor's thread without delivering them.</summary>
 public sealed class InspectedMailbox(Settings settings, Config config)
     : MailboxType(settings, config), IProducesMessageQueue<InspectedQueue>
 {
@@ -18,7 +18,7 @@ public sealed class InspectedMailbox(Settings settings, Config config)
         => new InspectedQueue(owner, InspectedActors.Of(system));
 }
 
-/// <summary>The messages of one actor that wait, and what it did so far. Counts are read racily.</summary>
+/// <summary>An actor's message queue and statistics. Counters are read without synchronisation.</summary>
 public sealed class InspectedQueue : IMessageQueue, IUnboundedDequeBasedMessageQueueSemantics,
     IUnboundedMessageQueueSemantics
 {
@@ -43,7 +43,7 @@ public sealed class InspectedQueue : IMessageQueue, IUnboundedDequeBasedMessageQ
         _isFollowed = all.Observer?.Follows(Number) == true;
     }
 
-    /// <summary>Which actor of its system it is, from 1 on.</summary>
+    /// <summary>The actor's creation index in its system, from 1.</summary>
     public long Number { get; }
 
     /// <inheritdoc />
@@ -75,7 +75,7 @@ public sealed class InspectedQueue : IMessageQueue, IUnboundedDequeBasedMessageQ
     /// <summary>How often an operator has suspended it.</summary>
     internal int Suspensions { get; set; }
 
-    /// <summary>How long it has handled one message at least: since somebody first asked it.</summary>
+    /// <summary>A lower bound on the time spent on the current message, counted from the first inspection.</summary>
     internal TimeSpan BusyFor => new(_mark.Processed == Processed ? _all.Now - _mark.At : 0);
 
     internal ActorTimesView? Times => _times?.Take();
@@ -124,7 +124,7 @@ public sealed class InspectedQueue : IMessageQueue, IUnboundedDequeBasedMessageQ
             deadletters.Enqueue(owner, left);
     }
 
-    /// <summary>What a timer sends is wrapped on its way.</summary>
+    /// <summary>Unwraps a message, such as one sent by a timer.</summary>
     internal static object Plain(object message)
     {
         while (message is IWrappedMessage { Message: { } inner } and not AllDeadLetters)
@@ -174,7 +174,7 @@ public sealed class InspectedQueue : IMessageQueue, IUnboundedDequeBasedMessageQ
     }
 }
 
-/// <summary>Asked of an actor in its own turn, but never given to it.</summary>
+/// <summary>An inspection request that the mailbox runs on the actor's thread instead of delivering it.</summary>
 sealed record Question(Func<InspectedQueue, object?> Ask) : INoSerializationVerificationNeeded,
     INotInfluenceReceiveTimeout, IDeadLetterSuppression
 {
@@ -193,5 +193,5 @@ sealed record Question(Func<InspectedQueue, object?> Ask) : INoSerializationVeri
     }
 }
 
-/// <summary>To a <see cref="Question"/>.</summary>
+/// <summary>The reply to a <see cref="Question"/>.</summary>
 sealed record Answer(object? Value);

@@ -4,15 +4,14 @@ using QuilActors.Protocols.Admin;
 
 namespace QuilActors.Actors.Inspection;
 
-/// <summary>Looks at a running system from any thread without disturbing it, and changes what an operator may change.
-/// </summary>
+/// <summary>Inspects a running actor system from any thread, and carries out operator commands on its actors.</summary>
 public sealed class Inspector
 {
     readonly InspectedActors _all;
 
     Inspector(ActorSystem system) => _all = InspectedActors.Of(system);
 
-    /// <summary>Looks at that system.</summary>
+    /// <summary>Creates an inspector for the system.</summary>
     public static Inspector Of(ActorSystem system) => new(system);
 
     /// <summary>The actor at <paramref name="path"/> (<c>/user/a</c>) and what is below it, down to
@@ -23,7 +22,7 @@ public sealed class Inspector
 
     /// <summary>A page of the actors at and below <see cref="ActorQuery.Path"/>; null if there is no such actor.
     /// </summary>
-    /// <exception cref="FormatException"><see cref="ActorQuery.After"/> is none of a page before.</exception>
+    /// <exception cref="FormatException"><see cref="ActorQuery.After"/> is not a valid cursor.</exception>
     public ActorPageView? List(ActorQuery query)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(query.Limit, 1);
@@ -37,7 +36,8 @@ public sealed class Inspector
     /// <summary>Ends the actor at <paramref name="path"/>; false if there is none.</summary>
     public bool Stop(string path) => Change(path, static (actor, _) => actor.Stop());
 
-    /// <summary>Whether <paramref name="actor"/> is gone, or goes within <paramref name="patience"/>.</summary>
+    /// <summary>Whether <paramref name="actor"/> has terminated or does so within
+    /// <paramref name="patience"/>.</summary>
     public static async Task<bool> Gone(IActorRef actor, TimeSpan patience)
     {
         using var late = new CancellationTokenSource(patience);
@@ -51,8 +51,8 @@ public sealed class Inspector
         }
     }
 
-    /// <summary>Makes the actor at <paramref name="path"/> anew, as its supervisor would; false if there is none.
-    /// </summary>
+    /// <summary>Restarts the actor at <paramref name="path"/> as its supervisor would; false if there is
+    /// none.</summary>
     public bool Restart(string path) => Change(path, static (actor, _) =>
     {
         actor.Suspend();
@@ -68,8 +68,8 @@ public sealed class Inspector
         actor.Suspend();
     });
 
-    /// <summary>Takes one <see cref="Suspend"/> back; false if there is no such actor or nobody suspended it. What
-    /// holds an actor for its own reasons, a write or an async handler, is not touched.</summary>
+    /// <summary>Undoes one <see cref="Suspend"/>; false if the actor is missing or was not suspended. Suspensions for a
+    /// journal write or an async handler are not affected.</summary>
     public bool Resume(string path)
     {
         if (_all.Find(path) is not { Owner: { } actor } queue)
@@ -84,8 +84,8 @@ public sealed class Inspector
         return true;
     }
 
-    /// <summary>What the actor at <paramref name="path"/> tells of itself in its own turn; null if there is none. Of
-    /// one that does not answer in time, what can be seen from outside.</summary>
+    /// <summary>Returns the details of the actor at <paramref name="path"/>; null if there is none. On a timeout,
+    /// returns only what is visible from outside the actor.</summary>
     public async Task<ActorDetailView?> Details(string path, TimeSpan timeout)
     {
         if (_all.Find(path) is not { Owner: not null } queue)
@@ -112,8 +112,8 @@ public sealed class Inspector
     /// <param name="path">E.g. <c>/user/a</c>.</param>
     /// <param name="direction">Which messages.</param>
     /// <param name="perSecondMax">Messages shown in one second; others are counted.</param>
-    /// <param name="sink">Called on threads of actors: quick, and it never throws.</param>
-    /// <exception cref="InvalidOperationException">There are 8 traces.</exception>
+    /// <param name="sink">Called on actor threads; must be fast and must not throw.</param>
+    /// <exception cref="InvalidOperationException">Eight traces are already running.</exception>
     public ActorTrace? Trace(string path, TraceDirection direction, int perSecondMax, Action<TraceLine> sink)
     {
         if (_all.Find(path) is not { Owner: { } actor })
@@ -121,7 +121,7 @@ public sealed class Inspector
         var trace = new ActorTrace(_all.Traces, actor, direction, perSecondMax, sink);
         return _all.Traces.TryAdd(trace)
             ? trace
-            : throw new InvalidOperationException($"there are {ActorTraces.TracesMax} traces already");
+            : throw new InvalidOperationException($"at most {ActorTraces.TracesMax} traces can run at once");
     }
 
     /// <exception cref="ActorBusyException">It did not answer in time.</exception>
@@ -175,8 +175,8 @@ public sealed class Inspector
     }
 }
 
-/// <summary>The cause of a restart asked for from outside.</summary>
-public sealed class OperatorRestartException() : AkkaException("restart asked for by the operator");
+/// <summary>The cause recorded for a restart that an operator requested.</summary>
+public sealed class OperatorRestartException() : AkkaException("restart requested by the operator");
 
 /// <summary>An actor did not answer in time; the message says what it is doing and for how long.</summary>
 public sealed class ActorBusyException(string message) : TimeoutException(message);

@@ -15,7 +15,7 @@ public sealed class PersistentActors
 
     PersistentActors(ActorSystem system) => _system = system;
 
-    /// <summary>Those of that system.</summary>
+    /// <summary>Returns the persistent actors of the system.</summary>
     public static PersistentActors Of(ActorSystem system) => new(system);
 
     /// <summary>Their paths by persistence id.</summary>
@@ -27,14 +27,14 @@ public sealed class PersistentActors
         return paths;
     }
 
-    /// <summary>How many have not read all their events yet.</summary>
+    /// <summary>The number of actors that are still recovering.</summary>
     public int Recovering => All().Count(static actor
         => CellAccess.ActorOf(actor.Queue.Cell!) is Eventsourced { IsRecovering: true });
 
-    /// <summary>The state that the actor of <paramref name="persistenceId"/> had behind event <paramref name="at"/>;
-    /// null if no running actor has this id. It is made a second time, in a system of its own whose journal ends there
-    /// and never says so: the recovery is not completed, so that no effect begins.</summary>
-    /// <exception cref="JournalFailedException">An event cannot be taken.</exception>
+    /// <summary>Rebuilds the state of <paramref name="persistenceId"/> after event <paramref name="at"/>; null if no
+    /// running actor has this id. A copy of the actor recovers in a separate system whose journal stops there and never
+    /// signals completion, so no side effects start.</summary>
+    /// <exception cref="JournalFailedException">An event cannot be applied.</exception>
     public async Task<ReplayedStateView?> Replay(string persistenceId, long at)
     {
         if (Find(persistenceId) is not { Cell: { } cell })
@@ -63,7 +63,8 @@ public sealed class PersistentActors
 
     /// <summary>The state of the actor of <paramref name="persistenceId"/> as a snapshot that is not stored yet; null
     /// if no running actor has this id.</summary>
-    /// <exception cref="NotSupportedException">It is no <see cref="ISnapshotting"/>, or still recovers.</exception>
+    /// <exception cref="NotSupportedException">The actor does not implement <see cref="ISnapshotting"/>, or is still
+    /// recovering.</exception>
     /// <exception cref="ActorBusyException">It did not answer in time.</exception>
     public async Task<SnapshotRow?> TakeSnapshot(string persistenceId, TimeSpan timeout)
         => Find(persistenceId) is { } queue
@@ -115,7 +116,7 @@ public sealed class PersistentActors
             }
         }
 
-        /// <summary>Asked for behind the last event.</summary>
+        /// <summary>Called after the last event. It never completes, so neither does the recovery.</summary>
         public async ValueTask<long> Highest(string id)
         {
             _end.TrySetResult();

@@ -6,14 +6,14 @@ namespace QuilActors.Actors.Inspection;
 /// </summary>
 sealed class ProcessingTimes
 {
-    /// <summary>One message in so many; a power of two.</summary>
+    /// <summary>The default sampling interval in messages; a power of two.</summary>
     public const int Every = 64;
 
-    /// <summary>One message in so many of an actor that handles more than half a million per second: to read the clock
-    /// three times takes as long as two or three of its messages.</summary>
+    /// <summary>The sampling interval for actors above half a million messages per second, where a sample's three clock
+    /// reads cost as much as two or three messages.</summary>
     public const int EveryMax = 1024;
 
-    /// <summary>Samples shall not come closer than that; 100 ns ticks.</summary>
+    /// <summary>The target minimum time between samples, in 100 ns ticks.</summary>
     const long GapMin = 100 * TimeSpan.TicksPerMicrosecond;
 
     readonly TimeSketch _handling = new();
@@ -22,9 +22,8 @@ sealed class ProcessingTimes
     long _longest;
     long _certain;
 
-    /// <summary>Time in handlers since the start, 100 ns ticks, extrapolated from the sampled messages. One that took
-    /// longer than all before it is taken for an exception: the messages it stands for count as the longest so far.
-    /// </summary>
+    /// <summary>Total handler time in 100 ns ticks, extrapolated from samples. A new maximum is treated as an outlier:
+    /// the other messages that it represents count as the previous maximum.</summary>
     public long BusyTicks { get; private set; }
 
     /// <param name="ticks">100 ns.</param>
@@ -40,9 +39,9 @@ sealed class ProcessingTimes
     /// <param name="ticks">100 ns.</param>
     public void Waited(long ticks) => _waiting.Record(ticks);
 
-    /// <summary>Of how many messages the next one is timed.</summary>
+    /// <summary>Returns the next sampling interval in messages.</summary>
     /// <param name="now">When this sample began, 100 ns ticks.</param>
-    /// <param name="every">Of how many this one was.</param>
+    /// <param name="every">The current sampling interval.</param>
     public int NextEvery(long now, int every)
     {
         var gap = now - _last;

@@ -56,7 +56,7 @@ public static class StateText
         return $"[{string.Join(", ", shown)}]";
     }
 
-    /// <summary>The text the compiler makes for a record knows nothing of secrets.</summary>
+    /// <summary>Formats a record by reflection, since its generated ToString would not redact secrets.</summary>
     static string Record(object value, int depth)
     {
         var type = value.GetType();

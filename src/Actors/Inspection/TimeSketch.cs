@@ -2,8 +2,8 @@ using System.Numerics;
 
 namespace QuilActors.Actors.Inspection;
 
-/// <summary>Recent durations in quarter octaves: one writer, any number of racy readers. After
-/// <see cref="SamplesMax"/> samples all counts are halved, so that the newest weigh most.</summary>
+/// <summary>A decaying logarithmic histogram of durations, with four buckets per power of two. All counts are halved at
+/// <see cref="SamplesMax"/> samples. It allows one writer and unsynchronised readers.</summary>
 sealed class TimeSketch
 {
     /// <summary>Samples before old ones begin to fade.</summary>
@@ -30,8 +30,7 @@ sealed class TimeSketch
             _samples += _counts[i] /= 2;
     }
 
-    /// <summary>The least duration, in 100 ns ticks and rounded up by at most a quarter, that so large a part of the
-    /// samples does not exceed; 0 without samples.</summary>
+    /// <summary>Returns a quantile in 100 ns ticks, overestimated by at most 25%; 0 without samples.</summary>
     public long Quantile(double part)
     {
         var wanted = Math.Max(1, (int)Math.Ceiling(_samples * part));

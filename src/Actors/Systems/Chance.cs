@@ -3,7 +3,7 @@ using Akka.Actor;
 
 namespace QuilActors.Actors.Systems;
 
-/// <summary>Chance for choices and jitter, never for keys. Thread-safe.</summary>
+/// <summary>A thread-safe source of randomness for choices and jitter, never for keys.</summary>
 public interface IRandomSource
 {
     /// <summary>64 uniform bits.</summary>
@@ -13,8 +13,7 @@ public interface IRandomSource
     IRandomSource Fork(string label);
 }
 
-/// <summary>Rare outcomes that a simulation may force: an actor asks here where the field is seldom kind. In a node the
-/// answer is always no.</summary>
+/// <summary>Fault injection: lets a simulation force rare outcomes. In production no fault is ever injected.</summary>
 public interface IFaultPoints
 {
     /// <summary>Whether the fault of that name happens now, with that probability while it is switched on.</summary>
@@ -23,7 +22,7 @@ public interface IFaultPoints
     bool Chance(string point, double probability);
 }
 
-/// <summary>Chance and faults of one actor system.</summary>
+/// <summary>The random source and fault injection of an actor system.</summary>
 public sealed class NodeChance : IExtension
 {
     NodeChance(ActorSystem system)
@@ -54,7 +53,7 @@ public sealed class NodeChance : IExtension
     }
 }
 
-/// <summary>That of the operating system.</summary>
+/// <summary>Randomness from the operating system.</summary>
 sealed class HostRandom : IRandomSource
 {
     public static readonly HostRandom Instance = new();

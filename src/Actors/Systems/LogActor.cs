@@ -6,15 +6,16 @@ namespace QuilActors.Actors.Systems;
 /// <summary>Where the log of a node goes. Called by one thread at a time.</summary>
 public interface ILogSink
 {
-    /// <summary>Whether identical warnings and errors of one minute come one by one instead of summed up.</summary>
+    /// <summary>Whether repeated warnings and errors are delivered individually instead of counted per
+    /// minute.</summary>
     bool WantsRepeats => false;
 
     /// <summary>Takes one event; must not throw.</summary>
     void Write(LogEvent logEvent);
 }
 
-/// <summary>Gives log events to a sink: the first of identical warnings and errors at once, of the others of the same
-/// minute their count.</summary>
+/// <summary>Forwards log events to a sink. Repeats of a warning or error within a minute are reported as a
+/// count.</summary>
 sealed class LogActor : ReceiveActor, IWithTimers
 {
     readonly ILogSink _sink;
@@ -46,12 +47,12 @@ sealed class LogActor : ReceiveActor, IWithTimers
     sealed record Look;
 }
 
-/// <summary>How a log names things.</summary>
+/// <summary>Formats log sources and levels.</summary>
 public static class LogNames
 {
     const string OfSystem = "ActorSystem(";
 
-    /// <summary>Who logs; an actor by its path, as the first release wrote it.</summary>
+    /// <summary>The log source's name. Actor paths keep the quil:// scheme of the first release.</summary>
     public static string SourceName(this LogEvent line)
         => line.LogSource.StartsWith("akka://", StringComparison.Ordinal)
             ? $"quil{line.LogSource["akka".Length..]}"

@@ -2,8 +2,8 @@ using Akka.Actor;
 
 namespace QuilActors.Actors.Systems;
 
-/// <summary>Recipes for actors that are made anew by the same code at every start, so that a restarted one has no old
-/// objects; Akka.NET's own recipe keeps its arguments.</summary>
+/// <summary>Props that call a factory on every start, so that a restarted actor gets fresh objects. Akka.NET's default
+/// Props reuse their constructor arguments.</summary>
 public static class NodeProps
 {
     public static Props Of<T>(Func<T> make)

@@ -7,32 +7,32 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Systems;
 
-/// <summary>What the actor system of a node gets from outside beside its stores.</summary>
+/// <summary>The injected dependencies of a node's actor system, other than its stores.</summary>
 public sealed class NodeSystemSetup : Setup
 {
-    /// <summary>Chance for choices and jitter; null: seeded by the operating system.</summary>
+    /// <summary>Randomness for choices and jitter; null uses the operating system's.</summary>
     public IRandomSource? Random { get; init; }
 
-    /// <summary>Faults on purpose; null: none.</summary>
+    /// <summary>Fault injection; null disables it.</summary>
     public IFaultPoints? Faults { get; init; }
 
-    /// <summary>Sees every message; null: nobody does.</summary>
+    /// <summary>An optional observer of every message.</summary>
     public IMessageObserver? Observer { get; init; }
 
     /// <summary>Whether one message in 64 of each actor is timed.</summary>
     public bool MeasuresTimes { get; init; } = true;
 }
 
-/// <summary>Makes the actor systems of nodes, in a process of its own as in a simulation.</summary>
+/// <summary>Creates a node's actor system, for both production and simulation.</summary>
 public static class NodeSystem
 {
-    /// <summary>Threads of their own for long computations.</summary>
+    /// <summary>The dispatcher with dedicated threads for long computations.</summary>
     public const string ProverDispatcher = "quil.dispatchers.prover";
 
-    /// <summary>A thread of its own for each actor.</summary>
+    /// <summary>The dispatcher with one thread per actor.</summary>
     public const string PinnedDispatcher = "quil.dispatchers.pinned";
 
-    /// <summary>Settings of both, for any system that has such actors.</summary>
+    /// <summary>The configuration of both dispatchers.</summary>
     internal const string Dispatchers = """
         quil.dispatchers {
           # Long computations: threads of their own.
@@ -75,8 +75,8 @@ public static class NodeSystem
     /// <summary>Starts an actor system.</summary>
     /// <param name="name">Its name.</param>
     /// <param name="stores">Where events go.</param>
-    /// <param name="setup">What else it gets from outside.</param>
-    /// <param name="settings">Settings that come before those of every node.</param>
+    /// <param name="setup">Other injected dependencies.</param>
+    /// <param name="settings">Overrides of the common settings.</param>
     public static ActorSystem Create(
         string name, EventStoresSetup stores, NodeSystemSetup? setup = null, Config? settings = null)
     {
@@ -85,25 +85,25 @@ public static class NodeSystem
         return system.Inspected();
     }
 
-    /// <summary>Has a new system's actors told to whoever inspects them; before there is one.</summary>
+    /// <summary>Enables inspection. Call it before creating any actor.</summary>
     public static ActorSystem Inspected(this ActorSystem system)
     {
         InspectedActors.Of(system).Listen();
         return system;
     }
 
-    /// <summary>The settings of such a system.</summary>
+    /// <summary>Builds the configuration of a node's actor system.</summary>
     /// <param name="stores">Where events go.</param>
-    /// <param name="settings">Settings that come before those of every node.</param>
+    /// <param name="settings">Overrides of the common settings.</param>
     public static Config SettingsOf(EventStoresSetup stores, Config? settings = null)
     {
         var all = Common.WithFallback(EventPlugins.ConfigOf(stores));
         return settings is null ? all : settings.WithFallback(all);
     }
 
-    /// <summary>What such a system gets from outside.</summary>
+    /// <summary>Builds the setups of a node's actor system.</summary>
     /// <param name="stores">Where events go.</param>
-    /// <param name="setup">What else.</param>
+    /// <param name="setup">Other injected dependencies.</param>
     public static IReadOnlyList<Setup> SetupsOf(EventStoresSetup stores, NodeSystemSetup? setup = null)
         => [.. EventPlugins.SetupsOf(stores), setup ?? new NodeSystemSetup()];
 

@@ -2,13 +2,13 @@ using Akka.Event;
 
 namespace QuilActors.Actors.Systems;
 
-/// <summary>Lets the first of identical warnings and errors through and counts the others of the same minute.</summary>
+/// <summary>Deduplicates warnings and errors: passes the first, and counts repeats for a minute.</summary>
 sealed class RepeatedErrors
 {
-    /// <summary>How long the others are counted.</summary>
+    /// <summary>How long repeats are counted.</summary>
     public static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
 
-    /// <summary>Kinds remembered at once; what is beyond them is let through uncounted.</summary>
+    /// <summary>The maximum number of distinct messages tracked; further ones pass uncounted.</summary>
     public const int KindsMax = 1000;
 
     readonly Dictionary<(string Source, string Text, Type? Cause), Kind> _kinds = [];
@@ -31,7 +31,7 @@ sealed class RepeatedErrors
         return true;
     }
 
-    /// <summary>Forgets those let through before a time; a line for each that came again, oldest first.</summary>
+    /// <summary>Expires entries up to a time, and returns a summary of each that was repeated, oldest first.</summary>
     public IReadOnlyList<LogEvent> EndBefore(DateTime time)
     {
         var ended = _kinds.Where(pair => pair.Value.First.Timestamp <= time)

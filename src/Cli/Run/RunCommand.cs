@@ -87,7 +87,7 @@ static class RunCommand
     }
 
     public static Option<bool> AllowWriteOption() => new("--allow-write")
-    { Description = "allow admin commands that change actors, journals, snapshots or the cluster" };
+    { Description = "allow admin commands that change actors, journals, snapshots, shards or the cluster" };
 
     /// <summary>Stops the node when the pipe from its parent closes, which also happens if the parent dies. Each line
     /// read describes the link faults to inject.</summary>

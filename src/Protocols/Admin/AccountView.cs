@@ -2,8 +2,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Admin;
 
-/// <summary>What one frame paid, to whom and for what: a line of <c>GET /api/v1/earnings/explain</c>. A frame that left
-/// the chain and another in its place are two lines.</summary>
+/// <summary>The reward breakdown of one frame: a line of <c>GET /api/v1/earnings/explain</c>. A reverted frame and its
+/// replacement each have a line.</summary>
 public sealed record FrameAccountView
 {
     public ulong Frame { get; init; }
@@ -18,22 +18,22 @@ public sealed record FrameAccountView
     /// <summary>Why it was reverted; else null.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>B, per 10 s.</summary>
+    /// <summary>The emission basis B, per 10 s.</summary>
     public UInt128 BasisUnits { get; init; }
 
-    /// <summary>W as used.</summary>
+    /// <summary>The world state size W used in the formula.</summary>
     public ulong WorldStateBytes { get; init; }
 
-    /// <summary>Null in frames that an earlier version stored.</summary>
+    /// <summary>The slot length; null in frames stored by an earlier version.</summary>
     public int? SlotMilliseconds { get; init; }
 
-    /// <summary>Rings of the chain's members; null like the slot.</summary>
+    /// <summary>The number of prover rings; null in frames stored by an earlier version.</summary>
     public int? Rings { get; init; }
 
-    /// <summary>E, as the journal has it.</summary>
+    /// <summary>The emission E recorded in the journal.</summary>
     public UInt128 EmissionUnits { get; init; }
 
-    /// <summary>E, computed anew from world, rings and slot.</summary>
+    /// <summary>The emission E recomputed from world size, rings and slot length.</summary>
     public UInt128 RuleUnits { get; init; }
 
     /// <summary>Sum of all scores, Q32.32.</summary>
@@ -41,7 +41,7 @@ public sealed record FrameAccountView
 
     public IReadOnlyList<ShareView> Shares { get; init; } = [];
 
-    /// <summary>Challenges without an answer that counts.</summary>
+    /// <summary>Challenges without a valid proof.</summary>
     public IReadOnlyList<ProofFaultView> Faults { get; init; } = [];
 
     /// <summary>What it would have paid by the rules of other releases.</summary>
@@ -64,7 +64,7 @@ public sealed record ShareView
 
     public UInt128 Leader { get; init; }
 
-    /// <summary>The sum of the four.</summary>
+    /// <summary>The sum of the storage, index, network and leader scores.</summary>
     public UInt128 Score { get; init; }
 
     /// <summary>floor(score x emission / all scores).</summary>
@@ -73,10 +73,10 @@ public sealed record ShareView
     /// <summary>1 where the prover's remainder was among the largest, else 0.</summary>
     public UInt128 RemainderUnits { get; init; }
 
-    /// <summary>What the journal says that it was paid.</summary>
+    /// <summary>The payment recorded in the journal.</summary>
     public UInt128 Units { get; init; }
 
-    /// <summary>Proofs of it that the frame includes.</summary>
+    /// <summary>The number of this prover's proofs in the frame.</summary>
     public ulong Proofs { get; init; }
 
     /// <summary><c>accrued</c>, <c>confirmed</c>, <c>claimed</c> or <c>reverted</c>.</summary>
@@ -84,10 +84,10 @@ public sealed record ShareView
 }
 
 /// <param name="Prover">Consensus address.</param>
-/// <param name="Name">Of the node where it is known, else empty.</param>
+/// <param name="Name">The node's name; empty if unknown.</param>
 /// <param name="ShardId">Address of the shard.</param>
 /// <param name="Reason">E.g. <c>NoProof</c>, or why a proof was rejected.</param>
-/// <param name="IsRejected">A proof came, and was refused here; else none did.</param>
+/// <param name="IsRejected">True if this node rejected a proof; false if none arrived.</param>
 public sealed record ProofFaultView(Bytes32 Prover, string Name, Bytes32 ShardId, string Reason, bool IsRejected);
 
 /// <param name="Name">E.g. <c>v2.1</c>.</param>

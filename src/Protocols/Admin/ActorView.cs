@@ -19,7 +19,7 @@ public sealed record ActorView
     /// <summary>Messages waiting.</summary>
     public int Mailbox { get; init; }
 
-    /// <summary>Messages put aside by the actor.</summary>
+    /// <summary>The number of stashed messages.</summary>
     public int Stash { get; init; }
 
     /// <summary>Messages handled since the start.</summary>
@@ -43,10 +43,10 @@ public sealed record ActorView
 
 /// <summary>Times of an actor: one message in 64 is timed, the newest samples weigh most.</summary>
 /// <param name="CpuSeconds">In handlers since the start, extrapolated.</param>
-/// <param name="HandlingP50Microseconds">Half of the messages are handled within it.</param>
-/// <param name="HandlingP99Microseconds">99 of 100 are.</param>
-/// <param name="WaitingP50Microseconds">Half of the messages wait no longer in the mailbox.</param>
-/// <param name="WaitingP99Microseconds">99 of 100 do.</param>
+/// <param name="HandlingP50Microseconds">Median handling time.</param>
+/// <param name="HandlingP99Microseconds">99th percentile of handling time.</param>
+/// <param name="WaitingP50Microseconds">Median time in the mailbox.</param>
+/// <param name="WaitingP99Microseconds">99th percentile of time in the mailbox.</param>
 public sealed record ActorTimesView(
     double CpuSeconds, double HandlingP50Microseconds, double HandlingP99Microseconds, double WaitingP50Microseconds,
     double WaitingP99Microseconds);
@@ -57,20 +57,21 @@ public sealed record ActorTimesView(
 public sealed record ActorPageView(IReadOnlyList<ActorView> Items, string? Next);
 
 /// <summary>The answer of a change: <c>POST /api/v1/actors/stop|restart|suspend|resume|tell</c>.</summary>
-/// <param name="Path">Of the actor.</param>
-/// <param name="Action">What it was told.</param>
-/// <param name="Done">False: it was told, and has not ended yet.</param>
+/// <param name="Path">The actor's path.</param>
+/// <param name="Action">The requested action.</param>
+/// <param name="Done">False if the actor was asked to stop but has not stopped yet.</param>
 public sealed record ActorActionView(string Path, string Action, bool Done);
 
-/// <summary>What to tell an actor: one of the three.</summary>
+/// <summary>A message to send to an actor. Set exactly one field.</summary>
 /// <param name="Text">A string message.</param>
 /// <param name="Number">A 64-bit integer message.</param>
-/// <param name="Signal"><c>poison-pill</c>: stop after what waits; <c>kill</c>: fail as if a handler had.</param>
+/// <param name="Signal"><c>poison-pill</c> stops the actor after its queued messages; <c>kill</c> fails it as if a
+/// handler had thrown.</param>
 public sealed record TellRequest(string? Text, long? Number, string? Signal);
 
 /// <param name="Type">Class of the exception.</param>
 /// <param name="Message">Its first line.</param>
-/// <param name="At">When, null where the engine does not say.</param>
+/// <param name="At">The time of the failure; null if unknown.</param>
 public sealed record FailureView(string Type, string Message, Instant? At);
 
 /// <summary>All that is known of one actor: <c>GET /api/v1/actors/inspect</c>.</summary>
@@ -91,10 +92,10 @@ public sealed record ActorDetailView
 
     public ulong SequenceNumber { get; init; }
 
-    /// <summary>False: the actor tells nothing of its state.</summary>
+    /// <summary>Whether the actor exposes its state.</summary>
     public bool Inspectable { get; init; }
 
-    /// <summary>What the actor tells of itself, name by name; secrets read <c>&lt;redacted&gt;</c>.</summary>
+    /// <summary>The actor's state as named values; secrets appear as <c>&lt;redacted&gt;</c>.</summary>
     public IReadOnlyList<NamedValue> State { get; init; } = [];
 
     /// <summary>Set instead of a state when the actor did not answer within a second, e.g.
@@ -104,7 +105,7 @@ public sealed record ActorDetailView
 
 public sealed record NamedValue(string Name, string Value);
 
-/// <summary>Messages that reached nobody, by kind: an item of <c>GET /api/v1/deadletters</c>, newest first.</summary>
+/// <summary>A group of similar dead letters: an item of <c>GET /api/v1/deadletters</c>, newest first.</summary>
 /// <param name="Class">Shutdown, StaleIncarnation, UnknownPath, Unhandled or Dropped.</param>
 /// <param name="Recipient">Path.</param>
 /// <param name="Sender">Path, may be empty.</param>
@@ -114,7 +115,7 @@ public sealed record NamedValue(string Name, string Value);
 public sealed record DeadLetterView(
     string Class, string Recipient, string Sender, string Type, ulong Count, Instant LastAt);
 
-/// <summary>One message that reached nobody: a line of <c>GET /api/v1/deadletters?follow</c>.</summary>
+/// <summary>One dead letter: a line of <c>GET /api/v1/deadletters?follow</c>.</summary>
 /// <param name="Class">As in <see cref="DeadLetterView"/>.</param>
 /// <param name="Recipient">Path.</param>
 /// <param name="Sender">Path, may be empty.</param>

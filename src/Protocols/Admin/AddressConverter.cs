@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Admin;
 
-/// <summary>Its message tells the user what is wrong with the address.</summary>
+/// <summary>An invalid address, with a message that can be shown to the user.</summary>
 sealed class BadAddressException(string message) : JsonException(message);
 
 /// <summary>Reads an address with a checksum or in hex, and writes hex. It is public so that other programs can

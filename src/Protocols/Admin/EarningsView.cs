@@ -25,7 +25,7 @@ public sealed record EarningsView
 
     public UInt128 TotalUnits { get; init; }
 
-    /// <summary>Rewards of frames that left the chain again: they are in no other sum.</summary>
+    /// <summary>Rewards of reverted frames, excluded from all other totals.</summary>
     public UInt128 RevertedUnits { get; init; }
 
     /// <summary>Earned by the newest frame.</summary>
@@ -40,7 +40,7 @@ public sealed record EarningsView
     /// <summary>Sum of all work scores in the newest frame, Q32.32.</summary>
     public UInt128 ScoreTotal { get; init; }
 
-    /// <summary>E of the newest frame, in units.</summary>
+    /// <summary>The newest frame's emission, in units.</summary>
     public UInt128 EmissionUnits { get; init; }
 
     /// <summary>The parts of the score, e.g. storage, index, network, leader.</summary>

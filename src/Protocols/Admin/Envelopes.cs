@@ -34,7 +34,7 @@ public static class AdminEvents
     /// <summary>Data: <see cref="MeshEvent"/>.</summary>
     public const string Mesh = "mesh";
 
-    /// <summary>Data: {}. Events were lost: fetch what you show anew.</summary>
+    /// <summary>Data: {}. Events were lost, so the client must fetch its state again.</summary>
     public const string Resync = "resync";
 
     /// <summary>All of them.</summary>
@@ -42,7 +42,7 @@ public static class AdminEvents
 }
 
 /// <param name="Peer">Base58 peer id.</param>
-/// <param name="Connected">False: it went away.</param>
+/// <param name="Connected">False if the peer disconnected.</param>
 /// <param name="At">When this node saw it.</param>
 public sealed record PeerEvent(string Peer, bool Connected, Instant At);
 
@@ -67,21 +67,21 @@ public sealed record SessionRequest(string Token);
 
 /// <param name="Csrf">To be sent as header x-quil-csrf with every request that changes something.</param>
 /// <param name="AllowWrite">Whether this node lets its actors be changed.</param>
-/// <param name="HasCluster">Whether <c>GET /api/v1/cluster</c> has machines to tell.</param>
+/// <param name="HasCluster">Whether the node is a cluster; see <c>GET /api/v1/cluster</c>.</param>
 public sealed record SessionView(string Csrf, bool AllowWrite, bool HasCluster = false);
 
-/// <summary>An address that opens the dashboard once: the answer of <c>POST /api/v1/session/token</c>.</summary>
+/// <summary>A single-use dashboard link: the response to <c>POST /api/v1/session/token</c>.</summary>
 /// <param name="Url">With the token in its fragment.</param>
 /// <param name="Token">The token alone.</param>
-/// <param name="Expires">It is good until then.</param>
+/// <param name="Expires">When the token expires.</param>
 public sealed record DashboardLinkView(string Url, string Token, Instant Expires);
 
-/// <summary>A group of things that a node can be asked: an item of <c>GET /api/v1/palettes</c>.</summary>
+/// <summary>A group of related admin commands: an item of <c>GET /api/v1/palettes</c>.</summary>
 /// <param name="Name">One word, e.g. <c>actor</c>.</param>
 public sealed record PaletteView(string Name, IReadOnlyList<PaletteCommandView> Commands);
 
-/// <param name="Verbs">The verbs of `quil` that ask it.</param>
-/// <param name="Method">Of HTTP.</param>
+/// <param name="Verbs">The `quil` commands that use the route.</param>
+/// <param name="Method">The HTTP method.</param>
 /// <param name="Route">E.g. <c>/api/v1/actors</c>.</param>
-/// <param name="Allowed">False: this node refuses it, since it lets nobody change it.</param>
+/// <param name="Allowed">False if the route needs --allow-write and the node runs without it.</param>
 public sealed record PaletteCommandView(string Verbs, string Method, string Route, bool Allowed);

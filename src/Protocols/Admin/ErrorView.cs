@@ -1,15 +1,15 @@
 namespace QuilActors.Protocols.Admin;
 
-/// <summary>The body of every answer that is not a success.</summary>
+/// <summary>The body of every error response.</summary>
 public sealed record ErrorView(ErrorDetail Error);
 
-/// <param name="Code">A word for programs, see <see cref="AdminErrors"/>.</param>
-/// <param name="Message">One line for people: what went wrong.</param>
+/// <param name="Code">A machine-readable code from <see cref="AdminErrors"/>.</param>
+/// <param name="Message">A one-line, human-readable cause.</param>
 /// <param name="Hint">What to do; may be empty.</param>
 /// <param name="TraceId">Also in the header x-quil-trace-id and in the log.</param>
 public sealed record ErrorDetail(string Code, string Message, string Hint, string TraceId)
 {
-    /// <summary>The name of the budget that a query was over; left out for all other errors.</summary>
+    /// <summary>The budget that a query exceeded; omitted for other errors.</summary>
     public string? Budget { get; init; }
 }
 

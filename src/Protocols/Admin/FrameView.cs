@@ -37,7 +37,7 @@ public sealed record FrameView
     /// <summary><c>head</c> branch, <c>final</c> or <c>orphaned</c>.</summary>
     public string State { get; init; } = "";
 
-    /// <summary>From the parent's stamp to this one's; null at the first frame.</summary>
+    /// <summary>The time since the parent's timestamp; null for the first frame.</summary>
     public long? SpacingMilliseconds { get; init; }
 
     public int SizeBytes { get; init; }

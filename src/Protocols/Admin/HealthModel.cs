@@ -2,9 +2,9 @@ using QuilActors.Protocols.Rollback;
 
 namespace QuilActors.Protocols.Admin;
 
-/// <summary>The one definition of a node's health, behind status, doctor, the probes, the metrics and the dashboard. A
-/// fault takes the node out of a load balancer. What all nodes share while they still serve, such as a lost block, is
-/// only a warning.</summary>
+/// <summary>Defines a node's health for status, doctor, probes, metrics and the dashboard. A fault takes the node out
+/// of a load balancer, so a problem that affects all nodes while they still serve, such as a lost block, is only a
+/// warning.</summary>
 static class HealthModel
 {
     public const string Startup = "startup", Chain = "chain", Component = "component", Membership = "membership",
@@ -23,7 +23,7 @@ static class HealthModel
     const int FreePercentMin = 5, FreePercentLow = 10, MissedProofsMin = 20;
     const string SeeLog = "see `quil log`", SeePeers = "see `quil node peers` and `quil log`";
 
-    /// <summary>Calls wait out an ordinary election.</summary>
+    /// <summary>An ordinary election is not a fault, since requests wait for it.</summary>
     static readonly TimeSpan ElectionMax = TimeSpan.FromSeconds(5);
     static readonly TimeSpan LagMax = TimeSpan.FromSeconds(30);
 

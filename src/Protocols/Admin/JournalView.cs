@@ -20,11 +20,11 @@ public sealed record JournalView
     /// <summary>Payload bytes that wait for the disk.</summary>
     public long WaitingBytes { get; init; }
 
-    /// <summary>What keeps calls away from a store that fails again and again, one for each kind of call.</summary>
+    /// <summary>The stores' circuit breakers, one for each kind of call.</summary>
     public IReadOnlyList<BreakerView> Breakers { get; init; } = [];
 }
 
-/// <summary>The breaker of one kind of calls.</summary>
+/// <summary>The circuit breaker for one kind of store call.</summary>
 /// <param name="Store">Class of the store.</param>
 /// <param name="Kind"><c>writes</c> or <c>reads</c>.</param>
 /// <param name="IsOpen">The store gets no such calls for now.</param>
@@ -66,9 +66,9 @@ public sealed record JournalPageView(IReadOnlyList<JournalEventView> Items, long
 /// <param name="Number">1, 2, 3 .. per stream.</param>
 /// <param name="At">When it was stored.</param>
 /// <param name="Manifest">Names the type of its payload.</param>
-/// <param name="Bytes">Of the payload.</param>
+/// <param name="Bytes">The payload size.</param>
 /// <param name="Writer">The incarnation of the actor that wrote it.</param>
-/// <param name="Tags">Often none.</param>
+/// <param name="Tags">The event's tags, if any.</param>
 /// <param name="Text">The event in one line; secrets read <c>&lt;redacted&gt;</c>.</param>
 public sealed record JournalEventView(
     long Number, Instant At, string Manifest, int Bytes, string Writer, IReadOnlyList<string> Tags, string Text);
@@ -87,8 +87,8 @@ public sealed record JournalCheckView(string Id, long Events, IReadOnlyList<stri
 /// <param name="Snapshot">The number of the snapshot the replay began with; 0 for none.</param>
 /// <param name="Events">Events that were replayed.</param>
 /// <param name="Type">Class of the actor.</param>
-/// <param name="Inspectable">False: the actor tells nothing of its state.</param>
-/// <param name="State">What it tells of itself, name by name.</param>
+/// <param name="Inspectable">Whether the actor exposes its state.</param>
+/// <param name="State">The actor's state as named values.</param>
 public sealed record ReplayedStateView(
     string Id, long Number, long Snapshot, long Events, string Type, bool Inspectable,
     IReadOnlyList<NamedValue> State);
@@ -100,7 +100,7 @@ public sealed record JournalRecord
     /// <summary>The persistence id.</summary>
     public required string Id { get; init; }
 
-    /// <summary>Of the event; of a snapshot the last event in it.</summary>
+    /// <summary>The sequence number of the event, or of the last event that a snapshot covers.</summary>
     public required long Number { get; init; }
 
     /// <summary>UTC, 100 ns ticks since 0001-01-01.</summary>
@@ -119,7 +119,7 @@ public sealed record JournalRecord
 
     public bool IsSnapshot { get; init; }
 
-    /// <summary>The last event of a stream whose events are all deleted: no payload, it keeps the number.</summary>
+    /// <summary>Marks a record without payload that preserves an emptied stream's highest sequence number.</summary>
     public bool IsDeleted { get; init; }
 
     public required byte[] Payload { get; init; }
@@ -136,5 +136,5 @@ public sealed record ImportedView(long Events, long Snapshots, long Known);
 /// <param name="Number">The last event contained in it.</param>
 /// <param name="At">When it was made.</param>
 /// <param name="Manifest">Names the type of the state.</param>
-/// <param name="Bytes">Of the payload.</param>
+/// <param name="Bytes">The payload size.</param>
 public sealed record SnapshotView(string Id, long Number, Instant At, string Manifest, long Bytes);

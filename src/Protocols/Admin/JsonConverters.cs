@@ -11,7 +11,7 @@ public sealed class UnitsConverter : JsonConverter<UInt128>
     public override UInt128 Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
         => UInt128.TryParse(reader.GetString(), NumberStyles.None, CultureInfo.InvariantCulture, out var value)
             ? value
-            : throw new JsonException("an amount is a string of decimal digits");
+            : throw new JsonException("an amount must be a string of decimal digits");
 
     public override void Write(Utf8JsonWriter writer, UInt128 value, JsonSerializerOptions options)
         => writer.WriteStringValue(value.ToString(CultureInfo.InvariantCulture));
@@ -23,7 +23,7 @@ public sealed class HexConverter : JsonConverter<Bytes32>
     public override Bytes32 Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
         => Bytes32.TryParse(reader.GetString(), out var value)
             ? value
-            : throw new JsonException("64 hex digits are needed");
+            : throw new JsonException("the value must be 64 hex digits");
 
     public override void Write(Utf8JsonWriter writer, Bytes32 value, JsonSerializerOptions options)
         => writer.WriteStringValue(value.ToString());
@@ -42,7 +42,7 @@ public sealed class InstantConverter : JsonConverter<Instant>
         => DateTimeOffset.TryParse(reader.GetString(), CultureInfo.InvariantCulture,
             DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal, out var time)
             ? new Instant(time.UtcTicks)
-            : throw new JsonException("a time is RFC 3339");
+            : throw new JsonException("a timestamp must be in RFC 3339 format");
 
     public override void Write(Utf8JsonWriter writer, Instant value, JsonSerializerOptions options)
         => writer.WriteStringValue(ToText(value));

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Admin;
 
-/// <summary>What a node has of an identity.</summary>
+/// <summary>Which of an identity's keys a node holds.</summary>
 public enum KeyHolding
 {
     Nothing,
@@ -12,10 +12,10 @@ public enum KeyHolding
     InUse,
 }
 
-/// <summary>What the chain says of an identity.</summary>
+/// <summary>An identity's succession status on the chain.</summary>
 public enum KeyStanding
 {
-    /// <summary>The node is not in step with the chain.</summary>
+    /// <summary>The node has not caught up with the chain.</summary>
     Unknown,
     NoSuccessor,
     Timelocked,
@@ -28,10 +28,10 @@ public sealed record KeyView(string Address, KeyHolding Held, KeyStanding Standi
 {
     public Instant? Created { get; init; }
 
-    /// <summary>X25519. Secrets travel to a node sealed to that of its identity in use.</summary>
+    /// <summary>The X25519 public key. Secrets sent to a node are encrypted to its current identity's key.</summary>
     public Bytes32? AgreementKey { get; init; }
 
-    /// <summary>Suite of its key for recovery.</summary>
+    /// <summary>The cryptographic suite of the recovery key.</summary>
     public string? Recovery { get; init; }
 
     public string? Successor { get; init; }
@@ -39,24 +39,24 @@ public sealed record KeyView(string Address, KeyHolding Held, KeyStanding Standi
     /// <summary>The first frame in which the successor counts.</summary>
     public ulong? FromFrame { get; init; }
 
-    /// <summary>Until the timelock ends, at a frame a slot.</summary>
+    /// <summary>The estimated time until the timelock ends, assuming one frame per slot.</summary>
     public long? SecondsLeft { get; init; }
 
     /// <summary>Whether the frame with the reveal or the veto is final.</summary>
     public bool? IsFinal { get; init; }
 
-    /// <summary>What the node still does for it.</summary>
+    /// <summary>The step that the node is still working on, if any.</summary>
     public string? Pending { get; init; }
 }
 
 /// <summary>Body of <c>POST /api/v1/keys/backup</c>.</summary>
-/// <param name="To">The X25519 key that the answer is sealed to.</param>
+/// <param name="To">The X25519 key to encrypt the response to.</param>
 public sealed record KeyExportRequest(Bytes32? To, bool RecoveryOnly);
 
-/// <summary>A <c>HeldIdentity</c>, sealed to its receiver.</summary>
+/// <summary>A <c>HeldIdentity</c>, encrypted to its recipient.</summary>
 public sealed record SealedKeyView(byte[]? Box);
 
-/// <summary>What <c>quil key backup</c> and <c>quil key verify</c> say of a file.</summary>
+/// <summary>The output of <c>quil key backup</c> and <c>quil key verify</c>.</summary>
 public sealed record KeyBackupView(string File, string Address, KeyHolding Held);
 
 /// <summary>As <see cref="AdminJson"/>, for identities.</summary>

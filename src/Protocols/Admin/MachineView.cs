@@ -2,7 +2,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Admin;
 
-/// <summary>One of the machines that are a node together: <c>GET /api/v1/cluster</c>.</summary>
+/// <summary>A machine in a node's cluster: an item of <c>GET /api/v1/cluster</c>.</summary>
 public sealed record MachineView
 {
     public required string Name { get; init; }
@@ -19,7 +19,7 @@ public sealed record MachineView
     /// <summary>Whether it is the machine that answers.</summary>
     public bool IsSelf { get; init; }
 
-    /// <summary>Of the node's lease; 0 where the node does not run.</summary>
+    /// <summary>The epoch of the node's lease; 0 if this machine does not run the node.</summary>
     public long Epoch { get; init; }
 
     /// <summary>Numbers of the hypergraph's shards that run there: <c>0-3,7</c>; empty for none.</summary>
@@ -27,15 +27,16 @@ public sealed record MachineView
 
     public Instant Started { get; init; }
 
-    /// <summary>Share of its processors that its process keeps busy.</summary>
+    /// <summary>The process's CPU use as a fraction of all cores.</summary>
     public double Load { get; init; }
 
     public long MemoryBytes { get; init; }
 
-    /// <summary>How long it takes to answer the machine that is asked, or has been silent; 0 for that one.</summary>
+    /// <summary>Its response time or length of silence, as seen by the responding machine; 0 for that machine
+    /// itself.</summary>
     public double LagSeconds { get; init; }
 }
 
 /// <summary>Names a machine: <c>POST /api/v1/cluster/leave</c> and <c>/down</c>, and what they answer.</summary>
-/// <param name="Machine">Null in a request is the one that is asked.</param>
+/// <param name="Machine">The machine's name; null means the one that receives the request.</param>
 public sealed record MachineRequest(string? Machine);

@@ -4,13 +4,13 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Admin;
 
-/// <summary>Who leads, votes and stores: <c>GET /api/v1/members</c>, and the answer to each POST below it.</summary>
+/// <summary>The network's membership: the response to <c>GET /api/v1/members</c> and each POST under it.</summary>
 public sealed record MembersView
 {
-    /// <summary>What this node wants to be: <c>Member</c>, <c>Away</c> or <c>Out</c>.</summary>
+    /// <summary>This node's target state: <c>Member</c>, <c>Away</c> or <c>Out</c>.</summary>
     public string Aim { get; init; } = "";
 
-    /// <summary>What it is; see <see cref="MemberView.State"/>.</summary>
+    /// <summary>This node's current state; see <see cref="MemberView.State"/>.</summary>
     public string State { get; init; } = "";
 
     /// <summary>Finality may still need its votes. A paused node can be stopped once this is false.</summary>
@@ -19,16 +19,16 @@ public sealed record MembersView
     /// <summary>The data that its join, pause or leave waits for; absent if it waits for none.</summary>
     public string? WaitsFor { get; init; }
 
-    /// <summary>It copies what the members have; then it takes part.</summary>
+    /// <summary>Whether the node is copying the members' data before becoming active.</summary>
     public bool Copies { get; init; }
 
     /// <summary>Names the chain.</summary>
     public Bytes32 Filter { get; init; }
 
-    /// <summary>Number of the head that says so.</summary>
+    /// <summary>The head frame that this view reflects.</summary>
     public ulong Frame { get; init; }
 
-    /// <summary>By rank; those who are none any more last.</summary>
+    /// <summary>The members by rank, with former members last.</summary>
     public IReadOnlyList<MemberView> Items { get; init; } = [];
 
     /// <summary>The entries of <c>recovery.json</c> that this node follows, oldest first.</summary>
@@ -38,10 +38,10 @@ public sealed record MembersView
 /// <summary>At frame <paramref name="From"/> all active members except these are evicted.</summary>
 public sealed record RecoveryView(ulong From, IReadOnlyList<Bytes32> Members);
 
-/// <summary>One who is, was or wants to be a member.</summary>
+/// <summary>A current or former member, or an applicant.</summary>
 public sealed record MemberView
 {
-    /// <summary>Empty where the operator gave none.</summary>
+    /// <summary>The node's name; empty if unknown.</summary>
     public string Name { get; init; } = "";
 
     public string PeerId { get; init; } = "";
@@ -57,7 +57,7 @@ public sealed record MemberView
     /// <c>Evicted</c> or <c>Kicked</c>; <c>None</c> for a node that never asked.</summary>
     public string State { get; init; } = "";
 
-    /// <summary>The frame that made it so.</summary>
+    /// <summary>The frame in which it entered this state.</summary>
     public ulong Since { get; init; }
 
     public ulong Seniority { get; init; }

@@ -8,7 +8,7 @@ public sealed record MeshView
     /// <summary>The topic, or <c>mask:</c> and hex digits.</summary>
     public required string Key { get; init; }
 
-    /// <summary>Those of the mesh first.</summary>
+    /// <summary>The subscribers, mesh peers first.</summary>
     public IReadOnlyList<MeshPeerView> Peers { get; init; } = [];
 
     public ulong Delivered { get; init; }
@@ -25,12 +25,12 @@ public sealed record MeshView
 }
 
 /// <param name="Id">Base58 peer id.</param>
-/// <param name="Name">Of the node where it is known, else empty.</param>
-/// <param name="InMesh">Gets messages in full; else it only hears of them.</param>
+/// <param name="Name">The node's name; empty if unknown.</param>
+/// <param name="InMesh">Whether the peer gets full messages rather than only announcements.</param>
 /// <param name="Score">Its mesh score.</param>
 public sealed record MeshPeerView(string Id, string Name, bool InMesh, double Score);
 
 /// <summary>A peer came into a mesh or left it: data of the event <c>mesh</c>.</summary>
 /// <param name="Change"><c>graft</c> or <c>prune</c>.</param>
-/// <param name="Reason">Of a prune; empty for a graft.</param>
+/// <param name="Reason">The reason for a prune; empty for a graft.</param>
 public sealed record MeshEvent(string Key, string Peer, string Name, string Change, string Reason, Instant At);

@@ -2,11 +2,11 @@ using System.Text.Json.Serialization;
 
 namespace QuilActors.Protocols.Admin;
 
-/// <summary>A node's part in the mix. Members go by their names, else by their addresses.</summary>
+/// <summary>A node's mixnet status. Members are shown by name, or by address if they have none.</summary>
 /// <param name="Reason">Why the phase is Off or Unavailable.</param>
-/// <param name="FilledSlots">Of the newest batch, cover included.</param>
-/// <param name="AnonymitySet">Those of them that other nodes filled.</param>
-/// <param name="Differing">Who has other settings, or sees other members.</param>
+/// <param name="FilledSlots">Filled slots in the newest batch, including cover traffic.</param>
+/// <param name="AnonymitySet">How many of those slots other nodes filled.</param>
+/// <param name="Differing">Members whose settings or view of the membership differ.</param>
 public sealed record MixView(
     string Run, string Phase, string? Reason, string? Hint, ulong? Epoch, IReadOnlyList<string> Committee,
     long RoundMs, int Slots, int SlotsEach, int FilledSlots, int AnonymitySet, MixBatchView? LastBatch, long Mixed,
@@ -22,7 +22,7 @@ public sealed record MixBatchView(
 
 public sealed record MixBlameView(long Batch, string Member, string Offence);
 
-/// <summary>By the rules of <see cref="AdminJson"/>.</summary>
+/// <summary>JSON serialisation for the mixnet, with the conventions of <see cref="AdminJson"/>.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]

@@ -28,7 +28,7 @@ public enum NodePhase
     Stopped,
 }
 
-/// <summary>One node in one answer: <c>GET /api/v1/status</c> and the event <c>overview</c>.</summary>
+/// <summary>A node's status: <c>GET /api/v1/status</c> and the event <c>overview</c>.</summary>
 public sealed record NodeStatus
 {
     public required string Name { get; init; }
@@ -67,20 +67,21 @@ public sealed record NodeStatus
 
     public int Peers { get; init; }
 
-    /// <summary>Those of them that cannot be heard: the connection stands, and nothing comes.</summary>
+    /// <summary>Peers that are connected but unresponsive.</summary>
     public int SilentPeers { get; init; }
 
-    /// <summary>How far this node's clock is ahead of its peers' at least, below zero when it is behind; null until it
-    /// was compared.</summary>
+    /// <summary>A lower bound on how far this node's clock is ahead of its peers' (negative if behind); null before the
+    /// first comparison.</summary>
     public double? ClockAheadSeconds { get; init; }
 
-    /// <summary>The same in words, with the mend where one is needed.</summary>
+    /// <summary>A description of the clock offset, with a remedy if needed.</summary>
     public string? Clock { get; init; }
 
-    /// <summary>The clock is off by more than the stamp of a frame may be: frames of this node are refused.</summary>
+    /// <summary>The clock offset exceeds the tolerance for frame timestamps, so this node's frames are
+    /// rejected.</summary>
     public bool ClockIsOff { get; init; }
 
-    /// <summary>Those of them that dialled this node: others can reach it.</summary>
+    /// <summary>Peers that dialled this node, which shows that it is reachable.</summary>
     public int InboundPeers { get; init; }
 
     /// <summary>Inbound connections since the start that a limit refused or that did not get through the handshake, by
@@ -90,7 +91,7 @@ public sealed record NodeStatus
     /// <summary>The joined topics and one-bit masks.</summary>
     public IReadOnlyList<MeshSize> Meshes { get; init; } = [];
 
-    /// <summary>Gossip messages that found no room in a peer's queue, since the start.</summary>
+    /// <summary>Gossip messages dropped since startup because a peer's queue was full.</summary>
     public ulong GossipDropped { get; init; }
 
     public int Shards { get; init; }
@@ -112,7 +113,7 @@ public sealed record NodeStatus
     /// <summary>Accrued and confirmed units of this node.</summary>
     public UInt128 EarnedUnits { get; init; }
 
-    /// <summary>The ledger's journal is being read since the start: what was earned is not known yet.</summary>
+    /// <summary>The ledger is still recovering, so earnings are not known yet.</summary>
     public bool EarningsPending { get; init; }
 
     /// <summary>Emission of all frames up to the head: what all provers together earned.</summary>
@@ -121,7 +122,7 @@ public sealed record NodeStatus
     /// <summary>Emission of all final frames: no reorg takes it back.</summary>
     public UInt128 MintedUnits { get; init; }
 
-    /// <summary>What this node accrued in frames that left the chain again.</summary>
+    /// <summary>What this node accrued in frames that were later reverted.</summary>
     public UInt128 RevertedUnits { get; init; }
 
     /// <summary>One line per thing that does not work; empty when all is well.</summary>
@@ -134,25 +135,25 @@ public sealed record NodeStatus
 /// <summary>The newest frame that no reorganisation can undo any more.</summary>
 /// <param name="Number">Frame number; frame 0 always is final.</param>
 /// <param name="Selector">Names the frame everywhere.</param>
-/// <param name="Lag">Frames of the head's branch behind it.</param>
-/// <param name="Reason">Why it does not go on, and whom it waits for; empty when all is well.</param>
+/// <param name="Lag">The number of frames between it and the head.</param>
+/// <param name="Reason">Why finality is stalled and which members it awaits; empty if it is not stalled.</param>
 public sealed record FinalityView(ulong Number, Bytes32 Selector, ulong Lag, string Reason);
 
 /// <summary>How many peers of a topic or one-bit mask this node exchanges messages with.</summary>
 /// <param name="Peers">In its mesh.</param>
-/// <param name="Subscribers">Connected ones, those of the mesh among them.</param>
+/// <param name="Subscribers">Connected subscribers, including mesh peers.</param>
 public sealed record MeshSize(string Key, int Peers, int Subscribers);
 
 /// <summary>The newest frame of the heaviest branch.</summary>
 /// <param name="Number">Frame number.</param>
 /// <param name="Selector">Names the frame everywhere.</param>
-/// <param name="Timestamp">The leader's stamp.</param>
+/// <param name="Timestamp">The timestamp set by the leader.</param>
 /// <param name="Leader">Consensus address of the prover.</param>
 /// <param name="LeaderName">Name of the node where it is known (its own or a devnet neighbour's), else empty.</param>
 public sealed record HeadView(
     ulong Number, Bytes32 Selector, Instant Timestamp, Bytes32 Leader, string LeaderName);
 
-/// <summary>What the delay function of the data clock does now.</summary>
+/// <summary>The progress of the data clock's VDF.</summary>
 public sealed record VdfStatus
 {
     /// <summary>Consensus profile, e.g. <c>devnet</c>.</summary>
@@ -164,21 +165,21 @@ public sealed record VdfStatus
     /// <summary>The code path, e.g. <c>gmp</c>.</summary>
     public string Path { get; init; } = "";
 
-    /// <summary>Squarings done for the frame in the making.</summary>
+    /// <summary>Squarings completed for the frame in progress.</summary>
     public ulong Position { get; init; }
 
-    /// <summary>Squarings of the frame in the making; 0 while none is made here.</summary>
+    /// <summary>Squarings needed for the frame in progress; 0 when idle.</summary>
     public ulong Total { get; init; }
 
     /// <summary>Squarings per second, measured on the newest evaluation.</summary>
     public double PerSecond { get; init; }
 
-    /// <summary>Left for the squarings of the frame in the making, at that rate; 0 while none is made here.</summary>
+    /// <summary>Estimated squaring time left for the frame in progress; 0 when idle.</summary>
     public double SecondsLeft { get; init; }
 
-    /// <summary>False for profiles whose discriminant is too small for strangers.</summary>
+    /// <summary>False if the profile's discriminant is too small for an untrusted network.</summary>
     public bool Secure { get; init; }
 
-    /// <summary>Why a crash would cost the whole of a long evaluation; else empty.</summary>
+    /// <summary>Why a long evaluation could not resume after a crash; empty if it could.</summary>
     public string NotResumable { get; init; } = "";
 }

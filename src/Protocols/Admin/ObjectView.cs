@@ -8,13 +8,13 @@ public sealed record BucketView(string Name, Instant Created)
     /// <summary>Enabled or Suspended; null where versions were never kept.</summary>
     public string? Versioning { get; init; }
 
-    /// <summary>Whether its policy lets anybody do something; null without one.</summary>
+    /// <summary>Whether the bucket policy grants public access; null without a policy.</summary>
     public bool? IsPublic { get; init; }
 
-    /// <summary>The names of what is set; null for nothing.</summary>
+    /// <summary>The names of the configured settings; null if there are none.</summary>
     public IReadOnlyList<string>? Settings { get; init; }
 
-    /// <summary>Their texts, in <c>GET /api/v1/bucket?name=</c>.</summary>
+    /// <summary>The settings' documents, returned by <c>GET /api/v1/bucket?name=</c>.</summary>
     public IReadOnlyDictionary<string, string>? Documents { get; init; }
 }
 
@@ -58,22 +58,22 @@ public sealed record ObjectView
 
     public bool? LegalHold { get; init; }
 
-    /// <summary>By the lifecycle of its bucket; not in lists.</summary>
+    /// <summary>When a lifecycle rule expires the object; omitted in listings.</summary>
     public Instant? Expires { get; init; }
 
-    /// <summary>The ARN of the named key that it is under.</summary>
+    /// <summary>The ARN of the KMS key that encrypts the object.</summary>
     public string? KmsKey { get; init; }
 }
 
-/// <summary>A page of objects. To go on, ask again with <c>after</c> = <paramref name="Next"/>.</summary>
+/// <summary>A page of objects. For the next page, pass <paramref name="Next"/> as <c>after</c>.</summary>
 public sealed record ObjectListView(
     IReadOnlyList<ObjectView> Items, IReadOnlyList<string> Prefixes, bool IsTruncated, string Next)
 {
-    /// <summary>Of <c>GET /api/v1/versions</c>: to go on, give it as <c>afterVersion</c> too.</summary>
+    /// <summary>For <c>GET /api/v1/versions</c>: also pass this as <c>afterVersion</c> for the next page.</summary>
     public string? NextVersion { get; init; }
 }
 
-/// <summary>Where an object lies: <c>GET /api/v1/object?bucket=&amp;key=&amp;stat</c>.</summary>
+/// <summary>Where an object is stored: <c>GET /api/v1/object?bucket=&amp;key=&amp;stat</c>.</summary>
 public sealed record ObjectStatView
 {
     public required ObjectView Object { get; init; }
@@ -86,7 +86,7 @@ public sealed record ObjectStatView
     public IReadOnlyList<BlockView> Blocks { get; init; } = [];
 }
 
-/// <param name="Number">Place in the object.</param>
+/// <param name="Number">The block's index in the object.</param>
 /// <param name="Address">Data address of the Block vertex.</param>
 /// <param name="Size">Bytes of plaintext.</param>
 /// <param name="ShardId">The shard of the vertex.</param>

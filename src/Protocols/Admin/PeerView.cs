@@ -28,7 +28,7 @@ public sealed record PeerView
     /// <summary>Null before the first ping was answered.</summary>
     public double? RoundTripMilliseconds { get; init; }
 
-    /// <summary>How long nothing came from it, not even the answer to a ping; null while it can be heard.</summary>
+    /// <summary>How long the peer has been unresponsive, even to pings; null if it is responsive.</summary>
     public double? SilentSeconds { get; init; }
 
     /// <summary>Mesh score, null while unknown.</summary>

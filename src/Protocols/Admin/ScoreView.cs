@@ -11,17 +11,17 @@ public sealed record ScoreView(string Peer, double Total, IReadOnlyList<ScorePar
     /// <summary>Name of the node where it is known, else empty.</summary>
     public string Name { get; init; } = "";
 
-    /// <summary>False for a score kept of a peer that is gone.</summary>
+    /// <summary>False if the score is retained for a disconnected peer.</summary>
     public bool Connected { get; init; }
 
     /// <summary>What the score means: <c>good</c>, <c>pruned</c> (below 0), <c>no gossip</c>, <c>no publish</c> or
     /// <c>graylisted</c>.</summary>
     public string Standing { get; init; } = "";
 
-    /// <summary>The behaviour counter of P7, with what of it is free.</summary>
+    /// <summary>The P7 behaviour counter, including the part below the penalty threshold.</summary>
     public double Behaviour { get; init; }
 
-    /// <summary>All keys together, before the cap.</summary>
+    /// <summary>The sum over all topics and masks, before the cap.</summary>
     public double KeysSum { get; init; }
 
     /// <summary>By topic or one-bit mask.</summary>

@@ -4,16 +4,16 @@ namespace QuilActors.Protocols.Admin;
 /// <c>POST /api/v1/shards/split</c> and <c>merge</c>.</summary>
 public sealed record ShardPlanView
 {
-    /// <summary>That serve at the asked node.</summary>
+    /// <summary>The number of shards that the node currently serves.</summary>
     public uint Shards { get; init; }
 
-    /// <summary>The number of the first of them; the others follow it.</summary>
+    /// <summary>The first shard's number; the others are consecutive.</summary>
     public uint First { get; init; }
 
-    /// <summary>Splits and merges that led to them.</summary>
+    /// <summary>The number of splits and merges so far.</summary>
     public uint Generation { get; init; }
 
-    /// <summary>How many there will be.</summary>
+    /// <summary>The target shard count.</summary>
     public uint Goal { get; init; }
 
     /// <summary><c>steady</c>, or in this order <c>asked</c>, <c>closing</c>, <c>copying</c>, <c>switching</c>,

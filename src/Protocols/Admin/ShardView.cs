@@ -28,7 +28,7 @@ public sealed record ShardView
     /// <summary><c>healthy</c>, <c>warning</c> or <c>halt-risk</c>, by the number of reachable members.</summary>
     public string Coverage { get; init; } = "";
 
-    /// <summary>Of the lease under which it runs at the asked node; 0 when it does not run there now.</summary>
+    /// <summary>The epoch of the shard's lease on this node; 0 if it is not running here.</summary>
     public long Epoch { get; init; }
 
     /// <summary>Frame of the newest commitment.</summary>
@@ -58,10 +58,10 @@ public sealed record AtomView
     public bool Visible { get; init; }
 }
 
-/// <summary>Asks a node to leave itself, with all its shards, to another of its machines.</summary>
+/// <summary>A request to hand a node and all its shards over to another of its machines.</summary>
 /// <param name="To">The machine's name; null where only one stands by.</param>
 public sealed record MoveRequest(string? To);
 
-/// <summary>What was asked will happen.</summary>
+/// <summary>Confirms that a handover was accepted.</summary>
 /// <param name="To">The machine that takes over.</param>
 public sealed record MoveView(string To);

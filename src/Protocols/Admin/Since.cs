@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace QuilActors.Protocols.Admin;
 
-/// <summary>How far back something is asked for, e.g. <c>90m</c>: a number with s, m, h or d.</summary>
+/// <summary>Parses a look-back duration such as <c>90m</c>: a number followed by s, m, h or d.</summary>
 public static class Since
 {
     const int Most = 36_500;

@@ -1,6 +1,6 @@
 namespace QuilActors.Protocols.Admin;
 
-/// <summary>What objects take at one node, in bytes: <c>GET /api/v1/storage</c>.</summary>
+/// <summary>A node's storage usage in bytes: <c>GET /api/v1/storage</c>.</summary>
 public sealed record StorageView
 {
     public required string Node { get; init; }
@@ -10,12 +10,12 @@ public sealed record StorageView
 
     public long LiveBlocks { get; init; }
 
-    /// <summary>Blocks of uploads under way, and of what was deleted or given up.</summary>
+    /// <summary>Blocks of unfinished or abandoned uploads and of deleted objects.</summary>
     public long OtherBytes { get; init; }
 
     public long OtherBlocks { get; init; }
 
-    /// <summary>Blocks on the node's disk, with those that are about to leave it.</summary>
+    /// <summary>Blocks on the node's disk, including those awaiting deletion.</summary>
     public long StoredBytes { get; init; }
 
     public long StoredBlocks { get; init; }
@@ -23,7 +23,7 @@ public sealed record StorageView
     /// <summary>Files of the journal; 0 where it is in a database.</summary>
     public long JournalBytes { get; init; }
 
-    /// <summary>Free on the disk of the blocks.</summary>
+    /// <summary>Free space on the disk that holds the blocks.</summary>
     public long FreeBytes { get; init; }
 
     /// <summary>The size of that disk.</summary>
@@ -33,6 +33,6 @@ public sealed record StorageView
 /// <summary>What was found or removed: <c>POST /api/v1/storage/gc</c>.</summary>
 /// <param name="IsDryRun">Nothing was removed.</param>
 /// <param name="Blocks">Blocks that nothing refers to.</param>
-/// <param name="Bytes">Theirs. They leave the disks when the chain has committed the shards without them.</param>
-/// <param name="OtherBytes">Of uploads under way, and of what other nodes must tidy up.</param>
+/// <param name="Bytes">Their size. The space is freed once the chain has committed the shards without them.</param>
+/// <param name="OtherBytes">The size of unfinished uploads and of garbage that other nodes must collect.</param>
 public sealed record GarbageView(bool IsDryRun, int Blocks, long Bytes, long OtherBytes);

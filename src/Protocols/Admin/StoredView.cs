@@ -3,17 +3,17 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Protocols.Admin;
 
-/// <summary>How many statements an update wrote, whether or not they were so before.</summary>
+/// <summary>The number of statements that an update inserted and deleted, including no-op writes.</summary>
 public sealed record StoredView(long Inserted, long Deleted);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(StoredView))]
 public sealed partial class GraphJson : JsonSerializerContext;
 
-/// <summary>How a refused query or update is told, with a node or without.</summary>
+/// <summary>Maps query and update errors to HTTP statuses and error codes, for nodes and local runs.</summary>
 public static class GraphErrors
 {
-    /// <summary>Beside those of <see cref="AdminErrors"/>; the command line ends with 1 for each.</summary>
+    /// <summary>Codes in addition to <see cref="AdminErrors"/>; the command line exits with 1 for both.</summary>
     public const string Syntax = "syntax", Budget = "budget";
 
     public static (int Status, string Code) Of(GraphException refused) => refused.Fault switch

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Admin;
 
-/// <summary>Whose coins there are: <c>GET /api/v1/token</c>, with <c>?address=</c> of somebody else.</summary>
+/// <summary>A balance: <c>GET /api/v1/token</c> for this node, or with <c>?address=</c> for another owner.</summary>
 public sealed record BalanceView
 {
     public Bytes32 Address { get; init; }
@@ -41,8 +41,8 @@ public sealed record BalanceView
 /// <param name="Trail">A canonical <c>VoterTrail</c>; null while the members of the genesis vote.</param>
 public sealed record LightView(byte[] Proof, byte[]? Trail = null);
 
-/// <summary>What <c>quil token verify</c> says of it.</summary>
-/// <param name="Units">Of coins that are proved.</param>
+/// <summary>The output of <c>quil token verify</c>.</summary>
+/// <param name="Units">The total of the proven coins.</param>
 /// <param name="Frame">The final frame that has them.</param>
 public sealed record LightBalanceView(Bytes32 Address, UInt128 Units, int Coins, ulong Frame)
 {
@@ -56,7 +56,7 @@ public sealed record CoinView(Bytes32 Id, UInt128 Units, ulong Frame);
 
 /// <summary>Body of <c>POST /api/v1/token/transfer</c>.</summary>
 /// <param name="To">Consensus address, with a checksum or in hex.</param>
-/// <param name="Units">How much.</param>
+/// <param name="Units">The amount in units.</param>
 public sealed record TransferRequest([property: JsonConverter(typeof(AddressConverter))] Bytes32? To, UInt128? Units);
 
 /// <summary>Body of <c>POST /api/v1/token/split</c>.</summary>
@@ -70,8 +70,8 @@ public sealed record MergeRequest(IReadOnlyList<Bytes32>? Coins);
 /// <param name="Phase"><c>Waiting</c>, <c>Done</c>, <c>Failed</c>; <c>Unknown</c> when it is long done, or the node
 /// cannot tell. <c>Done</c> means included in a frame; see <see cref="IsFinal"/>.</param>
 /// <param name="Reason">Why it failed, or what it waits for.</param>
-/// <param name="Frame">The newest frame that took a part of it.</param>
-/// <param name="FeeUnits">What it has burned; null for nothing.</param>
+/// <param name="Frame">The newest frame that included part of the order.</param>
+/// <param name="FeeUnits">The fee burned; null if there was none.</param>
 public sealed record OrderView(long Id, string Phase, string Reason, ulong Frame, UInt128? FeeUnits = null)
 {
     /// <summary>It is done, and no reorganisation can revert it.</summary>

@@ -51,7 +51,7 @@ public sealed class JournalImportTests : IAsyncDisposable
     public async Task Events_of_another_writer_are_refused_before_anything_is_stored()
     {
         await Import(Events("chain", 1, 3));
-        Assert.StartsWith("event 1 of chain is not the one that is here",
+        Assert.StartsWith("event 1 of chain differs from the stored one",
             await Refusal(Events("branch", 1, 2), Events("chain", 1, 5, "b")), StringComparison.Ordinal);
         Assert.Equal((0, 3), (await _journal.Highest("branch"), await _journal.Highest("chain")));
     }
@@ -70,7 +70,7 @@ public sealed class JournalImportTests : IAsyncDisposable
     public async Task New_events_without_one_that_is_here_are_refused()
     {
         await Import(Events("chain", 1, 3));
-        const string Why = "chain has other events here";
+        const string Why = "chain already has events up to";
         Assert.StartsWith(Why, await Refusal(Events("chain", 4, 5)), StringComparison.Ordinal);
         await _journal.DeleteTo("chain", 3);
         Assert.StartsWith(Why, await Refusal(Events("chain", 1, 5)), StringComparison.Ordinal);
@@ -83,7 +83,7 @@ public sealed class JournalImportTests : IAsyncDisposable
             => [new JournalRecord { Id = "chain", Number = 2, IsSnapshot = true, Payload = [state] }];
         await _snapshots.Save(new SnapshotRow("chain", 2, 7, [1], 0, ""));
         Assert.Equal(new ImportedView(3, 0, 1), await Import(Events("chain", 1, 3), Snapshot(1)));
-        Assert.StartsWith("snapshot 2 of chain is not the one that is here",
+        Assert.StartsWith("snapshot 2 of chain differs from the stored one",
             await Refusal(Events("chain", 1, 5), Snapshot(2)), StringComparison.Ordinal);
         var kept = await _snapshots.Load("chain", SnapshotSelectionCriteria.Latest);
         Assert.Equal("7: 1", $"{kept!.Created}: {kept.Snapshot[0]}");
@@ -108,7 +108,7 @@ public sealed class JournalImportTests : IAsyncDisposable
             Assert.Empty(await other._journal.Replay("chain", 1, 9, 9).ToListAsync());
         }
         await other.Import(Events("branch", 1, 2));
-        Assert.StartsWith("branch has other events here",
+        Assert.StartsWith("branch already has events up to",
             await other.Refusal(exported.Select(record => record with { Id = "branch" })), StringComparison.Ordinal);
     }
 

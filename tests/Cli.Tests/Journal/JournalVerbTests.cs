@@ -220,7 +220,7 @@ public sealed class JournalVerbTests : IAsyncLifetime, IDisposable
         await File.WriteAllTextAsync(file, $"{Line(1, "b")}\n{Line(2, "b")}\n{Line(3, "b")}");
         var (exit, _, error) = await Run("journal", "import", file);
         Assert.Equal(ExitCode.Conflict, exit);
-        Assert.Contains("event 1 of old is not the one that is here", error, StringComparison.Ordinal);
+        Assert.Contains("event 1 of old differs from the stored one", error, StringComparison.Ordinal);
         Assert.Equal(2, await _server.Node.Journal.Highest("old"));
     }
 

@@ -3,8 +3,8 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Admin.Journal;
 
-/// <summary>Compares the records of one stream with what a journal has of it: both must be of one history, else an
-/// actor would recover to a state that nobody ever had.</summary>
+/// <summary>Checks that imported records share a history with the stored stream. Mixing two histories would make an
+/// actor recover to a state that never existed.</summary>
 /// <param name="id">The stream.</param>
 /// <param name="highest">The highest number the journal ever stored for it; 0 for an unknown one.</param>
 /// <param name="journal">Where the stream is.</param>
@@ -20,7 +20,7 @@ sealed class HistoryComparison(string id, long highest, IJournal journal, ISnaps
     bool _hasNew;
 
     /// <summary>Takes the next record.</summary>
-    /// <exception cref="ImportRefusedException">The journal has something else in its place.</exception>
+    /// <exception cref="ImportRefusedException">The record conflicts with the stored one.</exception>
     public Task AddAsync(JournalRecord record) => record switch
     {
         { IsSnapshot: true } => AddSnapshotAsync(record),
@@ -29,7 +29,8 @@ sealed class HistoryComparison(string id, long highest, IJournal journal, ISnaps
     };
 
     /// <summary>Call it after the last record.</summary>
-    /// <exception cref="ImportRefusedException">There are new records, and none that shows whose they are.</exception>
+    /// <exception cref="ImportRefusedException">There are new records, but no overlap that proves a shared
+    /// history.</exception>
     public void End()
     {
         if (highest > 0 && _hasNew && !_hasCommon)
@@ -57,7 +58,7 @@ sealed class HistoryComparison(string id, long highest, IJournal journal, ISnaps
             throw Unknown();
         if (record.Number < highest || highest == 0)
             return;
-        // Emptied at the same number here, or about to be: an import that is repeated.
+        // A repeated import: the stream was emptied at the same number, or was about to be.
         _hasCommon = true;
         await foreach (var left in journal.Replay(id, 1, highest, 1))
             _hasCommon = left.Manifest == JournalImport.DeletedManifest;
@@ -67,7 +68,7 @@ sealed class HistoryComparison(string id, long highest, IJournal journal, ISnaps
     {
         if (record.Number <= _last)
             throw new ImportRefusedException($"event {record.Number} of {id} comes after event {_last}",
-                "make the file again with `quil journal export`");
+                "recreate the file with `quil journal export`");
         _last = record.Number;
         if (highest == 0)
             return;
@@ -92,14 +93,14 @@ sealed class HistoryComparison(string id, long highest, IJournal journal, ISnaps
     async Task MoveAsync() => _next = await _stored!.MoveNextAsync() ? _stored.Current : null;
 
     ImportRefusedException Unknown()
-        => new($"{id} has other events here, up to {highest}, and the import has none of them",
-            "whether it goes on with them cannot be told: " + Mend);
+        => new($"{id} already has events up to {highest}, and the import has none of them",
+            "without an overlap, a shared history cannot be verified: " + Mend);
 
     ImportRefusedException Other(string what)
-        => new($"{what} of {id} is not the one that is here; nothing is imported",
-            "these are two histories, perhaps of two nodes: " + Mend);
+        => new($"{what} of {id} differs from the stored one; nothing is imported",
+            "the histories differ and may come from two nodes: " + Mend);
 
-    // When it was stored is no part of it.
+    // The storage timestamp is not compared.
     static bool IsSame(JournalRow stored, JournalRecord record)
         => stored.SequenceNumber == record.Number && stored.WriterUuid == record.Writer
             && stored.Identifier == record.Identifier && stored.Manifest == record.Manifest

@@ -6,7 +6,8 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Admin.Journal;
 
-/// <summary>The journal of a system as operators see it, read in pages beside the actors that write it.</summary>
+/// <summary>Journal administration: lists, verifies and imports event streams while their actors keep
+/// running.</summary>
 public sealed class JournalDesk
 {
     /// <summary>Items of one page.</summary>
@@ -23,13 +24,13 @@ public sealed class JournalDesk
     JournalDesk(ActorSystem system, IJournal journal, IJournalCatalog catalog)
         => (_system, _store, _journal, _catalog) = (system, system.Events(), journal, catalog);
 
-    /// <summary>Null if the system has no journal, or one that tells nothing of itself.</summary>
+    /// <summary>Returns null if the system has no journal or the journal has no catalog.</summary>
     public static JournalDesk? Of(ActorSystem system)
         => system.Events().Journal is { } journal and IJournalCatalog catalog
             ? new JournalDesk(system, journal, catalog)
             : null;
 
-    /// <summary>A page of the streams whose ids come behind <paramref name="after"/>.</summary>
+    /// <summary>Returns a page of the streams whose ids sort after <paramref name="after"/>.</summary>
     public async Task<JournalView> ListAsync(string after, int limit)
     {
         var streams = await _catalog.Streams(after, limit);
@@ -71,12 +72,12 @@ public sealed class JournalDesk
         return new JournalPageView(events, isLast ? null : events[^1].Number + 1);
     }
 
-    /// <summary>The state an actor had behind event <paramref name="at"/>; null if no running actor has this id.
-    /// </summary>
-    /// <exception cref="JournalFailedException">An event cannot be read or taken.</exception>
+    /// <summary>Rebuilds an actor's state after event <paramref name="at"/>; null if no running actor has this
+    /// id.</summary>
+    /// <exception cref="JournalFailedException">An event cannot be read or applied.</exception>
     public Task<ReplayedStateView?> ReplayAsync(string id, long at) => PersistentActors.Of(_system).Replay(id, at);
 
-    /// <summary>What is wrong: first with the file, then with each stream.</summary>
+    /// <summary>Checks the database file, then each stream.</summary>
     public async IAsyncEnumerable<JournalCheckView> CheckAsync()
     {
         yield return new JournalCheckView("", 0, await _catalog.Check(), 0);
@@ -85,9 +86,9 @@ public sealed class JournalDesk
     }
 
     /// <summary>Compares all records with what is there, then stores those that are new.</summary>
-    /// <param name="records">What a <see cref="JournalExport"/> gave; enumerated twice.</param>
-    /// <exception cref="ImportRefusedException">A running actor writes a stream, or the journal has another history of
-    /// it: nothing is stored. Or an event cannot be stored: what came before it is.</exception>
+    /// <param name="records">The output of a <see cref="JournalExport"/>; enumerated twice.</param>
+    /// <exception cref="ImportRefusedException">A stream has a running writer or a conflicting history, and nothing was
+    /// stored; or a write failed, and only the earlier events were stored.</exception>
     public Task<ImportedView> ImportAsync(IAsyncEnumerable<JournalRecord> records)
         => new JournalImport(_system).RunAsync(records);
 
@@ -119,7 +120,7 @@ public sealed class JournalDesk
         }
         catch (Exception e)
         {
-            // Shown in its place: one bad event must not hide the others.
+            // Show the error instead: one bad event must not hide the others.
             return $"unreadable: {e.Message}";
         }
     }

@@ -11,9 +11,8 @@ public sealed class JournalExport(ActorSystem system, JournalDesk desk)
 
     IJournal Journal => _store.Journal!;
 
-    /// <summary>All events and snapshots of one stream, or of all when <paramref name="id"/> is null; a stream's
-    /// snapshots come behind its events. Of a stream whose events are all deleted the highest number is exported.
-    /// </summary>
+    /// <summary>Exports one stream, or all if <paramref name="id"/> is null: first its events, then its snapshots. If
+    /// all its events are deleted, a marker preserves the highest sequence number.</summary>
     public async IAsyncEnumerable<JournalRecord> RunAsync(string? id)
     {
         if (id is not null)
@@ -31,7 +30,7 @@ public sealed class JournalExport(ActorSystem system, JournalDesk desk)
 
     async IAsyncEnumerable<JournalRecord> ExportOneAsync(string id)
     {
-        // Asked first: a stream that begins meanwhile is not taken for an emptied one.
+        // Read this first, so that a stream created during the export is not mistaken for an emptied one.
         var highest = await Journal.Highest(id);
         var isEmpty = true;
         await foreach (var row in Journal.Replay(id, 1, long.MaxValue, long.MaxValue))

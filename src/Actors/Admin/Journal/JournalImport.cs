@@ -11,11 +11,11 @@ public sealed class ImportRefusedException(string message, string hint) : Except
     public string Hint { get; } = hint;
 }
 
-/// <summary>Copies exported events and snapshots into a journal. What is there already is left alone, so an import that
-/// broke off may be repeated.</summary>
+/// <summary>Imports exported events and snapshots. Existing records are skipped, so an interrupted import can be
+/// repeated.</summary>
 sealed class JournalImport(ActorSystem system)
 {
-    /// <summary>Of the row that raises the highest number of an emptied stream, until it is deleted.</summary>
+    /// <summary>The manifest of a temporary row that restores an emptied stream's highest sequence number.</summary>
     public const string DeletedManifest = "deleted";
 
     const int BatchEventsMax = 500;
@@ -113,7 +113,7 @@ sealed class JournalImport(ActorSystem system)
             {
                 if (result.Outcome != WriteOutcome.Stored)
                     throw new ImportRefusedException(
-                        result.Error!, "what came before it is stored; see `quil journal verify` of its source");
+                        result.Error!, "earlier events were stored; run `quil journal verify` on the source");
             }
             events += batch.Count;
             batch.Clear();
@@ -124,7 +124,7 @@ sealed class JournalImport(ActorSystem system)
     static JournalRow RowOf(JournalRecord record) => new(record.Number, record.Created, record.Payload,
         record.Identifier, record.IsDeleted ? DeletedManifest : record.Manifest, record.Writer, record.Tags);
 
-    // Also one that an import left behind which broke off here.
+    // Also removes a temporary row left by an interrupted import.
     async Task DeleteAsync(JournalRecord record)
     {
         await foreach (var row in Journal.Replay(record.Id, record.Number, record.Number, 1))

@@ -7,7 +7,7 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Admin.Journal;
 
-/// <summary>The snapshots of a system's actors, for operators.</summary>
+/// <summary>Snapshot administration: lists, creates and deletes actor snapshots.</summary>
 public sealed class SnapshotShelf
 {
     readonly ActorSystem _system;
@@ -17,13 +17,13 @@ public sealed class SnapshotShelf
     SnapshotShelf(ActorSystem system, ISnapshots snapshots, ISnapshotCatalog catalog)
         => (_system, _snapshots, _catalog) = (system, snapshots, catalog);
 
-    /// <summary>Null if the system keeps no snapshots, or its store tells nothing of them.</summary>
+    /// <summary>Returns null if the system has no snapshot store or the store has no catalog.</summary>
     public static SnapshotShelf? Of(ActorSystem system)
         => system.Events().Snapshots is { } snapshots and ISnapshotCatalog catalog
             ? new SnapshotShelf(system, snapshots, catalog)
             : null;
 
-    /// <summary>Those of one id, oldest first.</summary>
+    /// <summary>Lists a stream's snapshots, oldest first.</summary>
     public async Task<IReadOnlyList<SnapshotView>> ListAsync(string id)
         => [.. (await _catalog.List(id)).Select(one => new SnapshotView(
             one.Id, one.SequenceNumber, new Instant(one.Created), one.Manifest, one.Bytes))];
@@ -39,7 +39,8 @@ public sealed class SnapshotShelf
     }
 
     /// <summary>Deletes one; false if it is not there.</summary>
-    /// <exception cref="InvalidOperationException">Events in it are gone, and no other snapshot has them.</exception>
+    /// <exception cref="InvalidOperationException">It is the only snapshot, and events that it covers were
+    /// deleted.</exception>
     public async Task<bool> DeleteAsync(string id, long number)
     {
         var all = await _catalog.List(id);
@@ -48,7 +49,7 @@ public sealed class SnapshotShelf
         if (all.Count == 1 && !await HasAllEventsAsync(id, number))
         {
             throw new InvalidOperationException(
-                $"events of {id} before {number} are deleted: this snapshot alone has them");
+                $"cannot delete the only snapshot of {id}: its events before {number} are deleted");
         }
         await _snapshots.Delete(id, Only(number));
         return true;
@@ -57,8 +58,7 @@ public sealed class SnapshotShelf
     /// <summary>The criteria of one snapshot.</summary>
     internal static SnapshotSelectionCriteria Only(long number) => new(number, DateTime.MaxValue, number);
 
-    /// <summary>The snapshots of one id with their states, oldest first; none where the store tells nothing of them.
-    /// </summary>
+    /// <summary>Loads a stream's snapshots, oldest first; empty if the store has no catalog.</summary>
     internal static async IAsyncEnumerable<SnapshotRow> AllAsync(EventStores store, string id)
     {
         if (store.Snapshots is not { } snapshots || snapshots is not ISnapshotCatalog catalog)

@@ -3,11 +3,11 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Admin.Journal;
 
-/// <summary>Whether one stream can be replayed: every event and snapshot decodes, numbers rise, no writer came back
-/// after another had taken over, but to a shard. A gap is no fault: a refused event leaves one.</summary>
+/// <summary>Checks that a stream can be replayed: all events and snapshots decode, sequence numbers increase, and no
+/// superseded writer reappears (except in shards). Gaps are allowed, since a rejected event leaves one.</summary>
 static class StreamCheck
 {
-    /// <summary>Faults of one stream that are named; the rest is counted.</summary>
+    /// <summary>The maximum number of faults listed per stream; the rest are only counted.</summary>
     public const int FaultsMax = 10;
 
     public static async Task<JournalCheckView> RunAsync(
@@ -25,7 +25,7 @@ static class StreamCheck
                 gaps += row.SequenceNumber - last - 1;
             last = row.SequenceNumber;
             if (row.WriterUuid != writer && !writers.Add(row.WriterUuid) && !Writers.TakeTurns(stream.Id))
-                Fault($"event {last} is of writer {row.WriterUuid}, after {writer} had taken over");
+                Fault($"event {last} was written by {row.WriterUuid} after {writer} had taken over");
             writer = row.WriterUuid;
             if (Unreadable(store, row.Identifier, row.Manifest, row.Message) is { } why)
                 Fault($"event {last} cannot be read: {why}");
