@@ -10,15 +10,16 @@ using Answer = QuilActors.Protocols.Os.Services.Answer;
 namespace QuilActors.Actors.Os.Services;
 
 /// <summary>To /user/os. Answer: <see cref="HubFound"/>.</summary>
-/// <param name="RootSecret">Of an id that is the root key's, else null.</param>
+/// <param name="RootSecret">Returns the secret for a root access key id, otherwise null.</param>
 /// <param name="Dropped">Counts messages by reason.</param>
 [Secret]
 public sealed record FindHub(Func<string, string?> RootSecret, Counter<long> Dropped);
 
-/// <param name="Hub">Null while it pauses after a fault.</param>
+/// <param name="Hub">Null during the backoff after a failure.</param>
 public sealed record HubFound(IActorRef? Hub) : IDeadLetterSuppression;
 
-/// <summary>To the hub. Answer: the same, when the hub has taken the line and will close it in the end.</summary>
+/// <summary>To the hub: a client connection opened. The hub echoes it once it owns the connection and is responsible
+/// for closing it.</summary>
 [Secret]
 public sealed record LineOpened(IClientLine Line) : IDeadLetterSuppression;
 
@@ -31,8 +32,8 @@ public sealed record LineWritten(IClientLine Line, int Bytes) : IDeadLetterSuppr
 [Secret]
 public sealed record LineClosed(IClientLine Line) : IDeadLetterSuppression;
 
-/// <summary>/user/os/services/mqtt: this node's <see cref="Hub"/>. It starts with the first client, and has no timer
-/// while it has none.</summary>
+/// <summary>/user/os/services/mqtt: runs this node's MQTT front end, the <see cref="Hub"/>. It starts with the first
+/// client, and its timer stops while it is idle.</summary>
 sealed class HubActor : ReceiveActor, IWithTimers, IInspectable, IHubOutput
 {
     readonly Hub _hub;
@@ -89,11 +90,11 @@ sealed class HubActor : ReceiveActor, IWithTimers, IInspectable, IHubOutput
             _dropped.Add(count, new KeyValuePair<string, object?>(nameof(reason), reason));
     }
 
-    void IHubOutput.GaveUp(string why) => Context.GetLogger().Warning("the clients of MQTT are disconnected: {0}", why);
+    void IHubOutput.GaveUp(string why) => Context.GetLogger().Warning("disconnecting all MQTT clients: {0}", why);
 
     protected override void PostStop() => _hub.Stop();
 
-    /// <summary>The flush stands behind what is in the mailbox, so all of that is one batch.</summary>
+    /// <summary>The flush message queues after everything in the mailbox, which therefore forms one batch.</summary>
     void Input<T>(Action<T> take) => Receive<T>(message =>
     {
         take(message);

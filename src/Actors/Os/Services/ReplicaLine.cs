@@ -5,11 +5,11 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Actors.Os.Services;
 
-/// <summary>Frames for one replica. They wait here, not in the channel's lane, which drops what does not fit and would
-/// keep a heartbeat behind megabytes of calls.</summary>
+/// <summary>The send queue for one Raft replica. Frames wait here instead of in the channel's lane, which drops what
+/// does not fit and would delay a heartbeat behind megabytes of calls.</summary>
 sealed class ReplicaLine(PeerId peer)
 {
-    /// <summary>Beyond it the newest are dropped; a call among them ends by its deadline.</summary>
+    /// <summary>Above this size new frames are dropped; a dropped call times out.</summary>
     const int WaitingBytesMax = 96 << 20;
 
     readonly Queue<(byte[]? Announcement, byte[] Frame)> _own = [], _ofCalls = [];
@@ -17,7 +17,7 @@ sealed class ReplicaLine(PeerId peer)
     IActorRef? _channel;
     int _waitingBytes, _laneBytes;
 
-    /// <summary>It waits for the next frame, and goes right before it or not at all.</summary>
+    /// <summary>Holds an announcement, which is sent immediately before the next frame or dropped with it.</summary>
     public void Announce(byte[] frame) => _announcement = frame;
 
     public void Send(byte[] frame, bool isOfCall)
@@ -36,7 +36,7 @@ sealed class ReplicaLine(PeerId peer)
         Pump();
     }
 
-    /// <summary>So many bytes are not in the lane any more.</summary>
+    /// <summary>These bytes have left the lane: written or dropped.</summary>
     public void OnLeft(int bytes)
     {
         _laneBytes = Math.Max(0, _laneBytes - bytes);

@@ -15,7 +15,7 @@ using Answer = QuilActors.Protocols.Os.Services.Answer;
 
 namespace QuilActors.Actors.Os.Services;
 
-/// <summary>What /user/os/services is built from.</summary>
+/// <summary>The dependencies of /user/os/services.</summary>
 [Secret]
 public sealed record ServicesSettings(NodePorts Ports, IActorRef Net, IActorRef Consensus, IActorRef Shards)
 {
@@ -29,7 +29,7 @@ public sealed class MakeCall(Call call)
     public Call Call => call;
 }
 
-/// <summary>To /user/os: the client of this call has gone.</summary>
+/// <summary>To /user/os: cancel this call, since its client has disconnected.</summary>
 [Secret]
 public sealed record WithdrawCall(MakeCall Made);
 
@@ -44,14 +44,14 @@ sealed record ToReplica(Bytes32 Key, TableMessage Message) : IDeadLetterSuppress
 
 sealed record ReplicaGone(Bytes32 Key) : IDeadLetterSuppression;
 
-/// <summary>/user/os/services: the way to the <see cref="TableActor"/>, and its lines to the other replicas. The table
-/// starts when it has a journal, or with the first call or word of a replica; until then nothing runs here.</summary>
+/// <summary>/user/os/services: the parent of the <see cref="TableActor"/> and its Raft transport. The service table
+/// starts lazily: if it has a journal, or on the first call or message from another replica.</summary>
 sealed class ServicesActor : Keeper
 {
     readonly ServicesSettings _settings;
     readonly Dictionary<PeerId, ReplicaLine> _lines = [];
 
-    /// <summary>Who wants to read the table; null once it is known whether that has a journal.</summary>
+    /// <summary>Readers that wait until it is known whether the table has a journal; null afterwards.</summary>
     List<IActorRef>? _early = [];
     bool _hasTable;
 

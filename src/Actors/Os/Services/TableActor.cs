@@ -16,13 +16,13 @@ using Answer = QuilActors.Protocols.Os.Services.Answer;
 
 namespace QuilActors.Actors.Os.Services;
 
-/// <summary>/user/os/services/table: this node's <see cref="Desk"/> and replica. Journal: <see cref="TableEvent"/>. A
-/// write that fails stops it, and its parent starts it again.</summary>
+/// <summary>/user/os/services/table: runs this node's Raft replica and request router (<see cref="Desk"/>). Journal:
+/// <see cref="TableEvent"/>. A failed write stops it, and its parent restarts it.</summary>
 sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOutput
 {
     public const string Id = "os/table";
 
-    /// <summary>Events that are deleted at once: the chain writes to the same journal.</summary>
+    /// <summary>The most events deleted at a time, since the chain writes to the same journal.</summary>
     const int TrimEvents = 128;
     const int TicksPerMembers = 4;
 
@@ -47,7 +47,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         _desk = new Desk(ports.Identity.PublicKey, _log, settings.Account, ports.RandomBytes.Invoke,
             new Random(unchecked((int)chance.Next())), this);
         _reads = new TableReads(_log, settings.Account, Self);
-        // An answer to an earlier life of this actor must find no call.
+        // A random start keeps responses to an earlier incarnation of this actor from matching a call.
         _ticket = (long)(chance.Next() >> 2);
         Recover<TableEvent>(stored =>
         {
@@ -116,7 +116,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
 
     void IDeskOutput.Failed(string what, Exception fault) => Log.Error(fault, "{0} failed", what);
 
-    /// <summary>The state in memory is ahead of the journal for good.</summary>
+    /// <summary>Stops, since the state in memory is now permanently ahead of the journal.</summary>
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr)
     {
         base.OnPersistRejected(cause, @event, sequenceNr);
@@ -130,7 +130,8 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         base.PostStop();
     }
 
-    /// <summary>The flush stands behind what is in the mailbox, so all of that is one group.</summary>
+    /// <summary>The flush message queues after everything in the mailbox, which therefore commits as one
+    /// group.</summary>
     void Input<T>(Action<T> take) => Command<T>(message =>
     {
         SayTime();

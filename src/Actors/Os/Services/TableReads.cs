@@ -7,10 +7,11 @@ using Answer = QuilActors.Protocols.Os.Services.Answer;
 
 namespace QuilActors.Actors.Os.Services;
 
-/// <summary>To /user/os/services; it starts nothing. Answer: <see cref="TableSeen"/>.</summary>
+/// <summary>To /user/os/services: read the service table without starting it. Answer:
+/// <see cref="TableSeen"/>.</summary>
 public sealed record ReadTable;
 
-/// <param name="View">Null where the services never started, and with a fault.</param>
+/// <param name="View">Null if the services never started or the read failed.</param>
 /// <param name="Fault">Why the table cannot be read now.</param>
 [Secret]
 public sealed record TableSeen(TableView? View, string? Fault = null) : IDeadLetterSuppression;
@@ -37,7 +38,7 @@ sealed class TableReads(TableLog log, Account account, IActorRef table)
             _waiting.Add(open);
     }
 
-    /// <summary>After inputs.</summary>
+    /// <summary>Call after a batch of inputs.</summary>
     public void Flush(TimeSpan now)
     {
         for (var at = _waiting.Count - 1; at >= 0; at--)
@@ -57,7 +58,7 @@ sealed class TableReads(TableLog log, Account account, IActorRef table)
         }
     }
 
-    /// <param name="From">After a refusal it pauses.</param>
+    /// <param name="From">The earliest time for a retry after a failure.</param>
     public sealed record Open(TableRead Read, IActorRef Sender, TimeSpan Until, TimeSpan From = default);
 
     [Secret]

@@ -7,7 +7,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Services;
 
-/// <summary>The one account of a network, and what its cluster key yields for the services.</summary>
+/// <summary>The single AWS-style account of a network, with the service keys derived from the cluster key.</summary>
 public sealed class Account(Bytes32 filter, ReadOnlyMemory<byte> clusterKey)
 {
     public const string Region = "us-east-1";
@@ -19,7 +19,8 @@ public sealed class Account(Bytes32 filter, ReadOnlyMemory<byte> clusterKey)
     public string Number => field ??= (new Bytes32(SHA256.HashData(filter.ToArray())).ToBigInteger()
         % 1_000_000_000_000).ToString("D12", CultureInfo.InvariantCulture);
 
-    /// <summary>Of all rows, beyond which no message or task is taken: every member has them in memory.</summary>
+    /// <summary>The total size of rows above which new messages and tasks are refused. Every member keeps all rows in
+    /// memory.</summary>
     public long BytesMax { get; init; } = 512 << 20;
 
     public byte[] JournalKey() => Derive(clusterKey, filter, "qa/os/journal/v1\0"u8);
@@ -27,14 +28,14 @@ public sealed class Account(Bytes32 filter, ReadOnlyMemory<byte> clusterKey)
     public string Arn(string service, string resource)
         => $"arn:aws:{service}:{(service == "iam" ? "" : Region)}:{Number}:{resource}";
 
-    /// <summary>Seals what one replica says to another: who lacks the cluster key is not listened to.</summary>
+    /// <summary>Encrypts and authenticates a message between replicas, so peers without the cluster key are
+    /// ignored.</summary>
     public byte[] Wrap(byte[] message, PeerId from, Entropy entropy)
         => Seal.Wrap(_lineKey.Value, message, from.Bytes.Span, entropy);
 
     public byte[]? Unwrap(ReadOnlySpan<byte> box, PeerId from) => Seal.Unwrap(_lineKey.Value, box, from.Bytes.Span);
 
-    /// <summary>The bytes, and behind them a mark which shows that this network gave them out for that purpose.
-    /// </summary>
+    /// <summary>Appends a MAC which proves that this network issued the bytes for this purpose.</summary>
     internal byte[] Marked(string purpose, ReadOnlySpan<byte> bytes, int markBytes)
         => [.. bytes, .. Kdf.Mac(_markKey.Value, [.. Encoding.UTF8.GetBytes(purpose), 0, .. bytes], markBytes)];
 

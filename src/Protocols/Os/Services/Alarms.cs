@@ -1,9 +1,10 @@
 namespace QuilActors.Protocols.Os.Services;
 
-/// <summary>Work for later, as rows. An alarm goes in the same turn as its work is done: once, whoever leads.</summary>
+/// <summary>Durable timers, stored as rows. An alarm is removed in the transaction that does its work, so it fires
+/// exactly once even if the leader changes.</summary>
 static class Alarms
 {
-    /// <summary>Rows that one turn tidies away; then other calls have theirs.</summary>
+    /// <summary>The most rows that one transaction cleans up before other calls get to run.</summary>
     public const int StepRows = 500;
 
     public const string Trash = "trash";

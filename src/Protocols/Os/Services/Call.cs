@@ -7,17 +7,17 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Services;
 
-/// <summary>One operation of a service.</summary>
-/// <param name="Service">As a signature's scope names it.</param>
-/// <param name="Action">As the clients name it.</param>
-/// <param name="User">Whose policies decide; <see cref="Root"/> may do all.</param>
+/// <summary>A request for one operation of a service.</summary>
+/// <param name="Service">The service name, as in a SigV4 credential scope.</param>
+/// <param name="Action">The operation name, as in the AWS API.</param>
+/// <param name="User">The user whose policies apply; <see cref="Root"/> may do everything.</param>
 /// <param name="Origin">Scheme and host under which the client knows the gateway.</param>
 /// <param name="Input">A JSON object.</param>
 public sealed record Call(string Service, string Action, string User, string Origin, byte[] Input)
 {
     public const string Root = "";
 
-    /// <summary>What a node asks for itself; no client reaches this service.</summary>
+    /// <summary>The service for a node's internal calls; clients cannot reach it.</summary>
     public const string Inner = "inner";
 
     public const int InputBytesMax = TableLimits.CallBytesMax, OriginCharsMax = 300;
@@ -47,7 +47,7 @@ public sealed record Call(string Service, string Action, string User, string Ori
     }
 }
 
-/// <summary>What a call gives: a JSON object, or a code of refusal with a line for people.</summary>
+/// <summary>The response to a call: a JSON object, or an error code and message.</summary>
 public sealed record Answer(byte[] Output, string Code = "", string Message = "")
 {
     public bool IsRefusal => Code.Length > 0;
@@ -81,8 +81,8 @@ public sealed record Answer(byte[] Output, string Code = "", string Message = ""
         => new(reader.Bytes(int.MaxValue).ToArray(), reader.Text(int.MaxValue), reader.Text(int.MaxValue));
 }
 
-/// <summary>Ends a call, which then changes nothing. Codes are those that the service's clients know; the few here are
-/// common to all, and an edge gives them each service's own name.</summary>
+/// <summary>A service error: it ends the call and rolls back its changes. Codes are those that the service's clients
+/// know. The constants here are shared, and the gateway maps them to each service's own codes.</summary>
 public sealed class Refusal(string code, string message)
     : Exception(message.Length > CharsMax ? message[..CharsMax] + "..." : message)
 {
@@ -96,10 +96,10 @@ public sealed class Refusal(string code, string message)
 
     public Answer Answer => new([], code, Message);
 
-    public static Refusal UnknownAction(string action) => new(NoAction, $"the operation '{action}' is not offered");
+    public static Refusal UnknownAction(string action) => new(NoAction, $"the operation '{action}' is not supported");
 }
 
-/// <summary>Short forms for answers.</summary>
+/// <summary>Helpers for building JSON responses.</summary>
 public static class JsonOutput
 {
     public static JsonArray ToJson<T>(this IEnumerable<T> items, Func<T, JsonNode?> write)
@@ -108,7 +108,7 @@ public static class JsonOutput
     public static JsonObject ToJson(this IEnumerable<KeyValuePair<string, string>> pairs)
         => new(pairs.Select(pair => KeyValuePair.Create(pair.Key, (JsonNode?)pair.Value)));
 
-    /// <summary>Scripts test whether some fields are there at all.</summary>
+    /// <summary>Null for an empty array or object, since scripts test whether some fields are present.</summary>
     public static JsonNode? UnlessEmpty(this JsonNode node)
         => node is JsonArray { Count: 0 } or JsonObject { Count: 0 } ? null : node;
 

@@ -9,7 +9,7 @@ using QuilActors.Protocols.Os.Schedules;
 
 namespace QuilActors.Protocols.Os.Services;
 
-/// <summary>All services that run on the table.</summary>
+/// <summary>Dispatches calls and alarms to the services that run on the service table.</summary>
 static class Catalog
 {
     public static JsonObject Run(Turn turn, Call call)
@@ -53,14 +53,14 @@ static class Catalog
             TaskService.Alarm => TaskService.OnAlarm,
             Firing.Alarm => Firing.OnAlarm,
             Broker.Alarm => Routing.OnAlarm,
-            _ => throw new NotSupportedException($"alarms of kind '{kind}' are of a newer version of this program"),
+            _ => throw new NotSupportedException($"alarms of kind '{kind}' need a newer version of this program"),
         };
         work(turn, name);
     }
 }
 
-/// <summary>The values of rows. Their names of properties are a stored format: some may be added, none renamed.
-/// </summary>
+/// <summary>JSON serialisation of row values. Property names are a stored format: add them, but never rename
+/// them.</summary>
 [JsonSourceGenerationOptions(
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault, IgnoreReadOnlyProperties = true,
     GenerationMode = JsonSourceGenerationMode.Metadata)]

@@ -5,8 +5,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Services;
 
-/// <summary>Runs the calls of all nodes and the alarms for one term, one after the other. Every answer, a refusal too,
-/// waits until what it saw is confirmed.</summary>
+/// <summary>Executes the calls of all nodes and the alarms serially on the Raft leader, for one term. Every response,
+/// including an error, waits until the state that it read is committed.</summary>
 sealed class Clerk(
     Lead lead, Account account, Entropy entropy, Action<Bytes32, long, Answer> reply, Action<string, Exception> failed)
 {
@@ -21,7 +21,7 @@ sealed class Clerk(
     TimeSpan? _unknownSince;
 
     public static Answer InDoubt { get; } = Answer.Unavailable(
-        "no majority of the members confirmed the request; it may have been carried out or not");
+        "no majority of the members confirmed the request; it may or may not have been carried out");
 
     /// <summary>Calls wait, in their order, while the time has been unknown only briefly.</summary>
     bool AwaitsTime => _steady - _unknownSince < UnknownTime.WaitMax;
@@ -31,10 +31,10 @@ sealed class Clerk(
         if (_new.Count < Desk.CallsMax)
             _new.Enqueue(new Errand(node, ticket, call));
         else
-            reply(node, ticket, Answer.Unavailable("too many requests wait; try again"));
+            reply(node, ticket, Answer.Unavailable("too many requests are waiting; try again"));
     }
 
-    /// <param name="ticket">Null for all of that node.</param>
+    /// <param name="ticket">Null cancels all calls of that node.</param>
     public void Withdraw(Bytes32 node, long? ticket)
     {
         foreach (var errand in Open().Where(one => one.Node == node && one.Ticket == (ticket ?? one.Ticket)))
@@ -57,7 +57,7 @@ sealed class Clerk(
         foreach (var (topic, polls) in _polls)
         {
             polls.RemoveAll(poll => (poll.IsWithdrawn || poll.Until <= steady) && Run(poll) is null);
-            // Time alone brings messages back.
+            // Messages can become visible just because time has passed.
             _woken.Add(topic);
         }
     }
@@ -90,7 +90,7 @@ sealed class Clerk(
 
     IEnumerable<Errand> Open() => _polls.Values.SelectMany(polls => polls).Concat(_new);
 
-    /// <returns>The topic that it waits for; null when it has its answer.</returns>
+    /// <returns>The topic on which the call long-polls; null if it has a response.</returns>
     string? Run(Errand errand)
     {
         if (errand.Until is null)
@@ -101,7 +101,7 @@ sealed class Clerk(
         {
             answer = errand.IsWithdrawn ? InDoubt : Answer.Of(Catalog.Run(turn, errand.Call));
             if (answer.Output.Length > TableLimits.CallBytesMax || IsTooLarge(turn))
-                throw new Refusal(Refusal.Invalid, "the request or its answer is too large; ask for less at once");
+                throw new Refusal(Refusal.Invalid, "the request or its response is too large; use a smaller batch");
         }
         catch (TimeUnknownException unknown)
         {
@@ -139,7 +139,7 @@ sealed class Clerk(
         }
         catch (Exception fault)
         {
-            // It must not stand in the way of those behind it.
+            // Postpone the failing alarm so that it does not block later ones.
             failed($"alarm {kind}", fault);
             _ = Alarms.TakeDue(turn = Begin(null));
             turn.SetAlarm(turn.Now + AlarmRetryMs, kind, name);

@@ -5,30 +5,31 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Services;
 
-/// <summary>Where the effects of a <see cref="Desk"/> go.</summary>
+/// <summary>The outputs of the request router, <see cref="Desk"/>.</summary>
 public interface IDeskOutput
 {
     void Send(Bytes32 to, TableMessage message);
 
-    /// <summary>Once for each call.</summary>
+    /// <summary>Called exactly once for each call.</summary>
     void Reply(long ticket, Answer answer);
 
-    /// <summary>A service threw. Its changes are undone, and all others go on.</summary>
+    /// <summary>A service threw an exception. Its changes are rolled back; other calls continue.</summary>
     void Failed(string what, Exception fault);
 }
 
-/// <summary>A node's desk for the services: it takes calls to the leader of the table, and runs them when that is this
-/// node. Say the time by <see cref="At"/> before an input; after some inputs <see cref="Flush"/>, then write the log.
-/// </summary>
+/// <summary>The request router of the service table: it owns this node's Raft replica and forwards calls to the leader,
+/// or executes them if this node leads. Set the time with <see cref="At"/> before each input. After a batch of inputs
+/// call <see cref="Flush"/>, then write the log.</summary>
 public sealed class Desk
 {
-    /// <summary>Calls of this node that have no answer yet; as many of all nodes may wait at the leader.</summary>
+    /// <summary>The limit on this node's unanswered calls, and on the calls of all nodes queued at the
+    /// leader.</summary>
     public const int CallsMax = 8_192;
 
-    /// <summary>So long a call waits for a leader to be chosen.</summary>
+    /// <summary>How long a call waits for a leader to be elected.</summary>
     public static readonly TimeSpan LeaderWaitMax = TimeSpan.FromSeconds(8);
 
-    /// <summary>The longest poll, and time for its way.</summary>
+    /// <summary>How long a call waits for its response: the longest poll plus transit time.</summary>
     public static readonly TimeSpan AnswerWaitMax = TimeSpan.FromSeconds(32);
 
     readonly TableLog _log;
@@ -59,34 +60,33 @@ public sealed class Desk
     /// <inheritdoc cref="Replica.Recovered"/>
     internal ulong? Recovered => _replica.Recovered;
 
-    /// <summary>Null while none is known.</summary>
+    /// <summary>The Raft leader; null while none is known.</summary>
     public Bytes32? Leader => _replica.Lead is null ? _replica.Leader?.Key : _replica.Self;
 
-    /// <param name="now">For the services.</param>
-    /// <param name="steady">Of a clock that is never set, for waits.</param>
+    /// <param name="now">Wall-clock time, for the services.</param>
+    /// <param name="steady">Monotonic time, for timeouts.</param>
     public void At(Instant now, TimeSpan steady) => AtAgreed(now, steady);
 
-    /// <param name="now">Null while no majority vouches for a time: no alarm rings, and no call may use the time.
-    /// </param>
+    /// <param name="now">Null while there is no agreed time: no alarm fires, and no call may use the time.</param>
     internal void AtAgreed(Instant? now, TimeSpan steady) => (_now, _replica.Now) = (now, steady);
 
-    /// <param name="ticket">Never used before by this node.</param>
+    /// <param name="ticket">A request id that this node has never used before.</param>
     public void Submit(long ticket, Call call)
     {
         if (_held.Count + _sent.Count >= CallsMax)
-            _output.Reply(ticket, Answer.Unavailable("too many requests wait; try again"));
+            _output.Reply(ticket, Answer.Unavailable("too many requests are waiting; try again"));
         else
             _held[ticket] = (call, _replica.Now);
     }
 
-    /// <summary>Its client has gone: a poll must not take a message for nobody.</summary>
+    /// <summary>Cancels a call whose client has disconnected, so that a long poll does not consume a message.</summary>
     public void Withdraw(long ticket)
     {
         if (_clerk is not null)
             _clerk.Withdraw(_replica.Self, ticket);
         else if (_route is var (leader, term) && _sent.ContainsKey(ticket))
             _replica.Send(leader, new TableMessage.Withdraw(term, ticket));
-        Reply(ticket, Answer.Unavailable("the request was given up"));
+        Reply(ticket, Answer.Unavailable("the request was cancelled"));
     }
 
     public void On(Bytes32 from, TableMessage message)
@@ -122,7 +122,7 @@ public sealed class Desk
         Reroute();
     }
 
-    /// <summary>The line to a peer broke: what was on it may be lost.</summary>
+    /// <summary>The connection to a peer broke; messages in flight may be lost.</summary>
     public void OnGone(Bytes32 peer)
     {
         _replica.OnGone(peer);
@@ -139,12 +139,12 @@ public sealed class Desk
         foreach (var (ticket, _) in _held.Where(one => _replica.Now - one.Value.Since > LeaderWaitMax).ToList())
         {
             Reply(ticket, Answer.Unavailable(Members.Active.Count > 0 && !_replica.Knows(_replica.Self)
-                ? "this node is no member of its network; ask one that is"
+                ? "this node is not a member of its network; send the request to a member"
                 : _replica.Abstains
                     ? "no majority of the other members has confirmed this node's data; start them, or try again"
                 : _log.Position == default && !Members.AreFounders
-                    ? "the first request to a network whose members have changed needs all of them; try again"
-                    : "no majority of the members answers; try again"));
+                    ? "the members have changed, so all of them must be up for the first request; try again"
+                    : "no majority of the members is reachable; try again"));
         }
         foreach (var (ticket, _) in _sent.Where(one => _replica.Now - one.Value > AnswerWaitMax).ToList())
             Reply(ticket, Clerk.InDoubt);
@@ -168,7 +168,8 @@ public sealed class Desk
         _clerk?.Work(_now, _replica.Now);
     }
 
-    /// <summary>A call is never sent a second time: only its client knows whether that is safe.</summary>
+    /// <summary>On a leader change, fails the calls in flight. They are never resent: only the client knows whether a
+    /// retry is safe.</summary>
     void Reroute()
     {
         (Bytes32, long)? route = Leader is { } leader ? (leader, _log.Term) : null;

@@ -4,8 +4,8 @@ using System.Text.Unicode;
 
 namespace QuilActors.Protocols.Os.Services;
 
-/// <summary>A client's JSON object. What is not as it is asked for is a <see cref="Refusal"/> that names the field.
-/// Numbers and flags may come as text, as forms have them.</summary>
+/// <summary>A validating reader for a request's JSON object. An invalid field throws a <see cref="Refusal"/> that names
+/// it. Numbers and booleans may be strings, as in form-encoded requests.</summary>
 public readonly struct Input
 {
     static readonly Input Empty = Parse([]);
@@ -22,7 +22,7 @@ public readonly struct Input
         json = json.IsEmpty ? "{}"u8 : json.StartsWith("\uFEFF"u8) ? json[3..] : json;
         try
         {
-            // Half a surrogate pair is JSON but no text: it would throw wherever it is read.
+            // A lone surrogate is valid JSON but would throw later, wherever the string is read.
             for (var reader = new Utf8JsonReader(json); reader.Read();)
                 _ = reader.ValueIsEscaped ? reader.GetString() : null;
             return Utf8.IsValid(json)
@@ -31,7 +31,7 @@ public readonly struct Input
         }
         catch (Exception fault) when (fault is JsonException or InvalidOperationException)
         {
-            throw Wrong("the document", "JSON, with each name once");
+            throw Wrong("the document", "JSON without duplicate property names");
         }
     }
 
@@ -39,7 +39,7 @@ public readonly struct Input
 
     public static Refusal Wrong(string name, string wanted) => new(Refusal.Invalid, $"{name} must be {wanted}");
 
-    /// <summary>Whether it has ASCII letters, digits and these marks only, and is neither empty nor too long.</summary>
+    /// <summary>Whether the text has a valid length and only ASCII letters, digits and the given punctuation.</summary>
     public static bool IsName(string text, int charsMax, string marks) => text.Length > 0 && text.Length <= charsMax
         && text.All(c => char.IsAsciiLetterOrDigit(c) || marks.Contains(c, StringComparison.Ordinal));
 
@@ -73,7 +73,7 @@ public readonly struct Input
             && bytes.Length > 0 && bytes.Length <= bytesMax
             ? bytes : throw Wrong(name, $"1 to {bytesMax} bytes in base64");
 
-    /// <summary>One that is absent is empty.</summary>
+    /// <summary>A missing object reads as empty.</summary>
     public Input Object(string name) => Find(name) is { } value ? new Input(value, name) : Empty;
 
     public IReadOnlyList<Input> Objects(string name) => [.. Items(name).Select(item => new Input(item, name))];
@@ -94,7 +94,7 @@ public readonly struct Input
         _ => null,
     } is { } text && text.Length <= charsMax ? text : throw Wrong(name, $"text of at most {charsMax} characters");
 
-    /// <summary>One item may stand for a list, as policies have it.</summary>
+    /// <summary>A single item counts as a list of one, as in IAM policies.</summary>
     JsonElement[] Items(string name) => Find(name) is not { } value ? []
         : value.ValueKind == JsonValueKind.Array ? [.. value.EnumerateArray()] : [value];
 

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace QuilActors.Protocols.Os.Services;
 
-/// <summary>Tags and times, as several services have them.</summary>
+/// <summary>Tag and timestamp helpers shared by several services.</summary>
 static class Labels
 {
     public const int ValueCharsMax = 256;
@@ -20,7 +20,7 @@ static class Labels
     public static Dictionary<string, string> Without(this Dictionary<string, string> tags, IEnumerable<string> keys)
         => tags.ExceptBy(keys, tag => tag.Key).ToDictionary();
 
-    /// <summary>RFC 3339, of milliseconds since 1970.</summary>
+    /// <summary>Formats milliseconds since 1970 as RFC 3339.</summary>
     public static string Time(long at) => DateTimeOffset.FromUnixTimeMilliseconds(at)
         .ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 }

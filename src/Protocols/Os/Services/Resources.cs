@@ -5,21 +5,21 @@ using QuilActors.Protocols.Os.Table;
 
 namespace QuilActors.Protocols.Os.Services;
 
-/// <summary>Queues, keys and the like as vertices: the body is the name, and one register has what may be known of it,
-/// as JSON. The table is the truth. A turn notes what it changed, and the note stays until the shards have it.
-/// </summary>
+/// <summary>Mirrors queues, keys and other resources into the hypergraph: a vertex's body is the name, and one register
+/// holds the non-secret attributes as JSON. The service table is the source of truth. A transaction records its change
+/// in an outbox row, which stays until the shards have it.</summary>
 public static class Resources
 {
     public const string Queue = Vocabulary.OsPrefix + "Queue", Key = Vocabulary.OsPrefix + "Key";
     public const string Schedule = Vocabulary.OsxPrefix + "Schedule", AccessKey = Vocabulary.OsxPrefix + "AccessKey";
 
-    /// <summary>Such a vertex is one while this register has a value.</summary>
+    /// <summary>The resource exists while this register has a value.</summary>
     public static readonly Wire.Bytes32 Attributes = Names.PropertyId(Vocabulary.OsxPrefix + "attributes");
 
     const string Prefix = "vertex/";
     const int NotesAtOnce = 64;
 
-    /// <summary>Its answer is for <see cref="OpsOf"/>, and then for <see cref="Done"/>.</summary>
+    /// <summary>Lists the outbox. Pass the response to <see cref="OpsOf"/>, then to <see cref="Done"/>.</summary>
     public static Call Pending => Call.Of(Call.Inner, nameof(Pending), []);
 
     public static bool IsType(string typeIri) => typeIri is Queue or Key or Schedule or AccessKey;
@@ -41,8 +41,8 @@ public static class Resources
         }
     }
 
-    /// <summary>What the register says, by the vocabulary's short names; nothing for what another writer put there.
-    /// </summary>
+    /// <summary>The attributes in the register, by prefixed name; empty if another writer stored something
+    /// else.</summary>
     public static IReadOnlyList<KeyValuePair<string, string>> Properties(Value? register)
     {
         try
@@ -56,7 +56,7 @@ public static class Resources
         }
     }
 
-    /// <param name="properties">Null for one that is deleted.</param>
+    /// <param name="properties">Null for a deleted resource.</param>
     internal static void Show(this Turn turn, string type, string name, JsonObject? properties)
         => turn.Put($"{Prefix}{type} {name}", properties?.Tidy().ToJsonString() ?? "");
 

@@ -12,8 +12,8 @@ using QuilActors.Protocols.Os.Table;
 
 namespace QuilActors.Protocols.Os.Services;
 
-/// <summary>What queries are told of the services; docs/SERVICES.md has it for users. Fields are named one by one: no
-/// body, payload, data of a task, key material or secret is among them.</summary>
+/// <summary>The service state that queries can see as RDF; see docs/SERVICES.md. The fields are an allow-list with no
+/// message body, payload, task data, key material or secret.</summary>
 static class ServiceTriples
 {
     const string Queue = "queue", Node = "message";
@@ -112,7 +112,8 @@ static class ServiceTriples
             Name = name,
         };
 
-    /// <summary>The key of a retained one goes on with its topic, that of another with its session or group.</summary>
+    /// <summary>After the prefix, a row key has the topic for a retained message, otherwise the session or
+    /// group.</summary>
     static Shown<Posted> OfPosts(string kind, string prefix, string state)
     {
         var isRetained = prefix == BrokerRows.Retained;

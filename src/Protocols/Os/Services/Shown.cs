@@ -2,7 +2,7 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Protocols.Os.Services;
 
-/// <summary>One kind of things of the table, as queries see it.</summary>
+/// <summary>Maps one kind of resource in the service table to RDF triples.</summary>
 abstract class Shown(string type, IEnumerable<string> properties)
 {
     const string Front = "urn:quilactors:service:";
@@ -12,7 +12,7 @@ abstract class Shown(string type, IEnumerable<string> properties)
     /// <summary>The first is rdf:type.</summary>
     public Term[] Properties { get; } = [RdfNames.Type, .. properties.Select(Word)];
 
-    /// <summary>No fewer than there are.</summary>
+    /// <summary>An upper bound on the number of resources.</summary>
     public required Func<Turn, long> Count { get; init; }
 
     public static bool IsOne(Term term)
@@ -41,8 +41,8 @@ abstract class Shown(string type, IEnumerable<string> properties)
         ? Vocabulary.OsPrefix + name : Vocabulary.OsxPrefix + prefixed.Split(':')[1]);
 }
 
-/// <param name="kind">In the IRIs of its things, before their names.</param>
-/// <param name="type">Its class.</param>
+/// <param name="kind">The IRI segment before a resource's name.</param>
+/// <param name="type">The RDF class.</param>
 /// <param name="fields">A value is a term, text, texts, a flag, a whole number, or null for none.</param>
 sealed class Shown<T>(string kind, string type, params (string Property, Func<Turn, T, object?> Value)[] fields)
     : Shown(type, fields.Select(static one => one.Property))
@@ -50,7 +50,7 @@ sealed class Shown<T>(string kind, string type, params (string Property, Func<Tu
 {
     public required Func<Turn, IEnumerable<T>> All { get; init; }
 
-    /// <summary>By any text. It may give one of another name.</summary>
+    /// <summary>Looks up an unvalidated name. It may return a resource with a different name.</summary>
     public required Func<Turn, string, T?> Find { get; init; }
 
     public required Func<T, string> Name { get; init; }

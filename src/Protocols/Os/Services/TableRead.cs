@@ -3,32 +3,34 @@ using QuilActors.Protocols.Os.Table;
 
 namespace QuilActors.Protocols.Os.Services;
 
-/// <summary>A read of all rows from this node's own replica. It holds them, then asks the leader where that stands.
-/// They count when they are of the leader's term, so that its answer confirms them, and no older than its first answer,
-/// so that they have all that was acknowledged before the read began.</summary>
+/// <summary>A linearizable read from the local replica, like Raft's ReadIndex. It takes a snapshot of the rows, then
+/// asks the leader for its position. The snapshot is valid if it is from the leader's term, so that the response proves
+/// it committed, and no older than the leader's first response, so that it has every write acknowledged before the read
+/// began.</summary>
 public sealed class TableRead(TableLog log, Account account)
 {
     (Position At, Rows Rows) _held;
     Position _awaited;
     (Position At, long Now, long Elapsed)? _first;
 
-    /// <summary>To be asked after each <see cref="TryHold"/> that succeeds. It writes nothing.</summary>
+    /// <summary>The ReadIndex request; send it after each successful <see cref="TryHold"/>. It writes
+    /// nothing.</summary>
     public static Call Where => Call.Of(Call.Inner, nameof(Where), []);
 
-    /// <summary>False while the replica is behind.</summary>
+    /// <summary>Takes the snapshot. False while the replica is behind the read index.</summary>
     public bool TryHold()
     {
         _held = (log.Position, log.Rows);
         return !log.Position.IsBehind(_awaited);
     }
 
-    /// <returns>Null: hold and ask again.</returns>
-    /// <exception cref="Refusal">The leader did not say.</exception>
+    /// <returns>Null if the caller must take a new snapshot and ask again.</returns>
+    /// <exception cref="Refusal">The request to the leader failed.</exception>
     public TableView? Confirm(Answer where)
     {
         var said = where.Open();
         var at = new Position((long)said["Term"]!, (long)said["Index"]!);
-        // The times of leases are those of one leader.
+        // Lease times are relative to one leader's term.
         if (_first is not { } first || first.At.Term != at.Term)
             _first = first = (at, (long)said["Now"]!, (long)said["Elapsed"]!);
         _awaited = first.At;

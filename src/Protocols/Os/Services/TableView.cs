@@ -4,10 +4,10 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Services;
 
-/// <summary>The rows of one moment as triples, made while they are read. A term that is null stands for any.</summary>
+/// <summary>A snapshot of the service table as lazily generated triples. A null term is a wildcard.</summary>
 public sealed class TableView
 {
-    /// <summary>Of the things that have a property, one in so many is guessed to have a given value.</summary>
+    /// <summary>Estimates assume that one in this many resources has a given property value.</summary>
     const int Selectivity = 10;
 
     readonly Turn _turn;
@@ -16,20 +16,20 @@ public sealed class TableView
 
     internal IReadOnlyList<Bytes32> Voters => Replica.VotersOf(_turn.Rows) ?? [];
 
-    /// <summary>False where no rows whatever would give such a triple. The subject is looked at last, since one from
-    /// an index must be read for that.</summary>
+    /// <summary>False if no table contents could match the pattern. The subject is checked last, since a term from an
+    /// index must be loaded first.</summary>
     public static bool MayMatch(Term? subject, Term? predicate, Term? value)
         => (predicate is null || ServiceTriples.Properties.Contains(predicate))
             && (value is null || ServiceTriples.Classes.Contains(value) || (!RdfNames.Type.Equals(predicate)
                 && (value.Kind == TermKind.Literal || Shown.IsOne(value))))
             && (subject is null || Shown.IsOne(subject));
 
-    /// <param name="step">Called for each thing that is looked at; it may throw.</param>
+    /// <param name="step">Called for each resource visited; it may throw.</param>
     public IEnumerable<Quad> Match(Term? subject, Term? predicate, Term? value, Action step)
         => KindsOf(predicate, value).SelectMany(kind => kind.Triples(_turn, subject, predicate, step))
             .Where(quad => value?.Equals(quad.Object) != false);
 
-    /// <summary>Reads no more than one thing, and the queues.</summary>
+    /// <summary>Estimates the number of matches, reading at most one resource and the list of queues.</summary>
     public long Estimate(Term? subject, Term? predicate, Term? value)
     {
         if (subject is not null)

@@ -8,8 +8,8 @@ using QuilActors.Protocols.Os.Table;
 
 namespace QuilActors.Protocols.Os.Services;
 
-/// <summary>One call's turn at the table: it sees its own changes, and all of them count or none. Services hold nothing
-/// else, indexes and timers neither, so a new leader has nothing to build up. Values are JSON.</summary>
+/// <summary>One call's transaction on the service table: it reads its own writes and commits atomically. Services keep
+/// all state in rows, including indexes and timers, so a new leader has nothing to rebuild. Values are JSON.</summary>
 /// <param name="now">The agreed time in milliseconds since 1970; null while it is unknown.</param>
 sealed class Turn(Rows rows, Account account, long? now, Entropy entropy)
 {
@@ -27,20 +27,20 @@ sealed class Turn(Rows rows, Account account, long? now, Entropy entropy)
 
     public string Origin { get; init; } = "";
 
-    /// <summary>The leader's term, and the milliseconds of its steady clock since that began.</summary>
+    /// <summary>The leader's term, and the monotonic milliseconds since it was elected.</summary>
     public (long Term, long Elapsed) Lead { get; init; }
 
-    /// <summary>Of the leader's newest entry.</summary>
+    /// <summary>The leader's last log position.</summary>
     public Position Position { get; init; }
 
-    /// <summary>Set by a call that found nothing: it is run again when the topic is woken, and last after that time.
-    /// </summary>
+    /// <summary>Set by a long poll that found nothing. It runs again whenever the topic is woken, and a last time at
+    /// the timeout.</summary>
     public (string Topic, TimeSpan For)? Waits { get; set; }
 
     /// <summary>The topic whose waiting calls may find something now.</summary>
     public string? Wakes { get; set; }
 
-    /// <summary>A number as part of a key, in its order.</summary>
+    /// <summary>Formats a number for a key so that keys sort numerically.</summary>
     public static string Sorted(long number) => number.ToString("x12", CultureInfo.InvariantCulture);
 
     public static long NumberAt(string key, Index at) => long.Parse(
@@ -89,7 +89,7 @@ sealed class Turn(Rows rows, Account account, long? now, Entropy entropy)
         Change(new Row(key, buffer.WrittenSpan.ToArray()));
     }
 
-    /// <summary>A row of an index: its key says all.</summary>
+    /// <summary>Writes an index row, which has a key and an empty value.</summary>
     public void Mark(string key) => Change(new Row(key, []));
 
     public void Remove(string key)
@@ -98,7 +98,7 @@ sealed class Turn(Rows rows, Account account, long? now, Entropy entropy)
             Change(new Row(key, null));
     }
 
-    /// <summary>Higher than any that a confirmed call got before.</summary>
+    /// <summary>A number higher than any returned to a committed call before.</summary>
     public long NextNumber()
     {
         var next = Get<long>(CounterKey) + 1;
@@ -126,13 +126,13 @@ sealed class Turn(Rows rows, Account account, long? now, Entropy entropy)
     {
         if (Rows.Bytes >= account.BytesMax)
             throw new Refusal(Refusal.OverLimit,
-                $"messages and tasks fill the {account.BytesMax >> 20} MiB that they have; delete or purge some");
+                $"messages and tasks have reached their limit of {account.BytesMax >> 20} MiB; delete or purge some");
     }
 
     public void RequireFewer(string prefix, int most, string what)
     {
         if (Rows.CountUnder(prefix) >= most)
-            throw new Refusal(Refusal.OverLimit, $"there may be {most} {what}; delete one first");
+            throw new Refusal(Refusal.OverLimit, $"the limit of {most} {what} is reached; delete one first");
     }
 
     static JsonTypeInfo<T> TypeOf<T>() => (JsonTypeInfo<T>)RowJson.Default.GetTypeInfo(typeof(T))!;

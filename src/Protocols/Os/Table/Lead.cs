@@ -2,9 +2,10 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Table;
 
-/// <summary>One term of the one writer. Calls change <see cref="Rows"/> at once; those that come while a group is on
-/// its way are the next group. A group is confirmed when a majority of the voters has its position on disk and has
-/// answered a message sent after it: so a read, too, never comes from a leader that was replaced.</summary>
+/// <summary>The Raft leader for one term: log replication, commitment and membership changes. Calls change
+/// <see cref="Rows"/> immediately; those that arrive while a group is being replicated form the next group (group
+/// commit). A group is committed when a majority of the voters has its position on disk and has answered a message sent
+/// after it. As with ReadIndex, the second condition keeps a deposed leader from serving reads.</summary>
 sealed class Lead
 {
     readonly Replica _replica;
@@ -22,7 +23,8 @@ sealed class Lead
     public Lead(Replica replica, TableLog log)
     {
         (_replica, _log, Term, Rows, Since) = (replica, log, log.Term, log.Rows, replica.Now);
-        // Only an entry of its own term tells a leader that those of earlier ones stay.
+        // A new leader must commit an entry of its own term before earlier entries count as committed. The voter set
+        // takes the place of Raft's no-op entry.
         SetVoters(replica.Voters);
     }
 
@@ -30,19 +32,19 @@ sealed class Lead
 
     public TimeSpan Since { get; }
 
-    /// <summary>With all changes, confirmed or not.</summary>
+    /// <summary>The rows with all proposed changes applied, committed or not.</summary>
     public Rows Rows { get; private set; }
 
-    /// <summary>All that was ever confirmed is at or before it.</summary>
+    /// <summary>The last log position. Every committed entry is at or before it.</summary>
     public Position Position => _log.Position;
 
-    /// <summary>More is unconfirmed than a follower could be sent from the tail.</summary>
+    /// <summary>Backpressure: uncommitted entries fill over a quarter of the log tail kept for followers.</summary>
     public bool IsCrowded => _groups.Sum(group => group.Bytes) > TableLimits.TailBytesMax / 4;
 
     TimeSpan Now => _replica.Now;
 
-    /// <param name="result">The rows with these changes.</param>
-    /// <param name="done">True: confirmed. False: the term ended, and the changes may stay or not.</param>
+    /// <param name="result">The rows with these changes applied.</param>
+    /// <param name="done">Gets true once committed, or false if leadership ended and the outcome is unknown.</param>
     public void Commit(IReadOnlyList<Row> changes, Rows result, Action<bool> done)
     {
         var bytes = changes.Sum(change => change.Bytes);
@@ -54,7 +56,8 @@ sealed class Lead
         _waiting.Add(done);
     }
 
-    /// <summary>After inputs: confirms, begins the next group, and sends what followers lack.</summary>
+    /// <summary>Call after inputs: commits what has a quorum, starts the next group and sends followers what they
+    /// lack.</summary>
     public void Flush()
     {
         Confirm();
@@ -82,7 +85,7 @@ sealed class Lead
             follower.Copy = null;
     }
 
-    /// <summary>So many bytes are on their way to or from a follower: it counts as heard while they may take.</summary>
+    /// <summary>Counts a follower as active for as long as a transfer of this size to or from it may take.</summary>
     public void Excuse(Bytes32 key, int bytes)
     {
         var until = Now + TableLimits.TimeFor(bytes);
@@ -90,15 +93,16 @@ sealed class Lead
             follower.Heard = until;
     }
 
-    /// <summary>Before the work on a call: there is no heartbeat until it is done.</summary>
+    /// <summary>Warns followers before a large call runs, since no heartbeat is sent until it is done.</summary>
     public void Announce(int bytes)
     {
         foreach (var key in _followers.Keys.Where(_ => bytes >= TableLimits.LargeBytes))
             _replica.Send(key, new TableMessage.Busy(Term, bytes, IsOfNext: false));
     }
 
-    /// <summary>Brings the voters one step nearer to the members. False: another one should lead.</summary>
-    /// <param name="stall">So long this node itself stood still, if it is positive.</param>
+    /// <summary>Checks that a majority is still active (CheckQuorum) and moves the voter set one step towards the
+    /// members. Returns false if this leader should step down.</summary>
+    /// <param name="stall">If positive, how long this node itself was paused.</param>
     public bool GoesOn(TimeSpan stall)
     {
         foreach (var follower in _followers.Values.Where(one => stall > TimeSpan.Zero && one.Heard < Now))
@@ -109,7 +113,7 @@ sealed class Lead
         var wanted = _replica.Members.Active;
         if (!_areVotersConfirmed || wanted.Count == 0)
             return true;
-        // One at a time: any majorities of two sets in a row have a voter in common.
+        // Single-server membership change: any two majorities of consecutive voter sets overlap.
         var steps = wanted.Except(_voters).Where(key => IsFit(_followers[key])).Select(key => _voters.Append(key))
             .Concat(_voters.Except([.. wanted, _replica.Self]).Select(key => _voters.Except([key])));
         if (steps.Select(step => step.ToList()).FirstOrDefault(step => IsMajority(step, true, IsFit)) is { } next)
@@ -154,6 +158,7 @@ sealed class Lead
             (silent.Copy, silent.CatchesUp) = (null, false);
     }
 
+    /// <summary>Appends the pending changes to the log as one entry. A group of reads needs no entry.</summary>
     void Close()
     {
         if (_changes.Count > 0)
@@ -175,7 +180,8 @@ sealed class Lead
             _groups.Dequeue().Waiting.ForEach(static done => done(true));
     }
 
-    /// <summary>One load is on its way at a time. The answer to a heartbeat behind it says whether it came.</summary>
+    /// <summary>The next message for a follower: entries, a snapshot chunk or a heartbeat. One payload is in flight at
+    /// a time; the response to a later heartbeat shows whether it arrived.</summary>
     TableMessage? Next(Follower follower)
     {
         if (follower.Answered < follower.Awaited
@@ -201,14 +207,16 @@ sealed class Lead
 
     sealed record Group(Position Position, long Stamp, int Bytes, List<Action<bool>> Waiting);
 
+    /// <summary>The leader's view of one follower's replication progress.</summary>
     sealed class Follower
     {
+        /// <summary>Raft's matchIndex, with its term: the last position that the follower reported.</summary>
         public Position? Holds { get; set; }
 
-        /// <summary>Stamp of the newest message that it answered.</summary>
+        /// <summary>The timestamp of the newest message that the follower acknowledged.</summary>
         public long Answered { get; set; }
 
-        /// <summary>Stamp of the newest load.</summary>
+        /// <summary>The timestamp of the newest payload sent to the follower.</summary>
         public long Awaited { get; set; }
 
         public TimeSpan Heard { get; set; }
@@ -217,7 +225,7 @@ sealed class Lead
 
         public (Position Of, Rows Rows, int Place)? Copy { get; set; }
 
-        /// <summary>It gets a copy, or the entries since.</summary>
+        /// <summary>The follower is receiving a snapshot, or the entries written since the snapshot.</summary>
         public bool CatchesUp { get; set; }
     }
 }

@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Os.Table;
 
 /// <summary>Raft assumes that a replica never forgets its term, vote and log. One that did first asks the others for an
 /// upper bound on what it may have promised, as in the recovery protocol of Viewstamped Replication.</summary>
-/// <param name="nonce">Tells the answers to this recovery from older ones.</param>
+/// <param name="nonce">Distinguishes the replies to this recovery from older ones.</param>
 sealed class RaftRecovery(long nonce, TimeSpan startedAt)
 {
     /// <summary>An election in which the replica voted before the loss has ended after this time.</summary>

@@ -3,20 +3,21 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Table;
 
-/// <summary>Who should hold the table, as the chain says.</summary>
-/// <param name="Active">Become its voters.</param>
-/// <param name="Guests">Come, go or are away: they get its rows and may call.</param>
-/// <param name="AreFounders">The active ones are still those of the genesis.</param>
+/// <summary>The desired Raft membership of the service table, as decided by the chain.</summary>
+/// <param name="Active">The members that should become voters.</param>
+/// <param name="Guests">Non-voting members (joining, leaving or away). They receive the log and may make calls.</param>
+/// <param name="AreFounders">The active members are still those of the genesis.</param>
 public sealed record TableMembers(IReadOnlyList<Bytes32> Active, IReadOnlyList<Bytes32> Guests, bool AreFounders)
 {
     /// <summary>Evicted or kicked: nobody waits for them.</summary>
     internal IReadOnlyList<Bytes32> Expelled { get; init; } = [];
 }
 
-/// <summary>One holder of the table: it votes, follows, or has the <see cref="Lead"/>. Elections are those of Raft with
-/// its pre-vote. Entries are changed rows, not calls, so that only the leader runs a service, with its own clock and
-/// chance. Followers apply them at once, since nobody reads there; one that applied what was given up gets a copy.
-/// Times are of a steady clock and bear on progress only.</summary>
+/// <summary>The Raft replica of the service table: leader election with pre-vote, and the follower and candidate roles.
+/// <see cref="Lead"/> has the leader role. Unlike in the Raft paper, entries hold changed rows instead of commands, so
+/// only the leader runs services and needs a clock and randomness. Followers apply entries before they are committed,
+/// since no read is served without the leader's confirmation; a follower whose log diverged gets a snapshot. Times come
+/// from a monotonic clock and affect only liveness.</summary>
 sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, TableMessage> send)
 {
     public const string VotersKey = "voters";
@@ -38,18 +39,19 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
 
     public TableMembers Members { get; set; } = new([], [], false);
 
-    /// <summary>Null unless this one leads.</summary>
+    /// <summary>The leader state; null unless this replica is the leader.</summary>
     public Lead? Lead { get; private set; }
 
-    /// <summary>Another one that leads, and the stamp of its newest message: later by the time that it has announced,
-    /// since no newer one can come meanwhile.</summary>
+    /// <summary>The leader, if it is another replica, and the timestamp of its newest message. Any delay that it
+    /// announced is added to the timestamp, since no newer message can arrive meanwhile.</summary>
     public (Bytes32 Key, long Stamp)? Leader { get; private set; }
 
-    /// <summary>The <see cref="Leader"/> is silent, and the others are asked whether they hear it. What it was given
-    /// may still be answered.</summary>
+    /// <summary>The election timeout has passed and a pre-vote is asking whether others still hear the
+    /// <see cref="Leader"/>. Calls already forwarded to it may still be answered.</summary>
     public bool Doubts => Leader is not null && _doubtedSince is not null;
 
-    /// <summary>They stand in the table itself, and count from the moment a replica has the row.</summary>
+    /// <summary>The Raft configuration. It is stored as a row and takes effect as soon as a replica has that row,
+    /// committed or not.</summary>
     public IReadOnlyList<Bytes32> Voters
         => VotersOf(log.Rows) is { } stored && !HasLostQuorum ? stored : Members.Active;
 
@@ -83,7 +85,8 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
     public bool Knows(Bytes32 peer)
         => Members.Active.Contains(peer) || Members.Guests.Contains(peer) || Voters.Contains(peer);
 
-    /// <summary>Nothing overtakes a large message on its line, so it is announced.</summary>
+    /// <summary>Sends a message. A large one is announced first, since it delays heartbeats on its
+    /// connection.</summary>
     public void Send(Bytes32 to, TableMessage message)
     {
         if (message.LoadBytes is >= TableLimits.LargeBytes and var bytes)
@@ -162,7 +165,7 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
             Recover(recovery);
         if (Abstains)
             return;
-        // On a busy machine it is this node that does not listen, not the others that are silent.
+        // Time in which this node was paused, as on a busy machine, does not count as silence of the others.
         (var stall, _ticked) = (Now - _ticked - (2 * TableLimits.Tick), Now);
         if (stall > TimeSpan.Zero && Leader is not null && _heard < Now)
             _campaignAt += stall < Now - _heard ? stall : Now - _heard;
@@ -183,7 +186,8 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
         }
     }
 
-    /// <summary>The connections of a killed process close at once: nobody needs to wait for its silence.</summary>
+    /// <summary>Starts an election early if the leader disconnects. A killed process closes its connections
+    /// immediately, so there is no need to wait for the election timeout.</summary>
     public void OnGone(Bytes32 peer)
     {
         if (Leader?.Key != peer)
@@ -229,14 +233,15 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
 
     void Follow(Bytes32 leader, long stamp)
     {
-        Invariant.Require(Lead is null, "a term has one leader");
+        Invariant.Require(Lead is null, "a term has at most one leader");
         _newestStamp = Leader is null ? stamp : Math.Max(stamp, _newestStamp);
         Leader = (leader, Math.Max(stamp, Leader?.Stamp ?? 0));
         Hear(TimeSpan.Zero);
         Report(leader, stamp);
     }
 
-    /// <summary>The leader counts as heard now, and for so long. What it announced before is over.</summary>
+    /// <summary>Records contact with the leader and resets the election timer, extended by the given delay. This
+    /// replaces any delay announced earlier.</summary>
     void Hear(TimeSpan excused)
     {
         (_heard, _campaign, _doubtedSince) = (Now + excused, null, null);
@@ -257,10 +262,12 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
         Wait(TableLimits.Election);
     }
 
-    /// <summary>One that is to leave lets the others go first.</summary>
+    /// <summary>Sets a randomised election timeout. A replica that is leaving waits longer, so others go
+    /// first.</summary>
     void Wait(TimeSpan least)
         => _campaignAt = Now + (least * ((Members.Active.Contains(self) ? 1 : 3) + random.NextDouble()));
 
+    /// <summary>Starts a leader election, or the pre-vote that precedes it.</summary>
     void Campaign(bool isTrial)
     {
         var ballot = new TableMessage.Ballot(log.Term + (HasLostQuorum ? ForcedTerms : 1), log.Position, isTrial);
@@ -279,6 +286,7 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
         });
     }
 
+    /// <summary>Grants one vote per term, and only to a candidate whose log is at least as up to date.</summary>
     void OnBallot(Bytes32 from, TableMessage.Ballot ballot)
     {
         if (ballot.Position.IsBehind(log.Position) || IsBelowFloor(ballot.Position)
@@ -288,7 +296,7 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
         {
             if (Lead is not null || (Leader is not null && Now - _heard < TableLimits.Election))
                 return;
-            // Of two that try at once and are as far, one yields: else both would vote for themselves.
+            // Of two simultaneous pre-candidates with equal logs one yields, to avoid a split vote.
             if (_campaign is { IsTrial: true } && from < self)
                 _campaign = null;
         }
@@ -302,13 +310,15 @@ sealed class Replica(Bytes32 self, TableLog log, Random random, Action<Bytes32, 
         log.WhenStored(() => send(from, new TableMessage.Vote(ballot.Term, ballot.IsTrial)));
     }
 
+    /// <summary>Counts votes. Winning the pre-vote starts the election; winning that makes a leader.</summary>
     void OnVote(Bytes32 from, TableMessage.Vote vote)
     {
         if (_campaign is not var (term, isTrial, votes) || (term, isTrial) != (vote.Term, vote.IsTrial))
             return;
         votes.Add(from);
         var voters = Voters;
-        // Where members have changed, a majority of today's may know nothing of a table that earlier ones began.
+        // After membership changes, a majority of the current members may be unaware of a log that earlier members
+        // began, so an empty log needs every vote.
         var needsAll = (log.Position == default && !Members.AreFounders) || HasLostQuorum;
         var needed = needsAll ? voters.Count : (voters.Count / 2) + 1;
         if (!voters.Contains(self) || voters.Count(votes.Contains) < needed)

@@ -3,14 +3,14 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Table;
 
-/// <summary>A row of the table, or as a change its removal: then it has no value.</summary>
+/// <summary>A key-value row of the service table. In a list of changes, a null value deletes the key.</summary>
 public sealed record Row(string Key, byte[]? Value)
 {
-    /// <summary>Of the objects and the node of the tree that hold a row.</summary>
+    /// <summary>The memory taken by a row's objects and its tree node.</summary>
     const int OverheadBytes = 128;
     const int KeyBytesMax = 4_096;
 
-    /// <summary>About what it takes in memory; never less than in a message.</summary>
+    /// <summary>The approximate size in memory; never less than the encoded size.</summary>
     public int Bytes => OverheadBytes + (2 * Key.Length) + (Value?.Length ?? 0);
 
     internal static void WriteAll(CanonicalWriter writer, IReadOnlyList<Row> rows)
@@ -29,8 +29,8 @@ public sealed record Row(string Key, byte[]? Value)
         => new Row(r.Text(KeyBytesMax), r.Flag() ? r.Bytes(TableLimits.MessageBytesMax).ToArray() : null));
 }
 
-/// <summary>All rows at one moment, ordered by key. They never change, so that a copy for another replica and the
-/// undoing of a refused call cost nothing.</summary>
+/// <summary>The Raft state machine's state: all rows, ordered by key. It is immutable, so snapshots and rollbacks cost
+/// nothing.</summary>
 public sealed class Rows
 {
     readonly ImmutableSortedSet<Row> _rows;
@@ -59,7 +59,7 @@ public sealed class Rows
         return new Rows(rows.ToImmutable(), bytes);
     }
 
-    /// <summary>Those whose keys begin with a prefix, and go on with no less than <paramref name="from"/>.</summary>
+    /// <summary>The rows whose keys have the prefix, starting at prefix + <paramref name="from"/>.</summary>
     public IEnumerable<Row> Under(string prefix, string from = "")
     {
         for (var (at, end) = (PlaceOf(prefix + from), PlaceOf(prefix + char.MaxValue)); at < end; at++)
@@ -69,10 +69,10 @@ public sealed class Rows
     /// <summary>Takes logarithmic time.</summary>
     public int CountUnder(string prefix) => PlaceOf(prefix + char.MaxValue) - PlaceOf(prefix);
 
-    /// <summary>How many rows stand before a key.</summary>
+    /// <summary>The number of rows that sort before a key.</summary>
     public int PlaceOf(string key) => _rows.IndexOf(new Row(key, null)) is var at && at < 0 ? ~at : at;
 
-    /// <summary>As many from a place on as one message or event takes.</summary>
+    /// <summary>The rows from an offset on that fit into one message or journal event.</summary>
     internal List<Row> PartAt(int place)
         => TableLimits.OnePart(Enumerable.Range(place, Count - place).Select(at => _rows[at]), row => row.Bytes);
 }

@@ -1,41 +1,41 @@
 namespace QuilActors.Protocols.Os.Table;
 
-/// <summary>Sizes and times of the table.</summary>
+/// <summary>Size limits and Raft timeouts of the service table.</summary>
 public static class TableLimits
 {
-    /// <summary>What one lane of a channel holds.</summary>
+    /// <summary>The capacity of one lane of a peer channel.</summary>
     public const int MessageBytesMax = 4 << 20;
 
-    /// <summary>Of the input of one call, of its answer and of its changes, each. JSON makes up to three bytes of one.
-    /// </summary>
+    /// <summary>The limit for each of a call's input, response and changes. JSON escaping can triple the
+    /// size.</summary>
     public const int CallBytesMax = MessageBytesMax - (64 << 10);
 
-    /// <summary>What is sent or stored at once, unless a single thing is larger.</summary>
+    /// <summary>The size of a chunk that is sent or stored at once, unless a single item is larger.</summary>
     public const int PartBytes = 1 << 20;
 
-    /// <summary>Of the newest entries, kept for replicas that lag; one that lags more gets a copy of all rows.
-    /// </summary>
+    /// <summary>The size of the log tail kept for lagging followers. One that lags further gets a snapshot.</summary>
     public const int TailBytesMax = 8 << 20;
 
-    /// <summary>The same while a replica gets a copy and what came since.</summary>
+    /// <summary>The size of the log tail while a follower is catching up from a snapshot.</summary>
     public const int LongTailBytesMax = 128 << 20;
 
     public static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
     public static readonly TimeSpan Heartbeat = TimeSpan.FromMilliseconds(450);
 
-    /// <summary>A follower that hears nothing for so long, and up to as long again, wants to lead.</summary>
+    /// <summary>The minimum election timeout; the actual one is random, up to twice as long.</summary>
     public static readonly TimeSpan Election = TimeSpan.FromSeconds(3);
 
-    /// <summary>A leader that no majority answers for so long gives up.</summary>
+    /// <summary>A leader steps down if no majority has responded for this long (CheckQuorum).</summary>
     public static readonly TimeSpan Silence = TimeSpan.FromSeconds(8);
 
-    /// <summary>So much keeps a heartbeat waiting on a slow line or a busy machine: it is announced.</summary>
+    /// <summary>Payloads from this size on are announced, since they can delay heartbeats on a slow connection or a
+    /// busy machine.</summary>
     public const int LargeBytes = 64 << 10;
 
-    /// <summary>What the slowest line or leader that is waited for does in a second.</summary>
+    /// <summary>The lowest throughput of a connection or leader that the timeouts allow for.</summary>
     public const int BytesPerSecondMin = 256 << 10;
 
-    /// <summary>How much longer a silence may last for so many bytes.</summary>
+    /// <summary>How much a timeout is extended for a payload of this size.</summary>
     internal static TimeSpan TimeFor(int bytes) => TimeSpan.FromSeconds((double)bytes / BytesPerSecondMin);
 
     internal static List<T> OnePart<T>(IEnumerable<T> items, Func<T, int> bytesOf)

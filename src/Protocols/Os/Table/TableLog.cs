@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Table;
 
-/// <summary>An event of the table as the journal has it: sealed, and bound to its number.</summary>
+/// <summary>A journal event of the Raft log, encrypted and bound to its sequence number.</summary>
 public sealed record TableEvent(byte[] Box) : ICanonical<TableEvent>
 {
     public const string Manifest = "os.table.v1";
@@ -14,9 +14,10 @@ public sealed record TableEvent(byte[] Box) : ICanonical<TableEvent>
     public static TableEvent Read(ref CanonicalReader reader) => new(reader.Bytes(int.MaxValue).ToArray());
 }
 
-/// <summary>What one replica stores: term, vote, position and rows. It changes at once; what rests on a change waits
-/// for <see cref="WhenStored"/>. There is no snapshot, whose size would stop everything: when the journal has grown to
-/// twice the rows, a sweep writes them again part by part between the other events, and all before it can go.</summary>
+/// <summary>Raft's persistent state: currentTerm, votedFor, the last log position and the rows. Changes apply in memory
+/// immediately; whatever needs them durable waits for <see cref="WhenStored"/>. Log compaction is incremental, because
+/// one large snapshot would stall the replica: when the journal reaches twice the size of the rows, they are rewritten
+/// in chunks between other events, and all earlier events can then be deleted.</summary>
 public sealed class TableLog(ReadOnlyMemory<byte> key, Entropy entropy)
 {
     const byte Version = 1;
@@ -45,29 +46,29 @@ public sealed class TableLog(ReadOnlyMemory<byte> key, Entropy entropy)
 
     public Rows Rows { get; private set; } = Rows.Empty;
 
-    /// <summary>No recovery needs the events up to this number.</summary>
+    /// <summary>The compaction point: events up to this sequence number can be deleted.</summary>
     public long Needless { get; private set; }
 
     internal Bytes32 VotedFor { get; private set; }
 
     internal int CopiedRows => _copy?.Rows.Count ?? 0;
 
-    /// <exception cref="InvalidDataException">It is of another key, place or version.</exception>
+    /// <exception cref="InvalidDataException">The key, sequence number or format version is wrong.</exception>
     public void Replay(long number, TableEvent stored)
     {
         var reader = new CanonicalReader(Seal.Unwrap(key.Span, stored.Box, PlaceOf(number))
-            ?? throw new InvalidDataException($"event {number} of the table does not open with this cluster key"));
+            ?? throw new InvalidDataException($"cannot decrypt service table event {number} with this cluster key"));
         reader.Version(Version);
         var kind = (Kind)reader.U8();
         (Term, VotedFor, _events) = (reader.I64(), reader.B32(), number);
         var (position, rows) = (Position.Read(ref reader), Row.ReadAll(ref reader));
         if (!reader.Complete || !Enum.IsDefined(kind))
-            throw new InvalidDataException($"event {number} of the table is of a newer version of this program");
+            throw new InvalidDataException($"service table event {number} is from a newer version of this program");
         Apply(kind, position, rows, null);
     }
 
-    /// <summary>The next write, all or nothing, followed by <see cref="OnWritten"/>; empty while one is under way.
-    /// </summary>
+    /// <summary>The events to write next, atomically; call <see cref="OnWritten"/> afterwards. Empty while a write is
+    /// in progress.</summary>
     public IReadOnlyList<TableEvent> TakeWrite()
     {
         if (_writing is not null)
@@ -85,7 +86,7 @@ public sealed class TableLog(ReadOnlyMemory<byte> key, Entropy entropy)
         done.ForEach(static action => action());
     }
 
-    /// <summary>Runs it once all changes up to now are durable.</summary>
+    /// <summary>Runs the action once all changes made so far are durable.</summary>
     internal void WhenStored(Action action)
     {
         if ((_unwritten.Count > 0 ? _waiting : _writing) is { } later)
@@ -100,7 +101,7 @@ public sealed class TableLog(ReadOnlyMemory<byte> key, Entropy entropy)
         Store(Kind.Changes, Position, []);
     }
 
-    /// <param name="result">The rows behind it, where the caller has them.</param>
+    /// <param name="result">The rows with the entry applied, if the caller already has them.</param>
     internal void Append(Entry entry, Rows? result = null, int tailBytesMax = TableLimits.TailBytesMax)
     {
         Invariant.Require(entry.After == Position, "an entry follows the newest one");
@@ -111,15 +112,16 @@ public sealed class TableLog(ReadOnlyMemory<byte> key, Entropy entropy)
             _tailBytes -= oldest.Bytes;
     }
 
-    /// <summary>The next entries for a replica; null when it is too far back, or on a branch that was given up.
-    /// </summary>
+    /// <summary>The entries after a follower's position. Null if it needs a snapshot, because it is too far behind or
+    /// its log has diverged.</summary>
     internal List<Entry>? After(Position held) => held == Position ? []
         : _tail.GetValueOrDefault(held.Index)?.After != held ? null
         : TableLimits.OnePart(
             Enumerable.Range(0, (int)(Position.Index - held.Index)).Select(step => _tail[held.Index + step]),
             entry => entry.Bytes);
 
-    /// <summary>The own rows stay until the last part is here: a replica never holds less than it once said.</summary>
+    /// <summary>Stores a snapshot chunk. The current rows stay until the last chunk arrives, so a replica never holds
+    /// less than it has acknowledged.</summary>
     internal void Take(TableMessage.Copy part)
     {
         if (!Position.IsBehind(part.Of))
@@ -166,7 +168,7 @@ public sealed class TableLog(ReadOnlyMemory<byte> key, Entropy entropy)
             (Rows, Position, _copy) = (result ?? Rows.With(rows), position, null);
             return;
         }
-        // The beginning of a copy may have been deleted; then a whole sweep follows in the journal.
+        // Compaction may have deleted the start of a snapshot; a full rewrite of the rows then follows in the journal.
         var copied = (kind == Kind.CopyBegun ? Rows.Empty : _copy?.Rows ?? Rows.Empty).With(rows);
         _copy = (position, copied);
         if (kind != Kind.CopyEnded)

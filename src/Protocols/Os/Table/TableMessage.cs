@@ -4,9 +4,9 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Table;
 
-/// <summary>A place in the history of the table. Replicas at the same one have the same rows.</summary>
-/// <param name="Term">Of the leader that wrote the entry; a term has one leader at most.</param>
-/// <param name="Index">Counts the entries.</param>
+/// <summary>A Raft log position. Replicas at the same position have the same rows (Log Matching).</summary>
+/// <param name="Term">The term of the leader that wrote the entry; a term has at most one leader.</param>
+/// <param name="Index">The log index.</param>
 public readonly record struct Position(long Term, long Index)
 {
     public bool IsBehind(Position other) => (Term, Index).CompareTo((other.Term, other.Index)) < 0;
@@ -20,7 +20,8 @@ public readonly record struct Position(long Term, long Index)
     internal static Position Read(ref CanonicalReader reader) => new(reader.I64(), reader.I64());
 }
 
-/// <summary>The changes of the calls that were committed together.</summary>
+/// <summary>A Raft log entry: the row changes of calls that commit together. It names the position before it
+/// (prevLogTerm and prevLogIndex).</summary>
 sealed record Entry(Position After, long Term, IReadOnlyList<Row> Changes)
 {
     public Position Position => new(Term, After.Index + 1);
@@ -28,18 +29,18 @@ sealed record Entry(Position After, long Term, IReadOnlyList<Row> Changes)
     public int Bytes { get; } = 128 + Changes.Sum(change => change.Bytes);
 }
 
-/// <summary>What replicas say to each other. Any may be lost or late.</summary>
+/// <summary>A Raft message, or a client call forwarded between replicas. Any may be lost or delayed.</summary>
 public abstract record TableMessage(long Term)
 {
     public const string ProtocolId = "/quilactors/table/1.0.0";
 
-    /// <summary>Whether it carries a client's call or its answer, which wait behind the replicas' own words.</summary>
+    /// <summary>Whether it belongs to a client call. Those have lower priority than Raft messages.</summary>
     public bool IsOfCall => this is Forward or Withdraw or Answered;
 
-    /// <summary>Whether it must go right before the next one to the same replica, with nothing between.</summary>
+    /// <summary>Whether it must immediately precede the next message to the same replica.</summary>
     public bool AnnouncesNext => this is Busy { IsOfNext: true };
 
-    /// <summary>About the size of the rows, the call or the answer in it.</summary>
+    /// <summary>The approximate size of the rows, call or response that it carries.</summary>
     internal int LoadBytes => this switch
     {
         Append append => append.Entries.Sum(entry => entry.Bytes),
@@ -55,7 +56,7 @@ public abstract record TableMessage(long Term)
         Write(writer);
     });
 
-    /// <summary>Null for bytes that are none.</summary>
+    /// <summary>Returns null if the bytes are not a valid message.</summary>
     public static TableMessage? Decode(ReadOnlySpan<byte> bytes)
     {
         var r = new CanonicalReader(bytes);
@@ -83,7 +84,9 @@ public abstract record TableMessage(long Term)
 
     private protected abstract void Write(CanonicalWriter writer);
 
-    /// <param name="IsTrial">Only asks whether it would win, so that who was cut off deposes nobody.</param>
+    /// <summary>Raft's RequestVote, with the candidate's last log position.</summary>
+    /// <param name="IsTrial">A pre-vote: it only asks whether the candidate would win, so that a replica returning from
+    /// a partition does not depose the leader.</param>
     internal sealed record Ballot(long Term, Position Position, bool IsTrial) : TableMessage(Term)
     {
         private protected override void Write(CanonicalWriter writer)
@@ -94,6 +97,7 @@ public abstract record TableMessage(long Term)
         }
     }
 
+    /// <summary>A granted vote or pre-vote. A rejection is not sent.</summary>
     internal sealed record Vote(long Term, bool IsTrial) : TableMessage(Term)
     {
         private protected override void Write(CanonicalWriter writer)
@@ -103,7 +107,8 @@ public abstract record TableMessage(long Term)
         }
     }
 
-    /// <param name="Stamp">Ticks of the leader's steady clock; rises with each of its messages.</param>
+    /// <summary>Raft's AppendEntries; a heartbeat if it has no entries.</summary>
+    /// <param name="Stamp">Ticks of the leader's monotonic clock; increases with every message.</param>
     internal sealed record Append(long Term, long Stamp, IReadOnlyList<Entry> Entries) : TableMessage(Term)
     {
         private protected override void Write(CanonicalWriter writer)
@@ -146,15 +151,15 @@ public abstract record TableMessage(long Term)
         }
     }
 
-    /// <summary>The leader gives up, so that nobody needs to wait for its silence.</summary>
+    /// <summary>The leader has stepped down, so followers need not wait for the election timeout.</summary>
     internal sealed record Resigned(long Term) : TableMessage(Term)
     {
         private protected override void Write(CanonicalWriter writer) => writer.U8(9);
     }
 
-    /// <summary>The sender is about to send or to work on so many bytes, and may be silent meanwhile. A replica that
-    /// does not know this message drops it.</summary>
-    /// <param name="IsOfNext">They are those of its next message.</param>
+    /// <summary>Extends the receiver's timeout: the sender is about to send or process this many bytes and may be
+    /// silent meanwhile. A replica that does not know this message drops it.</summary>
+    /// <param name="IsOfNext">The bytes are those of the sender's next message.</param>
     internal sealed record Busy(long Term, int Bytes, bool IsOfNext) : TableMessage(Term)
     {
         private protected override void Write(CanonicalWriter writer)
@@ -165,7 +170,7 @@ public abstract record TableMessage(long Term)
         }
     }
 
-    /// <summary>A part of all rows as they were at a position.</summary>
+    /// <summary>Raft's InstallSnapshot: one chunk of the rows as of a log position. The offset counts rows.</summary>
     internal sealed record Copy(long Term, long Stamp, Position Of, int Place, bool IsLast, IReadOnlyList<Row> Rows)
         : TableMessage(Term)
     {
@@ -180,7 +185,8 @@ public abstract record TableMessage(long Term)
         }
     }
 
-    /// <summary>What a replica has on its disk after the message with that stamp.</summary>
+    /// <summary>The response to AppendEntries and InstallSnapshot: what the follower has on disk after the message with
+    /// this timestamp.</summary>
     internal sealed record Holds(long Term, long Stamp, Position Position, int CopiedRows) : TableMessage(Term)
     {
         private protected override void Write(CanonicalWriter writer)
@@ -192,7 +198,9 @@ public abstract record TableMessage(long Term)
         }
     }
 
-    /// <param name="Stamp">The leader's newest that the sender had: it tells a call that lay in a cut line.</param>
+    /// <summary>A client call that a follower forwards to the leader.</summary>
+    /// <param name="Stamp">The newest leader timestamp that the sender had seen. It lets the leader reject a call that
+    /// was delayed by a partition.</param>
     internal sealed record Forward(long Term, long Stamp, long Ticket, Call Call) : TableMessage(Term)
     {
         private protected override void Write(CanonicalWriter writer)
@@ -204,7 +212,7 @@ public abstract record TableMessage(long Term)
         }
     }
 
-    /// <summary>The client of a call that waits has gone.</summary>
+    /// <summary>Cancels a forwarded call whose client has disconnected.</summary>
     internal sealed record Withdraw(long Term, long Ticket) : TableMessage(Term)
     {
         private protected override void Write(CanonicalWriter writer)
@@ -214,6 +222,7 @@ public abstract record TableMessage(long Term)
         }
     }
 
+    /// <summary>The leader's response to a forwarded call.</summary>
     internal sealed record Answered(long Term, long Ticket, Answer Answer) : TableMessage(Term)
     {
         private protected override void Write(CanonicalWriter writer)
