@@ -4,23 +4,23 @@ using QuilActors.Protocols.Os.Services;
 namespace QuilActors.Protocols.Os.Access;
 
 /// <summary>A request as the policy of a bucket or a key sees it.</summary>
-/// <param name="User">Who signed: a user, or <see cref="Call.Root"/>; null for nobody.</param>
+/// <param name="User">The signer: a user or <see cref="Call.Root"/>; null if anonymous.</param>
 /// <param name="Action">Like <c>s3:GetObject</c>.</param>
 /// <param name="Resource">An ARN.</param>
-/// <param name="Values">What it has under a condition key in lower case; null for nothing.</param>
+/// <param name="Values">Looks up a lower-case condition key; null if the request has no such value.</param>
 public sealed record AccessRequest(string? User, string Action, string Resource, Func<string, string?> Values)
 {
     /// <summary>See <see cref="UserRow"/>.</summary>
     internal long PredecessorDeleted { get; init; }
 }
 
-/// <summary>Who may do what with a bucket and its objects, also without a key. Beside what the policy of a user has,
-/// its statements name principals, and may have conditions.</summary>
+/// <summary>An S3 bucket policy, which can also allow anonymous access. Unlike in a user policy, its statements name
+/// principals and may have conditions.</summary>
 public sealed class BucketPolicy
 {
     public const int BytesMax = 20 << 10;
 
-    /// <summary>In front of the name of a tag, as a condition key.</summary>
+    /// <summary>The prefix of the condition keys for object tags.</summary>
     public const string TagKey = PolicyCondition.TagKey;
 
     const string Everybody = PolicyRules.Everybody;
@@ -44,7 +44,7 @@ public sealed class BucketPolicy
     public static string ArnOf(string bucket, string key = "")
         => "arn:aws:s3:::" + (key.Length == 0 ? bucket : $"{bucket}/{key}");
 
-    /// <summary>The policy that lets anybody read the objects whose keys begin so.</summary>
+    /// <summary>A policy that lets anybody read the objects under a prefix.</summary>
     public static string PublicReading(string bucket, string prefix) => new JsonObject
     {
         ["Version"] = "2012-10-17",
@@ -74,14 +74,14 @@ public sealed class BucketPolicy
         }
     }
 
-    /// <summary>A Deny of either side wins. Else the root key may do all, a user what either side allows, and who has
-    /// no key what the bucket allows.</summary>
-    /// <param name="policy">Of the bucket; null for none.</param>
-    /// <param name="own">What the policies of the user say.</param>
-    /// <param name="access">What is asked.</param>
+    /// <summary>A Deny in either policy wins. Otherwise the root key may do everything, a user what either policy
+    /// allows, and an anonymous caller what the bucket policy allows.</summary>
+    /// <param name="policy">The bucket policy, if any.</param>
+    /// <param name="own">The decision of the user's own policies.</param>
+    /// <param name="access">The request.</param>
     public static bool Allows(BucketPolicy? policy, Ruling own, AccessRequest access)
     {
-        // The root key cannot lock itself out, and a stranger cannot let others in.
+        // The root key cannot lock itself out, and an anonymous caller can never manage the policy.
         if (access.Action is "s3:GetBucketPolicy" or "s3:PutBucketPolicy" or "s3:DeleteBucketPolicy"
             && access.User is null or Call.Root)
             return access.User is not null;
@@ -89,7 +89,7 @@ public sealed class BucketPolicy
         return both.Max() == Ruling.Allow;
     }
 
-    /// <summary>Whether it denies this to a user under some condition, or under all.</summary>
+    /// <summary>Whether a Deny could apply to this user, ignoring conditions.</summary>
     public bool MayDeny(string user, string action, string resource) => MayDeny(user, 0, action, resource);
 
     internal bool MayDeny(string user, long predecessorDeleted, string action, string resource)
@@ -106,11 +106,11 @@ public sealed class BucketPolicy
         return new BucketPolicy(Parse(document, bucket)._read, version);
     }
 
-    /// <summary>A network is one account; principals are judged by their names alone.</summary>
-    /// <exception cref="Refusal">It names another one.</exception>
+    /// <summary>A network is one account, and principals are matched by name alone.</summary>
+    /// <exception cref="Refusal">The policy names another account.</exception>
     public void RequireAccount(string? number)
     {
         if (!_read.IsOf(number))
-            throw new Refusal("MalformedPolicy", $"a principal is of another account than this network's, {number}");
+            throw new Refusal("MalformedPolicy", $"every principal must belong to this network's account, {number}");
     }
 }

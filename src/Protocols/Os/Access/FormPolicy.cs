@@ -5,14 +5,14 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Access;
 
-/// <summary>What a browser may upload with a form: a signed document that says until when, and what each field must be.
-/// A field that it does not name is refused.</summary>
+/// <summary>An S3 POST policy: a signed document with an expiry and conditions on the form's fields. A field that it
+/// does not name is refused.</summary>
 public sealed class FormPolicy
 {
     readonly List<(string Field, string Value, bool IsPrefix)> _tests = [];
     Instant _expires;
 
-    /// <summary>Least and most bytes of the file.</summary>
+    /// <summary>The minimum and maximum file size.</summary>
     public (ulong Least, ulong Most) Size { get; private set; } = (0, ulong.MaxValue);
 
     /// <exception cref="Refusal">InvalidPolicyDocument.</exception>
@@ -24,7 +24,7 @@ public sealed class FormPolicy
             var policy = new FormPolicy
             {
                 _expires = IsoTime.Read(root.GetProperty("expiration").GetString() ?? "")
-                    ?? throw Wrong("expiration is a time like 2030-01-31T08:00:00Z"),
+                    ?? throw Wrong("expiration must be a time like 2030-01-31T08:00:00Z"),
             };
             foreach (var condition in root.GetProperty("conditions").EnumerateArray())
                 policy.Add(condition);
@@ -33,7 +33,7 @@ public sealed class FormPolicy
         catch (Exception fault) when (
             fault is FormatException or JsonException or InvalidOperationException or KeyNotFoundException)
         {
-            throw Wrong("it is JSON in base64, with an expiration and a list of conditions");
+            throw Wrong("it must be JSON in base64, with an expiration and a list of conditions");
         }
     }
 
@@ -50,7 +50,7 @@ public sealed class FormPolicy
             // A browser takes the last of several types.
             string[] items = field == "content-type" ? given.Split(',', StringSplitOptions.TrimEntries) : [given];
             if (isPrefix ? !items.All(item => item.StartsWith(value, StringComparison.Ordinal)) : given != value)
-                return $"the policy of the form wants {field} to {(isPrefix ? "begin with" : "be")} '{value}'";
+                return $"the policy of the form requires {field} to {(isPrefix ? "begin with" : "be")} '{value}'";
         }
         return fields.Keys.FirstOrDefault(field => field is not ("policy" or "x-amz-signature")
             && !field.StartsWith("x-ignore-", StringComparison.Ordinal) && !_tests.Exists(test => test.Field == field))
@@ -64,7 +64,7 @@ public sealed class FormPolicy
 
     static ulong BytesOf(string text)
         => ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var bytes) ? bytes
-            : throw Wrong("content-length-range has two numbers of bytes");
+            : throw Wrong("content-length-range needs two byte counts");
 
     void Add(JsonElement condition)
     {
@@ -79,7 +79,7 @@ public sealed class FormPolicy
                 _tests.Add((field.ToLowerInvariant(), value, test != "eq"));
                 break;
             default:
-                throw Wrong("a condition is {field: value}, or a list of eq, starts-with or content-length-range");
+                throw Wrong("a condition must be {field: value}, or a list of eq, starts-with or content-length-range");
         }
     }
 }

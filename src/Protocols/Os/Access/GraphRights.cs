@@ -5,18 +5,18 @@ using QuilActors.Protocols.Os.Buckets;
 
 namespace QuilActors.Protocols.Os.Access;
 
-/// <summary>What a user may do with graphs. One is the user's own, and may be read unless a policy denies it; all
-/// else takes a policy that allows it.</summary>
+/// <summary>A user's permissions on graphs. The user's own graph is readable unless a policy denies it; everything else
+/// needs an Allow.</summary>
 public sealed class GraphRights(Signer user)
 {
     public const string Read = "graph:Read", Write = "graph:Write";
 
-    /// <summary>Before the IRI of a graph in a policy.</summary>
+    /// <summary>The prefix that makes a graph's IRI an ARN.</summary>
     public const string ArnFront = "arn:aws:graph:::";
 
     public const string IriFront = "urn:quilactors:graph:";
 
-    /// <summary>In a policy: the own graph of whoever has the policy.</summary>
+    /// <summary>The ARN that stands for the user's own graph.</summary>
     public const string OwnArn = ArnFront + "own";
 
     const string List = "s3:ListBucket", ListVersions = "s3:ListBucketVersions";
@@ -40,11 +40,11 @@ public sealed class GraphRights(Signer user)
     public static Term GraphOf(string userId) => Term.Iri(
         IriFront + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes("qa/os/graph/v1\0" + userId))));
 
-    /// <param name="graph">A named one.</param>
+    /// <param name="graph">A named graph.</param>
     public bool MayRead(Term graph) => May(Read, graph);
 
-    /// <summary>To delete takes both rights: how much was deleted tells what was there.</summary>
-    /// <param name="graph">A named one.</param>
+    /// <summary>Deleting also needs read permission, since the deleted count reveals what was there.</summary>
+    /// <param name="graph">A named graph.</param>
     /// <exception cref="GraphException">It is not allowed.</exception>
     public void RequireWrite(Term graph, bool deletes)
     {
@@ -53,13 +53,13 @@ public sealed class GraphRights(Signer user)
             throw new GraphException(GraphFault.Denied,
                 Policy.Denial(user.User, lacking, ArnFront + GraphException.Excerpt(graph.Text, 200)),
                 graph.Equals(Own)
-                    ? $"an admin allows it by `quil access allow {user.User} --allow {Write} --on {OwnArn}`"
-                    : $"to add takes {Write}, to delete or replace also {Read}; see `quil access allow --help`");
+                    ? $"an admin can allow it with `quil access allow {user.User} --allow {Write} --on {OwnArn}`"
+                    : $"adding needs {Write}, deleting or replacing also {Read}; see `quil access allow --help`");
         }
     }
 
-    /// <summary>Whether S3 would list all of a bucket for this user, however it is asked. Older versions are among
-    /// the files of a bucket that has them.</summary>
+    /// <summary>Whether S3 would unconditionally let this user list the whole bucket, including older versions if it
+    /// has any.</summary>
     public bool MayList(string bucket, BucketRules rules)
     {
         var arn = BucketPolicy.ArnOf(bucket);

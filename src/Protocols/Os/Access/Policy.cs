@@ -2,8 +2,8 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Os.Access;
 
-/// <summary>What a user may do. An explicit Deny wins over an Allow, and what nothing allows is denied. A document with
-/// an element that is not understood is refused: to pass over a Condition would allow more than it says.</summary>
+/// <summary>An IAM user policy. An explicit Deny wins over an Allow, and the default is to deny. A document with an
+/// unsupported element is rejected, since ignoring a Condition would allow too much.</summary>
 public sealed class Policy
 {
     public const int CharsMax = 10_240;

@@ -4,15 +4,15 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Os.Access;
 
-/// <summary>One test of a statement: an operator, a key of the request, and values of which one must fit. Operators and
-/// keys that are not known here are refused, never passed over.</summary>
+/// <summary>One condition of a policy statement: an operator, a condition key, and values of which one must match.
+/// Unknown operators and keys are rejected, never ignored.</summary>
 sealed class PolicyCondition
 {
     public const string TagKey = "s3:existingobjecttag/";
 
     const string IfExists = "IfExists";
 
-    /// <summary>Keys that say who asks, or from where.</summary>
+    /// <summary>The keys that identify the caller or its address.</summary>
     static readonly string[] Fixing = ["aws:sourceip", "aws:username", "aws:principalarn", "aws:principalaccount"];
 
     public static readonly string[] OfS3 =
@@ -35,7 +35,7 @@ sealed class PolicyCondition
         _isNegated = test.Contains("Not", StringComparison.Ordinal);
         (_test, _values) = (test.Replace("Not", "", StringComparison.Ordinal), values);
         var lower = key.ToLowerInvariant();
-        // The name of a tag, or of a pair of a context, keeps its case.
+        // Tag names and encryption context keys are case-sensitive.
         var front = Array.Find(known, one => one[^1] is '/' or ':' && lower.StartsWith(one, StringComparison.Ordinal));
         Key = front is not null ? front + key[front.Length..]
             : known.Contains(lower) ? lower
@@ -67,7 +67,7 @@ sealed class PolicyCondition
            select new PolicyCondition(test, key, keys.Texts(key), known),
     ];
 
-    /// <param name="given">What the request has under the key; null for nothing.</param>
+    /// <param name="given">The request's value for the key, if any.</param>
     public bool Holds(string? given, string? user)
         => _test == "Null" ? _values.Any(value => bool.Parse(value) == given is null)
             : given is null ? _isOptional || _isNegated

@@ -2,10 +2,10 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Os.Access;
 
-/// <summary>What the policy of one kind of resource may speak of.</summary>
-/// <param name="Action">One of the service, as an example.</param>
-/// <param name="Keys">Of conditions, in lower case; a name follows one that ends in a mark.</param>
-/// <param name="Resources">Says to people which ones fit.</param>
+/// <summary>The actions, condition keys and resources that one kind of resource policy may use.</summary>
+/// <param name="Action">An example action, for error messages.</param>
+/// <param name="Keys">Lower-case condition keys; those that end in '/' or ':' are prefixes.</param>
+/// <param name="Resources">Describes the valid resources, for error messages.</param>
 sealed record PolicyScope(string Service, string Action, string[] Keys, Func<string, bool> Fits, string Resources);
 
 /// <summary>The statements of a policy that belongs to a resource: they name principals, and may have conditions.
@@ -101,7 +101,7 @@ sealed class PolicyRules
         {
             var isNamed = user is not null && !(isNamesake && Favors)
                 && Users.Contains(user, StringComparer.OrdinalIgnoreCase);
-            // To deny the account denies its users; to allow it leaves them to their own policies.
+            // A Deny for the account covers its users; an Allow for it defers to their own policies.
             return IsNotPrincipal
                 != (isNamed || Users.Contains(Everybody) || (user is not null && !Favors && Users.Contains(Call.Root)));
         }

@@ -4,7 +4,8 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Protocols.Os.Access;
 
-/// <summary>The owner of an access key that is in force, as an edge needs to know it.</summary>
+/// <summary>The principal: the owner of an active access key, with the secret and policies that a gateway
+/// needs.</summary>
 public sealed class Signer
 {
     internal const string Find = "FindSigner";
@@ -32,7 +33,8 @@ public sealed class Signer
 
     public static Signer Root(string secret) => new(Call.Root, "", secret, []);
 
-    /// <summary>Null for an id that this network never gave out: a stranger's guesses cost the table nothing.</summary>
+    /// <summary>The call that looks a key up. Null for an id that this network never issued, so that guessed ids put no
+    /// load on the service table.</summary>
     public static Call? Question(Account account, string id)
         => id.Length == 20 && id.StartsWith(IdFront, StringComparison.Ordinal) && !id.Any(char.IsLower)
             && Base32.TryDecode(id[IdFront.Length..].ToLowerInvariant(), out var marked)
@@ -40,7 +42,7 @@ public sealed class Signer
             ? Call.Of(Call.Inner, Find, new() { ["AccessKeyId"] = id }) : null;
 
     /// <summary>Null for a key that is revoked.</summary>
-    /// <exception cref="Refusal">The table did not say.</exception>
+    /// <exception cref="Refusal">The lookup failed.</exception>
     public static Signer? Of(Answer answer) => answer.Open() is { Count: > 0 } found
         ? new((string)found[nameof(User)]!, (string)found[nameof(UserId)]!, (string)found[nameof(Secret)]!,
             [.. found[nameof(Policies)]!.AsArray().Select(text => Policy.Parse((string)text!))])
@@ -55,7 +57,7 @@ public sealed class Signer
         => User == Call.Root || Policy.Allow(_policies, action, resource)
             ? null : Policy.Denial(User, action, resource);
 
-    /// <summary>What the user's own policies say, for where a resource has one too.</summary>
+    /// <summary>The decision of the user's own policies, to be combined with a resource policy.</summary>
     public Ruling Judge(string action, string resource) => Policy.Judge(_policies, action, resource);
 
     /// <summary>Whether one of the user's policies allows an action on anything.</summary>

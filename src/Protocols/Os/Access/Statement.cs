@@ -1,6 +1,6 @@
 namespace QuilActors.Protocols.Os.Access;
 
-/// <summary>What policies say of a request. Of several the highest counts.</summary>
+/// <summary>A policy decision; Silent means that no statement applies. When combined, the highest value wins.</summary>
 public enum Ruling
 {
     Silent,
@@ -8,21 +8,21 @@ public enum Ruling
     Deny,
 }
 
-/// <summary>What a statement of any policy has: which actions on which resources it allows or denies.</summary>
+/// <summary>The effect, actions and resources of a statement in any kind of policy.</summary>
 /// <param name="Actions">In upper case.</param>
 sealed record Statement(bool Allows, IReadOnlyList<string> Actions, IReadOnlyList<string> Resources)
 {
-    /// <summary>Stands for the name of who asks.</summary>
+    /// <summary>The policy variable for the caller's user name.</summary>
     public const string UserVariable = "${aws:username}";
 
-    /// <summary>It is about all actions but those named.</summary>
+    /// <summary>It applies to all actions except those listed.</summary>
     public bool IsNotAction { get; init; }
 
     public bool IsNotResource { get; init; }
 
     public Ruling Ruling => Allows ? Ruling.Allow : Ruling.Deny;
 
-    /// <param name="user">For <see cref="UserVariable"/>; null for who is none.</param>
+    /// <param name="user">The value of <see cref="UserVariable"/>; null if the caller is not a user.</param>
     public bool Covers(string action, string resource, string? user = null)
     {
         var upper = action.ToUpperInvariant();
@@ -40,7 +40,7 @@ sealed record Statement(bool Allows, IReadOnlyList<string> Actions, IReadOnlyLis
 
     public static bool HasOtherVariable(string text) => For("", text)!.Contains("${", StringComparison.Ordinal);
 
-    /// <summary>With * and ?; only the last star is ever gone back to.</summary>
+    /// <summary>Glob matching with * and ?; it backtracks only to the last star.</summary>
     public static bool Matches(string pattern, string text)
     {
         var (p, t, star, resume) = (0, 0, -1, 0);

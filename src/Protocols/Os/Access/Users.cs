@@ -4,8 +4,8 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Protocols.Os.Access;
 
-/// <param name="Serial">Tells the user from earlier and later ones of the same name. It is 0 for a user that an earlier
-/// release created, as it is in the rows that were stored for the user then.</param>
+/// <param name="Serial">Distinguishes the user from earlier and later ones of the same name. It is 0 for a user that an
+/// earlier release created, as it is in the rows stored for that user then.</param>
 /// <param name="PredecessorDeleted">The <see cref="Users.Version"/> at which the previous user of this name was
 /// deleted; 0 if there was none. An older key or bucket policy means that user.</param>
 sealed record UserRow(
@@ -33,7 +33,8 @@ sealed class Users(Turn turn, Input input, Action<UserRow>? rightsChanged = null
     public static UserRow? Find(Turn turn, string user) => turn.Get<UserRow>(KeyOf(
         user.StartsWith(turn.Account.Arn("iam", UserPrefix), StringComparison.Ordinal) ? user.Split('/')[^1] : user));
 
-    /// <summary>Changes with every user, key and policy: who holds a connection open asks again only then.</summary>
+    /// <summary>Increases with every change to a user, key or policy. Open connections are reauthorised only
+    /// then.</summary>
     public static long Version(Turn turn) => turn.Get<long>(VersionKey);
 
     /// <summary>The <see cref="UserRow.Serial"/> of the caller; 0 for the root key.</summary>
@@ -115,7 +116,7 @@ sealed class Users(Turn turn, Input input, Action<UserRow>? rightsChanged = null
         turn.Permit("iam:CreateUser", ArnOf(name));
         input.OneOf("Path", "/");
         if (input.Has("PermissionsBoundary"))
-            throw Input.Wrong("PermissionsBoundary", "absent: there are inline policies only");
+            throw Input.Wrong("PermissionsBoundary", "absent: only inline policies are supported");
         if (turn.Rows[KeyOf(name)] is not null)
             throw new Refusal("EntityAlreadyExists", $"the user {name} exists");
         turn.RequireFewer(UserPrefix, UsersMax, "users");
@@ -152,7 +153,7 @@ sealed class Users(Turn turn, Input input, Action<UserRow>? rightsChanged = null
     JsonObject CreateKey(UserRow user)
     {
         if (user.Keys.Length >= KeysMax)
-            throw new Refusal(Refusal.OverLimit, $"a user has {KeysMax} access keys at most; delete one first");
+            throw new Refusal(Refusal.OverLimit, $"a user may have at most {KeysMax} access keys; delete one first");
         var key = new AccessKeyRow(
             Signer.NewId(turn), user.Name, Base32.Encode(turn.RandomBytes(25)), Active, turn.Now);
         if (turn.Rows[KeyPrefix + key.Id] is not null)
@@ -181,7 +182,7 @@ sealed class Users(Turn turn, Input input, Action<UserRow>? rightsChanged = null
     {
         var text = user.Policies[PolicyName] = input.Required("PolicyDocument", int.MaxValue).TrimStart('\uFEFF');
         if (user.Policies.Values.Sum(one => one.Length) > Policy.CharsMax)
-            throw new Refusal(Refusal.OverLimit, $"the policies of a user have {Policy.CharsMax} characters at most");
+            throw new Refusal(Refusal.OverLimit, $"a user's policies may total at most {Policy.CharsMax} characters");
         DenyCheck.Require(Policy.Parse(text).Statements, turn.Account.Number, "MalformedPolicyDocument");
         return SavePolicies(user);
     }

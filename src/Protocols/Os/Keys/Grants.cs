@@ -4,9 +4,10 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Os.Keys;
 
-/// <summary>Some operations with a key, for one user: a later user of the same name is another one.</summary>
+/// <summary>A KMS grant of some operations on a key to one user. It does not pass to a later user of the same
+/// name.</summary>
 /// <param name="Context">Pairs that an encryption context must have.</param>
-/// <param name="IsExact">And no others.</param>
+/// <param name="IsExact">The context must have no other pairs.</param>
 sealed record GrantRow(
     string Id, string Name, string User, string UserId, string[] Operations, Dictionary<string, string> Context,
     bool IsExact, string? Retirer, string? RetirerId, long Created)
@@ -19,13 +20,14 @@ sealed record GrantRow(
         => other.Operations.All(Operations.Contains) && Fits(other.Context) && (other.IsExact || !IsExact);
 }
 
-/// <summary>The grants of one key. They count at once on all nodes, so their tokens are only names.</summary>
+/// <summary>The grants of one key. They take effect on all nodes immediately, so grant tokens are only
+/// identifiers.</summary>
 sealed class Grants(Turn turn, KeyRow key)
 {
     const int EachMax = 1_000, PairsMax = 8, PairCharsMax = 384;
     const string Exact = "EncryptionContextEquals", Subset = "EncryptionContextSubset";
 
-    /// <summary>Those that have an encryption context.</summary>
+    /// <summary>The operations that take an encryption context.</summary>
     public static readonly string[] Sealing =
     [
         "Encrypt", "Decrypt", "ReEncryptFrom", "ReEncryptTo", "GenerateDataKey", "GenerateDataKeyWithoutPlaintext",
@@ -54,9 +56,9 @@ sealed class Grants(Turn turn, KeyRow key)
 
     /// <summary>The ids of the key and of the grant that a token names.</summary>
     public static (string Key, string Grant) Named(string token) => token.Split('_') is [var id, var grant]
-        ? (id, grant) : throw new Refusal("InvalidGrantTokenException", "the token is of no grant");
+        ? (id, grant) : throw new Refusal("InvalidGrantTokenException", "the grant token is invalid");
 
-    /// <summary>To make grants is allowed by <see cref="MayPassOn"/> alone.</summary>
+    /// <summary>Never allows CreateGrant, which <see cref="MayPassOn"/> checks.</summary>
     public bool Allow(string action, IReadOnlyDictionary<string, string> context) => action != "CreateGrant"
         && Own.Any(grant => grant.Operations.Contains(action) && (!Sealing.Contains(action) || grant.Fits(context)));
 
@@ -64,14 +66,14 @@ sealed class Grants(Turn turn, KeyRow key)
         => Own.Any(grant => grant.Operations.Contains("CreateGrant") && grant.Covers(wanted));
 
     /// <summary>The grant that is asked for; its users are looked up only by <see cref="Create"/>.</summary>
-    /// <param name="isShare">Unless operations are named, it has all that compute with the key.</param>
+    /// <param name="isShare">If no operations are listed, grant all cryptographic operations of the key.</param>
     public GrantRow Read(Input input, bool isShare)
     {
         var named = input.Texts("Operations");
         var operations = (isShare && named.Count == 0 ? Usual.AsEnumerable() : named).Select(name => Array.Find(
             Operations, known => known.Equals(name, StringComparison.OrdinalIgnoreCase))).Distinct().ToArray();
         if (operations.Length == 0 || operations.Contains(null))
-            throw Input.Wrong("Operations", $"some of {string.Join(", ", Operations)}");
+            throw Input.Wrong("Operations", $"one or more of {string.Join(", ", Operations)}");
         var limits = Policy.Only(input.Object("Constraints"), Exact, Subset);
         var context = limits.Map(limits.Has(Exact) ? Exact : Subset, PairCharsMax);
         if ((limits.Has(Exact) && limits.Has(Subset)) || context.Count > PairsMax
@@ -84,7 +86,7 @@ sealed class Grants(Turn turn, KeyRow key)
             input.Text("RetiringPrincipal"), null, turn.Now);
     }
 
-    /// <summary>Asked again under the same name, it is the same grant.</summary>
+    /// <summary>Idempotent for a named grant with the same parameters.</summary>
     public JsonObject Create(GrantRow wanted)
     {
         var (user, retirer) = (User(wanted.User), wanted.Retirer is null ? null : User(wanted.Retirer));
@@ -93,7 +95,7 @@ sealed class Grants(Turn turn, KeyRow key)
             && known.Covers(wanted) && wanted.Covers(known));
         if (grant is null)
         {
-            turn.RequireFewer(Prefix, EachMax, "grants of a key");
+            turn.RequireFewer(Prefix, EachMax, "grants per key");
             turn.RequireRoom();
             grant = wanted with
             {

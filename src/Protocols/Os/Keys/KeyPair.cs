@@ -5,8 +5,8 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Os.Keys;
 
-/// <summary>An asymmetric key, read from its PKCS #8. The platform's library computes, with chance of its own.
-/// </summary>
+/// <summary>An asymmetric key, parsed from PKCS #8. The platform's library does the work, with its own
+/// randomness.</summary>
 sealed class KeyPair : IDisposable
 {
     readonly KeySpec _spec;
@@ -31,7 +31,7 @@ sealed class KeyPair : IDisposable
 
     ReadOnlySpan<byte> Seed => _pkcs8.AsSpan(^Ed25519.SeedBytes);
 
-    /// <summary>The PKCS #8 of a new one; for RSA that takes up to seconds.</summary>
+    /// <summary>Generates a key as PKCS #8; for RSA that can take seconds.</summary>
     public static byte[] Make(KeySpec spec, Entropy entropy)
     {
         using AsymmetricAlgorithm? key = spec.IsRsa ? RSA.Create(spec.Bits)
@@ -102,8 +102,8 @@ sealed class KeyPair : IDisposable
         => algorithm.Contains("PSS", StringComparison.Ordinal) ? RSASignaturePadding.Pss : RSASignaturePadding.Pkcs1;
 }
 
-/// <summary>The key pairs that were used last: reading one takes longer than signing with it. Each is used by one
-/// thread at a time, and found only by its material, so only after the table has lent that again.</summary>
+/// <summary>An LRU cache of parsed key pairs, since parsing takes longer than signing. One thread uses a pair at a
+/// time. Lookup is by key material, so every use must first be authorised by the service table.</summary>
 public sealed class KeyShelf
 {
     const int PairsMax = 64;

@@ -4,9 +4,9 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Os.Keys;
 
-/// <summary>Who may do what with one key. A Deny of the key's policy or of the user's wins. Else it takes an Allow of
-/// the key's policy for that user, or a grant, or an Allow of the user's own where the key's policy allows the account.
-/// The root key may do all, so no key can be locked for good.</summary>
+/// <summary>Authorises operations on one KMS key. A Deny in the key policy or a user policy wins. Otherwise the user
+/// needs an Allow in the key policy, a grant, or an Allow in a user policy if the key policy allows the account. The
+/// root key may do everything, so no key can be locked permanently.</summary>
 sealed class KeyPolicy(Turn turn, KeyRow key)
 {
     const int CharsMax = 32 << 10;
@@ -18,7 +18,7 @@ sealed class KeyPolicy(Turn turn, KeyRow key)
         "aws:epochtime", ContextKey,
     ];
 
-    /// <summary>Until one is put, it leaves all to the policies of users.</summary>
+    /// <summary>The policy document. The default one defers to user policies.</summary>
     public string Text => Stored?.Document ?? $$"""
         {"Version":"2012-10-17","Statement":[{"Effect":"Allow",
         "Principal":{"AWS":"{{turn.Account.Arn("iam", "root")}}"},"Action":"kms:*","Resource":"*"}]}
@@ -37,7 +37,7 @@ sealed class KeyPolicy(Turn turn, KeyRow key)
         {
             var rules = Read(text);
             if (!rules.IsOf(turn.Account.Number))
-                throw Input.Wrong("a principal", $"of this network's account, {turn.Account.Number}");
+                throw Input.Wrong("a principal", $"in this network's account, {turn.Account.Number}");
             var named = rules.All.SelectMany(rule => rule.NamedUsers);
             if (named.FirstOrDefault(name => Users.Find(turn, name) is null) is { } unknown)
                 throw new Refusal(Refusal.Invalid, $"there is no user {unknown}; create it or remove the principal");
@@ -54,8 +54,8 @@ sealed class KeyPolicy(Turn turn, KeyRow key)
     public void Remove() => turn.Remove(Row);
 
     /// <param name="action">Without the name of the service.</param>
-    /// <param name="context">Of the encryption; empty where there is none.</param>
-    /// <param name="isGranted">Asked last.</param>
+    /// <param name="context">The encryption context; may be empty.</param>
+    /// <param name="isGranted">Checks grants; called only if no policy decides.</param>
     public bool Allows(string action, IReadOnlyDictionary<string, string> context, Func<bool> isGranted)
     {
         if (turn.User == Call.Root)

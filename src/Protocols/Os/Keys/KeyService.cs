@@ -13,13 +13,13 @@ sealed record KeyRow(
 
     public static string ArnOf(Account account, string id) => account.Arn("kms", KeyService.Prefix + id);
 
-    /// <summary>When its alarm stands: a key that is not enabled does not rotate.</summary>
+    /// <summary>The time of its alarm. A key that is not enabled does not rotate.</summary>
     internal long Due => State == Enabled ? Rotation : Deletion;
 }
 
 sealed record AliasRow(string Name, string KeyId, long Created, long Changed);
 
-/// <summary>The keys of KMS, their states and aliases. What is computed with them is <see cref="KeyWork"/>.</summary>
+/// <summary>KMS key management: keys, states and aliases. <see cref="KeyWork"/> has the cryptography.</summary>
 sealed class KeyService(Turn turn, Input input)
 {
     public const string Alarm = "key", Lend = "LendKey", Keep = "KeepKey", Prefix = "key/";
@@ -73,19 +73,19 @@ sealed class KeyService(Turn turn, Input input)
         "ListKeyPolicies" when Key(action) is var _ => Whole("PolicyNames", new JsonArray(PolicyName)),
         "ListGrants" => new Grants(turn, Key(action)).List(input),
         "CreateGrant" => CreateGrant(Find(input.Required("KeyId")), isShare: false),
-        // Ours: a grant that needs no list of operations.
+        // An extension: a grant that needs no list of operations.
         "ShareKey" => CreateGrant(Find(input.Required("KeyId")), isShare: true),
         "RevokeGrant" or "RetireGrant" => EndGrant(action),
         _ => throw Refusal.UnknownAction(action),
     };
 
-    /// <summary>Gives a node the material for one operation that the caller may do with a key that is enabled.
-    /// </summary>
+    /// <summary>Returns the key material to a node for one operation, if the key is enabled and the caller is
+    /// authorised.</summary>
     public JsonObject LendKey()
     {
         var key = Key(input.Required("For"), context: input.Map("Context", KeyWork.ContextCharsMax));
         if (input.Text("Expected") is { } expected && Find(expected).Id != key.Id)
-            throw new Refusal("IncorrectKeyException", "the ciphertext is of another key");
+            throw new Refusal("IncorrectKeyException", "the ciphertext was encrypted with another key");
         var version = input.Number("Version", 0, uint.MaxValue) ?? key.Version;
         return new()
         {
@@ -103,7 +103,7 @@ sealed class KeyService(Turn turn, Input input)
         turn.Permit("kms:CreateKey", "*");
         turn.RequireFewer(Prefix, KeysMax, "keys");
         if (input.Text("Origin") is not (null or "AWS_KMS") || input.Flag("MultiRegion"))
-            throw new Refusal("UnsupportedOperationException", "keys are made here, for this network alone");
+            throw new Refusal("UnsupportedOperationException", "external and multi-region keys are not supported");
         var (spec, usage) = KeySpec.Asked(input);
         var key = new KeyRow(turn.NewId(), spec.Name, usage, input.Text("Description", DescriptionCharsMax) ?? "",
             KeyRow.Enabled, turn.Now, 1, Labels.Tagged([], Tags));
@@ -111,7 +111,7 @@ sealed class KeyService(Turn turn, Input input)
             turn.RequireNotDenied("kms:TagResource", ArnOf(key));
         turn.Put(MaterialOf(key) + key.Version, input.Bytes("Material", int.MaxValue));
         Save(key);
-        // Ours: a key and its name, both or neither.
+        // An extension: create the key and its alias atomically.
         if (input.Has("AliasName"))
             ChangeAlias("CreateAlias", key.Id);
         if (input.Has("Policy"))
@@ -157,7 +157,7 @@ sealed class KeyService(Turn turn, Input input)
         => new KeyPolicy(turn, key).Allows(action, context, () => new Grants(turn, key).Allow(action, context));
 
     Refusal Denied(KeyRow key, string action) => new(Refusal.Denied,
-        Policy.Denial(turn.User, "kms:" + action, ArnOf(key)) + ", as the key's own policy and its grants stand");
+        Policy.Denial(turn.User, "kms:" + action, ArnOf(key)) + ", given the key's policy and grants");
 
     KeyPolicy PolicyOf(KeyRow key) => input.Text("PolicyName") is null or PolicyName ? new KeyPolicy(turn, key)
         : throw new Refusal("NotFoundException", $"a key has one policy, named {PolicyName}");
@@ -195,7 +195,7 @@ sealed class KeyService(Turn turn, Input input)
     JsonObject NotDry(JsonObject output) => input.Flag("DryRun") ? throw KeyWork.DryRun() : output;
 
     KeyRow Rotating(string action) => Usable(Key(action)) is { Spec: KeySpec.Symmetric } key ? key
-        : throw new Refusal("UnsupportedOperationException", "only symmetric keys for encryption rotate");
+        : throw new Refusal("UnsupportedOperationException", "only symmetric encryption keys can be rotated");
 
     JsonObject RotateEvery(KeyRow key, long days) => Save(days == key.RotationDays ? key
         : key with { RotationDays = days, Rotation = days == 0 ? 0 : turn.Now + (days * DayMs) });
@@ -253,7 +253,8 @@ sealed class KeyService(Turn turn, Input input)
     {
         var name = input.Required("AliasName");
         if (!Input.IsName(name, 256, ":/_-") || name.Split('/') is not ["alias", not ("" or "aws"), ..])
-            throw new Refusal("InvalidAliasNameException", "an alias is alias/ and then letters, digits, :, /, _, -");
+            throw new Refusal("InvalidAliasNameException",
+                "an alias must be alias/ followed by letters, digits, ':', '/', '_' or '-'; alias/aws is reserved");
         turn.Permit("kms:" + action, turn.Account.Arn("kms", name));
         var old = turn.Get<AliasRow>(name);
         if (old is null != (action == "CreateAlias"))
@@ -267,8 +268,8 @@ sealed class KeyService(Turn turn, Input input)
         var key = Kept(Key(action, target ?? input.Required("TargetKeyId")));
         if (former is not null
             && (former.Usage, KeySpec.Of(former.Spec).IsPair) != (key.Usage, KeySpec.Of(key.Spec).IsPair))
-            throw Input.Wrong("TargetKeyId", "a key of the same kind and usage as the one before");
-        turn.RequireFewer(NamesOf(key.Id), AliasesEachMax, "aliases of a key");
+            throw Input.Wrong("TargetKeyId", "a key of the same kind and usage as the current target");
+        turn.RequireFewer(NamesOf(key.Id), AliasesEachMax, "aliases per key");
         turn.Mark(NamesOf(key.Id) + name);
         turn.Put(name, new AliasRow(name, key.Id, old?.Created ?? turn.Now, turn.Now));
         return [];

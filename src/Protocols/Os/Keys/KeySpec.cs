@@ -4,8 +4,8 @@ using QuilActors.Protocols.Os.Services;
 namespace QuilActors.Protocols.Os.Keys;
 
 /// <summary>A kind of key, and the algorithms that it has for each usage.</summary>
-/// <param name="Bits">Of a secret or a modulus.</param>
-/// <param name="Curve">The OID of one that has ECDSA.</param>
+/// <param name="Bits">The size of the secret or modulus.</param>
+/// <param name="Curve">The curve's OID, for ECDSA keys.</param>
 sealed record KeySpec(string Name, int Bits, string? Curve, params (string Usage, string[] Algorithms)[] Usages)
 {
     public const string Symmetric = "SYMMETRIC_DEFAULT", Edwards = "ECC_NIST_EDWARDS25519";
@@ -29,7 +29,7 @@ sealed record KeySpec(string Name, int Bits, string? Curve, params (string Usage
         => Array.Find(All, spec => spec.Name == (name is "EDDSA_ED25519" or "ECC_ED25519" ? Edwards : name))
             ?? throw new Refusal(name.Split('_')[0] is "SM2" or "ML" or "EDDSA" or "ECC" or "HMAC"
                 ? "UnsupportedOperationException" : Refusal.Invalid,
-                $"there are no keys of spec {name}; take one of {string.Join(", ", All.Select(spec => spec.Name))}");
+                $"the key spec {name} is not supported; use one of {string.Join(", ", All.Select(spec => spec.Name))}");
 
     /// <summary>What a request for a new key asks for.</summary>
     public static (KeySpec Spec, string Usage) Asked(Input input)

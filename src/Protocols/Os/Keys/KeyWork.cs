@@ -10,8 +10,9 @@ namespace QuilActors.Protocols.Os.Keys;
 /// <summary>One version of a key, for one operation.</summary>
 sealed record LentKey(string Id, KeySpec Spec, string Usage, long Version, byte[] Material);
 
-/// <summary>A KMS call at the node that the client asked. The table decides and lends the key; the computing is done
-/// here, so that the leader is not held up and no plaintext travels.</summary>
+/// <summary>Runs a KMS operation on the node that received it. The service table authorises it and supplies the key
+/// material. The cryptography runs here, so it does not delay the leader and no plaintext is sent between
+/// nodes.</summary>
 public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf shelf, Entropy entropy)
 {
     public const int InputBytesMax = 256 << 10;
@@ -22,7 +23,8 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
 
     readonly Input _input = Input.Parse(call.Input);
 
-    /// <summary>What the table must be asked, and what makes the client's answer of its answers.</summary>
+    /// <summary>The calls to make to the service table, and a function that builds the response from their
+    /// results.</summary>
     /// <exception cref="Refusal">From either step.</exception>
     public (Call[] Questions, Func<Answer[], Answer> Finish) Plan() => call.Action switch
     {
@@ -49,7 +51,7 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
     };
 
     internal static Refusal NoCiphertext() => new("InvalidCiphertextException",
-        "the ciphertext was changed, or is of another encryption context, or of no key that is here");
+        "the ciphertext was modified, has a different encryption context, or belongs to an unknown key");
 
     internal static Refusal DryRun() => new("DryRunOperationException", "the request would have succeeded");
 
@@ -86,12 +88,12 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
     Call Inner(string action, JsonObject input)
         => Call.Of(Call.Inner, action, input) with { User = call.User, UserSerial = call.UserSerial };
 
-    /// <param name="side">In front of the names of fields.</param>
+    /// <param name="side">The prefix of field names: Source, Destination or empty.</param>
     Call Borrow(string action, string side, JsonObject? which = null)
     {
         var wish = which ?? new() { ["KeyId"] = _input.Required(side + "KeyId") };
         wish["For"] = action;
-        // Policies and grants may ask for it, but only where the ciphertext is bound to it.
+        // Policies and grants may test the context, but only if the ciphertext is bound to it.
         if (Grants.Sealing.Contains(action))
             wish["Context"] = JsonNode.Parse(_input.Object(side + "EncryptionContext").ToString());
         return Inner(KeyService.Lend, wish);
@@ -209,7 +211,7 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
         else if (Use(key, pair => pair.Verify(algorithm, signed, _input.Bytes("Signature", CipherBytesMax))))
             output["SignatureValid"] = true;
         else
-            throw new Refusal("KMSInvalidSignatureException", "the signature is not this key's for this message");
+            throw new Refusal("KMSInvalidSignatureException", "the signature is not valid for this key and message");
         return output;
     }
 
@@ -223,6 +225,6 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
         return call.Action == "GenerateMac" ? new() { ["MacAlgorithm"] = algorithm, ["Mac"] = Text(mac) }
             : CryptographicOperations.FixedTimeEquals(mac, _input.Bytes("Mac", CipherBytesMax))
                 ? new() { ["MacAlgorithm"] = algorithm, ["MacValid"] = true }
-                : throw new Refusal("KMSInvalidMacException", "the MAC is not this key's for this message");
+                : throw new Refusal("KMSInvalidMacException", "the MAC is not valid for this key and message");
     }
 }

@@ -2,11 +2,11 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Os.Leases;
 
-/// <summary>Somebody has something for a while, under a fencing token. The while is counted by the leader's steady
-/// clock, and a new leader counts it anew: no clock that is set or differs from another ends it early.</summary>
-/// <param name="Token">Higher than that of anybody who had it before.</param>
+/// <summary>A lease grant with a fencing token. Its duration runs on the leader's monotonic clock and restarts under a
+/// new leader, so clock steps and skew cannot end it early.</summary>
+/// <param name="Token">The fencing token: higher than that of any earlier holder.</param>
 /// <param name="Began">Milliseconds into the term.</param>
-/// <param name="Due">When its alarm stands.</param>
+/// <param name="Due">The time of its alarm.</param>
 sealed record Hold(string Owner, long Token, long Seconds, long Term, long Began, long Due)
 {
     const int SecondsMax = 86_400, SecondsUsual = 30;
@@ -21,7 +21,7 @@ sealed record Hold(string Owner, long Token, long Seconds, long Term, long Began
     public long MillisecondsLeft(Turn turn)
         => (Term == turn.Lead.Term ? Began : 0) + (Seconds * 1_000) - turn.Lead.Elapsed;
 
-    /// <summary>Never for less than is left: its holder may not hear of the renewal.</summary>
+    /// <summary>Never shortens the lease, since the holder may not receive the response.</summary>
     public Hold Renewed(Turn turn, Input input) => (this with
     {
         Seconds = Math.Max(input.Number("TtlSeconds", 1, SecondsMax) ?? Seconds,

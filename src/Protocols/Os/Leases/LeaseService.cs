@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Os.Leases;
 
 sealed record LeaseRow(string Name, Hold Hold);
 
-/// <summary>Names that one holder has at a time. A free one leaves no row.</summary>
+/// <summary>Named leases, each with one holder at a time. A free lease has no row.</summary>
 sealed class LeaseService(Turn turn, Input input)
 {
     public const string Alarm = "lease", Prefix = "lease/";

@@ -4,11 +4,12 @@ using QuilActors.Protocols.Os.Services;
 namespace QuilActors.Protocols.Os.Leases;
 
 /// <summary>A task without its data and result.</summary>
-/// <param name="Hold">Of its last worker.</param>
-/// <param name="Due">When its alarm stands: its worker is lost, or it is forgotten. 0 while it is queued.</param>
+/// <param name="Hold">The lease of its last worker.</param>
+/// <param name="Due">The time of its alarm, when the lease expires or the finished task is deleted. 0 while it is
+/// queued.</param>
 sealed record TaskRow(long Id, long Priority, string State, long Submitted, int Tries, Hold? Hold, long Due);
 
-/// <summary>Work that is taken by priority, and in order within one: Queued, Running under a <see cref="Hold"/>, then
+/// <summary>A task queue, ordered by priority and then FIFO. A task is Queued, Running under a <see cref="Hold"/>, then
 /// Done, Failed or Cancelled.</summary>
 sealed class TaskService(Turn turn, Input input)
 {
@@ -23,7 +24,7 @@ sealed class TaskService(Turn turn, Input input)
         ?? throw new Refusal("ResourceNotFoundException", $"there is no task {input.Text("Id")}");
 
     TaskRow Own => Named is { State: Running } task && task.Hold!.Token == Hold.TokenIn(input) ? task
-        : throw new Refusal("ConflictException", $"the task is {Named.State}, and not yours under this token");
+        : throw new Refusal("ConflictException", $"the task is {Named.State}, and is not held under this token");
 
     public static void OnAlarm(Turn turn, string id)
     {
@@ -72,7 +73,7 @@ sealed class TaskService(Turn turn, Input input)
         return Whole(Work(task with { Tries = task.Tries + 1 }, Hold.Begin(turn, input)));
     }
 
-    /// <summary>A worker that did not hear the answer may say it again.</summary>
+    /// <summary>Idempotent, so a worker that lost the response can retry.</summary>
     JsonObject Finish(string state)
         => Named is var task && (task.State, task.Hold?.Token) == (state, Hold.TokenIn(input))
         ? View(task) : End(Own, state, input.Text("Result", TextCharsMax) ?? "");

@@ -4,15 +4,15 @@ using QuilActors.Protocols.Os.Table;
 
 namespace QuilActors.Protocols.Os.Mqtt;
 
-/// <summary>The broker's rows during one turn. Those that many messages change are read once and written by
-/// <see cref="Finish"/>, and what the turn has cost is counted, so that no fan-out makes it too large.</summary>
+/// <summary>The MQTT broker's unit of work for one transaction. Frequently changed rows are cached and written by
+/// <see cref="Finish"/>. A cost budget keeps fan-out from making the transaction too large.</summary>
 sealed class Broker(Turn turn)
 {
     public const string Alarm = "mqtt", NewsTopic = "mqtt";
 
     const int InlineBytesMax = 512;
 
-    /// <summary>What a row costs that is only read, or written at the end.</summary>
+    /// <summary>The cost charged for a row that is only read, or written at the end.</summary>
     const int LookBytes = 128, SessionBytes = 2_048;
 
     readonly Dictionary<long, Session?> _sessions = [];
@@ -29,12 +29,13 @@ sealed class Broker(Turn turn)
 
     public Rows Rows => turn.Rows;
 
-    /// <summary>Messages that this turn dropped.</summary>
+    /// <summary>Messages that this transaction dropped from full backlogs.</summary>
     public int Overflowed { get; set; }
 
     public int Expired { get; set; }
 
-    /// <summary>Nothing more should be begun. What was begun fits into the rest of a turn.</summary>
+    /// <summary>The budget is used up: start nothing more. Work already started still fits into the
+    /// transaction.</summary>
     public bool IsSpent
     {
         get
@@ -47,7 +48,7 @@ sealed class Broker(Turn turn)
 
     public long Next() => (_counter = (_counter ?? turn.Get<long>(BrokerRows.Counter)) + 1).Value;
 
-    /// <summary>Counts a row that was looked at.</summary>
+    /// <summary>Charges for reading a row.</summary>
     public void Look() => _cost += LookBytes;
 
     public Session? Find(long id)
@@ -76,7 +77,7 @@ sealed class Broker(Turn turn)
         return BacklogOf(owner);
     }
 
-    /// <summary>The caller has its first use.</summary>
+    /// <summary>Stores a message. The caller owns its first reference.</summary>
     public Post Keep(byte[] bytes, Publication message)
     {
         var expires = message.ExpirySeconds == 0 ? 0 : turn.Now + (message.ExpirySeconds * 1_000L);
@@ -94,7 +95,7 @@ sealed class Broker(Turn turn)
 
     public void Release(Post post) => Count(post, -1);
 
-    /// <summary>The session's hub is to fetch the deliveries from this one on.</summary>
+    /// <summary>Notifies the session's hub of the deliveries from this number on.</summary>
     public void Announce(Session session, long from, bool isAgain = false)
     {
         if (isAgain || !_open.TryGetValue(session.Id, out var notice))
@@ -106,7 +107,7 @@ sealed class Broker(Turn turn)
         notice.To = session.Handed;
     }
 
-    /// <param name="reason">What the hub tells the client; success where it has gone by itself.</param>
+    /// <param name="reason">The reason code for the client; Success if it has already disconnected.</param>
     public void Dismiss(Session session, Reason reason)
     {
         _open.Remove(session.Id);

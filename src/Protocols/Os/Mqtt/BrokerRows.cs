@@ -11,7 +11,7 @@ static class BrokerRows
     /// <summary>The names of alarms, which are stored.</summary>
     public const string HubAlarm = "Hub", SessionAlarm = "Session", RetainedAlarm = "Retained", JobsAlarm = "Jobs";
 
-    /// <summary>Then the filter, a zero, and the session's number or the group's name.</summary>
+    /// <summary>Followed by the filter, a NUL, and the session's number or the group's name.</summary>
     public const string Filters = "mqtt/filter/";
 
     public static string Hub(long hub) => $"mqtt/hub/{hub:x12}";
@@ -46,24 +46,24 @@ static class BrokerRows
     public static string Uses(long body) => $"mqtt/uses/{body:x12}";
 }
 
-/// <param name="Began">Milliseconds into the leader's term when it was last heard.</param>
+/// <param name="Began">Milliseconds into the leader's term at the hub's last batch.</param>
 sealed record HubRow(long Batch, Receipt Last, long Term, long Began);
 
-/// <summary>What a hub is to fetch: some deliveries of a session, or that a connection must end.</summary>
+/// <summary>A notification for a hub: a range of a session's deliveries, or a connection to close.</summary>
 sealed record Notice(long Link, long Session, long From, Reason End = Reason.Success, bool IsAgain = false)
 {
-    /// <summary>The first that is not meant.</summary>
+    /// <summary>The exclusive end of the range.</summary>
     public long To { get; set; }
 }
 
 sealed record Session(long Id, string ClientId, string User, long UserSerial = 0)
 {
-    /// <summary>0 while the client is away.</summary>
+    /// <summary>0 while the client is offline.</summary>
     public long Hub { get; set; }
 
     public long Link { get; set; }
 
-    /// <summary>When it connected, or went away.</summary>
+    /// <summary>When it connected or disconnected.</summary>
     public long Since { get; set; }
 
     public uint ExpirySeconds { get; set; }
@@ -72,7 +72,7 @@ sealed record Session(long Id, string ClientId, string User, long UserSerial = 0
 
     public int ReceiveMax { get; set; }
 
-    /// <summary>When its alarm stands.</summary>
+    /// <summary>The time of its alarm.</summary>
     public long Due { get; set; }
 
     /// <summary>The number of the next delivery.</summary>
@@ -85,13 +85,13 @@ sealed record Session(long Id, string ClientId, string User, long UserSerial = 0
 
     public int FlyingBytes { get; set; }
 
-    /// <summary>Its subscriptions that are shared.</summary>
+    /// <summary>The number of its shared subscriptions.</summary>
     public int Shares { get; set; }
 
     public bool IsOnline => Hub != 0;
 }
 
-/// <summary>The sums of what waits for a session or for a group.</summary>
+/// <summary>Counters for the messages queued for a session or a shared subscription group.</summary>
 sealed record Backlog
 {
     public int Count { get; set; }
@@ -102,7 +102,7 @@ sealed record Backlog
 
     public int Members { get; set; }
 
-    /// <summary>The member that had the last turn.</summary>
+    /// <summary>The member that was served last, for round robin.</summary>
     public long Served { get; set; }
 }
 
@@ -119,13 +119,13 @@ sealed record Subscription(byte Qos, bool NoLocal = false, bool KeepsRetain = fa
     public bool IsSuspended { get; init; }
 }
 
-/// <summary>A message at one place: retained, waiting or in flight.</summary>
+/// <summary>A stored reference to a message: retained, queued or in flight.</summary>
 /// <param name="Bytes">A short <see cref="Publication"/>; a long one is stored once, as <paramref name="Body"/>.
 /// </param>
 /// <param name="Expires">0 for never.</param>
 sealed record Post(byte[]? Bytes, long Body, int Size, long Expires, byte Qos, bool Retain)
 {
-    /// <summary>Its place among those that wait.</summary>
+    /// <summary>Its position in the backlog.</summary>
     public long Number { get; init; }
 
     public uint Id { get; init; }
@@ -140,7 +140,7 @@ sealed record Post(byte[]? Bytes, long Body, int Size, long Expires, byte Qos, b
 
 enum JobKind
 {
-    /// <summary>Gives a message to all who want it.</summary>
+    /// <summary>Fans a message out to its subscribers.</summary>
     Spread,
 
     /// <summary>Gives the retained messages to a new subscription.</summary>
@@ -149,18 +149,18 @@ enum JobKind
     /// <summary>Fills a session's window.</summary>
     Pump,
 
-    /// <summary>Removes what waited for a session or group that is gone.</summary>
+    /// <summary>Removes the backlog of a deleted session or group.</summary>
     Purge,
 
-    /// <summary>Ends the connections of a hub that fell silent.</summary>
+    /// <summary>Disconnects the sessions of a hub whose lease has expired.</summary>
     Bury,
 
     /// <summary>Applies the current rights of a user to the user's sessions.</summary>
     Review,
 }
 
-/// <summary>Work that may be too much for one turn.</summary>
+/// <summary>Resumable work that may not fit into one transaction.</summary>
 /// <param name="Subject">The publisher's session, the subscriber's, the backlog's owner, or the hub.</param>
 /// <param name="Text">The topic, the filter or the user.</param>
-/// <param name="From">The key at which it goes on.</param>
+/// <param name="From">The row key at which to resume.</param>
 sealed record Job(JobKind Kind, long Subject, string? Text = null, Post? Post = null, string? From = null);

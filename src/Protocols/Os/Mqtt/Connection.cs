@@ -6,8 +6,8 @@ using QuilActors.Protocols.Os.Access;
 
 namespace QuilActors.Protocols.Os.Mqtt;
 
-/// <summary>One client from its first byte to its last: packets become orders, and their codes become packets. It reads
-/// only while few of its orders are open, so a fast client is slowed down by its socket.</summary>
+/// <summary>The state machine of one MQTT connection: it turns packets into commands for the leader, and their reason
+/// codes into packets. It stops reading while too many commands are pending, which gives TCP backpressure.</summary>
 sealed class Connection
 {
     const int OrdersMax = 512, OrderBytesMax = 2 * MqttLimits.PacketBytesMax;
@@ -93,7 +93,7 @@ sealed class Connection
             End(Reason.NotAllowed, new(OrderKind.Disconnect, Link) { DropsWill = true });
     }
 
-    /// <summary>Does all that it can now.</summary>
+    /// <summary>Processes buffered packets and sends deliveries until it has to wait.</summary>
     public void Proceed()
     {
         while (_stage != Stage.Ended && !WaitsForTable && !_outlet.IsStuffed && !_isReading)
@@ -114,7 +114,7 @@ sealed class Connection
             _hub.WakeLater(this);
     }
 
-    /// <param name="reason">What the client is told; success for nothing.</param>
+    /// <param name="reason">The reason code for the client; Success sends nothing.</param>
     /// <param name="order">Null: the connection counts as lost.</param>
     public void End(Reason reason, Order? order = null)
     {
@@ -288,7 +288,7 @@ sealed class Connection
         {
             reason = refusal == Reason.Success ? reason : refusal;
             _unanswered -= Math.Sign(qos);
-            // Where no acknowledgement can say no, the end of the connection does.
+            // If no acknowledgement can report the failure, close the connection.
             if (qos > 0 && (reason == Reason.Success || _codec.IsVersion5))
                 _outlet.Send(Packets.Ack(qos, id, reason));
             else if (reason is not (Reason.Success or Reason.NoMajority))
@@ -347,7 +347,7 @@ sealed class Connection
         }
     }
 
-    /// <param name="tellsFailure">Whether <paramref name="then"/> also hears that no majority answered.</param>
+    /// <param name="tellsFailure">Whether <paramref name="then"/> is also called if no majority answered.</param>
     void Order(Order order, Action<Reason>? then, bool tellsFailure = false)
     {
         (_orders, _orderBytes) = (_orders + 1, _orderBytes + order.Bytes);

@@ -2,14 +2,14 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Os.Mqtt;
 
-/// <summary>The way of a message to one subscriber: it waits in a backlog until the session's window has room, then it
-/// is in flight until the client has it. A group has one backlog, from which each member takes.</summary>
+/// <summary>Delivery to one subscriber. A message waits in a backlog until the session's window has space, then stays
+/// in flight until acknowledged. The members of a shared subscription group have one common backlog.</summary>
 static class Deliveries
 {
-    /// <summary>Between the oldest in flight and the newest: fewer than there are packet ids.</summary>
+    /// <summary>The widest range of delivery numbers in flight; less than the number of packet ids.</summary>
     const int SpanMax = 60_000;
 
-    /// <summary>A turn that has dropped so many drops only one more for each that comes.</summary>
+    /// <summary>After this many drops, a transaction drops only one message for each that it queues.</summary>
     const int DropsMax = 2_048;
 
     public static void Offer(this Broker broker, Session session, Post post)
@@ -22,7 +22,7 @@ static class Deliveries
             broker.Queue(session.Id, broker.Use(post) with { Number = broker.Next() }, session.IsOnline);
     }
 
-    /// <summary>The members that are connected have their turns; one without room is passed over.</summary>
+    /// <summary>Round robin over the connected members, skipping those whose window is full.</summary>
     public static void OfferToGroup(this Broker broker, long group, Post post)
     {
         var live = BrokerRows.Live(group);
@@ -66,14 +66,14 @@ static class Deliveries
         Id = subscription.Id,
     };
 
-    /// <summary>Fills a session's window, now or in a later turn.</summary>
+    /// <summary>Fills a session's window, now or in a later transaction.</summary>
     public static void Pump(this Broker broker, Session session)
     {
         if (!broker.TryPump(session))
             broker.Defer(new Job(JobKind.Pump, session.Id));
     }
 
-    /// <returns>False: the turn is spent.</returns>
+    /// <returns>False if the transaction's budget is used up.</returns>
     public static bool TryPump(this Broker broker, Session session)
     {
         // Groups first: their window is the smaller one, and would never have room.
@@ -101,9 +101,9 @@ static class Deliveries
         broker.Pump(session);
     }
 
-    /// <summary>The client has gone. What must come at most once is dropped, and what was for a group goes back to it
-    /// unless it must come exactly once.</summary>
-    /// <param name="isEnd">The session goes too, with all that is in flight.</param>
+    /// <summary>Handles in-flight messages after a disconnect: QoS 0 is dropped, and a group's QoS 1 messages return to
+    /// the group.</summary>
+    /// <param name="isEnd">The session is ending too, so nothing stays in flight.</param>
     public static void Recall(this Broker broker, Session session, bool isEnd)
     {
         foreach (var row in broker.Rows.Under(BrokerRows.Flying(session.Id)))
@@ -117,7 +117,7 @@ static class Deliveries
         }
     }
 
-    /// <returns>False: the turn is spent.</returns>
+    /// <returns>False if the transaction's budget is used up.</returns>
     public static bool TryPurge(this Broker broker, long owner)
     {
         foreach (var row in broker.Rows.Under(BrokerRows.Waiting(owner)))
@@ -200,8 +200,8 @@ static class Deliveries
         broker.Save(session);
     }
 
-    /// <summary>A backlog that grew long while its client was connected is not cut when that goes: it only does not
-    /// grow any more.</summary>
+    /// <summary>A backlog above the offline limit is not truncated when its client disconnects; it only stops
+    /// growing.</summary>
     static void Queue(this Broker broker, long owner, Post post, bool isOnline)
     {
         var backlog = broker.ChangeBacklog(owner);

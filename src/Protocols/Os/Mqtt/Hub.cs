@@ -5,7 +5,7 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Os.Mqtt;
 
-/// <summary>Where the effects of a <see cref="Hub"/> go.</summary>
+/// <summary>The outputs of a <see cref="Hub"/>.</summary>
 public interface IHubOutput
 {
     /// <summary>Answered once, later, by <see cref="Hub.OnAnswer"/>.</summary>
@@ -19,10 +19,10 @@ public interface IHubOutput
     void GaveUp(string why);
 }
 
-/// <summary>The MQTT clients of one node. Sessions, subscriptions and messages are rows of the table: what all clients
-/// did meanwhile goes to its leader as one <see cref="Batch"/>, and one <see cref="Fetch"/> waits there for what they
-/// are to get. After some inputs call <see cref="Flush"/>.</summary>
-/// <param name="rootSecret">Of an id that is the root key's, else null.</param>
+/// <summary>The MQTT broker's front end on one node: it owns the client connections. Sessions, subscriptions and
+/// messages are in the service table. Client commands go to its leader as one <see cref="Batch"/>, and one
+/// <see cref="Fetch"/> long-polls for deliveries. Call <see cref="Flush"/> after a batch of inputs.</summary>
+/// <param name="rootSecret">Returns the secret for a root access key id, otherwise null.</param>
 public sealed class Hub(Account account, Func<string, string?> rootSecret, Entropy entropy, IHubOutput output)
 {
     const int BatchOrdersMax = 2_048, BatchBytesMax = 1 << 20, OrderBytesMax = 32 << 20, ChecksMax = 128;
@@ -114,7 +114,7 @@ public sealed class Hub(Account account, Func<string, string?> rootSecret, Entro
             lease.FetchTicket = Ask(HubCalls.Of(new Fetch(lease.Id, lease.Seen)), answer => OnNews(lease, answer));
     }
 
-    /// <summary>The node stops. To the leader its clients count as lost when the lease ends.</summary>
+    /// <summary>Closes all connections at shutdown. The leader treats them as lost when the lease expires.</summary>
     public void Stop()
     {
         foreach (var connection in _byLink.Values.ToList())
@@ -142,8 +142,8 @@ public sealed class Hub(Account account, Func<string, string?> rootSecret, Entro
         _orderBytes += order.Bytes;
     }
 
-    /// <param name="found">Null for a key that is not in force.</param>
-    /// <param name="failed">The table did not say.</param>
+    /// <param name="found">Gets null for an unknown or inactive key.</param>
+    /// <param name="failed">Called if the lookup failed.</param>
     internal void FindSigner(string keyId, Action<Signer?> found, Action failed)
     {
         if (Signer.Question(account, keyId) is not { } question)
@@ -183,7 +183,7 @@ public sealed class Hub(Account account, Func<string, string?> rootSecret, Entro
         var receipt = HubCalls.Read<Receipt>(answer);
         if (receipt.IsGone)
         {
-            GiveUp("the leader of the table had not heard of this node for too long");
+            GiveUp("this node's lease at the leader of the service table expired");
             return;
         }
         (lease.Batch, lease.Ticks, Access) = (null, 0, receipt.Access);
@@ -217,7 +217,7 @@ public sealed class Hub(Account account, Func<string, string?> rootSecret, Entro
         if (answer.Code == Refusal.Unavailable)
             lease.Pauses = true;
         else if (answer.IsRefusal)
-            GiveUp($"the leader of the table says: {answer.Message}");
+            GiveUp($"the leader of the service table refused a request: {answer.Message}");
         return answer.IsRefusal;
     }
 
@@ -228,8 +228,8 @@ public sealed class Hub(Account account, Func<string, string?> rootSecret, Entro
         then?.Invoke(reason);
     }
 
-    /// <summary>Nobody knows what of the open orders was carried out, so all connections end. Those that come next have
-    /// a new lease.</summary>
+    /// <summary>Closes all connections, since the outcome of the pending commands is unknown. Later connections use a
+    /// new lease.</summary>
     void GiveUp(string why)
     {
         output.GaveUp(why);
@@ -270,14 +270,14 @@ public sealed class Hub(Account account, Func<string, string?> rootSecret, Entro
         }
     }
 
-    /// <summary>The hub as the leader knows it, while it has clients.</summary>
+    /// <summary>The hub's registration at the leader, renewed while it has clients.</summary>
     sealed class Lease(long id)
     {
         public long Id => id;
 
         public long Number { get; set; }
 
-        /// <summary>The one that has no receipt yet.</summary>
+        /// <summary>The batch that awaits its receipt.</summary>
         public Call? Batch { get; set; }
 
         public long BatchTicket { get; set; }
@@ -286,10 +286,10 @@ public sealed class Hub(Account account, Func<string, string?> rootSecret, Entro
 
         public long Seen { get; set; }
 
-        /// <summary>Since a batch was made or answered.</summary>
+        /// <summary>Ticks since a batch was created or answered.</summary>
         public int Ticks { get; set; }
 
-        /// <summary>Until the next tick, after the table did not answer.</summary>
+        /// <summary>Backs off until the next tick, because the service table was unavailable.</summary>
         public bool Pauses { get; set; }
     }
 }

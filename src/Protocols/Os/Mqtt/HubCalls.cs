@@ -5,7 +5,7 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Os.Mqtt;
 
-/// <summary>What a hub asks of the table, in the JSON of the records below. No client reaches this service.</summary>
+/// <summary>Encodes a hub's calls to the service table as JSON. Clients cannot reach this service.</summary>
 static class HubCalls
 {
     public const string Service = "mqtt-hub", BatchAction = "Batch", FetchAction = "Fetch";
@@ -34,19 +34,19 @@ static class HubCalls
     static JsonTypeInfo<T> TypeOf<T>() => (JsonTypeInfo<T>)RowJson.Default.GetTypeInfo(typeof(T))!;
 }
 
-/// <summary>What the clients of one hub did, in their order. Sent again under the same number it is answered again and
-/// changes nothing, so a change of the leader costs no client anything.</summary>
+/// <summary>The ordered commands of one hub's clients. Resending it with the same number is idempotent, so clients do
+/// not notice a leader change.</summary>
 /// <param name="Seen">The hub has all notices up to this one.</param>
 sealed record Batch(long Hub, long Number, long Seen, Order[] Orders);
 
-/// <param name="Codes">One for each order that was carried out; the others must come again.</param>
+/// <param name="Codes">A reason code for each command that ran; the rest must be resent.</param>
 /// <param name="Access">Changes whenever a user, a key or a policy does.</param>
-/// <param name="IsGone">The hub was silent for too long, and its connections count as lost.</param>
+/// <param name="IsGone">The hub's lease has expired, and its connections count as lost.</param>
 sealed record Receipt(byte[] Codes, long Access, int Overflowed = 0, int Expired = 0, bool IsGone = false);
 
 enum OrderKind
 {
-    /// <summary>Only keeps an answer in its place among the others.</summary>
+    /// <summary>A no-op that keeps a response in order with the others.</summary>
     Pass,
     Connect,
     Disconnect,
@@ -60,17 +60,18 @@ enum OrderKind
     /// <summary>PUBREC of a delivery.</summary>
     Received,
 
-    /// <summary>A delivery has come to its end.</summary>
+    /// <summary>A delivery is complete.</summary>
     Done,
 }
 
+/// <summary>One client action for the leader to execute.</summary>
 /// <param name="Link">The connection's number at its hub.</param>
 sealed record Order(OrderKind Kind, long Link)
 {
-    /// <summary>The answer to Connect when the session was there.</summary>
+    /// <summary>The result of Connect that means Session Present.</summary>
     public const Reason Present = (Reason)1;
 
-    /// <summary>Of the packet or the delivery.</summary>
+    /// <summary>The packet id or delivery number.</summary>
     public long Number { get; init; }
 
     /// <summary>A <see cref="Publication"/>: the message, or the will.</summary>
@@ -86,7 +87,7 @@ sealed record Order(OrderKind Kind, long Link)
 
     public uint? ExpirySeconds { get; init; }
 
-    /// <summary>No less than it takes in a call.</summary>
+    /// <summary>An upper bound on the encoded size.</summary>
     public int Bytes => 128 + (2 * (Message?.Length ?? 0)) + (6 * (Filter?.Length ?? 0))
         + (Greeting is null ? 0 : 8 * MqttLimits.ClientIdBytesMax);
 }
@@ -95,14 +96,14 @@ sealed record Greeting(
     string ClientId, string User, bool IsClean, uint ExpirySeconds, uint WillDelaySeconds, int ReceiveMax,
     long UserSerial = 0);
 
-/// <summary>Waits for notices. It changes nothing, so it may be lost or repeated.</summary>
+/// <summary>A long poll for notices. It changes nothing, so it may be lost or repeated.</summary>
 sealed record Fetch(long Hub, long After);
 
-/// <param name="Messages">Each once, however many get it.</param>
+/// <param name="Messages">The encoded messages; deliveries of one stored body share an item.</param>
 sealed record News(long UpTo, List<Delivery> Deliveries, List<byte[]> Messages, List<Notice> Ends);
 
 /// <param name="Number">Counts the deliveries of a session, and yields the packet id.</param>
-/// <param name="Message">Its place in <see cref="News.Messages"/>.</param>
+/// <param name="Message">Its index in <see cref="News.Messages"/>.</param>
 /// <param name="IsReleased">The client has it; only PUBREL is due.</param>
 sealed record Delivery(
     long Link, long Number, int Message, byte Qos, bool Retain, uint Id, uint SecondsLeft, bool IsAgain,

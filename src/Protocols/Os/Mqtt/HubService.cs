@@ -7,8 +7,8 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Os.Mqtt;
 
-/// <summary>The leader's side of the hubs: it carries out their batches, gives them their news, and ends the
-/// connections of one that falls silent.</summary>
+/// <summary>The leader's side of the hub protocol: it executes batches, answers fetches, and disconnects the clients of
+/// a hub whose lease expires.</summary>
 static class HubService
 {
     const int NewsBytesMax = 512 << 10, DeliveryBytes = 128;
@@ -22,7 +22,8 @@ static class HubService
         _ => throw Refusal.UnknownAction(call.Action),
     };
 
-    /// <summary>The lease is counted by the leader's steady clock, and a new leader counts it anew.</summary>
+    /// <summary>Checks a hub's lease, which runs on the leader's monotonic clock and restarts under a new
+    /// leader.</summary>
     public static void Watch(Broker broker, long hub)
     {
         var (turn, row) = (broker.Turn, broker.Turn.Get<HubRow>(BrokerRows.Hub(hub))!);
@@ -38,7 +39,7 @@ static class HubService
         broker.Defer(new Job(JobKind.Bury, hub));
     }
 
-    /// <returns>False: the turn is spent.</returns>
+    /// <returns>False if the transaction's budget is used up.</returns>
     public static bool TryBury(Broker broker, long hub)
     {
         foreach (var id in broker.Turn.All<long>(BrokerRows.Links(hub)))
@@ -62,7 +63,7 @@ static class HubService
             .TakeWhile(notice => Turn.NumberAt(notice.Key, ^12) <= batch.Seen).Take(2 * Alarms.StepRows))
             turn.Remove(seen.Key);
         var codes = new List<byte>();
-        // One at least when the jobs are done, so that the jobs of other hubs cannot starve this one.
+        // Once the jobs are done, run at least one command, so that other hubs' jobs cannot starve this hub.
         while (broker.Work() && codes.Count < batch.Orders.Length && (codes.Count == 0 || !broker.IsSpent))
             codes.Add((byte)Run(broker, batch.Hub, batch.Orders[codes.Count]));
         var receipt = new Receipt([.. codes], Users.Version(turn), broker.Overflowed, broker.Expired);
@@ -106,8 +107,8 @@ static class HubService
         return Reason.Success;
     }
 
-    /// <summary>A client that publishes, leaves and comes back through another node may overtake its own messages:
-    /// only QoS 2 needs the session.</summary>
+    /// <summary>Only QoS 2 needs the session: a client may reconnect through another node before its earlier messages
+    /// reach the leader.</summary>
     static Reason Publish(Broker broker, Session? session, Order order)
     {
         var message = Publication.Decode(order.Message!);
@@ -115,7 +116,7 @@ static class HubService
             return Publish(broker, session, order, message);
         if (session is null)
             return Reason.TakenOver;
-        // By its content too: a client that was told 0x83 uses the id again, though its message may have been taken.
+        // Compare the content too: after 0x83 a client reuses the id, though its message may have been accepted.
         byte[] digest = [.. SHA256.HashData(message.Payload)[..12],
             .. SHA256.HashData(Encoding.UTF8.GetBytes(message.Topic))[..12]];
         var key = UnreleasedKey(session, order);
@@ -138,8 +139,8 @@ static class HubService
     static string UnreleasedKey(Session session, Order order)
         => BrokerRows.Unreleased(session.Id) + Turn.Sorted(order.Number);
 
-    /// <summary>A turn wakes one topic, and its polls only up to the first that finds nothing. So all hubs wait for the
-    /// same one, and each is answered whenever any has news.</summary>
+    /// <summary>A transaction wakes one topic, and stops at the first poll that finds nothing. So all hubs poll the
+    /// same topic, and all are answered whenever any has notices.</summary>
     static News Run(Broker broker, Fetch fetch)
     {
         var (turn, bytes, bodies) = (broker.Turn, 0, new Dictionary<long, int>());

@@ -1,17 +1,17 @@
 namespace QuilActors.Protocols.Os.Mqtt;
 
-/// <summary>The socket of one client, as its hub uses it. Nothing here waits or throws.</summary>
+/// <summary>A client's transport connection, as the hub uses it. No member blocks or throws.</summary>
 public interface IClientLine
 {
-    /// <summary>The edge has seen the admin's token: no key is asked for.</summary>
+    /// <summary>The gateway has verified the admin token, so no access key is required.</summary>
     bool IsAdmin { get; }
 
-    /// <summary>Bytes that have left, or never will, are told to <see cref="Hub.OnWritten"/>.</summary>
+    /// <summary>Queues bytes. Once written or discarded, they are reported to <see cref="Hub.OnWritten"/>.</summary>
     void Send(ReadOnlyMemory<byte> bytes);
 
     /// <summary>Asks for one more <see cref="Hub.OnBytes"/>, or <see cref="Hub.OnClosed"/>.</summary>
     void Read();
 
-    /// <summary>After what was sent.</summary>
+    /// <summary>Closes after the queued bytes have been sent.</summary>
     void Close();
 }

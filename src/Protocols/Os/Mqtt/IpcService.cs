@@ -4,7 +4,7 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Os.Mqtt;
 
-/// <summary>Sessions and retained messages for who administers them.</summary>
+/// <summary>The admin operations on MQTT sessions and retained messages.</summary>
 sealed class IpcService(Turn turn, Input input)
 {
     const int PageItems = 100, PageBytes = 4 << 20, PreviewBytes = 64, JobsMax = 1_000;
@@ -67,7 +67,7 @@ sealed class IpcService(Turn turn, Input input)
     }
 
     Session Session() => input.Required("ClientId") is var id && _broker.OfClient(id) is { } session
-        ? session : throw new Refusal(NotFound, $"there is no session of the client {id}");
+        ? session : throw new Refusal(NotFound, $"there is no session for the client {id}");
 
     void Publish()
     {
@@ -81,7 +81,7 @@ sealed class IpcService(Turn turn, Input input)
         if (payload.Length > MqttLimits.PacketBytesMax)
             throw Input.Wrong("Text", $"at most {MqttLimits.PacketBytesMax} bytes");
         if (turn.Rows.CountUnder(BrokerRows.Jobs) >= JobsMax)
-            throw new Refusal(Refusal.Unavailable, "too many messages are on their way; try again");
+            throw new Refusal(Refusal.Unavailable, "too many messages are waiting to be routed; try again");
         if (!_broker.HasRoomFor(message))
         {
             turn.RequireRoom();

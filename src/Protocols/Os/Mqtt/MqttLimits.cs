@@ -1,11 +1,11 @@
 namespace QuilActors.Protocols.Os.Mqtt;
 
-/// <summary>Sizes and times of MQTT; docs/MQTT.md has them for users.</summary>
+/// <summary>MQTT limits and timeouts; see docs/MQTT.md.</summary>
 public static class MqttLimits
 {
     public const int PacketBytesMax = 1 << 20;
 
-    /// <summary>What a client may send before it is known: room for the largest will.</summary>
+    /// <summary>The packet limit before authentication; large enough for the largest will.</summary>
     public const int ConnectBytesMax = 80 << 10;
 
     public const int TopicBytesMax = 1_024, LevelsMax = 32, ClientIdBytesMax = 256;
@@ -13,28 +13,28 @@ public static class MqttLimits
     public const uint ExpirySecondsMax = 7 * 86_400;
     public const int SessionsMax = 100_000, RetainedMax = 100_000;
 
-    /// <summary>Of one node: all, and those that are not accepted yet.</summary>
+    /// <summary>Connections per node: in total, and not yet accepted.</summary>
     public const int ConnectionsMax = 10_000, StrangersMax = 1_024;
 
-    /// <summary>What waits for a client that is away; beyond it the oldest is dropped.</summary>
+    /// <summary>The backlog limits of an offline client; beyond them the oldest message is dropped.</summary>
     public const int OfflineMax = 1_000, OfflineBytesMax = 8 << 20;
 
-    /// <summary>The same for one that is connected and slow.</summary>
+    /// <summary>The backlog limits of a connected client.</summary>
     public const int OnlineMax = 100_000, OnlineBytesMax = 64 << 20;
 
-    /// <summary>What a session's node is given ahead of the client's acknowledgements.</summary>
+    /// <summary>The window of unacknowledged deliveries per session.</summary>
     public const int WindowMax = 256, WindowBytesMax = 512 << 10;
 
-    /// <summary>A hub that the leader does not hear for so long has lost its connections.</summary>
+    /// <summary>A hub's connections count as lost after this long without contact with the leader.</summary>
     public const int HubLeaseMs = 15_000;
 
-    /// <summary>A hub counts its times in ticks, so that those in which it stood still do not count.</summary>
+    /// <summary>A hub measures timeouts in ticks, so time in which it was paused does not count.</summary>
     public const int TicksPerSecond = 4, RenewTicks = 2 * TicksPerSecond, PatienceTicks = 10 * TicksPerSecond;
 
     public static readonly TimeSpan Tick = TimeSpan.FromSeconds(1.0 / TicksPerSecond);
 }
 
-/// <summary>The reason codes of MQTT 5 that are given here.</summary>
+/// <summary>The MQTT 5 reason codes that this broker uses.</summary>
 enum Reason : byte
 {
     Success = 0,

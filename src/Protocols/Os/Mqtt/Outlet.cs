@@ -3,9 +3,9 @@ using MQTTnet.Protocol;
 
 namespace QuilActors.Protocols.Os.Mqtt;
 
-/// <summary>What one connection writes. Deliveries go out in their order, as far as the client's receive maximum and
-/// its socket take them; the leader sends no more than a window before it hears that they are done.</summary>
-/// <param name="order">To the leader, and what is to be done when that has it.</param>
+/// <summary>The outbound side of a connection. It sends deliveries in order, limited by the client's Receive Maximum
+/// and the socket. The leader sends at most one window of unacknowledged deliveries.</summary>
+/// <param name="order">Sends a command to the leader, with a callback for when it is committed.</param>
 sealed class Outlet(IClientLine line, PacketCodec codec, Action<OrderKind, long, Action?> order, Action<string> dropped)
 {
     const int UnwrittenBytesMax = 128 << 10;
@@ -19,7 +19,7 @@ sealed class Outlet(IClientLine line, PacketCodec codec, Action<OrderKind, long,
 
     public long PacketBytesMax { get; set; }
 
-    /// <summary>The client does not even take its answers.</summary>
+    /// <summary>The client is not even reading its acknowledgements.</summary>
     public bool IsStuffed => _unwritten > UnwrittenBytesMax + (2 * MqttLimits.PacketBytesMax);
 
     public void Send(MqttPacket packet) => Send(codec.Write(packet));
@@ -58,7 +58,8 @@ sealed class Outlet(IClientLine line, PacketCodec codec, Action<OrderKind, long,
             order(OrderKind.Done, delivery.Number, null);
     }
 
-    /// <summary>PUBREL waits for the majority: after it the client would take the same PUBLISH for a new one.</summary>
+    /// <summary>PUBREL is sent only after the commit, since the client would then treat a repeated PUBLISH as
+    /// new.</summary>
     public void OnReceived(ushort id)
     {
         if (_flying.TryGetValue(id, out var delivery))

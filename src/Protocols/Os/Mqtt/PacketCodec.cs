@@ -12,12 +12,12 @@ public enum PacketFault
     Malformed,
     TooLarge,
 
-    /// <summary>The first packet is a CONNECT of no version that is spoken here.</summary>
+    /// <summary>The first packet is a CONNECT with an unsupported protocol version.</summary>
     Version,
 }
 
-/// <summary>One side of a stream of packets. MQTTnet knows their fields; it is given a packet only when that is whole
-/// and within its bound, and memory grows with the bytes that came, not with the length that they claim.</summary>
+/// <summary>Frames a stream of MQTT packets. MQTTnet decodes a packet only once it is complete and within the size
+/// limit. Memory grows with the bytes received, not with the declared length.</summary>
 public sealed class PacketCodec
 {
     const int ConnectHeader = 0x10, PublishType = 3, SessionExpiryId = 0x11;
@@ -26,7 +26,7 @@ public sealed class PacketCodec
     byte[] _bytes = [];
     int _start, _end;
 
-    /// <param name="version">Unknown: the first packet says it.</param>
+    /// <param name="version">Unknown detects it from the first packet.</param>
     public PacketCodec(MqttProtocolVersion version = MqttProtocolVersion.Unknown)
     {
         var writer = new MqttBufferWriter(128, 4_096);
@@ -54,7 +54,7 @@ public sealed class PacketCodec
         _end += more.Length;
     }
 
-    /// <summary>Null when more bytes are needed, and for good after a <see cref="Fault"/>.</summary>
+    /// <summary>Null if more bytes are needed, and always after a <see cref="Fault"/>.</summary>
     public MqttPacket? Read(int bytesMax)
     {
         var (length, at) = (0, _start + 1);

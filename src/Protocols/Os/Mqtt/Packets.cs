@@ -5,10 +5,10 @@ using MQTTnet.Protocol;
 
 namespace QuilActors.Protocols.Os.Mqtt;
 
-/// <summary>Between MQTTnet's packets and the broker's words.</summary>
+/// <summary>Converts between MQTTnet's packets and the broker's types.</summary>
 static class Packets
 {
-    /// <summary>What a client of 3.1.1 is told when it speaks no version that is known.</summary>
+    /// <summary>The 3.1.1 CONNACK for an unsupported protocol version.</summary>
     public static byte[] BadVersion => [0x20, 2, 0, 1];
 
     public static Publication MessageOf(MqttPublishPacket packet, string topic)
@@ -33,7 +33,8 @@ static class Packets
             Properties = PropertiesOf(packet.WillUserProperties),
         };
 
-    /// <summary>Subscribers end their connections at text that is none, and would get it again each time.</summary>
+    /// <summary>Subscribers disconnect on invalid text, and would be sent the message again after each
+    /// reconnect.</summary>
     public static bool IsWellFormed(Publication message) => message.Qos <= 2 && IsText(message.ContentType)
         && (message.ResponseTopic.Length == 0 || Topics.IsName(message.ResponseTopic))
         && message.Properties.All(one => IsText(one.Name) && IsText(Encoding.UTF8.GetString(one.Value)));

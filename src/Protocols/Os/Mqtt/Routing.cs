@@ -3,18 +3,17 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Os.Mqtt;
 
-/// <summary>From a message to those who want it. What one turn cannot finish stays as a job. Jobs are done in their
-/// order and before any order of a hub, so messages keep theirs, and a wide fan-out slows its publishers down.
-/// </summary>
+/// <summary>Routes messages to subscribers. Work that does not fit into one transaction is stored as a job. Jobs run in
+/// order and before any hub command, so messages stay ordered and a wide fan-out slows publishers down.</summary>
 static class Routing
 {
-    /// <summary>A message that takes a retained one away needs no room.</summary>
+    /// <summary>A message that clears a retained one needs no space.</summary>
     public static bool HasRoomFor(this Broker broker, Publication message)
         => message is { Retain: true, Payload: [] } || (broker.HasRoom() && (!message.Retain
             || broker.Rows.CountUnder(BrokerRows.Retained) < MqttLimits.RetainedMax
             || broker.Rows[BrokerRows.Retained + message.Topic] is not null));
 
-    /// <returns>The job that spreads it.</returns>
+    /// <returns>The fan-out job.</returns>
     public static Job Accept(this Broker broker, byte[] bytes, Publication message, long publisher)
     {
         var isRetained = message.Retain && broker.HasRoomFor(message);
@@ -41,7 +40,7 @@ static class Routing
             turn.SetAlarm(post.Expires, Broker.Alarm, alarm);
     }
 
-    /// <summary>Only while no other job is there.</summary>
+    /// <summary>Starts a job immediately. Call it only if no other job is queued.</summary>
     public static void Begin(this Broker broker, Job job)
     {
         if (broker.Step(job) is { } rest)
@@ -76,7 +75,7 @@ static class Routing
         broker.Finish();
     }
 
-    /// <returns>What is left of it.</returns>
+    /// <returns>The remaining work; null if the job is done.</returns>
     static Job? Step(this Broker broker, Job job) => job.Kind switch
     {
         JobKind.Spread => broker.Spread(job),
@@ -85,7 +84,7 @@ static class Routing
         JobKind.Purge => broker.TryPurge(job.Subject) ? null : job,
         JobKind.Bury => HubService.TryBury(broker, job.Subject) ? null : job,
         JobKind.Review => broker.Review(job),
-        _ => throw new NotSupportedException($"jobs of kind {job.Kind} are of a newer version of this program"),
+        _ => throw new NotSupportedException($"jobs of kind {job.Kind} need a newer version of this program"),
     };
 
     static Job? Spread(this Broker broker, Job job)
@@ -121,7 +120,7 @@ static class Routing
             is not { IsSuspended: false } subscription)
             return null;
         var prefix = BrokerRows.Retained + Topics.Front(job.Text!);
-        // What was retained since the subscription has its own job behind this one, and must not come twice.
+        // A message retained since the subscription has its own job after this one, and must not be sent twice.
         var coming = broker.Turn.All<Job>(BrokerRows.Jobs)
             .Where(later => later is { Kind: JobKind.Spread, Post.Retain: true })
             .Select(later => later.Text).ToHashSet();

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Os.Mqtt;
 
-/// <summary>The life of a session: connected at one hub, away, and gone.</summary>
+/// <summary>The MQTT session lifecycle: connected at a hub, offline, and ended.</summary>
 static class Sessions
 {
     public static Session? OfClient(this Broker broker, string clientId)
@@ -18,7 +18,7 @@ static class Sessions
         if (broker.OfClient(greeting.ClientId) is { } stored)
             broker.Review(stored);
         var session = broker.OfClient(greeting.ClientId);
-        // What waits in a session was subscribed to under its owner's rights.
+        // A session's queued messages were authorised for its owner, so another user may not take it over.
         if (session is not null && session.User != greeting.User && greeting.User != Call.Root)
             return Reason.NotAllowed;
         if (session is null && (broker.Rows.CountUnder(BrokerRows.Clients) >= MqttLimits.SessionsMax
@@ -60,7 +60,7 @@ static class Sessions
         broker.Detach(session, Reason.Success);
     }
 
-    /// <param name="reason">What its hub is to tell the client; success for nothing.</param>
+    /// <param name="reason">The reason code for the client; Success sends nothing.</param>
     public static void Detach(this Broker broker, Session session, Reason reason)
     {
         broker.Dismiss(session, reason);
@@ -80,7 +80,7 @@ static class Sessions
             broker.End(session);
     }
 
-    /// <summary>Does what is due for a session that is away, and sets the alarm for the rest.</summary>
+    /// <summary>Publishes an offline session's will or expires it if due, and sets the alarm for the rest.</summary>
     public static void Age(this Broker broker, Session session)
     {
         var (ends, wills) = (EndOf(session), session.Since + (session.WillDelaySeconds * 1_000L));
@@ -94,7 +94,7 @@ static class Sessions
         broker.SetDue(session, broker.Rows[BrokerRows.Will(session.Id)] is null ? ends : Math.Min(ends, wills));
     }
 
-    /// <summary>Of a session that is away.</summary>
+    /// <summary>Deletes an offline session.</summary>
     public static void End(this Broker broker, Session session)
     {
         broker.PublishWill(session);

@@ -2,8 +2,8 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Os.Mqtt;
 
-/// <summary>Each subscription is a row of its session, and one under its filter, where messages find it. Those of a
-/// group have one row under the filter together.</summary>
+/// <summary>Stores each subscription under its session and in a filter index for routing. A shared subscription group
+/// has a single index row.</summary>
 static class Subscriptions
 {
     public static Reason Subscribe(this Broker broker, Session session, string text, Subscription wanted)
@@ -76,7 +76,7 @@ static class Subscriptions
         ? [] : broker.Turn.All<Subscription>(BrokerRows.Subscriptions(session.Id) + Topics.Share)
             .Where(subscription => !subscription.IsSuspended);
 
-    /// <summary>Tells its groups that a session came or went.</summary>
+    /// <summary>Updates the session's groups after it connects or disconnects.</summary>
     public static void Attend(this Broker broker, Session session)
     {
         foreach (var subscription in broker.SharesOf(session))

@@ -21,7 +21,7 @@ public static class Topics
     }
 
     /// <summary>Text that may be part of a row's key: no control character, no U+FFFF, and no U+FFFD, which stands for
-    /// bytes that were no UTF-8.</summary>
+    /// invalid UTF-8.</summary>
     internal static bool IsKey(string text, int bytesMax) => text.Length > 0
         && Encoding.UTF8.GetByteCount(text) <= bytesMax && !text.Any(c => char.IsControl(c) || c >= '\uFFFD');
 
@@ -45,12 +45,12 @@ public static class Topics
         return wanted.Length == levels.Length;
     }
 
-    /// <summary>What all topics that match begin with.</summary>
+    /// <summary>The common prefix of all matching topics.</summary>
     internal static string Front(string filter)
         => filter.AsSpan().IndexOfAny('+', '#') is >= 0 and var at ? filter[..Math.Max(0, at - 1)] : filter;
 
     /// <summary>The filters that match a topic, of those that may be in use.</summary>
-    /// <param name="isUsed">Whether any filter begins so.</param>
+    /// <param name="isUsed">Whether any subscribed filter has this prefix.</param>
     internal static List<string> FiltersOf(string topic, Func<string, bool> isUsed)
     {
         var (levels, found) = (topic.Split('/'), new List<string>());

@@ -17,7 +17,7 @@ sealed record MessageAttribute(string Name, string Type, string? Text, byte[]? B
         ? throw Input.Wrong("MessageAttributes", $"at most {CountMax}")
         : [.. all.Names.Order(StringComparer.Ordinal).Select(name => Read(name, all.Object(name)))];
 
-    /// <summary>The sum that clients compute too; null for none.</summary>
+    /// <summary>The MD5 of the attributes, which SQS clients verify; null if there are none.</summary>
     public static string? Md5Of(IReadOnlyList<MessageAttribute> all) => all.Count == 0 ? null
         : Convert.ToHexStringLower(MD5.HashData(Fields.Join(writer =>
         {
@@ -57,7 +57,7 @@ sealed record MessageAttribute(string Name, string Type, string? Text, byte[]? B
     }
 }
 
-/// <summary>What a sender gave; it is stored once, apart from what changes with each receipt.</summary>
+/// <summary>The immutable content of a queue message, stored separately from its delivery state.</summary>
 sealed record Content(
     string Body, MessageAttribute[] Attributes, MessageAttribute[] OfSystem, string Sender, string? Deduplication)
 {
@@ -73,21 +73,21 @@ sealed record Content(
         MessageAttribute.ReadAll(input.Object("MessageAttributes")),
         MessageAttribute.ReadAll(input.Object("MessageSystemAttributes")) is var ofSystem
             and ([] or [{ Name: "AWSTraceHeader", Text.Length: <= 1_024 }])
-            ? ofSystem : throw Input.Wrong("MessageSystemAttributes", "AWSTraceHeader only, a short text"),
+            ? ofSystem : throw Input.Wrong("MessageSystemAttributes", "AWSTraceHeader only, up to 1024 characters"),
         sender, Token(input, "MessageDeduplicationId"));
 
     /// <summary>An id of a group, a message or an attempt.</summary>
     public static string? Token(Input input, string name) => input.Text(name) is var text
         && (text is null || (text.Length is > 0 and <= 128 && !text.AsSpan().ContainsAnyExceptInRange('!', '~')))
-        ? text : throw Input.Wrong(name, "1 to 128 ASCII letters, digits and marks, without spaces");
+        ? text : throw Input.Wrong(name, "1 to 128 ASCII letters, digits and punctuation, without spaces");
 
     /// <summary>The text, if XML can carry it.</summary>
     public static string Plain(string text)
         => text.Any(static c => c is (< ' ' and not ('\t' or '\n' or '\r')) or >= '\uFFFE')
-            ? throw new Refusal("InvalidMessageContents", "a message has no control characters; send it in base64")
+            ? throw new Refusal("InvalidMessageContents", "control characters are not allowed; use base64")
             : text;
 
-    /// <summary>JSON makes six bytes of U+007F and at most three of any other: it counts twice, so that every message
-    /// that is taken fits into an answer.</summary>
+    /// <summary>JSON expands U+007F sixfold and other text at most threefold, so it counts twice. Every accepted
+    /// message then fits into a response.</summary>
     static int BytesOf(string text) => Encoding.UTF8.GetByteCount(text) + text.AsSpan().Count('\u007f');
 }

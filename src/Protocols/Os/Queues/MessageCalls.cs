@@ -8,8 +8,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Queues;
 
-/// <summary>The operations on the messages of one queue. Each checks all before it changes anything, since one entry of
-/// a batch fails alone.</summary>
+/// <summary>The SQS operations on one queue's messages. Each validates before it changes anything, since batch entries
+/// fail individually.</summary>
 sealed class MessageCalls(Turn turn, QueueRow queue)
 {
     const int BatchMax = 10, MarkBytes = 16;
@@ -33,7 +33,8 @@ sealed class MessageCalls(Turn turn, QueueRow queue)
         if (queue.IsFifo && group is null)
             throw new Refusal(Refusal.Missing, "a message to a FIFO queue must have the parameter MessageGroupId");
         if (queue.IsFifo ? delaySeconds > 0 : content.Deduplication is not null)
-            throw Input.Wrong(queue.IsFifo ? "DelaySeconds" : "MessageDeduplicationId", "absent for such a queue");
+            throw Input.Wrong(queue.IsFifo ? "DelaySeconds" : "MessageDeduplicationId",
+                queue.IsFifo ? "absent for a FIFO queue" : "absent for a standard queue");
         if (queue.IsFifo && content.Deduplication is null)
         {
             if (queue.Attributes.GetValueOrDefault("ContentBasedDeduplication") != "true")
@@ -102,12 +103,12 @@ sealed class MessageCalls(Turn turn, QueueRow queue)
         var entries = input.Objects("Entries");
         if (entries.Count is 0 or > BatchMax)
             throw new Refusal(entries.Count == 0 ? "EmptyBatchRequest" : "TooManyEntriesInBatchRequest",
-                $"a batch has 1 to {BatchMax} entries");
+                $"a batch must have 1 to {BatchMax} entries");
         var ids = entries.Select(entry => entry.Text("Id") ?? "").ToList();
         if (!ids.All(id => Input.IsName(id, 80, "_-")))
-            throw new Refusal("InvalidBatchEntryId", "an entry's id has 1 to 80 letters, digits, _ and -");
+            throw new Refusal("InvalidBatchEntryId", "an entry's id must have 1 to 80 letters, digits, '_' or '-'");
         if (ids.Distinct().Count() < ids.Count)
-            throw new Refusal("BatchEntryIdsNotDistinct", "two entries have one id");
+            throw new Refusal("BatchEntryIdsNotDistinct", "two entries have the same id");
         JsonArray done = [], failed = [];
         foreach (var (entry, id) in entries.Zip(ids))
         {
@@ -124,7 +125,7 @@ sealed class MessageCalls(Turn turn, QueueRow queue)
             }
         }
         return _sentBytes > Content.BytesMax
-            ? throw new Refusal("BatchRequestTooLong", $"the messages of a batch have {Content.BytesMax} bytes at most")
+            ? throw new Refusal("BatchRequestTooLong", $"a batch's messages may total at most {Content.BytesMax} bytes")
             : new() { ["Successful"] = done, ["Failed"] = failed.UnlessEmpty() };
     }
 
@@ -142,7 +143,7 @@ sealed class MessageCalls(Turn turn, QueueRow queue)
         var text = input.Required("ReceiptHandle");
         var handle = text.Length % 4 == 0 && Input.IsName(text, 64, "-_") ? Base64Url.DecodeFromChars(text) : [];
         if (!turn.Account.IsMarked(HandlePurpose, handle, MarkBytes))
-            throw new Refusal("ReceiptHandleIsInvalid", "this queue gave out no such receipt handle");
+            throw new Refusal("ReceiptHandleIsInvalid", "the receipt handle is not valid for this queue");
         var reader = new CanonicalReader(handle.AsSpan(1));
         var message = _messages.Find(reader.I64());
         return (message, message?.Receives == reader.I64());

@@ -2,10 +2,11 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Os.Queues;
 
-/// <summary>Where a message stands: delayed, visible, or in flight. Times are milliseconds since 1970.</summary>
-/// <param name="Sequence">Its place; rises over all queues.</param>
+/// <summary>A queue message's delivery state: delayed, visible or in flight. Times are milliseconds since
+/// 1970.</summary>
+/// <param name="Sequence">Its position; increases across all queues.</param>
 /// <param name="HiddenUntil">0 while it is visible.</param>
-/// <param name="Source">The queue that gave it up as a dead letter.</param>
+/// <param name="Source">For a dead letter, the queue that it came from.</param>
 sealed record Message(
     long Sequence, string Id, long Sent, string? Group, long HiddenUntil = 0, int Receives = 0, long FirstReceived = 0,
     long Received = 0, string? Source = null)
@@ -21,15 +22,15 @@ sealed class Messages(Turn turn, QueueRow queue)
     const int InFlightMax = 120_000, FifoInFlightMax = 20_000;
     const int MemoryMs = 300_000, TidyMs = 60_000;
 
-    // The rows of a store. By sequence: message, content, what can be received. By time: delayed, in flight.
+    // Row prefixes. By sequence: state, content, ready to receive. By time: delayed, in flight.
     const string All = "m", Contents = "c", Ready = "r", Delayed = "d", InFlight = "f";
 
-    // Of FIFO queues, by group: all, and those in flight. Only the head of a group without such is ready.
+    // FIFO indexes by group: all messages, and those in flight. A group's head is ready only if none is in flight.
     const string Grouped = "g", Blocking = "b";
 
     readonly string _store = PrefixOf(queue.Store);
 
-    /// <summary>What the queue knows of the last five minutes, by id and by time; a purge leaves it.</summary>
+    /// <summary>The prefix of the five-minute deduplication history, by id and by time. It survives a purge.</summary>
     readonly string _memory = PrefixOf(queue.Id);
 
     public int Count => turn.Rows.CountUnder(_store + All);
@@ -40,7 +41,7 @@ sealed class Messages(Turn turn, QueueRow queue)
 
     public static string PrefixOf(long id) => $"q/{id:x}/";
 
-    /// <summary>Drops what is too old, also when nobody asks.</summary>
+    /// <summary>Deletes expired messages and history, even if the queue is idle.</summary>
     public static void OnAlarm(Turn turn, string name)
     {
         if (name.Split(' ') is [var queueName, var id] && turn.Get<QueueRow>(QueueRow.Prefix + queueName) is { } queue
@@ -57,7 +58,7 @@ sealed class Messages(Turn turn, QueueRow queue)
 
     public int BytesOf(Message message) => turn.Rows[KeyOf(Contents, message.Sequence)]!.Length;
 
-    /// <summary>A FIFO message that came within five minutes before is that one again.</summary>
+    /// <summary>A FIFO duplicate within five minutes returns the original message.</summary>
     public Message Send(Content content, string? group, long delaySeconds)
     {
         var scope = queue.Attributes.GetValueOrDefault("DeduplicationScope") == "messageGroup" ? group : "";
@@ -71,8 +72,8 @@ sealed class Messages(Turn turn, QueueRow queue)
         return message;
     }
 
-    /// <summary>Takes messages into flight, as many of one group as it can; together about 1 MiB at most.</summary>
-    /// <param name="attempt">A FIFO receive that is repeated under this id gets the same ones.</param>
+    /// <summary>Receives up to about 1 MiB of messages, as many from one group as possible.</summary>
+    /// <param name="attempt">A FIFO receive retried with this id gets the same messages.</param>
     /// <param name="waits">A poll is not refused when too many are in flight.</param>
     public List<Message> Receive(int most, long visibilitySeconds, string? attempt, bool waits)
     {
@@ -83,7 +84,7 @@ sealed class Messages(Turn turn, QueueRow queue)
         Reveal();
         var room = (queue.IsFifo ? FifoInFlightMax : InFlightMax) - CountInFlight;
         if (room <= 0 && !waits)
-            throw new Refusal(Refusal.OverLimit, "too many messages are in flight; delete those that are done");
+            throw new Refusal(Refusal.OverLimit, "too many messages are in flight; delete the processed ones");
         var (taken, bytes, deadLetters) = (new List<Message>(), 0, queue.DeadLetters);
         for (var step = 0; step < Alarms.StepRows / 5 && taken.Count < Math.Min(most, room)
             && (NextInGroup(taken.LastOrDefault()) ?? First(Ready)) is { } message; step++)

@@ -6,8 +6,8 @@ using QuilActors.Protocols.Os.Services;
 namespace QuilActors.Protocols.Os.Queues;
 
 /// <summary>A queue without its messages. Times are milliseconds since 1970.</summary>
-/// <param name="Id">Another one for each queue, also of the same name.</param>
-/// <param name="Store">Names the rows of its messages; a purge begins another one.</param>
+/// <param name="Id">Unique, even among queues that had the same name.</param>
+/// <param name="Store">Identifies the rows of its messages; a purge assigns a new value.</param>
 sealed record QueueRow(
     string Name, long Id, long Store, long Created, long Changed, long Purged, Dictionary<string, string> Attributes,
     Dictionary<string, string> Tags)
@@ -26,7 +26,7 @@ sealed record QueueRow(
             ["KmsDataKeyReusePeriodSeconds"] = (60, 86_400, 300),
         }.AsReadOnly();
 
-    /// <summary>Attributes of FIFO queues and their values, the usual one first.</summary>
+    /// <summary>The attributes of FIFO queues and their values, the default first.</summary>
     static readonly ReadOnlyDictionary<string, string[]> OfFifo
         = new Dictionary<string, string[]>
         {
@@ -38,7 +38,7 @@ sealed record QueueRow(
 
     internal bool IsFifo => Name.EndsWith(".fifo", StringComparison.Ordinal);
 
-    /// <summary>Where messages go that were received so often.</summary>
+    /// <summary>The dead-letter queue and maxReceiveCount.</summary>
     internal (string Arn, long ReceivesMax)? DeadLetters => Attributes.TryGetValue("RedrivePolicy", out var policy)
         ? ReadRedrive(policy) : null;
 
@@ -52,13 +52,13 @@ sealed record QueueRow(
     public int Number(string name) => Attributes.TryGetValue(name, out var text)
         ? int.Parse(text, CultureInfo.InvariantCulture) : Numbers[name].Usual;
 
-    /// <summary>Those that were set, and the usual ones.</summary>
+    /// <summary>The effective attributes, including defaults.</summary>
     public Dictionary<string, string> InForce() => Attributes
         .Concat(Numbers.Select(one => KeyValuePair.Create(one.Key, $"{one.Value.Usual}")))
         .Concat(OfFifo.Where(_ => IsFifo).Select(one => KeyValuePair.Create(one.Key, one.Value[0])))
         .Append(new("SqsManagedSseEnabled", "true")).DistinctBy(one => one.Key).ToDictionary();
 
-    /// <summary>An empty policy is none.</summary>
+    /// <summary>Applies attributes. An empty value removes a policy.</summary>
     public QueueRow With(Turn turn, Input attributes)
     {
         try
@@ -88,19 +88,19 @@ sealed record QueueRow(
         (_, "") when IsAttribute(name) => "",
         ("RedrivePolicy", var text) => CheckedRedrive(turn, text),
         ("RedriveAllowPolicy", var text) when ReadAllowed(text) is var _ => text,
-        ("Policy", _) => throw new Refusal("UnsupportedOperation", "queues have no policies; give one to the user"),
+        ("Policy", _) => throw new Refusal("UnsupportedOperation", "queues have no policies; use a user policy"),
         ("KmsMasterKeyId", _) => throw new Refusal(
-            "UnsupportedOperation", "queues take no named key; all messages are sealed under the cluster key"),
-        _ => throw new Refusal("InvalidAttributeName", $"{name} is no attribute that this queue can be given"),
+            "UnsupportedOperation", "queues do not support KMS keys; all messages are encrypted with the cluster key"),
+        _ => throw new Refusal("InvalidAttributeName", $"{name} is not a valid attribute for this queue"),
     };
 
     string CheckedRedrive(Turn turn, string text)
     {
         var (arn, receivesMax) = ReadRedrive(text);
-        // Else a queue of one's own would be a way into any other.
+        // Otherwise a user could send to any queue by making it a dead-letter target.
         turn.Permit("sqs:SendMessage", arn);
         if (OfArn(turn, arn) is not { } target || target.Name == Name || target.IsFifo != IsFifo)
-            throw Input.Wrong("deadLetterTargetArn", "the ARN of another queue of the same kind that exists");
+            throw Input.Wrong("deadLetterTargetArn", "the ARN of another existing queue of the same kind");
         if (target.Attributes.TryGetValue("RedriveAllowPolicy", out var allowed)
             && ReadAllowed(allowed)?.Contains(turn.Account.Arn("sqs", Name)) == false)
             throw Input.Wrong("deadLetterTargetArn", "a queue whose RedriveAllowPolicy allows this one");

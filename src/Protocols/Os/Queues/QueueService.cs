@@ -3,7 +3,7 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Os.Queues;
 
-/// <summary>The operations of SQS, and two of ours: DescribeQueues and PeekMessages.</summary>
+/// <summary>The SQS operations, and two extensions: DescribeQueues and PeekMessages.</summary>
 sealed class QueueService(Turn turn, Input input)
 {
     public const string Alarm = "queue-name";
@@ -43,11 +43,11 @@ sealed class QueueService(Turn turn, Input input)
             "ListMessageMoveTasks" => Redrive.List(turn, input),
             "CancelMessageMoveTask" => Redrive.Cancel(turn, input),
             "AddPermission" or "RemovePermission"
-                => throw new Refusal("UnsupportedOperation", "queues have no policies; give one to the user"),
+                => throw new Refusal("UnsupportedOperation", "queues have no policies; use a user policy"),
             _ => throw Refusal.UnknownAction(action),
         };
 
-        // The host in a URL is that of whichever node gave it out.
+        // Ignore the URL's host, which is that of whichever node issued it.
         QueueRow Queue(string? right = null)
             => Find(right ?? action, input.Required("QueueUrl").TrimEnd('/').Split('/')[^1]);
 
@@ -82,9 +82,9 @@ sealed class QueueService(Turn turn, Input input)
         var queue = new QueueRow(name, turn.NextNumber(), turn.NextNumber(), turn.Now, turn.Now, 0, [], []);
         if (!Input.IsName(queue.IsFifo ? name[..^".fifo".Length] : name, NameCharsMax, "_-")
             || queue.IsFifo != attributes.Flag("FifoQueue"))
-            throw Input.Wrong("QueueName", "letters, digits, _ and -, and end in .fifo just when FifoQueue is true");
+            throw Input.Wrong("QueueName", "letters, digits, _ and -, and end in .fifo exactly if FifoQueue is true");
         if (turn.Rows[Deleted + name] is not null)
-            throw new Refusal("QueueDeletedRecently", "the name of a deleted queue is free after 60 seconds");
+            throw new Refusal("QueueDeletedRecently", $"the queue '{name}' was just deleted; wait 60 seconds");
         turn.RequireFewer(QueueRow.Prefix, QueuesMax, "queues");
         turn.RequireRoom();
         var given = input.Map(input.Has("tags") ? "tags" : "Tags", Labels.ValueCharsMax);
@@ -124,7 +124,7 @@ sealed class QueueService(Turn turn, Input input)
     JsonObject Purge(QueueRow queue)
     {
         if (turn.Now < queue.Purged + PauseMs)
-            throw new Refusal("PurgeQueueInProgress", "a queue can be purged once in 60 seconds");
+            throw new Refusal("PurgeQueueInProgress", "a queue can be purged only once in 60 seconds");
         turn.Discard(Messages.PrefixOf(queue.Store));
         return Save(queue with { Store = turn.NextNumber(), Purged = turn.Now });
     }

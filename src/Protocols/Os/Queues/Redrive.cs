@@ -5,7 +5,7 @@ using QuilActors.Protocols.Os.Services;
 namespace QuilActors.Protocols.Os.Queues;
 
 /// <summary>The newest task that moves the messages of a dead-letter queue back, or to another queue.</summary>
-/// <param name="Number">Messages that came later have higher ones, and stay.</param>
+/// <param name="Number">Messages sent after the task began have higher sequence numbers and are not moved.</param>
 /// <param name="User">Who must be allowed to receive, delete and send each message.</param>
 sealed record Redrive(
     long Number, string User, string? Destination, long? PerSecond, long Started, long ToMove, long Moved,

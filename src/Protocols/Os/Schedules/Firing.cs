@@ -9,13 +9,13 @@ using QuilActors.Protocols.Os.Services;
 namespace QuilActors.Protocols.Os.Schedules;
 
 /// <summary>A schedule. Times are milliseconds since 1970.</summary>
-/// <param name="User">Who saved it last: its messages are sent with the rights that this user has then.</param>
-/// <param name="Target">As the client gave it, JSON.</param>
-/// <param name="Slot">The next one; null when there is none, or it is disabled.</param>
-/// <param name="Due">When its alarm stands.</param>
-/// <param name="Tries">That failed at this slot.</param>
+/// <param name="User">The user who last saved it. Messages are sent with that user's current permissions.</param>
+/// <param name="Target">The JSON that the client sent.</param>
+/// <param name="Slot">The next scheduled time; null if there is none or the schedule is disabled.</param>
+/// <param name="Due">The time of its alarm.</param>
+/// <param name="Tries">Failed attempts for this slot.</param>
 /// <param name="Fired">The last slot that was sent or given up.</param>
-/// <param name="Fault">Why that one was given up.</param>
+/// <param name="Fault">Why that slot was given up.</param>
 sealed record ScheduleRow(
     string Group, string Name, string User, string Expression, string Zone, long? Start, long? End, string State,
     long WindowMinutes, string AfterCompletion, string? Description, string Target, string? Token, long Created,
@@ -29,7 +29,7 @@ sealed record ScheduleRow(
     internal Timetable Timetable => Timetable.Parse(Expression, Zone, Start ?? Created);
 }
 
-/// <summary>Where the messages of a schedule go, and what happens to those that cannot.</summary>
+/// <summary>A schedule's target, with its retry policy and dead-letter queue.</summary>
 sealed record Target(string Arn, string Body, string? Group, string? DeadLetters, long RetriesMax, long AgeSecondsMax)
 {
     public const int CharsMax = 256 << 10;
@@ -40,16 +40,16 @@ sealed record Target(string Arn, string Body, string? Group, string? DeadLetters
         target.Object("RetryPolicy").Number("MaximumRetryAttempts", 0, 185) ?? 185,
         target.Object("RetryPolicy").Number("MaximumEventAgeInSeconds", 60, 86_400) ?? 86_400);
 
-    /// <summary>The topic of MQTT that stands for one of SNS; null for a queue.</summary>
+    /// <summary>The MQTT topic that an SNS ARN maps to; null for a queue.</summary>
     public static string? TopicOf(string arn) => arn.Split(':') is [_, _, "sns", _, _, var name] ? "sns/" + name : null;
 
-    /// <summary>What it takes to send there.</summary>
+    /// <summary>The permission needed to send to a target.</summary>
     public static (string Action, string Resource) RightFor(Account account, string arn)
         => TopicOf(arn) is { } topic ? ("iot:Publish", account.Arn("iot", "topic/" + topic)) : ("sqs:SendMessage", arn);
 }
 
-/// <summary>A slot's message and the step to the next slot are one turn, so each slot fires once, whatever happens to
-/// leaders. Slots that were missed follow each other at once, in their order.</summary>
+/// <summary>Fires schedules. Sending the message and advancing to the next slot are one transaction, so each slot fires
+/// exactly once even if the leader changes. Missed slots fire immediately, in order.</summary>
 static class Firing
 {
     public const string Alarm = "schedule";
@@ -64,7 +64,7 @@ static class Firing
         var isOld = DueOf(schedule, slot) < oldest;
         var fault = isOld ? new Refusal("MaximumEventAgeExceeded", "the slot is older than the retry policy allows")
             : TrySend(turn, schedule, target, target.Arn, []);
-        // Only a lack of room passes by itself.
+        // Only capacity errors are transient.
         if (fault?.Code is Refusal.OverLimit or Refusal.Unavailable && schedule.Tries < target.RetriesMax)
         {
             var seconds = Math.Min(RetrySecondsMax, 1 << Math.Min(schedule.Tries, 10));
@@ -88,8 +88,8 @@ static class Firing
 
     public static string ArnOf(Turn turn, string path) => turn.Account.Arn("scheduler", ScheduleRow.Prefix + path);
 
-    /// <summary>With its first slot behind a time. One for a single time that is past fires at once, unless it has.
-    /// </summary>
+    /// <summary>Sets the schedule's first slot after a time. A one-time schedule in the past fires immediately, unless
+    /// it has already fired.</summary>
     public static ScheduleRow Planned(ScheduleRow schedule, long after)
     {
         var times = schedule.Timetable;

@@ -13,10 +13,10 @@ sealed class ScheduleService(Turn turn, Input input)
     const string GroupPrefix = "schedule-group/", DefaultGroup = "default", Marks = "-_.";
     const int SchedulesMax = 100_000, GroupsMax = 500, PageMax = 100;
 
-    /// <summary>Of a group that can be deleted, which is one turn.</summary>
+    /// <summary>The limit for groups other than the default one, since deleting a group is one transaction.</summary>
     const int GroupSchedulesMax = 2_000;
 
-    /// <summary>The year 2200 begins.</summary>
+    /// <summary>The start of the year 2200.</summary>
     const double SecondsMax = 7_258_118_400;
 
     string Name => input.Name("Name", 64, Marks);
@@ -40,7 +40,7 @@ sealed class ScheduleService(Turn turn, Input input)
         _ => throw Refusal.UnknownAction(action),
     };
 
-    Refusal Exists() => new("ConflictException", $"{Name} exists");
+    Refusal Exists() => new("ConflictException", $"'{Name}' already exists");
 
     string ArnOfGroup(string name) => turn.Account.Arn("scheduler", GroupPrefix + name);
 
@@ -94,7 +94,7 @@ sealed class ScheduleService(Turn turn, Input input)
             turn.RequireRoom();
             turn.RequireFewer(ScheduleRow.Prefix, SchedulesMax, "schedules");
             if (GroupName != DefaultGroup)
-                turn.RequireFewer($"{ScheduleRow.Prefix}{GroupName}/", GroupSchedulesMax, "schedules in such a group");
+                turn.RequireFewer($"{ScheduleRow.Prefix}{GroupName}/", GroupSchedulesMax, "schedules per custom group");
         }
         var schedule = new ScheduleRow(GroupName, Name, turn.User, input.Required("ScheduleExpression", 256),
             input.Text("ScheduleExpressionTimezone") ?? "UTC", Time("StartDate"), Time("EndDate"),
@@ -104,7 +104,7 @@ sealed class ScheduleService(Turn turn, Input input)
             input.OneOf("ActionAfterCompletion", "NONE", "DELETE") ?? "NONE", input.Text("Description", 512),
             input.Object("Target").ToString(), old?.Token ?? Token, old?.Created ?? turn.Now, turn.Now,
             Fired: old?.Fired ?? 0, UserSerial: Users.CallerSerial(turn));
-        // A slot that is due and not sent yet outlives a change that leaves the times as they are.
+        // An update that keeps the expression and zone also keeps a slot that is due but not yet sent.
         var after = old is { Slot: { } owed } && (old.Expression, old.Zone) == (schedule.Expression, schedule.Zone)
             ? Math.Min(owed - 1, turn.Now) : turn.Now;
         turn.ClearAlarm(old?.Due ?? 0, Firing.Alarm, schedule.Path);
@@ -157,7 +157,7 @@ sealed class ScheduleService(Turn turn, Input input)
     JsonObject DeleteGroup(GroupRow group)
     {
         if (group.Name == DefaultGroup)
-            throw Input.Wrong("the group", "another than the default one, which stays");
+            throw Input.Wrong("the group", "a custom group: the default group cannot be deleted");
         turn.Remove(GroupPrefix + group.Name);
         return Delete(turn.All<ScheduleRow>($"{ScheduleRow.Prefix}{group.Name}/"));
     }
@@ -183,7 +183,7 @@ sealed class ScheduleService(Turn turn, Input input)
         ["LastModificationDate"] = group.Created / 1e3,
     };
 
-    /// <summary>NextSlot and LastFault are ours; clients pass over them.</summary>
+    /// <summary>NextSlot and LastFault are extensions that AWS clients ignore.</summary>
     JsonObject View(ScheduleRow schedule) => new JsonObject
     {
         ["Arn"] = Firing.ArnOf(turn, schedule.Path),

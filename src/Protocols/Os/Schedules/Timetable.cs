@@ -5,9 +5,9 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Os.Schedules;
 
-/// <summary>The slots of a schedule: <c>at(...)</c>, <c>rate(...)</c>, <c>cron(...)</c> with six fields, or the five
-/// of a crontab. A time that the clocks skip comes at their change, one that they repeat comes the first time. Times
-/// are milliseconds since 1970.</summary>
+/// <summary>A parsed schedule expression: <c>at(...)</c>, <c>rate(...)</c>, <c>cron(...)</c> with six fields, or five
+/// crontab fields. A time skipped by daylight saving fires at the transition; a repeated time fires on its first
+/// occurrence. Times are milliseconds since 1970.</summary>
 public sealed class Timetable
 {
     const int FirstYear = 1970, LastYear = 2199;
@@ -18,8 +18,8 @@ public sealed class Timetable
 
     public bool IsOnce { get; }
 
-    /// <param name="anchor">A slot of a rate.</param>
-    /// <exception cref="Refusal">Expression or zone is none.</exception>
+    /// <param name="anchor">The first slot of a rate expression.</param>
+    /// <exception cref="Refusal">The expression or the time zone is invalid.</exception>
     public static Timetable Parse(string expression, string zoneName, long anchor)
     {
         var zone = ZoneOf(zoneName);
@@ -40,11 +40,11 @@ public sealed class Timetable
                 }, anchor),
                 ("CRON", [_, _, var day, _, var weekday, var years]) when day is "?" or "*" || weekday is "?" or "*"
                     => Cron(zone, years, [[.. words[..4], FromSundayOne(weekday)]]),
-                // In a crontab a day of the month and one of the week are two ways to be due.
+                // In a crontab, day of month and day of week are combined with OR.
                 ("CRON", [_, _, [not ('*' or '?'), ..], _, [not ('*' or '?'), ..]])
                     => Cron(zone, "*", [[.. words[..4], "*"], [.. words[..2], "*", .. words[3..]]]),
                 ("CRON", { Length: 5 }) => Cron(zone, "*", [words]),
-                _ => throw new FormatException("it is none of them"),
+                _ => throw new FormatException("it matches none of these forms"),
             };
         }
         catch (Exception wrong) when (wrong is FormatException or MissingSeedException)
@@ -54,7 +54,7 @@ public sealed class Timetable
         }
     }
 
-    /// <summary>The first slot behind a time; null when there is none.</summary>
+    /// <summary>The first slot after a time; null if there is none.</summary>
     public long? After(long time)
         => _after(time) is { } slot && DateTimeOffset.FromUnixTimeMilliseconds(slot).Year <= LastYear ? slot : null;
 
@@ -67,14 +67,14 @@ public sealed class Timetable
         }
         catch (Exception e) when (e is TimeZoneNotFoundException or InvalidTimeZoneException or SecurityException)
         {
-            throw Input.Wrong($"the time zone '{name}'", "one like Europe/Berlin that the system's tzdata has");
+            throw Input.Wrong($"the time zone '{name}'", "a name in the system's tzdata, such as Europe/Berlin");
         }
     }
 
     static int Whole(string text, int least, int most)
         => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             && number >= least && number <= most
-                ? number : throw new FormatException($"{text} is not {least} to {most}");
+                ? number : throw new FormatException($"{text} is not a number from {least} to {most}");
 
     static Timetable At(string text, TimeZoneInfo zone)
     {
@@ -115,8 +115,7 @@ public sealed class Timetable
         return Enumerable.Sequence(first, last, parts.Length == 2 ? Whole(parts[1], 1, LastYear) : 1);
     }
 
-    /// <summary>Six fields count the days of the week from Sunday = 1, Cronos from 0, and with Sunday = 7 again.
-    /// </summary>
+    /// <summary>Converts days of the week from the six-field form (Sunday = 1) to Cronos (Sunday = 0 or 7).</summary>
     static string FromSundayOne(string field) => field == "L" ? "6" : string.Join(',', field.Split(',').Select(item =>
     {
         var end = item.IndexOfAny(['/', '#', 'L']) is >= 0 and var mark ? mark : item.Length;
