@@ -7,7 +7,7 @@ namespace QuilActors.Actors.Os;
 /// <summary>Makes a bucket. Answer: <see cref="BucketCreated"/> after a majority has journalled it.</summary>
 public sealed record CreateBucket(string Bucket)
 {
-    /// <summary>It keeps versions, and they can be locked.</summary>
+    /// <summary>Enables versioning and object lock.</summary>
     public bool HasLock { get; init; }
 }
 
@@ -21,8 +21,8 @@ public sealed record BucketDeleted(string Bucket);
 /// <summary>Asks whether a bucket exists. Answer: <see cref="BucketInfo"/>.</summary>
 public sealed record HeadBucket(string Bucket)
 {
-    /// <summary>For a bucket without a policy the answer may be as it was <see cref="LagMax"/> ago: a busy node then
-    /// need not ask the others.</summary>
+    /// <summary>For a bucket without a policy the answer may be stale by up to <see cref="LagMax"/>, which saves a busy
+    /// node the quorum read.</summary>
     public bool MayLag { get; init; }
 
     /// <inheritdoc cref="GetStaleness"/>
@@ -37,7 +37,7 @@ public sealed record BucketInfo(string Name, Instant Created)
     /// <summary>A <see cref="TagList"/>; null when none were set.</summary>
     public string? Tags { get; init; }
 
-    /// <summary>As it was given; null when nothing was set.</summary>
+    /// <summary>The CORS configuration as the client sent it; null if none is set.</summary>
     public string? Cors { get; init; }
 
     public BucketRules Rules { get; init; } = BucketRules.None;
@@ -45,7 +45,7 @@ public sealed record BucketInfo(string Name, Instant Created)
     public string? TextOf(BucketSetting setting) => Rules.TextOf(setting.Property());
 }
 
-/// <summary>What can be set for a bucket.</summary>
+/// <summary>The kinds of bucket configuration.</summary>
 public enum BucketSetting
 {
     Tags,
@@ -63,7 +63,7 @@ public enum BucketSetting
 
 public static class BucketSettings
 {
-    /// <summary>The register of the bucket that has it.</summary>
+    /// <summary>The bucket register that stores the setting.</summary>
     public static Bytes32 Property(this BucketSetting setting) => setting switch
     {
         BucketSetting.Tags => Vocabulary.Tags,
@@ -79,10 +79,10 @@ public static class BucketSettings
     };
 }
 
-/// <summary>Sets something for a bucket. Answer: <see cref="BucketSet"/> after a majority has journalled it.</summary>
-/// <param name="Bucket">Which.</param>
-/// <param name="Setting">What.</param>
-/// <param name="Text">At most <see cref="FilesLimits.SettingBytesMax"/> of UTF-8; null takes it away.</param>
+/// <summary>Changes a bucket setting. Answer: <see cref="BucketSet"/> after a majority has journalled it.</summary>
+/// <param name="Bucket">The bucket's name.</param>
+/// <param name="Setting">The setting to change.</param>
+/// <param name="Text">At most <see cref="FilesLimits.SettingBytesMax"/> of UTF-8; null removes the setting.</param>
 public sealed record SetBucket(string Bucket, BucketSetting Setting, string? Text);
 
 public sealed record BucketSet(string Bucket);
@@ -94,8 +94,8 @@ public sealed record ListBuckets
     public bool IsEventual { get; init; }
 }
 
-/// <summary>An eventual read is answered from what this node has, without asking the others. This asks how old that is.
-/// </summary>
+/// <summary>An eventual read is served from local state, without a quorum read. This asks how stale that state
+/// is.</summary>
 public sealed record GetStaleness;
 
 /// <param name="Frames">Slots since the node last caught up with a majority; null while it reads its journal.</param>

@@ -9,13 +9,13 @@ namespace QuilActors.Actors.Os;
 /// <summary>Ops that make, remove and set up buckets.</summary>
 static class BucketOps
 {
-    /// <summary>Makes the bucket, or removes it when there is no time. What was set for it before goes with both.
-    /// </summary>
+    /// <summary>Creates the bucket, or deletes it if the creation time is null. Both clear its earlier
+    /// settings.</summary>
     public static IEnumerable<OpBody> Exists(
         ObjectCatalog catalog, string bucket, long? createdMs, bool hasLock = false)
     {
         var content = Content(bucket);
-        // One that was removed is forgotten one day.
+        // The vertex of a deleted bucket is eventually dropped, so add it again.
         if (createdMs is not null)
             yield return new AddAtom(content);
         yield return new SetValue(content.Key, 0, Vocabulary.Created,
@@ -39,7 +39,7 @@ static class BucketOps
             return IsSmall(text)
                 ? new SetValue(Content(change.Bucket).Key, 0, property, text is null ? null : Value.OfText(text))
                 : new FilesFailed(
-                    FilesError.TooLarge, $"at most {FilesLimits.SettingBytesMax} bytes can be set for a bucket");
+                    FilesError.TooLarge, $"a bucket setting must have at most {FilesLimits.SettingBytesMax} bytes");
         }
         catch (Refusal refusal)
         {

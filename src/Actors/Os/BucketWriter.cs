@@ -18,7 +18,7 @@ static class BucketWriter
 
     public static async Task<object> RunAsync(FencedWriter writer, PlanBucket plan)
     {
-        // Some clients create their bucket before every upload. A refusal needs no claim.
+        // Some clients create their bucket before every upload. A refusal needs no lock.
         var answer = await ProposeAsync();
         if (answer is FilesFailed or WriteProposal { HasWork: false, Answer: FilesFailed })
             return (answer as WriteProposal)?.Answer ?? answer;

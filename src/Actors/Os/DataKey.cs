@@ -3,8 +3,8 @@ using QuilActors.Protocols.Os;
 
 namespace QuilActors.Actors.Os;
 
-/// <summary>What the key service gave for an object under a named key (<see cref="ObjectKey.NamedNote"/>). It is never
-/// stored: who writes or reads a block of the object brings it along.</summary>
+/// <summary>The data key of an SSE-KMS object (<see cref="ObjectKey.NamedNote"/>). It is never stored: every request
+/// that reads or writes a block supplies it.</summary>
 [Secret]
 public sealed class DataKey(byte[] bytes)
 {

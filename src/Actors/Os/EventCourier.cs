@@ -11,11 +11,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Os;
 
-/// <summary>/user/os/files/events: takes the events of buckets to their queues, and then removes them from the shards;
-/// <see cref="EventOutbox"/> says which and when. It is there from the first event on.</summary>
+/// <summary>/user/os/files/events: delivers bucket events to their queues, then removes them from the shards.
+/// <see cref="EventOutbox"/> decides which and when. Started with the first event.</summary>
 sealed class EventCourier : ReceiveActor, IWithTimers, IInspectable
 {
-    /// <summary>Events of one round.</summary>
+    /// <summary>The most events per round.</summary>
     const int EventsMax = 64;
 
     static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(5);
@@ -38,7 +38,7 @@ sealed class EventCourier : ReceiveActor, IWithTimers, IInspectable
             Next();
         });
         Receive<Look>(_ => Next());
-        // Another node may have sent what this one still has from before it was away.
+        // Catch up first: another node may have delivered these events while this one was offline.
         Receive<ShardsSynced>(synced => _ = SendAsync(_outbox.Take(Now, EventsMax), Clock.Agreed(Context.System))
             .PipeTo(Self, failure: _ => RoundEnded.Failed));
         Receive<RoundEnded>(End);
@@ -90,7 +90,7 @@ sealed class EventCourier : ReceiveActor, IWithTimers, IInspectable
         foreach (var key in round.Over)
             _outbox.Remove(key);
         if (round.Refusals.Count > 0 && _dropped % 1000 < round.Refusals.Count)
-            _log.Warning("events of a bucket are dropped: {0}", round.Refusals[0]);
+            _log.Warning("dropping bucket events: {0}", round.Refusals[0]);
         _dropped += round.Refusals.Count;
         (_isAtWork, _notBefore) = (false, round.IsWhole ? default : Now + PauseAfterFailure);
         Next();

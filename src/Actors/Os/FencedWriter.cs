@@ -33,7 +33,7 @@ sealed record WriteProposal(IntentView Intents, object Answer)
         => Writes.Count + Removals.Count > 0 || Intents.IsUndecided || (ClosesAll && Intents.Open.Count > 0);
 }
 
-/// <summary>Makes a check and the write that depends on it atomic, by the rules of <see cref="IntentView"/>. The claim
+/// <summary>Makes a check and the write that depends on it atomic, by the rules of <see cref="IntentView"/>. The lock
 /// only keeps writers from aborting each other: the result is correct even if it is lost. Serves one request.</summary>
 /// <param name="system">For its clock.</param>
 /// <param name="shards">Where the writes go.</param>

@@ -8,19 +8,19 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Os;
 
-/// <summary>To the files manager: read consistently what a change would find. Answer: <see cref="NameFound"/> or
+/// <summary>To the files manager: a quorum read of the key that a change targets. Answer: <see cref="NameFound"/> or
 /// <see cref="FilesFailed"/>.</summary>
-/// <param name="Change">Which.</param>
+/// <param name="Change">The requested change.</param>
 /// <param name="IsSynced">The shards have caught up with a majority since the client's request began.</param>
 sealed record FindName(NameChange Change, bool IsSynced = false);
 
-/// <param name="State">What it finds.</param>
+/// <param name="State">The state of the key.</param>
 /// <param name="Occasion">For a <see cref="NamePlanner"/>.</param>
 sealed record NameFound(NameState State, (Bytes32 Author, Instant Now, long Number) Occasion)
 {
     public required IntentView Intents { get; init; }
 
-    /// <summary>Tells the bucket from an earlier or later one of the same name.</summary>
+    /// <summary>Distinguishes the bucket from an earlier or later one of the same name.</summary>
     public long BucketCreatedMs { get; init; }
 
     /// <summary>The File of a put, if it has been written.</summary>
@@ -31,7 +31,7 @@ sealed record NameFound(NameState State, (Bytes32 Author, Instant Now, long Numb
 
 /// <summary>To the files manager: change a key. Changes of a key happen one after the other. Answer:
 /// <see cref="NameChanged"/> or <see cref="FilesFailed"/>.</summary>
-/// <param name="Change">Which.</param>
+/// <param name="Change">The requested change.</param>
 /// <param name="SyncedAt">The monotonic time at which a successful quorum read for this request began.</param>
 sealed record ChangeName(NameChange Change, TimeSpan? SyncedAt = null)
 {
@@ -45,15 +45,15 @@ sealed record ChangeName(NameChange Change, TimeSpan? SyncedAt = null)
 /// <param name="WriteAsync">Writes it if need be.</param>
 sealed record FileStaging(long? BucketCreatedMs, bool IsWritten, Func<Task<FilesFailed?>> WriteAsync);
 
-/// <param name="Plan">What was done, but for its leftovers.</param>
-/// <param name="Rules">Of the bucket.</param>
+/// <param name="Plan">The plan that was applied; its leftovers are not removed yet.</param>
+/// <param name="Rules">The bucket's configuration.</param>
 sealed record NameChanged(NamePlan Plan, BucketRules Rules)
 {
     /// <summary>The version that was made, changed or removed; null when there was none.</summary>
     public ObjectInfo? Info => Plan.File is { } file ? ObjectInfos.Of(file, Rules) : null;
 }
 
-/// <summary>What an upload will become.</summary>
+/// <summary>The object that an upload will create.</summary>
 sealed record FileTarget(
     string Bucket, string Key, string ContentType, IReadOnlyDictionary<string, string> Metadata, Bytes32 File,
     ReadOnlyMemory<byte> WrappedKey)
@@ -61,19 +61,19 @@ sealed record FileTarget(
     public Cause Cause { get; init; } = Cause.Node;
 }
 
-/// <summary>Turns stored blocks into a visible object: first the File and its hyperedges, then, in one op, the register
-/// of the name or the File's mark as a version. That op, journalled by a majority, is the point at which the object is
-/// there. What it replaces is removed in the same batch, or behind it. A File without hyperedges comes in that batch
+/// <summary>Turns stored blocks into a visible object. It writes the File and its hyperedges, then one op that sets the
+/// name's register or the File's version mark. That op, once journalled by a majority, is the commit point. The
+/// replaced object is removed in the same batch or afterwards. A File without hyperedges joins that batch
 /// too.</summary>
 static class FileCommit
 {
-    /// <param name="shards">Where it goes.</param>
-    /// <param name="manager">Whose names they are.</param>
-    /// <param name="target">What it will be.</param>
-    /// <param name="body">Of the File.</param>
+    /// <param name="shards">Where the ops go.</param>
+    /// <param name="manager">The files manager.</param>
+    /// <param name="target">The object to create.</param>
+    /// <param name="body">The File's body.</param>
     /// <param name="blocks">Addresses of the blocks that are vertices.</param>
     /// <param name="condition">What must be true of the object that is replaced.</param>
-    /// <param name="seen">The version for which it was true before.</param>
+    /// <param name="seen">The version that met the condition earlier.</param>
     /// <param name="syncedAt">See <see cref="ChangeName"/>.</param>
     /// <returns><see cref="ObjectStored"/> or <see cref="FilesFailed"/>.</returns>
     public static async Task<object> RunAsync(
@@ -99,8 +99,8 @@ static class FileCommit
             shards, manager, new ChangeName(put, syncedAt), static changed => new ObjectStored(changed.Info!));
     }
 
-    /// <summary>A change from its asking to the removal of what it leaves.</summary>
-    /// <returns>What <paramref name="answerOf"/> makes of it, or <see cref="FilesFailed"/>.</returns>
+    /// <summary>Applies a change, then removes its leftover atoms.</summary>
+    /// <returns>The result of <paramref name="answerOf"/>, or <see cref="FilesFailed"/>.</returns>
     public static async Task<object> MakeAsync(
         ShardClient shards, IActorRef manager, ChangeName change, Func<NameChanged, object> answerOf)
     {
@@ -120,9 +120,9 @@ static class FileCommit
     public static FilesFailed? FailureOf(NameRefusal refusal) => refusal switch
     {
         NameRefusal.None => null,
-        NameRefusal.NoObject => new(FilesError.NoSuchKey, "there is no object to be changed"),
-        NameRefusal.ConditionFailed => new(FilesError.ConditionFailed, "the object is not as the condition wants it"),
-        NameRefusal.Replaced => new(FilesError.ConditionFailed, "others replaced the object meanwhile"),
+        NameRefusal.NoObject => new(FilesError.NoSuchKey, "the object does not exist"),
+        NameRefusal.ConditionFailed => new(FilesError.ConditionFailed, "the object does not meet the precondition"),
+        NameRefusal.Replaced => new(FilesError.ConditionFailed, "another request replaced the object; read it again"),
         NameRefusal.NoLock => new(FilesError.NoLock, "the bucket has no object lock"),
         NameRefusal.Locked => new(FilesError.Locked, "the version is protected by object lock"),
         _ => new(FilesError.ConditionRace, "the object is being changed; read it again"),

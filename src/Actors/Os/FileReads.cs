@@ -5,10 +5,10 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Os;
 
-/// <summary>Reads of the blocks that the catalogue has found.</summary>
+/// <summary>Reads, decrypts and locates the blocks of an object.</summary>
 static class FileReads
 {
-    /// <summary>Smaller blocks have memory of their own.</summary>
+    /// <summary>Blocks from this size on use a pooled buffer.</summary>
     const uint LentFromBytes = 64 << 10;
 
     /// <returns><see cref="BlockRead"/> or <see cref="FilesFailed"/>.</returns>
@@ -16,7 +16,7 @@ static class FileReads
         ShardClient shards, ReadOnlyMemory<byte> clusterKey, FileRow file, uint number, BlockRow block,
         DataKey? dataKey)
     {
-        // After a failure it is not given back: the blob may still be read into it.
+        // After a failure the buffer is not returned to the pool: the read may still be writing to it.
         var lent = block.Body.Size is >= LentFromBytes and <= BlockCipher.BlockBytes ? LentBytes.Take() : null;
         var answer = await shards.AskAsync(new ReadBlob(block.Body.Hash)
         {
@@ -25,7 +25,7 @@ static class FileReads
         if (answer is not BlobBytes blob)
             return ShardClient.FailureOf(answer);
         if (!ObjectKey.TryUnwrap(clusterKey.Span, file.Address, file.Body.WrappedKey.Span, out var key))
-            return new FilesFailed(FilesError.Integrity, "the object's key does not open under this cluster key");
+            return new FilesFailed(FilesError.Integrity, "cannot decrypt the object's key with this cluster key");
         if (!file.Body.TryLocate(number, out var attempt, out var inAttempt))
             return new FilesFailed(FilesError.InvalidBlock, $"the object has no block {number}");
         using var cipher = new BlockCipher(dataKey?.JoinedWith(key) ?? key, attempt.Id);
@@ -33,7 +33,7 @@ static class FileReads
             return new BlockRead(number, lent.Memory[..(blob.Data.Length - BlockCipher.TagBytes)]) { Lent = lent };
         return lent is null && cipher.TryOpen(inAttempt, blob.Data.Span, out var plaintext)
             ? new BlockRead(number, plaintext)
-            : new FilesFailed(FilesError.Integrity, $"block {number} does not open under the object's key");
+            : new FilesFailed(FilesError.Integrity, $"cannot decrypt block {number} with the object's key");
     }
 
     /// <returns><see cref="ObjectStat"/> or <see cref="FilesFailed"/>.</returns>

@@ -1,6 +1,6 @@
 namespace QuilActors.Actors.Os;
 
-/// <summary>Why the file primitive refused or failed. The edges translate it into their own words.</summary>
+/// <summary>Why an object store request failed. Each gateway maps it to its own error codes.</summary>
 public enum FilesError
 {
     NoSuchBucket,
@@ -22,24 +22,23 @@ public enum FilesError
     Busy,
     DiskFull,
 
-    /// <summary>Stored bytes do not have their hash and no replica could mend them.</summary>
+    /// <summary>Stored bytes do not match their hash, and no replica could repair them.</summary>
     Integrity,
     TooLarge,
 
     /// <summary>A listed part was not stored, or has another MD5.</summary>
     InvalidPart,
 
-    /// <summary>The listed parts do not rise, or none is listed.</summary>
+    /// <summary>The list of parts is empty or not in ascending order.</summary>
     InvalidPartOrder,
 
     /// <summary>A part that is not the last one is below <see cref="FilesLimits.PartBytesMin"/>.</summary>
     PartTooSmall,
 
-    /// <summary>The object is not as the request's condition wants it; nothing was changed.</summary>
+    /// <summary>The object does not meet the request's precondition; nothing was changed.</summary>
     ConditionFailed,
 
-    /// <summary>Whether the condition held cannot be told, because somebody else changed the object meanwhile. Read it
-    /// again.</summary>
+    /// <summary>A concurrent change made it impossible to evaluate the precondition. Read the object again.</summary>
     ConditionRace,
     NoSuchVersion,
 
@@ -52,7 +51,7 @@ public enum FilesError
     /// <summary>The bucket has no object lock.</summary>
     NoLock,
 
-    /// <summary>What was to be set for a bucket is refused; see <see cref="FilesFailed.Code"/>.</summary>
+    /// <summary>A bucket setting is invalid; see <see cref="FilesFailed.Code"/>.</summary>
     InvalidSetting,
 
     /// <summary>See <see cref="FilesQuota"/>.</summary>
@@ -64,7 +63,7 @@ public enum FilesError
 /// <param name="Message">One line for people: cause and what to do.</param>
 public sealed record FilesFailed(FilesError Error, string Message)
 {
-    /// <summary>Why a setting is refused, in the words of S3.</summary>
+    /// <summary>The S3 error code for an invalid setting.</summary>
     public string Code { get; init; } = "";
 
     /// <summary>The id of the delete marker that was found in the place of an object.</summary>

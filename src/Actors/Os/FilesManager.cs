@@ -12,18 +12,18 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Os;
 
-/// <summary>/user/os/files: buckets and objects. It keeps the catalogue that follows from the shards' atoms. Whatever
-/// depends on what exists is answered after the shards caught up with a majority; changes are ops in the shards. Each
-/// upload is a child; multipart uploads are kept by the child <c>multipart</c>.</summary>
+/// <summary>/user/os/files: manages buckets and objects, with a catalogue derived from the shards' atoms. Reads are
+/// answered after the shards have caught up with a majority; changes are ops in the shards. Each upload is a child
+/// actor, and the child <c>multipart</c> stores multipart uploads.</summary>
 public sealed class FilesManager : ReceiveActor, IInspectable
 {
     /// <summary>Requests that wait for the shards; more are Busy.</summary>
     public const int WaitingMax = 1024;
 
-    /// <summary>A change that waited longer for its name is refused: who asked may be gone.</summary>
+    /// <summary>A change that was queued for longer is refused, since its client may have gone.</summary>
     static readonly TimeSpan TurnMax = TimeSpan.FromSeconds(10);
 
-    /// <summary>Uploads and attempts at parts that are open; more are Busy. One that is over does not count.</summary>
+    /// <summary>The most open uploads and part attempts; more are Busy. Finished ones do not count.</summary>
     public const int UploadsMax = 256;
 
     readonly AtomFollower<ObjectCatalog> _atoms;
@@ -44,10 +44,10 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     ShardClient _shards;
     long _tickets;
 
-    /// <summary>As the collector of garbage told it last, and what has come in here since.</summary>
+    /// <summary>The garbage collector's last count, plus the bytes uploaded through this node since.</summary>
     long _bytesHeld;
 
-    /// <summary>What a majority had by then is in the catalogue.</summary>
+    /// <summary>The catalogue has everything that a majority had at this time.</summary>
     Instant _syncedAt;
 
     FilesManager(FilesSettings settings)
@@ -154,7 +154,8 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         {
             if (!ObjectRules.IsBucketName(message.Bucket))
             {
-                Fail(FilesError.InvalidBucketName, $"'{message.Bucket}' is no bucket name");
+                Fail(FilesError.InvalidBucketName, $"'{message.Bucket}' is not a valid bucket name: use 3 to 63 "
+                    + "lower-case letters, digits, '.' or '-', starting and ending with a letter or digit");
                 return;
             }
             ChangeBucket(message.Bucket, message);
@@ -184,9 +185,9 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         Receive<BeginUpload>(message =>
         {
             if (!ObjectRules.IsKey(message.Key))
-                Fail(FilesError.InvalidKey, $"a key has 1 to {FilesLimits.KeyBytesMax} bytes of UTF-8");
+                Fail(FilesError.InvalidKey, $"a key must have 1 to {FilesLimits.KeyBytesMax} bytes of UTF-8");
             else if (!ObjectRules.IsMetadata(message.Metadata) || !ObjectRules.IsContentType(message.ContentType))
-                Fail(FilesError.TooLarge, $"metadata has at most {FilesLimits.MetadataBytesMax} bytes");
+                Fail(FilesError.TooLarge, $"metadata must have at most {FilesLimits.MetadataBytesMax} bytes");
             else if (message.Condition.IsNone && !ObjectLock.IsAsked(message.Metadata) && !message.Multipart
                 && _catalog.TryGetBucket(message.Bucket, out _))
                 Begin(message, Sender);
@@ -229,7 +230,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
                 _bytesHeld -= bytes;
             if (message.Answer is { } answer)
                 _finished.Add(message.UploadId, answer);
-            // Behind what was passed on to it before.
+            // PoisonPill queues after the messages already forwarded to the upload.
             if (_uploads.Remove(message.UploadId, out var upload))
                 upload.Tell(PoisonPill.Instance);
         });
@@ -259,7 +260,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         {
             if (!ObjectKey.TryUnwrap(_settings.ClusterKey.Span, message.File, message.WrappedKey.Span, out var key))
             {
-                Fail(FilesError.Integrity, "the upload's key does not open under this node's cluster key",
+                Fail(FilesError.Integrity, "cannot decrypt the upload's key with this node's cluster key",
                     message.Client);
                 return;
             }
@@ -346,12 +347,12 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     {
         var (sender, self, due) = (Sender, Self, Clock.Steady(Context.System) + TurnMax);
         if (!_turns.Enter(bucket, turn, Run))
-            Fail(FilesError.Busy, $"{NameTurns.WaitingMax} changes wait for their names");
+            Fail(FilesError.Busy, $"{NameTurns.WaitingMax} changes are already queued; try again");
 
         void Run()
         {
             var isLate = Clock.Steady(Context.System) > due;
-            _ = (isLate ? Task.FromResult<object>(new FilesFailed(FilesError.Busy, "others change the object"))
+            _ = (isLate ? Task.FromResult<object>(new FilesFailed(FilesError.Busy, "the object is busy; try again"))
                 : change()).PipeTo(self,
                     success: answer => new TurnEnded(bucket, turn, answer, sender),
                     failure: e => new TurnEnded(bucket, turn, new FilesFailed(FilesError.Busy, e.Message), sender));
@@ -360,7 +361,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
 
     void Begin(BeginUpload message, IActorRef sender)
     {
-        // Said before the content is sent; what counts is the check at the end.
+        // Fail early, before the content is sent. The check at commit is the one that decides.
         var found = message.Condition.IsNone ? null : _catalog.StateOf(message.Bucket, message.Key);
         var refusal = ObjectLock.IsAsked(message.Metadata) && _catalog.RulesOf(message.Bucket).Lock is null
             ? NameRefusal.NoLock
@@ -407,7 +408,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     {
         if (_uploads.Count >= UploadsMax)
         {
-            Fail(FilesError.Busy, $"{UploadsMax} uploads are open", client);
+            Fail(FilesError.Busy, $"the limit of {UploadsMax} open uploads is reached; try again", client);
             return null;
         }
         var attempt = ETags.Number(_settings.RandomBytes(16));
@@ -476,7 +477,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
                     sender.Tell(ObjectInfos.Absent(bucket, key, version, state));
             }), isEventual);
 
-    // The name's File was journalled by a majority before the name: after one more round it is here.
+    // A majority journalled the File before its name, so one more quorum read brings it here.
     void WithState(
         IntentSubject key, IntentWait wait, IActorRef sender, Func<NameState> find, Action<NameState, IntentView> then)
         => _intents.When(key, wait, sender, intents =>
@@ -501,7 +502,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         var (now, (begun, slot)) = (Clock.Now(Context.System), _settings.Frames);
         var age = now - (_syncedAt > begun ? _syncedAt : begun);
         Sender.Tell(new Staleness(_atoms.Known.AreHeard ? Math.Max(0, age.Ticks / slot.Ticks) : null));
-        // For those who ask next.
+        // Refresh in the background for later readers.
         if (age >= slot / 2 && _waiting.Count == 0)
             AfterSync(static _ => { }, ActorRefs.Nobody);
     }
@@ -518,7 +519,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         var sender = asker ?? Sender;
         if (_waiting.Count >= WaitingMax)
         {
-            Fail(FilesError.Busy, $"{WaitingMax} requests wait for the shards", sender);
+            Fail(FilesError.Busy, $"{WaitingMax} requests are already waiting for the shards; try again", sender);
             return;
         }
         var ticket = ++_tickets;
@@ -550,7 +551,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         else Fail(FilesError.NoSuchUpload, "there is no such upload at this node");
     }
 
-    // In the shard of its name: then both can come to be in one batch.
+    // Picks a File address in the name's shard, so that both can be written in one batch.
     (Bytes32 UploadId, Bytes32 File) NewFile(Bytes32 name)
     {
         var placement = _settings.Placement;

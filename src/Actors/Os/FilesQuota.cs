@@ -1,9 +1,9 @@
 namespace QuilActors.Actors.Os;
 
-/// <summary>What the network may hold before this node takes no more. What comes through other nodes meanwhile is
-/// counted when it is here, so the network may end up with a little more.</summary>
-/// <param name="Bytes">Of all versions and unfinished uploads; null for any number.</param>
-/// <param name="Objects">Current ones; null for any number.</param>
+/// <summary>Network-wide storage limits above which this node refuses uploads. Uploads through other nodes count only
+/// once replicated here, so the limits can be exceeded slightly.</summary>
+/// <param name="Bytes">The size of all versions and unfinished uploads; null for no limit.</param>
+/// <param name="Objects">The number of current objects; null for no limit.</param>
 public sealed record FilesQuota(long? Bytes = null, long? Objects = null)
 {
     /// <returns>Null when there is room.</returns>

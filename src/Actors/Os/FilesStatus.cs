@@ -8,6 +8,6 @@ public sealed record GetFilesStatus;
 /// <param name="Buckets">Buckets.</param>
 public sealed record FilesStatus(ulong Objects, int Buckets)
 {
-    /// <summary>Some shard has not told yet what it holds: requests wait.</summary>
+    /// <summary>Some shard has not reported its contents yet, so requests wait.</summary>
     public bool IsStarting { get; init; }
 }

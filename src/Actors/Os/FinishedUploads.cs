@@ -2,11 +2,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Os;
 
-/// <summary>What uploads that are over were answered, so that a repeated completion gets the same answer without the
-/// upload being kept. The oldest is forgotten first.</summary>
+/// <summary>A FIFO cache of the responses to finished uploads, which makes completion idempotent without keeping the
+/// upload.</summary>
 sealed class FinishedUploads
 {
-    /// <summary>A client repeats a lost answer within seconds; so many uploads end meanwhile at most.</summary>
+    /// <summary>Clients retry within seconds; at most this many uploads finish in that time.</summary>
     public const int Max = 1024;
 
     readonly Dictionary<Bytes32, object> _answers = [];

@@ -8,15 +8,15 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Os;
 
-/// <summary>/user/os/files/garbage: removes the atoms of files that nothing means any more; <see cref="FileGarbage"/>
-/// says which and when. Their blobs follow by themselves, since a shard lets go of what it does not name. It judges
-/// only after the shards caught up with a majority, and has one round open at a time.</summary>
+/// <summary>/user/os/files/garbage: removes the atoms of unreferenced files; <see cref="FileGarbage"/> decides which
+/// and when. The shards then release the unreferenced blobs. It runs one round at a time, each after the shards have
+/// caught up with a majority.</summary>
 sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
 {
     /// <summary>Atoms removed in one round. Each is signed and checked on its own at every replica.</summary>
     const int AtomsMax = 512;
 
-    /// <summary>Rounds that are asked for and wait; more are refused.</summary>
+    /// <summary>The most queued requests for a round; more are refused.</summary>
     const int AskersMax = 16;
 
     static readonly TimeSpan LookMin = TimeSpan.FromSeconds(1);
@@ -113,7 +113,7 @@ sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
         _ = LookAsync(_shards, _files, _multipart).PipeTo(Self, failure: _ => new Looked(null));
     }
 
-    // The uploads are asked after the shards have caught up: one that ended before has its file there.
+    // List open uploads after the shards have caught up: one that finished earlier then has its File in them.
     static async Task<Looked> LookAsync(ShardClient shards, IActorRef files, IActorRef multipart)
     {
         if (await shards.AskAsync(new SyncShards()) is not ShardsSynced)
@@ -140,7 +140,7 @@ sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
                 failure: e => new RoundEnded(due, new FilesFailed(FilesError.Busy, e.Message)));
     }
 
-    // What is behind the removed Files is garbage in its turn: who asks gets an answer when nothing more is found.
+    // Removing Files turns their blocks into garbage, so a request is answered only when a round finds nothing more.
     void End(RoundEnded round)
     {
         _isAtWork = false;

@@ -15,19 +15,19 @@ public sealed record CollectGarbage(bool IsDryRun);
 /// uploads.</param>
 public sealed record GarbageCollected(int Atoms, int Blocks, long Bytes, BlockTotals Left);
 
-/// <summary>Asks /user/os/files what blocks take at this node. Answer: <see cref="StorageUse"/> or
+/// <summary>Asks /user/os/files how much space blocks use on this node. Answer: <see cref="StorageUse"/> or
 /// <see cref="FilesFailed"/>.</summary>
 public sealed record GetStorageUse;
 
-/// <param name="Blocks">Bytes as clients gave them.</param>
-/// <param name="StoredBlocks">Blocks on the disk of this node, with those that are about to leave it.</param>
+/// <param name="Blocks">Plaintext sizes.</param>
+/// <param name="StoredBlocks">Blocks on this node's disk, including those awaiting deletion.</param>
 /// <param name="StoredBytes">Their bytes.</param>
 /// <param name="FreeBytes">Of that disk.</param>
 /// <param name="DiskBytes">Its size.</param>
 public sealed record StorageUse(
     BlockTotals Blocks, long StoredBlocks, long StoredBytes, long FreeBytes, long DiskBytes);
 
-/// <summary>Which Files do uploads write to. Answer: <see cref="OpenFiles"/>.</summary>
+/// <summary>Asks which Files the open uploads write to. Answer: <see cref="OpenFiles"/>.</summary>
 sealed class GetOpenFiles
 {
     public static readonly GetOpenFiles Instance = new();

@@ -7,11 +7,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Os;
 
-/// <summary>To /user/os/files: delete now what the lifecycles of the buckets say has expired. Answer:
-/// <see cref="ObjectsExpired"/> or <see cref="FilesFailed"/>.</summary>
+/// <summary>To /user/os/files: apply the buckets' lifecycle rules now. Answer: <see cref="ObjectsExpired"/> or
+/// <see cref="FilesFailed"/>.</summary>
 public sealed record ExpireObjects
 {
-    /// <summary>In the place of the time.</summary>
+    /// <summary>Overrides the current time.</summary>
     internal Instant? At { get; init; }
 }
 
@@ -23,9 +23,9 @@ public sealed record ObjectsExpired(long Versions, long Uploads);
 /// <see cref="FilesFailed"/>.</summary>
 sealed record ScanVersions(string Bucket, string Prefix, (string Key, string Version) After);
 
-/// <summary>/user/os/files/lifecycle: goes through the buckets that have a <see cref="Lifecycle"/>, every hour and soon
-/// after one was set. It is there from the first of them on, and remembers nothing. All nodes do so, each a little
-/// later than the one before it; a version is judged again while its name is held, so two at once do no harm.</summary>
+/// <summary>/user/os/files/lifecycle: applies each bucket's <see cref="Lifecycle"/> hourly and soon after one is set.
+/// It starts with the first such bucket and persists nothing. All nodes run it, staggered; each version is checked
+/// again under its key's lock, so concurrent runs are harmless.</summary>
 sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable, IDisposable
 {
     /// <summary>Keys that are changed at once.</summary>
@@ -115,7 +115,7 @@ sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable, IDisposab
             await AbortAsync(bucket.Name, lifecycle, at, answers);
             var before = answers.Versions;
             await ExpireAsync(bucket.Name, lifecycle, at, answers, stopped);
-            // A delete marker goes behind the last version of its key.
+            // A delete marker can expire only after the last version of its key.
             if (answers.Versions > before && bucket.Rules.Versioning != Versioning.Never)
                 await ExpireAsync(bucket.Name, lifecycle, at, answers, stopped);
         }

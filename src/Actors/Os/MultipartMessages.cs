@@ -12,7 +12,7 @@ namespace QuilActors.Actors.Os;
 /// <param name="Part">1 to <see cref="FilesLimits.PartsMax"/>; need not be dense.</param>
 public sealed record BeginPart(Bytes32 UploadId, uint Part)
 {
-    /// <summary>Just when the upload is under a named key.</summary>
+    /// <summary>Set only for an SSE-KMS upload.</summary>
     public DataKey? DataKey { get; init; }
 }
 
@@ -26,8 +26,8 @@ public sealed record PartBegun(Bytes32 PartUploadId);
 /// <param name="Size">Bytes of plaintext; must match the stored blocks.</param>
 public sealed record CompletePart(Bytes32 PartUploadId, byte[] Md5, ulong Size)
 {
-    /// <summary>Whatever else the edge wants to know of the part when the upload is completed; at most
-    /// <see cref="ChecksumBytesMax"/> of UTF-8.</summary>
+    /// <summary>Opaque data that the gateway needs to complete the upload; at most <see cref="ChecksumBytesMax"/> of
+    /// UTF-8.</summary>
     public string Checksum { get; init; } = "";
 
     public const int ChecksumBytesMax = 256;
@@ -39,7 +39,7 @@ public sealed record PartStored(uint Part);
 /// dropped. The object's ETag is MD5 over the binary MD5s of the parts, and <c>-n</c>. Answer:
 /// <see cref="ObjectStored"/>; the same again when the upload was completed before with the same parts.</summary>
 /// <param name="UploadId">Of a <see cref="BeginUpload"/> with Multipart.</param>
-/// <param name="Parts">Rising numbers, each with the MD5 that the client got.</param>
+/// <param name="Parts">Ascending part numbers, each with the MD5 that the client got.</param>
 public sealed record CompleteMultipart(Bytes32 UploadId, IReadOnlyList<PartReference> Parts)
 {
     /// <summary>What must be true of the object that is replaced. If it fails, the upload stays open.</summary>
@@ -65,7 +65,7 @@ public sealed record ListParts(Bytes32 UploadId, uint After, int Max);
 /// <summary>Parts by number, with the bucket and key of their upload.</summary>
 public sealed record PartList(string Bucket, string Key, IReadOnlyList<PartInfo> Items, bool IsTruncated)
 {
-    /// <summary>Of the upload, as it was begun.</summary>
+    /// <summary>The metadata given when the upload began.</summary>
     public IReadOnlyDictionary<string, string> Metadata { get; init; } = FilesLimits.NoNotes;
 }
 

@@ -19,8 +19,8 @@ sealed record OpenMultipart(
 /// <summary>To the multipart store: uploads that began in an earlier bucket of this name are over.</summary>
 sealed record CurrentBucket(string Bucket, long CreatedMs);
 
-/// <summary>From the multipart store to its manager: a client may store a part; make the attempt and answer the client.
-/// </summary>
+/// <summary>From the multipart store to its manager: start an upload actor for this part and answer the
+/// client.</summary>
 sealed record StartPart(
     Bytes32 UploadId, uint Part, Bytes32 File, ReadOnlyMemory<byte> WrappedKey, IActorRef Client, DataKey? DataKey);
 
@@ -28,19 +28,19 @@ sealed record StartPart(
 /// <see cref="ObjectStored"/>.</summary>
 sealed record RepeatStored(Bytes32 File, FileBody Body);
 
-/// <summary>/user/os/files/multipart: the open multipart uploads of this node, journalled, so that they survive a
-/// restart. It holds what a client knows of an upload; the blocks of the parts are in the shards.</summary>
+/// <summary>/user/os/files/multipart: this node's open multipart uploads, journalled so that they survive a restart. It
+/// holds their metadata and part lists; the blocks are in the shards.</summary>
 sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
 {
-    /// <summary>Open uploads. More are Busy, unless some are idle for <see cref="FilesSettings.MultipartIdle"/>: those
-    /// are given up, also when their blocks are looked for as garbage.</summary>
+    /// <summary>The most open uploads; more are Busy. Uploads idle for <see cref="FilesSettings.MultipartIdle"/> are
+    /// aborted when the limit is reached, and during garbage collection.</summary>
     public const int OpenMax = 1024;
 
     /// <summary>Completed uploads remembered, so that a repeated completion gives the same answer.</summary>
     public const int EndedMax = 1024;
 
-    /// <summary>So often what still counts is stored as a whole. Events up to the snapshot before, which is kept in
-    /// case the newest cannot be read, are deleted then: uploads that are over leave nothing.</summary>
+    /// <summary>Events between snapshots. The previous snapshot is kept in case the newest is unreadable, and the
+    /// events before it are deleted, so finished uploads leave nothing behind.</summary>
     public const int SnapshotEvents = 1024;
 
     readonly SortedDictionary<Bytes32, MultipartUpload> _uploads = [];
@@ -89,7 +89,7 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
         {
             Sender.Tell(new OpenFiles(
                 [.. _uploads.Values.Where(upload => upload.Result is null).Select(upload => upload.File)]));
-            // What is given up now is garbage when the question comes again.
+            // Uploads aborted now are collected in the next round.
             if (Idle() is { Count: > 0 } idle)
                 PersistAll(idle, OnStored);
         });
@@ -200,7 +200,7 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
         if (message.Part is 0 or > FilesLimits.PartsMax)
             Refuse(FilesError.InvalidPart, $"parts are numbered 1 to {FilesLimits.PartsMax}");
         else if (upload.Opened.Metadata.Any(item => item.Key == ObjectKey.NamedNote) == message.DataKey is null)
-            Refuse(FilesError.InvalidPart, "a part has a data key just when its upload is under a named key");
+            Refuse(FilesError.InvalidPart, "a part must have a data key if and only if its upload uses a KMS key");
         else
             Context.Parent.Tell(new StartPart(message.UploadId, message.Part, upload.File, upload.Opened.WrappedKey,
                 Sender, message.DataKey));
@@ -218,7 +218,7 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
         }
         if (Vocabulary.ByteCount(message.Checksum) > CompletePart.ChecksumBytesMax)
         {
-            Refuse(FilesError.TooLarge, $"checksums of a part have at most {CompletePart.ChecksumBytesMax} bytes");
+            Refuse(FilesError.TooLarge, $"a part's checksums must have at most {CompletePart.ChecksumBytesMax} bytes");
             return;
         }
         var sender = Sender;
@@ -255,7 +255,7 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
         }
         if (!ObjectRules.IsMetadata(message.Notes))
         {
-            Refuse(FilesError.TooLarge, "the notes are too long");
+            Refuse(FilesError.TooLarge, "the object's system metadata is too large");
             return;
         }
         var body = ObjectInfos.BodyOf(upload.Target, Clock.Now(Context.System),

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Os;
 
-/// <summary>One multipart upload as its journal has it.</summary>
+/// <summary>The state of one multipart upload, rebuilt from its events.</summary>
 sealed class MultipartUpload(UploadEvent.Opened opened)
 {
     public static readonly FilesFailed PartsAreFixed = new(FilesError.InvalidPart,
@@ -13,7 +13,7 @@ sealed class MultipartUpload(UploadEvent.Opened opened)
 
     public UploadEvent.Opened Opened => opened;
 
-    /// <summary>Completed: the body of its File.</summary>
+    /// <summary>The body of its File, once completed.</summary>
     public FileBody? Result { get; private set; }
 
     /// <summary>Its file is being made visible.</summary>
@@ -46,7 +46,7 @@ sealed class MultipartUpload(UploadEvent.Opened opened)
         _parts.Clear();
     }
 
-    /// <summary>What it would be made of now.</summary>
+    /// <summary>The events that would rebuild the current state.</summary>
     public IEnumerable<UploadEvent> Events()
     {
         List<UploadEvent> events = [opened, .. _parts.Values];
@@ -88,7 +88,7 @@ sealed class MultipartUpload(UploadEvent.Opened opened)
             if (!_parts.TryGetValue(number, out var part) || md5.Length != 16 || ETags.Number(md5) != part.Md5)
                 return new FilesFailed(FilesError.InvalidPart, $"part {number} was not stored with this ETag");
             if (i < references.Count - 1 && part.Size < FilesLimits.PartBytesMin)
-                return new FilesFailed(FilesError.PartTooSmall, $"part {number} is below 5 MiB");
+                return new FilesFailed(FilesError.PartTooSmall, $"part {number} is below the minimum size of 5 MiB");
             found.Add(part);
         }
         return null;

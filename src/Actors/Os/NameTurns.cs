@@ -1,10 +1,10 @@
 namespace QuilActors.Actors.Os;
 
-/// <summary>Lets the changes of one name happen one after the other, so that what a change has checked still holds when
-/// it is made. Names do not wait for each other.</summary>
+/// <summary>Runs the changes of each object key serially, so that what a change has checked still holds when it writes.
+/// Different keys run in parallel.</summary>
 sealed class NameTurns
 {
-    /// <summary>Changes that wait, of all names; more are refused.</summary>
+    /// <summary>The most queued changes across all keys; more are refused.</summary>
     public const int WaitingMax = 1024;
 
     readonly Dictionary<(string Bucket, string Key), Queue<Action>> _names = [];
@@ -12,7 +12,7 @@ sealed class NameTurns
     public int Waiting { get; private set; }
 
     /// <summary>Runs the change now or when its turn comes. It must end with <see cref="Leave"/>.</summary>
-    /// <returns>False when too many wait.</returns>
+    /// <returns>False if the queue is full.</returns>
     public bool Enter(string bucket, string key, Action change)
     {
         if (!_names.TryGetValue((bucket, key), out var behind))

@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Os;
 
-/// <summary>Between File vertices and what the edges see of them.</summary>
+/// <summary>Converts between File vertices and the object descriptions that gateways use.</summary>
 static class ObjectInfos
 {
     public static ObjectInfo Of(Bytes32 file, FileBody body, bool withParts = true)

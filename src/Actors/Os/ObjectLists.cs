@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Os;
 
-/// <summary>Listings of the catalogue as the edges see them.</summary>
+/// <summary>Converts catalogue listings to the pages that gateways use.</summary>
 static class ObjectLists
 {
     public static ObjectPage Of(ObjectCatalog catalog, ListObjects asked, ICollection<Bytes32> missing)

@@ -31,18 +31,18 @@ public sealed record ObjectInfo(
 
     public bool IsLatest { get; init; } = true;
 
-    /// <summary>It is no object, but says that the one before it is deleted.</summary>
+    /// <summary>It is a delete marker.</summary>
     public bool IsMarker { get; init; }
 
     public Retention? Retention { get; init; }
 
-    /// <summary>ON or OFF; null when nobody said.</summary>
+    /// <summary>ON or OFF; null if never set.</summary>
     public string? LegalHold { get; init; }
 
-    /// <summary>By the lifecycle of its bucket; null for never, and in listings.</summary>
+    /// <summary>When the bucket's lifecycle expires it; null for never, and in listings.</summary>
     public Expiry? Expiry { get; init; }
 
-    /// <summary>Who reads blocks of an object under a named key puts it here.</summary>
+    /// <summary>Set by the caller before it reads the blocks of an SSE-KMS object.</summary>
     public DataKey? DataKey { get; init; }
 }
 
@@ -57,8 +57,8 @@ public sealed record HeadObject(string Bucket, string Key)
 }
 
 /// <summary>Replaces the tags of an object. Answer: <see cref="TagsSet"/> after a majority has journalled it.</summary>
-/// <param name="Bucket">Where.</param>
-/// <param name="Key">Which.</param>
+/// <param name="Bucket">The bucket's name.</param>
+/// <param name="Key">The object's key.</param>
 /// <param name="Tags">A <see cref="Protocols.Os.TagList"/>; may be empty.</param>
 public sealed record SetTags(string Bucket, string Key, string Tags)
 {
@@ -76,14 +76,14 @@ public sealed record TagsSet(string Bucket, string Key)
 }
 
 /// <summary>Sets how long a version cannot be deleted. Answer: <see cref="ObjectInfo"/>.</summary>
-/// <param name="Bucket">One with object lock.</param>
-/// <param name="Key">Which.</param>
+/// <param name="Bucket">A bucket with object lock.</param>
+/// <param name="Key">The object's key.</param>
 /// <param name="Version">Null for the current object.</param>
-/// <param name="Retention">Null takes it away.</param>
-/// <param name="Bypasses">One in governance mode does not bind who asks.</param>
+/// <param name="Retention">Null removes the retention.</param>
+/// <param name="Bypasses">The caller bypasses governance-mode retention.</param>
 public sealed record SetRetention(string Bucket, string Key, string? Version, Retention? Retention, bool Bypasses);
 
-/// <summary>Keeps a version from being deleted until this is taken back. Answer: <see cref="ObjectInfo"/>.</summary>
+/// <summary>Sets or lifts a legal hold, which prevents deletion. Answer: <see cref="ObjectInfo"/>.</summary>
 public sealed record SetLegalHold(string Bucket, string Key, string? Version, bool IsOn);
 
 /// <summary>Reads one block of an object. Answer: <see cref="BlockRead"/>.</summary>
@@ -93,12 +93,12 @@ public sealed record ReadBlock(ObjectInfo Info, uint Number);
 
 public sealed record BlockRead(uint Number, ReadOnlyMemory<byte> Plaintext)
 {
-    /// <summary>The memory of a large block. Who has done with the plaintext may give it back, once.</summary>
+    /// <summary>The pooled buffer of a large block. The reader may return it, once, when done.</summary>
     public LentBytes? Lent { get; init; }
 }
 
-/// <summary>Removes an object, by a delete marker where its bucket keeps versions; or one version for good. Answer:
-/// <see cref="ObjectDeleted"/>, also when there was none.</summary>
+/// <summary>Deletes an object (with a delete marker in a versioned bucket), or one version permanently. Answer:
+/// <see cref="ObjectDeleted"/>, even if it did not exist.</summary>
 public sealed record DeleteObject(string Bucket, string Key)
 {
     /// <summary>What must be true of the object.</summary>
@@ -107,7 +107,7 @@ public sealed record DeleteObject(string Bucket, string Key)
     /// <summary>The id of a version; null for the current object.</summary>
     public string? Version { get; init; }
 
-    /// <summary>A retention in governance mode does not bind who asks.</summary>
+    /// <summary>The caller bypasses governance-mode retention.</summary>
     public bool Bypasses { get; init; }
 
     /// <summary>For the events of the bucket.</summary>
@@ -116,7 +116,7 @@ public sealed record DeleteObject(string Bucket, string Key)
 
 public sealed record ObjectDeleted(string Bucket, string Key)
 {
-    /// <summary>The id of the delete marker that was made or removed; null when it was none.</summary>
+    /// <summary>The id of the delete marker that was created or removed, if any.</summary>
     public string? Marker { get; init; }
 }
 
@@ -124,7 +124,7 @@ public sealed record ObjectDeleted(string Bucket, string Key)
 /// <param name="Bucket">An existing bucket.</param>
 /// <param name="Prefix">Only keys that begin with it; may be empty.</param>
 /// <param name="Delimiter">Keys that have it after the prefix are rolled up; may be empty.</param>
-/// <param name="StartAfter">Only keys (and rolled-up prefixes) behind it; may be empty.</param>
+/// <param name="StartAfter">Only keys (and rolled-up prefixes) after it; may be empty.</param>
 /// <param name="Max">Items and prefixes together, 0 to 1,000.</param>
 public sealed record ListObjects(string Bucket, string Prefix, string Delimiter, string StartAfter, int Max)
 {
@@ -138,14 +138,14 @@ public sealed record ObjectPage(
 
 /// <summary>Lists versions and delete markers: keys as in <see cref="ListObjects"/>, each from its newest version on.
 /// Answer: <see cref="VersionList"/>.</summary>
-/// <param name="Keys">Which.</param>
-/// <param name="AfterVersion">With one, the page begins behind this version of the key StartAfter.</param>
+/// <param name="Keys">The keys to list.</param>
+/// <param name="AfterVersion">If set, the page starts after this version of the key StartAfter.</param>
 public sealed record ListVersions(ListObjects Keys, string AfterVersion);
 
 /// <summary>To go on, ask again with AfterVersion = <paramref name="NextVersion"/> too.</summary>
 public sealed record VersionList(ObjectPage Page, string NextVersion);
 
-/// <summary>Asks where an object lies. Answer: <see cref="ObjectStat"/>.</summary>
+/// <summary>Asks where an object is stored. Answer: <see cref="ObjectStat"/>.</summary>
 public sealed record StatObject(string Bucket, string Key)
 {
     /// <summary>The id of a version; null for the current object.</summary>
@@ -155,7 +155,7 @@ public sealed record StatObject(string Bucket, string Key)
 /// <summary>An object's vertices, shards and who holds them.</summary>
 public sealed record ObjectStat(ObjectInfo Info, Bytes32 FileVertex, uint FileShardId, IReadOnlyList<BlockStat> Blocks);
 
-/// <param name="Number">Place in the object.</param>
+/// <param name="Number">The block's index in the object.</param>
 /// <param name="Address">Data address of the Block vertex.</param>
 /// <param name="Size">Bytes of plaintext.</param>
 /// <param name="ShardId">The shard of the vertex.</param>

@@ -6,8 +6,8 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Os;
 
-/// <summary>/user/os: parent of the operating-system primitives. A primitive that fails is restarted from the journal;
-/// the third failure within a minute stops it alone.</summary>
+/// <summary>/user/os: supervises the object store and the services. A child that fails is restarted from its journal;
+/// after more than three failures within a minute, only that child is stopped.</summary>
 public sealed class OsSupervisor : ReceiveActor
 {
     const int FailuresMax = 3;
@@ -22,7 +22,7 @@ public sealed class OsSupervisor : ReceiveActor
             => Context.Child(message is MakeCall or WithdrawCall or FindHub ? "services" : "files").Forward(message));
     }
 
-    /// <summary>Makes /user/os. Calls that are told to it go to <c>services</c>, all else to <c>files</c>.</summary>
+    /// <summary>Starts /user/os, which routes service calls to <c>services</c> and the rest to <c>files</c>.</summary>
     /// <param name="services">Null for a node that has files only.</param>
     public static IActorRef Start(ActorSystem system, FilesSettings files, ServicesSettings? services = null)
         => system.ActorOf(NodeProps.Of(() => new OsSupervisor(files, services)), "os");

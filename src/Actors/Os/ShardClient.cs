@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Os;
 
-/// <summary>Asks of /user/shards, each with a deadline; failures are values.</summary>
+/// <summary>A client for /user/shards. Every request has a deadline, and failures are returned as values.</summary>
 sealed class ShardClient(IActorRef shards, ShardPlacement placement)
 {
     readonly ShardRoutes _routes = new(placement);

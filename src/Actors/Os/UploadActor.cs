@@ -7,11 +7,10 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Os;
 
-/// <summary>Where the blocks of an upload go in the end.</summary>
+/// <summary>What the blocks of an upload will become.</summary>
 abstract record UploadGoal
 {
-    /// <summary>They are a whole object, which may replace what the condition names: the version that was seen.
-    /// </summary>
+    /// <summary>A whole object, with its precondition and the version that met it when the upload began.</summary>
     public sealed record Whole(FileTarget Target, ObjectCondition Condition, Bytes32? Seen) : UploadGoal;
 
     /// <summary>They are one part of a multipart upload.</summary>
@@ -24,21 +23,21 @@ sealed record KeepPart(
     Bytes32 UploadId, uint Part, UInt128 Attempt, ulong Size, byte[] Md5, IReadOnlyList<Bytes32> Blocks,
     string Checksum);
 
-/// <summary>From an upload to its manager, which stops it: it is complete, was given up, or nobody spoke to it any
-/// more.</summary>
-/// <param name="UploadId">Which.</param>
-/// <param name="Answer">What a repeated completion is answered; null when there is nothing to repeat.</param>
+/// <summary>From an upload to its manager, which then stops it: the upload completed, was aborted or went
+/// idle.</summary>
+/// <param name="UploadId">The upload's id.</param>
+/// <param name="Answer">The response for a repeated completion; null if it did not complete.</param>
 sealed record UploadEnded(Bytes32 UploadId, object? Answer);
 
-/// <summary>One attempt to store a stretch of blocks: a whole object or a part. It seals blocks, has them stored by a
-/// majority, and remembers where they are; it never holds more than the blocks in flight. It is there as long as it
-/// has something to do: its manager hears of its end before the client does.</summary>
+/// <summary>One attempt to upload an object or a part. It encrypts blocks, has a majority store them and records their
+/// addresses, keeping only the blocks in flight in memory. Its manager learns of its end before the client
+/// does.</summary>
 sealed class UploadActor : ReceiveActor, IDisposable
 {
     const uint BlocksMax = (uint)(FilesLimits.ObjectBytesMax / FilesLimits.BlockBytes);
 
-    /// <summary>After this an upload does not name a block any more that nothing else names: it may be swept away.
-    /// </summary>
+    /// <summary>An upload must reference an otherwise unreferenced blob within this time, or the blob may have been
+    /// swept.</summary>
     static readonly TimeSpan NamedWithin = BlobSweeper.UnnamedMax / 2;
 
     readonly Bytes32 _id;
@@ -90,7 +89,7 @@ sealed class UploadActor : ReceiveActor, IDisposable
 
     public void Dispose() => _cipher.Dispose();
 
-    // What is still on its way here is answered with the result.
+    // Requests still in flight to this actor are answered with the result.
     void End(object result, object? toRepeat)
     {
         _result = result;
@@ -105,7 +104,7 @@ sealed class UploadActor : ReceiveActor, IDisposable
             return;
         }
         if (_result is null)
-            End(new FilesFailed(FilesError.NoSuchUpload, "the upload was given up"), null);
+            End(new FilesFailed(FilesError.NoSuchUpload, "the upload was aborted"), null);
         Sender.Tell(new UploadAborted(message.UploadId));
     }
 
@@ -113,11 +112,11 @@ sealed class UploadActor : ReceiveActor, IDisposable
     {
         var length = message.Plaintext.Length;
         if (length is 0 or > FilesLimits.BlockBytes)
-            Refuse(FilesError.InvalidBlock, $"a block has 1 to {FilesLimits.BlockBytes} bytes, not {length}");
+            Refuse(FilesError.InvalidBlock, $"a block must have 1 to {FilesLimits.BlockBytes} bytes, not {length}");
         else if (message.Number >= BlocksMax)
-            Refuse(FilesError.TooLarge, $"an upload has at most {BlocksMax} blocks");
+            Refuse(FilesError.TooLarge, $"an upload may have at most {BlocksMax} blocks");
         else if (_committing || _result is not null)
-            Refuse(FilesError.NoSuchUpload, "the upload is over");
+            Refuse(FilesError.NoSuchUpload, "the upload no longer accepts blocks");
         else if (_inFlight >= FilesLimits.BlocksInFlightMax)
             Refuse(FilesError.Busy, $"{FilesLimits.BlocksInFlightMax} blocks of the upload are in flight");
         else
@@ -134,11 +133,11 @@ sealed class UploadActor : ReceiveActor, IDisposable
 
     void Store(uint number, SealedBlock block, uint size, LentBytes? lent)
     {
-        // The number is the nonce: other bytes under it would break the cipher, also after a failed try.
+        // The block number is the nonce, so it must never be reused for other bytes, even after a failed attempt.
         if (_blocks.TryGetValue(number, out var known) && (known.Hash != block.Hash || known.InFlight))
         {
             Refuse(FilesError.InvalidBlock, known.Hash != block.Hash
-                ? $"block {number} was given with other bytes before"
+                ? $"block {number} was already sent with different content"
                 : $"block {number} is in flight");
             return;
         }
@@ -147,8 +146,8 @@ sealed class UploadActor : ReceiveActor, IDisposable
             Sender.Tell(new BlockStored(number));
             return;
         }
-        // A whole object of one short block: its File will name the block. What the shards must have caught up with
-        // then, they catch up with meanwhile.
+        // An object of one short block needs no Block vertex: its File references the blob. The quorum read that the
+        // commit needs starts now, in parallel.
         var isOnly = _goal is UploadGoal.Whole && number == 0 && size < FilesLimits.BlockBytes;
         if (isOnly)
             _only = (Clock.Steady(Context.System), Context.System.Scheduler.HighResMonotonicClock,
@@ -193,7 +192,7 @@ sealed class UploadActor : ReceiveActor, IDisposable
         }
         if (!ObjectRules.IsMetadata(notes))
         {
-            Refuse(FilesError.TooLarge, "the notes are too long");
+            Refuse(FilesError.TooLarge, "the object's system metadata is too large");
             return;
         }
         if (Problem(md5, size) is { } problem)
@@ -217,7 +216,7 @@ sealed class UploadActor : ReceiveActor, IDisposable
     string? Problem(byte[] md5, ulong size)
     {
         if (md5.Length != 16)
-            return "an MD5 has 16 bytes";
+            return "an MD5 digest must have 16 bytes";
         if (_blocks.Values.Any(block => !block.IsStored))
             return "a block of the upload is not stored";
         if (_blocks.Count > 0 && _blocks.Last().Key != _blocks.Count - 1)

@@ -27,7 +27,7 @@ abstract record UploadEvent(Bytes32 UploadId)
     public sealed record Ended(Bytes32 UploadId, ReadOnlyMemory<byte> File) : UploadEvent(UploadId);
 }
 
-/// <summary>All uploads as the events they would be made of.</summary>
+/// <summary>A snapshot of all uploads, as the events that rebuild them.</summary>
 sealed record UploadsSnapshot(IReadOnlyList<UploadEvent> Events);
 
 /// <summary>Writes a list of upload events, each with its length.</summary>
@@ -67,7 +67,7 @@ sealed class UploadEventCodec : IEventCodec
     const int BlocksMax = 8192;
     const byte Part = 2;
 
-    /// <summary>A part with a checksum behind its other fields.</summary>
+    /// <summary>A part with a checksum after its other fields.</summary>
     const byte CheckedPart = 4;
 
     public int Identifier => 1001;
@@ -154,7 +154,7 @@ sealed class UploadEventCodec : IEventCodec
         };
         return reader.Complete && read is not null
             ? read
-            : throw new InvalidDataException("these bytes are no upload event");
+            : throw new InvalidDataException($"cannot decode an upload event of {bytes.Length} bytes");
     }
 
     static KeyValuePair<string, string>[] ReadMetadata(ref CanonicalReader reader)

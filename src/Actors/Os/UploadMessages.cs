@@ -18,14 +18,14 @@ public sealed record BeginUpload(
     string Bucket, string Key, string ContentType, IReadOnlyDictionary<string, string> Metadata,
     bool Multipart = false)
 {
-    /// <summary>What must be true of the object that is replaced, now and when the upload is completed. For an upload
-    /// in parts it is told with <see cref="CompleteMultipart"/>.</summary>
+    /// <summary>The precondition on the object being replaced, checked now and at completion. A multipart upload passes
+    /// it with <see cref="CompleteMultipart"/> instead.</summary>
     public ObjectCondition Condition { get; init; } = ObjectCondition.None;
 
     /// <summary>For the events of the bucket.</summary>
     public Cause Cause { get; init; } = Cause.Node;
 
-    /// <summary>For an object in one piece under a named key.</summary>
+    /// <summary>Set for a single-part SSE-KMS upload.</summary>
     public DataKey? DataKey { get; init; }
 }
 
@@ -34,20 +34,20 @@ public sealed record UploadBegun(Bytes32 UploadId);
 /// <summary>Stores one block of an upload. Answer: <see cref="BlockStored"/> once a majority of the replicas holds it
 /// durably. At most <see cref="FilesLimits.BlocksInFlightMax"/> unanswered ones per upload; more are Busy.</summary>
 /// <param name="UploadId">From <see cref="UploadBegun"/>.</param>
-/// <param name="Number">0, 1, ..: its place in the object.</param>
+/// <param name="Number">The block's index in the object, from 0.</param>
 /// <param name="Plaintext">1 to 1,048,576 bytes; only the last block of an object may be shorter than 1 MiB. The
 /// buffer must stay unchanged until the answer.</param>
 public sealed record StoreBlock(Bytes32 UploadId, uint Number, ReadOnlyMemory<byte> Plaintext)
 {
-    /// <summary>The memory that begins with Plaintext, if the block may be sealed in its place: then the buffer does
-    /// not stay unchanged. Null for a buffer that does.</summary>
+    /// <summary>The pooled buffer that starts with Plaintext, if the block may be encrypted in place. Null leaves the
+    /// plaintext unchanged.</summary>
     public LentBytes? Lent { get; init; }
 }
 
 public sealed record BlockStored(uint Number);
 
-/// <summary>Says that the next block is still on its way, so that a slow sender is not taken for one that went away.
-/// Answer: <see cref="UploadKept"/>.</summary>
+/// <summary>A keep-alive, so that a slow sender's upload is not dropped as idle. Answer:
+/// <see cref="UploadKept"/>.</summary>
 public sealed record KeepUpload(Bytes32 UploadId);
 
 public sealed record UploadKept(Bytes32 UploadId);
@@ -60,18 +60,18 @@ public sealed record UploadKept(Bytes32 UploadId);
 /// <param name="Size">Bytes of plaintext; must match the stored blocks.</param>
 public sealed record CompleteUpload(Bytes32 UploadId, byte[] Md5, ulong Size)
 {
-    /// <summary>What is known only now; in the place of earlier notes of the same names.</summary>
+    /// <summary>System metadata known only at completion. It replaces earlier entries of the same names.</summary>
     public IReadOnlyDictionary<string, string> Notes { get; init; } = FilesLimits.NoNotes;
 }
 
 public sealed record ObjectStored(ObjectInfo Info);
 
-/// <summary>Gives an upload up. Answer: <see cref="UploadAborted"/>.</summary>
+/// <summary>Aborts an upload. Answer: <see cref="UploadAborted"/>.</summary>
 public sealed record AbortUpload(Bytes32 UploadId);
 
 public sealed record UploadAborted(Bytes32 UploadId);
 
-/// <summary>Limits of the file primitive that its edges must know.</summary>
+/// <summary>The object store's limits that gateways need to know.</summary>
 public static class FilesLimits
 {
     /// <summary>Plaintext bytes of a block: 1 MiB. Every block but the last of an object has exactly this size.
@@ -84,7 +84,7 @@ public static class FilesLimits
 
     public const int MetadataBytesMax = ObjectRules.MetadataBytesMax;
 
-    /// <summary>UTF-8 bytes of what is set for a bucket.</summary>
+    /// <summary>The most UTF-8 bytes of one bucket setting.</summary>
     public const int SettingBytesMax = 31 << 10;
 
     public static IReadOnlyDictionary<string, string> NoNotes { get; } = new Dictionary<string, string>();

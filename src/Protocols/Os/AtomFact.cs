@@ -3,17 +3,17 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os;
 
-/// <summary>An atom as its shard has it now: what the catalogue is built from.</summary>
+/// <summary>The current state of an atom, as reported by its shard. The catalogue is built from these.</summary>
 /// <param name="Shard">Number of the shard.</param>
 /// <param name="Content">Current record.</param>
-/// <param name="Alive">Whether its newest incarnation stands.</param>
+/// <param name="Alive">Whether its newest incarnation has not been removed.</param>
 /// <param name="Register">Value of the type's own register: a bucket's creation time, a name's File.</param>
 public sealed record AtomFact(uint Shard, AtomContent Content, bool Alive, Value? Register)
 {
     /// <summary>The node that wrote the record.</summary>
     public Bytes32 Author { get; init; }
 
-    /// <summary>Texts of <see cref="OsSchema.SettingsOf"/> that are there.</summary>
+    /// <summary>The registers of <see cref="OsSchema.SettingsOf"/> that are set.</summary>
     public IReadOnlyDictionary<Bytes32, string> Settings { get; init; } = NoSettings;
 
     public static IReadOnlyDictionary<Bytes32, string> NoSettings { get; } = new Dictionary<Bytes32, string>();
@@ -31,7 +31,7 @@ public sealed record AtomFact(uint Shard, AtomContent Content, bool Alive, Value
 
     static IReadOnlyDictionary<Bytes32, string> SettingsIn(AtomHistory atom, string typeIri)
     {
-        // Nearly all files are their record and nothing else.
+        // Fast path: nearly all files have only the op that added them.
         if (atom.Ops.Count == 1)
             return NoSettings;
         Dictionary<Bytes32, string>? found = null;
@@ -44,7 +44,7 @@ public sealed record AtomFact(uint Shard, AtomContent Content, bool Alive, Value
     }
 }
 
-/// <summary>The atoms of all shards as they were told last. The memory is the shards' own.</summary>
+/// <summary>The latest snapshot of every shard's atoms. It shares memory with the shards.</summary>
 public sealed class KnownAtoms(ShardPlacement placement)
 {
     static readonly OsSchema Rules = new();
@@ -54,18 +54,18 @@ public sealed class KnownAtoms(ShardPlacement placement)
 
     public ShardPlacement Placement => placement;
 
-    /// <summary>Each shard has told all that it holds, once.</summary>
+    /// <summary>Every shard has reported its full contents at least once.</summary>
     public bool AreHeard => !_shards.Contains(null);
 
-    /// <summary>What each has told, by number.</summary>
+    /// <summary>The snapshots received, in shard order.</summary>
     public IEnumerable<AtomMap> Shards => _shards.OfType<AtomMap>();
 
-    /// <summary>No shard is in the middle of telling facts.</summary>
+    /// <summary>No shard is part way through reporting a change.</summary>
     public bool AreWhole => _telling.Count == 0;
 
-    /// <summary>Facts were heard.</summary>
-    /// <param name="shard">Who told them.</param>
-    /// <param name="atoms">What it holds, with the last of them.</param>
+    /// <summary>Records a batch of facts.</summary>
+    /// <param name="shard">The reporting shard.</param>
+    /// <param name="atoms">Its snapshot, sent with the last batch of a change; otherwise null.</param>
     public void Take(uint shard, AtomMap? atoms)
     {
         if (atoms is null)
@@ -77,7 +77,7 @@ public sealed class KnownAtoms(ShardPlacement placement)
         _shards[placement.IndexOf(shard)] = atoms;
     }
 
-    /// <summary>Null until that shard was heard.</summary>
+    /// <summary>Null until that shard has reported.</summary>
     public AtomMap? ShardOf(Bytes32 address) => _shards[placement.IndexOf(placement.ShardOf(address))];
 
     public AtomFact? Find(AtomKey key)

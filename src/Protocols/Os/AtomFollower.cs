@@ -2,10 +2,10 @@ using QuilActors.Protocols.Hypergraph;
 
 namespace QuilActors.Protocols.Os;
 
-/// <summary>Something that is built from the facts of all shards. When a new generation of shards begins to tell its
-/// facts, another one is built from those, and takes the place of this one once it is whole.</summary>
+/// <summary>Maintains a projection of all shards' facts. After resharding it builds a second projection from the new
+/// generation and switches to it once that is complete.</summary>
 /// <param name="first">The shards of the genesis.</param>
-/// <param name="make">An empty one, which finds atoms there.</param>
+/// <param name="make">Creates an empty projection over the given atoms.</param>
 public sealed class AtomFollower<T>(ShardPlacement first, Func<KnownAtoms, T> make)
 {
     (KnownAtoms Known, T Built) _now = Begin(first, make);
@@ -15,15 +15,15 @@ public sealed class AtomFollower<T>(ShardPlacement first, Func<KnownAtoms, T> ma
 
     public KnownAtoms Known => _now.Known;
 
-    /// <summary>Facts were heard.</summary>
-    /// <param name="shard">Who told them.</param>
+    /// <summary>Applies a batch of facts.</summary>
+    /// <param name="shard">The reporting shard.</param>
     /// <param name="atoms">See <see cref="KnownAtoms.Take"/>.</param>
-    /// <param name="apply">Gives them to the one that is built from this shard.</param>
-    /// <returns>True when <see cref="Now"/> is another one.</returns>
+    /// <param name="apply">Applies the facts to the projection for this shard's generation.</param>
+    /// <returns>True if <see cref="Now"/> has switched to a new projection.</returns>
     public bool Take(uint shard, AtomMap? atoms, Action<T>? apply = null)
     {
         var isNow = Known.Placement.Has(shard);
-        // The last words of a shard that has ended.
+        // Ignore late messages from a shard of an earlier generation.
         if (!isNow && shard < (_next?.Known ?? Known).Placement.First)
             return false;
         if (!isNow && _next?.Known.Placement.Has(shard) != true)

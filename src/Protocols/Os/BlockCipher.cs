@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os;
 
-/// <summary>Seals the blocks of one attempt: key = HKDF-SHA256(object key, salt = attempt id,
+/// <summary>Encrypts the blocks of one attempt: key = HKDF-SHA256(object key, salt = attempt id,
 /// info "qa/os/block/v1"); AES-256-GCM with nonce = 4 zero bytes || u64be block number. What is stored is
 /// ciphertext || tag, and its address is the SHA-256 of that.</summary>
 public sealed class BlockCipher : IDisposable
@@ -29,17 +29,16 @@ public sealed class BlockCipher : IDisposable
         CryptographicOperations.ZeroMemory(key);
     }
 
-    /// <summary>Ciphertext and tag of a block. One number is sealed with one plaintext only: the nonce is the number.
-    /// </summary>
+    /// <summary>Encrypts a block. The number is the nonce, so never use it for two different plaintexts.</summary>
     public SealedBlock Seal(ulong number, ReadOnlySpan<byte> plaintext)
     {
         Invariant.Require(plaintext.Length is > 0 and <= BlockBytes, "a block has 1 byte to 1 MiB");
         return Seal(number, plaintext, GC.AllocateUninitializedArray<byte>(plaintext.Length + TagBytes));
     }
 
-    /// <summary>The same into the caller's memory.</summary>
-    /// <param name="number">Of the block.</param>
-    /// <param name="plaintext">May stand where the blob begins.</param>
+    /// <summary>Encrypts into the caller's buffer.</summary>
+    /// <param name="number">The block number.</param>
+    /// <param name="plaintext">May be the start of the blob, to encrypt in place.</param>
     /// <param name="blob">As long as plaintext and tag.</param>
     public SealedBlock Seal(ulong number, ReadOnlySpan<byte> plaintext, Memory<byte> blob)
     {
@@ -51,8 +50,7 @@ public sealed class BlockCipher : IDisposable
         return new SealedBlock(Hashes.Sha256(blob.Span), blob, BinaryPrimitives.ReadUInt128BigEndian(tag));
     }
 
-    /// <summary>Opens ciphertext || tag. False when the bytes, the number or the key are not those it was sealed
-    /// with.</summary>
+    /// <summary>Decrypts ciphertext || tag. False if the bytes, the number or the key are wrong.</summary>
     public bool TryOpen(ulong number, ReadOnlySpan<byte> blob, out byte[] plaintext)
     {
         var opened = blob.Length <= TagBytes ? [] : GC.AllocateUninitializedArray<byte>(blob.Length - TagBytes);
@@ -60,7 +58,7 @@ public sealed class BlockCipher : IDisposable
         return plaintext.Length > 0;
     }
 
-    /// <summary>The same into the caller's memory, where the blob may stand already.</summary>
+    /// <summary>Decrypts into the caller's buffer, possibly in place.</summary>
     public bool TryOpen(ulong number, ReadOnlySpan<byte> blob, Span<byte> plaintext)
     {
         if (blob.Length <= TagBytes)
@@ -81,5 +79,5 @@ public sealed class BlockCipher : IDisposable
     public void Dispose() => _aes.Dispose();
 }
 
-/// <summary>A sealed block: its address, ciphertext || tag, and the tag again.</summary>
+/// <summary>An encrypted block: its address, ciphertext || tag, and the tag again.</summary>
 public sealed record SealedBlock(Bytes32 Hash, ReadOnlyMemory<byte> Blob, UInt128 Tag);

@@ -63,8 +63,8 @@ public sealed record BlockBody(AtomId FileParent, ulong Number, uint Size, Bytes
     }
 }
 
-/// <summary>A stretch of an object that was stored in one attempt: the whole object, or one part of it. It begins a new
-/// block, and its blocks are numbered and sealed by its own id.</summary>
+/// <summary>The content stored by one upload attempt: a whole object or one part. It starts a new block, and has its
+/// own block numbering and encryption key.</summary>
 /// <param name="Id">Salt of the blocks' key.</param>
 /// <param name="Size">Bytes of plaintext.</param>
 public readonly record struct Attempt(UInt128 Id, ulong Size)
@@ -80,7 +80,7 @@ public readonly record struct Attempt(UInt128 Id, ulong Size)
 /// <param name="Md5">osx:etag, 16 bytes: MD5 of the plaintext, or over the binary MD5s of the parts.</param>
 /// <param name="IsMultipart">Whether the attempts are parts; the ETag then ends with <c>-n</c>.</param>
 /// <param name="CreatedMs">osx:created, milliseconds since 1970.</param>
-/// <param name="WrappedKey">osx:wrappedKey: the object key sealed under the cluster key, 60 bytes.</param>
+/// <param name="WrappedKey">osx:wrappedKey: the object key encrypted with the cluster key, 60 bytes.</param>
 /// <param name="Attempts">In the order of the blocks: one, or one per part.</param>
 /// <param name="Metadata">User metadata, names ascending by UTF-8 bytes.</param>
 public sealed record FileBody(

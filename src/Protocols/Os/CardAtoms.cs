@@ -19,7 +19,7 @@ public static class CardAtoms
         return [new AddAtom(vertex), new SetValue(vertex.Key, 0, Register, Value.OfBytes(Fields.Join(card.Write)))];
     }
 
-    /// <summary>What stands there for a node, whoever wrote it; empty for nothing.</summary>
+    /// <summary>The unverified card stored for a node; empty if there is none.</summary>
     public static ReadOnlySpan<byte> Find(AtomMap atoms, Bytes32 node)
         => atoms.Find(AtomKey.Vertex(Vocabulary.App, Card.AddressOf(node)))?.Get(Register)
             is { Tag: ValueTag.Bytes } value ? value.Body.Span[sizeof(uint)..] : [];

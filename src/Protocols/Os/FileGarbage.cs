@@ -6,26 +6,25 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Os;
 
 /// <summary>An atom that nothing needs.</summary>
-/// <param name="Atom">Its name.</param>
-/// <param name="Bytes">Of plaintext, if it is a block or a File with one; else 0.</param>
+/// <param name="Atom">The atom's key.</param>
+/// <param name="Bytes">The plaintext size, for a block or a single-block File; otherwise 0.</param>
 public readonly record struct GarbageAtom(AtomKey Atom, uint Bytes);
 
 /// <summary>How much the blocks of files take, in bytes of plaintext.</summary>
-/// <param name="LiveBlocks">Blocks of files that a name means.</param>
+/// <param name="LiveBlocks">Blocks of referenced files.</param>
 /// <param name="LiveBytes">Their bytes.</param>
 /// <param name="OtherBlocks">Blocks of uploads under way, and garbage.</param>
 /// <param name="OtherBytes">Their bytes.</param>
 public readonly record struct BlockTotals(long LiveBlocks, long LiveBytes, long OtherBlocks, long OtherBytes);
 
-/// <summary>Which atoms of files are garbage, and when this node removes them. Facts may come in any order and more
+/// <summary>Decides which file atoms are garbage and when this node removes them. Facts may come in any order and more
 /// than once.
 ///
-/// An upload makes a File of its own, and only the node that took the upload ever makes a name mean it, or
-/// makes it a version, which counts the same. So:
-/// - what belongs to a File that was removed is garbage for everybody. The node that made the File removes it after
-///   the grace time; each of the others waits one turn longer, in case that one is away;
-/// - what belongs to no File yet, a File that no name means, and a block that its File does not have are garbage only
-///   if this node made them and has no such upload open. Nobody else can know.</summary>
+/// Each upload creates its own File, and only the uploading node ever references it, from a name or as a version. So:
+/// - the parts of a removed File are garbage for every node. Its author removes them after the grace period; the other
+///   nodes follow at staggered times, in case the author is offline;
+/// - parts without a File, an unreferenced File, and blocks that their File does not list are garbage only if this
+///   node wrote them and their upload is no longer open. No other node can know that.</summary>
 /// <param name="self">This node.</param>
 /// <param name="members">All nodes that hold the shards.</param>
 /// <param name="grace">How long readers may go on reading what was removed.</param>
@@ -33,23 +32,22 @@ public readonly record struct BlockTotals(long LiveBlocks, long LiveBytes, long 
 public sealed class FileGarbage(
     Bytes32 self, IReadOnlyList<Bytes32> members, TimeSpan grace, Func<AtomKey, AtomFact?> known)
 {
-    /// <summary>The least time between the end of an upload and the removal of what it left: its last ops may still be
-    /// on their way, each for half a minute.</summary>
+    /// <summary>The minimum delay between the end of an upload and its cleanup. Its last ops may still be in flight,
+    /// for half a minute each.</summary>
     public static readonly TimeSpan LateOps = TimeSpan.FromMinutes(3);
 
-    /// <summary>How much longer each next node waits for the one before it.</summary>
+    /// <summary>The stagger between successive nodes.</summary>
     public static readonly TimeSpan Turn = TimeSpan.FromMinutes(1);
 
-    /// <summary>How often it is seen whether an upload is still open.</summary>
+    /// <summary>How often to check whether an upload is still open.</summary>
     static readonly TimeSpan LookAgain = TimeSpan.FromMinutes(1);
 
     readonly Bytes32[] _members = [.. members.Order()];
 
-    /// <summary>Room that <see cref="_files"/> keeps while it is nearly empty. After a start all files were in it.
-    /// </summary>
+    /// <summary>The capacity up to which <see cref="_files"/> is not trimmed. At startup it holds every file.</summary>
     const int SpareMax = 4096;
 
-    // Only asked for single files, and summed up. Nearly all files are settled: what their atoms say is all there is.
+    // Only looked up and summed, so order does not matter. Nearly all files are settled and need no entry here.
     readonly Dictionary<Bytes32, FileTrace> _files = [];
     readonly Dictionary<Bytes32, Suspicion> _suspects = [];
     readonly HashSet<Bytes32> _changed = [];
@@ -97,8 +95,8 @@ public sealed class FileGarbage(
         }
     }
 
-    /// <summary>All facts so far are known now. Files of which the atoms say everything are not kept here any more:
-    /// those that are their only block, with one name, and removed ones without anything left.</summary>
+    /// <summary>Call when the known atoms include all facts so far. Stops tracking files whose state follows from their
+    /// atoms: single-block files with one reference, and removed files with no parts left.</summary>
     public void Settle()
     {
         foreach (var file in _changed)
@@ -118,7 +116,7 @@ public sealed class FileGarbage(
         _suspects.TrimExcess();
     }
 
-    /// <summary>Whether some garbage has waited long enough, uploads under way left aside.</summary>
+    /// <summary>Whether any garbage has waited long enough, without checking for open uploads.</summary>
     public bool IsDue(Instant now)
     {
         foreach (var file in _suspects.Keys.Where(file => !HasGarbage(_files[file])).ToList())
@@ -126,11 +124,11 @@ public sealed class FileGarbage(
         return _suspects.Any(suspect => now - suspect.Value.Since >= WaitOf(_files[suspect.Key], suspect.Value));
     }
 
-    /// <summary>What is to be removed now. It is named again until its shards say that it is gone.</summary>
+    /// <summary>The atoms to remove now. They are returned again until their shards report them gone.</summary>
     /// <param name="now">The time.</param>
     /// <param name="open">Files of the uploads that are open at this node.</param>
-    /// <param name="max">So many atoms, and the rest of the last file.</param>
-    /// <param name="atOnce">Whether what belongs to removed Files goes without grace.</param>
+    /// <param name="max">A soft limit on atoms; the last file is always completed.</param>
+    /// <param name="atOnce">Skips the grace period for the parts of removed Files.</param>
     public IReadOnlyList<GarbageAtom> Take(Instant now, IReadOnlySet<Bytes32> open, int max, bool atOnce = false)
     {
         var due = new List<GarbageAtom>();
@@ -165,7 +163,7 @@ public sealed class FileGarbage(
         return totals;
     }
 
-    /// <summary>Of all files but those that were removed, and only wait for their readers.</summary>
+    /// <summary>The size of all files, except removed ones that are kept only for reads in progress.</summary>
     public long BytesHeld() => _settled.Bytes + _files.Values.Where(static trace => trace.State != FileState.Removed)
         .Sum(static trace => trace.Blocks.Values.Sum(static block => (long)block.Size)
             + (trace.State == FileState.Alive ? trace.OnlyBlock : 0));
@@ -203,7 +201,7 @@ public sealed class FileGarbage(
         (trace.OnlyBlock, trace.BlockCount) = (onlyBlock, blockCount);
     }
 
-    // What becomes garbage by this has its grace from now on.
+    // Restarts the file's grace period.
     FileTrace Begin(Bytes32 file, Instant now)
     {
         var trace = Suspect(file, now);
@@ -224,7 +222,7 @@ public sealed class FileGarbage(
         return trace;
     }
 
-    // What is known of a file that is not kept here.
+    // Derives the state of an untracked file from its atom.
     FileTrace Settled(Bytes32 file)
         => known(AtomKey.Vertex(Vocabulary.App, file)) is not { Content: { TypeIri: Vocabulary.File } content } fact
             ? new FileTrace()
@@ -262,7 +260,7 @@ public sealed class FileGarbage(
     {
         { State: FileState.Removed } => Parts(trace, static _ => true),
         { State: FileState.Unknown } => Parts(trace, author => author == self),
-        // Its parts go behind it.
+        // Its parts are collected once the File is removed.
         { IsMeant: false } => trace.Author == self
             ? [new GarbageAtom(AtomKey.Vertex(Vocabulary.App, file), trace.OnlyBlock)]
             : [],
@@ -295,7 +293,7 @@ public sealed class FileGarbage(
 
     readonly record struct BlockTrace(Bytes32 Author, uint Size);
 
-    /// <summary>Most files have neither blocks nor edges that are atoms.</summary>
+    /// <summary>The tracked state of a file. The maps are lazy, since most files have no block or edge atoms.</summary>
     sealed class FileTrace
     {
         SortedDictionary<Bytes32, BlockTrace>? _blocks;
@@ -311,7 +309,7 @@ public sealed class FileGarbage(
         /// <summary>Bytes of a block without a vertex; 0 without one.</summary>
         public uint OnlyBlock { get; set; }
 
-        /// <summary>How many names mean it.</summary>
+        /// <summary>How many name vertices point to it.</summary>
         public int Names { get; set; }
 
         /// <summary>It is a version with an id, which needs no name.</summary>
@@ -326,7 +324,7 @@ public sealed class FileGarbage(
             => (IReadOnlyDictionary<Bytes32, (Bytes32, AtomContent)>?)_edges
                 ?? ReadOnlyDictionary<Bytes32, (Bytes32, AtomContent)>.Empty;
 
-        /// <summary>Whether a file without blocks and edges is as the other one.</summary>
+        /// <summary>Whether it has no blocks or edges and otherwise equals the other state.</summary>
         public bool IsLike(FileTrace other)
             => State != FileState.Unknown && State == other.State && Names == other.Names && Author == other.Author
                 && IsVersion == other.IsVersion

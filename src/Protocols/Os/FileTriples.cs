@@ -5,9 +5,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os;
 
-/// <summary>What queries are told of buckets, files and blocks, in the default graph. Fields are named one by one: a
-/// file's wrapped key and its metadata are not among them. Indexes keep these triples, so other ones need another
-/// version of the index.</summary>
+/// <summary>The triples for buckets, files and blocks in the default graph. The fields are an allow-list without a
+/// file's wrapped key or metadata. Indexes store these triples, so changing them needs a new index version.</summary>
 static class FileTriples
 {
     public static IEnumerable<Quad> Of(AtomHistory atom)
@@ -37,7 +36,7 @@ static class FileTriples
         .. file.OnlyBlock is { } hash ? OnlyBlock(node, file.Size, hash) : [],
     ];
 
-    // The block of a small file is no atom. It is shown like any other, so that one query fits all files.
+    // A small file's block is not an atom. It is shown like any other, so that one query fits all files.
     static Quad[] OnlyBlock(Term file, ulong size, Bytes32 hash)
     {
         var block = Term.Iri(file.Text + "#block");
@@ -56,7 +55,7 @@ static class FileTriples
             Osx(member.Role switch { Vocabulary.RoleFile => "file", Vocabulary.RoleBlock => "block", _ => "extent" }),
             member.Target)).Prepend(IsA(node, Vocabulary.FileBlocks));
 
-    /// <summary>By the address that `quil fs stat` shows: all are of one application.</summary>
+    /// <summary>Uses the address that `quil fs stat` shows, since all atoms belong to one application.</summary>
     static Term IriOf(AtomKey key) => Term.Iri($"urn:quilactors:{(key.Kind == AtomKind.Vertex ? 'v' : 'e')}:"
         + key.Id.Data + (key.Id.Segment == 0 ? "" : $":{key.Id.Segment}"));
 

@@ -3,27 +3,27 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Protocols.Os;
 
-/// <summary>A statement that has come to be true in a shard, or has ceased to.</summary>
-/// <param name="Shard">From 0 on.</param>
+/// <summary>A statement that was added to or removed from a shard.</summary>
+/// <param name="Shard">The zero-based shard index.</param>
 /// <param name="Statement">Its body; see <see cref="Statements"/>.</param>
 public readonly record struct StatementChange(int Shard, ReadOnlyMemory<byte> Statement, bool IsTrue);
 
 /// <summary>All shards at one moment, as graphs: the statements of users, and files by <see cref="FileTriples"/>. Atoms
 /// of any other type are not shown. Immutable; the memory is the shards' own.</summary>
-/// <param name="placement">Of the application.</param>
+/// <param name="placement">Maps the application's addresses to shards.</param>
 /// <param name="shards">By number.</param>
 public sealed class GraphView(ShardPlacement placement, IReadOnlyList<AtomMap> shards)
 {
     public ShardPlacement Placement => placement;
 
-    /// <summary>Also those that are not shown.</summary>
+    /// <summary>Includes atoms that are not shown.</summary>
     public long AtomCount => shards.Sum(static atoms => (long)atoms.Count);
 
     IReadOnlyList<AtomMap> Shards => shards;
 
     /// <summary>The bodies of a shard's statements; see <see cref="Statements"/>. No two atoms have one in common.
     /// </summary>
-    /// <param name="shard">From 0 on.</param>
+    /// <param name="shard">The zero-based shard index.</param>
     public IEnumerable<ReadOnlyMemory<byte>> All(int shard)
     {
         var words = shards[shard].Words;
@@ -44,15 +44,14 @@ public sealed class GraphView(ShardPlacement placement, IReadOnlyList<AtomMap> s
         }
     }
 
-    /// <summary>What makes an earlier view of the same shards this one, in this order. An atom may come twice.
-    /// </summary>
+    /// <summary>The ordered changes since an earlier view of the same shards. An atom may appear twice.</summary>
     public IEnumerable<StatementChange> Since(GraphView earlier)
     {
         return Enumerable.Range(0, shards.Count).SelectMany(shard => shards[shard].Since(earlier.Shards[shard])
             .SelectMany(change => Between(shard, change.Then, change.Now)
                 .Concat(OfFile(FileOf(change.Then))).Concat(OfFile(FileOf(change.Now)))));
 
-        // A file is shown while a name means it, which may be in another shard. A new one comes with its own.
+        // A file is shown while a name, maybe in another shard, points to it. A new File is reported by its own change.
         IEnumerable<StatementChange> OfFile(AtomKey? meant)
             => meant is { } file && earlier.Find(file) is { } then ? Between(ShardOf(file), then, Find(file)) : [];
 
@@ -68,7 +67,7 @@ public sealed class GraphView(ShardPlacement placement, IReadOnlyList<AtomMap> s
 
     public OpBody[] Insert(Quad quad) => Statements.Insert(Statements.ContentOf(placement.App, quad));
 
-    /// <summary>Nothing for a statement that nobody made.</summary>
+    /// <summary>Returns no ops if the statement was never stored.</summary>
     public OpBody[] Delete(Quad quad)
         => Find(Statements.ContentOf(placement.App, quad).Key) is { } atom ? [Statements.Delete(atom.Key)] : [];
 
@@ -84,7 +83,7 @@ public sealed class GraphView(ShardPlacement placement, IReadOnlyList<AtomMap> s
             : content.TypeIri == Statements.Type ? [content.Body]
             : [.. FileTriples.Of(atom).Select(Statements.BodyOf)];
 
-    // A File that was deleted or overwritten lives on for its readers, but no name means it. Versions are shown.
+    // A deleted or overwritten File stays alive for its readers, but no name points to it. Versions are shown.
     bool IsShown(AtomHistory atom, AtomContent content) => content.TypeIri switch
     {
         Statements.Type => atom.Get(Statements.Stated) is not null,

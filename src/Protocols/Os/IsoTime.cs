@@ -8,7 +8,7 @@ public static class IsoTime
 {
     static readonly string[] Forms = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK", "yyyy-MM-dd'T'HH:mmK", "yyyy-MM-dd"];
 
-    /// <summary>To the millisecond; null for what is no time.</summary>
+    /// <summary>Parses to millisecond precision; null if the text is not a valid time.</summary>
     public static Instant? Read(string text)
     {
         // Some clients give nanoseconds.

@@ -4,17 +4,17 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os;
 
-/// <summary>The keys of one bucket in order of their UTF-8 bytes, each with its File. There may be millions, so they
-/// are bytes in pages of some dozens: u16 length, key, File.</summary>
+/// <summary>Maps a bucket's keys to Files, in UTF-8 order. There may be millions, so rows are packed into pages of a
+/// few dozen: u16 length, key, File.</summary>
 sealed class NameIndex
 {
-    /// <summary>Appended to a prefix it skips, in one step, nearly all keys that begin with it: only keys with this
-    /// very text behind the prefix sort later.</summary>
+    /// <summary>Appended to a prefix, it skips nearly all keys with that prefix in one step: only keys that continue
+    /// with this exact text sort later.</summary>
     public const string Beyond = "\U0010FFFF\U0010FFFF";
 
     const int RowsMax = 64;
 
-    // None is empty.
+    // No page is empty.
     readonly List<Page> _pages = [];
 
     public int Count { get; private set; }
@@ -44,7 +44,7 @@ sealed class NameIndex
             : null;
     }
 
-    /// <summary>The first key behind <paramref name="after"/> that begins with <paramref name="prefix"/>.</summary>
+    /// <summary>The first key after <paramref name="after"/> that begins with <paramref name="prefix"/>.</summary>
     public (string Key, Bytes32 File)? NextAfter(string after, string prefix)
     {
         var isAfter = Utf8Order.Instance.Compare(prefix, after) <= 0;
@@ -68,7 +68,7 @@ sealed class NameIndex
     public static string Later(string left, string right)
         => Utf8Order.Instance.Compare(left, right) >= 0 ? left : right;
 
-    /// <summary>The last page that begins with this key or one before it; -1 when all are behind it.</summary>
+    /// <summary>The last page whose first key is at or before this key; -1 if there is none.</summary>
     int PageOf(ReadOnlySpan<byte> name)
     {
         var (low, high) = (0, _pages.Count);

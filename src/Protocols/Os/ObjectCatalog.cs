@@ -15,7 +15,7 @@ public sealed record FileRow(Bytes32 Address, uint Shard, FileBody Body)
     /// <summary>Its registers, by the property.</summary>
     public IReadOnlyDictionary<Bytes32, string> Settings { get; init; } = AtomFact.NoSettings;
 
-    /// <summary>Set since it was made (<see cref="Vocabulary.Tags"/>); null when they were not.</summary>
+    /// <summary>The tags set after the upload (<see cref="Vocabulary.Tags"/>); null if none were.</summary>
     public string? Tags => Settings.GetValueOrDefault(Vocabulary.Tags);
 
     public VersionMark? Mark => VersionMark.Of(Settings);
@@ -26,10 +26,10 @@ public sealed record FileRow(Bytes32 Address, uint Shard, FileBody Body)
 
     public Retention? Retention => Retention.Read(SetOrNoted(Vocabulary.Retention, ObjectLock.RetentionNote));
 
-    /// <summary>ON or OFF; null when nobody said.</summary>
+    /// <summary>ON or OFF; null if never set.</summary>
     public string? LegalHold => SetOrNoted(Vocabulary.LegalHold, ObjectLock.HoldNote);
 
-    /// <summary>Whether it cannot be deleted for good.</summary>
+    /// <summary>Whether object lock prevents its permanent deletion.</summary>
     public bool IsLocked(Instant now, bool bypasses)
         => LegalHold == ObjectLock.On || Retention?.Binds(now, bypasses) == true;
 
@@ -37,7 +37,7 @@ public sealed record FileRow(Bytes32 Address, uint Shard, FileBody Body)
         => Settings.GetValueOrDefault(property) ?? Body.Metadata.FirstOrDefault(item => item.Key == note).Value;
 }
 
-/// <summary>A block of a file, in order. One without a vertex of its own is at its File.</summary>
+/// <summary>A block of a file. One without its own vertex has the address of its File.</summary>
 public readonly record struct BlockRow(Bytes32 Address, uint Shard, BlockBody Body);
 
 /// <summary>A page of a listing.</summary>
@@ -47,7 +47,8 @@ public sealed record CatalogPage(
 /// <summary>The index over buckets, names, files and blocks of one node: derived from its shards' atoms, kept in memory
 /// in the order of listings, rebuilt when the shards recover. Facts may come in any order and more than once.
 /// </summary>
-/// <param name="known">An atom as it was before the newest facts: files are read where the shards have them.</param>
+/// <param name="known">Looks up an atom as it was before the newest facts. Files are read through it instead of being
+/// copied here.</param>
 public sealed class ObjectCatalog(Func<AtomKey, AtomFact?> known)
 {
     readonly SortedDictionary<string, long> _buckets = new(Utf8Order.Instance);
@@ -105,7 +106,7 @@ public sealed class ObjectCatalog(Func<AtomKey, AtomFact?> known)
 
     public bool TryGetBucket(string bucket, out long createdMs) => _buckets.TryGetValue(bucket, out createdMs);
 
-    /// <summary>What was set for the bucket, by the property; also of one that was deleted.</summary>
+    /// <summary>The bucket's settings by property, even if it was deleted.</summary>
     public IReadOnlyDictionary<Bytes32, string> SettingsOf(string bucket)
         => _bucketSettings.GetValueOrDefault(bucket) ?? AtomFact.NoSettings;
 
@@ -127,14 +128,14 @@ public sealed class ObjectCatalog(Func<AtomKey, AtomFact?> known)
     /// <summary>Whether any key of the bucket has a version.</summary>
     public bool HasObjects(string bucket) => _names.TryGetValue(bucket, out var names) && !names.IsEmpty;
 
-    /// <summary>The File address a key means now; null when there is none.</summary>
+    /// <summary>The address of a key's current File; null if there is none.</summary>
     public Bytes32? CurrentFile(string bucket, string key)
         => _names.TryGetValue(bucket, out var names) ? names.Current.Get(key) : null;
 
-    /// <summary>A key, for who reads or changes it.</summary>
-    /// <param name="bucket">Where.</param>
-    /// <param name="key">Which.</param>
-    /// <param name="version">The id of the version that is meant; null for the newest.</param>
+    /// <summary>The state of a key, for a read or a change.</summary>
+    /// <param name="bucket">The bucket's name.</param>
+    /// <param name="key">The object's key.</param>
+    /// <param name="version">The id of the target version; null for the newest.</param>
     /// <param name="own">A File that may be a version already.</param>
     public NameState StateOf(string bucket, string key, string? version = null, Bytes32? own = null)
     {
@@ -159,7 +160,7 @@ public sealed class ObjectCatalog(Func<AtomKey, AtomFact?> known)
             ? new FileRow(address, fact.Shard, body) { Settings = fact.Settings }
             : null;
 
-    /// <summary>A file that is alive, or was until lately.</summary>
+    /// <summary>A file that is alive or was removed recently.</summary>
     public FileRow? FileToRead(Bytes32 address) => File(address) ?? _removed.File(address);
 
     /// <summary>A file's blocks in order; false when some of them, or their hyperedge, are not here.</summary>
@@ -218,8 +219,8 @@ public sealed class ObjectCatalog(Func<AtomKey, AtomFact?> known)
             && _blocks.TryGetValue(edge.Members[(int)position + 1].Target.Id.Data, out block);
     }
 
-    /// <summary>Keys in order, rolled up behind the delimiter. A name whose File has not come yet is left out and
-    /// reported in <paramref name="missing"/>: its shard lags, ask again after catching up.</summary>
+    /// <summary>Lists keys in order, rolled up at the delimiter. A key whose File has not arrived is left out and
+    /// reported in <paramref name="missing"/>: its shard lags, so retry after catching up.</summary>
     public CatalogPage List(
         string bucket, string prefix, string delimiter, string startAfter, int max, ICollection<Bytes32> missing)
     {
@@ -233,7 +234,7 @@ public sealed class ObjectCatalog(Func<AtomKey, AtomFact?> known)
             {
                 var rolled = RolledUp(next.Key, prefix, delimiter);
                 from = rolled is null ? next.Key : NameIndex.Later(next.Key, rolled + NameIndex.Beyond);
-                // A page that ended with this prefix goes on behind all its keys.
+                // If the previous page ended with this prefix, skip all its keys.
                 if (rolled is not null && (rolled == startAfter || rolled == last))
                     continue;
                 if (files.Count + prefixes.Count + missing.Count >= max)
@@ -250,11 +251,11 @@ public sealed class ObjectCatalog(Func<AtomKey, AtomFact?> known)
         return new CatalogPage(files, prefixes, truncated, truncated ? last : "");
     }
 
-    /// <summary>The same with all versions and delete markers.</summary>
-    /// <param name="bucket">Where.</param>
+    /// <summary>Lists all versions and delete markers.</summary>
+    /// <param name="bucket">The bucket's name.</param>
     /// <param name="prefix">What the keys begin with.</param>
     /// <param name="delimiter">Empty for none.</param>
-    /// <param name="after">The page begins behind this version of this key; without a version, behind the key.</param>
+    /// <param name="after">The page starts after this version of this key; without a version, after the key.</param>
     /// <param name="max">Versions and prefixes together.</param>
     /// <param name="missing">Gets the Files that have not come yet.</param>
     public VersionPage ListVersions(

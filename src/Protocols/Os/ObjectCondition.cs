@@ -2,33 +2,32 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os;
 
-/// <summary>How a condition came out.</summary>
+/// <summary>The result of evaluating a precondition.</summary>
 public enum ConditionVerdict
 {
     Holds,
 
-    /// <summary>It asks something of an object, and there is none.</summary>
+    /// <summary>The condition needs an object, and there is none.</summary>
     Missing,
     Fails,
 }
 
-/// <summary>What must be true of the object that a key means for it to be replaced or removed. What is not named is not
-/// asked.</summary>
+/// <summary>The preconditions for replacing or deleting an object. Unset properties are not checked.</summary>
 public sealed record ObjectCondition
 {
     /// <summary>Any object, as an entity tag.</summary>
     public const string Any = "*";
 
-    /// <summary>Nothing is asked.</summary>
+    /// <summary>No precondition.</summary>
     public static ObjectCondition None { get; } = new();
 
-    /// <summary>It has one of these ETags. Empty: not asked.</summary>
+    /// <summary>The object has one of these ETags; not checked if empty.</summary>
     public IReadOnlyList<string> Match { get; init; } = [];
 
     /// <summary>It has none of these ETags, or is not there.</summary>
     public IReadOnlyList<string> NoneMatch { get; init; } = [];
 
-    /// <summary>It has so many bytes.</summary>
+    /// <summary>The object has exactly this size.</summary>
     public ulong? Size { get; init; }
 
     /// <summary>It was completed in this second.</summary>
@@ -40,7 +39,7 @@ public sealed record ObjectCondition
     public bool IsNone => Match.Count == 0 && NoneMatch.Count == 0 && Size is null && Modified is null
         && UnmodifiedSince is null;
 
-    /// <param name="current">What the key means now; null when there is no object.</param>
+    /// <param name="current">The current object; null if there is none.</param>
     public ConditionVerdict Check(FileBody? current)
     {
         if (current is null)

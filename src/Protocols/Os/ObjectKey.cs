@@ -7,7 +7,8 @@ namespace QuilActors.Protocols.Os;
 /// associated data "qa/os/key/v1" || file address, so a wrapped key does not open in another file.</summary>
 public static class ObjectKey
 {
-    /// <summary>The note of an object under a named key: what the key service needs to give its data key.</summary>
+    /// <summary>The system metadata name of an SSE-KMS envelope, from which the key service recovers the data
+    /// key.</summary>
     public const string NamedNote = ObjectRules.NotePrefix + "kms";
 
     public const int KeyBytes = 32;
@@ -54,8 +55,8 @@ public static class ObjectKey
         return true;
     }
 
-    /// <summary>The key of the blocks of an object under a named key: neither the cluster key nor the data key of the
-    /// key service opens them alone.</summary>
+    /// <summary>Derives the block key of an SSE-KMS object, so that neither the cluster key nor the data key alone can
+    /// decrypt it.</summary>
     public static byte[] Joined(byte[] objectKey, ReadOnlySpan<byte> dataKey)
         => HMACSHA256.HashData(dataKey, [.. "qa/os/named-key/v1"u8, .. objectKey]);
 

@@ -9,11 +9,11 @@ public static class ObjectRules
     public const int ContentTypeBytesMax = 1024;
     public const int MetadataBytesMax = 2048;
 
-    /// <summary>Metadata whose names begin so are notes of the edge: not the user's, and not counted with it. No header
-    /// can have such a name.</summary>
+    /// <summary>The prefix of system metadata ("notes"), which gateways store beside user metadata and which does not
+    /// count towards its limit. No header can have such a name.</summary>
     public const string NotePrefix = ":x-quil-";
 
-    /// <summary>Notes of one object, each of at most <see cref="MetadataBytesMax"/>.</summary>
+    /// <summary>The most system metadata entries per object, each of at most <see cref="MetadataBytesMax"/>.</summary>
     public const int NotesMax = 16;
 
     static readonly string[] ForbiddenPrefixes = ["xn--", "sthree-"];
@@ -33,7 +33,7 @@ public static class ObjectRules
         => key.Length is > 0 and <= KeyBytesMax && Utf8Order.IsWellFormed(key)
             && Vocabulary.ByteCount(key) <= KeyBytesMax;
 
-    /// <summary>Names and values together at most 2 KiB, notes apart.</summary>
+    /// <summary>Names and values together have at most 2 KiB, not counting system metadata.</summary>
     public static bool IsMetadata(IReadOnlyDictionary<string, string> metadata)
         => metadata.All(pair => Utf8Order.IsWellFormed(pair.Key) && Utf8Order.IsWellFormed(pair.Value))
             && metadata.Where(pair => !IsNote(pair.Key))

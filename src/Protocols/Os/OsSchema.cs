@@ -40,7 +40,7 @@ public sealed class OsSchema : ISchemaRules
         _ => true,
     };
 
-    /// <summary>A Block names its ciphertext, and so does a File of one block that is no vertex.</summary>
+    /// <summary>The blob that a Block references, or a single-block File without a Block vertex.</summary>
     public BlobRef? BlobOf(AtomKind kind, string typeIri, ReadOnlySpan<byte> body) => typeIri switch
     {
         _ when kind != AtomKind.Vertex => null,
@@ -49,7 +49,7 @@ public sealed class OsSchema : ISchemaRules
         _ => null,
     };
 
-    /// <summary>A bucket is one while it has a time of creation, a name while it means a File.</summary>
+    /// <summary>A bucket exists while it has a creation time, a name while it points to a File.</summary>
     public Bytes32? RegisterOf(string typeIri) => typeIri switch
     {
         Vocabulary.Bucket => Vocabulary.Created,
@@ -59,7 +59,7 @@ public sealed class OsSchema : ISchemaRules
         _ => null,
     };
 
-    /// <summary>Registers of a type whose text can be changed at any time and need not be there.</summary>
+    /// <summary>A type's optional, mutable text registers.</summary>
     public static IReadOnlyList<Bytes32> SettingsOf(string typeIri) => typeIri switch
     {
         Vocabulary.Bucket => BucketSettings,
@@ -67,12 +67,12 @@ public sealed class OsSchema : ISchemaRules
         _ => [],
     };
 
-    /// <summary>Each upload makes a File at an address of its own, and its blocks have it in theirs.</summary>
+    /// <summary>Each upload's File has a unique address, and its blocks' addresses derive from that.</summary>
     public bool IsUsedOnce(string typeIri)
         => typeIri is Vocabulary.File or Vocabulary.Block or Vocabulary.FileBlocks or Vocabulary.BucketEvent
             or WriteIntent.Type;
 
-    /// <summary>Fields and registers of an atom as pairs for people, in the vocabulary's words.</summary>
+    /// <summary>An atom's fields and registers as human-readable pairs, by prefixed name.</summary>
     public static IReadOnlyDictionary<string, string> Describe(AtomContent content, Func<Bytes32, Value?> register)
     {
         var pairs = new SortedDictionary<string, string>(StringComparer.Ordinal);

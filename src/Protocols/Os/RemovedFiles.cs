@@ -3,14 +3,14 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os;
 
-/// <summary>Files that were replaced or deleted lately. Their blocks stay a while, so that who reads one comes to its
-/// end; this says which blocks they are. The oldest is forgotten first.</summary>
+/// <summary>A FIFO cache of recently replaced or deleted files and their block lists, so that reads in progress can
+/// finish while the blocks still exist.</summary>
 sealed class RemovedFiles
 {
     /// <summary>Files and members of their hyperedges that are remembered.</summary>
     const int PlacesMax = 1 << 18;
 
-    // Only asked for single files.
+    // Never enumerated, so order does not matter.
     readonly Dictionary<Bytes32, Entry> _files = [];
     readonly Queue<(Bytes32 File, int Places)> _order = new();
     int _places;

@@ -15,12 +15,12 @@ public static class Vocabulary
     public const string Block = OsPrefix + "Block";
     public const string Bucket = OsxPrefix + "Bucket";
 
-    /// <summary>The name (bucket, key): a vertex at an address that follows from both. Its register
-    /// <see cref="Current"/> says which File the key means now.</summary>
+    /// <summary>The name vertex of an object, at an address derived from bucket and key. Its register
+    /// <see cref="Current"/> points to the key's File.</summary>
     public const string ObjectName = OsxPrefix + "ObjectName";
     public const string FileBlocks = OsxPrefix + "FileBlocks";
 
-    /// <summary>An event of a bucket that its queue does not have yet.</summary>
+    /// <summary>A bucket event that has not been delivered to its queue yet.</summary>
     public const string BucketEvent = OsxPrefix + "BucketEvent";
 
     public const uint RoleFile = 0;
@@ -38,8 +38,8 @@ public static class Vocabulary
 
     static readonly Bytes32 OsApp = new PrefixHash("QA/os/app/v1").Of(ReadOnlySpan<byte>.Empty);
 
-    /// <summary>Register of a bucket or a File: its tags (<see cref="TagList"/>). A File without it has those that it
-    /// came with.</summary>
+    /// <summary>Register of a bucket or a File: its tags (<see cref="TagList"/>). A File without it has the tags given
+    /// at upload.</summary>
     public static readonly Bytes32 Tags = Names.PropertyId(OsxPrefix + "tags");
 
     /// <summary>Register of a bucket: which web pages may use it, a CORSConfiguration of S3.</summary>
@@ -69,10 +69,10 @@ public static class Vocabulary
     /// <summary>Register of a File: its <see cref="Versions.VersionMark"/>.</summary>
     public static readonly Bytes32 Version = Names.PropertyId(OsxPrefix + "version");
 
-    /// <summary>Register of a File: its <see cref="Buckets.Retention"/>, in the place of one it came with.</summary>
+    /// <summary>Register of a File: its <see cref="Buckets.Retention"/>, overriding that of the upload.</summary>
     public static readonly Bytes32 Retention = Names.PropertyId(OsxPrefix + "retention");
 
-    /// <summary>Register of a File: ON or OFF, in the place of what it came with.</summary>
+    /// <summary>Register of a File: ON or OFF, overriding the value given at upload.</summary>
     public static readonly Bytes32 LegalHold = Names.PropertyId(OsxPrefix + "legalHold");
 
     /// <summary>The application whose shards hold the files: H("QA/os/app/v1").</summary>

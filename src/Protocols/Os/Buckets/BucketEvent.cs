@@ -7,27 +7,27 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Buckets;
 
-/// <summary>The request behind a change, as its event tells of it.</summary>
-/// <param name="Kind">How an object came in one piece: Put, Post or Copy.</param>
+/// <summary>The request that caused a change, as reported in bucket events.</summary>
+/// <param name="Kind">How a single-part object was created: Put, Post or Copy.</param>
 public sealed record Cause(string Kind, string Principal, string Address, string RequestId)
 {
     /// <summary>The owner of the node, or the node itself.</summary>
     public static Cause Node { get; } = new("Put", "root", "", "");
 }
 
-/// <summary>Fixed fields of osx:BucketEvent: a message on its way to a queue. It comes to be in the batch of the change
-/// that it tells of, and is removed when the queue has it.</summary>
+/// <summary>Fixed fields of osx:BucketEvent: an outbox entry for a queue. It is written in the same batch as the change
+/// that it reports, and removed after delivery.</summary>
 public sealed record BucketEvent(string Queue, string Message, long CreatedMs)
 {
     const int MessageBytesMax = 32 << 10;
 
-    /// <summary>In the form of S3.</summary>
-    /// <param name="rule">Which asks for it.</param>
+    /// <summary>Builds an S3 event notification.</summary>
+    /// <param name="rule">The matching notification rule.</param>
     /// <param name="name">Like <c>ObjectCreated:Put</c>.</param>
-    /// <param name="file">The version that came, went or changed.</param>
-    /// <param name="isVersioned">Whether its id is told.</param>
+    /// <param name="file">The version that was created, removed or changed.</param>
+    /// <param name="isVersioned">Whether to include the version id.</param>
     /// <param name="cause">Who did it.</param>
-    /// <param name="at">When; later than for the change of the key before.</param>
+    /// <param name="at">The event time; later than that of the key's previous change.</param>
     public static BucketEvent Of(
         Notification rule, string name, FileRow file, bool isVersioned, Cause cause, Instant at)
     {

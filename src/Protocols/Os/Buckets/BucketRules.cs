@@ -17,9 +17,9 @@ public enum Versioning
     Suspended,
 }
 
-/// <summary>What a bucket does against being public by mistake.</summary>
-/// <param name="RefusesPolicy">A policy that is public cannot be set.</param>
-/// <param name="Restricts">One that is set counts for nobody without a key.</param>
+/// <summary>A bucket's public access block.</summary>
+/// <param name="RefusesPolicy">BlockPublicPolicy: a public policy cannot be set.</param>
+/// <param name="Restricts">RestrictPublicBuckets: a public policy gives anonymous callers no access.</param>
 public sealed record AccessBlock(bool RefusesPolicy, bool Restricts)
 {
     public static AccessBlock Parse(string text)
@@ -30,7 +30,7 @@ public sealed record AccessBlock(bool RefusesPolicy, bool Restricts)
     }
 }
 
-/// <summary>How objects are sealed that do not say it themselves.</summary>
+/// <summary>A bucket's default server-side encryption.</summary>
 /// <param name="Key">Id, ARN or alias of a key of the key service; null for the cluster key alone.</param>
 public sealed record DefaultEncryption(string? Key)
 {
@@ -45,14 +45,14 @@ public sealed record DefaultEncryption(string? Key)
         var key = rule.Only("SSEAlgorithm", "KMSMasterKeyID").Word("KMSMasterKeyID") is { Length: > 0 } id ? id : null;
         return (rule.Choice("SSEAlgorithm", Plain, Named), key) switch
         {
-            (Named, null) => throw SettingXml.NotOffered($"{Named} without a named key"),
-            (Plain, not null) => throw SettingXml.Invalid($"a key goes with {Named} alone"),
+            (Named, null) => throw SettingXml.NotOffered($"{Named} without a KMS key id"),
+            (Plain, not null) => throw SettingXml.Invalid($"KMSMasterKeyID requires the SSEAlgorithm {Named}"),
             _ => new DefaultEncryption(key),
         };
     }
 }
 
-/// <summary>All that is set for a bucket, read once. Immutable.</summary>
+/// <summary>A bucket's parsed configuration. Immutable.</summary>
 public sealed class BucketRules
 {
     readonly IReadOnlyDictionary<Bytes32, string> _settings;
@@ -68,7 +68,7 @@ public sealed class BucketRules
         Lock = Read(Vocabulary.Lock, ObjectLock.Parse);
         Encryption = Read(Vocabulary.Encryption, DefaultEncryption.Parse);
         Events = Read(Vocabulary.Events, Notifications.Parse) ?? [];
-        // A lock wins over a suspension that another node took in the same moment.
+        // Object lock wins over a concurrent suspension of versioning on another node.
         Versioning = Lock is not null ? Versioning.Enabled : TextOf(Vocabulary.Versioning) switch
         {
             null => Versioning.Never,
@@ -96,21 +96,21 @@ public sealed class BucketRules
     public string? TextOf(Bytes32 property) => !_settings.TryGetValue(property, out var text) ? null
         : property == Vocabulary.Policy ? StoredPolicy.Decode(text).Document : text;
 
-    /// <param name="own">What the policies of the user say.</param>
-    /// <param name="access">What is asked.</param>
+    /// <param name="own">The decision of the user's own policies.</param>
+    /// <param name="access">The request.</param>
     public bool Allows(Ruling own, AccessRequest access)
         => !(access.User is null && AccessBlock is { Restricts: true } && Policy is { IsPublic: true })
             && BucketPolicy.Allows(Policy, own, access);
 
-    /// <summary>The text that is kept when a client sets this one; null takes the setting away.</summary>
-    /// <exception cref="Refusal">It is not valid, or does not go with what is set.</exception>
+    /// <summary>Validates a setting and returns the text to store; null removes the setting.</summary>
+    /// <exception cref="Refusal">It is invalid or conflicts with another setting.</exception>
     public string? Checked(string bucket, Bytes32 property, string? text)
     {
         if (property == Vocabulary.Versioning)
             return text is not (nameof(Versioning.Enabled) or nameof(Versioning.Suspended))
-                ? throw SettingXml.Malformed("Status is Enabled or Suspended")
+                ? throw SettingXml.Malformed("Status must be Enabled or Suspended")
                 : Lock is null || text == nameof(Versioning.Enabled) ? text
-                : throw new Refusal("InvalidBucketState", "a bucket with object lock keeps its versions");
+                : throw new Refusal("InvalidBucketState", "a bucket with object lock cannot suspend versioning");
         if (property == Vocabulary.Lock)
             return Valid(text ?? "", ObjectLock.Parse) is var valid && Versioning == Versioning.Enabled ? valid
                 : throw new Refusal("InvalidBucketState", "object lock needs versioning; enable that first");
@@ -133,7 +133,7 @@ public sealed class BucketRules
         return text;
     }
 
-    // What is set was checked before. A text that a faulty member wrote must not stop all files.
+    // Settings are validated when written. An invalid one from a faulty member must not stop the object store.
     T? Read<T>(Bytes32 property, Func<string, T> parse)
         where T : class
     {

@@ -4,16 +4,16 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Buckets;
 
-/// <summary>Events that no queue has yet, and when this node sends them: its own at once, those of another node after
-/// its turn, in case that one is away. Facts may come in any order and more than once.</summary>
+/// <summary>The transactional outbox for bucket events. A node sends its own events immediately, and those of other
+/// nodes after a staggered delay, in case they are offline. Facts may come in any order and more than once.</summary>
 /// <param name="self">This node.</param>
 /// <param name="members">All nodes that hold the shards.</param>
 public sealed class EventOutbox(Bytes32 self, IReadOnlyList<Bytes32> members)
 {
-    /// <summary>How much longer each next node waits for the one before it.</summary>
+    /// <summary>The stagger between successive nodes.</summary>
     public static readonly TimeSpan Turn = TimeSpan.FromSeconds(30);
 
-    /// <summary>So long an event waits for room in the queues.</summary>
+    /// <summary>How long an event is retried while the queues are full.</summary>
     public static readonly TimeSpan RoomWaitMax = TimeSpan.FromDays(1);
 
     readonly TimeSpan _wait = Turn * (1 + members.Count(member => member.CompareTo(self) < 0));
@@ -25,7 +25,7 @@ public sealed class EventOutbox(Bytes32 self, IReadOnlyList<Bytes32> members)
     /// <summary>When the next one is to be sent; null when there is none.</summary>
     public Instant? Due => _order.Count == 0 ? null : _order.Min.Due;
 
-    /// <summary>Whether an event has come to its end: the queue has it, or never will.</summary>
+    /// <summary>Whether an event was delivered or has failed permanently.</summary>
     public static bool IsOver(BucketEvent sent, Answer answer, Instant now) => answer.Code switch
     {
         Refusal.Unavailable or Refusal.Failed => false,
@@ -48,7 +48,7 @@ public sealed class EventOutbox(Bytes32 self, IReadOnlyList<Bytes32> members)
             _order.Remove((known.Due, key));
     }
 
-    /// <summary>What is to be sent now. It is named again until it is removed.</summary>
+    /// <summary>The events that are due. They are returned again until removed.</summary>
     public IReadOnlyList<(AtomKey Key, BucketEvent Event)> Take(Instant now, int max)
         => [.. _order.TakeWhile(one => one.Due <= now).Take(max).Select(one => (one.Key, Read(one.Key)))];
 

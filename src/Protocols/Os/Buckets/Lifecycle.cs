@@ -19,14 +19,14 @@ public sealed class Lifecycle
 
     Lifecycle(Rule[] rules) => _rules = rules;
 
-    /// <summary>What all keys begin with that may expire; null when none does.</summary>
+    /// <summary>The common prefix of all keys that can expire; null if none can.</summary>
     public string? Prefix => _rules.Where(rule => rule.ExpiresObjects).Select(rule => rule.Prefix).ToArray()
         is [var first, ..] all
         ? first[..all.Min(one => one.AsSpan().CommonPrefixLength(first))] is var shared
             && Utf8Order.IsWellFormed(shared) ? shared : shared[..^1]
         : null;
 
-    /// <summary>The document as it is kept.</summary>
+    /// <summary>Normalises the document for storage.</summary>
     public static string Normal(string text) => SettingXml.WithIds(SettingXml.Parse(text, Root), "Rule", "ID");
 
     public static Lifecycle Parse(string text)
@@ -38,12 +38,12 @@ public sealed class Lifecycle
         return new Lifecycle([.. rules.Where(rule => rule.IsEnabled)]);
     }
 
-    /// <summary>Of an object while it is the current one.</summary>
+    /// <summary>When an object expires if it remains the current version.</summary>
     public Expiry? OfCurrent(FileRow file) => Earliest(rule
         => rule.Takes(file) ? rule.Date ?? After(file.Body.CreatedMs, rule.Days) : null);
 
-    /// <summary>The current object is deleted then as by a client. Any other version goes for good, and so does a
-    /// delete marker with nothing behind it.</summary>
+    /// <summary>When a version expires. The current object is then deleted as if by a client. Any other version is
+    /// deleted permanently, as is a delete marker that is its key's only version.</summary>
     public Expiry? Of(VersionRow version) => version switch
     {
         { IsLatest: false } => Earliest(rule => rule.Takes(version.File) && version.Newer > rule.Kept
@@ -55,7 +55,7 @@ public sealed class Lifecycle
         _ => null,
     };
 
-    /// <summary>A lock keeps a version from going for good, not from getting a delete marker before it.</summary>
+    /// <summary>Object lock prevents permanent deletion, but not the addition of a delete marker.</summary>
     public bool IsDue(VersionRow version, Instant now) => Of(version)?.At <= now
         && (version.IsLatest || !version.File.IsLocked(now, bypasses: false));
 
@@ -88,13 +88,13 @@ public sealed class Lifecycle
         if ((current ?? older ?? uploads) is null || current is { HasElements: false }
             || (read.Days is null ? 0 : 1) + (read.Date is null ? 0 : 1) + (read.RemovesMarkers ? 1 : 0) > 1
             || (older is not null && read.NoncurrentDays is null) || (uploads is not null && read.UploadDays is null))
-            throw SettingXml.Malformed("a rule has something that expires, each with one time");
+            throw SettingXml.Malformed("a rule needs at least one expiration action, each with exactly one time");
         return (read.RemovesMarkers || uploads is not null) && read is not { Tags: [], Above: null, Below: null }
-            ? throw SettingXml.Invalid("delete markers and uploads are chosen by prefix alone") : read;
+            ? throw SettingXml.Invalid("delete markers and uploads can be filtered only by prefix") : read;
     }
 
     static Instant Midnight(string text) => IsoTime.Read(text) is { } time && time.Ticks % TimeSpan.TicksPerDay == 0
-        ? time : throw SettingXml.Invalid("Date is a midnight UTC, like 2030-01-31T00:00:00Z");
+        ? time : throw SettingXml.Invalid("Date must be a midnight UTC, like 2030-01-31T00:00:00Z");
 
     static Rule Filtered(XElement rule)
     {
@@ -102,7 +102,7 @@ public sealed class Lifecycle
         if (filter is null)
             return new Rule(id, rule.Word("Prefix") ?? "", []);
         if (rule.One("Prefix") is not null || filter.Elements().Count() > 1)
-            throw SettingXml.Malformed("a rule has a Prefix or a Filter, and a Filter one element; join more by And");
+            throw SettingXml.Malformed("use either Prefix or a Filter with one element; combine several with And");
         var all = (filter.One("And") ?? filter).Only("Prefix", "Tag", "ObjectSizeGreaterThan", "ObjectSizeLessThan");
         KeyValuePair<string, string>[] tags = [.. all.All("Tag").Select(
             tag => KeyValuePair.Create(tag.Only("Key", "Value").Word("Key") ?? "", tag.Word("Value") ?? ""))];
@@ -134,7 +134,7 @@ public sealed class Lifecycle
 
         public long? NoncurrentDays { get; init; }
 
-        /// <summary>So many versions behind the current one stay.</summary>
+        /// <summary>The number of noncurrent versions to retain.</summary>
         public long Kept { get; init; }
 
         public long? UploadDays { get; init; }

@@ -11,7 +11,7 @@ public sealed record Notification(string Id, string Queue, IReadOnlyList<string>
     public string QueueName => Queue[(Queue.LastIndexOf(':') + 1)..];
 
     /// <param name="name">Like <c>ObjectCreated:Put</c>.</param>
-    /// <param name="key">Of the object.</param>
+    /// <param name="key">The object's key.</param>
     public bool Takes(string name, string key) => key.StartsWith(Prefix, StringComparison.Ordinal)
         && key.EndsWith(Suffix, StringComparison.Ordinal) && Events.Any(one => Statement.Matches(one, "s3:" + name));
 }
@@ -31,7 +31,7 @@ public static class Notifications
         .. Kind("LifecycleExpiration", "Delete", "DeleteMarkerCreated"), .. Kind("ObjectTagging", "Put", "Delete"),
     ];
 
-    /// <summary>The document as it is kept; null for one without rules.</summary>
+    /// <summary>Normalises the document for storage; null if it has no rules.</summary>
     public static string? Normal(string text)
         => SettingXml.Parse(text, Root) is { HasElements: true } root ? SettingXml.WithIds(root, Element, "Id") : null;
 
@@ -42,7 +42,7 @@ public static class Notifications
             throw SettingXml.NotOffered("a destination other than a queue");
         Notification[] rules = [.. root.Elements().Select(Read)];
         SettingXml.RequireIds([.. rules.Select(rule => rule.Id)]);
-        return rules.Length <= RulesMax ? rules : throw SettingXml.Invalid($"there are at most {RulesMax} rules");
+        return rules.Length <= RulesMax ? rules : throw SettingXml.Invalid($"at most {RulesMax} rules are allowed");
     }
 
     static IEnumerable<string> Kind(string kind, params string[] names)
@@ -52,18 +52,18 @@ public static class Notifications
     {
         var queue = rule.Only("Id", "Queue", "Event", "Filter").Word("Queue") ?? "";
         if (queue.Split(':') is not ["arn", "aws", "sqs", _, _, var name] || !Services.Input.IsName(name, 80, "_-"))
-            throw SettingXml.Invalid("Queue is the ARN of a standard queue");
+            throw SettingXml.Invalid("Queue must be the ARN of a standard queue");
         string[] events = [.. rule.All("Event").Select(one => one.Only().Value)];
         if (events.Length == 0 || events.Except(Known).Any())
-            throw SettingXml.Invalid($"a rule has events of these: {string.Join(", ", Known)}");
+            throw SettingXml.Invalid($"a rule needs one or more of these events: {string.Join(", ", Known)}");
         var ends = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var filter in rule.One("Filter")?.Only("S3Key").One("S3Key")?.Only("FilterRule").Elements() ?? [])
         {
-            // Keys are written as in the events.
+            // Filter values are URL-encoded, like the keys in events.
             var end = filter.Only("Name", "Value").Word("Name")?.ToLowerInvariant();
             if (end is not ("prefix" or "suffix")
                 || !ends.TryAdd(end, Uri.UnescapeDataString((filter.Word("Value") ?? "").Replace('+', ' '))))
-                throw SettingXml.Invalid("a filter has one prefix and one suffix at most");
+                throw SettingXml.Invalid("a filter may have at most one prefix and one suffix");
         }
         return new Notification(rule.Word("Id") ?? "", queue, events, ends.GetValueOrDefault("prefix", ""),
             ends.GetValueOrDefault("suffix", ""));

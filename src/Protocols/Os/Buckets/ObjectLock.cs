@@ -4,7 +4,8 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Os.Buckets;
 
 /// <summary>Until when a version cannot be deleted.</summary>
-/// <param name="IsCompliance">By nobody; else by nobody but who may bypass governance, and says so.</param>
+/// <param name="IsCompliance">Compliance mode, which nobody can bypass. Governance mode can be bypassed on request by a
+/// caller with that permission.</param>
 /// <param name="Until">To the millisecond.</param>
 public sealed record Retention(bool IsCompliance, Instant Until)
 {
@@ -19,14 +20,14 @@ public sealed record Retention(bool IsCompliance, Instant Until)
 
     public bool Binds(Instant now, bool bypasses) => now < Until && (IsCompliance || !bypasses);
 
-    /// <summary>While it binds it can only be made longer.</summary>
+    /// <summary>While a retention applies, it can only be extended.</summary>
     public bool MayBecome(Retention? next, Instant now, bool bypasses)
         => !Binds(now, bypasses) || (next?.IsCompliance == IsCompliance && next.Until >= Until);
 
     public string ToText() => string.Create(CultureInfo.InvariantCulture, $"{Mode} {IsoTime.Write(Until)}");
 }
 
-/// <summary>That versions in a bucket can be locked, and for how long new ones are unless they say otherwise.</summary>
+/// <summary>A bucket's object lock configuration, with the default retention for new versions.</summary>
 /// <param name="Mode">Null without such a default.</param>
 public sealed record ObjectLock(string? Mode, int Days, int Years)
 {
@@ -35,7 +36,7 @@ public sealed record ObjectLock(string? Mode, int Days, int Years)
     /// <summary>The setting without a default.</summary>
     public const string Enabled = $"<{Root}><ObjectLockEnabled>Enabled</ObjectLockEnabled></{Root}>";
 
-    /// <summary>Notes of an object that comes with a <see cref="Retention"/> or a legal hold.</summary>
+    /// <summary>The system metadata names for a <see cref="Retention"/> and a legal hold given at upload.</summary>
     public const string RetentionNote = ObjectRules.NotePrefix + "retention";
     public const string HoldNote = ObjectRules.NotePrefix + "hold";
 
@@ -50,7 +51,7 @@ public sealed record ObjectLock(string? Mode, int Days, int Years)
             return new ObjectLock(null, 0, 0);
         var mode = rule.Only("Mode", "Days", "Years").Choice("Mode", Retention.Governance, Retention.Compliance);
         var (days, years) = (rule.Number("Days", 1, 36_500, Period), rule.Number("Years", 1, 100, Period));
-        return days is null == years is null ? throw SettingXml.Malformed("a default retention has Days or Years")
+        return days is null == years is null ? throw SettingXml.Malformed("DefaultRetention needs either Days or Years")
             : new ObjectLock(mode, (int)(days ?? 0), (int)(years ?? 0));
     }
 

@@ -5,8 +5,8 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Os.Buckets;
 
-/// <summary>Reads the documents in which S3 clients set things, in whatever name space. What is not as it is asked for
-/// is a <see cref="Refusal"/> with the code of S3.</summary>
+/// <summary>Parses S3 configuration XML, ignoring namespaces. Invalid input throws a <see cref="Refusal"/> with S3's
+/// error code.</summary>
 public static class SettingXml
 {
     const int DepthMax = 8;
@@ -33,10 +33,10 @@ public static class SettingXml
 
     public static Refusal NotOffered(string what) => new("NotImplemented", $"{what} is not implemented");
 
-    /// <summary>An element that is not understood may narrow what the others say, so it is not passed over.</summary>
+    /// <summary>Rejects unknown elements, since one might restrict what the others say.</summary>
     public static XElement Only(this XElement parent, params string[] names)
         => parent.Elements().FirstOrDefault(one => !names.Contains(one.Name.LocalName)) is { } odd
-            ? throw Malformed($"{parent.Name.LocalName} has no element {odd.Name.LocalName}") : parent;
+            ? throw Malformed($"{odd.Name.LocalName} is not allowed in {parent.Name.LocalName}") : parent;
 
     public static IEnumerable<XElement> All(this XElement parent, string name)
         => parent.Elements().Where(one => one.Name.LocalName == name);
@@ -45,26 +45,26 @@ public static class SettingXml
     {
         [] => null,
         [var only] => only,
-        _ => throw Malformed($"{parent.Name.LocalName} has one {name} at most"),
+        _ => throw Malformed($"{parent.Name.LocalName} may have at most one {name}"),
     };
 
     public static string? Word(this XElement parent, string name) => parent.One(name)?.Only().Value;
 
     public static string Choice(this XElement parent, string name, params string[] words)
         => parent.Word(name) is { } word && words.Contains(word) ? word
-            : throw Malformed($"{name} is {string.Join(" or ", words)}");
+            : throw Malformed($"{name} must be {string.Join(" or ", words)}");
 
     public static bool Flag(this XElement parent, string name) => parent.Word(name) is { } text
-        && (bool.TryParse(text, out var flag) ? flag : throw Malformed($"{name} is true or false"));
+        && (bool.TryParse(text, out var flag) ? flag : throw Malformed($"{name} must be true or false"));
 
     public static long? Number(
         this XElement parent, string name, long least, long most, string code = "InvalidArgument")
         => parent.Word(name) is not { } text ? null
             : !long.TryParse(text, CultureInfo.InvariantCulture, out var number)
-                ? throw Malformed($"{name} is a whole number")
-            : number >= least && number <= most ? number : throw new Refusal(code, $"{name} is {least} to {most}");
+                ? throw Malformed($"{name} must be a whole number")
+            : number >= least && number <= most ? number : throw new Refusal(code, $"{name} must be {least} to {most}");
 
-    /// <summary>The document as it is kept: each of these elements has an id.</summary>
+    /// <summary>Serialises the document, giving an id to each of these elements that lacks one.</summary>
     internal static string WithIds(XElement root, string element, string id)
     {
         var taken = root.All(element).Select(one => one.Word(id)).ToHashSet();
@@ -82,6 +82,6 @@ public static class SettingXml
     internal static void RequireIds(IReadOnlyCollection<string> ids)
     {
         if (ids.Any(id => id.Length > 255) || ids.Distinct().Count() < ids.Count)
-            throw Invalid("each rule has an id of its own, of at most 255 characters");
+            throw Invalid("each rule needs a unique id of at most 255 characters");
     }
 }

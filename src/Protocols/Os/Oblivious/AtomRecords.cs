@@ -6,15 +6,15 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Oblivious;
 
-/// <summary>The atoms of all shards as records, by the first 64 bits of their addresses, and the members of each
-/// hyperedge as a list. Tables span the shards: to name one would tell bits of the address's hash, and the digits that
-/// people copy do not say which one it is.</summary>
+/// <summary>The record source for oblivious lookups: atoms keyed by the first 64 bits of their address, and each
+/// hyperedge's members as a list. Tables span all shards, since naming one would leak bits of the address's hash, and
+/// an address prefix does not determine the shard.</summary>
 [Experimental(Experiments.Diagnostic)]
 public sealed class AtomRecords(ShardPlacement placement, AtomMap[] shards) : IRecordSource
 {
     static readonly OsSchema Rules = new();
 
-    /// <summary>The records that a changed atom has a part in.</summary>
+    /// <summary>The keys of the records that a changed atom affects.</summary>
     public static IEnumerable<ulong> KeysOf(AtomContent content)
     {
         yield return content.Id.Data.Prefix;
@@ -55,7 +55,7 @@ public sealed class AtomRecords(ShardPlacement placement, AtomMap[] shards) : IR
             ? atom
             : null;
 
-    // A shard orders its atoms by a hash of the whole key, so beginnings are found only by looking at all.
+    // A shard orders its atoms by a hash of the whole key, so a prefix search needs a full scan.
     IEnumerable<AtomHistory> Scan(Func<ulong, bool> isWanted)
         => shards.SelectMany(shard => shard.Atoms
             .Where(atom => isWanted(atom.Key.Id.Data.Prefix)).Select(atom => atom.Read(shard.Words))).Where(IsThere);
@@ -70,7 +70,7 @@ public sealed class AtomRecords(ShardPlacement placement, AtomMap[] shards) : IR
     {
         var content = atom.Content!;
         IEnumerable<KeyValuePair<string, string>> pairs = OsSchema.Describe(content, atom.Get);
-        // A name tells of its File too: a second lookup would show that the first one was a hit.
+        // A name's record includes its File, since a second lookup would reveal that the first was a hit.
         if (content.TypeIri == Vocabulary.ObjectName
             && atom.Get(Vocabulary.Current) is { Tag: ValueTag.AtomRef } current && At(current.AsAtom()) is { } file)
             pairs = pairs.UnionBy(OsSchema.Describe(file.Content!, file.Get), static pair => pair.Key);

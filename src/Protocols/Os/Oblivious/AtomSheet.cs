@@ -7,7 +7,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Oblivious;
 
-/// <summary>An address, or so much of its beginning as a table shows.</summary>
+/// <summary>An address or address prefix in hex, as command output shows it.</summary>
 public sealed record AddressDigits
 {
     public const int DigitsMin = 16;
@@ -17,7 +17,7 @@ public sealed record AddressDigits
     /// <summary>16 to 64 hex digits in lower case.</summary>
     public string Text { get; }
 
-    /// <summary>Of its record in a keyed table.</summary>
+    /// <summary>The key of its record in a keyed table.</summary>
     public ulong Key => ulong.Parse(Text.AsSpan(0, DigitsMin), NumberStyles.HexNumber, CultureInfo.InvariantCulture);
 
     public static AddressDigits Of(Bytes32 address) => new(address.ToString());
@@ -36,15 +36,15 @@ public sealed record AddressDigits
 
 public sealed record SheetProperty(string Name, string Value);
 
-/// <summary>What a lookup tells of an atom: named fields for people, never its body, which may hold a wrapped key.
-/// </summary>
+/// <summary>The result of a lookup: an atom's human-readable fields. It never has the body, which may hold a wrapped
+/// key.</summary>
 public sealed record AtomSheet(
     string Address, string Kind, string Class, uint ShardId, IReadOnlyList<SheetProperty> Properties, int MemberCount)
 {
     /// <summary>Values were shortened, or atoms left out, to fit a record.</summary>
     public bool Truncated { get; init; }
 
-    /// <summary>The record of the atoms whose addresses begin with one key: one, as good as always.</summary>
+    /// <summary>Packs the atoms that share an address prefix, nearly always one, into a record.</summary>
     public static byte[] Pack(IReadOnlyList<AtomSheet> sheets)
     {
         var (count, lettersMax, isCut) = (sheets.Count, Slots.RecordBytesMax, false);
@@ -59,7 +59,7 @@ public sealed record AtomSheet(
         }
     }
 
-    /// <summary>Null for bytes that are no record.</summary>
+    /// <summary>Null if the bytes are not a valid record.</summary>
     public static IReadOnlyList<AtomSheet>? Unpack(ReadOnlySpan<byte> record)
     {
         const int Most = Slots.RecordBytesMax;

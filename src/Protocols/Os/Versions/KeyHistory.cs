@@ -3,9 +3,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Versions;
 
-/// <summary>The versions of one key, newest first. Nothing here takes longer with their number than its logarithm.
-/// </summary>
-/// <param name="named">What the key's name means.</param>
+/// <summary>The versions of one key, newest first. Operations take at most logarithmic time.</summary>
+/// <param name="named">The File that the key's name vertex points to.</param>
 sealed class KeyHistory(Bytes32? named)
 {
     static readonly ImmutableSortedSet<Entry> NoEntries = ImmutableSortedSet.Create<Entry>(Comparer<Entry>.Create(
@@ -13,25 +12,25 @@ sealed class KeyHistory(Bytes32? named)
 
     ImmutableSortedSet<Entry> _withIds = NoEntries;
 
-    // The one that the name means, and for a while those that lost to it.
+    // The null version that the name points to and, temporarily, those that it superseded.
     ImmutableSortedSet<Entry> _nulls = NoEntries;
 
     /// <summary>The version <c>null</c>.</summary>
     public Bytes32? Named { get; set; } = named;
 
-    /// <summary>The name says all there is.</summary>
+    /// <summary>No File has a version mark, so the name vertex alone describes the key.</summary>
     public bool IsPlain => _withIds.IsEmpty && _nulls.IsEmpty;
 
     public int Count => _withIds.Count + (Named is null ? 0 : 1);
 
-    /// <summary>What a reader gets who names no version.</summary>
+    /// <summary>The File returned by a read without a version id.</summary>
     public Bytes32? Current => Count > 0 && this[0] is { IsMarker: false } newest ? newest.File : null;
 
     Entry? Null => Named is not { } file ? null
         : _nulls.Count > 0 && _nulls.FirstOrDefault(entry => entry.File == file) is var marked && marked.File == file
             ? marked : new Entry(0, 0, file, false);
 
-    /// <param name="newer">So many are before it.</param>
+    /// <param name="newer">The number of newer versions.</param>
     public Entry this[int newer] => Null is not { } entry || newer < Before(entry) ? _withIds[newer]
         : newer == Before(entry) ? entry : _withIds[newer - 1];
 
@@ -42,8 +41,8 @@ sealed class KeyHistory(Bytes32? named)
         entries = isThere ? entries.Add(entry) : entries.Remove(entry);
     }
 
-    /// <summary>Where a version is, or was. Of a <c>null</c> that is gone that is not known: it counts as the newest,
-    /// so that a listing leaves nothing out.</summary>
+    /// <summary>The position that a version has or had. That of a deleted <c>null</c> version is unknown; it counts as
+    /// the newest, so that a listing skips nothing.</summary>
     public (int Newer, bool IsThere) Find(string id)
     {
         if (VersionIds.PlaceOf(id) is not var (order, tie))

@@ -4,28 +4,28 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Versions;
 
-/// <summary>What somebody wants of a key.</summary>
+/// <summary>A requested change to an object key.</summary>
 public abstract record NameChange(string Bucket, string Key)
 {
-    /// <summary>The id of the version that is meant; null for the current object.</summary>
+    /// <summary>The id of the target version; null for the current object.</summary>
     public string? Version { get; init; }
 
-    /// <summary>What must be true of it.</summary>
+    /// <summary>The precondition on the target.</summary>
     public ObjectCondition Condition { get; init; } = ObjectCondition.None;
 
-    /// <summary>A retention in governance mode does not bind who asks.</summary>
+    /// <summary>The caller bypasses governance-mode retention.</summary>
     public bool Bypasses { get; init; }
 
     public Cause Cause { get; init; } = Cause.Node;
 
     /// <summary>A File becomes the current object.</summary>
     /// <param name="File">Its address.</param>
-    /// <param name="Body">What it is.</param>
-    /// <param name="Seen">The version for which the condition held when the change was begun. Another one is refused
-    /// even if its content is the same: of those who saw one version, one may replace it.</param>
+    /// <param name="Body">The File's body.</param>
+    /// <param name="Seen">The version that met the condition when the change began. Any other is refused, even with the
+    /// same content, so only one of the writers that saw a version can replace it.</param>
     public sealed record Put(Bytes32 File, FileBody Body, Bytes32? Seen) : NameChange(Body.Bucket, Body.Name)
     {
-        /// <summary>The File, if it is in the shard of the name and comes to be in the same batch.</summary>
+        /// <summary>Adds the File in the same batch, if it is in the same shard as the name.</summary>
         public AddAtom? Addition { get; init; }
     }
 
@@ -42,11 +42,11 @@ public abstract record NameChange(string Bucket, string Key)
     public sealed record Hold(string Bucket, string Key, bool IsOn) : NameChange(Bucket, Key);
 }
 
-/// <summary>A key as a node knows it when it plans a change.</summary>
-/// <param name="Rules">Of its bucket.</param>
+/// <summary>The state of an object key from which a change is planned.</summary>
+/// <param name="Rules">The bucket's configuration.</param>
 /// <param name="Meant">The version that the change names, or the newest one.</param>
-/// <param name="IsMissing">There is such a version, and its File has not come here yet.</param>
-/// <param name="Named">What the name means.</param>
+/// <param name="IsMissing">The version exists, but its File has not reached this node yet.</param>
+/// <param name="Named">The File that the name vertex points to.</param>
 public sealed record NameState(BucketRules Rules, VersionRow? Meant, bool IsMissing, Bytes32? Named)
 {
     /// <summary>The order of the newest version; 0 for none.</summary>
@@ -55,10 +55,10 @@ public sealed record NameState(BucketRules Rules, VersionRow? Meant, bool IsMiss
     /// <summary>The hyperedges of <see cref="Named"/>.</summary>
     public IReadOnlyList<AtomKey> NamedEdges { get; init; } = [];
 
-    /// <summary>Those of <see cref="Meant"/>.</summary>
+    /// <summary>The hyperedges of <see cref="Meant"/>.</summary>
     public IReadOnlyList<AtomKey> MeantEdges { get; init; } = [];
 
-    /// <summary>The File of a put that is repeated, if it is here.</summary>
+    /// <summary>The File of a retried put, if this node has it.</summary>
     public FileRow? Own { get; init; }
 
     /// <summary><see cref="Meant"/>, unless that is a delete marker.</summary>
@@ -70,10 +70,10 @@ public enum NameRefusal
 {
     None,
 
-    /// <summary>It must be planned again while no other node can change the key under a condition.</summary>
+    /// <summary>The change must be planned again while holding the key's lock.</summary>
     MustHold,
 
-    /// <summary>What it depends on is being changed.</summary>
+    /// <summary>The state that the change depends on is being modified.</summary>
     Race,
     NoObject,
     ConditionFailed,
@@ -84,13 +84,13 @@ public enum NameRefusal
     Locked,
 }
 
-/// <summary>What a change comes to.</summary>
-/// <param name="Ops">They make it; none when there is nothing to do.</param>
+/// <summary>The result of planning a change.</summary>
+/// <param name="Ops">The ops that make the change; empty if there is nothing to do.</param>
 /// <param name="File">The version that is made, changed or removed.</param>
 public sealed record NamePlan(IReadOnlyList<OpBody> Ops, FileRow? File)
 {
     public NameRefusal Refusal { get; init; }
 
-    /// <summary>Atoms in other shards that are removed behind the ops.</summary>
+    /// <summary>Atoms in other shards, to be removed after the ops.</summary>
     public IReadOnlyList<AtomKey> Leftovers { get; init; } = [];
 }

@@ -4,21 +4,21 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Versions;
 
-/// <summary>Turns one change of a key into ops, by the rules of its bucket. The op that makes the change, a lock that
-/// it comes with and its events are of one shard: all of them count, or none.</summary>
-/// <param name="change">What is wanted.</param>
+/// <summary>Turns one change of an object key into ops, following the bucket's configuration. The deciding op, any
+/// object lock and the events go to one shard, so they apply atomically.</summary>
+/// <param name="change">The requested change.</param>
 /// <param name="state">The key, after the node has caught up with a majority.</param>
-/// <param name="isHeld">No other node can plan with this true meanwhile.</param>
-/// <param name="placement">Of the shards.</param>
-/// <param name="occasion">Who plans, when, and the how-manyth time: it makes new addresses differ.</param>
+/// <param name="isHeld">The caller holds the key's lock, so no other node does.</param>
+/// <param name="placement">Maps addresses to shards.</param>
+/// <param name="occasion">Author, time and a counter, which make new addresses unique.</param>
 public sealed class NamePlanner(
     NameChange change, NameState state, bool isHeld, ShardPlacement placement,
     (Bytes32 Author, Instant Now, long Number) occasion)
 {
-    /// <summary>Up to so many shards an address in a certain one is found within a millisecond or two.</summary>
+    /// <summary>Up to this many shard bits, finding an address in a given shard takes a millisecond or two.</summary>
     public const int SameShardBitsMax = 10;
 
-    /// <summary>The clock of the node that expires an object may be so much ahead.</summary>
+    /// <summary>How far ahead the clock of the node that expires an object may be.</summary>
     static readonly TimeSpan ExpiryMargin = TimeSpan.FromHours(1);
 
     readonly Instant _now = occasion.Now;
@@ -36,12 +36,12 @@ public sealed class NamePlanner(
                 _ => NameRefusal.ConditionFailed,
             };
 
-    /// <summary>Whether a change depends on what it finds, whatever that is.</summary>
+    /// <summary>Whether a change always depends on the current state and so needs the key's lock.</summary>
     public static bool MustHold(NameChange change)
         => !change.Condition.IsNone || change is NameChange.Expire or NameChange.Retain or NameChange.Hold;
 
-    /// <summary>Changes with the same turn wait for each other at a node. Removing a version with an id touches nothing
-    /// else, so the thousand of one request need not go one by one, unless each must hold the name.</summary>
+    /// <summary>The queue key: a node runs changes with the same one serially. Deleting a version by id touches nothing
+    /// else, so the deletes of a batch request run in parallel unless they need the key's lock.</summary>
     public static string TurnOf(NameChange change, BucketRules rules)
         => change is NameChange.Delete { Version: not (null or VersionIds.Null) } && !MustHold(change)
             && rules.Lock is null ? $"{change.Key}\0{change.Version}" : change.Key;
@@ -63,7 +63,7 @@ public sealed class NamePlanner(
     NamePlan Put(NameChange.Put put)
     {
         var file = new FileRow(put.File, placement.ShardOf(put.File), put.Body);
-        // A change that is repeated finds its own work, which a majority may not have yet.
+        // A retry finds its own earlier write, which a majority may not have yet.
         if (state.Own is { Mark.IsNull: false } own)
             return Done(Set(own, Vocabulary.Version, own.Mark.Value.ToText()), null);
         if (state.Named == put.File)
@@ -75,7 +75,7 @@ public sealed class NamePlanner(
             return Refused(refusal);
         if (put.Seen is { } seen && state.Object?.Address != seen)
             return Refused(NameRefusal.Replaced);
-        // Else the expiry of what it replaces could take it along.
+        // Otherwise the expiry of the old object could delete the new one.
         if (!isHeld && state.Object is { } old && _rules.Lifecycle?.OfCurrent(old)?.At <= _now + ExpiryMargin)
             return Refused(NameRefusal.MustHold);
         file = Add(file, put.Addition, isMarker: false);
@@ -143,7 +143,7 @@ public sealed class NamePlanner(
     {
         if (addition is not null)
             _ops.Add(addition);
-        // A version that came while its bucket was deleted is in the next one of that name, and must not hide this.
+        // A version written during DeleteBucket reappears in a bucket of the same name and must not hide this one.
         if (_rules.Versioning != Versioning.Never || state.Order > 0)
             file = Set(file, Vocabulary.Version, new VersionMark(Math.Max(_now.UnixMilliseconds, state.Order + 1),
                 IsNull: _rules.Versioning != Versioning.Enabled, isMarker).ToText());
@@ -165,7 +165,7 @@ public sealed class NamePlanner(
             _removed.AddRange([KeyOf(before), .. state.NamedEdges]);
     }
 
-    // A name that means nothing is forgotten one day, so it is added with each file.
+    // A name vertex that points to nothing is eventually dropped, so it is added again with each File.
     void Name(Bytes32? file)
     {
         var name = AtomContent.ChosenVertex(Vocabulary.App, Vocabulary.ObjectAddress(change.Bucket, change.Key), 0,

@@ -2,21 +2,21 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Versions;
 
-/// <summary>The keys of one bucket with their versions. A key that never had more than what its name means is one row
-/// of <see cref="Current"/> and nothing else.</summary>
+/// <summary>The keys of one bucket with their versions. An unversioned key takes only a row of
+/// <see cref="Current"/>.</summary>
 sealed class VersionIndex
 {
     readonly Dictionary<string, KeyHistory> _histories = new(StringComparer.Ordinal);
     readonly NameIndex _withHistory = new();
 
-    /// <summary>Keys whose newest version is an object, with that one.</summary>
+    /// <summary>Each key's newest version, unless that is a delete marker.</summary>
     public NameIndex Current { get; } = new();
 
     public bool IsEmpty => Current.Count == 0 && _histories.Values.All(history => history.Count == 0);
 
     public KeyHistory HistoryOf(string key) => _histories.GetValueOrDefault(key) ?? new KeyHistory(Current.Get(key));
 
-    /// <summary>The name of a key means this File, or nothing.</summary>
+    /// <summary>Records which File, if any, a key's name vertex points to.</summary>
     public void Name(string key, Bytes32? file)
     {
         if (_histories.TryGetValue(key, out var history))
@@ -27,7 +27,7 @@ sealed class VersionIndex
         Current.Set(key, file);
     }
 
-    /// <summary>A File with a mark has come, or gone.</summary>
+    /// <summary>Records that a File with a version mark was added or removed.</summary>
     public void Mark(string key, Bytes32 file, VersionMark mark, bool isThere)
     {
         var history = HistoryOf(key);
@@ -37,7 +37,7 @@ sealed class VersionIndex
         Current.Set(key, history.Current);
     }
 
-    /// <summary>The first key with any version behind <paramref name="after"/> that has the prefix.</summary>
+    /// <summary>The first key after <paramref name="after"/> that has the prefix and any version.</summary>
     public string? NextAfter(string after, string prefix)
     {
         var (one, other) = (Current.NextAfter(after, prefix)?.Key, _withHistory.NextAfter(after, prefix)?.Key);

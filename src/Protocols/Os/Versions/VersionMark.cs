@@ -3,11 +3,12 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Versions;
 
-/// <summary>The register that makes a File a version of its key. Each version is an atom of its own, so writers at two
-/// nodes cannot lose each other's. A File without it that its name means is the oldest version, <c>null</c>.</summary>
+/// <summary>The register that makes a File a version of its key. Each version is a separate atom, so concurrent writers
+/// cannot overwrite each other. An unmarked File that the name vertex points to is the oldest version,
+/// <c>null</c>.</summary>
 /// <param name="Order">Milliseconds since 1970, and above that of each version that its writer knew.</param>
-/// <param name="IsNull">It is the version <c>null</c>, and counts only while the name means it.</param>
-/// <param name="IsMarker">It says that the object is deleted.</param>
+/// <param name="IsNull">It is the version <c>null</c>, valid only while the name vertex points to it.</param>
+/// <param name="IsMarker">It is a delete marker.</param>
 public readonly record struct VersionMark(long Order, bool IsNull, bool IsMarker)
 {
     public static VersionMark? Of(IReadOnlyDictionary<Bytes32, string> settings)
@@ -21,8 +22,8 @@ public readonly record struct VersionMark(long Order, bool IsNull, bool IsMarker
         => Order.ToString(CultureInfo.InvariantCulture) + (IsNull ? " null" : "") + (IsMarker ? " marker" : "");
 }
 
-/// <summary>The ids of versions: 12 hex digits of the order, 16 of the File. An id tells the place of its version also
-/// when that is gone, so a listing goes on behind what was deleted meanwhile.</summary>
+/// <summary>Version ids: 12 hex digits of the order and 16 of the File address. An id encodes its sort position, so a
+/// listing can resume after a version that has since been deleted.</summary>
 public static class VersionIds
 {
     public const string Null = "null";
@@ -39,10 +40,10 @@ public static class VersionIds
 }
 
 /// <summary>A version among the others of its key.</summary>
-/// <param name="File">What it is.</param>
-/// <param name="Newer">So many are newer.</param>
-/// <param name="ReplacedMs">When the next of those came.</param>
-/// <param name="IsOnly">The key has no other.</param>
+/// <param name="File">The version's File.</param>
+/// <param name="Newer">The number of newer versions.</param>
+/// <param name="ReplacedMs">When the next newer version was written.</param>
+/// <param name="IsOnly">The key has no other version.</param>
 public sealed record VersionRow(FileRow File, int Newer, long ReplacedMs, bool IsOnly)
 {
     public bool IsLatest => Newer == 0;
