@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace QuilActors.Gateways;
 
-/// <summary>The log lines of the edges, ids 700 to 799.</summary>
+/// <summary>The gateways' log messages, ids 700 to 799.</summary>
 static partial class Log
 {
     [LoggerMessage(700, LogLevel.Error, "request {RequestId} failed")]

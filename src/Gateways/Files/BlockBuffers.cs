@@ -2,22 +2,22 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace QuilActors.Gateways.Files;
 
-/// <summary>Bounds the memory of request bodies, however many clients send. A few blocks at a time are read, and a few
-/// are on their way to the replicas; the other senders wait with little memory, which slows them down. Blocks on their
-/// way end by themselves, and a slow sender loses its turn, so nobody waits for a client of somebody else.</summary>
-/// <param name="blocksMax">Blocks on their way at once, of all uploads, and as many that are being read.</param>
-/// <param name="time">Says who is slow.</param>
+/// <summary>Bounds the memory used by request bodies, however many clients upload. A limited number of blocks is being
+/// read and a limited number being stored; other senders wait with a small buffer (backpressure). Storing always
+/// finishes, and a slow sender loses its slot, so one client cannot stall another.</summary>
+/// <param name="blocksMax">The limit on blocks being stored, and on blocks being read, across all uploads.</param>
+/// <param name="time">Used to detect slow senders.</param>
 [SuppressMessage("Design", "CA1001", Justification = "No wait handles, and requests use them to the very end.")]
 public sealed class BlockBuffers(int blocksMax, TimeProvider time)
 {
-    /// <summary>So long a sender may take for a block while others wait and the replicas have little to do.</summary>
+    /// <summary>How long a sender may hold a read slot while others wait and store slots are free.</summary>
     public static readonly TimeSpan TurnMax = TimeSpan.FromMilliseconds(250);
 
     readonly SemaphoreSlim _storing = new(blocksMax, blocksMax);
     readonly SemaphoreSlim _reading = new(blocksMax, blocksMax);
     readonly List<(BodyBlock Block, long Since)> _turns = [];
 
-    /// <summary>Gives a block more memory when it is its turn.</summary>
+    /// <summary>Waits for a read slot, then grows the block to its full size.</summary>
     public async Task GrowAsync(BodyBlock block, CancellationToken cancellation)
     {
         var turn = _reading.WaitAsync(cancellation);
@@ -32,7 +32,7 @@ public sealed class BlockBuffers(int blocksMax, TimeProvider time)
         block.Grow();
     }
 
-    /// <summary>The block is read, or given up.</summary>
+    /// <summary>Releases the read slot of a block that is complete or abandoned.</summary>
     public void EndTurn(BodyBlock block)
     {
         lock (_turns)
@@ -43,13 +43,13 @@ public sealed class BlockBuffers(int blocksMax, TimeProvider time)
         _reading.Release();
     }
 
-    /// <summary>Waits for a place on the way to the replicas.</summary>
+    /// <summary>Waits for a store slot.</summary>
     public Task EnterAsync(CancellationToken cancellation) => _storing.WaitAsync(cancellation);
 
     public void Leave() => _storing.Release();
 
-    /// <summary>Ends the oldest turn if it takes long. The slow one keeps its memory: what came of its block has to
-    /// stay somewhere.</summary>
+    /// <summary>Revokes the oldest read slot if it has been held too long. The slow sender keeps its buffer, which
+    /// holds the bytes received so far.</summary>
     internal void PassSlow()
     {
         BodyBlock? slow = null;

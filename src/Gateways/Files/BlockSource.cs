@@ -3,8 +3,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Files;
 
-/// <summary>A stretch of an object's content as a body to be read, hashed on the way.</summary>
-/// <param name="files">Where it is.</param>
+/// <summary>Reads a range of an object like a request body, computing its digests on the way.</summary>
+/// <param name="files">The object store.</param>
 /// <param name="info">The object.</param>
 /// <param name="start">First byte.</param>
 /// <param name="length">Bytes.</param>

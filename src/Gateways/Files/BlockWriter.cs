@@ -18,24 +18,24 @@ public sealed record BodyEnd(byte[] Md5)
     public string Checksum { get; init; } = "";
 }
 
-/// <summary>Cuts a body into blocks and stores them, a few at a time. An upload that fails is given up, so that none
-/// of it stays.</summary>
+/// <summary>Splits a body into blocks and stores a few at a time. A failed upload is aborted, so nothing of it
+/// remains.</summary>
 public sealed class BlockWriter(FilesClient files, BlockBuffers buffers, TimeProvider time)
 {
-    /// <summary>So often the primitive hears of an upload whose next block is long on its way.</summary>
+    /// <summary>The keep-alive interval while a block arrives slowly.</summary>
     public static readonly TimeSpan KeepEvery = TimeSpan.FromMinutes(1);
 
-    /// <summary>Somebody may wait for the answer that it failed.</summary>
+    /// <summary>The timeout for an abort; short, since a client may be waiting for the error.</summary>
     static readonly TimeSpan AbandonMax = TimeSpan.FromSeconds(3);
 
-    /// <summary>Unanswered blocks of one upload; below the primitive's own limit, so that an aborted try that is still
-    /// in flight does not make the next one Busy.</summary>
+    /// <summary>Blocks in flight per upload. It is below the object store's limit, so that an aborted attempt still in
+    /// flight does not make the next one Busy.</summary>
     const int InFlightMax = FilesLimits.BlocksInFlightMax / 2;
 
     /// <summary>Stores an object.</summary>
-    /// <param name="begin">What it will be.</param>
+    /// <param name="begin">Describes the object.</param>
     /// <param name="read">Its content.</param>
-    /// <param name="end">Asked for when the content is read.</param>
+    /// <param name="end">Called after the content has been read.</param>
     /// <param name="cancellation">The client went away.</param>
     public async Task<ObjectStored> PutAsync(
         BeginUpload begin, ReadBody read, Func<BodyEnd> end, CancellationToken cancellation)
@@ -60,8 +60,8 @@ public sealed class BlockWriter(FilesClient files, BlockBuffers buffers, TimePro
         }, cancellation);
     }
 
-    /// <summary>The question itself is not cancelled: an upload whose number nobody heard could not be given up.
-    /// </summary>
+    /// <summary>The request itself is not cancelled, since an upload whose id never arrives could not be
+    /// aborted.</summary>
     async Task<Bytes32> BeginAsync<T>(object begin, Func<T, Bytes32> idOf, CancellationToken cancellation)
         where T : class
     {
@@ -142,7 +142,7 @@ public sealed class BlockWriter(FilesClient files, BlockBuffers buffers, TimePro
         }
     }
 
-    /// <summary>Also when the client is gone; what cannot be given up soon is given up by the idle limit.</summary>
+    /// <summary>Aborts even if the client is gone. If that fails or times out, the idle timeout cleans up.</summary>
     async Task AbandonAsync(Bytes32 uploadId)
     {
         using var limit = new CancellationTokenSource(AbandonMax, time);

@@ -7,12 +7,12 @@ namespace QuilActors.Gateways.Files;
 /// are small and some senders slow.</summary>
 public sealed class BodyBlock
 {
-    /// <summary>What it begins with.</summary>
+    /// <summary>The initial buffer size.</summary>
     public const int FirstBytes = 16 * 1024;
 
     byte[] _first = ArrayPool<byte>.Shared.Rent(FirstBytes);
 
-    /// <summary>Bytes that came.</summary>
+    /// <summary>The number of bytes received.</summary>
     public int Length { get; private set; }
 
     public ReadOnlyMemory<byte> Bytes => All[..Length];
@@ -27,7 +27,7 @@ public sealed class BodyBlock
 
     public void Add(int count) => Length += count;
 
-    /// <summary>From now on it has room for all that a block can hold.</summary>
+    /// <summary>Moves to a buffer of the full block size.</summary>
     internal void Grow()
     {
         var lent = LentBytes.Take();
@@ -37,7 +37,8 @@ public sealed class BodyBlock
         _first = [];
     }
 
-    /// <summary>Only when nobody can still read it; other memory is left to the collector.</summary>
+    /// <summary>Returns the buffer to its pool. Call it only if nothing can still read the buffer; otherwise leave it
+    /// to the garbage collector.</summary>
     internal void GiveBack()
     {
         if (Lent is { } lent)

@@ -2,15 +2,14 @@ using Microsoft.AspNetCore.Connections.Features;
 
 namespace QuilActors.Gateways.Files;
 
-/// <summary>The body of a request as its client sends it. It may take any time but not be silent for long. A client
-/// that waits for "100 Continue" gets it when somebody wants the body, also an empty one. An answer that comes before
-/// the body was read leaves the connection fit for the next request, or says that it closes. It knows how long its
-/// client has been waiting for an answer.</summary>
+/// <summary>Wraps a request body with an idle timeout and no overall one. It sends "100 Continue" on the first read,
+/// even for an empty body. After an early response it either drains the body, so the connection can be reused, or
+/// announces that the connection closes. It also limits how long the client waits for a response.</summary>
 sealed class ClientBody : Stream
 {
     public static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(60);
 
-    /// <summary>What is still read of a body that nobody wants, so that its sender gets to the answer. Behind it the
+    /// <summary>How much of an unwanted body is drained so that its sender reads the response. Beyond that the
     /// connection closes.</summary>
     public const int RestBytesMax = 16 << 20;
 
@@ -37,10 +36,10 @@ sealed class ClientBody : Stream
         http.Response.RegisterForDispose(_patience);
     }
 
-    /// <summary>Takes the place of the request's body.</summary>
+    /// <summary>Replaces the request's body stream.</summary>
     /// <param name="http">The request.</param>
-    /// <param name="silenceMax">So long the client may send nothing.</param>
-    /// <param name="answerMax">So long it waits for an answer (<see cref="Patience"/>); for ever if not said.</param>
+    /// <param name="silenceMax">The idle timeout.</param>
+    /// <param name="answerMax">The response timeout (<see cref="Patience"/>); none by default.</param>
     public static ClientBody Attach(HttpContext http, TimeSpan silenceMax, TimeSpan? answerMax = null)
     {
         var body = new ClientBody(http, silenceMax, answerMax ?? Timeout.InfiniteTimeSpan);
@@ -56,11 +55,11 @@ sealed class ClientBody : Stream
         return body;
     }
 
-    /// <summary>Cancelled when the client is gone, and when it has heard nothing for the longest time since the last of
-    /// its body came. An answer that has begun ends that wait.</summary>
+    /// <summary>Cancelled when the client disconnects, or when no response has started within the response timeout
+    /// after the last read of the body.</summary>
     public CancellationToken Patience => _patience.Token;
 
-    /// <summary>Whether somebody began to read.</summary>
+    /// <summary>Whether reading has started.</summary>
     public bool WasWanted { get; private set; }
 
     public override bool CanRead => true;
@@ -77,7 +76,7 @@ sealed class ClientBody : Stream
         set => throw new NotSupportedException();
     }
 
-    // A client that never got its 100 may send the body or not: what comes next cannot be told apart.
+    // A client that never got its 100 may or may not send the body, so the next bytes would be ambiguous.
     bool MustClose => _isWaiting || _isSilent || _http.Request.ContentLength - _read > RestBytesMax;
 
     bool IsRead => _isOver || _read == _http.Request.ContentLength
@@ -104,7 +103,7 @@ sealed class ClientBody : Stream
         {
             _isSilent = true;
             throw new BadHttpRequestException(
-                $"nothing came of the body for {_silenceMax.TotalSeconds:0} seconds",
+                $"no data of the request body arrived for {_silenceMax.TotalSeconds:0} seconds",
                 StatusCodes.Status408RequestTimeout);
         }
         finally
@@ -145,7 +144,7 @@ sealed class ClientBody : Stream
 
     public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
-    // The server says it itself with the first read, but not for a body of no bytes.
+    // Kestrel sends 100 Continue on the first read, but not for an empty body.
     async Task ContinueAsync(CancellationToken cancellation)
     {
         if (_http.Request.ContentLength == 0)

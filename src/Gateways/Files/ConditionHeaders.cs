@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Files;
 
-/// <summary>Reads what a change asks of the object it replaces or removes (RFC 9110 section 13.1).</summary>
+/// <summary>Parses the preconditions of a write or delete (RFC 9110 section 13.1).</summary>
 static class ConditionHeaders
 {
     const string SizeHeader = "x-amz-if-match-size";
@@ -24,18 +24,19 @@ static class ConditionHeaders
             : null,
     };
 
-    /// <summary>The entity tags of a header, without quotes. A weak one keeps its <c>W/</c>, so that it is none of
-    /// ours.</summary>
+    /// <summary>The entity tags of a header, without quotes. A weak tag keeps its <c>W/</c>, so it never
+    /// matches.</summary>
     public static string[] Tags(string header)
         => [.. header.Split(',', StringSplitOptions.TrimEntries).Select(tag => tag.Trim('"'))];
 
     public static ulong ReadSize(string text)
         => ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var size)
             ? size
-            : throw new BadHttpRequestException($"'{text}' is no size");
+            : throw new BadHttpRequestException($"'{text}' is not a valid size: use a whole number of bytes");
 
     public static Instant ReadTime(string text)
-        => TryReadTime(text, out var time) ? time : throw new BadHttpRequestException($"'{text}' is no time");
+        => TryReadTime(text, out var time) ? time
+            : throw new BadHttpRequestException($"'{text}' is not a valid time: use an HTTP date or ISO 8601");
 
     static string Strong(string tag) => tag.StartsWith("W/", StringComparison.Ordinal) ? tag[2..].Trim('"') : tag;
 

@@ -6,9 +6,9 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Gateways.Files;
 
-/// <summary>What an object under a named key keeps in its note.</summary>
-/// <param name="Arn">Of the key.</param>
-/// <param name="Blob">Its data key, sealed under that one, in base64.</param>
+/// <summary>The SSE-KMS envelope that an object stores in its system metadata.</summary>
+/// <param name="Arn">The ARN of the KMS key.</param>
+/// <param name="Blob">The data key, encrypted with the KMS key, in base64.</param>
 /// <param name="Context">The encryption context that the client gave, JSON in base64; may be empty.</param>
 sealed record NamedKey(string Arn, string Blob, string Context)
 {
@@ -20,18 +20,18 @@ sealed record NamedKey(string Arn, string Blob, string Context)
             ? new NamedKey(arn, blob, context) : null;
 }
 
-/// <summary>The data keys of objects under a named key. Each is asked of the key service with the rights of who writes
-/// or reads, and none is kept: a key that is disabled closes its objects at once.</summary>
-/// <param name="services">Null where there are none.</param>
+/// <summary>Gets data keys for SSE-KMS objects from the key service, with the caller's permissions. None is cached, so
+/// disabling a KMS key makes its objects unreadable immediately.</summary>
+/// <param name="services">Returns null on a node without services.</param>
 sealed class DataKeys(Func<ServicesClient?> services)
 {
     public const int ContextCharsMax = 1536;
 
-    /// <summary>Who has the admin API.</summary>
+    /// <summary>The principal for callers of the admin API.</summary>
     public static Signer Root { get; } = Signer.Root("");
 
-    /// <summary>The upload with a new data key, and the note of it.</summary>
-    /// <exception cref="Refusal">The key service does not give one.</exception>
+    /// <summary>Adds a new data key and its envelope to the upload.</summary>
+    /// <exception cref="Refusal">The key service refused to generate a data key.</exception>
     public async Task<BeginUpload> SealAsync(
         Signer user, string keyId, BeginUpload begin, string context, CancellationToken cancel)
     {
@@ -45,7 +45,7 @@ sealed class DataKeys(Func<ServicesClient?> services)
         return begin with { Metadata = begin.Metadata.Append(named.Note).ToDictionary(), DataKey = KeyIn(made) };
     }
 
-    /// <exception cref="Refusal">The key service does not open it.</exception>
+    /// <exception cref="Refusal">The key service refused to decrypt the data key.</exception>
     public async Task<DataKey> OpenAsync(
         Signer user, NamedKey named, (string Bucket, string Key) target, CancellationToken cancel)
         => KeyIn(await CallAsync(user, "Decrypt", new()

@@ -2,11 +2,11 @@ using Akka.Actor;
 
 namespace QuilActors.Gateways.Files;
 
-/// <summary>Sends a message to the file primitive's actor and gives its answer, or throws
+/// <summary>Sends a message to the object store's actor and returns its answer, or throws
 /// <see cref="TimeoutException"/>.</summary>
 public delegate Task<object> AskFiles(object message, CancellationToken cancellation);
 
-/// <summary>A refusal of the file primitive.</summary>
+/// <summary>An error from the object store.</summary>
 public sealed class FilesException(FilesError error, string message) : Exception(message)
 {
     public FilesError Error { get; } = error;
@@ -18,7 +18,7 @@ public sealed class FilesException(FilesError error, string message) : Exception
     public string? Marker { get; init; }
 }
 
-/// <summary>Asks the file primitive (/user/os/files) with typed answers.</summary>
+/// <summary>A typed client for the object store (/user/os/files).</summary>
 public sealed class FilesClient(AskFiles ask)
 {
     /// <summary>Runs the streams of uploads and downloads; null outside a node.</summary>

@@ -13,7 +13,7 @@ sealed class ClientLine(Stream stream, IActorRef hub, bool isAdmin) : IClientLin
 {
     const int PieceBytes = 32 << 10;
 
-    /// <summary>So long a client has for its last bytes when the hub has closed.</summary>
+    /// <summary>How long the connection lingers after the hub has closed it.</summary>
     static readonly TimeSpan FarewellMax = TimeSpan.FromSeconds(5);
 
     readonly Channel<ReadOnlyMemory<byte>> _output
@@ -35,7 +35,7 @@ sealed class ClientLine(Stream stream, IActorRef hub, bool isAdmin) : IClientLin
         _closed.TrySetResult();
     }
 
-    /// <param name="finish">Tells the client that nothing more comes.</param>
+    /// <param name="finish">Closes the sending side of the connection.</param>
     /// <param name="stop">The node stops.</param>
     public async Task RunAsync(Func<CancellationToken, Task> finish, CancellationToken stop)
     {
@@ -47,13 +47,13 @@ sealed class ClientLine(Stream stream, IActorRef hub, bool isAdmin) : IClientLin
         await Task.WhenAll(reading, writing);
     }
 
-    /// <summary>The stream of a WebSocket that was closed says that it supports nothing.</summary>
+    /// <summary>Includes NotSupportedException, which the stream of a closed WebSocket throws.</summary>
     static bool IsBreak(Exception e) => e is IOException or OperationCanceledException or WebSocketException
         or System.Net.Sockets.SocketException or ObjectDisposedException or NotSupportedException
         or System.Security.Authentication.AuthenticationException;
 
-    /// <summary>Goes on to the client's end when the hub has closed: a socket that is closed with unread bytes is
-    /// reset, and the client might never see why.</summary>
+    /// <summary>Keeps draining after the hub has closed: a socket closed with unread bytes is reset, and the client
+    /// might never see the reason.</summary>
     async Task ReadAsync(CancellationToken cancel)
     {
         try
@@ -73,7 +73,7 @@ sealed class ClientLine(Stream stream, IActorRef hub, bool isAdmin) : IClientLin
         }
         catch (Exception e) when (IsBreak(e))
         {
-            // The same as an end.
+            // Treated as the end of the stream.
         }
         finally
         {
@@ -81,8 +81,8 @@ sealed class ClientLine(Stream stream, IActorRef hub, bool isAdmin) : IClientLin
         }
     }
 
-    /// <summary>After a break it throws the rest away and leaves the end to the reader, since what the client sent
-    /// before it went still counts.</summary>
+    /// <summary>After a write error it discards output and lets the reader report the close, since what the client sent
+    /// before disconnecting must still be processed.</summary>
     async Task WriteAsync(Func<CancellationToken, Task> finish, CancellationToken cancel)
     {
         var isBroken = false;

@@ -9,8 +9,8 @@ using QuilActors.Gateways.Admin;
 
 namespace QuilActors.Gateways.Mqtt;
 
-/// <summary>MQTT over WebSocket on the admin port: <c>/mqtt</c> for who has an access key, and a route of the API for
-/// who has the admin's token. The first is also on the gateway's port for HTTPS.</summary>
+/// <summary>MQTT over WebSocket on the admin port: <c>/mqtt</c> for access keys, and an API route for the admin token.
+/// <c>/mqtt</c> is also served on the gateway's HTTPS port.</summary>
 sealed class MqttEndpoints(MqttGateway? gateway) : ICommandPalette
 {
     const string SubProtocol = "mqtt";
@@ -29,7 +29,8 @@ sealed class MqttEndpoints(MqttGateway? gateway) : ICommandPalette
         }
     }
 
-    /// <summary>Takes a WebSocket to <c>/mqtt</c> over HTTPS; all else there is still a bucket of that name.</summary>
+    /// <summary>Intercepts WebSocket upgrades to <c>/mqtt</c> over HTTPS; other requests there address a bucket of that
+    /// name.</summary>
     public RequestDelegate Before(RequestDelegate buckets) => http
         => gateway is not null && http.Request is { IsHttps: true, Path.Value: "/mqtt", Headers.Upgrade.Count: > 0 }
             && http.Request.Headers.SecWebSocketKey.Count > 0 ? UpgradeOrRefuseAsync(http) : buckets(http);
@@ -56,7 +57,7 @@ sealed class MqttEndpoints(MqttGateway? gateway) : ICommandPalette
     {
         if (!http.WebSockets.IsWebSocketRequest || !http.WebSockets.WebSocketRequestedProtocols.Contains(SubProtocol))
             throw AdminException.BadRequest($"a WebSocket with the sub-protocol {SubProtocol} is needed");
-        // A browser adds the dashboard's cookie for any page of this host, so no page gets the admin's way.
+        // Browsers send the dashboard's cookie from any page of this host, so no page may use the admin route.
         if (http.Request.Headers.Origin.ToString() is { Length: > 0 } origin && (isAdmin || !gateway!.Origins
             .Append($"http://{http.Request.Host}").Contains(origin, StringComparer.OrdinalIgnoreCase)))
         {

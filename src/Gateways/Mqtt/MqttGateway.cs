@@ -5,11 +5,11 @@ using QuilActors.Gateways.SigV4;
 
 namespace QuilActors.Gateways.Mqtt;
 
-/// <summary>The edge of MQTT: it gives streams to the node's hub, which starts with the first one.</summary>
+/// <summary>The MQTT gateway: it hands client streams to the node's hub, which starts with the first one.</summary>
 /// <param name="os">/user/os.</param>
-/// <param name="rootKeys">The keys that the table does not hold.</param>
+/// <param name="rootKeys">The root access keys, which are not in the service table.</param>
 /// <param name="meter">Where dropped messages are counted.</param>
-/// <param name="origins">Of the pages that may open a WebSocket, beside those of the admin port itself.</param>
+/// <param name="origins">The origins that may open a WebSocket, besides the admin port's own.</param>
 public sealed class MqttGateway(IActorRef os, IAccessKeys rootKeys, Meter meter, IReadOnlyList<string> origins)
 {
     static readonly TimeSpan HubWaitMax = TimeSpan.FromSeconds(30);
@@ -19,12 +19,12 @@ public sealed class MqttGateway(IActorRef os, IAccessKeys rootKeys, Meter meter,
 
     internal IReadOnlyList<string> Origins => origins;
 
-    /// <summary>What serves the gateway's ports: these WebSockets, and <paramref name="buckets"/> all else.</summary>
+    /// <summary>Middleware that serves MQTT WebSockets and passes the rest to <paramref name="buckets"/>.</summary>
     public RequestDelegate Before(RequestDelegate buckets) => new MqttEndpoints(this).Before(buckets);
 
-    /// <summary>Serves a client to its end.</summary>
-    /// <param name="stream">Stays the caller's.</param>
-    /// <param name="finish">Tells the client that nothing more comes.</param>
+    /// <summary>Serves a client until it disconnects.</summary>
+    /// <param name="stream">The caller keeps ownership.</param>
+    /// <param name="finish">Closes the sending side of the connection.</param>
     /// <param name="stop">The node stops.</param>
     public Task ServeAsync(Stream stream, Func<CancellationToken, Task> finish, CancellationToken stop)
         => ServeAsync(stream, isAdmin: false, finish, stop);

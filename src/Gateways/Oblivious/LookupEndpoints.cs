@@ -5,7 +5,7 @@ using QuilActors.Protocols.Os.Oblivious;
 
 namespace QuilActors.Gateways.Oblivious;
 
-/// <summary>Atoms by address, and the carrier of oblivious messages, which it does not look into.</summary>
+/// <summary>Admin routes that look up atoms by address and relay opaque oblivious-lookup messages.</summary>
 sealed class LookupEndpoints(AdminContext context) : ICommandPalette
 {
     /// <summary>Twice the query of the widest table that a node builds.</summary>
@@ -25,7 +25,7 @@ sealed class LookupEndpoints(AdminContext context) : ICommandPalette
     async Task FindAsync(HttpContext http)
     {
         var address = AddressDigits.Parse(http.Request.Query["address"].ToString())
-            ?? throw AdminException.BadRequest("address is the first 16 to 64 hex digits of an address");
+            ?? throw AdminException.BadRequest("address must be the first 16 to 64 hex digits of an address");
         await AdminReply.JsonAsync(
             http, await AskAsync<AtomSheets>(new FindAtoms(address), http), LookupJson.Default.AtomSheets);
     }
@@ -33,7 +33,7 @@ sealed class LookupEndpoints(AdminContext context) : ICommandPalette
     async Task ExchangeAsync(HttpContext http)
     {
         var request = await AdminReply.ReadAsync(http, LookupJson.Default.ByteArray, RequestBytesMax)
-            ?? throw AdminException.BadRequest("the body is one JSON string of base64");
+            ?? throw AdminException.BadRequest("the body must be one JSON string of base64");
         var reply = await AskAsync<ObliviousReply>(new ObliviousRequest(request), http);
         await AdminReply.JsonAsync(http, reply.Bytes, LookupJson.Default.ByteArray);
     }
@@ -41,5 +41,5 @@ sealed class LookupEndpoints(AdminContext context) : ICommandPalette
     async Task<T> AskAsync<T>(LookupQuestion question, HttpContext http)
         => await context.Actors.Lookups.Ask<object>(question, Patience, http.RequestAborted) is T answer
             ? answer
-            : throw new AdminException(503, AdminErrors.Unavailable, "too many lookups wait", "try again");
+            : throw new AdminException(503, AdminErrors.Unavailable, "too many lookups are waiting", "try again");
 }

@@ -1,10 +1,10 @@
 namespace QuilActors.Gateways.S3;
 
-/// <summary>Lets a limited number of requests run; some more wait in line, the rest are turned away. Thread-safe.
-/// </summary>
-/// <param name="limits">How many.</param>
+/// <summary>Admission control: a limited number of requests run, some more are queued, and the rest are rejected.
+/// Thread-safe.</summary>
+/// <param name="limits">The concurrency and queue limits.</param>
 /// <param name="isLagging">True while the node should serve less: the limits are then halved.</param>
-/// <param name="time">For how long somebody waits.</param>
+/// <param name="time">Measures the queue timeout.</param>
 sealed class Admission(AdmissionLimits limits, Func<bool> isLagging, TimeProvider time)
 {
     readonly Lock _lock = new();
@@ -22,7 +22,7 @@ sealed class Admission(AdmissionLimits limits, Func<bool> isLagging, TimeProvide
         }
     }
 
-    /// <summary>Waits for a turn. Null: turned away. Dispose the result at the end of the request.</summary>
+    /// <summary>Waits for a permit; null if rejected. Dispose the permit at the end of the request.</summary>
     public async ValueTask<IDisposable?> EnterAsync(string account, CancellationToken cancellation)
     {
         LinkedListNode<(string Account, TaskCompletionSource Turn)> place;

@@ -7,7 +7,8 @@ readonly record struct ByteRange(ulong Start, ulong Length)
 {
     const string Unit = "bytes=";
 
-    /// <summary>Null: none, several or not understood, so the whole object. Length 0: nothing of it is there.</summary>
+    /// <summary>Null means the whole object: the header is missing, malformed or has several ranges. Length 0 means
+    /// that the range is unsatisfiable.</summary>
     public static ByteRange? Read(string header, ulong size)
     {
         if (!header.StartsWith(Unit, StringComparison.OrdinalIgnoreCase))

@@ -12,19 +12,19 @@ namespace QuilActors.Gateways.S3;
 /// <param name="Checksums">In base64 by name, as far as the client gives any.</param>
 sealed record ListedPart(uint Number, byte[] Md5, IReadOnlyDictionary<string, string> Checksums)
 {
-    /// <summary>All that are listed, rising. Of a part that was sent twice the last line counts.</summary>
+    /// <summary>The listed parts in ascending order. For a part listed twice, the last entry counts.</summary>
     public static IReadOnlyList<ListedPart> ReadAll(XmlElement list)
     {
         var parts = new List<ListedPart>();
         foreach (var part in list.Children("Part").Select(Read))
         {
             if (parts.Count > 0 && part.Number < parts[^1].Number)
-                throw new S3Exception(new S3Error("InvalidPartOrder", 400, "part numbers must rise"));
+                throw new S3Exception(new S3Error("InvalidPartOrder", 400, "part numbers must be in ascending order"));
             if (parts.Count > 0 && part.Number == parts[^1].Number)
                 parts.RemoveAt(parts.Count - 1);
             parts.Add(part);
         }
-        return parts.Count > 0 ? parts : throw new S3Exception(S3Error.MalformedXml("a part is needed"));
+        return parts.Count > 0 ? parts : throw new S3Exception(S3Error.MalformedXml("at least one Part is required"));
     }
 
     static ListedPart Read(XmlElement part)
@@ -32,20 +32,19 @@ sealed record ListedPart(uint Number, byte[] Md5, IReadOnlyDictionary<string, st
         var etag = part.Text("ETag")?.Trim().Trim('"') ?? "";
         if (!uint.TryParse(part.Text("PartNumber"), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             || number is 0 or > FilesLimits.PartsMax)
-            throw new S3Exception(S3Error.MalformedXml("a part has a PartNumber and an ETag"));
+            throw new S3Exception(S3Error.MalformedXml("each Part needs a PartNumber from 1 to 10000 and an ETag"));
         if (etag.Length != 32 || !etag.All(char.IsAsciiHexDigit))
-            throw new S3Exception(new S3Error("InvalidPart", 400, $"part {number} has no such ETag"));
+            throw new S3Exception(new S3Error("InvalidPart", 400, $"the ETag of part {number} must be 32 hex digits"));
         return new ListedPart(number, Convert.FromHexString(etag), BodyDigests.Names
             .Select(name => KeyValuePair.Create(name, part.Text("Checksum" + ObjectChecksum.AlgorithmOf(name)) ?? ""))
             .Where(pair => pair.Value.Length > 0).ToDictionary());
     }
 }
 
-/// <summary>The checksum of an object that comes in parts: computed from those of the parts, compared with what the
-/// client says.</summary>
+/// <summary>Computes a multipart object's checksum from those of its parts and compares it with the client's.</summary>
 sealed class CompletedChecksum(FilesClient files)
 {
-    /// <returns>What the object keeps of it; nothing for one without.</returns>
+    /// <returns>The system metadata that stores the checksum; empty if there is none.</returns>
     public async Task<IReadOnlyDictionary<string, string>> CheckAsync(
         S3Request request, Bytes32 upload, IReadOnlyList<ListedPart> listed)
     {
@@ -59,7 +58,7 @@ sealed class CompletedChecksum(FilesClient files)
         var parts = new List<(byte[] Checksum, ulong Size)>();
         foreach (var part in listed)
         {
-            // A part that is not there, or another one, is refused with the completion.
+            // The completion itself rejects a missing or mismatched part.
             if (!stored.TryGetValue(part.Number, out var kept) || !kept.Md5.AsSpan().SequenceEqual(part.Md5))
                 return FilesLimits.NoNotes;
             if (PartChecksums.Find(kept, wanted.Name) is not { } checksum)
@@ -75,7 +74,7 @@ sealed class CompletedChecksum(FilesClient files)
         return given is null || given.Value == value
             ? (wanted with { Value = value }).ToNotes([.. parts.Select(part => part.Checksum)])
             : throw new S3Exception(new S3Error(
-                "BadDigest", 400, $"the parts make an object with another {wanted.Algorithm}"));
+                "BadDigest", 400, $"the {wanted.Algorithm} of the combined parts does not match the request"));
     }
 
     async Task<Dictionary<uint, PartInfo>> PartsAsync(Bytes32 upload, S3Request request)
@@ -92,7 +91,7 @@ sealed class CompletedChecksum(FilesClient files)
         }
     }
 
-    /// <summary>Null for an upload that is over: its completion may be repeated.</summary>
+    /// <summary>Null for an upload that is no longer open, since a completion may be retried.</summary>
     async Task<PartList?> FindAsync(ListParts question, S3Request request)
     {
         try

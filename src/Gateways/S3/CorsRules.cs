@@ -33,11 +33,11 @@ static class CorsRules
 
     static readonly string[] _methods = ["GET", "PUT", "POST", "DELETE", "HEAD"];
 
-    /// <exception cref="S3Exception">It is none.</exception>
+    /// <exception cref="S3Exception">The configuration is invalid.</exception>
     public static IReadOnlyList<CorsRule> Read(XmlDocument document)
     {
         if (document.DocumentElement is not { LocalName: "CORSConfiguration" } root)
-            throw new S3Exception(S3Error.MalformedXml("CORSConfiguration is needed"));
+            throw new S3Exception(S3Error.MalformedXml("the root element must be CORSConfiguration"));
         var rules = root.Children("CORSRule").Select(Read).ToArray();
         return rules.Length is > 0 and <= RulesMax
             ? rules
@@ -76,9 +76,9 @@ static class CorsRules
     {
         var (origins, methods) = (Texts(rule, "AllowedOrigin"), Texts(rule, "AllowedMethod"));
         if (origins.Length == 0 || methods.Length == 0)
-            throw new S3Exception(S3Error.MalformedXml("a rule has an AllowedOrigin and an AllowedMethod"));
+            throw new S3Exception(S3Error.MalformedXml("each rule needs an AllowedOrigin and an AllowedMethod"));
         if (methods.FirstOrDefault(method => !_methods.Contains(method)) is { } other)
-            throw new S3Exception(Invalid($"the method {other} cannot be allowed"));
+            throw new S3Exception(Invalid($"AllowedMethod must be GET, PUT, POST, DELETE or HEAD, not {other}"));
         var (headers, exposed) = (Texts(rule, "AllowedHeader"), Texts(rule, "ExposeHeader"));
         if (origins.Concat(headers).FirstOrDefault(text => text.Count(c => c == '*') > 1) is { } wild)
             throw new S3Exception(Invalid($"'{wild}' has more than one *"));
@@ -90,7 +90,7 @@ static class CorsRules
     static int? Seconds(XmlElement rule)
         => rule.Text("MaxAgeSeconds") is not { } text ? null
             : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) ? seconds
-            : throw new S3Exception(S3Error.MalformedXml("MaxAgeSeconds is a number"));
+            : throw new S3Exception(S3Error.MalformedXml("MaxAgeSeconds must be a whole number"));
 
     static string[] Texts(XmlElement rule, string name)
         => [.. rule.Children(name).Select(node => node.InnerText.Trim()).Where(text => text.Length > 0)];

@@ -4,22 +4,22 @@ using QuilActors.Protocols.Os;
 
 namespace QuilActors.Gateways.S3;
 
-/// <summary>The checksum of an object as its clients know it. It is kept as a note beside the object's metadata.
-/// </summary>
+/// <summary>An object's S3 checksum, stored in its system metadata.</summary>
 /// <param name="Name">One of <see cref="BodyDigests.Names"/>.</param>
-/// <param name="IsWhole">Of all bytes; else of the checksums of the parts, and <c>-n</c> behind it.</param>
+/// <param name="IsWhole">A full-object checksum; otherwise a composite of the part checksums, followed by
+/// <c>-n</c>.</param>
 /// <param name="Value">Base64; empty for an upload that is not complete.</param>
 sealed record ObjectChecksum(string Name, bool IsWhole, string Value)
 {
     const string Note = ObjectRules.NotePrefix + "checksum";
 
-    /// <summary>Checksums of the parts behind each other, in base64.</summary>
+    /// <summary>The concatenated part checksums, in base64.</summary>
     const string PartsNote = ObjectRules.NotePrefix + "parts";
     const string Whole = "FULL_OBJECT";
     const string Composite = "COMPOSITE";
     const string TypeHeader = "x-amz-checksum-type";
 
-    /// <summary>CRC32 and its like.</summary>
+    /// <summary>The algorithm's name, such as CRC32.</summary>
     public string Algorithm => AlgorithmOf(Name);
 
     public string Type => IsWhole ? Whole : Composite;
@@ -33,14 +33,14 @@ sealed record ObjectChecksum(string Name, bool IsWhole, string Value)
         return notes;
     }
 
-    /// <summary>Null for an object that came without.</summary>
+    /// <summary>Null for an object uploaded without a checksum.</summary>
     public static ObjectChecksum? Of(IReadOnlyDictionary<string, string> metadata)
         => metadata.GetValueOrDefault(Note, "").Split(' ') is [var algorithm, var type, var value]
             && NameOf(algorithm) is { } name
             ? new ObjectChecksum(name, type == Whole, value)
             : null;
 
-    /// <summary>That of an object written in one go; null where none was asked for.</summary>
+    /// <summary>The checksum of a single-part upload; null if none was requested.</summary>
     /// <param name="checksums">In base64 by name, at most one.</param>
     public static ObjectChecksum? OfWhole(IReadOnlyDictionary<string, string> checksums)
         => checksums.FirstOrDefault() is { Key: { } name, Value: var value }
@@ -56,18 +56,18 @@ sealed record ObjectChecksum(string Name, bool IsWhole, string Value)
         return (part + 1) * size <= bytes.Length ? Convert.ToBase64String(bytes, part * size, size) : null;
     }
 
-    /// <summary>What a client wants for an upload in parts; null when it says nothing.</summary>
+    /// <summary>The checksum kind requested for a multipart upload, if any.</summary>
     public static ObjectChecksum? Announced(S3Request request)
     {
         var algorithm = request.Signed.Header("x-amz-checksum-algorithm");
         if (algorithm.Length == 0)
             return null;
         var name = NameOf(algorithm) ?? throw new S3Exception(new S3Error(
-            "InvalidRequest", 400, $"there is no checksum algorithm {algorithm} here"));
+            "InvalidRequest", 400, $"the checksum algorithm {algorithm} is not supported"));
         return new ObjectChecksum(name, IsWholeOf(request, name), "");
     }
 
-    /// <summary>What a client says of the object that its parts make; null when it says nothing.</summary>
+    /// <summary>The checksum that the client expects of the completed object, if any.</summary>
     public static ObjectChecksum? Given(S3Request request)
         => BodyDigests.Names.FirstOrDefault(request.Signed.Headers.ContainsKey) is { } name
             ? new ObjectChecksum(name, IsWholeOf(request, name), request.Signed.Header(name))
@@ -80,7 +80,7 @@ sealed record ObjectChecksum(string Name, bool IsWhole, string Value)
 
     public static string AlgorithmOf(string name) => name[BodyDigests.Prefix.Length..].ToUpperInvariant();
 
-    /// <summary>In the answer's headers, for who asked for it.</summary>
+    /// <summary>Writes the checksum response headers.</summary>
     public void Write(HttpResponse response, string? part = null)
     {
         response.Headers[Name] = part ?? Value;
@@ -103,7 +103,7 @@ sealed record ObjectChecksum(string Name, bool IsWhole, string Value)
             Whole when isJoinable => true,
             Composite when name != "x-amz-checksum-crc64nvme" => false,
             var type => throw new S3Exception(new S3Error(
-                "InvalidRequest", 400, $"the checksum type {type} does not go with {name}")),
+                "InvalidRequest", 400, $"the checksum type {type} cannot be used with {name}")),
         };
     }
 }

@@ -9,7 +9,7 @@ static class PartChecksums
     public static string Write(IReadOnlyDictionary<string, string> checksums)
         => string.Join(' ', checksums.Select(pair => $"{pair.Key[BodyDigests.Prefix.Length..]}:{pair.Value}"));
 
-    /// <param name="part">As the upload has it.</param>
+    /// <param name="part">The stored part.</param>
     /// <param name="name">One of <see cref="BodyDigests.Names"/>.</param>
     public static string? Find(PartInfo part, string name)
     {
@@ -18,8 +18,8 @@ static class PartChecksums
             ?[prefix.Length..];
     }
 
-    /// <summary>The checksum of the object that parts make.</summary>
-    /// <param name="wanted">Of which kind.</param>
+    /// <summary>Combines part checksums into the object's checksum.</summary>
+    /// <param name="wanted">The algorithm and checksum type.</param>
     /// <param name="parts">Checksum and size of each, in order.</param>
     public static string Join(ObjectChecksum wanted, IReadOnlyList<(byte[] Checksum, ulong Size)> parts)
     {

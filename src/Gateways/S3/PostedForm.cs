@@ -12,17 +12,17 @@ namespace QuilActors.Gateways.S3;
 /// <param name="File">Its content; it throws where the body ends before the file does.</param>
 sealed record PostedForm(IReadOnlyDictionary<string, string> Fields, string FileName, Stream File)
 {
-    /// <summary>Of all fields with their names: so much is read of somebody who is not known yet.</summary>
+    /// <summary>The total size of field names and values, which are read before authentication.</summary>
     public const int FieldBytesMax = 20 << 10;
 
     const int FieldsMax = 100, BoundaryCharsMax = 128, HeadBytesMax = 4 << 10, BufferBytes = 32 << 10;
 
-    /// <exception cref="S3Exception">It is none.</exception>
+    /// <exception cref="S3Exception">The body is not a valid form.</exception>
     public static async Task<PostedForm> ReadAsync(HttpRequest request, CancellationToken cancel)
     {
         if (!MediaTypeHeaderValue.TryParse(request.ContentType, out var type)
             || !type.MediaType.Equals("multipart/form-data", StringComparison.OrdinalIgnoreCase))
-            throw new S3Exception(S3Error.PreconditionFailed("a POST to a bucket is of type multipart/form-data"));
+            throw new S3Exception(S3Error.PreconditionFailed("a POST to a bucket must be multipart/form-data"));
         if (HeaderUtilities.RemoveQuotes(type.Boundary).Value is not { Length: > 0 and <= BoundaryCharsMax } boundary)
             throw Malformed();
         try
@@ -36,12 +36,12 @@ sealed record PostedForm(IReadOnlyDictionary<string, string> Fields, string File
         }
     }
 
-    /// <summary>Whether reading failed for the form's own sake.</summary>
+    /// <summary>Whether reading failed because the form is malformed.</summary>
     public static bool IsFault(Exception fault)
         => fault is InvalidDataException || fault.GetType() == typeof(IOException);
 
     public static S3Exception Malformed()
-        => new(new S3Error("MalformedPOSTRequest", 400, "the body is no whole multipart/form-data in UTF-8"));
+        => new(new S3Error("MalformedPOSTRequest", 400, "the body is not complete multipart/form-data in UTF-8"));
 
     public string Field(string name) => Fields.GetValueOrDefault(name, "");
 
@@ -63,11 +63,11 @@ sealed record PostedForm(IReadOnlyDictionary<string, string> Fields, string File
             var length = await section.Body.ReadAtLeastAsync(room, room.Length, throwOnEndOfStream: false, cancel);
             if ((used += length) > FieldBytesMax || count > FieldsMax)
                 throw new S3Exception(new S3Error("MaxPostPreDataLengthExceededError", 400,
-                    $"before its file a form has at most {FieldsMax} fields of 20 KiB together"));
+                    $"a form may have at most {FieldsMax} fields, 20 KiB in total, before its file"));
             var value = Utf8.IsValid(room.Span[..length]) ? Encoding.UTF8.GetString(room.Span[..length])
                 : throw Malformed();
             fields[name] = fields.TryGetValue(name, out var before) ? $"{before},{value}" : value;
         }
-        throw new S3Exception(S3Error.InvalidArgument("a form has one field named file, behind all others"));
+        throw new S3Exception(S3Error.InvalidArgument("the form must have a field named file, after all others"));
     }
 }

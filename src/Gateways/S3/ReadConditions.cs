@@ -3,12 +3,12 @@ using QuilActors.Gateways.Files;
 
 namespace QuilActors.Gateways.S3;
 
-/// <summary>What a reader asks of an object before it wants it.</summary>
+/// <summary>The result of evaluating a read's preconditions.</summary>
 enum ReadVerdict
 {
     Holds,
 
-    /// <summary>It is not what the reader wants.</summary>
+    /// <summary>A precondition failed.</summary>
     Fails,
 
     /// <summary>The reader has it already.</summary>
@@ -34,8 +34,8 @@ static class ReadConditions
         return isKnown ? ReadVerdict.NotModified : ReadVerdict.Holds;
     }
 
-    /// <summary>Whether the reader's part is of this version, so that a range of it fits: the very tag or the very
-    /// time. Otherwise it gets the whole object.</summary>
+    /// <summary>Evaluates If-Range, which needs the exact entity tag or time. If false, the whole object is
+    /// sent.</summary>
     public static bool IsRangeOf(S3Request request, ObjectInfo info)
         => Tags(request, "if-range") is not { } tags || tags.SequenceEqual([info.ETag])
             || Seconds(request, "if-range") == info.Modified.Ticks / TimeSpan.TicksPerSecond;

@@ -12,10 +12,10 @@ using QuilActors.Protocols.Os.Services;
 namespace QuilActors.Gateways.S3;
 
 /// <summary>A document that can be set for a bucket.</summary>
-/// <param name="Setting">Which.</param>
-/// <param name="Name">Behind Get, Put and Delete in the names of its actions.</param>
-/// <param name="Unset">The code of a 404 where it is not set; empty where an empty document says so, and then it cannot
-/// be deleted.</param>
+/// <param name="Setting">The setting that stores it.</param>
+/// <param name="Name">What follows Get, Put and Delete in its action names.</param>
+/// <param name="Unset">The 404 error code when it is not set. Empty if an empty document is returned instead; such a
+/// setting cannot be deleted.</param>
 sealed record BucketDocument(BucketSetting Setting, string Name, string Unset)
 {
     /// <summary>Null for a sub-resource that is none of them.</summary>
@@ -37,8 +37,8 @@ sealed record BucketDocument(BucketSetting Setting, string Name, string Unset)
     public bool CanDelete => Unset.Length > 0 && Setting != BucketSetting.Lock;
 }
 
-/// <summary>Reads and sets the documents of <see cref="BucketDocument"/>. What they may say is up to
-/// <see cref="BucketRules"/>; here is checked what needs the account or its queues.</summary>
+/// <summary>Gets and sets the documents of <see cref="BucketDocument"/>. <see cref="BucketRules"/> validates them; only
+/// checks that need the account or its queues are here.</summary>
 sealed class S3BucketSettings(FilesClient files, Func<ServicesClient?> services)
 {
     const string VersioningRoot = "VersioningConfiguration";
@@ -112,7 +112,8 @@ sealed class S3BucketSettings(FilesClient files, Func<ServicesClient?> services)
             : throw SettingXml.NotOffered("MFA delete");
     }
 
-    /// <summary>Events are sent with the node's rights, so who asks for them must be allowed to send.</summary>
+    /// <summary>Events are sent with the node's permissions, so the caller must be allowed to send to the
+    /// queues.</summary>
     async Task TryQueuesAsync(S3Request request, string text)
     {
         await files.AskAsync<BucketInfo>(new HeadBucket(request.Bucket), request.Aborted);
@@ -122,9 +123,9 @@ sealed class S3BucketSettings(FilesClient files, Func<ServicesClient?> services)
             var client = services() ?? throw SettingXml.NotOffered("a queue at this node");
             var user = request.User ?? DataKeys.Root;
             if (rule.Queue != client.Account.Arn("sqs", rule.QueueName))
-                throw SettingXml.Invalid($"{rule.Queue} is no queue of this network");
+                throw SettingXml.Invalid($"{rule.Queue} is not a queue of this network");
             if (request.IsAnonymous || user.Denial("sqs:SendMessage", rule.Queue) is not null)
-                throw new S3Exception(S3Error.Denied($"events to {rule.Queue} need the right to send to it"));
+                throw new S3Exception(S3Error.Denied($"events to {rule.Queue} require sqs:SendMessage on it"));
             if (!bool.TryParse(request.Signed.Header("x-amz-skip-destination-validation"), out var skips) || !skips)
                 await SendTestAsync(request, client, user, rule.QueueName);
         }

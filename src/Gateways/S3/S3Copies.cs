@@ -3,7 +3,7 @@ using QuilActors.Gateways.SigV4;
 
 namespace QuilActors.Gateways.S3;
 
-/// <summary>CopyObject and UploadPartCopy: content that is here already goes into an object or a part.</summary>
+/// <summary>CopyObject and UploadPartCopy.</summary>
 sealed class S3Copies(
     FilesClient files, BlockWriter writer, SlowAnswer slow, S3Rights rights, S3Encryption encryption)
 {
@@ -83,10 +83,11 @@ sealed class S3Copies(
     {
         "" or "COPY" => false,
         "REPLACE" => true,
-        var other => throw new S3Exception(S3Error.InvalidArgument($"{directive} is COPY or REPLACE, not {other}")),
+        var other => throw new S3Exception(
+            S3Error.InvalidArgument($"{directive} must be COPY or REPLACE, not {other}")),
     };
 
-    /// <summary>The object that is copied, if it is as the request wants it.</summary>
+    /// <summary>Finds the source object and checks the permissions and preconditions on it.</summary>
     async Task<ObjectInfo> SourceAsync(S3Request request, bool copiesTags = false)
     {
         var (source, version) = (request.Signed.Header(SourceHeader), (string?)null);

@@ -5,7 +5,7 @@ using QuilActors.Gateways.SigV4;
 
 namespace QuilActors.Gateways.S3;
 
-/// <summary>What browsers ask before a web page may use a bucket, and the rules that answer them.</summary>
+/// <summary>CORS: bucket configuration, preflight requests and response headers.</summary>
 sealed class S3Cors(FilesClient files)
 {
     const string AskedMethod = "access-control-request-method";
@@ -30,8 +30,7 @@ sealed class S3Cors(FilesClient files)
         request.Http.Response.StatusCode = 204;
     }
 
-    /// <summary>Answers a browser that asks whether a request would be let through. Nobody signs that question.
-    /// </summary>
+    /// <summary>Answers a preflight request, which is never signed.</summary>
     public async Task PreflightAsync(S3Request request)
     {
         var (origin, method) = (request.Signed.Header("origin"), request.Signed.Header(AskedMethod));
@@ -48,11 +47,11 @@ sealed class S3Cors(FilesClient files)
             request.Http.Response.Headers.AccessControlAllowHeaders = string.Join(", ", asked);
     }
 
-    /// <summary>Whether a web page sends it.</summary>
+    /// <summary>Whether it is a bucket request with an Origin header.</summary>
     public static bool IsOfPage(S3Request request)
         => request.Signed.Header("origin").Length > 0 && request.Bucket.Length > 0;
 
-    /// <summary>Lets the page that a request comes from read the answer, whatever that is.</summary>
+    /// <summary>Adds the CORS headers of a matching rule to the response, even if that is an error.</summary>
     public async Task AllowAsync(S3Request request)
     {
         if (!IsOfPage(request))

@@ -4,15 +4,15 @@ using QuilActors.Protocols.Os.Buckets;
 
 namespace QuilActors.Gateways.S3;
 
-/// <summary>Server-side encryption: all objects are sealed under the cluster key, and those that ask for it, or whose
-/// bucket does, under a named key as well.</summary>
+/// <summary>Server-side encryption. Every object is encrypted under the cluster key, and also under a KMS key if the
+/// request or the bucket asks for it (SSE-KMS).</summary>
 sealed class S3Encryption(DataKeys keys)
 {
     public const string Header = "x-amz-server-side-encryption";
 
     const string KeyHeader = Header + "-aws-kms-key-id", ContextHeader = Header + "-context";
 
-    /// <summary>How an object is sealed.</summary>
+    /// <summary>The headers that describe an object's encryption.</summary>
     public static (string Name, string Value)[] HeadersOf(IReadOnlyDictionary<string, string> metadata)
         => NamedKey.Of(metadata) is { } named
             ? [(Header, DefaultEncryption.Named), (KeyHeader, named.Arn)]
@@ -24,16 +24,16 @@ sealed class S3Encryption(DataKeys keys)
             response.Headers[name] = value;
     }
 
-    /// <summary>The upload under the named key that request or bucket want; as it is where they want none.</summary>
+    /// <summary>Adds a data key to the upload if the request or the bucket names a KMS key.</summary>
     public async ValueTask<BeginUpload> SealAsync(S3Request request, BeginUpload begin)
     {
         var (named, usual) = (request.Signed.Header(KeyHeader), request.Rules.Encryption?.Key);
         var keyId = request.Signed.Header(Header) switch
         {
             DefaultEncryption.Named => named.Length > 0 ? named : usual
-                ?? throw new S3Exception(S3Error.NotImplemented($"{DefaultEncryption.Named} without a named key")),
+                ?? throw new S3Exception(S3Error.NotImplemented($"{DefaultEncryption.Named} without a KMS key id")),
             _ when named.Length > 0 => throw new S3Exception(
-                S3Error.InvalidArgument($"{KeyHeader} goes with {Header}: {DefaultEncryption.Named}")),
+                S3Error.InvalidArgument($"{KeyHeader} requires {Header}: {DefaultEncryption.Named}")),
             "" => usual,
             DefaultEncryption.Plain => null,
             var other => throw new S3Exception(S3Error.NotImplemented($"server-side encryption {other}")),
@@ -42,14 +42,14 @@ sealed class S3Encryption(DataKeys keys)
             UserOf(request), keyId, begin, request.Signed.Header(ContextHeader), request.Aborted);
     }
 
-    /// <summary>The object with what is needed to read its blocks.</summary>
+    /// <summary>Adds the data key needed to read an SSE-KMS object.</summary>
     public async ValueTask<ObjectInfo> OpenAsync(S3Request request, ObjectInfo info)
         => NamedKey.Of(info.Metadata) is not { } named ? info : info with
         {
             DataKey = await keys.OpenAsync(UserOf(request), named, (info.Bucket, info.Key), request.Aborted),
         };
 
-    /// <summary>The part with what is needed to write its blocks.</summary>
+    /// <summary>Adds the data key needed to write a part of an SSE-KMS upload.</summary>
     public async ValueTask<BeginPart> OpenAsync(S3Request request, BeginPart part, PartList upload)
         => NamedKey.Of(upload.Metadata) is not { } named ? part : part with
         {
@@ -57,6 +57,6 @@ sealed class S3Encryption(DataKeys keys)
         };
 
     static Signer UserOf(S3Request request) => request.IsAnonymous
-        ? throw new S3Exception(S3Error.Denied("an object under a named key needs a signed request"))
+        ? throw new S3Exception(S3Error.Denied("an object encrypted with a KMS key requires a signed request"))
         : request.User ?? DataKeys.Root;
 }

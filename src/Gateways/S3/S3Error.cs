@@ -12,20 +12,20 @@ sealed record S3Error(string Code, int Status, string Message)
 {
     public const string RegionHeader = "x-amz-bucket-region";
 
-    /// <summary>Seconds to wait before another try; 0 says nothing.</summary>
+    /// <summary>The Retry-After header; 0 omits it.</summary>
     public int RetryAfterSeconds { get; init; }
 
     /// <summary>The right region, where the request has a wrong one.</summary>
     public string Region { get; init; } = "";
 
-    /// <summary>Headers of the answer beside the usual ones.</summary>
+    /// <summary>Additional response headers.</summary>
     public IReadOnlyDictionary<string, string> Headers { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>An error of the client: a 501 is repeated for a long time by many, who then hide the reason.</summary>
+    /// <summary>Uses status 400, since many clients retry a 501 for a long time and then hide the reason.</summary>
     public static S3Error NotImplemented(string what)
         => new("NotImplemented", 400, $"{what} is not implemented");
 
-    /// <summary>What buckets answer whose objects all belong to the bucket's owner.</summary>
+    /// <summary>S3's error for buckets with the setting BucketOwnerEnforced.</summary>
     public static S3Error NoAccessControlLists()
         => new("AccessControlListNotSupported", 400, "the bucket does not allow ACLs; give it a policy");
 
@@ -55,7 +55,7 @@ sealed record S3Error(string Code, int Status, string Message)
                 : new Dictionary<string, string> { [RegionHeader] = failure.Region },
         };
 
-    /// <summary>Null for an exception that no rule knows.</summary>
+    /// <summary>Null for an unexpected exception.</summary>
     public static S3Error? From(Exception exception) => exception switch
     {
         S3Exception known => known.Error,

@@ -6,8 +6,8 @@ using QuilActors.Protocols.Os.Access;
 
 namespace QuilActors.Gateways.S3;
 
-/// <summary>PostObject: an upload by a form. Its fields take the place of headers, and a signed
-/// <see cref="FormPolicy"/> that of the signature of the request.</summary>
+/// <summary>PostObject: an upload from an HTML form. Its fields replace headers, and a signed <see cref="FormPolicy"/>
+/// replaces the request signature.</summary>
 sealed class S3Forms(S3Writes writes)
 {
     public const string Operation = "PostObject";
@@ -21,14 +21,14 @@ sealed class S3Forms(S3Writes writes)
     /// <summary>The request that the form stands for.</summary>
     /// <param name="request">As it came.</param>
     /// <param name="form">Its body.</param>
-    /// <param name="isSigned">Its signature is right; else it has none.</param>
-    /// <exception cref="S3Exception">It is not as its policy wants it.</exception>
+    /// <param name="isSigned">True if its signature was verified; false if it has none.</param>
+    /// <exception cref="S3Exception">The form violates its policy.</exception>
     public static S3Request Translate(S3Request request, PostedForm form, bool isSigned)
     {
         var fields = form.Fields.ToDictionary(StringComparer.Ordinal);
         var key = fields["key"] = form.Field("key").Replace("${filename}", form.FileName, StringComparison.Ordinal);
         if (key.Length == 0)
-            throw new S3Exception(S3Error.InvalidArgument("a form has a field named key, before its file"));
+            throw new S3Exception(S3Error.InvalidArgument("the form must have a field named key, before its file"));
         fields["bucket"] = request.Bucket;
         var policy = isSigned ? FormPolicy.Parse(form.Field("policy")) : null;
         if (policy?.Denial(fields, request.Now) is { } denial)
@@ -36,7 +36,7 @@ sealed class S3Forms(S3Writes writes)
         var headers = fields.Where(field => _headers.Contains(field.Key)
             || field.Key.StartsWith("x-amz-", StringComparison.Ordinal)).ToDictionary(StringComparer.Ordinal);
         if (!headers.Keys.All(name => name.All(c => char.IsAsciiLetterOrDigit(c) || "-_.!#$%&'*+^`|~".Contains(c))))
-            throw new S3Exception(S3Error.InvalidArgument("the name of a field is no name of a header"));
+            throw new S3Exception(S3Error.InvalidArgument("a form field's name is not a valid header name"));
         if (fields.TryGetValue("acl", out var acl))
             headers["x-amz-acl"] = acl;
         if (fields.TryGetValue("tagging", out var tagging))
@@ -72,7 +72,7 @@ sealed class S3Forms(S3Writes writes)
     }
 
     static S3Exception WrongSize(string code, string bytes)
-        => new(new S3Error(code, 400, $"the policy of the form wants a file of {bytes} bytes"));
+        => new(new S3Error(code, 400, $"the form's policy requires a file of {bytes} bytes"));
 
     static string TagsOf(string xml)
     {

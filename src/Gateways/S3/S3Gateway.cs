@@ -11,11 +11,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.S3;
 
-/// <summary>The S3 edge: limits, admission, authentication, then one operation that asks the file primitive. Holds
-/// nothing beyond a request but counters.</summary>
+/// <summary>The S3 gateway: limits, admission control, authentication, then one operation on the object store. It keeps
+/// only counters between requests.</summary>
 public sealed class S3Gateway
 {
-    /// <summary>Who asks without signing.</summary>
+    /// <summary>The account of anonymous requests.</summary>
     const string Nobody = "";
 
     /// <summary>Headers of every answer.</summary>
@@ -32,20 +32,20 @@ public sealed class S3Gateway
     readonly Admission _reads;
     readonly Admission _writes;
 
-    /// <summary>Who has not signed stands in a line of its own, and so does who sends a body before its rights are
-    /// known: neither can keep out those with a key, nor the second the readers of a public bucket.</summary>
+    /// <summary>Anonymous requests have their own queue, and so do those whose body is read before authorisation.
+    /// Neither can starve signed requests, and the latter cannot starve the readers of a public bucket.</summary>
     readonly Admission _strangers;
     readonly Admission _unproven;
     readonly S3Operations _operations;
     ServiceGateway? _others;
 
     /// <param name="settings">Region, domains, limits.</param>
-    /// <param name="files">The file primitive.</param>
-    /// <param name="keys">Who may sign.</param>
+    /// <param name="files">The object store.</param>
+    /// <param name="keys">The root access keys.</param>
     /// <param name="isLagging">True while the newest frame is over two slots old.</param>
     /// <param name="time">The server's clock.</param>
     /// <param name="metrics">Where requests are counted.</param>
-    /// <param name="log">Where failures of ours are told.</param>
+    /// <param name="log">Gets internal errors.</param>
     public S3Gateway(
         S3Settings settings, FilesClient files, IAccessKeys keys, Func<bool> isLagging, TimeProvider time,
         GatewayMetrics metrics, ILogger<S3Gateway> log)
@@ -60,12 +60,11 @@ public sealed class S3Gateway
             new SlowAnswer(settings.WordEvery, time), () => Services);
     }
 
-    /// <summary>Queues, keys and the others that share this port, and the access keys of users; null for none.
-    /// </summary>
+    /// <summary>The services that share this port, which also hold users' access keys; null for none.</summary>
     public ServicesClient? Services { get; init; }
 
-    /// <summary>The limits of the listener: head 32 KiB, bodies as long as operations allow and as slow as they come,
-    /// idle clients 60 s, UTF-8 in answered headers.</summary>
+    /// <summary>Configures the listener: 32 KiB of headers, no limit on body size or rate, a 60 s idle timeout and
+    /// UTF-8 response headers.</summary>
     public static void Configure(KestrelServerOptions options)
     {
         options.AddServerHeader = false;
@@ -74,7 +73,7 @@ public sealed class S3Gateway
         options.Limits.MaxRequestBodySize = null;
         // What the server reads ahead for each client.
         options.Limits.MaxRequestBufferSize = 64 * 1024;
-        // A slow line is no fault; ClientBody ends the silent ones.
+        // Slow connections are allowed; ClientBody ends idle ones.
         options.Limits.MinRequestBodyDataRate = null;
         options.Limits.KeepAliveTimeout = TimeSpan.FromSeconds(60);
         options.Limits.RequestHeadersTimeout = TimeSpan.FromSeconds(60);
@@ -148,7 +147,7 @@ public sealed class S3Gateway
             }
             throw new S3Exception(S3Error.From(refused));
         }
-        // Uploads over slow lines take long: they must not stop those who read.
+        // Slow uploads must not starve reads.
         var admission = request.Method is "GET" or "HEAD" ? _reads : _writes;
         using var pass = await EnterAsync(admission, signed!.AccessKeyId, request);
         await _operations.Cors.AllowAsync(request);
@@ -194,7 +193,7 @@ public sealed class S3Gateway
         await found.Run(_operations, request, signed);
     }
 
-    /// <summary>A file may take any time, the few fields before it not.</summary>
+    /// <summary>Unlike the file, the fields before it must arrive within a time limit.</summary>
     async Task<PostedForm> ReadFormAsync(S3Request request)
     {
         using var limit = new CancellationTokenSource(_settings.SilenceMax, _time);
@@ -213,7 +212,7 @@ public sealed class S3Gateway
 
     static async Task<IDisposable> EnterAsync(Admission admission, string account, S3Request request)
         => await admission.EnterAsync(account, request.Aborted)
-            ?? throw new S3Exception(S3Error.SlowDown("too many requests wait; try again"));
+            ?? throw new S3Exception(S3Error.SlowDown("too many requests are waiting; try again"));
 
     async ValueTask<Signer?> FindUserAsync(Claim claim, CancellationToken cancel)
     {
@@ -239,7 +238,7 @@ public sealed class S3Gateway
         }
         if (http.Response.HasStarted)
         {
-            // The status is out: a cut connection is the only way left to say that the body is not whole.
+            // The status was already sent, so only aborting the connection can signal an incomplete body.
             http.Abort();
             return;
         }
@@ -255,7 +254,7 @@ public sealed class S3Gateway
             await S3Xml.SendAsync(http, S3Xml.Error(http, error), error.Status);
     }
 
-    /// <summary>An error is not the object: it has neither its type nor its encoding nor its metadata.</summary>
+    /// <summary>Removes the object's headers (type, encoding, metadata) from an error response.</summary>
     static void RemoveObject(HttpResponse response)
     {
         foreach (var name in response.Headers.Keys.Where(name => !_common.Contains(name)

@@ -6,9 +6,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.S3;
 
-/// <summary>Headers that travel with an object. User metadata is stored under its name without x-amz-meta-; the few
-/// standard headers that S3 gives back are stored under their name behind a colon, which no header name
-/// holds.</summary>
+/// <summary>The headers stored with an object. User metadata is stored without x-amz-meta-. The standard headers that
+/// S3 returns are stored with a leading colon, which no header name can contain.</summary>
 static class S3Headers
 {
     public const string VersionHeader = "x-amz-version-id", MarkerHeader = "x-amz-delete-marker";
@@ -52,7 +51,7 @@ static class S3Headers
             : throw new S3Exception(new S3Error("MetadataTooLarge", 400, "metadata is over 2 KiB"));
     }
 
-    /// <summary>Metadata with notes beside it.</summary>
+    /// <summary>Adds system metadata to user metadata.</summary>
     public static IReadOnlyDictionary<string, string> Noted(
         IReadOnlyDictionary<string, string> metadata, IEnumerable<KeyValuePair<string, string>> notes)
         => metadata.Concat(notes).ToDictionary();
@@ -65,8 +64,8 @@ static class S3Headers
             ? Carried("content-type", type)
             : DefaultType;
 
-    /// <summary>Whether a header of an answer can hold the text: one with a control character would be refused by the
-    /// server when somebody reads the object.</summary>
+    /// <summary>Whether the text is valid in a response header. Kestrel would reject a control character when the
+    /// object is read.</summary>
     public static bool CanCarry(string value) => !value.Any(static c => c is < ' ' and not '\t' or '\x7f');
 
     public static void WriteObject(HttpResponse response, ObjectInfo info)
@@ -86,7 +85,7 @@ static class S3Headers
         WriteFate(response, info);
     }
 
-    /// <summary>What is told of an object that was just made, unless the answer has begun.</summary>
+    /// <summary>Writes the headers for a newly stored object, unless the response has started.</summary>
     public static void WriteStored(HttpResponse response, ObjectInfo info)
     {
         if (response.HasStarted)
@@ -119,14 +118,14 @@ static class S3Headers
         }
     }
 
-    /// <summary>Refuses what is not there yet rather than store an object without it.</summary>
+    /// <summary>Rejects unsupported features instead of storing the object without them.</summary>
     public static void RequirePlain(S3Request request)
     {
         RequirePrivate(request);
         if (_refused.FirstOrDefault(request.Signed.Headers.ContainsKey) is { } header)
             throw new S3Exception(S3Error.NotImplemented($"the header {header}"));
         if (Encoding.UTF8.GetByteCount(request.Key) > FilesLimits.KeyBytesMax)
-            throw new S3Exception(new S3Error("KeyTooLongError", 400, "a key has at most 1,024 bytes"));
+            throw new S3Exception(new S3Error("KeyTooLongError", 400, "a key must have at most 1,024 bytes"));
     }
 
     public static void RequirePrivate(S3Request request)

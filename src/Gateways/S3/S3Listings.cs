@@ -51,7 +51,7 @@ sealed class S3Listings(S3Settings settings, FilesClient files)
     {
         var (marker, version) = (request.Item("key-marker"), request.Item("version-id-marker"));
         if (version.Length > 0 && (marker.Length == 0 || !VersionIds.IsId(version)))
-            throw new S3Exception(S3Error.InvalidArgument("version-id-marker is the id of a version of key-marker"));
+            throw new S3Exception(S3Error.InvalidArgument("version-id-marker must be a version id of key-marker"));
         var asked = new ListVersions(Question(request, marker), version);
         var ((page, next), max) = (await files.AskAsync<VersionList>(asked, request.Aborted), asked.Keys.Max);
         var encode = Encoder(request);
@@ -144,7 +144,7 @@ sealed class S3Listings(S3Settings settings, FilesClient files)
         }
         catch (Exception exception) when (exception is FormatException or DecoderFallbackException)
         {
-            throw new S3Exception(S3Error.InvalidArgument("the continuation token is none of ours"));
+            throw new S3Exception(S3Error.InvalidArgument("the continuation token is invalid"));
         }
     }
 }

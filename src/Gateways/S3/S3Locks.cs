@@ -5,14 +5,13 @@ using QuilActors.Protocols.Os.Buckets;
 
 namespace QuilActors.Gateways.S3;
 
-/// <summary>Retention and legal hold of versions. Those that an object comes with are notes beside its metadata.
-/// </summary>
+/// <summary>Object lock: retention and legal hold. Values given at upload are stored in system metadata.</summary>
 sealed class S3Locks(FilesClient files, S3Rights rights)
 {
     const string ModeHeader = "x-amz-object-lock-mode", UntilHeader = "x-amz-object-lock-retain-until-date";
     const string HoldHeader = "x-amz-object-lock-legal-hold";
 
-    /// <summary>Notes of the locks that a request gives to its object.</summary>
+    /// <summary>The system metadata for a request's object lock headers.</summary>
     public static IEnumerable<KeyValuePair<string, string>> Notes(S3Request request)
     {
         var (mode, until) = (request.Signed.Header(ModeHeader), request.Signed.Header(UntilHeader));
@@ -25,16 +24,16 @@ sealed class S3Locks(FilesClient files, S3Rights rights)
         {
             S3Rights.Require(request, "PutObjectLegalHold");
             yield return new(ObjectLock.HoldNote, hold is ObjectLock.On or ObjectLock.Off ? hold
-                : throw SettingXml.Invalid($"{HoldHeader} is ON or OFF"));
+                : throw SettingXml.Invalid($"{HoldHeader} must be ON or OFF"));
         }
     }
 
-    /// <summary>Whether the request asks to pass over a retention in governance mode, and may.</summary>
+    /// <summary>Whether the request asks to bypass governance-mode retention and is allowed to.</summary>
     public static bool Bypasses(S3Request request)
         => bool.TryParse(request.Signed.Header("x-amz-bypass-governance-retention"), out var asked) && asked
             && S3Rights.Allows(request, "BypassGovernanceRetention");
 
-    /// <summary>In the headers of an object, for who may know.</summary>
+    /// <summary>Writes the object lock headers that the caller may see.</summary>
     public static void Write(S3Request request, ObjectInfo info)
     {
         var headers = request.Http.Response.Headers;
@@ -83,7 +82,7 @@ sealed class S3Locks(FilesClient files, S3Rights rights)
         => mode is Retention.Governance or Retention.Compliance && IsoTime.Read(until ?? "") is { } time
             && time > request.Now
             ? new Retention(mode == Retention.Compliance, time)
-            : throw SettingXml.Invalid("a retention has the mode GOVERNANCE or COMPLIANCE, and a date in the future");
+            : throw SettingXml.Invalid("a retention needs the mode GOVERNANCE or COMPLIANCE, and a date in the future");
 
     async Task<S3Exception> NoneAsync(S3Request request, string what)
         => new((await files.AskAsync<BucketInfo>(new HeadBucket(request.Bucket), request.Aborted)).Rules.Lock is null

@@ -12,7 +12,7 @@ sealed class S3Multipart(
     {
         S3Headers.RequirePlain(request);
         if (!ConditionHeaders.Read(request.Http.Request.Headers).IsNone)
-            throw new S3Exception(S3Error.InvalidArgument("a condition comes with the completion of the upload"));
+            throw new S3Exception(S3Error.InvalidArgument("send preconditions with CompleteMultipartUpload instead"));
         var checksum = ObjectChecksum.Announced(request);
         var begin = await encryption.SealAsync(request, new BeginUpload(
             request.Bucket, request.Key, S3Headers.ContentType(request),
@@ -62,7 +62,7 @@ sealed class S3Multipart(
         using var body = S3Writes.OpenBody(request, signed, isSummed: false);
         var document = await S3Xml.ReadAsync(body, request.Aborted);
         if (document.DocumentElement is not { LocalName: "CompleteMultipartUpload" } root)
-            throw new S3Exception(S3Error.MalformedXml("CompleteMultipartUpload is needed"));
+            throw new S3Exception(S3Error.MalformedXml("the root element must be CompleteMultipartUpload"));
         var parts = ListedPart.ReadAll(root);
         var complete = new CompleteMultipart(
             upload, [.. parts.Select(part => new PartReference(part.Number, part.Md5))])

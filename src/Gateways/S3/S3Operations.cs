@@ -4,8 +4,7 @@ using QuilActors.Gateways.SigV4;
 
 namespace QuilActors.Gateways.S3;
 
-/// <summary>The operations on buckets; those on objects, listings and uploads are grouped beside it and found through
-/// it.</summary>
+/// <summary>The bucket operations, and access to the handlers for objects, listings and uploads.</summary>
 sealed class S3Operations(
     S3Settings settings, FilesClient files, BlockWriter writer, SlowAnswer slow, Func<ServicesClient?> services)
 {
@@ -69,7 +68,7 @@ sealed class S3Operations(
         {
             var document = await S3Xml.ReadAsync(body, request.Aborted);
             if (document.DocumentElement?.LocalName != "CreateBucketConfiguration")
-                throw new S3Exception(S3Error.MalformedXml("CreateBucketConfiguration is needed"));
+                throw new S3Exception(S3Error.MalformedXml("the root element must be CreateBucketConfiguration"));
         }
         S3Headers.RequirePrivate(request);
         var hasLock = request.Signed.Header("x-amz-bucket-object-lock-enabled") is "true" or "True";
@@ -99,7 +98,7 @@ sealed class S3Operations(
         await FindBucketAsync(request);
         await S3Xml.SendAsync(request.Http, S3Xml.Build("LocationConstraint", xml =>
         {
-            // The first region of all is written as nothing.
+            // S3 reports us-east-1 as an empty constraint.
             if (settings.Region != "us-east-1")
                 xml.WriteString(settings.Region);
         }));
@@ -116,7 +115,7 @@ sealed class S3Operations(
 
     public Task DeleteUnsetAsync(S3Request request) => S3Unset.DeleteAsync(files, request);
 
-    /// <summary>Only what is so already can be asked for: that all belongs to the owner, and to nobody else.</summary>
+    /// <summary>Accepts only an ACL that changes nothing: one whose only grantee is the owner.</summary>
     public async Task PutAclAsync(S3Request request, Authenticated signed)
     {
         S3Headers.RequirePrivate(request);

@@ -11,7 +11,7 @@ sealed class S3Reads(FilesClient files, S3Rights rights, S3Encryption encryption
     public async Task GetAsync(S3Request request)
     {
         if (request.Signed.Header(S3Encryption.Header) == Protocols.Os.Buckets.DefaultEncryption.Named)
-            throw new S3Exception(S3Error.InvalidArgument($"{S3Encryption.Header} is said when an object is written"));
+            throw new S3Exception(S3Error.InvalidArgument($"{S3Encryption.Header} is only valid on uploads"));
         var info = await rights.FindAsync(request);
         CheckConditions(request, info);
         var part = request.Number("partNumber", 1, FilesLimits.PartsMax, 0);
@@ -105,9 +105,9 @@ sealed class S3Reads(FilesClient files, S3Rights rights, S3Encryption encryption
         => request.Signed.Header(name) is not { Length: > 0 } text ? absent
             : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var value)
                 && value <= FilesLimits.PartsMax ? value
-            : throw new S3Exception(S3Error.InvalidArgument($"{name} is a number up to {FilesLimits.PartsMax}"));
+            : throw new S3Exception(S3Error.InvalidArgument($"{name} must be a number up to {FilesLimits.PartsMax}"));
 
-    /// <summary>Of what is sent: a range that is no part has none.</summary>
+    /// <summary>Writes the checksum of the whole object or of a part. Other ranges have none.</summary>
     static void WriteChecksum(S3Request request, ObjectInfo info, int part, bool isWhole)
     {
         if (request.Signed.Header("x-amz-checksum-mode") != "ENABLED"

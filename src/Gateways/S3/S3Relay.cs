@@ -7,46 +7,47 @@ using Yarp.ReverseProxy.Forwarder;
 
 namespace QuilActors.Gateways.S3;
 
-/// <summary>Who answers the S3 requests that come to a machine.</summary>
-/// <param name="Here">This machine; null: another one. Its answer is false where the node has just left.</param>
-/// <param name="Client">Connections to the other one.</param>
-/// <param name="Address">Of the other one, as <c>http://host:port</c>.</param>
-/// <param name="Ended">Cancelled when it answers no more.</param>
+/// <summary>The relay's destination: the machine that currently serves the node's S3 requests.</summary>
+/// <param name="Here">The local handler, or null for another machine. It returns false if the node has just moved
+/// away.</param>
+/// <param name="Client">The HTTP client for the other machine.</param>
+/// <param name="Address">The other machine's address, as <c>http://host:port</c>.</param>
+/// <param name="Ended">Cancelled when the destination stops serving.</param>
 public sealed record S3Place(
     Func<HttpContext, Task<bool>>? Here, HttpMessageInvoker? Client, string Address, CancellationToken Ended);
 
 /// <summary>The address of a client, if it has one, and whether it speaks TLS.</summary>
 sealed record S3Origin(string? Address, bool IsSecure);
 
-/// <summary>The S3 edge of a node on several machines: a request goes to the machine where the node runs, byte by byte
-/// as it came, so that its signature holds. One that comes while the node moves waits for its new place.</summary>
+/// <summary>A reverse proxy for a node on several machines. It forwards each S3 request unchanged, so that its
+/// signature stays valid, to the machine that runs the node. Requests wait while the node moves.</summary>
 /// <param name="find">Where the node runs; it waits until it runs somewhere.</param>
 /// <param name="forwarder">Copies requests and answers.</param>
-/// <param name="metrics">Where the requests that were sent on are counted.</param>
-/// <param name="waitMax">So long a request waits for the node.</param>
+/// <param name="metrics">Counts forwarded requests.</param>
+/// <param name="waitMax">How long a request waits for the node.</param>
 public sealed class S3Relay(
     Func<CancellationToken, Task<S3Place>> find, IHttpForwarder forwarder, GatewayMetrics metrics,
     TimeSpan waitMax)
 {
-    /// <summary>The status of a machine to which a request came although the node is not there.</summary>
+    /// <summary>The status returned by a machine that does not run the node.</summary>
     public const int NotHere = StatusCodes.Status421MisdirectedRequest;
 
-    /// <summary>Says between machines that a request had no length: HttpClient would add one.</summary>
+    /// <summary>An internal header: the request had no Content-Length, which HttpClient would add.</summary>
     const string NoLength = "x-quil-no-length";
 
-    /// <summary>Says between machines how the client came, and from where: <c>https 192.0.2.1</c>.</summary>
+    /// <summary>An internal header with the client's scheme and address: <c>https 192.0.2.1</c>.</summary>
     const string Client = "x-quil-client";
 
-    /// <summary>Bytes of a body that HttpClient sends whether the other machine wants it or not. They are kept for the
-    /// next one.</summary>
+    /// <summary>HttpClient sends bodies up to this size even if the other machine rejects the request, so they are
+    /// buffered for a retry.</summary>
     const int SmallMax = 1024;
 
-    /// <summary>Requests that wait for the node's new place.</summary>
+    /// <summary>The most requests that wait while the node moves.</summary>
     const int WaitingMax = 1_000;
 
     static readonly TimeSpan PauseAfterFailure = TimeSpan.FromMilliseconds(100);
 
-    // The other machine ends what takes too long, and tells the reason.
+    // Longer than the other machine's timeout, so that it reports the reason.
     static readonly TimeSpan SilenceMax = ClientBody.SilenceMax + TimeSpan.FromSeconds(10);
 
     static readonly ForwarderRequestConfig _config = new()
@@ -58,7 +59,7 @@ public sealed class S3Relay(
 
     int _waiting;
 
-    /// <summary>Makes a request from another machine what its client sent.</summary>
+    /// <summary>Restores a forwarded request to what its client sent.</summary>
     public static void Restore(HttpContext http)
     {
         if (http.Request.Headers.Remove(NoLength))
@@ -68,8 +69,8 @@ public sealed class S3Relay(
             http.Features.Set(new S3Origin(from == "-" ? null : from, scheme == "https"));
     }
 
-    /// <summary>Where a request came from, also when another machine sent it on. No header of a client counts.
-    /// </summary>
+    /// <summary>The original client of a request, even a forwarded one. Client headers are never trusted for
+    /// this.</summary>
     internal static S3Origin ClientOf(HttpContext http) => http.Features.Get<S3Origin>() ?? new S3Origin(
         (http.Connection.RemoteIpAddress is { IsIPv4MappedToIPv6: true } mapped ? mapped.MapToIPv4()
             : http.Connection.RemoteIpAddress)?.ToString(), http.Request.IsHttps);
@@ -93,11 +94,11 @@ public sealed class S3Relay(
                     return;
                 await Task.Delay(PauseAfterFailure, waiting.Token);
             }
-            await RefuseAsync(http, S3Error.SlowDown("too many requests wait; try again"));
+            await RefuseAsync(http, S3Error.SlowDown("too many requests are waiting; try again"));
         }
         catch (OperationCanceledException) when (!http.RequestAborted.IsCancellationRequested)
         {
-            await RefuseAsync(http, S3Error.SlowDown("the node moves to another machine; try again"));
+            await RefuseAsync(http, S3Error.SlowDown("the node is moving to another machine; try again"));
         }
         catch (OperationCanceledException)
         {
@@ -114,7 +115,7 @@ public sealed class S3Relay(
         }
     }
 
-    /// <returns>Null where too many wait.</returns>
+    /// <returns>Null if too many requests are waiting.</returns>
     async Task<S3Place?> FindAsync(CancellationToken cancel)
     {
         try
@@ -132,14 +133,14 @@ public sealed class S3Relay(
         var body = ClientBody.Attach(http, SilenceMax);
         if (http.Request.ContentLength is not { } length || length > SmallMax)
             return body;
-        // Also an empty one is read: its client may wait to be told that it can go on.
+        // Read even an empty body: the client may be waiting for 100 Continue.
         var small = new byte[length + 1];
         var count = await body.ReadAtLeastAsync(small, small.Length, false, http.RequestAborted);
         http.Request.Body = new MemoryStream(small, 0, count);
         return body;
     }
 
-    /// <returns>False: the request has done nothing yet, and the next machine can have it.</returns>
+    /// <returns>False if the request had no effect and can be retried on another machine.</returns>
     async Task<bool> TryAsync(HttpContext http, S3Place place, ClientBody body)
     {
         var copy = new Copy();
@@ -153,13 +154,13 @@ public sealed class S3Relay(
         if (copy.WasNotThere || IsRepeatable(http, body, cause))
             return false;
         await RefuseAsync(http, error == ForwarderError.RequestBodyClient
-            ? new S3Error("RequestTimeout", 400, "the body did not come to its end")
-            : S3Error.SlowDown("the node moves to another machine; try again"));
+            ? new S3Error("RequestTimeout", 400, "the request body was incomplete")
+            : S3Error.SlowDown("the node is moving to another machine; try again"));
         return true;
     }
 
-    /// <summary>A change may have been made where its answer is missing, unless the other machine never saw all of it.
-    /// </summary>
+    /// <summary>A write without a response may have been applied, so it is retried only if the other machine never
+    /// received all of it.</summary>
     static bool IsRepeatable(HttpContext http, ClientBody body, Exception? cause)
         => HttpMethods.IsGet(http.Request.Method) || HttpMethods.IsHead(http.Request.Method)
             || cause is HttpRequestException
@@ -186,7 +187,7 @@ public sealed class S3Relay(
     /// <summary>Keeps target and headers as they are.</summary>
     sealed class Copy : HttpTransformer
     {
-        /// <summary>Headers that a forwarder makes anew, but a client may have signed.</summary>
+        /// <summary>Headers that the forwarder would regenerate, but that a client may have signed.</summary>
         static readonly HashSet<string> _leftOut = new(
             ["traceparent", "tracestate", "baggage", "Request-Id", "Correlation-Context"],
             StringComparer.OrdinalIgnoreCase);
@@ -202,14 +203,14 @@ public sealed class S3Relay(
             await base.TransformRequestAsync(httpContext, proxyRequest, destinationPrefix, cancellationToken);
             foreach (var (name, values) in httpContext.Request.Headers)
             {
-                // Of several lines with one name the signature is over their values with a comma between.
+                // The signature covers the values of a repeated header joined by commas.
                 if (_leftOut.Contains(name) || (values.Count > 1 && proxyRequest.Headers.Remove(name)))
                     proxyRequest.Headers.TryAddWithoutValidation(name, string.Join(',', values.AsEnumerable()));
             }
             var (from, isSecure) = ClientOf(httpContext);
             proxyRequest.Headers.Remove(Client);
             proxyRequest.Headers.TryAddWithoutValidation(Client, $"{(isSecure ? "https" : "http")} {from ?? "-"}");
-            // The other machine wants the body only when it is the right one.
+            // The other machine asks for the body only if it runs the node.
             if (HasBody(httpContext))
                 proxyRequest.Headers.ExpectContinue = true;
             else if (httpContext.Request.ContentLength is null)

@@ -14,20 +14,21 @@ sealed record S3Request(
 {
     public string Method => Http.Request.Method;
 
-    /// <summary>Scheme and host for URLs in answers. Behind a proxy that ends TLS they must lead to it.</summary>
+    /// <summary>Scheme and host for URLs in responses. Behind a TLS-terminating proxy they must point to the
+    /// proxy.</summary>
     public string Origin
         => $"{(Signed.Header("x-forwarded-proto") == "https" ? "https" : "http")}://{Http.Request.Host}";
 
     /// <summary>The client is gone, or has waited too long.</summary>
     public CancellationToken Aborted { get; init; } = Http.RequestAborted;
 
-    /// <summary>Whose policies decide; null for the root key.</summary>
+    /// <summary>The user whose policies apply; null for the root key.</summary>
     public Signer? User { get; init; }
 
     /// <summary>Nobody signed it.</summary>
     public bool IsAnonymous { get; init; }
 
-    /// <summary>It is answered from what this node has.</summary>
+    /// <summary>It is served from local state, without a quorum read.</summary>
     public bool IsEventual { get; init; }
 
     /// <summary>The number of the network's account.</summary>
@@ -36,10 +37,10 @@ sealed record S3Request(
     /// <summary>When it came.</summary>
     public Instant Now { get; init; }
 
-    /// <summary>What policies call it, without <c>s3:</c>.</summary>
+    /// <summary>The policy action, without <c>s3:</c>.</summary>
     public string Action { get; init; } = "";
 
-    /// <summary>Of its bucket, once it is admitted.</summary>
+    /// <summary>The bucket's configuration, set during authorisation.</summary>
     public BucketRules Rules { get; init; } = BucketRules.None;
 
     /// <summary>The form that it stands for, and how large its file may be.</summary>
@@ -50,7 +51,7 @@ sealed record S3Request(
     public string Item(string name) => Query.GetValueOrDefault(name, "");
 
     /// <summary>A number in the query.</summary>
-    /// <exception cref="S3Exception">It is none, or out of range.</exception>
+    /// <exception cref="S3Exception">It is not a number, or out of range.</exception>
     public int Number(string name, int least, int most, int absent)
     {
         if (!Query.TryGetValue(name, out var text) || text.Length == 0)
@@ -69,7 +70,7 @@ sealed record S3Request(
 
     public HeadObject Head() => new(Bucket, Key) { Version = Version(), IsEventual = IsEventual };
 
-    /// <summary>The same client about another object.</summary>
+    /// <summary>The same caller's request for another object.</summary>
     public S3Request About(string bucket, string key, string? version) => this with
     {
         Bucket = bucket,
@@ -77,12 +78,12 @@ sealed record S3Request(
         Query = version is null ? [] : new Dictionary<string, string> { ["versionId"] = version },
     };
 
-    /// <param name="kind">How an object comes.</param>
+    /// <param name="kind">How the object is created: Put, Post or Copy.</param>
     public Cause Cause(string kind = "Put")
         => new(kind, IsAnonymous ? "Anonymous" : User?.User ?? "root", S3Relay.ClientOf(Http).Address ?? "", Id);
 
-    /// <summary>With the headers that a presigned URL has in its query, so that who uses it need not know them.
-    /// Checksums are left out: they are those of the empty body that was there when the URL was made.</summary>
+    /// <summary>Adds the headers that a presigned URL carries in its query. Checksums are left out, since they are
+    /// those of the empty body with which the URL was signed.</summary>
     public S3Request WithHeadersOfUrl()
     {
         var hidden = Query.Where(item => item.Key.StartsWith("x-amz-", StringComparison.Ordinal)
@@ -93,7 +94,7 @@ sealed record S3Request(
             : this with { Signed = Signed with { Headers = Signed.Headers.Concat(hidden).ToDictionary() } };
     }
 
-    /// <summary>Null with an error where the target is no path of a bucket and key in UTF-8.</summary>
+    /// <summary>Returns null and an error if the request target is not valid UTF-8.</summary>
     public static S3Request? Read(HttpContext http, IReadOnlyList<string> domains, out S3Error? error)
     {
         error = null;
@@ -137,8 +138,8 @@ sealed record S3Request(
         return slash < 0 ? (path, "") : (path[..slash], path[(slash + 1)..]);
     }
 
-    /// <summary>Decoded items; null when they are not UTF-8. Of two with one name the first counts, unless
-    /// <paramref name="twice"/> minds.</summary>
+    /// <summary>The decoded parameters; null if they are not UTF-8. For a repeated name the first value counts, and
+    /// <paramref name="twice"/> is called.</summary>
     public static Dictionary<string, string>? ReadQuery(string query, Action<string>? twice = null)
     {
         var items = new Dictionary<string, string>(StringComparer.Ordinal);

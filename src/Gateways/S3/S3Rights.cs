@@ -8,11 +8,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.S3;
 
-/// <summary>What the policies of a user and of a bucket must allow for an operation.</summary>
+/// <summary>Authorises S3 operations against user and bucket policies.</summary>
 sealed class S3Rights(FilesClient files)
 {
-    /// <summary>The request with the rules of its bucket. The source of a copy and the keys of DeleteObjects are
-    /// checked where they are read.</summary>
+    /// <summary>Authorises the request and attaches its bucket's configuration. The source of a copy and the keys of
+    /// DeleteObjects are checked where they are parsed.</summary>
     /// <exception cref="S3Exception">It is not allowed.</exception>
     public async ValueTask<S3Request> AdmitAsync(S3Request request, string operation)
     {
@@ -35,7 +35,7 @@ sealed class S3Rights(FilesClient files)
         return request;
     }
 
-    /// <summary>The request's action on its key and version.</summary>
+    /// <summary>Authorises the request's action on its key and version.</summary>
     /// <exception cref="S3Exception">It is not allowed.</exception>
     public async ValueTask RequireAsync(S3Request request)
     {
@@ -48,7 +48,7 @@ sealed class S3Rights(FilesClient files)
             }
             catch (FilesException absent) when (IsAbsent(absent))
             {
-                // What is not there has no tags.
+                // A missing object has no tags.
             }
         }
         Require(request, request.Action, info);
@@ -60,7 +60,7 @@ sealed class S3Rights(FilesClient files)
         try
         {
             var info = await files.AskAsync<ObjectInfo>(request.Head(), request.Aborted);
-            // It may be another one by now.
+            // The object may have been replaced since it was authorised.
             if (request.Rules.Policy is { AsksTags: true })
                 Require(request, request.Action, info);
             return info;
@@ -69,7 +69,7 @@ sealed class S3Rights(FilesClient files)
             && !Allows(request with { Key = "", Query = new Dictionary<string, string> { ["prefix"] = request.Key } },
                 "ListBucket"))
         {
-            // Else who is let in by the bucket alone could tell which keys there are.
+            // Otherwise a caller allowed only by the bucket policy could probe which keys exist.
             throw Denied(request, request.Action);
         }
     }
@@ -130,7 +130,7 @@ sealed class S3Rights(FilesClient files)
         _ => operation,
     };
 
-    // Who may read or delete an object may not yet do so with its older versions.
+    // Permission on an object does not extend to its older versions.
     static string Versioned(S3Request request, string action)
         => request.Rules.Versioning != Versioning.Never && request.Item("versionId").Length > 0
             && action is "GetObject" or "DeleteObject" or "GetObjectAcl" or "PutObjectAcl" or "GetObjectTagging"
@@ -169,7 +169,7 @@ sealed class S3Rights(FilesClient files)
         _ => request.Signed.Headers.GetValueOrDefault(key[3..]),
     };
 
-    /// <summary>None for a bucket that is not there: the operation will say so to who may know.</summary>
+    /// <summary>Empty for a missing bucket; the operation reports that to authorised callers.</summary>
     async Task<BucketRules> RulesAsync(S3Request request, bool mayLag)
     {
         try
@@ -183,7 +183,7 @@ sealed class S3Rights(FilesClient files)
         }
     }
 
-    /// <summary>Parts and completions do not say again how their upload is sealed, and a policy may ask.</summary>
+    /// <summary>Adds the upload's encryption headers, which parts and completions omit but a policy may test.</summary>
     async Task<S3Request> AsBegunAsync(S3Request request)
     {
         if (!Bytes32.TryParse(request.Item("uploadId"), out var id))
@@ -202,8 +202,7 @@ sealed class S3Rights(FilesClient files)
         }
     }
 
-    /// <summary>An upload is found by its id alone, and rights are given for keys: both must be of one object.
-    /// </summary>
+    /// <summary>An upload is found by id but permissions apply to keys, so both must name the same object.</summary>
     async Task RequireOwnUploadAsync(S3Request request)
     {
         if (request is { User: null, IsAnonymous: false } || !Bytes32.TryParse(request.Item("uploadId"), out var id))
@@ -212,7 +211,7 @@ sealed class S3Rights(FilesClient files)
         {
             var upload = await files.AskAsync<PartList>(new ListParts(id, 0, 0), request.Aborted);
             if ((upload.Bucket, upload.Key) != (request.Bucket, request.Key))
-                throw new S3Exception(new S3Error("NoSuchUpload", 404, "the upload is of another key"));
+                throw new S3Exception(new S3Error("NoSuchUpload", 404, "the upload belongs to another key"));
         }
         catch (FilesException over) when (over.Error == FilesError.NoSuchUpload && request.Method == "POST")
         {

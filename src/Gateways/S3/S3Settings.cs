@@ -3,11 +3,10 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.S3;
 
-/// <summary>What the S3 edge needs to know.</summary>
+/// <summary>The settings of the S3 gateway.</summary>
 public sealed record S3Settings
 {
-    /// <summary>Answered where a client asks for a region, and the one that signatures must name; us-east-1 goes too.
-    /// </summary>
+    /// <summary>The region reported to clients and required in signatures; us-east-1 is also accepted.</summary>
     public string Region { get; init; } = "us-east-1";
 
     /// <summary>Hosts below which <c>{bucket}.{domain}</c> names a bucket.</summary>
@@ -19,21 +18,21 @@ public sealed record S3Settings
     /// <summary>The owner that earlier releases named at this node. A saved ACL may still name it.</summary>
     internal string? FormerOwnerId { get; init; }
 
-    /// <summary>Of GET and HEAD.</summary>
+    /// <summary>The limits for GET and HEAD.</summary>
     public AdmissionLimits Limits { get; init; } = new();
 
-    /// <summary>Of all others. An account may have as many as there are: most of them wait for a slow line, and each
-    /// holds no more of its body than the block that is coming.</summary>
+    /// <summary>The limits for other methods. One account may use all slots, since most uploads wait on a slow
+    /// connection and each buffers only its current block.</summary>
     public AdmissionLimits WriteLimits { get; init; } = new() { RunningPerAccountMax = FilesManager.UploadsMax };
 
-    /// <summary>A client that sends nothing of its body for so long has gone away.</summary>
+    /// <summary>The idle timeout for request bodies.</summary>
     public TimeSpan SilenceMax { get; init; } = ClientBody.SilenceMax;
 
-    /// <summary>A client that has sent all waits at most so long for an answer to begin, whatever it is that takes the
-    /// time. Clients themselves give up after 60 s.</summary>
+    /// <summary>The longest time from the end of a request to the start of its response. Clients time out after 60
+    /// s.</summary>
     public TimeSpan AnswerMax { get; init; } = TimeSpan.FromSeconds(50);
 
-    /// <summary>Copies and completions take what they take: so often their client hears that they go on.</summary>
+    /// <summary>The keep-alive interval for copies and completions, which have no time limit.</summary>
     public TimeSpan WordEvery { get; init; } = TimeSpan.FromSeconds(10);
 }
 
@@ -44,12 +43,11 @@ public sealed record AdmissionLimits
 
     public int WaitingMax { get; init; } = 512;
 
-    /// <summary>Who waits longer is turned away, before its client gives up.</summary>
+    /// <summary>A request queued for longer is rejected, before its client times out.</summary>
     public TimeSpan WaitMax { get; init; } = TimeSpan.FromSeconds(20);
 
     public int RunningPerAccountMax { get; init; } = 64;
 
-    /// <summary>Blocks of 1 MiB that are on their way from request bodies to the replicas; as many more are being read.
-    /// </summary>
+    /// <summary>The most 1 MiB blocks being stored at once; as many again may be being read.</summary>
     public int BodyBlocksMax { get; init; } = 256;
 }

@@ -4,12 +4,12 @@ using QuilActors.Protocols.Os;
 
 namespace QuilActors.Gateways.S3;
 
-/// <summary>Tags of objects and buckets. Those that an object comes with are notes beside its metadata.</summary>
+/// <summary>Object and bucket tagging. Tags given at upload are stored in system metadata.</summary>
 sealed class S3Tags(FilesClient files, S3Rights rights)
 {
     public const string Header = "x-amz-tagging";
 
-    /// <summary>Notes of the tags that a request gives to its object.</summary>
+    /// <summary>The system metadata for a request's tagging header.</summary>
     public static IEnumerable<KeyValuePair<string, string>> Notes(S3Request request)
     {
         if (request.Signed.Header(Header) is not { Length: > 0 } header)

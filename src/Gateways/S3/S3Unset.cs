@@ -2,8 +2,8 @@ using QuilActors.Gateways.Files;
 
 namespace QuilActors.Gateways.S3;
 
-/// <summary>Settings of buckets that cannot be made here. Who reads or removes one learns, in the words of S3, that it
-/// is not set; many tools ask before they do anything else.</summary>
+/// <summary>Unsupported bucket settings. Reads and deletes get S3's response for a setting that is not set, since many
+/// tools query them first.</summary>
 static class S3Unset
 {
     /// <summary>Codes of 404 answers, by the sub-resource.</summary>
@@ -14,7 +14,7 @@ static class S3Unset
         ["website"] = "NoSuchWebsiteConfiguration",
     };
 
-    /// <summary>Roots of documents that are there, with nothing in them.</summary>
+    /// <summary>The root elements of the settings that are returned as empty documents.</summary>
     static readonly Dictionary<string, string> _empty = new(StringComparer.Ordinal)
     {
         ["accelerate"] = "AccelerateConfiguration",

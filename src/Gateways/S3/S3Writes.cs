@@ -11,8 +11,8 @@ sealed class S3Writes(FilesClient files, BlockWriter writer, S3Rights rights, S3
 {
     const int DeletesMax = 1000;
 
-    /// <summary>Deletes of one request at once. Each waits for a majority, and a thousand waits in a row would last
-    /// longer than clients wait.</summary>
+    /// <summary>Concurrent deletes per request. Each waits for a majority, so a thousand in sequence would outlast the
+    /// client's timeout.</summary>
     const int DeletesAtOnce = 32;
 
     public async Task PutAsync(S3Request request, Authenticated signed)
@@ -21,9 +21,9 @@ sealed class S3Writes(FilesClient files, BlockWriter writer, S3Rights rights, S3
         await StoreAsync(request, "Put", body, body.ReadAsync);
     }
 
-    /// <summary>Stores an object in one piece, and tells of it in the headers of the answer.</summary>
-    /// <param name="request">What it will be.</param>
-    /// <param name="kind">How it comes, for the events of the bucket.</param>
+    /// <summary>Stores a single-part object and writes the response headers.</summary>
+    /// <param name="request">Describes the object.</param>
+    /// <param name="kind">Put or Post, for bucket events.</param>
     /// <param name="body">Knows the digests.</param>
     /// <param name="read">Reads that body.</param>
     public async Task<ObjectInfo> StoreAsync(S3Request request, string kind, SignedBody body, ReadBody read)
@@ -61,7 +61,7 @@ sealed class S3Writes(FilesClient files, BlockWriter writer, S3Rights rights, S3
         using var body = OpenBody(request, signed);
         var document = await S3Xml.ReadAsync(body, request.Aborted);
         if (document.DocumentElement is not { LocalName: "Delete" } root)
-            throw new S3Exception(S3Error.MalformedXml("Delete is needed"));
+            throw new S3Exception(S3Error.MalformedXml("the root element must be Delete"));
         var deletes = root.Children("Object").ToArray();
         var keys = deletes.Select(node => node.Text("Key") ?? "").ToArray();
         if (keys.Length is 0 or > DeletesMax || keys.Contains(""))
@@ -130,7 +130,7 @@ sealed class S3Writes(FilesClient files, BlockWriter writer, S3Rights rights, S3
     };
 
     /// <summary>The body of a request.</summary>
-    /// <param name="request">Whose.</param>
+    /// <param name="request">The request.</param>
     /// <param name="signed">How it is protected.</param>
     /// <param name="isSummed">Whether a checksum in the headers is that of the body.</param>
     /// <param name="digests">Computed if the client gives none.</param>

@@ -103,7 +103,7 @@ static class S3Xml
             .ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
     /// <summary>Reads a document of at most 4 MiB without a DTD.</summary>
-    /// <exception cref="S3Exception">It is none.</exception>
+    /// <exception cref="S3Exception">The XML is malformed.</exception>
     public static XmlDocument Parse(byte[] body, int length)
     {
         try

@@ -2,16 +2,16 @@ using System.Text;
 
 namespace QuilActors.Gateways.S3;
 
-/// <summary>Answers to work that may take longer than clients wait for a word. After a while the answer begins, and
-/// spaces keep it alive until the work is done; an error comes then in its body, as clients of S3 know it.</summary>
-/// <param name="every">So often something is sent.</param>
+/// <summary>Keeps the response to a long operation alive by sending whitespace until it is done. As in S3, a later
+/// error then appears in the body.</summary>
+/// <param name="every">The keep-alive interval.</param>
 /// <param name="time">Measures it.</param>
 sealed class SlowAnswer(TimeSpan every, TimeProvider time)
 {
     static readonly byte[] _space = " "u8.ToArray();
 
-    /// <param name="request">Whose answer it is.</param>
-    /// <param name="work">Gives the document.</param>
+    /// <param name="request">The request to answer.</param>
+    /// <param name="work">Produces the response document.</param>
     public async Task SendAsync(S3Request request, Func<Task<byte[]>> work)
     {
         var (running, response) = (work(), request.Http.Response);

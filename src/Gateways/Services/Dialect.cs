@@ -5,8 +5,8 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Gateways.Services;
 
-/// <summary>How one request speaks: JSON with a target header (SQS, KMS), a form that is answered in XML (SQS of older
-/// clients, IAM, STS), or JSON under a path (Scheduler).</summary>
+/// <summary>The AWS wire protocol of one request: JSON with a target header (SQS, KMS), the query protocol with XML
+/// responses (older SQS clients, IAM, STS), or REST-JSON (Scheduler).</summary>
 sealed class Dialect(S3Request request, string service, string requestId)
 {
     public const string UnknownKey = "InvalidClientTokenId", WrongSignature = "SignatureDoesNotMatch";

@@ -5,8 +5,8 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Gateways.Services;
 
-/// <summary>The query protocol: forms become the JSON that the services take, and their answers XML. SQS numbers the
-/// items of a list or map under the singular of its name.</summary>
+/// <summary>The AWS query protocol: converts forms to the services' JSON, and responses to XML. SQS numbers the items
+/// of a list or map under the singular of its name.</summary>
 static class Forms
 {
     public const int ItemsMax = 1_024;

@@ -4,8 +4,8 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Gateways.Services;
 
-/// <summary>The services for who has the admin API, with the rights of the root key. Input and answer are the JSON of
-/// the service's own protocol.</summary>
+/// <summary>The admin API route for the services, with root permissions. Requests and responses use each service's own
+/// JSON.</summary>
 sealed class ServiceEndpoints(ServicesClient? services) : ICommandPalette
 {
     public string Name => "os";

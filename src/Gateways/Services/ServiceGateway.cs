@@ -10,20 +10,19 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Services;
 
-/// <summary>The edge of the services that share the port of S3. The scope of a signature says which one is meant.
-/// </summary>
+/// <summary>The gateway for the services that share the S3 port. The credential scope selects the service.</summary>
 sealed class ServiceGateway(
     ServicesClient services, IAccessKeys rootKeys, TimeProvider time, GatewayMetrics metrics, ILogger log)
 {
     const int SmallBytesMax = 32 << 10;
 
-    // Thousands may poll. A signature covers the body, so memory is needed before it is checked: few get much.
+    // Thousands of clients may poll. A body is buffered before its signature is checked, so few may be large.
     readonly Admission _small = new(new() { RunningMax = 4_096, RunningPerAccountMax = 2_048 }, () => false, time);
     readonly Admission _large = new(new() { RunningMax = 24, RunningPerAccountMax = 16 }, () => false, time);
 
     public static bool Serves(string service) => service is "sqs" or "kms" or "iam" or "sts" or "scheduler";
 
-    /// <exception cref="Refusal">It is longer than any call.</exception>
+    /// <exception cref="Refusal">The body exceeds the size limit of a call.</exception>
     public static async Task<byte[]> ReadAsync(HttpRequest request, CancellationToken cancel)
     {
         var body = new ArrayBufferWriter<byte>((int)Math.Min(request.ContentLength ?? 0, SmallBytesMax) + 1);
@@ -48,7 +47,7 @@ sealed class ServiceGateway(
                     ?? throw new Refusal(Dialect.UnknownKey, "no such access key is known here");
             var isLarge = http.Request.ContentLength > SmallBytesMax || http.Request.Headers.TransferEncoding.Count > 0;
             using var pass = await (isLarge ? _large : _small).EnterAsync(claim.AccessKeyId, request.Aborted)
-                ?? throw new Refusal(Refusal.Unavailable, "too many requests wait; try again");
+                ?? throw new Refusal(Refusal.Unavailable, "too many requests are waiting; try again");
             var body = await ReadAsync(http.Request, request.Aborted);
             if (Authenticator.CheckWhole(request.Signed, claim, signer.Secret,
                 Convert.ToHexStringLower(SHA256.HashData(body)), new Instant(time.GetUtcNow().UtcTicks)) is { } wrong)

@@ -8,12 +8,12 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Gateways.Services;
 
-/// <summary>The way of an edge to the services. Thread-safe.</summary>
-/// <param name="ask">Gives the table's answer.</param>
+/// <summary>The gateways' client for the services. Thread-safe.</summary>
+/// <param name="ask">Sends a call to the service table.</param>
 public sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> ask, Account account, TimeProvider time)
 {
-    /// <summary>So long after the table was asked its word on an access key counts, and no longer: a key that is
-    /// revoked fails everywhere by then, also on a node that is cut off.</summary>
+    /// <summary>How long an access key is cached, from the start of its lookup. A revoked key fails everywhere after
+    /// this time, even on a partitioned node.</summary>
     public static readonly TimeSpan SignerKept = TimeSpan.FromSeconds(3);
 
     const int SignersMax = 4_096;
@@ -36,21 +36,22 @@ public sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> a
         }
         catch (AskTimeoutException)
         {
-            // A table that still reads its journal must not carry it out long after.
+            // Cancel it, or a table that is still replaying its journal could run it much later.
             os.Tell(new WithdrawCall(made), ActorRefs.NoSender);
-            return Answer.Unavailable("the node is busy; the request may have been carried out or not");
+            return Answer.Unavailable("the node is busy; the request may or may not have been carried out");
         }
     }, account, TimeProvider.System);
 
-    /// <summary>The JSON of the answer.</summary>
-    /// <exception cref="Refusal">There is none.</exception>
+    /// <summary>Runs a call and returns the response JSON.</summary>
+    /// <exception cref="Refusal">The call failed.</exception>
     internal async Task<byte[]> RunAsync(
         Signer signer, string service, string action, string origin, byte[] input, CancellationToken cancel)
     {
         if (!Input.IsName(action, 64, ""))
             throw Refusal.UnknownAction(action);
         if (input.Length > Call.InputBytesMax || origin.Length > Call.OriginCharsMax)
-            throw Input.Wrong("the request", "shorter");
+            throw Input.Wrong("the request",
+                $"at most {Call.InputBytesMax} bytes, with an origin of at most {Call.OriginCharsMax} characters");
         var call = new Call(service, action, signer.User, origin, input) { UserSerial = signer.Serial };
         var answer = service switch
         {
@@ -62,8 +63,8 @@ public sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> a
         return answer.IsRefusal ? throw new Refusal(answer.Code, answer.Message) : answer.Output;
     }
 
-    /// <summary>The user whose key this is; null when it is not in force.</summary>
-    /// <exception cref="Refusal">The table does not say.</exception>
+    /// <summary>The owner of an access key; null if the key is unknown or inactive.</summary>
+    /// <exception cref="Refusal">The service table is unavailable.</exception>
     internal async ValueTask<Signer?> FindAsync(string accessKeyId, CancellationToken cancel)
     {
         if (_signers.TryGetValue(accessKeyId, out var known) && time.GetElapsedTime(known.Asked) < SignerKept)

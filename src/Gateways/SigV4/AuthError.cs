@@ -1,6 +1,6 @@
 namespace QuilActors.Gateways.SigV4;
 
-/// <summary>Why a request is not let in. The names are the S3 error codes.</summary>
+/// <summary>Why authentication failed. The names are the S3 error codes.</summary>
 public enum AuthError
 {
     /// <summary>403: not signed, expired, or a header is not signed.</summary>
@@ -18,7 +18,7 @@ public enum AuthError
     /// <summary>400: Signature Version 2, or no x-amz-content-sha256.</summary>
     InvalidRequest,
 
-    /// <summary>400: a session token, and nobody gives any out.</summary>
+    /// <summary>400: a session token, which this node never issues.</summary>
     InvalidToken,
 
     /// <summary>403: more than 15 minutes apart.</summary>
@@ -27,11 +27,11 @@ public enum AuthError
     /// <summary>403.</summary>
     SignatureDoesNotMatch,
 
-    /// <summary>400: not a hash and no known word.</summary>
+    /// <summary>400: x-amz-content-sha256 is neither a hash nor a known keyword.</summary>
     InvalidArgument,
 }
 
-/// <summary>A refusal with a line for people.</summary>
+/// <summary>An authentication error with its message.</summary>
 public sealed record AuthFailure(AuthError Error, string Message)
 {
     /// <summary>The right region, where the signed one is wrong; else empty.</summary>

@@ -9,12 +9,12 @@ public interface IAccessKeys
     string? Secret(string accessKeyId);
 }
 
-/// <summary>A request whose signature is right.</summary>
+/// <summary>A request with a valid signature.</summary>
 /// <param name="AccessKeyId">Who signed.</param>
 /// <param name="Scope">For which day, region and service.</param>
 /// <param name="Mode">How the body is protected.</param>
 /// <param name="PayloadHash">The hash of the body, in mode Hashed.</param>
-/// <param name="Chunks">Goes on with the chunks of a streamed body; null in other modes.</param>
+/// <param name="Chunks">Verifies the chunks of a streamed body; null in other modes.</param>
 public sealed record Authenticated(
     string AccessKeyId, CredentialScope Scope, PayloadMode Mode, string PayloadHash, ChunkSignatures? Chunks);
 
@@ -31,11 +31,11 @@ public static class Authenticator
         => request.Headers.ContainsKey("authorization") || query.ContainsKey("X-Amz-Signature")
             || query.ContainsKey("X-Amz-Algorithm") || query.ContainsKey("AWSAccessKeyId");
 
-    /// <summary>Null and the result when the signature is right.</summary>
+    /// <summary>Verifies the signature. Returns null if it is valid.</summary>
     /// <param name="request">As it came.</param>
     /// <param name="query">Decoded query items.</param>
     /// <param name="keys">Known keys.</param>
-    /// <param name="region">Ours. <see cref="CredentialScope.FirstRegion"/> is accepted too.</param>
+    /// <param name="region">This node's region. <see cref="CredentialScope.FirstRegion"/> is accepted too.</param>
     /// <param name="now">Server time.</param>
     /// <param name="authenticated">Set when null is returned.</param>
     public static AuthFailure? Check(
@@ -56,7 +56,7 @@ public static class Authenticator
             return new(AuthError.InvalidRequest, "the header x-amz-content-sha256 is needed");
         if (PayloadModes.Parse(payload) is not { } mode)
             return new(AuthError.InvalidArgument,
-                "x-amz-content-sha256 must be UNSIGNED-PAYLOAD, a STREAMING word or a lower-case SHA-256");
+                "x-amz-content-sha256 must be UNSIGNED-PAYLOAD, a STREAMING value or a lower-case SHA-256");
         if (keys.Secret(claim.AccessKeyId) is not { } secret)
             return new(AuthError.InvalidAccessKeyId, "no such access key is known here");
         if (!claim.Scope.IsOf(region))
@@ -76,12 +76,12 @@ public static class Authenticator
         return null;
     }
 
-    /// <summary>Who a request says it is of, and for which service; null when that cannot be read.</summary>
+    /// <summary>The request's unverified access key and scope; null if they cannot be parsed.</summary>
     internal static Claim? ClaimOf(SignedRequest request, IReadOnlyDictionary<string, string> query)
         => Read(request, query, out var claim) is null ? claim : null;
 
-    /// <summary>For the services beside S3, which sign the hash of the whole body. Any region goes: their clients
-    /// cannot be told the right one.</summary>
+    /// <summary>For services other than S3, which sign the hash of the whole body. Any region is accepted, since their
+    /// clients cannot be redirected to the right one.</summary>
     internal static AuthFailure? CheckWhole(
         SignedRequest request, Claim claim, string secret, string bodyHash, Instant now)
     {
@@ -94,7 +94,7 @@ public static class Authenticator
             ? null : WrongSignature;
     }
 
-    /// <summary>For a form, whose policy is signed and says itself when it expires.</summary>
+    /// <summary>For a POST form, whose signed policy has its own expiry.</summary>
     internal static AuthFailure? CheckForm(
         IReadOnlyDictionary<string, string> fields, Claim claim, IAccessKeys keys, string region)
         => keys.Secret(claim.AccessKeyId) is not { } secret
@@ -114,10 +114,10 @@ public static class Authenticator
             ? new Authenticated("", default, mode, mode == PayloadMode.Hashed ? word : "", null) : null;
 
     static AuthFailure NoTokens => new(AuthError.InvalidToken,
-        "no session tokens are given out here; sign with the access key alone");
+        "session tokens are not supported; sign with the access key alone");
 
     static AuthFailure WrongSignature => new(AuthError.SignatureDoesNotMatch,
-        "the signature is not that of this request; check the secret key and the clock");
+        "the signature does not match this request; check the secret key and the clock");
 
     static AuthFailure? Read(
         SignedRequest request, IReadOnlyDictionary<string, string> query, out Claim? claim)
@@ -126,7 +126,7 @@ public static class Authenticator
         var inHeader = request.Headers.ContainsKey("authorization");
         var inQuery = query.ContainsKey("X-Amz-Signature") || query.ContainsKey("X-Amz-Algorithm");
         if (inHeader && inQuery)
-            return new(AuthError.InvalidRequest, "one signature is enough: header or query");
+            return new(AuthError.InvalidRequest, "sign in either the Authorization header or the query, not both");
         if (inQuery)
             return Claim.TryReadQuery(query, out claim);
         if (inHeader)
@@ -158,7 +158,7 @@ public static class Authenticator
         if (!claim.SignedHeaders.Contains("host"))
             return new(AuthError.AccessDenied, "the header host must be signed");
         if (claim.SignedHeaders.FirstOrDefault(name => !request.Headers.ContainsKey(name)) is { } absent)
-            return new(AuthError.SignatureDoesNotMatch, $"the signed header {absent} did not come");
+            return new(AuthError.SignatureDoesNotMatch, $"the signed header {absent} is missing");
         var open = request.Headers.Keys.FirstOrDefault(
             name => name.StartsWith("x-amz-", StringComparison.Ordinal) && !claim.SignedHeaders.Contains(name));
         return open is null ? null : new(AuthError.AccessDenied, $"the header {open} is not signed");

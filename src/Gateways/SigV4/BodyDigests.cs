@@ -18,7 +18,7 @@ public static class BodyDigests
         "x-amz-checksum-xxhash3", "x-amz-checksum-xxhash128",
     ];
 
-    /// <summary>Those of which that of a whole follows from those of its parts (<see cref="CrcJoin"/>).</summary>
+    /// <summary>The checksums that can be combined from those of parts (<see cref="CrcJoin"/>).</summary>
     public static readonly IReadOnlyList<string> Joinable = [.. Names.Take(3)];
 
     public static int BytesOf(string name)
@@ -44,7 +44,7 @@ public static class BodyDigests
     };
 }
 
-/// <summary>A digest in the making.</summary>
+/// <summary>An incremental digest.</summary>
 interface IBodyDigest : IDisposable
 {
     void Append(ReadOnlySpan<byte> data);
@@ -53,7 +53,7 @@ interface IBodyDigest : IDisposable
 }
 
 /// <param name="sum">What is computed.</param>
-/// <param name="lowestFirst">How the library writes it; S3 has the highest byte first.</param>
+/// <param name="lowestFirst">The library's output is little-endian; S3 uses big-endian.</param>
 sealed class SumDigest(NonCryptographicHashAlgorithm sum, bool lowestFirst) : IBodyDigest
 {
     public void Append(ReadOnlySpan<byte> data) => sum.Append(data);

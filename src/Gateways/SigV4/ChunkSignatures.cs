@@ -4,10 +4,10 @@ namespace QuilActors.Gateways.SigV4;
 /// chunk signs the signature before it, so no chunk can be left out, added or moved.</summary>
 public sealed class ChunkSignatures(SigningKey key, string timestamp, string seed)
 {
-    /// <summary>The newest signature that was right.</summary>
+    /// <summary>The last valid signature.</summary>
     public string Previous { get; private set; } = seed;
 
-    /// <summary>Checks a chunk's signature and goes on from it.</summary>
+    /// <summary>Verifies a chunk's signature and advances the chain.</summary>
     public bool AcceptChunk(string chunkHash, string signature)
         => Accept(key.SignChunk(timestamp, Previous, chunkHash), signature);
 

@@ -24,7 +24,7 @@ sealed record Claim(
         {
             var equals = part.IndexOf('=', StringComparison.Ordinal);
             if (equals < 0 || !fields.TryAdd(part[..equals].Trim(), part[(equals + 1)..].Trim()))
-                return Malformed("the Authorization header is no list of name=value");
+                return Malformed("the Authorization header must be a list of distinct name=value pairs");
         }
         var timestamp = request.Header("x-amz-date");
         if (!TryTime(timestamp, out var signed))
@@ -34,7 +34,7 @@ sealed record Claim(
             || !TrySignature(fields.GetValueOrDefault("Signature", ""), out var signature))
             return Malformed("Credential, SignedHeaders and Signature are needed");
         if (scope.Date != timestamp[..8])
-            return Malformed("the credential's date is not that of x-amz-date");
+            return Malformed("the credential's date does not match x-amz-date");
         claim = new Claim(key, scope, headers, signature, timestamp, signed, null);
         return null;
 
@@ -57,7 +57,7 @@ sealed record Claim(
             || !TrySignature(query.GetValueOrDefault("X-Amz-Signature", ""), out var signature))
             return Malformed("X-Amz-Credential, X-Amz-SignedHeaders and X-Amz-Signature are needed");
         if (scope.Date != timestamp[..8])
-            return Malformed("the credential's date is not that of X-Amz-Date");
+            return Malformed("the credential's date does not match X-Amz-Date");
         claim = new Claim(
             key, scope, headers, signature, timestamp, signed, TimeSpan.FromSeconds(expires));
         return null;
@@ -65,7 +65,7 @@ sealed record Claim(
         static AuthFailure Malformed(string why) => new(AuthError.AuthorizationQueryParametersError, why);
     }
 
-    /// <param name="fields">Of a form, by their names in lower case.</param>
+    /// <param name="fields">The form's fields, by lower-case name.</param>
     /// <param name="claim">Null for a form without policy and signature.</param>
     public static AuthFailure? TryReadForm(IReadOnlyDictionary<string, string> fields, out Claim? claim)
     {
@@ -79,7 +79,7 @@ sealed record Claim(
             || !TryTime(timestamp, out var signed) || !fields.TryGetValue("x-amz-signature", out var signature)
             || !TryScope(fields.GetValueOrDefault("x-amz-credential", ""), out var key, out var scope))
             return new(AuthError.InvalidArgument,
-                "a signed form has the fields policy, x-amz-algorithm, -credential, -date and -signature");
+                "a signed form needs the fields policy, x-amz-algorithm, -credential, -date and -signature");
         claim = new Claim(key, scope, [], signature, timestamp, signed, null);
         return null;
     }

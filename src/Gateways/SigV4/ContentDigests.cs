@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace QuilActors.Gateways.SigV4;
 
-/// <summary>MD5 and any checksums of S3 over content that passes by.</summary>
+/// <summary>Computes MD5 and S3 checksums incrementally.</summary>
 /// <param name="names">Of <see cref="BodyDigests.Names"/>.</param>
 public sealed class ContentDigests(IEnumerable<string> names) : IDisposable
 {
@@ -23,7 +23,7 @@ public sealed class ContentDigests(IEnumerable<string> names) : IDisposable
             checksum.Append(data);
     }
 
-    /// <summary>Nothing more comes.</summary>
+    /// <summary>Finalises the digests.</summary>
     public void Finish()
     {
         Md5 = _md5.GetHashAndReset();

@@ -2,13 +2,12 @@ using System.Diagnostics;
 
 namespace QuilActors.Gateways.SigV4;
 
-/// <summary>Computes the CRC of a whole from those of its parts. A CRC is a remainder of polynomials over GF(2): the
-/// parts behind one multiply it by x to the number of their bits. Bits are in the order of the reflected CRCs: the
-/// highest bit stands for x^0.</summary>
+/// <summary>Combines the CRCs of parts into the CRC of the whole. A CRC is a polynomial remainder over GF(2), so
+/// appending n bits multiplies it by x^n. Bits are in reflected order: the highest bit stands for x^0.</summary>
 static class CrcJoin
 {
     /// <param name="name">One of <see cref="BodyDigests.Joinable"/>.</param>
-    /// <param name="parts">CRCs with the highest byte first, and the bytes of each part.</param>
+    /// <param name="parts">Each part's big-endian CRC and its size in bytes.</param>
     public static byte[] Join(string name, IEnumerable<(byte[] Crc, ulong Size)> parts)
     {
         var (polynomial, bits) = name switch

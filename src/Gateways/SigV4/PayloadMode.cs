@@ -9,7 +9,7 @@ public enum PayloadMode
     /// <summary>UNSIGNED-PAYLOAD.</summary>
     Unsigned,
 
-    /// <summary>STREAMING-UNSIGNED-PAYLOAD-TRAILER: aws-chunked, checksum behind the last chunk.</summary>
+    /// <summary>STREAMING-UNSIGNED-PAYLOAD-TRAILER: aws-chunked, checksum after the last chunk.</summary>
     UnsignedTrailer,
 
     /// <summary>STREAMING-AWS4-HMAC-SHA256-PAYLOAD: aws-chunked, each chunk signed.</summary>

@@ -43,7 +43,7 @@ public static class PercentEncoding
         }
     }
 
-    /// <summary>The bytes behind the text; a percent sign without two hex digits stands for itself.</summary>
+    /// <summary>Decodes to bytes; a percent sign without two hex digits stands for itself.</summary>
     internal static byte[] DecodeBytes(string text)
     {
         Span<byte> utf8 = stackalloc byte[4];

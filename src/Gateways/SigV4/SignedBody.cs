@@ -5,13 +5,13 @@ namespace QuilActors.Gateways.SigV4;
 /// <summary>Why a body is refused. The names are the S3 error codes.</summary>
 public enum BodyError
 {
-    /// <summary>400: not the bytes of Content-MD5 or of a checksum, or no checksum at all.</summary>
+    /// <summary>400: Content-MD5 or a checksum does not match, or the checksum is malformed.</summary>
     BadDigest,
 
     /// <summary>400: shorter or longer than announced, or no aws-chunked framing.</summary>
     IncompleteBody,
 
-    /// <summary>400: Content-MD5 is no base64 of 16 bytes.</summary>
+    /// <summary>400: Content-MD5 is not 16 bytes in base64.</summary>
     InvalidDigest,
 
     /// <summary>400: two checksums, or an unknown one.</summary>
@@ -20,18 +20,18 @@ public enum BodyError
     /// <summary>403: a chunk's signature is wrong.</summary>
     SignatureDoesNotMatch,
 
-    /// <summary>400: not the bytes of the signed hash.</summary>
+    /// <summary>400: the body does not match the signed hash.</summary>
     XAmzContentSHA256Mismatch,
 }
 
-/// <summary>A body that is not what its headers promised.</summary>
+/// <summary>A body does not match its headers.</summary>
 public sealed class BodyException(BodyError error, string message) : Exception(message)
 {
     public BodyError Error { get; } = error;
 }
 
-/// <summary>What the headers promise about a body.</summary>
-/// <param name="Length">Bytes after the framing is off; null when unknown.</param>
+/// <summary>The length and digests that a request's headers declare for its body.</summary>
+/// <param name="Length">The decoded length; null if unknown.</param>
 /// <param name="Md5">From Content-MD5, 16 bytes.</param>
 /// <param name="ChecksumName">The header or trailer that carries the checksum; empty for none.</param>
 /// <param name="Checksum">Its value; null when it comes as a trailer.</param>
@@ -53,11 +53,13 @@ public sealed record BodyPromise(
         var trailed = trailers.Where(name => BodyDigests.Names.Contains(name)).ToArray();
         if (given.Length + trailed.Length > 1 || trailers.Length != trailed.Length
             || trailers.Length > TrailerNamesMax || (trailers.Length > 0 && !mode.HasTrailer()))
-            throw new BodyException(BodyError.InvalidRequest, "one known checksum, in a header or a trailer");
+            throw new BodyException(BodyError.InvalidRequest,
+                "send at most one supported checksum, in a header or a trailer");
         var name = given.Concat(trailed).FirstOrDefault("");
         var checksum = given.Length == 0 ? null : ReadChecksum(name, request.Header(name));
         var md5 = request.Headers.TryGetValue("content-md5", out var text)
-            ? Base64(text, 16) ?? throw new BodyException(BodyError.InvalidDigest, "Content-MD5 is base64 of 16 bytes")
+            ? Base64(text, 16)
+                ?? throw new BodyException(BodyError.InvalidDigest, "Content-MD5 must be 16 bytes in base64")
             : null;
         return new BodyPromise(
             ulong.TryParse(length, out var bytes) ? bytes : null, md5, name, checksum, trailers);
@@ -67,7 +69,7 @@ public sealed record BodyPromise(
     {
         var bytes = BodyDigests.BytesOf(name);
         return Base64(text, bytes)
-            ?? throw new BodyException(BodyError.BadDigest, $"{name} is base64 of {bytes} bytes");
+            ?? throw new BodyException(BodyError.BadDigest, $"{name} must be {bytes} bytes in base64");
     }
 
     static byte[]? Base64(string text, int bytes)
@@ -77,8 +79,8 @@ public sealed record BodyPromise(
     }
 }
 
-/// <summary>Reads a body once: takes aws-chunked framing off, counts, hashes, and at the end compares with all that was
-/// promised. Use the data only after <see cref="ReadAsync"/> gave 0.</summary>
+/// <summary>Reads a body in one pass, decoding aws-chunked framing, and verifies the declared length and digests at the
+/// end. Trust the data only after <see cref="ReadAsync"/> has returned 0.</summary>
 public sealed class SignedBody : IDisposable
 {
     const int BufferBytes = 64 * 1024;
@@ -95,8 +97,8 @@ public sealed class SignedBody : IDisposable
 
     /// <param name="body">As it comes over the wire.</param>
     /// <param name="signed">How it is protected.</param>
-    /// <param name="promise">What it must be.</param>
-    /// <param name="digests">Of <see cref="BodyDigests.Names"/>: computed too, for whoever wants to know.</param>
+    /// <param name="promise">The declared length and digests.</param>
+    /// <param name="digests">Additional checksums to compute, from <see cref="BodyDigests.Names"/>.</param>
     public SignedBody(Stream body, Authenticated signed, BodyPromise promise, IEnumerable<string>? digests = null)
     {
         (_body, _signed, _promise) = (body, signed, promise);
@@ -120,7 +122,7 @@ public sealed class SignedBody : IDisposable
     /// </summary>
     public IReadOnlyDictionary<string, string> Checksums => _digests.Checksums;
 
-    /// <summary>Of those the one that the client gave; null when it gave none.</summary>
+    /// <summary>The checksum that the client declared, if any.</summary>
     public KeyValuePair<string, string>? PromisedChecksum
         => Checksums.TryGetValue(_promise.ChecksumName, out var value) ? new(_promise.ChecksumName, value) : null;
 
@@ -192,18 +194,18 @@ public sealed class SignedBody : IDisposable
     void Finish()
     {
         if (_promise.Length is { } length && length != Length)
-            throw new BodyException(BodyError.IncompleteBody, $"{length} bytes were announced, {Length} came");
+            throw new BodyException(BodyError.IncompleteBody, $"expected a body of {length} bytes, received {Length}");
         if (_sha256 is not null && Convert.ToHexStringLower(_sha256.GetHashAndReset()) != _signed.PayloadHash)
-            throw new BodyException(BodyError.XAmzContentSHA256Mismatch, "the body is not the signed one");
+            throw new BodyException(BodyError.XAmzContentSHA256Mismatch, "the body does not match its signed hash");
         _digests.Finish();
         if (_promise.Md5 is { } md5 && !md5.AsSpan().SequenceEqual(Md5))
-            throw new BodyException(BodyError.BadDigest, "the body does not have its Content-MD5");
+            throw new BodyException(BodyError.BadDigest, "the body does not match its Content-MD5");
         if (!Checksums.TryGetValue(_promise.ChecksumName, out var checksum))
             return;
         var bytes = Convert.FromBase64String(checksum);
         var promised = _promise.Checksum ?? BodyPromise.ReadChecksum(_promise.ChecksumName,
             _decoder?.Trailers.FirstOrDefault(trailer => trailer.Key == _promise.ChecksumName).Value ?? "");
         if (!promised.AsSpan().SequenceEqual(bytes))
-            throw new BodyException(BodyError.BadDigest, $"the body does not have its {_promise.ChecksumName}");
+            throw new BodyException(BodyError.BadDigest, $"the body does not match its {_promise.ChecksumName}");
     }
 }

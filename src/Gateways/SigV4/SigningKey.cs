@@ -3,8 +3,7 @@ using System.Text;
 
 namespace QuilActors.Gateways.SigV4;
 
-/// <summary>The key that a secret yields for one day, region and service, and its strings to sign (AWS Signature
-/// Version 4).</summary>
+/// <summary>The AWS Signature Version 4 signing key, derived from a secret for one day, region and service.</summary>
 public sealed class SigningKey
 {
     public const string Algorithm = "AWS4-HMAC-SHA256";
@@ -30,7 +29,7 @@ public sealed class SigningKey
     public string SignChunk(string timestamp, string previous, string chunkHash)
         => Sign($"{Algorithm}-PAYLOAD\n{timestamp}\n{_scope}\n{previous}\n{Hash([])}\n{chunkHash}");
 
-    /// <summary>Signs the trailing headers behind the last chunk.</summary>
+    /// <summary>Signs the trailing headers after the last chunk.</summary>
     public string SignTrailer(string timestamp, string previous, string canonicalTrailers)
         => Sign($"{Algorithm}-TRAILER\n{timestamp}\n{_scope}\n{previous}\n"
             + Hash(Encoding.UTF8.GetBytes(canonicalTrailers)));
@@ -49,13 +48,13 @@ public sealed class SigningKey
     string Sign(string text) => Convert.ToHexStringLower(Hmac(_key, text));
 }
 
-/// <summary>What a signature is good for.</summary>
+/// <summary>The credential scope of a signature.</summary>
 /// <param name="Date">yyyyMMdd.</param>
 /// <param name="Region">Where the request goes.</param>
 /// <param name="Service">s3 and others.</param>
 public readonly record struct CredentialScope(string Date, string Region, string Service)
 {
-    /// <summary>What clients sign for when nobody told them a region.</summary>
+    /// <summary>The default region of AWS clients.</summary>
     public const string FirstRegion = "us-east-1";
 
     public bool IsOf(string region) => Region == region || Region == FirstRegion;

@@ -6,13 +6,13 @@ using QuilActors.Storage.Sparql;
 
 namespace QuilActors.Gateways.Sparql;
 
-/// <summary>The Graph Store Protocol: <c>?graph=IRI</c>, <c>?default</c>, or neither for all graphs. It is about the
-/// statements of users, so what one GET gives a PUT takes.</summary>
+/// <summary>The Graph Store Protocol: <c>?graph=IRI</c>, <c>?default</c>, or neither for all graphs. It covers only
+/// users' statements, so the output of a GET is valid input for a PUT.</summary>
 static class GraphStore
 {
     const int BodyBytesMax = 32 << 20;
 
-    /// <summary>Of the formats that are held as a tree, at dozens of times their size.</summary>
+    /// <summary>The limit for formats that are parsed into a tree, which takes dozens of times their size.</summary>
     const int TreeBytesMax = 4 << 20;
 
     public static async Task<RequestDelegate> GetAsync(HttpContext http, GraphDatabase graphs, GraphTurn turn)
@@ -54,7 +54,7 @@ static class GraphStore
         {
             null => false,
             "subjects" => true,
-            _ => throw AdminException.BadRequest("replace takes the word subjects"),
+            _ => throw AdminException.BadRequest("replace must be 'subjects'"),
         };
         var stored = await turn.ChangeAsync(source =>
         {
@@ -99,9 +99,9 @@ static class GraphStore
     static BlankNodes? BlanksOf(SparqlCall call, RdfFormat format) => call["document"] switch
     {
         null => null,
-        _ when !format.IsLines => throw AdminException.BadRequest("a document in parts is N-Triples or N-Quads"),
+        _ when !format.IsLines => throw AdminException.BadRequest("a document in parts must be N-Triples or N-Quads"),
         { Length: >= 16 and <= 64 } name when name.All(char.IsAsciiLetterOrDigit) => new BlankNodes(name),
-        _ => throw AdminException.BadRequest("document is 16 to 64 letters and digits"),
+        _ => throw AdminException.BadRequest("document must be 16 to 64 letters and digits"),
     };
 
     static Quad Into(Term? graph, Quad quad)
@@ -113,7 +113,7 @@ static class GraphStore
     static Term Existing(Term graph, IQuadSource source) => source.Has(graph)
         ? graph
         : throw new GraphException(GraphFault.NoGraph, $"the graph {graph} has no statements",
-            "SELECT ?g { GRAPH ?g {} } lists those that have");
+            "SELECT ?g { GRAPH ?g {} } lists the graphs that have statements");
 
     static AdminException NoneNamed() => AdminException.BadRequest("name one graph, by ?graph=IRI or ?default");
 }

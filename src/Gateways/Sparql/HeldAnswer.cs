@@ -3,8 +3,8 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Gateways.Sparql;
 
-/// <summary>An answer that is written whole before any of it is sent: a budget that ends it late is still told by a
-/// status, and a slow client holds neither a turn nor a snapshot. A long one waits in a file.</summary>
+/// <summary>A fully buffered response, which spills to a file if it is large. A budget exceeded late can then still set
+/// the status, and a slow client holds neither a query slot nor a snapshot.</summary>
 sealed class HeldAnswer : MemoryStream
 {
     const int MemoryBytesMax = 512 << 10;
@@ -43,7 +43,7 @@ sealed class HeldAnswer : MemoryStream
             throw GraphException.Over("answer", $"{BytesMax} bytes", "ask in pages with LIMIT and OFFSET");
     }
 
-    /// <summary>Sends it and lets go of it.</summary>
+    /// <summary>Sends the response and disposes it.</summary>
     public async Task SendAsync(HttpContext http)
     {
         await using var self = this;
@@ -67,7 +67,7 @@ sealed class HeldAnswer : MemoryStream
         base.Dispose(disposing);
     }
 
-    // Without a name it is gone however the node ends.
+    // Unlinked immediately, so the file disappears even if the node crashes.
     FileStream OpenFile()
     {
         var path = Path.Combine(Directory.CreateDirectory(_folder).FullName, Path.GetRandomFileName());

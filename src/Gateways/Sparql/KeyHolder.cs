@@ -3,16 +3,16 @@ using QuilActors.Protocols.Os.Access;
 
 namespace QuilActors.Gateways.Sparql;
 
-/// <summary>A user who asks for graphs with an access key; a feature of the request.</summary>
+/// <summary>A request feature: the user who accesses graphs with an access key.</summary>
 sealed class KeyHolder(AdminContext context, HttpContext http, string keyId, Signer signer)
 {
     public string UserId => signer.UserId;
 
     public static KeyHolder? Of(HttpContext http) => http.Features.Get<KeyHolder>();
 
-    /// <summary>Notes the user in the request. The root key leaves no note: it may do all that the token may here.
-    /// </summary>
-    /// <exception cref="AdminException">The key is not in force.</exception>
+    /// <summary>Authenticates the key and attaches its user to the request. The root key attaches none, since it has
+    /// the admin token's permissions here.</summary>
+    /// <exception cref="AdminException">The key is unknown or inactive, or the secret is wrong.</exception>
     public static async Task AdmitAsync(AdminContext context, HttpContext http, string keyId, string secret)
     {
         if (context.RootKeys?.Secret(keyId) is { } roots && AdminGuard.Same(roots, secret))
@@ -23,9 +23,9 @@ sealed class KeyHolder(AdminContext context, HttpContext http, string keyId, Sig
         http.Features.Set(new KeyHolder(context, http, keyId, signer));
     }
 
-    /// <summary>As they are now: the key may have been revoked while the request waited, or while its body came.
-    /// </summary>
-    /// <param name="reads">False: no file will be looked at.</param>
+    /// <summary>Looks the permissions up again: the key may have been revoked while the request was queued or its body
+    /// was read.</summary>
+    /// <param name="reads">False if the request reads no file metadata.</param>
     public async Task<GraphRights> RightsAsync(bool reads)
     {
         var now = await FindAsync(context, http, keyId);
@@ -45,5 +45,5 @@ sealed class KeyHolder(AdminContext context, HttpContext http, string keyId, Sig
             ?? throw NotInForce(http);
 
     static AdminException NotInForce(HttpContext http)
-        => AdminGuard.AskForPassword(http, "this is neither an access key in force nor the admin token");
+        => AdminGuard.AskForPassword(http, "the credentials are neither an active access key nor the admin token");
 }

@@ -10,8 +10,7 @@ using QuilActors.Storage.Sparql.Patterns;
 
 namespace QuilActors.Gateways.Sparql;
 
-/// <summary>What a request says: the parameters of its address and of its form, and the formats that it accepts.
-/// </summary>
+/// <summary>A SPARQL protocol request: its query and form parameters, and content negotiation.</summary>
 sealed class SparqlCall
 {
     const string Form = "application/x-www-form-urlencoded";
@@ -26,7 +25,7 @@ sealed class SparqlCall
         AddForm(Encoding.UTF8.GetBytes(http.Request.QueryString.Value?.TrimStart('?') ?? ""));
     }
 
-    /// <summary>Of the body, in small letters.</summary>
+    /// <summary>The body's media type, in lower case.</summary>
     public string MediaType => (_http.Request.ContentType ?? "").Split(';')[0].Trim().ToLowerInvariant();
 
     /// <exception cref="AdminException">It is given twice.</exception>
@@ -38,7 +37,7 @@ sealed class SparqlCall
     };
 
     public AdminException WrongMediaType(params IEnumerable<string> known) => new(415, AdminErrors.BadRequest,
-        $"a body of type '{GraphException.Excerpt(MediaType)}' is not read here",
+        $"a body of type '{GraphException.Excerpt(MediaType)}' is not supported",
         $"set Content-Type to one of {string.Join(", ", known)}");
 
     /// <summary>Takes the body of a POST as more parameters.</summary>
@@ -52,7 +51,7 @@ sealed class SparqlCall
         else _parameters.Add((MediaType.Split('-')[1], SavedText.Read(body)));
     }
 
-    /// <summary>Null when it is longer.</summary>
+    /// <summary>Null if the body exceeds the limit.</summary>
     public async Task<MemoryStream?> ReadBodyAsync(int bytesMax)
     {
         if (_http.Request.ContentLength > bytesMax)
@@ -70,15 +69,16 @@ sealed class SparqlCall
 
     public Dataset? DatasetBy(string merged, string named) => Dataset.Of(Graphs(merged), Graphs(named));
 
-    /// <summary>Without <c>base</c> there is none: the address of a node would give each node other IRIs.</summary>
+    /// <summary>There is no default base IRI: using the node's URL would give different IRIs on each node.</summary>
     public SparqlRequest Begin(GraphTurn turn, Dataset? dataset = null) => turn.Request(
         this["base"] is { Length: > 0 } iri ? Iris.Named(iri).Text : null, dataset,
         this["timeout"] is not { Length: > 0 } text ? null
             : double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var seconds) && seconds > 0
                 ? TimeSpan.FromSeconds(Math.Min(seconds, int.MaxValue))
-                : throw AdminException.BadRequest("timeout is a number of seconds above 0"));
+                : throw AdminException.BadRequest("timeout must be a number of seconds above 0"));
 
-    /// <summary>By <c>format</c>, else by Accept. Some clients send several names of what they mean.</summary>
+    /// <summary>Chooses by <c>format</c>, otherwise by Accept. Some clients send several names for one
+    /// format.</summary>
     public RdfFormat Choose(IReadOnlyList<RdfFormat> formats)
     {
         if (All("format").Select(name => RdfFormat.Find(formats, name)).OfType<RdfFormat>()
@@ -90,11 +90,11 @@ sealed class SparqlCall
         var best = formats.MaxBy(format => Wish(format, accepted))!;
         return Wish(best, accepted) is ( > 0, var exactness) && (exactness > 0 || !All("format").Any())
             ? best
-            : throw new GraphException(GraphFault.Format, "this answer cannot be written in the format asked for",
-                $"it can in {string.Join(", ", formats.Select(format => $"{format} ({format.MediaTypes[0]})"))}");
+            : throw new GraphException(GraphFault.Format, "this result cannot be written in the requested format",
+                $"use one of {string.Join(", ", formats.Select(format => $"{format} ({format.MediaTypes[0]})"))}");
     }
 
-    /// <summary>Of the ranges that cover a format the most exact one counts.</summary>
+    /// <summary>The most specific matching media range decides.</summary>
     static (double Quality, int Exactness) Wish(RdfFormat format, IList<MediaTypeHeaderValue> accepted)
         => accepted.Select(range => (Quality: range.Quality ?? 1, Exactness: range.MatchesAllTypes ? 0
             : range.MatchesAllSubTypes
@@ -107,13 +107,13 @@ sealed class SparqlCall
 
     IEnumerable<Term> Graphs(string name) => All(name).Where(static iri => iri.Length > 0).Select(Iris.Named);
 
-    // The server's own reader would put other characters in the place of bytes that are not UTF-8.
+    // ASP.NET's form reader would silently replace invalid UTF-8.
     void AddForm(byte[] form)
     {
         foreach (var range in form.AsSpan().Split((byte)'&'))
         {
             if (_parameters.Count == ParametersMax)
-                throw AdminException.BadRequest($"a request has at most {ParametersMax} parameters");
+                throw AdminException.BadRequest($"a request may have at most {ParametersMax} parameters");
             var pair = form[range];
             _parameters.Add(Array.IndexOf(pair, (byte)'=') is >= 0 and var at
                 ? (Decode(pair[..at]), Decode(pair[(at + 1)..]))

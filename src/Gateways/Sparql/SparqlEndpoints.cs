@@ -7,7 +7,8 @@ using QuilActors.Storage.Sparql;
 
 namespace QuilActors.Gateways.Sparql;
 
-/// <summary>Answers one request in its turn. What it returns sends the answer, when the turn is over.</summary>
+/// <summary>Handles a request while holding a query slot. The result sends the response after the slot is
+/// released.</summary>
 delegate Task<RequestDelegate> GraphHandler(HttpContext http, GraphDatabase graphs, GraphTurn turn);
 
 /// <summary>The SPARQL 1.1 Protocol, and the routes of <see cref="GraphStore"/>.</summary>
@@ -46,7 +47,7 @@ sealed class SparqlEndpoints(GraphDatabase? database) : ICommandPalette
         {
             ({ } query, null) => (await QueryAsync(query, call, graphs, turn)).SendAsync,
             (null, { } update) when isPost => Tell(await UpdateAsync(update, call, turn)),
-            (null, not null) => throw AdminException.BadRequest("an update is sent by POST"),
+            (null, not null) => throw AdminException.BadRequest("an update must be sent by POST"),
             (null, null) when !isPost && !http.Request.QueryString.HasValue => Describe(http, call, graphs).SendAsync,
             _ => throw new AdminException(400, AdminErrors.BadRequest, "one of query= and update= is needed",
                 "with curl: --data-urlencode 'query=ASK {}'"),
@@ -69,7 +70,7 @@ sealed class SparqlEndpoints(GraphDatabase? database) : ICommandPalette
     static async Task<Stored> UpdateAsync(string text, SparqlCall call, GraphTurn turn)
     {
         if (call["explain"] is not null)
-            throw AdminException.BadRequest("an update has no plan to show; ask for that of its WHERE in a SELECT");
+            throw AdminException.BadRequest("an update has no plan to show; explain its WHERE clause in a SELECT");
         var request = call.Begin(turn, call.DatasetBy("using-graph-uri", "using-named-graph-uri"));
         var update = await turn.ComputeAsync(() => new Update(text, request));
         return await turn.ChangeAsync(update.Run, update.Reads);
@@ -105,11 +106,11 @@ sealed class SparqlEndpoints(GraphDatabase? database) : ICommandPalette
     PaletteCommand Route(string verbs, string method, string route, GraphHandler handle)
         => new(verbs, method, route, async http =>
         {
-            var graphs = database ?? throw new AdminException(503, AdminErrors.Unavailable, "no graphs are kept here");
+            var graphs = database ?? throw new AdminException(503, AdminErrors.Unavailable, "this node has no graphs");
             var (user, gone) = (KeyHolder.Of(http), http.RequestAborted);
             try
             {
-                // Until the answer is sent: those that a user does not fetch would fill the disk.
+                // Held until the response is sent, or a user's unread responses could fill the disk.
                 using var share = user is null ? null : await graphs.Shares.EnterAsync(user.UserId, gone);
                 RequestDelegate send;
                 using (var turn = await graphs.EnterAsync(user is null ? null : user.RightsAsync, gone))
