@@ -9,7 +9,7 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>Journal of the anchor: branches that part behind this final frame can be judged from it.</summary>
+/// <summary>Anchor event: the snapshot of a final frame, from which later forks can be validated.</summary>
 sealed record AnchorKept(ChainStart Start) : ICanonical<AnchorKept>
 {
     public void Write(CanonicalWriter writer) => Start.Write(writer);
@@ -17,7 +17,7 @@ sealed record AnchorKept(ChainStart Start) : ICanonical<AnchorKept>
     public static AnchorKept Read(ref CanonicalReader reader) => new(ChainStart.Read(ref reader));
 }
 
-/// <summary>To the anchor. Answer: <see cref="AnchorRead"/>.</summary>
+/// <summary>Asks for the anchor snapshot. Answer: <see cref="AnchorRead"/>.</summary>
 sealed record ReadAnchor
 {
     public static ReadAnchor Instance { get; } = new();
@@ -26,9 +26,9 @@ sealed record ReadAnchor
 /// <param name="Start">Null: frame 0 is the anchor.</param>
 sealed record AnchorRead(ChainStart? Start);
 
-/// <summary>filter-&lt;id&gt;/anchor: keeps the state of a final frame while nothing becomes final for long, as in a
-/// network that is cut in halves. Else it would be gone with the frames that the reel forgets. Its journal has the
-/// newest one only.</summary>
+/// <summary>filter-&lt;id&gt;/anchor: keeps the snapshot of a final frame while finality is stalled, as in a partition
+/// into halves. Otherwise that state would be lost when the reel prunes the frame. The journal holds only the newest
+/// snapshot.</summary>
 sealed class AnchorLog : EventSourcedActor, IInspectable, IStateHash
 {
     readonly ChainSettings _settings;
@@ -68,7 +68,8 @@ sealed class AnchorLog : EventSourcedActor, IInspectable, IStateHash
 
     public void WriteState(IBufferWriter<byte> to) => _anchor?.Write(new CanonicalWriter(to));
 
-    /// <summary>Whether half a reel is not final: in good times that never is.</summary>
+    /// <summary>Due at a snapshot frame if finality lags by half a reel, which never happens in normal
+    /// operation.</summary>
     bool IsDue(ulong head) => head % (ulong)_settings.SnapshotFrames == 0
         && head >= _final + ((ulong)_settings.ReelFrames / 2);
 
@@ -79,7 +80,7 @@ sealed class AnchorLog : EventSourcedActor, IInspectable, IStateHash
     }
 }
 
-/// <summary>Reads what a chain can begin with from the actors that have its parts.</summary>
+/// <summary>Assembles a <see cref="ChainStart"/> snapshot from the actors that hold its parts.</summary>
 static class StartReads
 {
     static readonly TimeSpan Deadline = TimeSpan.FromSeconds(5);
@@ -88,7 +89,7 @@ static class StartReads
     public static async Task<FrameNode?> RootAsync(IActorRef chain)
         => (await chain.Ask<RootRead>(ReadRoot.Instance, Deadline)).Root;
 
-    /// <summary>This frame with all that belongs to it; null where something is not known.</summary>
+    /// <summary>The snapshot of this frame; null if its pulse or proof counts are not available.</summary>
     public static async Task<ChainStart?> OfAsync(FrameNode root, IActorRef master, IActorRef scores)
     {
         var pulses = await master.Ask<object>(new ReadMasters(root.Header.MasterNumber, 1), Deadline);

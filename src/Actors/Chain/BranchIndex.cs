@@ -4,11 +4,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>Where the newest frames of the head's branch lie, the very newest frames themselves, and the journal
-/// numbers of frames on other branches. What no reorg can undo any more goes to the <see cref="BranchLog"/>.</summary>
+/// <summary>The in-memory index from recent frames, on any branch, to their journal sequence numbers, with a cache of
+/// the newest frames. Entries that no reorg can undo move to the <see cref="BranchLog"/>.</summary>
 /// <param name="root">The frame it begins with.</param>
 /// <param name="row">Journal number of that frame.</param>
-/// <param name="reelFrames">Frames behind the head that a branch may fork from.</param>
+/// <param name="reelFrames">The maximum reorg depth, in frames.</param>
 sealed class BranchIndex(FrameNode root, long row, int reelFrames)
 {
     /// <summary>Frames answered from memory; older ones are read from the journal.</summary>
@@ -29,7 +29,7 @@ sealed class BranchIndex(FrameNode root, long row, int reelFrames)
 
     public Bytes32 HeadSelector => _entries[^1].Entry.Selector;
 
-    /// <summary>Of the frames whose entries are held.</summary>
+    /// <summary>The estimated journal size of the indexed frames.</summary>
     public long Bytes => _entries.Sum(placed => (long)placed.Bytes);
 
     /// <summary>A frame was stored; it may join the branch now or by a later reorg.</summary>
@@ -62,7 +62,7 @@ sealed class BranchIndex(FrameNode root, long row, int reelFrames)
         Forget();
     }
 
-    /// <summary>Null when it is in the log; without selector where the branch has no such frame.</summary>
+    /// <summary>Null if the entry has moved to the log; a default entry if the number is above the head.</summary>
     public BranchEntry? Find(ulong number)
         => number < First ? null : number > Head ? default(BranchEntry) : _entries[(int)(number - First)].Entry;
 
@@ -73,7 +73,7 @@ sealed class BranchIndex(FrameNode root, long row, int reelFrames)
         => new(First, [.. _entries[..frames].Select(placed => placed.Entry)], 0, _entries[..frames].Sum(placed =>
             (long)placed.Bytes));
 
-    /// <summary>The first entries are in the log.</summary>
+    /// <summary>Drops the oldest entries, once they are in the log.</summary>
     public void Drop(int frames)
     {
         _entries.RemoveRange(0, frames);
@@ -87,8 +87,7 @@ sealed class BranchIndex(FrameNode root, long row, int reelFrames)
             placed.Entry.Write(writer);
     }
 
-    /// <summary>What a frame takes of the journal's file, about, with all that is stored for it: measured with pages of
-    /// 4 KiB.</summary>
+    /// <summary>Estimates the disk space of a frame and its related events. Measured with pages of 4 KiB.</summary>
     static int BytesOf(Frame frame) => 2_300 + (180 * frame.Body.Work.Count)
         + frame.Body.Requests.Sum(request => 200 + request.Body.Length)
         + frame.Body.Mesh.Sum(report => 120 + (33 * report.Entries.Count));
@@ -103,6 +102,6 @@ sealed class BranchIndex(FrameNode root, long row, int reelFrames)
             _appended.Remove(selector);
     }
 
-    /// <param name="Bytes">That the frame takes.</param>
+    /// <param name="Bytes">The frame's estimated size in the journal.</param>
     readonly record struct Placed(BranchEntry Entry, int Bytes);
 }

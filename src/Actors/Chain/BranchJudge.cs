@@ -9,8 +9,9 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>sync/branch: fetches a branch that parted from this node's before the reel began, and judges it as a
-/// <see cref="FarBranch"/>. What was judged is kept: both branches grow while they are compared.</summary>
+/// <summary>sync/branch: fetches a branch that diverged before the oldest frame of the reel, and validates it as a
+/// <see cref="FarBranch"/>. Progress is kept between requests, because both branches grow while they are
+/// compared.</summary>
 sealed class BranchJudge : ReceiveActor, IInspectable
 {
     static readonly TimeSpan RequestDeadline = TimeSpan.FromSeconds(5);
@@ -26,10 +27,10 @@ sealed class BranchJudge : ReceiveActor, IInspectable
     JudgeBranch? _asked;
     FarBranch? _branch;
 
-    /// <summary>How far back the frames are fetched that do not follow from what was judged.</summary>
+    /// <summary>How far validation has been rewound because the peer's frames did not continue the branch.</summary>
     Back _back;
 
-    /// <summary>What the peer has behind these frames is too new to be judged.</summary>
+    /// <summary>The peer's remaining frames are too new to validate.</summary>
     bool _isLast;
 
     public BranchJudge(ChainSettings settings, MasterLine line, IActorRef master, IActorRef anchor)
@@ -56,7 +57,7 @@ sealed class BranchJudge : ReceiveActor, IInspectable
         });
         Receive<MastersReply>(OnPulses);
         Receive<NotKept>(gone => Refuse(
-            $"this node has no pulses before {gone.From} any more", BranchFault.FramesGone));
+            $"this node has pruned the pulses before {gone.From}", BranchFault.FramesGone));
         Receive<VdfVerified>(OnVerified);
     }
 
@@ -109,20 +110,21 @@ sealed class BranchJudge : ReceiveActor, IInspectable
                 GoBack();
                 break;
             case NotKept gone:
-                Refuse($"it has frames from {gone.From} on", BranchFault.FramesGone);
+                Refuse($"the peer has pruned the frames before {gone.From}", BranchFault.FramesGone);
                 break;
             default:
-                Refuse("a reply that does not fit");
+                Refuse("the reply does not match the request");
                 break;
         }
     }
 
-    /// <summary>The peer's branch is not what was judged: its newest frames are others now, or all are.</summary>
+    /// <summary>The peer's branch differs from the validated one. Rewinds to its snapshot, then to the
+    /// anchor.</summary>
     void GoBack()
     {
         if (_back == Back.ToAnchor)
         {
-            Refuse($"it does not have frame {_branch!.From}, which is final", BranchFault.LeavesFinal);
+            Refuse($"the peer's branch lacks frame {_branch!.From}, which is final", BranchFault.LeavesFinal);
             return;
         }
         _back++;
@@ -143,7 +145,7 @@ sealed class BranchJudge : ReceiveActor, IInspectable
         {
             if (!_branch!.Continues(frame))
             {
-                Refuse("frames that do not follow from each other", BranchFault.Forged);
+                Refuse("the peer's frames do not form a chain", BranchFault.Forged);
                 return;
             }
             if (frame.Header.MasterNumber >= _branch.NextPulse)
@@ -204,7 +206,7 @@ sealed class BranchJudge : ReceiveActor, IInspectable
         if (!verified.Verdict.IsValid)
         {
             _branch = null;
-            Refuse($"a delay proof: {verified.Verdict}",
+            Refuse($"a VDF proof was not accepted: {verified.Verdict}",
                 verified.Verdict.IsInvalid ? BranchFault.Forged : BranchFault.None);
         }
         else if (_checks.Count == 0)
@@ -227,7 +229,8 @@ sealed class BranchJudge : ReceiveActor, IInspectable
         Context.Parent.Tell(new BranchRefused(asked.Peer, reason, fault));
     }
 
-    /// <summary>A branch is worth nothing with frames whose delay proofs were not checked.</summary>
+    /// <summary>Abandons the current batch. If VDF checks are still outstanding, the whole branch is
+    /// discarded.</summary>
     void Drop()
     {
         if (_checks.Count > 0)

@@ -6,14 +6,14 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>To the log: tell where it begins, now and whenever old frames go. Answers: <see cref="BranchKept"/>.
-/// </summary>
+/// <summary>Subscribes to the start of the retained history, now and after each pruning. Answers:
+/// <see cref="BranchKept"/>.</summary>
 /// <param name="First">Number of the first frame that is not in the log.</param>
-/// <param name="Row">Number of the chain's event that has it.</param>
+/// <param name="Row">Its sequence number in the chain's journal.</param>
 /// <param name="Pulse">The pulse that it names.</param>
 sealed record FollowBranch(ulong First, long Row, ulong Pulse);
 
-/// <summary>To the log: the chain begins anew, forget all. Answer: <see cref="BranchCleared"/>.</summary>
+/// <summary>Clears the log before a snapshot is installed. Answer: <see cref="BranchCleared"/>.</summary>
 sealed record ClearBranch
 {
     public static ClearBranch Instance { get; } = new();
@@ -24,15 +24,15 @@ sealed record BranchCleared
     public static BranchCleared Instance { get; } = new();
 }
 
-/// <summary>Where the kept frames begin.</summary>
-/// <param name="First">Number of the oldest one; frame 0 is always known.</param>
+/// <summary>The start of the retained history.</summary>
+/// <param name="First">Number of the oldest retained frame; frame 0 is always known.</param>
 /// <param name="Event">Number of the log's event that has it, or will have it.</param>
-/// <param name="Row">Number of the chain's event that has it.</param>
+/// <param name="Row">Its sequence number in the chain's journal.</param>
 /// <param name="Pulse">The pulse that it names.</param>
 sealed record BranchKept(ulong First, long Event, long Row, ulong Pulse)
 {
     /// <summary>Number of the log's event that has this frame.</summary>
-    /// <param name="frames">In one event.</param>
+    /// <param name="frames">Frames per event.</param>
     public long EventOf(ulong frame, int frames) => Event + (long)(frame - First) / frames;
 }
 
@@ -42,19 +42,18 @@ sealed record StoreBranch(BranchPart Part);
 /// <summary>The part that begins with this frame is durable.</summary>
 sealed record BranchStored(ulong First);
 
-/// <summary>To the log: see whether old frames may go.</summary>
+/// <summary>Asks the log to prune old frames, as far as the retention policy allows.</summary>
 /// <param name="Head">Number of the head.</param>
-/// <param name="Bytes">Of the frames that are not in the log.</param>
+/// <param name="Bytes">The size of the frames that are not in the log yet.</param>
 /// <param name="Row">No recovery of the chain needs its events up to this one.</param>
 sealed record TrimBranch(ulong Head, long Bytes, long Row);
 
-/// <summary>filter-&lt;id&gt;/branch: where the frames lie that no reorg can undo any more, and how many of them are
-/// kept. Its journal is the index itself: each event has the next <see cref="ChainSettings.SnapshotFrames"/> frames, so
-/// that a frame is found by its number and nothing is replayed. A part of the index goes before its frames do, so that
-/// it never points to nothing.</summary>
+/// <summary>filter-&lt;id&gt;/branch: the durable index of frames that no reorg can undo; it also applies the retention
+/// policy. Each event indexes the next <see cref="ChainSettings.SnapshotFrames"/> frames, so a frame is found by its
+/// number without a replay. An index part is deleted before its frames, so no entry dangles.</summary>
 sealed class BranchLog : NumberedJournal, IWithTimers, IInspectable
 {
-    /// <summary>Between two parts that go: those of a month take an hour and a half.</summary>
+    /// <summary>The pause between two pruned parts. Pruning a month of frames takes an hour and a half.</summary>
     static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
     readonly ChainSettings _settings;
@@ -130,7 +129,7 @@ sealed class BranchLog : NumberedJournal, IWithTimers, IInspectable
         follower.Chain.Tell(_kept);
     }
 
-    /// <summary>A part that was stored before a crash comes again.</summary>
+    /// <summary>Idempotent, since a part stored before a crash is sent again.</summary>
     void Store(BranchPart part)
     {
         var number = _kept!.EventOf(part.First, _settings.SnapshotFrames);
@@ -147,7 +146,7 @@ sealed class BranchLog : NumberedJournal, IWithTimers, IInspectable
         });
     }
 
-    /// <summary>Whether the oldest part may go shows the one behind it.</summary>
+    /// <summary>Reads the second-oldest part, whose first frame decides whether the oldest may be pruned.</summary>
     void Look()
     {
         if (_settings.Keep.IsAll || _next is not null || _kept is not { } kept || kept.Event >= LastSequenceNr)
@@ -175,7 +174,8 @@ sealed class BranchLog : NumberedJournal, IWithTimers, IInspectable
         Timers.StartSingleTimer(nameof(LookAgain), LookAgain.Instance, Pause);
     }
 
-    /// <summary>Then this actor is of no use any more: the next one begins with the chain's new first frame.</summary>
+    /// <summary>Deletes all events and ignores further commands. The next incarnation starts at the new
+    /// snapshot.</summary>
     void Clear()
     {
         var sender = Sender;

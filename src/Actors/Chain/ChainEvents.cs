@@ -6,7 +6,7 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>Journal of the master clock: the next pulse.</summary>
+/// <summary>Master clock event: the next pulse.</summary>
 sealed record MasterAppended(MasterFrame Frame) : ICanonical<MasterAppended>
 {
     public void Write(CanonicalWriter writer) => Frame.Write(writer);
@@ -14,8 +14,8 @@ sealed record MasterAppended(MasterFrame Frame) : ICanonical<MasterAppended>
     public static MasterAppended Read(ref CanonicalReader reader) => new(MasterFrame.Read(ref reader));
 }
 
-/// <summary>Journal of the chain: this node made a frame. Stored before it is sent, so no crash lets it make two on one
-/// parent.</summary>
+/// <summary>Chain event: this node signed a frame. It is stored before it is sent, so a crash cannot make the node sign
+/// two frames on one parent.</summary>
 sealed record FrameProposed(Frame Frame) : ICanonical<FrameProposed>
 {
     public void Write(CanonicalWriter writer) => Frame.Write(writer);
@@ -23,7 +23,7 @@ sealed record FrameProposed(Frame Frame) : ICanonical<FrameProposed>
     public static FrameProposed Read(ref CanonicalReader reader) => new(Frame.Read(ref reader));
 }
 
-/// <summary>Journal of the chain: it goes on from here, whatever there was before.</summary>
+/// <summary>Chain event: a snapshot was installed, replacing all earlier state.</summary>
 /// <param name="Fork">Frames of this node with a higher number were on another branch.</param>
 sealed record ChainBegun(ChainStart Start, ulong Fork) : ICanonical<ChainBegun>
 {
@@ -35,12 +35,12 @@ sealed record ChainBegun(ChainStart Start, ulong Fork) : ICanonical<ChainBegun>
 
     public static ChainBegun Read(ref CanonicalReader reader) => new(ChainStart.Read(ref reader), reader.U64());
 
-    /// <summary>Version 1 was only for who had missed frames.</summary>
+    /// <summary>Version 1 was written only after missed frames, so it has no fork number.</summary>
     public static ChainBegun ReadFirst(ref CanonicalReader reader)
         => new(ChainStart.Read(ref reader), ulong.MaxValue);
 }
 
-/// <summary>Journal of the master clock: it goes on from this pulse, whatever there was before.</summary>
+/// <summary>Master clock event: the clock skips to this pulse.</summary>
 sealed record MasterBegun(MasterFrame Pulse) : ICanonical<MasterBegun>
 {
     public void Write(CanonicalWriter writer) => Pulse.Write(writer);
@@ -48,7 +48,7 @@ sealed record MasterBegun(MasterFrame Pulse) : ICanonical<MasterBegun>
     public static MasterBegun Read(ref CanonicalReader reader) => new(MasterFrame.Read(ref reader));
 }
 
-/// <summary>Snapshot of the master clock: it goes on from this pulse.</summary>
+/// <summary>The master clock's snapshot: the pulse from which replay starts.</summary>
 /// <param name="First">Pulse 0.</param>
 sealed record MasterSnapshot(MasterFrame First, MasterFrame Oldest) : ICanonical<MasterSnapshot>
 {
@@ -62,8 +62,8 @@ sealed record MasterSnapshot(MasterFrame First, MasterFrame Oldest) : ICanonical
         => new(MasterFrame.Read(ref reader), MasterFrame.Read(ref reader));
 }
 
-/// <summary>Journal of the chain: a valid frame joined the reel.</summary>
-/// <param name="Pulses">Those that it needed; none in the first version of this event.</param>
+/// <summary>Chain event: a valid frame was added to the reel.</summary>
+/// <param name="Pulses">The pulses needed to execute it; empty in version 1.</param>
 /// <param name="IsHead">The head changed to it from its parent.</param>
 sealed record FrameAppended(Frame Frame, FramePulses Pulses, bool IsHead) : ICanonical<FrameAppended>
 {
@@ -80,16 +80,16 @@ sealed record FrameAppended(Frame Frame, FramePulses Pulses, bool IsHead) : ICan
     public static FrameAppended ReadFirst(ref CanonicalReader reader)
         => new(Frame.Read(ref reader), FramePulses.None, IsHead: false);
 
-    /// <summary>Version 2 told every change of the head by an event of its own.</summary>
+    /// <summary>Version 2 recorded every head change as a separate event.</summary>
     public static FrameAppended ReadSecond(ref CanonicalReader reader)
         => new(Frame.Read(ref reader), FramePulses.Read(ref reader), IsHead: false);
 }
 
-/// <summary>Journal of the chain: an own frame joined the reel, which is in the journal as <see cref="FrameProposed"/>.
-/// </summary>
+/// <summary>Chain event: this node's frame, already stored as <see cref="FrameProposed"/>, was added to the
+/// reel.</summary>
 /// <param name="Parent">Selector of its parent.</param>
 /// <param name="Row">Number of that event.</param>
-/// <param name="Pulses">Those that it needed.</param>
+/// <param name="Pulses">The pulses needed to execute it.</param>
 /// <param name="IsHead">The head changed to it from its parent.</param>
 sealed record ProposalAppended(Bytes32 Parent, long Row, FramePulses Pulses, bool IsHead) : ICanonical<ProposalAppended>
 {
@@ -105,7 +105,7 @@ sealed record ProposalAppended(Bytes32 Parent, long Row, FramePulses Pulses, boo
         => new(reader.B32(), reader.I64(), FramePulses.Read(ref reader), reader.Flag());
 }
 
-/// <summary>Journal of the chain: the head changed to another branch.</summary>
+/// <summary>Chain event: the head changed to another branch.</summary>
 /// <param name="To">Selector of the new head.</param>
 /// <param name="Undone">Newest first.</param>
 /// <param name="Applied">Oldest first.</param>
@@ -140,10 +140,10 @@ sealed record HeadChangeStored(Bytes32 To, IReadOnlyList<Bytes32> Undone, IReadO
         => reader.List(2 * ConsensusLimits.ReelFrames, Bytes32.Length, static (ref r) => r.B32());
 }
 
-/// <summary>Journal of the branch: where frames lie that no reorg can undo any more.</summary>
-/// <param name="First">Number of the first one; the others follow.</param>
-/// <param name="BytesBefore">That all frames before the first one took in the journal, about.</param>
-/// <param name="Bytes">That these ones take.</param>
+/// <summary>Branch log event: the index entries of consecutive frames that no reorg can undo.</summary>
+/// <param name="First">Number of the first frame.</param>
+/// <param name="BytesBefore">The estimated journal size of all earlier frames.</param>
+/// <param name="Bytes">The estimated journal size of these frames.</param>
 sealed record BranchPart(ulong First, IReadOnlyList<BranchEntry> Entries, long BytesBefore, long Bytes)
     : ICanonical<BranchPart>
 {
@@ -165,7 +165,7 @@ sealed record BranchPart(ulong First, IReadOnlyList<BranchEntry> Entries, long B
     public static BranchPart Read(ref CanonicalReader reader)
         => ReadFirst(ref reader) with { BytesBefore = reader.I64(), Bytes = reader.I64() };
 
-    /// <summary>Version 1 knew nothing of bytes.</summary>
+    /// <summary>Version 1 has no sizes, so they are estimated.</summary>
     public static BranchPart ReadFirst(ref CanonicalReader reader)
     {
         var first = reader.U64();
@@ -175,7 +175,7 @@ sealed record BranchPart(ulong First, IReadOnlyList<BranchEntry> Entries, long B
     }
 }
 
-/// <summary>Where a frame of the head's branch lies.</summary>
+/// <summary>The journal location of a frame of the head's branch.</summary>
 /// <param name="Selector">Its selector.</param>
 /// <param name="Row">Number of the event in the chain's journal that has the frame; 0 for frame 0.</param>
 readonly record struct BranchEntry(Bytes32 Selector, long Row)

@@ -34,17 +34,17 @@ public sealed record AppliedFrame(
 public sealed record ShardEntryCommitted(
     ShardEntry Entry, IReadOnlyList<AuthorCut> Cut, ulong BaseFrame, ulong Frame);
 
-/// <summary>Event stream: the chain's journal was read. What the head's branch holds now.</summary>
+/// <summary>Event stream: the chain has been recovered from its journal, with this head and these shard
+/// entries.</summary>
 public sealed record ChainRecovered(
     FrameHeader Head, Bytes32 HeadSelector, IReadOnlyList<ShardEntryCommitted> Entries);
 
-/// <summary>Event stream: the chain of this node stopped for good; only a new start can go on. The node should end.
-/// </summary>
-/// <param name="IsForked">The members made two branches final: no new start mends that.</param>
+/// <summary>Event stream: the chain has stopped until the node is restarted. The node should shut down.</summary>
+/// <param name="IsForked">The members finalized two branches, which a restart does not fix.</param>
 public sealed record ChainStopped(string Reason, bool IsForked = false);
 
-/// <summary>Event stream: the answer of a submitted request, when its frame is executed on the head's branch.</summary>
-/// <param name="RequestHash">Which.</param>
+/// <summary>Event stream: the result of a request whose frame was executed on the head's branch.</summary>
+/// <param name="RequestHash">The request's hash.</param>
 /// <param name="Frame">The frame that included it.</param>
 /// <param name="Result">"Applied" or the reason why not.</param>
 public sealed record RequestExecuted(Bytes32 RequestHash, ulong Frame, string Result);
@@ -57,7 +57,7 @@ public sealed record RequestAccepted(Bytes32 RequestHash);
 
 public sealed record RequestRefused(Bytes32 RequestHash, string Reason);
 
-/// <summary>To /user/consensus: a work proof made or met here.</summary>
+/// <summary>To /user/consensus: verify this work proof and add it to the pool.</summary>
 public sealed record SubmitWork(WorkProof Proof);
 
 /// <summary>To /user/shards: answer this frame's challenge for a shard. Answer: <see cref="StorageProved"/> or
@@ -75,7 +75,7 @@ public sealed record ProveStorage(
     ulong Frame, Bytes32 Selector, ReadOnlyMemory<byte> MasterOutputY, ShardEntry Entry, IReadOnlyList<AuthorCut> Cut,
     Bytes32 Prover, Bytes32 Filter, int Steps, int IndexSteps = 0)
 {
-    /// <summary>Decides what is opened.</summary>
+    /// <summary>The seed that selects the challenged chunks.</summary>
     public Bytes32 Seed() => StorageChallenge.SeedOf(MasterOutputY, Filter, Entry.ShardId, Prover);
 }
 

@@ -6,7 +6,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>The master clock went on, durably.</summary>
+/// <summary>The master clock has stored a new pulse.</summary>
 sealed record MasterAdvanced(MasterLine Line);
 
 /// <summary>A pulse or pulses arrived far ahead of what is known.</summary>
@@ -19,7 +19,7 @@ sealed record ReadMasters(ulong From, int Count);
 /// <summary>To the master clock: no frame will need a pulse before this one any more.</summary>
 sealed record ForgetMasters(ulong Before);
 
-/// <summary>To the master clock and to sync: where the past begins that this node keeps.</summary>
+/// <summary>To the master clock and to sync: the start of this node's retained history.</summary>
 /// <param name="Frame">The oldest frame; frame 0 is always known.</param>
 /// <param name="Pulse">The pulse that it names.</param>
 sealed record PastKept(ulong Frame, ulong Pulse);
@@ -27,34 +27,31 @@ sealed record PastKept(ulong Frame, ulong Pulse);
 /// <summary>To the master clock: who proves pulses from now on.</summary>
 sealed record ProvePulses(ProverRing Ring);
 
-/// <summary>To the master clock: have this pulse and those behind it at hand; if it is a newer one, go on from there.
-/// </summary>
+/// <summary>To the master clock: load the pulses from this one on, or skip to it if it is ahead of the clock.</summary>
 sealed record BeginMasters(MasterFrame Pulse);
 
-/// <summary>The chain's journal was read. The reel changes owner with this message.</summary>
-/// <param name="Begun">What the chain began with, as long as its recovery does.</param>
+/// <summary>The chain has been recovered from its journal. This message transfers ownership of the reel.</summary>
+/// <param name="Begun">The installed snapshot, if the replay included one.</param>
 sealed record ReelRecovered(TimeReel Reel, Frame? Unsent, ChainBegun? Begun);
 
-/// <summary>To the reel, first when the votes were read: the head does not leave the branch of a justified checkpoint.
-/// </summary>
-/// <param name="Justified">The highest one.</param>
-/// <param name="Final">The highest one that is final.</param>
+/// <summary>To the reel: keep the head on the branch of the justified checkpoint. First sent when the votes have been
+/// recovered.</summary>
+/// <param name="Justified">The highest justified checkpoint.</param>
+/// <param name="Final">The highest final checkpoint.</param>
 sealed record HoldHead(Checkpoint Justified, Checkpoint Final);
 
-/// <summary>To the ledger, behind all changes of the head that led there: no reorg can undo this frame any more.
-/// </summary>
+/// <summary>This frame is final. Delivered after all head changes that led to it.</summary>
 sealed record FrameFinal(FrameNode Node);
 
-/// <summary>To the chain: go on from here, whatever there was before.</summary>
-/// <param name="Fork">The newest frame that this node's branch shares with that one; null where all of it is taken to
-/// be on it.</param>
+/// <summary>To the chain: install this snapshot, replacing the current state.</summary>
+/// <param name="Fork">Number of the common ancestor; null if the snapshot is assumed to descend from the head.</param>
 sealed record BeginAnew(ChainStart Start, ulong? Fork = null);
 
-/// <summary>The journal of the chain begins anew: all its actors must recover.</summary>
-/// <param name="Requests">Those that wait for a frame.</param>
+/// <summary>A snapshot was installed, so all of the chain's actors must restart and recover.</summary>
+/// <param name="Requests">The pooled requests, which survive the restart.</param>
 sealed record RestartChain(IReadOnlyList<Request> Requests);
 
-/// <summary>To the coordinator: these wait for a frame again, as far as one can still include them.</summary>
+/// <summary>To the coordinator: return these requests to the pool.</summary>
 sealed record RequestsLeft(IReadOnlyList<Request> Requests);
 
 /// <summary>To the chain: the frame that a recovery begins with. Answer: <see cref="RootRead"/>.</summary>
@@ -69,15 +66,15 @@ sealed record RootRead(FrameNode? Root);
 /// <summary>The head changed, durably.</summary>
 sealed record FollowHead(HeadChange Change, string PersistenceId, long SequenceNr) : IPromise;
 
-/// <summary>What the chain's actors begin with.</summary>
+/// <summary>The recovered state with which the chain's actors start.</summary>
 /// <param name="Head">The head after recovery.</param>
 /// <param name="Nodes">All frames of the reel, by selector.</param>
-/// <param name="Unsent">An own frame on the head that may not have been sent.</param>
-/// <param name="Begun">What the chain began with, as long as its recovery does.</param>
+/// <param name="Unsent">This node's stored child of the head, possibly never sent.</param>
+/// <param name="Begun">The installed snapshot, if the replay included one.</param>
 sealed record ReelReady(
     FrameNode Head, IReadOnlyDictionary<Bytes32, FrameNode> Nodes, Frame? Unsent, ChainBegun? Begun);
 
-/// <summary>To the master clock: tell the line as it is.</summary>
+/// <summary>Asks the master clock for its current pulses. Answer: <see cref="MasterAdvanced"/>.</summary>
 sealed record GetMasterLine
 {
     public static GetMasterLine Instance { get; } = new();
@@ -86,15 +83,15 @@ sealed record GetMasterLine
 /// <summary>A valid frame joined the reel, on whatever branch.</summary>
 sealed record NodeJoined(FrameNode Node);
 
-/// <summary>To the chain: store this own frame before it is sent. Answer: <see cref="ProposalStored"/>.</summary>
+/// <summary>To the chain: store this node's frame before it is sent. Answer: <see cref="ProposalStored"/>.</summary>
 sealed record StoreProposal(Frame Frame);
 
-/// <param name="Frame">The one to be sent. Where an own frame on that parent is in the journal already it is that one:
-/// it may have reached nobody, and there must never be two.</param>
+/// <param name="Frame">The frame to publish. If the journal already has a proposal on that parent, it is that one: it
+/// may have reached nobody, and a second would be equivocation.</param>
 sealed record ProposalStored(Frame Frame, string PersistenceId, long SequenceNr) : IPromise;
 
-/// <summary>To the chain, which hands it on to those whose journals follow its own: tell when all that came before is
-/// stored. Answer of each: <see cref="AllStored"/>.</summary>
+/// <summary>A write barrier, which the chain passes on to the ledger and the scores. Each answers
+/// <see cref="AllStored"/> once its earlier events are durable.</summary>
 sealed record AwaitStored(IActorRef ReplyTo, ulong Number);
 
 /// <summary>Answer of <see cref="AwaitStored"/>.</summary>
@@ -106,23 +103,23 @@ sealed record ReadFrames(ulong From, int Count, int BytesMax);
 
 sealed record BranchFrames(IReadOnlyList<Frame> Frames);
 
-/// <summary>The mesh reports that frames may include, all of them.</summary>
+/// <summary>All mesh reports that are available for inclusion in frames.</summary>
 sealed record MeshReportsKnown(IReadOnlyList<MeshReport> Reports);
 
-/// <summary>The votes that frames may include, and the breaches that were proved; all of them.</summary>
+/// <summary>All votes and evidence that are available for inclusion in frames.</summary>
 sealed record VotesKnown(IReadOnlyList<Vote> Votes, IReadOnlyList<Evidence> Breaches);
 
 /// <summary>What a learner waits for before it votes and leads again.</summary>
 sealed record LearnerWaits(string Reason);
 
-/// <summary>What members ask for, all of it.</summary>
+/// <summary>All membership requests that are available for inclusion in frames.</summary>
 sealed record WishesKnown(IReadOnlyList<MemberOp> Wishes);
 
 /// <summary>To the work pool, from a peer by sync. Answer: <see cref="WorkReply"/>.</summary>
 sealed record FindWork(Bytes32 BodyDigest);
 
 
-/// <summary>Frames for a query, with the reel's knowledge.</summary>
+/// <summary>A frame query. The reel answers it, or passes it to the chain for older frames.</summary>
 /// <param name="Final">Frames up to this number are final.</param>
 sealed record AnswerFrames(
     IActorRef ReplyTo, ulong? Number, ulong? Before, int Limit, bool IsList, ulong Final = 0);

@@ -12,7 +12,7 @@ public sealed record GetChainStatus
     public static GetChainStatus Instance { get; } = new();
 }
 
-/// <param name="Phase">Honest: Following only when no peer is known to be ahead.</param>
+/// <param name="Phase">Following only when no peer is known to be ahead.</param>
 /// <param name="Reason">Why, in the phases Syncing and Degraded; else empty.</param>
 /// <param name="Profile">Consensus profile, e.g. "devnet".</param>
 /// <param name="Filter">The chain.</param>
@@ -20,7 +20,7 @@ public sealed record GetChainStatus
 /// <param name="Head">Null until frame 0 is known.</param>
 /// <param name="HeadSelector">Zero until then.</param>
 /// <param name="MasterNumber">The newest pulse known.</param>
-/// <param name="FramesBehind">Against the best head a peer told of.</param>
+/// <param name="FramesBehind">The distance to the best head that a peer reported.</param>
 /// <param name="Vdf">The data clock.</param>
 /// <param name="IsLeader">Whether this node makes the next frame now.</param>
 /// <param name="FramesMade">Own frames that became this node's head since its start.</param>
@@ -38,11 +38,11 @@ public sealed record ChainStatus(
 
 /// <param name="Profile">VDF profile, e.g. "devnet-512".</param>
 /// <param name="Difficulty">Squarings of one frame.</param>
-/// <param name="Position">Squarings done for the frame in the making.</param>
+/// <param name="Position">Squarings done for the frame being proved.</param>
 /// <param name="Total">Its squarings; 0 while none is made here.</param>
 /// <param name="PerSecond">Measured on the newest run; 0 before the first.</param>
-/// <param name="Secure">False for profiles whose discriminant is too small for strangers.</param>
-/// <param name="NotResumable">Why a crash would cost the whole of a long run; else null.</param>
+/// <param name="Secure">False if the discriminant is too small for an untrusted network.</param>
+/// <param name="NotResumable">Why a long run cannot be resumed after a crash; null if it can.</param>
 public sealed record ChainVdf(
     string Profile, uint Difficulty, uint Position, uint Total, double PerSecond, bool Secure,
     string? NotResumable = null);
@@ -58,8 +58,8 @@ public sealed record GetFrame(ulong? Number);
 /// <param name="Limit">1 to 256.</param>
 public sealed record ListFrames(ulong? Before, int Limit);
 
-/// <summary>Newest first.</summary>
-/// <param name="KeptFrom">Set when this node had all of them once: the first number that it still has.</param>
+/// <summary>A page of frames, newest first.</summary>
+/// <param name="KeptFrom">The oldest retained frame, if the requested ones have been pruned.</param>
 public sealed record ChainFrames(IReadOnlyList<ChainFrame> Items, ulong? KeptFrom = null);
 
 /// <param name="Header">Its header.</param>
@@ -68,7 +68,7 @@ public sealed record ChainFrames(IReadOnlyList<ChainFrame> Items, ulong? KeptFro
 /// <param name="Proofs">Work summaries in its body.</param>
 /// <param name="SizeBytes">Of header and body.</param>
 /// <param name="EmissionUnits">E of the frame; null for old frames, whose state is not held any more.</param>
-/// <param name="SpacingMilliseconds">To its parent's stamp; null at frame 0.</param>
+/// <param name="SpacingMilliseconds">The time since its parent's timestamp; null at frame 0.</param>
 public sealed record ChainFrame(
     FrameHeader Header, Bytes32 Selector, int Requests, int Proofs, int SizeBytes, UInt128? EmissionUnits,
     long? SpacingMilliseconds)
@@ -77,7 +77,7 @@ public sealed record ChainFrame(
     public bool IsFinal { get; init; }
 }
 
-/// <param name="KeptFrom">Set when this node had the frame once: the first number that it still has.</param>
+/// <param name="KeptFrom">The oldest retained frame, if the requested one has been pruned.</param>
 public sealed record ChainFrameMissing(ulong? Number, ulong? KeptFrom = null);
 
 /// <summary>Asks /user/consensus. Answer: <see cref="ChainEarnings"/>.</summary>
@@ -98,7 +98,7 @@ public sealed record ChainEarnings(
     ulong Frame, Bytes32 Selector, UInt128 EmissionUnits, UInt128 ScoreTotal, UInt128 BasisUnits, ulong WorldStateBytes,
     UInt128 TotalEmittedUnits, IReadOnlyList<ProverEarnings> Provers, IReadOnlyList<FrameRewardEntry> History)
 {
-    /// <summary>False where the chain answers before the ledger is there: every ledger is at a frame.</summary>
+    /// <summary>False for the placeholder that is returned before the ledger has started.</summary>
     public bool IsRead => Selector != Bytes32.Zero;
 
     /// <summary>Units that final frames emitted.</summary>
@@ -107,12 +107,12 @@ public sealed record ChainEarnings(
     /// <summary>Units that this node accrued in frames that left the chain.</summary>
     public UInt128 RevertedUnits { get; init; }
 
-    /// <summary>The newest ones since the start, oldest first.</summary>
+    /// <summary>The most recently rejected proofs since the node started, oldest first.</summary>
     public IReadOnlyList<ProofRejected> Rejected { get; init; } = [];
 }
 
-/// <summary>A proof was refused here.</summary>
-/// <param name="Frame">Whose challenge it was to answer.</param>
+/// <summary>This node rejected a work proof.</summary>
+/// <param name="Frame">The challenging frame.</param>
 public sealed record ProofRejected(ulong Frame, Bytes32 Prover, Bytes32 ShardId, WorkReject Reason);
 
 /// <param name="Prover">Consensus address.</param>
@@ -159,10 +159,10 @@ public sealed record ShardEntryList(ulong Frame, IReadOnlyList<ShardEntryState> 
 public sealed record ShardEntryState(ShardEntryCommitted Committed, IReadOnlyList<Bytes32> Provers);
 
 /// <summary>Asks /user/consensus. Answer: <see cref="SuccessionsRead"/>.</summary>
-/// <param name="Payer">Consensus address of who would pay for a request about them.</param>
+/// <param name="Payer">Consensus address of the account that would pay for a succession request.</param>
 public sealed record GetSuccessions(Bytes32 Payer);
 
-/// <param name="Chain">Null unless this node is in step: who goes by an old head shows a clique too late.</param>
+/// <param name="Chain">Null unless this node is in sync: with a stale head a reveal would come too late.</param>
 public sealed record SuccessionsRead(SuccessionsAt? Chain, CoinList Coins)
 {
     public static SuccessionsRead None { get; } = new(null, CoinList.None);

@@ -3,17 +3,17 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>Asks /user/consensus how the members agree. Answer: <see cref="ChainRound"/>.</summary>
+/// <summary>Asks /user/consensus for the leader schedule and recent forks. Answer: <see cref="ChainRound"/>.</summary>
 public sealed record GetRound
 {
     public static GetRound Instance { get; } = new();
 }
 
 /// <param name="Head">Number of the head; the rest is about frames around it.</param>
-/// <param name="CheckpointFrames">Frames between two that are voted on.</param>
-/// <param name="Next">Who may lead the frame behind it and when, after its stamp; the first one first.</param>
+/// <param name="CheckpointFrames">The checkpoint interval.</param>
+/// <param name="Next">The next frame's leaders in order, each with its delay after the head's timestamp.</param>
 /// <param name="Made">The newest frames, newest first.</param>
-/// <param name="Branches">Those that left the head's, newest first.</param>
+/// <param name="Branches">Branches other than the head's, newest first.</param>
 public sealed record ChainRound(
     ulong Head, int CheckpointFrames, IReadOnlyList<(Bytes32 Prover, int OpensMilliseconds)> Next,
     IReadOnlyList<FrameMade> Made, IReadOnlyList<BranchEnd> Branches)
@@ -46,14 +46,14 @@ public sealed record ChainRound(
     }
 }
 
-/// <param name="Position">Of its prover in the order of leaders.</param>
-/// <param name="SpacingMilliseconds">To its parent's stamp.</param>
+/// <param name="Position">Its prover's position in the leader order.</param>
+/// <param name="SpacingMilliseconds">The time since its parent's timestamp.</param>
 public sealed record FrameMade(ulong Number, Bytes32 Prover, int Position, long SpacingMilliseconds);
 
-/// <param name="Fork">Number of its newest frame that is on the head's branch too.</param>
-/// <param name="Number">Of its last frame.</param>
-/// <param name="Selector">Of that one.</param>
-/// <param name="Prover">Of that one.</param>
+/// <param name="Fork">Number of the branch's common ancestor with the head.</param>
+/// <param name="Number">Number of its last frame.</param>
+/// <param name="Selector">Selector of its last frame.</param>
+/// <param name="Prover">Leader of its last frame.</param>
 /// <param name="PreferredBy">Releases of Quilibrium that would follow it instead of the head's branch.</param>
 public sealed record BranchEnd(
     ulong Fork, ulong Number, Bytes32 Selector, Bytes32 Prover, IReadOnlyList<string> PreferredBy);

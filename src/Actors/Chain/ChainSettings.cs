@@ -6,7 +6,7 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>What /user/consensus is built from.</summary>
+/// <summary>The settings and dependencies of /user/consensus.</summary>
 public sealed record ChainSettings
 {
     public required Genesis Genesis { get; init; }
@@ -20,30 +20,30 @@ public sealed record ChainSettings
     /// <summary>/user/topics.</summary>
     public required IActorRef Topics { get; init; }
 
-    /// <summary>/user/verifiers: the pool that verifies delay proofs.</summary>
+    /// <summary>/user/verifiers: the pool that verifies VDF proofs.</summary>
     public required IActorRef Verifiers { get; init; }
 
     /// <summary>Makes the prover of one clock.</summary>
     public required Props Prover { get; init; }
 
-    /// <summary>Path of the shard region, which is made after the chain.</summary>
+    /// <summary>Path of the shard manager, which is created after the chain.</summary>
     public string ShardsPath { get; init; } = "/user/shards";
 
     /// <summary>Null for a node without the services table.</summary>
     internal string? ServicesPath { get; init; }
 
-    /// <summary>Path of the actor that tells the mesh scores.</summary>
+    /// <summary>Path of the actor that provides the mesh scores.</summary>
     public string ScoresPath { get; init; } = "/user/scores";
 
-    /// <summary>Frames behind the head whose states are held: a branch may fork that far back.</summary>
+    /// <summary>The maximum reorg depth: this many frames are held with their states.</summary>
     public int ReelFrames { get; init; } = ConsensusLimits.ReelFrames;
 
     /// <summary>Frames between two snapshots of the chain, and in one event of <see cref="BranchLog"/>: fixed for a
     /// journal.</summary>
     internal int SnapshotFrames { get; init; } = ConsensusLimits.SnapshotFrames;
 
-    /// <summary>Events between two snapshots of the ledger, and of the scores: quick to replay, beside a history that
-    /// is long to write.</summary>
+    /// <summary>Events between two snapshots of the ledger or the scores. Events replay quickly, while a snapshot with
+    /// its history is slow to write.</summary>
     internal int SnapshotEvents => 8 * SnapshotFrames;
 
     /// <summary>How many old frames stay in the journal.</summary>
@@ -52,12 +52,11 @@ public sealed record ChainSettings
     /// <summary>How frames are signed and checked.</summary>
     public SignatureScheme Signatures { get; init; } = SignatureScheme.Ed25519;
 
-    /// <summary>Bytes that nobody can foresee: they draw the delay proofs that are checked after a long absence.
-    /// </summary>
+    /// <summary>A source of unpredictable bytes, for sampling VDF proofs during a long sync.</summary>
     public required Func<int, byte[]> RandomBytes { get; init; }
 
-    /// <summary>The key that the nodes of the network share: this one wants to see everybody among the members who has
-    /// it.</summary>
+    /// <summary>The network's shared key. This node sponsors the admission of any node that proves it has the
+    /// key.</summary>
     [Secret]
     public ReadOnlyMemory<byte> ClusterKey { get; init; }
 

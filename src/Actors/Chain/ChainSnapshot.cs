@@ -6,15 +6,17 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>The chain behind the change of its head to one frame, for a reel that begins with this frame.</summary>
+/// <summary>The chain's local snapshot, taken when a frame became the head. Recovery builds the reel from that
+/// frame.</summary>
 /// <param name="Genesis">Selector of frame 0.</param>
 /// <param name="Root">The frame.</param>
 /// <param name="Row">Its number in the journal.</param>
-/// <param name="Proposals">Own frames with a higher number: on other branches, since it has no children yet.</param>
+/// <param name="Proposals">This node's frames with a higher number. They are on other branches, since the root has no
+/// children yet.</param>
 sealed record ChainSnapshot(Bytes32 Genesis, FrameNode Root, long Row, IReadOnlyList<Frame> Proposals)
     : ICanonical<ChainSnapshot>
 {
-    /// <summary>One on each of many parents of equal height.</summary>
+    /// <summary>A node may have proposed on several parents of the same height.</summary>
     const int ProposalsMax = 2 * ConsensusLimits.ReelFrames;
 
     public void Write(CanonicalWriter writer)
@@ -35,8 +37,8 @@ sealed record ChainSnapshot(Bytes32 Genesis, FrameNode Root, long Row, IReadOnly
     }
 }
 
-/// <summary>Stores snapshots behind their SHA-256 and compares roots when it reads them: most of a state is in no
-/// header, and a chain that goes on from a wrong one is worse than a long recovery.</summary>
+/// <summary>Prefixes a snapshot with its SHA-256, and verifies that and the roots on reading. Headers commit to only
+/// part of the state, and continuing from a wrong state is worse than a long replay.</summary>
 sealed class ChainSnapshotCodec : IEventCodec
 {
     public int Identifier => CanonicalCodec<ChainSnapshot>.CanonicalBinary;

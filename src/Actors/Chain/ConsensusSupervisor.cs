@@ -22,7 +22,7 @@ public sealed class ConsensusSupervisor : ReceiveActor
     readonly IActorRef _master;
     IActorRef? _filter, _restarting;
 
-    /// <summary>What waited for a frame when the chain was restarted.</summary>
+    /// <summary>The pooled requests, kept while the chain restarts.</summary>
     IReadOnlyList<Request> _left = [];
     string? _cause;
     string? _stopped;
@@ -39,7 +39,7 @@ public sealed class ConsensusSupervisor : ReceiveActor
         Receive<RestartChain>(restart =>
         {
             (_restarting, _filter, _left) = (_filter, null, restart.Requests);
-            // Questions that came before are answered.
+            // A poison pill lets it answer the queries already in its mailbox.
             _restarting.Tell(PoisonPill.Instance);
         });
         Receive<Terminated>(OnStopped);
@@ -124,13 +124,13 @@ public sealed class ConsensusSupervisor : ReceiveActor
     }
 }
 
-/// <summary>A part of the chain stopped and cannot go on by itself.</summary>
+/// <summary>A part of the chain has stopped and cannot recover by itself.</summary>
 public class ChainStoppedException(string message) : Exception(message);
 
-/// <summary>Members made two branches final.</summary>
+/// <summary>A safety violation: the members finalized two conflicting branches.</summary>
 public sealed class ForkedException(string message) : ChainStoppedException(message);
 
-/// <summary>The chain's way to the delay function.</summary>
+/// <summary>Resolves the VDF profile of a consensus profile.</summary>
 static class VdfLink
 {
     /// <exception cref="ChainStoppedException">The profile is not known.</exception>

@@ -15,13 +15,13 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>filter-&lt;id&gt;/finality: votes on the checkpoints of the head's branch, and learns from the votes of all
-/// which ones are final. Journal: own <see cref="Vote"/>s, each stored before it is sent; every
-/// <see cref="FinalityCertificate"/> that moved the line; <see cref="Evidence"/> of members who broke the rules; the
-/// <see cref="VoteFloor"/> with which a learner ended its catch-up.</summary>
+/// <summary>filter-&lt;id&gt;/finality: hosts <see cref="Finality"/>. It votes on the checkpoints of the head's branch
+/// and counts the members' votes. Its journal holds this node's <see cref="Vote"/>s, each stored before it is sent,
+/// every <see cref="FinalityCertificate"/> that justified a higher checkpoint, <see cref="Evidence"/> of equivocation,
+/// and the <see cref="VoteFloor"/> with which a learner ended its catch-up.</summary>
 sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshotting, IStateHash
 {
-    /// <summary>Slots from a frame's stamp in which it is news, and between two reminders of a vote.</summary>
+    /// <summary>In slots: how long a frame counts as recent, and how often a vote is resent.</summary>
     const int NewsSlots = 32, ReminderSlots = 16;
 
     /// <summary>Frames by which a node that follows the chain may trail its peers.</summary>
@@ -36,7 +36,7 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
     FrameNode? _head;
     FinalityLearner? _learner;
 
-    /// <summary>The loss that this node is catching up from; null if it is no learner.</summary>
+    /// <summary>The rollback episode that this node is catching up from; null unless it is a learner.</summary>
     ulong? _episode;
     Instant _episodeBegan;
     bool _isBehind;
@@ -196,7 +196,8 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
             Store();
     }
 
-    /// <summary>Commands wait meanwhile, so that nothing is decided twice.</summary>
+    /// <summary>Persists pending records one by one. Commands are stashed meanwhile, so nothing is decided
+    /// twice.</summary>
     /// <param name="floor">Stored last, so that the head is held to every certificate before the node leads.</param>
     void Store(VoteFloor? floor = null)
     {
@@ -240,7 +241,8 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
 
     void Tell() => _reel.Tell(new HoldHead(_finality.Justified, _finality.Final));
 
-    /// <summary>Until it has led to something: others may have been away, or on another branch.</summary>
+    /// <summary>Publishes this node's vote, and repeats it until it is superseded: others may have been offline or on
+    /// another branch.</summary>
     void Send()
     {
         if (_finality.ToTell is not { } vote)
@@ -273,7 +275,7 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
     }
 }
 
-/// <summary>Snapshot of the votes: what of their journal still matters.</summary>
+/// <summary>The finality actor's snapshot: the journal records that are still needed.</summary>
 /// <param name="Stored">Certificates, the newest own vote, the floor, evidence: in the order to apply it.</param>
 sealed record FinalitySnapshot(IReadOnlyList<object> Stored) : ICanonical<FinalitySnapshot>
 {

@@ -9,14 +9,14 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>filter-&lt;id&gt;/sync: tells peers what this node has, answers what they ask, and carries out what
-/// <see cref="ChainSync"/> wants to catch up with them.</summary>
+/// <summary>filter-&lt;id&gt;/sync: hosts <see cref="ChainSync"/> and executes its effects. It also exchanges status
+/// with peers and routes their sync requests.</summary>
 sealed class FrameSync : ReceiveActor, IWithTimers, IInspectable
 {
     const int RequestBytesMax = 64 * 1024;
     const int ResponseBytesMax = FrameLimits.SyncBytesMax + 1024 * 1024;
 
-    /// <summary>Slots between two questions for a peer's status.</summary>
+    /// <summary>The interval, in slots, at which peers are polled for their status.</summary>
     const int StatusSlots = 2;
 
     readonly ActorSystem _system = Context.System;
@@ -164,7 +164,7 @@ sealed class FrameSync : ReceiveActor, IWithTimers, IInspectable
         }
     }
 
-    /// <param name="answered">Makes the message of its reply, or of none.</param>
+    /// <param name="answered">Wraps the reply, or null after a failure, in a message to this actor.</param>
     void Fetch(PeerId peer, SyncMessage question, Func<SyncMessage?, object> answered) => _ = _settings.Net
         .Ask<object>(RequestOf(peer, question), 2 * ChainSync.RequestDeadline).PipeTo(Self,
             success: answer => answered(

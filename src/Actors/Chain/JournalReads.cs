@@ -4,10 +4,10 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>Frames of the head's branch, read beside the actors that write them.</summary>
+/// <summary>The result of reading frames of the head's branch directly from the journal.</summary>
 /// <param name="ReplyTo">Who asked.</param>
 /// <param name="Query">What was asked.</param>
-/// <param name="Entries">Where the frames lie.</param>
+/// <param name="Entries">The frames' journal locations.</param>
 /// <param name="Frames">Those that could be read, in order.</param>
 sealed record BranchRead(
     IActorRef ReplyTo, object Query, IReadOnlyList<BranchEntry> Entries, IReadOnlyList<Frame> Frames);
@@ -24,17 +24,16 @@ sealed record PartRead(long Event, BranchPart Part, FrameHeader? First)
 /// <summary>Finds and reads old frames, which are not held in memory.</summary>
 sealed class JournalReads(EventStores store, ChainSettings settings)
 {
-    /// <summary>Rows of two frames that are so near are read at once, with the other events between them.</summary>
+    /// <summary>Frames at most this many events apart are fetched in one range read.</summary>
     const int RowsBetweenMax = 16;
 
-    /// <summary>The answer is a <see cref="BranchRead"/>. A read that failed is not answered: whoever asked has a
-    /// deadline.</summary>
+    /// <summary>Sends a <see cref="BranchRead"/>. A failed read sends nothing, and the requester times out.</summary>
     /// <param name="kept">Where the log begins.</param>
-    /// <param name="numbers">Their numbers, best in order, and none before that.</param>
-    /// <param name="held">Where they lie; null for those that the <see cref="BranchLog"/> knows.</param>
+    /// <param name="numbers">Numbers of retained frames, preferably in order.</param>
+    /// <param name="held">Their locations; null for those to look up in the <see cref="BranchLog"/>.</param>
     /// <param name="withFrames">Whether to read them too.</param>
     /// <param name="query">What was asked.</param>
-    /// <param name="replyTo">By whom.</param>
+    /// <param name="replyTo">The original requester.</param>
     /// <param name="self">Who gets the answer.</param>
     public async Task ReadAsync(
         BranchKept kept, IReadOnlyList<ulong> numbers, IReadOnlyList<BranchEntry?> held, bool withFrames,
@@ -90,7 +89,7 @@ sealed class JournalReads(EventStores store, ChainSettings settings)
 
     /// <summary>Reads pulses that the master clock does not hold any more, for whoever asked. A read that failed is not
     /// answered.</summary>
-    /// <param name="store">Of the node.</param>
+    /// <param name="store">The node's event stores.</param>
     /// <param name="clockId">Persistence id of the clock.</param>
     /// <param name="first">Number of the event that has the first one.</param>
     /// <param name="count">How many.</param>

@@ -13,16 +13,15 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>/user/consensus/master-clock: the pulses without content. Every member may prove the next one: the member
-/// of rank k publishes 1 + min(k, 4) pulse times after the last. Journal: <see cref="MasterAppended"/>, a pulse each,
-/// and <see cref="MasterBegun"/>. It holds the pulses that a frame may still need; older ones are read for peers.
-/// </summary>
+/// <summary>/user/consensus/master-clock: the randomness beacon, a chain of VDF outputs (pulses) without content. Any
+/// member may prove the next one: rank k publishes 1 + min(k, 4) pulse intervals after the last. Journal: one
+/// <see cref="MasterAppended"/> per pulse, and <see cref="MasterBegun"/>. Pulses that a frame may still need are in
+/// memory; older ones are read from the journal for peers.</summary>
 sealed class MasterClock : TrimmedActor, IWithTimers, IInspectable, ISnapshotting, IStateHash, IHasPools
 {
     public const string Topic = "qa/master";
 
-    /// <summary>Pulses that wait for the ones before them: as far ahead as gossip is taken, and a reply of sync.
-    /// </summary>
+    /// <summary>The size of the buffer for out-of-order pulses: the gossip lookahead plus one sync reply.</summary>
     const int ParkedMax = (int)ConsensusLimits.MasterAheadMax + FrameLimits.SyncFramesMax;
 
     readonly ChainSettings _settings;
@@ -103,15 +102,15 @@ sealed class MasterClock : TrimmedActor, IWithTimers, IInspectable, ISnapshottin
     public object TakeSnapshot() => _line.IsEmpty ? throw new NotSupportedException("there is no pulse yet")
         : new MasterSnapshot(_line.First, _line.Oldest);
 
-    /// <summary>The newest pulse follows from all others.</summary>
+    /// <summary>The newest pulse depends on all earlier ones, so it represents the whole state.</summary>
     public void WriteState(IBufferWriter<byte> to)
     {
         if (!_line.IsEmpty)
             _line.Newest.Write(new CanonicalWriter(to));
     }
 
-    /// <summary>Number of the event that has this pulse: they have no gaps, behind the one that the clock began with.
-    /// </summary>
+    /// <summary>The sequence number of a pulse's event. Pulses are contiguous since the clock last skipped
+    /// ahead.</summary>
     long EventOf(ulong pulse) => LastSequenceNr - (long)(_line.Newest.Number - pulse);
 
     void Apply(MasterBegun begun) => _line = MasterLine.From(_line.First, begun.Pulse);
@@ -174,7 +173,7 @@ sealed class MasterClock : TrimmedActor, IWithTimers, IInspectable, ISnapshottin
                 TimeSpan.FromMilliseconds(_profile.PulseMilliseconds));
     }
 
-    /// <summary>Pulses that were taken together are stored together.</summary>
+    /// <summary>Persists a batch of pulses in one write.</summary>
     void Append(IReadOnlyList<MasterFrame> frames, bool isOwn) => PersistAll(
         frames.Select(frame => new MasterAppended(frame)), appended =>
         {
@@ -202,7 +201,7 @@ sealed class MasterClock : TrimmedActor, IWithTimers, IInspectable, ISnapshottin
         Trim();
     }
 
-    /// <summary>The chain began anew, far ahead of this clock, or on a branch that is behind it.</summary>
+    /// <summary>The chain installed a snapshot, whose pulse may be ahead of the held pulses or before them.</summary>
     void Begin(BeginMasters begin)
     {
         if (_line.IsEmpty || _line.Holds(begin.Pulse.Number))
@@ -289,7 +288,7 @@ sealed class MasterClock : TrimmedActor, IWithTimers, IInspectable, ISnapshottin
         JudgeParked();
     }
 
-    /// <summary>Old pulses that two peers have: only the drawn ones are checked, and all wait for these.</summary>
+    /// <summary>Imports old pulses that two peers agree on, once the sampled ones are verified.</summary>
     void Take(IReadOnlyList<MasterFrame> frames, IReadOnlyList<bool> drawn)
     {
         _open.Clear();
@@ -319,7 +318,7 @@ sealed class MasterClock : TrimmedActor, IWithTimers, IInspectable, ISnapshottin
             Refuse(isForged: true);
     }
 
-    /// <summary>Nothing more is taken of what came with a forged pulse.</summary>
+    /// <summary>Discards the rest of an import after one of its pulses was refused.</summary>
     void Refuse(bool isForged)
     {
         _stretch = null;
@@ -354,7 +353,8 @@ sealed class MasterClock : TrimmedActor, IWithTimers, IInspectable, ISnapshottin
     VerifyVdf CheckOf(Bytes32 input, MasterFrame frame)
         => new(input.ToArray(), _profile.MasterDifficulty, frame.VdfOutput, _vdf);
 
-    /// <summary>The input of a pulse follows from the one before, be that judged or not.</summary>
+    /// <summary>Verifies buffered pulses in advance. An input needs only the previous output, verified or
+    /// not.</summary>
     void ExpectParked(MasterFrame before)
     {
         while (_early.HasRoom && _parked.Peek(before.Number + 1) is { } next

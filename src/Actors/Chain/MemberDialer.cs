@@ -9,9 +9,9 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>/user/member-dialer: connects this node to active members that its settings do not name, since quorums
-/// need direct connections. It asks a connected member for the signed peer record of a missing one. It does so while
-/// the node is a learner or changes its place, and once the members are no longer those of the genesis.</summary>
+/// <summary>/user/member-dialer: connects this node to active members that its settings do not name, since quorums need
+/// direct connections. It asks a connected member for the signed peer record of a missing one. It runs while the node
+/// is a learner or changes its membership, and once the members differ from those of the genesis.</summary>
 sealed class MemberDialer : ReceiveActor, IWithTimers
 {
     /// <summary>Request: a member's key. Response: its signed peer record, or nothing.</summary>

@@ -4,26 +4,26 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>To the chain: what this node wants to be from now on. Answer: <see cref="MemberStanding"/>.</summary>
+/// <summary>To the chain: set this node's desired membership state. Answer: <see cref="MemberStanding"/>.</summary>
 public sealed record SetAim(MemberAim Aim);
 
-/// <summary>To the chain: this node wants to see the owner of a key among the members. Answer:
+/// <summary>To the chain: sponsor the admission of the node with this key. Answer:
 /// <see cref="MemberStanding"/>.</summary>
 public sealed record AdmitMember(Bytes32 PublicKey);
 
-/// <summary>To the chain. Answer: <see cref="MemberStanding"/>.</summary>
+/// <summary>Asks the chain for its members. Answer: <see cref="MemberStanding"/>.</summary>
 public sealed record GetMembers
 {
     public static GetMembers Instance { get; } = new();
 }
 
-/// <summary>The members as of the head, and this node among them.</summary>
-/// <param name="Aim">What it wants to be.</param>
-/// <param name="State">What it is; null for one that never was a member.</param>
+/// <summary>The membership status at the head, of all members and of this node.</summary>
+/// <param name="Aim">This node's desired state.</param>
+/// <param name="State">Its actual state; null if it has never been a member.</param>
 /// <param name="Head">Number of the head; 0 while the chain is recovering.</param>
 /// <param name="Members">All who are or were members, by address.</param>
 /// <param name="Applicants">Keys of those who want to join.</param>
-/// <param name="Copies">It copies what the members have, to take part again.</param>
+/// <param name="Copies">It is copying the members' data in order to become active.</param>
 public sealed record MemberStanding(
     MemberAim Aim, MemberState? State, ulong Head, IReadOnlyList<MemberFact> Members,
     IReadOnlyList<Bytes32> Applicants, bool Copies)
@@ -54,8 +54,8 @@ public sealed record MemberStanding(
     public static MemberStanding None { get; } = new(MemberAim.Out, null, 0, [], [], false);
 }
 
-/// <summary>One who is or was a member.</summary>
+/// <summary>A current or former member.</summary>
 /// <param name="Since">The frame that brought it into its state.</param>
 /// <param name="Silence">Final checkpoints in a row that it did not vote on.</param>
-/// <param name="Position">Its turn to lead behind the head; negative for one that does not.</param>
+/// <param name="Position">Its position in the next frame's leader order; negative if it does not lead.</param>
 public sealed record MemberFact(Member Member, ulong Since, ulong Silence, int Position);

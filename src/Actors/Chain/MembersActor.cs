@@ -12,24 +12,25 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>filter-&lt;id&gt;/members: brings this node to where its operator wants it among the members, admits
-/// others, collects what all ask for, and tells the shards who holds them and which there shall be. Journal:
+/// <summary>filter-&lt;id&gt;/members: drives this node to the membership state that its operator set, sponsors
+/// applicants, pools membership requests, and sends the member list and the shard layout to the shards. Journal:
 /// <see cref="AimChanged"/>.</summary>
 sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPools
 {
-    /// <summary>Frames between two wishes of this node, until they are granted.</summary>
+    /// <summary>The interval, in frames, at which this node repeats a request until it is granted.</summary>
     const ulong RepeatFrames = 8;
 
-    /// <summary>Frames after which the shards are told again who holds them: they may have begun anew.</summary>
+    /// <summary>The interval, in frames, at which the member list is resent to the shards, which may have
+    /// restarted.</summary>
     const ulong TellFrames = 64;
 
-    /// <summary>Wishes that are known at once; more are ignored, and asked again by who has them.</summary>
+    /// <summary>The size of the request pool. Further requests are ignored, and their senders repeat them.</summary>
     const int WishesMax = 2 * ConsensusLimits.MembersMax;
 
-    /// <summary>Of strangers who do not have the network's key: anybody can be many.</summary>
+    /// <summary>The limit on requests from unknown nodes without the network's key, against Sybil attacks.</summary>
     const int StrangersMax = 64;
 
-    /// <summary>Slots from a frame's stamp in which it is news.</summary>
+    /// <summary>How long, in slots, a frame counts as recent.</summary>
     const int NewsSlots = 32;
 
     readonly ChainSettings _settings;
@@ -170,20 +171,20 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
         }
         var op = new MemberOp(_settings.Genesis.Filter, subject ?? default, wish ?? MemberWish.Admit, head.Number,
             _settings.Identity.PublicKey, default).Signed(_settings.Identity.Seed, _settings.Signatures);
-        // Others need not hear what no frame can take: but who is new has no other way to be heard.
+        // Publish only what a frame can include, except Join: an applicant has no other way to reach its sponsors.
         if (wish != MemberWish.Join && !_rules.IsValid(op, head))
             return;
         _known[(Own, op.Wish)] = op;
         _settings.Topics.Tell(new Publish(_topic, Canonical.ToArray(op)));
     }
 
-    /// <summary>The key of who wants to join and may. All members choose the same one, so that it gets enough of them.
-    /// </summary>
+    /// <summary>The key of the next applicant to sponsor. All members choose the same one, so that it reaches a
+    /// quorum.</summary>
     Bytes32? Applicant(FrameNode head) => Admissions.Next(Own, _known.Values
         .Where(op => op.Wish == MemberWish.Join && op.Address != Own && MayJoin(op, StateOf(op.Address)))
         .Select(op => (op.PublicKey, IsInvited(op) && StateOf(op.Address) != MemberState.Kicked)), head);
 
-    /// <summary>Who broke the rules is let in by hand only.</summary>
+    /// <summary>A kicked member can be readmitted only by an operator.</summary>
     bool MayJoin(MemberOp op, MemberState? state) => _admitted.Contains(op.PublicKey)
         || (state is null or MemberState.Left && IsInvited(op));
 
@@ -196,7 +197,7 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
     {
         if (!Canonical.TryRead<MemberOp>(bytes, out var op) || !Enum.IsDefined(op.Wish))
             return Verdict.Reject;
-        // Heads differ by some frames.
+        // The sender's head may differ from this node's by a few frames.
         if (_head is not { } head || op.Frame > head.Number + RepeatFrames
             || op.Frame + (4 * RepeatFrames) < head.Number
             || (_known.TryGetValue((op.Address, op.Wish), out var known) && known.Frame >= op.Frame)
@@ -210,7 +211,8 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
         return Verdict.Accept;
     }
 
-    /// <summary>Who holds them, and who else may ask: members that come, go or are away.</summary>
+    /// <summary>Sends the shards their replicas (the active members) and guests (joining, leaving or absent
+    /// members).</summary>
     void TellShards(FrameNode head)
     {
         var members = head.State.Ring.All;
@@ -254,8 +256,8 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
         <= NewsSlots * TimeSpan.FromMilliseconds(_settings.Genesis.Profile.SlotMilliseconds);
 }
 
-/// <summary>Journal of the members: what this node wants to be from now on.</summary>
-/// <param name="Episode">Of the rollback verdict; not written if it is 0.</param>
+/// <summary>Membership event: this node's desired state changed.</summary>
+/// <param name="Episode">The rollback episode; not written if it is 0.</param>
 sealed record AimChanged(MemberAim Aim, ulong Episode) : ICanonical<AimChanged>
 {
     public void Write(CanonicalWriter writer)

@@ -9,8 +9,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>filter-&lt;id&gt;/mesh: when an epoch ends, tells the others what this node thought of its peers in it, and
-/// collects what they thought. Frames include the reports; rewards use their median.</summary>
+/// <summary>filter-&lt;id&gt;/mesh: publishes this node's peer scores at the end of each epoch, and collects the other
+/// members' reports. Frames include the reports, and rewards use their median.</summary>
 sealed class MeshActor : ReceiveActor, IInspectable
 {
     readonly ChainSettings _settings;
@@ -43,7 +43,7 @@ sealed class MeshActor : ReceiveActor, IInspectable
         ["median"] = $"{_head?.Mesh.Medians.GetValueOrDefault(_settings.Identity.Address)}",
     };
 
-    /// <summary>Scores are asked for once an epoch, unless the head is old news.</summary>
+    /// <summary>Requests the scores once per epoch, unless the head is stale.</summary>
     void OnHead(FrameNode head)
     {
         _head = head;
@@ -75,12 +75,12 @@ sealed class MeshActor : ReceiveActor, IInspectable
             [.. entries.Select(entry => new MeshEntry(entry.Key, entry.Value))], default);
         var signature = _settings.Signatures.Sign(_settings.Identity.Seed.Span, report.SignedHash().ToArray());
         report = report with { Signature = signature };
-        // A node that is no member, or beyond ring 0, has no voice.
+        // Only members of ring 0 may report.
         if (entries.Count > 0 && _rules.IsValid(report, head) && TryKeep(report))
             _settings.Topics.Tell(new Publish(_topic, Canonical.ToArray(report)));
     }
 
-    /// <summary>Heads differ by a frame: a report may be about the epoch that ends here next.</summary>
+    /// <summary>The sender may be a frame ahead, so a report on the next epoch is accepted too.</summary>
     Verdict Judge(ReadOnlySpan<byte> bytes)
     {
         if (!Canonical.TryRead<MeshReport>(bytes, out var report))

@@ -3,8 +3,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>The frames that this node made, as far as a frame may still join their parents: there must never be two on
-/// one parent.</summary>
+/// <summary>The frames that this node has signed on parents that can still be extended. It prevents equivocation: two
+/// frames on one parent.</summary>
 sealed class OwnFrames
 {
     readonly SortedDictionary<(ulong Number, Bytes32 Parent), (Frame Frame, long Row)> _all = [];
@@ -13,15 +13,15 @@ sealed class OwnFrames
 
     public IEnumerable<Frame> All => _all.Values.Select(own => own.Frame);
 
-    /// <summary>The first one on a parent stays.</summary>
+    /// <summary>Adds a frame, unless there is already one on its parent.</summary>
     /// <param name="row">Number of its event in the chain's journal; 0 when it is known from a snapshot.</param>
     public void Add(Frame frame, long row) => _all.TryAdd(SlotOf(frame), (frame, row));
 
-    /// <summary>The one on this parent.</summary>
+    /// <summary>This node's frame on the given parent, if any.</summary>
     public Frame? On(Bytes32 parent, ulong parentNumber)
         => _all.TryGetValue((parentNumber + 1, parent), out var own) ? own.Frame : null;
 
-    /// <summary>Number of the event that has just this frame; 0 for none.</summary>
+    /// <summary>The sequence number of the event that holds exactly this frame; 0 for none.</summary>
     public long RowOf(Frame frame)
         => _all.TryGetValue(SlotOf(frame), out var own)
             && (ReferenceEquals(own.Frame, frame) || own.Frame.Header.HeaderHash() == frame.Header.HeaderHash())

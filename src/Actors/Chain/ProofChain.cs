@@ -9,10 +9,10 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>filter-&lt;id&gt;/chain: the chain's journal (<see cref="FrameProposed"/>, <see cref="FrameAppended"/>,
-/// <see cref="HeadChangeStored"/>) and what is read from it. A change of the head is told only when it is durable.
-/// Recovery rebuilds the reel from a frame that no reorg can undo, with the heads that it had, and hands it over.
-/// </summary>
+/// <summary>filter-&lt;id&gt;/chain: writes and reads the chain's journal (<see cref="FrameProposed"/>,
+/// <see cref="FrameAppended"/>, <see cref="HeadChangeStored"/>). A head change is published only once it is durable.
+/// Recovery rebuilds the reel from a frame that no reorg can undo, replays the head changes, and hands the reel to the
+/// <see cref="ReelActor"/>.</summary>
 sealed class ProofChain : TrimmedActor, IInspectable, ISnapshotting, IStateHash
 {
     readonly ChainSettings _settings;
@@ -84,7 +84,7 @@ sealed class ProofChain : TrimmedActor, IInspectable, ISnapshotting, IStateHash
     };
 
     public object TakeSnapshot() => _points.Newest?.Snapshot ?? throw new NotSupportedException(
-        $"a snapshot of the chain is of a frame {_settings.ReelFrames} behind its head; there is none yet");
+        $"the chain has no snapshot yet: a snapshot must be at least {_settings.ReelFrames} frames behind the head");
 
     public void WriteState(IBufferWriter<byte> to)
     {
@@ -94,7 +94,8 @@ sealed class ProofChain : TrimmedActor, IInspectable, ISnapshotting, IStateHash
             writer.B32(frame.Header.Selector());
     }
 
-    /// <summary>What is behind this point is about descendants of its frame, or of no use any more.</summary>
+    /// <summary>Starts from a local snapshot. Later events either concern descendants of its frame or are
+    /// obsolete.</summary>
     void Begin(SnapshotPoint point)
     {
         var snapshot = point.Snapshot;
@@ -107,7 +108,7 @@ sealed class ProofChain : TrimmedActor, IInspectable, ISnapshotting, IStateHash
             _own.Add(frame, 0);
     }
 
-    /// <summary>Nothing that was before matters any more.</summary>
+    /// <summary>Replaces the state by an installed snapshot.</summary>
     void Apply(ChainBegun begun)
     {
         (_begun, var root) = (begun, begun.Start.Root);
@@ -128,7 +129,7 @@ sealed class ProofChain : TrimmedActor, IInspectable, ISnapshotting, IStateHash
         _log.Tell(ClearBranch.Instance);
     }
 
-    /// <summary>All actors of the chain recover from the journal: this one only waits for its end.</summary>
+    /// <summary>Has all of the chain's actors restart from the journal, and ignores commands until then.</summary>
     void BeginAnew(ChainBegun begun)
     {
         Apply(begun);
@@ -136,7 +137,7 @@ sealed class ProofChain : TrimmedActor, IInspectable, ISnapshotting, IStateHash
         Context.Parent.Tell(new RestartChain([]));
     }
 
-    /// <summary>Journalled frames were judged when they came: only their effect is computed again.</summary>
+    /// <summary>Replays a frame. It was validated on arrival, so it only needs to be executed again.</summary>
     /// <param name="row">Number of the event that has it.</param>
     /// <param name="isHead">The head changed to it.</param>
     void Rejoin(ChainRules rules, IPulses pulses, Frame frame, long row, bool isHead)
@@ -153,7 +154,7 @@ sealed class ProofChain : TrimmedActor, IInspectable, ISnapshotting, IStateHash
             Follow(HeadChangeStored.ToChild(node));
     }
 
-    /// <summary>Which branch was the best one also depended on votes: the journal says where the head went.</summary>
+    /// <summary>Replays a head change. The fork choice cannot be rerun, because it also depended on votes.</summary>
     void Follow(HeadChangeStored changed)
     {
         if (_recovering!.Find(changed.To) is { } head)
@@ -164,7 +165,7 @@ sealed class ProofChain : TrimmedActor, IInspectable, ISnapshotting, IStateHash
     Frame OwnOn(FrameNode parent)
     {
         var own = _own.On(parent.Selector, parent.Number);
-        Invariant.Require(own is not null, $"an own frame that joined behind {parent.Number} is in the journal");
+        Invariant.Require(own is not null, $"this node's frame on parent {parent.Number} is in the journal");
         return own;
     }
 
@@ -173,7 +174,7 @@ sealed class ProofChain : TrimmedActor, IInspectable, ISnapshotting, IStateHash
         var reel = _recovering!;
         _recovering = null;
         Invariant.Require(reel.Head.Selector == _branch.HeadSelector, "the recovered reel ends at the journalled head");
-        // Journalled, but perhaps not sent before the crash: sent again, the same frame.
+        // A proposal may have been stored but not sent before a crash, so the same frame is sent again.
         _reelActor.Tell(new ReelRecovered(reel, _own.On(reel.Head.Selector, reel.Head.Number), _begun));
         _log.Tell(new FollowBranch(_branch.First, _branch.Find(_branch.First)!.Value.Row, _firstPulse));
     }
@@ -184,7 +185,7 @@ sealed class ProofChain : TrimmedActor, IInspectable, ISnapshotting, IStateHash
     {
         Invariant.Require(head.Selector == changed.To, "the head is where the journal says");
         _branch.Change(changed);
-        // Nothing joins a parent that the reel has forgotten.
+        // A parent that the reel has pruned cannot be extended.
         _own.Forget(_branch.Oldest);
         _points.Undo(changed.Undone);
         if (head.Number % (ulong)_settings.SnapshotFrames == 0)
@@ -197,20 +198,19 @@ sealed class ProofChain : TrimmedActor, IInspectable, ISnapshotting, IStateHash
         return _points.Pass(_branch.Oldest);
     }
 
-    /// <summary>Frames before this one are in no index any more: their events may go, and the pulses before its own.
-    /// </summary>
+    /// <summary>Earlier frames are no longer indexed, so their events and pulses may be pruned.</summary>
     void OnKept(BranchKept kept)
     {
         var isFirst = _kept is null;
         _kept = kept;
         Release(kept.Row - 1);
         Context.Parent.Tell(new PastKept(kept.First, kept.Pulse));
-        // What a crash left out is done now.
+        // Finish any work that a crash interrupted.
         if (isFirst)
             Store();
     }
 
-    /// <summary>A snapshot needs the log to have all frames before its own.</summary>
+    /// <summary>Takes the next step of compaction: index all frames before the snapshot, save it, then prune.</summary>
     void Store()
     {
         if (_kept is null || _points.Newest is not { } point)
@@ -228,7 +228,7 @@ sealed class ProofChain : TrimmedActor, IInspectable, ISnapshotting, IStateHash
 
     void OnStored(BranchStored stored)
     {
-        // One part may have been told twice.
+        // A part may have been sent twice.
         if (stored.First != _branch.First)
             return;
         _branch.Drop(_settings.SnapshotFrames);
@@ -295,7 +295,7 @@ sealed class ProofChain : TrimmedActor, IInspectable, ISnapshotting, IStateHash
         Context.Parent.Tell(new FollowHead(change, PersistenceId, LastSequenceNr));
     }
 
-    /// <summary>Whether this frame is not kept any more; frame 0 always is known.</summary>
+    /// <summary>Whether this frame has been pruned. Frame 0 is always known.</summary>
     bool IsGone(ulong number) => number > 0 && number < (_kept?.First ?? 0);
 
     void Read(ReadSelectors read)
@@ -334,7 +334,7 @@ sealed class ProofChain : TrimmedActor, IInspectable, ISnapshotting, IStateHash
             Load(Sender, read, numbers, [.. numbers.Select(_branch.Find)], withFrames: true);
     }
 
-    /// <summary>Frames that the reel has forgotten: one, or those up to it.</summary>
+    /// <summary>Answers a query for frames that are older than the reel.</summary>
     void Answer(AnswerFrames query)
     {
         var last = query.Number!.Value;
@@ -389,7 +389,7 @@ sealed class ProofChain : TrimmedActor, IInspectable, ISnapshotting, IStateHash
     }
 }
 
-/// <summary>Nodes of the reel as other rooms see them.</summary>
+/// <summary>Converts frame nodes to the messages that other components receive.</summary>
 static class ChainViews
 {
     public static HeadChanged HeadChanged(HeadChange change) => new(

@@ -11,9 +11,9 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>filter-&lt;id&gt;/reel: carries out what the <see cref="FrameJudge"/> decides about frames from gossip,
-/// from sync and from this node. Owner of the <see cref="TimeReel"/>, which the chain rebuilds from its journal.
-/// </summary>
+/// <summary>filter-&lt;id&gt;/reel: hosts the frame validator (<see cref="FrameJudge"/>) for frames from gossip, sync
+/// and this node, and executes its effects. It owns the <see cref="TimeReel"/>, which the chain rebuilds from its
+/// journal.</summary>
 sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
 {
     readonly ChainSettings _settings;
@@ -26,7 +26,7 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
     (ReelRecovered Message, IActorRef Chain)? _recovered;
     HoldHead? _held;
 
-    /// <summary>Of the newest final frame that this node has.</summary>
+    /// <summary>Number of the newest final frame that this node has.</summary>
     ulong _final;
     TimeReel? _reel;
     FrameJudge? _judge;
@@ -93,7 +93,7 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
     /// <summary>Null while the journals are read.</summary>
     public TimeReel? Reel => _reel;
 
-    /// <summary>What the votes have decided.</summary>
+    /// <summary>The highest justified and final checkpoints.</summary>
     public HoldHead? Held => _held;
 
     public void Measure(PoolGauge gauge)
@@ -103,7 +103,7 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         gauge("frames under judgement", _judge?.Count ?? 0, FrameJudge.FramesMax);
     }
 
-    /// <summary>Two journals are read: of the frames, and of the votes that the head is held to.</summary>
+    /// <summary>Starts once both the frames and the votes have been recovered.</summary>
     void Begin()
     {
         if (_recovered is not var (recovered, chain) || _held is null)
@@ -120,13 +120,14 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         });
     }
 
-    /// <summary>A wrong chain is worse than a stopped one.</summary>
+    /// <summary>Anchors the head at the justified checkpoint. If that conflicts with the final one, the chain stops: a
+    /// wrong chain is worse than a stopped one.</summary>
     void Hold()
     {
         var (justified, final) = _held!;
         if (!_reel!.MayLead(final.Selector, justified.Selector))
             throw new ForkedException($"a third of the members or more voted for two branches: frame {final} is "
-                + $"final, and {justified} is justified, which does not follow from it; see the journal of the votes");
+                + $"final, but justified frame {justified} does not descend from it; inspect the finality journal");
         Decide((judge, _) => judge.OnJustified(justified.Selector, final.Selector));
         if (_reel.OnBranch(final.Number) is { } node && node.Selector == final.Selector)
             _chain.Tell(new FrameFinal(node));
@@ -135,7 +136,8 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         _final = final.Number;
     }
 
-    /// <summary>For a branch that was judged, or for the one that most members are on.</summary>
+    /// <summary>Switches to the snapshot of a validated branch, or to one that a majority of the members
+    /// offers.</summary>
     void Leave(BeginAnew begin)
     {
         var root = begin.Start.Root;

@@ -5,8 +5,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>filter-&lt;id&gt;/ring: the members as of the head, and when it is this node's turn to lead. What it knows
-/// follows from the head's state, so it has no journal of its own while nobody joins or leaves.</summary>
+/// <summary>filter-&lt;id&gt;/ring: computes this node's turn to lead at each head. It needs only the head's state, so
+/// it has no journal.</summary>
 sealed class RingActor : ReceiveActor, IInspectable
 {
     readonly ChainSettings _settings;

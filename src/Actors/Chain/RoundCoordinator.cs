@@ -15,8 +15,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>filter-&lt;id&gt;: carries out the <see cref="Round"/> of one chain, and hands on what its actors tell each
-/// other. A failure of any child restarts all of them from the journal.</summary>
+/// <summary>filter-&lt;id&gt;: hosts the <see cref="Round"/> of one chain, and routes messages between the chain's
+/// actors. If any child fails, all of them restart from the journal.</summary>
 sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPools
 {
     readonly ActorSystem _system = Context.System;
@@ -326,13 +326,13 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
             if (_round.Head is not { } head)
                 Sender.Tell(new RequestRefused(hash, "the chain is recovering"));
             else if (_rules.CheckRequest(submit.Request, head) != FrameReject.None)
-                Sender.Tell(new RequestRefused(hash, $"not valid for frame {head.Number + 1}"));
+                Sender.Tell(new RequestRefused(hash, $"the request is not valid for frame {head.Number + 1}"));
             else if (_round.Requests.Has(hash))
                 Sender.Tell(new RequestAccepted(hash));
             else if (!_rules.IsPaidFor(submit.Request, head))
-                Sender.Tell(new RequestRefused(hash, "its signer has neither the fee nor anything to claim"));
+                Sender.Tell(new RequestRefused(hash, "the signer cannot pay the fee, or has nothing to claim"));
             else if (!_round.Requests.Add(submit.Request))
-                Sender.Tell(new RequestRefused(hash, "too many requests wait for a frame; try again later"));
+                Sender.Tell(new RequestRefused(hash, "too many requests are waiting for a frame; try again later"));
             else
             {
                 Sender.Tell(new RequestAccepted(hash));
@@ -374,7 +374,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
 
     void Members(object query) => Route(_children?.Members, query, MemberStanding.None);
 
-    /// <param name="early">The answer while the children are not there.</param>
+    /// <param name="early">The answer to give before the children have started.</param>
     void Route(IActorRef? child, object query, object early)
     {
         if (child is null)
@@ -419,7 +419,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
         IActorRef Ledger, IActorRef Sync, IActorRef Mesh, IActorRef Finality, IActorRef Anchor, IActorRef Members,
         IActorRef Voters)
     {
-        /// <summary>Those who follow the head.</summary>
+        /// <summary>The children that receive head changes.</summary>
         public IReadOnlyList<IActorRef> Followers
             => [Ring, Work, Scores, Ledger, Sync, Mesh, Finality, Anchor, Members, Voters];
     }

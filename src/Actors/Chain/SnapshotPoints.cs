@@ -5,21 +5,21 @@ namespace QuilActors.Actors.Chain;
 /// <summary>A snapshot with the number of the last event in it.</summary>
 sealed record SnapshotPoint(ChainSnapshot Snapshot, long SequenceNr);
 
-/// <summary>Frames from which a recovery may begin once the reel forgets what forked before them. Then all events of
-/// use behind the point are about their descendants.</summary>
-/// <param name="newest">The one that the recovery itself began with.</param>
+/// <summary>Candidate snapshots. One becomes usable when the reel has pruned all branches that forked before it,
+/// because every relevant later event then concerns its descendants.</summary>
+/// <param name="newest">The snapshot from which the chain was recovered.</param>
 sealed class SnapshotPoints(SnapshotPoint? newest)
 {
     readonly Queue<SnapshotPoint> _waiting = new();
 
-    /// <summary>The newest one from which a recovery may begin.</summary>
+    /// <summary>The newest usable snapshot.</summary>
     public SnapshotPoint? Newest { get; private set; } = newest;
 
-    /// <summary>The head changed to this frame just now.</summary>
+    /// <summary>Adds a candidate whose frame has just become the head.</summary>
     public void Add(SnapshotPoint point) => _waiting.Enqueue(point);
 
-    /// <summary>Should a frame that was undone come back, then by events that a recovery from it would not understand.
-    /// </summary>
+    /// <summary>Drops the candidates of undone frames. Even if such a frame returns, the reorg events could not be
+    /// replayed from its snapshot.</summary>
     public void Undo(IReadOnlyList<Bytes32> undone)
     {
         if (undone.Count == 0)

@@ -9,8 +9,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>sync/start: looks for a frame to go on with where no peer has those that come next. All members are asked
-/// again and again, until enough of them give the same one.</summary>
+/// <summary>sync/start: snapshot sync, used when no peer still has the frames that this node needs. It polls the
+/// members until a majority offers the same snapshot, then downloads it.</summary>
 sealed class StartFinder : ReceiveActor, IWithTimers, IInspectable
 {
     static readonly TimeSpan AskPeriod = TimeSpan.FromSeconds(10);
@@ -72,7 +72,7 @@ sealed class StartFinder : ReceiveActor, IWithTimers, IInspectable
         member, SyncMessage.ProtocolId, new GetStart(_settings.Genesis.Filter, (uint)offset).ToArray(),
         RequestDeadline));
 
-    /// <returns>The one that was agreed on, once all of it is here.</returns>
+    /// <returns>The agreed snapshot, once it is complete and verified.</returns>
     ChainStart? Take(PeerId from, StartPart part)
     {
         if (part.Offset > 0)
@@ -104,7 +104,7 @@ sealed class StartFinder : ReceiveActor, IWithTimers, IInspectable
 
     void Tell() => Context.Parent.Tell(new StartSought(_poll.Alike, _poll.Needed));
 
-    /// <summary>What is fetched in parts from one of those who agree.</summary>
+    /// <summary>A download in progress from one of the members that agree.</summary>
     sealed record Fetch(PeerId From, Bytes32 Digest)
     {
         public MemoryStream Bytes { get; } = new();

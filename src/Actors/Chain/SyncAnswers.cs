@@ -7,8 +7,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>sync/answers: gives peers what they ask for: selectors and frames of the head's branch, work proofs,
-/// pulses, votes, and a frame to begin with.</summary>
+/// <summary>sync/answers: serves peers' sync requests for selectors and frames of the head's branch, work proofs,
+/// pulses, votes and snapshots.</summary>
 sealed class SyncAnswers : ReceiveActor
 {
     static readonly TimeSpan ReadDeadline = TimeSpan.FromSeconds(5);
@@ -29,7 +29,7 @@ sealed class SyncAnswers : ReceiveActor
         Receive<StartAsked>(asked =>
         {
             _start = asked.Start;
-            asked.ReplyTo.Tell(_start is null ? new RefuseRequest("no frame to begin with yet")
+            asked.ReplyTo.Tell(_start is null ? new RefuseRequest("no snapshot is available yet")
                 : new SendResponse(_start.PartAt(asked.Offset).ToArray()));
         });
     }
@@ -61,14 +61,14 @@ sealed class SyncAnswers : ReceiveActor
                     failure: _ => new StartAsked(null, 0, replyTo));
                 break;
             default:
-                replyTo.Tell(new RefuseRequest("no request of this chain"));
+                replyTo.Tell(new RefuseRequest("not a valid sync request for this chain"));
                 break;
         }
     }
 
-    /// <summary>The frame that the chain's newest snapshot is of, with all that belongs to it.</summary>
-    /// <param name="known">What was packed last.</param>
-    /// <returns>Null where something of it is not known.</returns>
+    /// <summary>Encodes the chain's newest snapshot for peers.</summary>
+    /// <param name="known">The cached encoding.</param>
+    /// <returns>Null if a part of the snapshot is not available.</returns>
     static async Task<PackedStart?> PackAsync(
         PackedStart? known, IActorRef chain, IActorRef master, IActorRef scores)
     {
@@ -86,7 +86,7 @@ sealed class SyncAnswers : ReceiveActor
 
     sealed record StartAsked(PackedStart? Start, uint Offset, IActorRef ReplyTo);
 
-    /// <summary>Many ask for the same one.</summary>
+    /// <summary>An encoded snapshot, cached because many peers ask for the same one.</summary>
     sealed class PackedStart(ChainStart start)
     {
         readonly byte[] _bytes = Canonical.ToArray(start);

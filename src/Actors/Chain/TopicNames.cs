@@ -22,7 +22,7 @@ static class TopicNames
     public static string Requests(Genesis genesis) => $"qa/{genesis.ShortFilter}/requests";
 }
 
-/// <summary>What the chain's actors write to the log.</summary>
+/// <summary>The log messages of the chain's actors.</summary>
 static class ChainLog
 {
     public static void FrameRejected(IActorContext context, ulong number, Bytes32 prover, FrameReject reason)
@@ -45,7 +45,7 @@ static class ChainLog
             "reorganised to frame {0}: {1} undone, {2} applied", number, undone, applied);
 
     public static void Breach(IActorContext context, Bytes32 member, EvidenceKind kind)
-        => context.GetLogger().Warning("{0} signed two {1} of which an honest member signs one", member.ToShortString(),
+        => context.GetLogger().Warning("member {0} equivocated: it signed two conflicting {1}", member.ToShortString(),
             kind == EvidenceKind.Votes ? "votes" : "frames");
 
     public static void StorageMissing(IActorContext context, Bytes32 shard, ulong frame, string reason)
@@ -54,15 +54,15 @@ static class ChainLog
 
     public static void FramesGone(IActorContext context, ulong next, ulong from)
         => context.GetLogger().Warning(
-            "no peer has frame {0} any more, they have frames from {1} on: looking for one to go on with", next, from);
+            "no peer has frame {0} any more (their oldest is {1}); asking the members for a snapshot", next, from);
 
     public static void BeginsAnew(IActorContext context, ulong number, ulong head)
         => context.GetLogger().Warning(
-            "the chain goes on from frame {0}, as most members give it; {1} was the last one here", number, head);
+            "installing the snapshot of frame {0}, on which most members agree; the local head was {1}", number, head);
 
     public static void Parted(IActorContext context, ulong undone, ulong fork, ulong number)
-        => context.GetLogger().Warning("the branch of others is the better one: {0} frames behind frame {1} are undone,"
-            + " and the chain goes on from their frame {2}", undone, fork, number);
+        => context.GetLogger().Warning("switching to a better branch: {0} frames after frame {1} are undone,"
+            + " and the chain continues from the snapshot of frame {2}", undone, fork, number);
 
     public static void SyncWaits(IActorContext context, ulong number, string reason)
         => context.GetLogger().Info("frame {0}: {1}", number, reason);

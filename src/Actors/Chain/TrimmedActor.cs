@@ -4,11 +4,12 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>An actor that keeps two stored snapshots, since one may be unreadable, and the events behind the older one.
-/// Older events go in small steps, one with each new event, so that neither actor nor journal is held up.</summary>
+/// <summary>An event-sourced actor with log compaction. It keeps two snapshots, in case one is unreadable, and the
+/// events after the older one. Earlier events are deleted in small batches, one per new event, so that neither the
+/// actor nor the journal stalls.</summary>
 abstract class TrimmedActor : NumberedJournal
 {
-    /// <summary>Far more than one event brings: even a journal of years is short in the end.</summary>
+    /// <summary>Events deleted per new event, so that even a backlog of years is eventually cleared.</summary>
     const int StepEvents = 1_024;
 
     long _needless;
@@ -25,8 +26,8 @@ abstract class TrimmedActor : NumberedJournal
     /// <summary>Number of the last event in the newest snapshot; 0 for none.</summary>
     protected long NewestSnapshot { get; private set; }
 
-    /// <summary>The same of the one before it; 0 until the next one is stored. No recovery needs events up to there.
-    /// </summary>
+    /// <summary>The same for the previous snapshot; 0 until another is stored. Recovery never needs the events up to
+    /// it.</summary>
     protected long OlderSnapshot { get; private set; }
 
     /// <summary>The actor begins with this snapshot.</summary>
@@ -40,8 +41,8 @@ abstract class TrimmedActor : NumberedJournal
         (OlderSnapshot, NewestSnapshot) = (NewestSnapshot, saved.Metadata.SequenceNr);
     }
 
-    /// <summary>Nothing but a recovery needs the events up to this one.</summary>
-    /// <param name="number">Left out: none of them.</param>
+    /// <summary>Allows the events up to this one to be deleted once recovery no longer needs them.</summary>
+    /// <param name="number">By default, all events.</param>
     protected void Release(long number = long.MaxValue) => _needless = Math.Max(_needless, number);
 
     /// <summary>To be called with each new event.</summary>

@@ -8,8 +8,8 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>filter-&lt;id&gt;/voters: answers light clients, and keeps for them the <see cref="VoterTrail"/>, whose
-/// frames may be long gone. Its journal has the newest trail only, and nothing until members change.</summary>
+/// <summary>filter-&lt;id&gt;/voters: answers light clients and stores the <see cref="VoterTrail"/>, whose frames may
+/// have been pruned. Its journal holds only the newest trail, and is empty until the members change.</summary>
 sealed class VoterLog : EventSourcedActor, IInspectable, IStateHash
 {
     readonly Genesis _genesis;

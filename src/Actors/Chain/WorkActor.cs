@@ -15,7 +15,7 @@ namespace QuilActors.Actors.Chain;
 /// </summary>
 sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
 {
-    /// <summary>Challenging frames that answers are judged against.</summary>
+    /// <summary>Recent frames kept for verifying the answers to their challenges.</summary>
     public const int NodesHeld = 64;
 
     /// <summary>Proofs that came before the frame they answer.</summary>
@@ -121,8 +121,8 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         }
     }
 
-    /// <summary>A new head challenges this node, unless the head is old news: then the next leader is long gone.
-    /// </summary>
+    /// <summary>Answers the new head's challenges, unless the head is too old for the next leader to use the
+    /// proofs.</summary>
     void OnHead(FrameNode head)
     {
         _head = head;
@@ -230,7 +230,7 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
             Settle(need);
     }
 
-    // A frame waits for bodies: what is missing is asked for, from those who proved it first.
+    // Obtains the proof bodies that a frame needs, asking their provers first.
     void Require(RequireWork require)
     {
         OnNode(require.Challenge);
@@ -327,18 +327,19 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         }
     }
 
-    /// <summary>The connected peers: first the prover, who keeps what it proved, then who sent the frame.</summary>
+    /// <summary>The connected peers in order of preference: the prover, which keeps its bodies, then the frame's
+    /// sender.</summary>
     List<PeerId> Askable(PeerId? prover, PeerId? source)
         => [.. _peers.OrderBy(peer => peer == prover ? 0 : peer == source ? 1 : 2)];
 
-    /// <summary>Null where the summary, which nobody has judged yet, names no member.</summary>
+    /// <summary>The prover's peer id; null if the summary, which is not validated yet, names no member.</summary>
     static PeerId? PeerOf(WorkSummary summary, FrameNode challenge)
         => challenge.State.Ring.Find(Bytes32.Zero, summary.Prover) is { } member
             ? PeerId.FromEd25519(member.Member.PublicKey.ToArray())
             : null;
 
-    /// <summary>When all who were asked said something, or nothing in time, the next ones are asked for the rest.
-    /// </summary>
+    /// <summary>Once every request has been answered or has timed out, asks the next peers for the remaining
+    /// bodies.</summary>
     void OnAnswered(BodyAnswered answered)
     {
         if (!_needs.TryGetValue(answered.Key, out var need))
@@ -351,7 +352,7 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
             Fetch(answered.Key);
     }
 
-    /// <returns>False when the frame names work with a body that proves nothing.</returns>
+    /// <returns>False if the body that the frame commits to is not a valid proof.</returns>
     bool TakeBody(Need need, ReadOnlyMemory<byte> body)
     {
         var digest = ChainHashes.Work.Of(body.Span);
@@ -396,7 +397,7 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
 
         public List<WorkSummary> Refuted { get; } = [];
 
-        /// <summary>Of the bodies that are still missing.</summary>
+        /// <summary>The audit result for the bodies that are still missing.</summary>
         public WorkAudit Audit => !require.NeedsAudit || Missing.Count == 0 ? WorkAudit.NotTried
             : Refuted.Exists(Missing.Contains) ? WorkAudit.Refuted : WorkAudit.NoData;
 
@@ -421,7 +422,7 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
     /// <param name="Response">Null when none came.</param>
     sealed record BodyAnswered(Bytes32 Key, Bytes32 Digest, ResponseReceived? Response);
 
-    /// <param name="Answer">Of the shard; null when none came.</param>
+    /// <param name="Answer">The shard's answer; null after a timeout.</param>
     sealed record Recomputed(Need Need, WorkSummary Summary, object? Answer);
 
     sealed record DropEarly

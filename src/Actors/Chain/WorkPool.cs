@@ -4,33 +4,34 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Chain;
 
-/// <summary>Verified proofs by the frame they answer, with their bodies. Whoever needs a body asks its prover first, so
-/// each node keeps its own ones as long as a frame may need them, however many members there are. Those of others are
-/// bounded by bytes: the oldest frames' bodies go first.</summary>
+/// <summary>Verified work proofs with their bodies, by challenging frame. Peers ask the prover first, so a node keeps
+/// its own bodies as long as a frame may need them, however many members there are. Other provers' bodies are limited
+/// by size, and the oldest are evicted first.</summary>
 /// <param name="self">Consensus address of this node.</param>
 sealed class WorkPool(Bytes32 self)
 {
     /// <summary>Bodies of other provers.</summary>
     public const long BytesMax = 8L * 1024 * 1024;
 
-    /// <summary>Own bodies: those of some 14 shards. Of more shards the oldest ones go too early.</summary>
+    /// <summary>The limit on this node's bodies: enough for about 14 shards. With more, the oldest are evicted too
+    /// early.</summary>
     public const long OwnBytesMax = 16L * 1024 * 1024;
 
-    /// <summary>Frames behind the newest one whose own bodies are kept: twice as many as fit into the time in which a
-    /// frame needs them.</summary>
+    /// <summary>For how many frames this node's bodies are kept: twice the period in which a frame needs
+    /// them.</summary>
     public const ulong OwnFrames = 2 * ConsensusLimits.WorkSlots;
 
     readonly Dictionary<Bytes32, Dictionary<(Bytes32 Prover, Bytes32 Shard), Held>> _byChallenge = [];
 
-    // A small shard gives many challenges and provers one body.
+    // In a small shard, many challenges and provers have the same body.
     readonly Dictionary<Bytes32, List<Held>> _byDigest = [];
     readonly SortedSet<(ulong Number, Bytes32 Selector)> _own = [];
     readonly SortedSet<(ulong Number, Bytes32 Selector)> _others = [];
 
-    // Each kind goes in the order in which it came.
+    // Separate buffers, so that each is freed in FIFO order.
     readonly ByteBlocks _ownBodies = new(ByteBlocks.LargeBlockBytes), _othersBodies = new(ByteBlocks.LargeBlockBytes);
 
-    /// <summary>Of all bodies.</summary>
+    /// <summary>The size of all bodies.</summary>
     public long Bytes => OwnBytes + OthersBytes;
 
     public long OwnBytes { get; private set; }
@@ -39,8 +40,8 @@ sealed class WorkPool(Bytes32 self)
 
     public int Count => _byChallenge.Values.Sum(proofs => proofs.Count);
 
-    /// <summary>Whether just this answer was verified. Another answer with the same body says nothing: it may be
-    /// an old one for a new challenge.</summary>
+    /// <summary>Whether exactly this proof was verified. An equal body is not enough: it may be replayed from an
+    /// earlier challenge.</summary>
     public bool Has(WorkSummary summary)
         => _byChallenge.TryGetValue(summary.Selector, out var proofs)
             && proofs.TryGetValue((summary.Prover, summary.Segments[0]), out var held)

@@ -5,28 +5,28 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>A checkpoint of a branch, as the frames behind it know it.</summary>
-/// <param name="At">Which.</param>
-/// <param name="Earned">Up to there, by prover: once it is final, it can be claimed.</param>
-/// <param name="Voters">Whose votes count behind it.</param>
-/// <param name="Voted">The places of those who voted for the next checkpoint, by the branch's frames.</param>
+/// <summary>A checkpoint as recorded in the state of later frames.</summary>
+/// <param name="At">Its number and selector.</param>
+/// <param name="Earned">Total earnings up to it, by prover. They can be claimed once it is final.</param>
+/// <param name="Voters">The voters for votes that have it as their source.</param>
+/// <param name="Voted">Indices of the voters whose vote for the next checkpoint is included in the branch.</param>
 sealed record PastCheckpoint(
     Checkpoint At, ImmutableSortedDictionary<Bytes32, UInt128> Earned, ImmutableArray<Voter> Voters,
     ImmutableSortedSet<int> Voted)
 {
-    /// <summary>More than two thirds went on from here to the next checkpoint. An honest member votes only from a
-    /// justified checkpoint, so this one is, and it is final.</summary>
+    /// <summary>More than two thirds voted from here to the next checkpoint. Honest members vote only from a justified
+    /// checkpoint, so this one is justified, and therefore final.</summary>
     public bool IsFinal => Voted.Count >= Voter.Needed(Voters.Length);
 }
 
-/// <summary>The votes in the frames of a branch: what they make final is so for everyone who has the branch, whatever
-/// else was heard. Only votes from one checkpoint to the next are of use there.</summary>
+/// <summary>On-chain finality: counts the votes included in a branch's frames, so that all nodes with the branch agree
+/// on the result, whatever gossip they received. Only votes between consecutive checkpoints count.</summary>
 public sealed class BranchVotes(Genesis genesis, SignatureScheme signatures)
 {
     readonly ulong _frames = (ulong)genesis.Profile.CheckpointFrames;
 
-    /// <summary>The votes that the frame behind this one includes, of those that are known.</summary>
-    /// <param name="known">Valid ones.</param>
+    /// <summary>Selects the votes that a child of the parent includes.</summary>
+    /// <param name="known">Votes that have been verified.</param>
     public IReadOnlyList<Vote> Cut(FrameNode parent, IEnumerable<Vote> known)
     {
         var state = parent.StateBehind(genesis.Profile);
@@ -36,7 +36,7 @@ public sealed class BranchVotes(Genesis genesis, SignatureScheme signatures)
     }
 
     /// <summary>Counts the votes of a frame; null when one is not valid.</summary>
-    /// <param name="state">Behind its parent.</param>
+    /// <param name="state">The state after the frame's parent.</param>
     internal ChainState? Count(ChainState state, IReadOnlyList<Vote> votes)
     {
         if (votes.Count == 0)

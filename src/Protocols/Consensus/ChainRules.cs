@@ -7,13 +7,13 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>What a look at a header says.</summary>
+/// <summary>The result of the header checks.</summary>
 /// <param name="Reject">None when the header is fine so far.</param>
-/// <param name="HoldUntil">Set when it must be looked at again: it names a pulse or a time that is not there yet.
-/// </param>
+/// <param name="HoldUntil">When to check again, if the header's pulse is unknown or its timestamp is in the
+/// future.</param>
 public readonly record struct HeaderVerdict(FrameReject Reject, Instant? HoldUntil = null);
 
-/// <summary>The rules of one chain as functions of a frame and its parent: making frames and judging them go through
+/// <summary>The validity rules of a chain, as functions of a frame and its parent. Building and validating a frame use
 /// the same code.</summary>
 public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, SignatureScheme? signatures = null)
 {
@@ -33,7 +33,7 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
     public MemberRules Members { get; } = new(genesis, signatures ?? SignatureScheme.Ed25519);
 
     /// <summary>Frame 0.</summary>
-    /// <param name="masters">With pulse 0.</param>
+    /// <param name="masters">Must contain pulse 0.</param>
     public FrameNode First(MasterLine masters)
     {
         var state = ChainState.First(genesis.Ring());
@@ -83,7 +83,7 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
     }
 
     /// <summary>Check 11: body items and roots. A valid frame becomes a node.</summary>
-    /// <param name="masters">With all pulses from the parent's to the frame's, or those that the frame needs.</param>
+    /// <param name="masters">All pulses from the parent's to the frame's, or those that the frame needs.</param>
     public FrameReject TryJoin(FrameNode parent, Frame frame, IPulses masters, out FrameNode? node)
     {
         node = null;
@@ -107,8 +107,8 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
         return reject;
     }
 
-    /// <summary>A header without VDF output and signature, for the leader.</summary>
-    /// <param name="masters">The newest pulse is named.</param>
+    /// <summary>Builds the leader's next frame, without VDF output and signature.</summary>
+    /// <param name="masters">The frame references the newest of these pulses.</param>
     public Frame Draft(FrameNode parent, FrameBody body, Bytes32 prover, MasterLine masters, Instant now)
     {
         var opening = parent.State.Ring.OpeningMilliseconds(parent.Selector, prover, Profile);
@@ -126,7 +126,7 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
             body);
     }
 
-    /// <summary>Whether a request may be in the frame behind this one: form and signature, not its effect.</summary>
+    /// <summary>Checks whether a child of the parent may include a request: form and signature, not effect.</summary>
     public FrameReject CheckRequest(Request request, FrameNode parent)
         => request.Filter == genesis.Filter && request.FeeCoin.IsZero == (request.Fee == 0)
             && request.Expires > parent.Number && request.Expires - parent.Number - 1 <= FrameLimits.ExpiryFramesMax
@@ -135,8 +135,8 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
             ? FrameReject.None
             : FrameReject.BadRequest;
 
-    /// <summary>Whether a valid request is worth keeping and passing on. Where fees are asked for, one that cannot pay
-    /// would fill frames for nothing, and what is free is so for members only. No rule of frames.</summary>
+    /// <summary>Whether a valid request is worth pooling and relaying. On a network with fees it must be able to pay,
+    /// and only members may send free requests. This is pool policy, not a validity rule.</summary>
     public bool IsPaidFor(Request request, FrameNode head)
     {
         if (!Profile.ChargesFees)
@@ -162,12 +162,13 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
         : IPcasRequest.Of(request) is not null
             || (CoinRules.Read(request) is { } asked && (asked is not Claim claim || Proves(claim.Proof, parent)));
 
-    /// <summary>Whether the source is final. Many claim with the same proof, which is looked at once.</summary>
+    /// <summary>Whether the certificate finalizes its source. Many claims carry the same one, so the last valid
+    /// certificate is cached.</summary>
     bool Proves(FinalityCertificate proof, FrameNode parent)
     {
         if (proof.Target.Number != proof.Source.Number + (ulong)Profile.CheckpointFrames)
             return false;
-        // What is none of the branch's newest checkpoints has no effect there.
+        // A claim for anything but a recent checkpoint of this branch has no effect when it is executed.
         if (parent.StateBehind(Profile).Checkpoints.FirstOrDefault(past => past.At == proof.Source)
             is not { Voters: var voters })
             return true;
@@ -198,8 +199,8 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
         return FrameReject.None;
     }
 
-    /// <summary>Everything about a frame's work but the bodies. Summaries ascend by prover, then shard, so each answer
-    /// counts once.</summary>
+    /// <summary>Validates a frame's work summaries, but not the proof bodies. Summaries ascend by prover, then shard,
+    /// so each proof counts once.</summary>
     public bool IsWorkValid(IReadOnlyList<WorkSummary> work, FrameNode parent)
     {
         for (var i = 0; i < work.Count; i++)

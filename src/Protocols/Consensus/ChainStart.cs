@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>Answers of one prover on a branch.</summary>
+/// <summary>The proof counts of one prover on a branch.</summary>
 /// <param name="Accepted">Proofs that frames include.</param>
 /// <param name="Missed">Challenges without an answer.</param>
 public readonly record struct ProofTally(Bytes32 Prover, ulong Accepted, ulong Missed)
@@ -26,15 +26,15 @@ public readonly record struct ProofTally(Bytes32 Prover, ulong Accepted, ulong M
         => reader.List(int.MaxValue, BytesExact, static (ref r) => new ProofTally(r.B32(), r.U64(), r.U64()));
 }
 
-/// <summary>What a chain can begin with instead of frame 0: a frame that no reorg can undo any more, with all that
-/// follows from it and its ancestors. All who have the frame give the same bytes.</summary>
+/// <summary>A state snapshot from which a node can start instead of frame 0: a frame that no reorg can undo, with its
+/// derived state. Every node that has the frame encodes the same bytes.</summary>
 /// <param name="Root">The frame with its state.</param>
 /// <param name="Pulse">The pulse that it names.</param>
-/// <param name="Tallies">By prover, of the frame's branch.</param>
+/// <param name="Tallies">The proof counts of the frame's branch, by prover.</param>
 public sealed record ChainStart(FrameNode Root, MasterFrame Pulse, IReadOnlyList<ProofTally> Tallies)
     : ICanonical<ChainStart>
 {
-    /// <summary>Whether its parts fit each other, and a member that is known signed the frame.</summary>
+    /// <summary>Whether the parts are consistent and a known member signed the frame.</summary>
     public bool IsSound(Genesis genesis, ProverRing members, SignatureScheme signatures)
         => Root.Header.Filter == genesis.Filter && Root.Number > 0 && Root.CheckRoots() == FrameReject.None
             && Pulse.Number == Root.Header.MasterNumber && Pulse.Difficulty == genesis.Profile.MasterDifficulty

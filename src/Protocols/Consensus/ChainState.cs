@@ -8,11 +8,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>What a header describes: the state after all ancestors that are due for execution. Immutable and shared
-/// between frames, so any branch's state is there without undo logs.</summary>
+/// <summary>The state that a header commits to: the result of all ancestors that are due for execution. It is immutable
+/// and shared between frames, so every branch has its state without undo logs.</summary>
 public sealed class ChainState
 {
-    /// <summary>So far back a claim may reach; a frame is final two checkpoints later.</summary>
+    /// <summary>How many checkpoints back a claim may refer. A frame is final two checkpoints later.</summary>
     internal const int CheckpointsMax = 16;
 
     // Boxed: readers on other threads see a whole root or none.
@@ -31,7 +31,7 @@ public sealed class ChainState
         Coins = coins;
     }
 
-    /// <summary>Number of the newest frame whose requests are in here.</summary>
+    /// <summary>Number of the newest frame whose requests have been executed.</summary>
     public ulong ExecutedUpTo { get; }
 
     /// <summary>By shard address; only shards with an entry.</summary>
@@ -39,38 +39,38 @@ public sealed class ChainState
 
     public ProverRing Ring { get; private set; }
 
-    /// <summary>By prover; of executed frames.</summary>
+    /// <summary>Scores and earnings of executed frames, by prover.</summary>
     public ImmutableSortedDictionary<Bytes32, ScoreEntry> Scores { get; }
 
     /// <summary>Requests that were included and have not expired.</summary>
     internal ImmutableSortedSet<(ulong Expires, Bytes32 Hash)> Seen { get; }
 
-    /// <summary>All that is not spent, by id.</summary>
+    /// <summary>The unspent coins, by id.</summary>
     public MerkleMap<Coin> Coins { get; }
 
-    /// <summary>The newest ones of the branch, oldest first.</summary>
+    /// <summary>The branch's most recent checkpoints, oldest first.</summary>
     internal ImmutableQueue<PastCheckpoint> Checkpoints { get; private set; } = [];
 
     /// <summary>The newest checkpoint that is final by the votes in the branch's frames.</summary>
     public ulong Final { get; private set; }
 
-    /// <summary>What members asked for in the branch's frames.</summary>
+    /// <summary>The pending membership changes.</summary>
     internal RingMoves Moves { get; private set; } = RingMoves.None;
 
     /// <summary>Which identity follows which.</summary>
     public Successions Successions { get; private set; } = Successions.None;
 
-    /// <summary>Null while nobody has asked for other shards than those of the genesis.</summary>
+    /// <summary>Null until the first reshard request.</summary>
     public Resharding? Resharding { get; private set; }
 
     /// <summary>H_qa/state(ledgerRoot || <see cref="RestRoot"/>).</summary>
     public Bytes32 StateRoot => (_stateRoot ??= new(RootOf(Coins.Root, RestRoot))).Value;
 
-    /// <summary>Successions count only once there are any, so chains without them have the roots they always had.
-    /// </summary>
+    /// <summary>The root of everything but the coins. Successions are hashed in only if there are any, so chains
+    /// without them keep their roots.</summary>
     internal Bytes32 RestRoot => Successions.IsEmpty ? ShardsRoot : RootOf(ShardsRoot, Successions.Root);
 
-    /// <summary>The same holds for splits and merges.</summary>
+    /// <summary>Likewise, the resharding state is hashed in only if there is one.</summary>
     Bytes32 ShardsRoot => Resharding is null ? EntriesRoot : RootOf(EntriesRoot, Resharding.Root);
 
     Bytes32 EntriesRoot => MapRoot.Of(Shards.Select(pair => (pair.Key, pair.Value.Entry.ValueHash())));
@@ -78,7 +78,7 @@ public sealed class ChainState
     public Bytes32 ScoreRoot => (_scoreRoot ??= new(MapRoot.Of(
         Scores.Select(pair => (pair.Key, pair.Value.ValueHash()))))).Value;
 
-    /// <summary>W: bytes of all shard entries. What new shards have not committed yet is there all the same.</summary>
+    /// <summary>W: bytes of all shard entries, including data that new shards have not committed yet.</summary>
     public ulong WorldStateBytes => Math.Max(BytesOf(Shards), Resharding is null ? 0 : BytesOf(Resharding.Closed));
 
     internal static ChainState First(ProverRing ring) => new(0,
@@ -116,10 +116,10 @@ public sealed class ChainState
         return next;
     }
 
-    /// <summary>The state of a checkpoint, for what comes after it.</summary>
+    /// <summary>Records this state as a checkpoint, for the frames after it.</summary>
     internal ChainState Behind(Checkpoint at)
     {
-        // Nearly always the same as behind the last one.
+        // The voters rarely change, so share the previous checkpoint's array.
         var voters = Voter.Of(Ring);
         if (!Checkpoints.IsEmpty && Checkpoints.Last().Voters is var last && last.SequenceEqual(voters))
             voters = last;
@@ -135,7 +135,7 @@ public sealed class ChainState
         return next;
     }
 
-    /// <summary>The same checkpoints with more votes.</summary>
+    /// <summary>Replaces the checkpoints after votes were counted, and advances finality.</summary>
     internal ChainState Voted(ImmutableQueue<PastCheckpoint> checkpoints)
     {
         var next = Behind(checkpoints);
@@ -152,7 +152,7 @@ public sealed class ChainState
 
     internal ChainState Moved(RingMoves moves) => Moved(Ring, moves);
 
-    /// <summary>As it was stored.</summary>
+    /// <summary>Restores the stored finality and membership changes.</summary>
     internal ChainState Settled(ulong final, RingMoves moves)
     {
         var next = Moved(moves);
@@ -160,7 +160,7 @@ public sealed class ChainState
         return next;
     }
 
-    /// <summary>Its roots are still those, as long as shards, coins and scores are.</summary>
+    /// <summary>Keeps the cached roots, which stay valid while shards, coins and scores are unchanged.</summary>
     ChainState Copy() => (ChainState)MemberwiseClone();
 
     static ulong BytesOf(ImmutableSortedDictionary<Bytes32, ShardCommit> shards)

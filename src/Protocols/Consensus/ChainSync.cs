@@ -4,20 +4,20 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>Catching up with the peers of one chain. It knows what each has, and when one is ahead begins a
-/// <see cref="SyncRun"/>, one at a time. Give it what happens, and carry out in order what <see cref="TryTake"/> gives.
-/// </summary>
-/// <param name="reelFrames">Frames behind the head that a branch may fork from.</param>
-/// <param name="randomBytes">Bytes that nobody can foresee.</param>
+/// <summary>The state machine of chain synchronisation. It tracks each peer's head and, when a peer is ahead, starts a
+/// <see cref="SyncRun"/>, one at a time. Feed it events, and execute the effects from <see cref="TryTake"/> in
+/// order.</summary>
+/// <param name="reelFrames">The maximum reorg depth, in frames.</param>
+/// <param name="randomBytes">A source of unpredictable bytes.</param>
 public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]> randomBytes, MasterLine line)
 {
-    /// <summary>An answer comes within this time or never.</summary>
+    /// <summary>The timeout of a request to a peer.</summary>
     public static readonly TimeSpan RequestDeadline = TimeSpan.FromSeconds(5);
 
-    /// <summary>Frames and pulses that gossip will bring by itself.</summary>
+    /// <summary>A lag of up to this many frames or pulses is left to gossip.</summary>
     const ulong AheadMin = 2;
 
-    /// <summary>Selectors of frames that are known to be here.</summary>
+    /// <summary>How many selectors of local frames are remembered.</summary>
     const int KnownMax = 256;
 
     readonly Bytes32 _genesis = genesis.FirstSelector();
@@ -28,11 +28,11 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
     SyncRun? _run;
     StartSought? _sought;
 
-    /// <summary>Nobody has the frames that come next.</summary>
+    /// <summary>No peer still has the frames that this node needs next.</summary>
     bool _isStuck;
     Instant _pausedUntil;
 
-    /// <summary>The highest checkpoints that the votes have decided.</summary>
+    /// <summary>The highest final and justified checkpoints.</summary>
     Checkpoint _final = new(0, genesis.FirstSelector()), _justified = new(0, genesis.FirstSelector());
 
     /// <summary>To be set before each input.</summary>
@@ -46,7 +46,7 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
 
     public int Peers => _peers.Count;
 
-    /// <summary>What this node tells its peers.</summary>
+    /// <summary>The status that this node sends to its peers.</summary>
     public SyncStatus Own => new(genesis.Filter, 0, _genesis, _head!.Number, _head.Selector, _head.Header.MmrRoot,
         line.Newest.Number);
 
@@ -70,9 +70,9 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
 
     public bool TryTake(out SyncEffect effect) => _effects.TryDequeue(out effect!);
 
-    // This node.
+    // Local events.
 
-    /// <summary>The chain was read.</summary>
+    /// <summary>The chain has been recovered from the journal.</summary>
     /// <param name="nodes">The frames of its reel.</param>
     public void OnReady(FrameNode head, IEnumerable<FrameNode> nodes)
     {
@@ -94,7 +94,7 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
 
     public void OnVotes(Checkpoint final, Checkpoint justified) => (_final, _justified) = (final, justified);
 
-    /// <summary>The master clock went on.</summary>
+    /// <summary>The master clock advanced.</summary>
     public void OnPulse(MasterLine newer)
     {
         line = newer;
@@ -104,7 +104,7 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
     /// <summary>The oldest frame that this node keeps; frame 0 is always known.</summary>
     public void OnKept(ulong frame) => KeptFrom = frame;
 
-    /// <summary>A frame came whose parent is not here.</summary>
+    /// <summary>A frame with an unknown parent arrived.</summary>
     public void OnParentMissing(PeerId? source)
     {
         if (IsFree && source is { } peer
@@ -112,7 +112,7 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
             Start(peer, known.Status!);
     }
 
-    /// <summary>How far the search for a frame to go on with is.</summary>
+    /// <summary>The search for a snapshot made progress.</summary>
     public void OnSought(StartSought sought)
     {
         if (_sought is null)
@@ -121,7 +121,7 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
         Report();
     }
 
-    // What peers have.
+    // Peer status.
     public void OnPeer(PeerId peer)
     {
         _peers.TryAdd(peer, new SyncPeer());
@@ -132,7 +132,7 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
     public void OnPeerGone(PeerId peer)
     {
         _peers.Remove(peer);
-        _run?.OnFailed(peer, "the peer is gone", isGone: true);
+        _run?.OnFailed(peer, "the peer disconnected", isGone: true);
         Report();
     }
 
@@ -152,7 +152,8 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
         Report();
     }
 
-    /// <summary>Whether a run may begin. A chain that began anew is ahead of the clock for a moment.</summary>
+    /// <summary>Whether a run may start. After a snapshot is installed, the chain is briefly ahead of the master
+    /// clock.</summary>
     bool IsFree => _run is null && _pausedUntil <= Now && KeptFrom is not null && _head is not null
         && line.Next > _head.Header.MasterNumber;
 
@@ -170,8 +171,8 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
         Seek();
     }
 
-    /// <summary>Where no peer has the frames that come next, or those that would show whose branch is the better one,
-    /// members are asked for another one to go on with.</summary>
+    /// <summary>Asks the members for a snapshot if no peer still has the next frames, or the frames needed to compare
+    /// two branches.</summary>
     void Seek()
     {
         var ahead = _peers.Values.Where(peer => peer.HeadToReach > _head!.Number + AheadMin).ToArray();
@@ -191,10 +192,11 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
         || (!IsHere(status) && (status.HeadNumber > _head!.Number + (isNew ? 0 : AheadMin)
             || (status.HeadNumber <= _head.Number && status.HeadNumber + KnownMax / 2 > _head.Number)));
 
-    /// <summary>Its head has joined here: if it is none of this node's, votes have decided against it.</summary>
+    /// <summary>Whether the peer's head is already known. If it is not on this node's branch, it lost the
+    /// vote.</summary>
     bool IsHere(SyncStatus? status) => status is not null && _known.Contains(status.HeadSelector);
 
-    /// <summary>Whether what the peer still has goes on from what is here.</summary>
+    /// <summary>Whether the peer's retained history connects to this node's.</summary>
     bool Reaches(SyncPeer peer) => peer.FramesFrom <= _head!.Number && peer.PulsesFrom <= line.Next;
 
     void Start(PeerId peer, SyncStatus target)
@@ -204,7 +206,7 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
         Report();
     }
 
-    // What a run waits for.
+    // Replies that a run waits for.
     public void OnReply(PeerId from, SyncMessage? message)
     {
         if (message is StatusReply status)
@@ -222,17 +224,17 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
 
     public void OnDeadline() => _run?.OnDeadline();
 
-    /// <summary>Old ones are read from the journal: an answer may come when others were asked for since.</summary>
+    /// <summary>Old selectors are read from the journal, so this may answer an outdated request.</summary>
     public void OnSelectors(BranchSelectors mine) => _run?.OnSelectors(mine);
 
-    /// <summary>Frames that this node was asked for are not kept any more.</summary>
+    /// <summary>The requested local frames have been pruned.</summary>
     public void OnOwnGone() => _run?.OnOwnGone();
 
     public void OnRefused(MastersRefused refused) => _run?.OnRefused(refused);
 
     public void OnJudged(FrameJudged judged) => _run?.OnJudged(judged);
 
-    /// <summary>One of the journals has all up to this frame.</summary>
+    /// <summary>One of the journals has stored everything up to this frame.</summary>
     public void OnStored(ulong number) => _run?.OnStored(number);
 
     public void OnJudging(BranchJudging judging) => _run?.OnJudging(judging);
@@ -241,7 +243,7 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
 
     public void OnRefused(BranchRefused refused) => _run?.OnRefused(refused);
 
-    // What a run goes by.
+    // State that a run reads.
     internal ConsensusProfile Profile => genesis.Profile;
 
     internal int ReelFrames => reelFrames;
@@ -253,7 +255,7 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
     /// <summary>Number of the oldest frame that the reel holds.</summary>
     internal ulong Oldest { get; private set; }
 
-    /// <summary>The same of the journal; null until that was read.</summary>
+    /// <summary>Number of the oldest frame in the journal; null until the journal has been read.</summary>
     internal ulong? KeptFrom { get; private set; }
 
     internal byte[] Draw(int bytes) => randomBytes(bytes);
@@ -263,7 +265,7 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
     internal IEnumerable<KeyValuePair<PeerId, SyncPeer>> UsableBeside(PeerId peer)
         => _peers.Where(other => other.Key != peer && other.Value.IsUsable(Now));
 
-    /// <summary>Those of them whose heads are not here, and who keep what leads there.</summary>
+    /// <summary>The other usable peers whose head is unknown here and whose history connects to this node's.</summary>
     internal IEnumerable<KeyValuePair<PeerId, SyncPeer>> AheadBeside(PeerId peer)
         => UsableBeside(peer).Where(other => Reaches(other.Value) && !IsHere(other.Value.Status));
 
@@ -286,14 +288,14 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
         End();
     }
 
-    /// <summary>What came meanwhile is asked for a slot later.</summary>
+    /// <summary>Ends the run. The next one may start a slot later.</summary>
     internal void Pause()
     {
         _pausedUntil = Now + TimeSpan.FromMilliseconds(genesis.Profile.SlotMilliseconds);
         End();
     }
 
-    /// <summary>Goes on with another peer, if one has this frame.</summary>
+    /// <summary>Switches to another peer, if one has this frame.</summary>
     internal bool TryReplace(PeerId slow, ulong frame)
     {
         if (!UsableBeside(slow).Any(other => Reaches(other.Value) && other.Value.HeadToReach >= frame))

@@ -4,20 +4,20 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>The newest checkpoints of the head's branch: as many as a reel has.</summary>
-/// <param name="frames">From one to the next.</param>
-/// <param name="first">The voters behind frame 0.</param>
-/// <param name="votersOf">Makes a set of them.</param>
+/// <summary>A sliding window of the checkpoints on the head's branch and their voters, as long as the reel.</summary>
+/// <param name="frames">The checkpoint interval.</param>
+/// <param name="first">The genesis voters.</param>
+/// <param name="votersOf">Builds a voter set.</param>
 sealed class CheckpointLine(ulong frames, VoterSet first, Func<ImmutableArray<Voter>, VoterSet> votersOf)
 {
     readonly SortedList<ulong, (Bytes32 Selector, VoterSet Voters)> _checkpoints = [];
 
     public ulong Head { get; private set; }
 
-    /// <summary>Whether the head was made about now.</summary>
+    /// <summary>Whether the head's timestamp is close to the current time.</summary>
     public bool IsNews { get; private set; }
 
-    /// <summary>Where the head was when it was news for the first time; null before that.</summary>
+    /// <summary>Number of the first recent head since the start; null until there is one.</summary>
     public ulong? Began { get; private set; }
 
     public Checkpoint? Newest
@@ -36,8 +36,8 @@ sealed class CheckpointLine(ulong frames, VoterSet first, Func<ImmutableArray<Vo
             Began ??= head;
     }
 
-    /// <summary>Whether the branch leads over this checkpoint; of one that is older than all that are held it does,
-    /// since no head leaves what is that old.</summary>
+    /// <summary>Whether the checkpoint is on the branch. One older than the window is assumed to be, since no reorg is
+    /// that deep.</summary>
     public bool Has(Checkpoint checkpoint) => checkpoint.Number == 0
         || (_checkpoints.TryGetValue(checkpoint.Number, out var known) ? known.Selector == checkpoint.Selector
             : _checkpoints.Count > 0 && checkpoint.Number < _checkpoints.Keys[0]);
@@ -47,8 +47,8 @@ sealed class CheckpointLine(ulong frames, VoterSet first, Func<ImmutableArray<Vo
         => _checkpoints.Keys.FirstOrDefault(number => number >= frame) is > 0 and var number
             ? new Checkpoint(number, _checkpoints[number].Selector) : null;
 
-    /// <summary>Whose votes count behind a checkpoint.</summary>
-    /// <param name="isSure">False for one that is not on this branch: members may have come or gone on its own.</param>
+    /// <summary>The voters for votes that have this checkpoint as their source.</summary>
+    /// <param name="isSure">False if the checkpoint is on another branch, whose members may differ.</param>
     public VoterSet VotersBehind(Checkpoint checkpoint, out bool isSure)
     {
         isSure = Has(checkpoint);

@@ -6,29 +6,28 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>Executes the coin requests of one frame, one after the other. What was touched once is locked until the
-/// frame is done, so the outcome of two requests for one coin never depends on more than their order. A coin leaves
-/// only by its owner's signature, and what goes in comes out, but for fees, which are burned.</summary>
+/// <summary>Executes the coin requests of one frame in order (a UTXO model). A spent coin is locked until the frame
+/// ends, so two requests for one coin are decided by their order alone. Spending needs the owner's signature, and
+/// outputs equal inputs less fees, which are burned.</summary>
 /// <param name="before">The state before the frame.</param>
 /// <param name="frame">Its number.</param>
 sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
 {
-    /// <summary>Tells the change of a fee apart from what a request makes.</summary>
+    /// <summary>The output index of a fee's change, distinct from the request's own outputs.</summary>
     const uint ChangeSeq = uint.MaxValue;
 
     readonly HashSet<Bytes32> _locked = [];
 
-    /// <summary>As the requests left them.</summary>
+    /// <summary>The coins after the requests executed so far.</summary>
     public MerkleMap<Coin> Coins { get; private set; } = before.Coins;
 
-    /// <summary>With what was claimed.</summary>
+    /// <summary>The scores after the claims executed so far.</summary>
     public ImmutableSortedDictionary<Bytes32, ScoreEntry> Scores { get; private set; } = before.Scores;
 
     /// <summary>A map without coins.</summary>
     public static MerkleMap<Coin> None { get; } = new(static coin => ChainHashes.Coin.Of(Canonical.ToArray(coin)));
 
-    /// <summary>What a request asks for; null when its body is none of its kind, or asks for what never can be.
-    /// </summary>
+    /// <summary>Decodes a request's body; null if it does not match the kind or could never succeed.</summary>
     public static ICoinRequest? Read(Request request) => (RequestKind)request.Kind switch
     {
         RequestKind.Transfer => request.BodyAs<Transfer>(),
@@ -41,7 +40,7 @@ sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
     };
 
     /// <param name="request">Its signature was checked.</param>
-    /// <param name="hash">Its request hash, by which the new coins are named.</param>
+    /// <param name="hash">Its request hash, from which the ids of new coins are derived.</param>
     public RequestResult Execute(Request request, Bytes32 hash)
     {
         if (!TryBurnFee(request, hash, out var change))
@@ -56,16 +55,16 @@ sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
             _ => RequestResult.BadBody,
         };
 
-        // The change stands for the coin that paid: else who has one coin could never spend it.
+        // The change replaces the coin that paid the fee; otherwise an owner's only coin could never be spent.
         Bytes32 Left(Bytes32 coin) => fees.AreAsked && coin == request.FeeCoin ? change ?? coin : coin;
     }
 
-    /// <summary>Whether a request offers what is asked for, out of a coin that its signer has.</summary>
+    /// <summary>Whether a request offers the required fee from a coin that its signer owns.</summary>
     public bool CanPay(Request request) => (request.Fee == 0
         || (Take(request.FeeCoin, ChainHashes.AddressOf(request.PublicKey), out var coin) == RequestResult.Applied
             && coin!.Amount >= request.Fee)) && request.Fee >= fees.Of(request);
 
-    /// <param name="change">The coin of what is left, if anything is.</param>
+    /// <param name="change">The id of the change coin, if there is one.</param>
     public bool TryBurnFee(Request request, Bytes32 hash, out Bytes32? change)
     {
         change = null;
@@ -125,7 +124,7 @@ sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
         return RequestResult.Applied;
     }
 
-    // What was earned up to there less what was claimed before: no claim pays twice, however often it is sent.
+    // Mints the earnings up to the checkpoint less earlier claims, so a repeated claim pays nothing.
     RequestResult Mint(Checkpoint final, Bytes32 owner)
     {
         if (before.Checkpoints.FirstOrDefault(known => known.At == final) is not { } line)
@@ -159,7 +158,7 @@ sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
             : RequestResult.Applied;
     }
 
-    // Only what its owner spends is locked: a stranger's request must not hold up the owner's.
+    // Only a successful spend locks a coin: somebody else's request must not block the owner's.
     void Spend(IReadOnlyList<Coin> spent)
     {
         foreach (var coin in spent)

@@ -18,27 +18,27 @@ public sealed record ConsensusProfile
     /// <summary>Squarings of a pulse of the master clock.</summary>
     public required uint MasterDifficulty { get; init; }
 
-    /// <summary>Squarings of a data frame; of frame 0, where they are adjusted.</summary>
+    /// <summary>Squarings of a data frame; the initial value if the difficulty is adjusted.</summary>
     public required uint DataDifficulty { get; init; }
 
-    /// <summary>Set where <see cref="Asert"/> adjusts the squarings of frames: the most that it may ask for.</summary>
+    /// <summary>The maximum difficulty if <see cref="Asert"/> adjusts it; null if the difficulty is fixed.</summary>
     public uint? AdjustedDifficultyMax { get; init; }
 
     public required int PulseMilliseconds { get; init; }
 
-    /// <summary>So long before a pulse is due its proof is begun.</summary>
+    /// <summary>How long before a pulse is due its proof starts.</summary>
     public int PulseLeadMilliseconds { get; init; }
 
-    /// <summary>So long a leader waits for answers to its parent's challenge. Needed where a delay proof outlasts the
-    /// least spacing: the turn is open there when the parent arrives.</summary>
+    /// <summary>How long a leader waits for answers to its parent's challenge. Needed if a VDF proof takes longer than
+    /// the minimum spacing, because the leader's turn is then already open when the parent arrives.</summary>
     public int CollectMilliseconds { get; init; }
 
     public required int SlotMilliseconds { get; init; }
 
-    /// <summary>How far the stamp of a frame may be ahead of the clock of who judges it.</summary>
+    /// <summary>How far a frame's timestamp may be ahead of the validating node's clock.</summary>
     public TimeSpan StampAheadMax => TimeSpan.FromMilliseconds(SlotMilliseconds) / 2;
 
-    /// <summary>From a frame's stamp to the opening of rank 0.</summary>
+    /// <summary>The time from a frame's timestamp until rank 0 may lead.</summary>
     public required int MinSpacingMilliseconds { get; init; }
 
     /// <summary>E: frames per checkpoint.</summary>
@@ -47,17 +47,17 @@ public sealed record ConsensusProfile
     /// <summary>Frames per epoch of mesh reports.</summary>
     public required uint MeshEpochFrames { get; init; }
 
-    /// <summary>Connected peers without which a node does not lead; never more than the other members.</summary>
+    /// <summary>Connected peers that a node needs to lead, capped at the number of other members.</summary>
     public required int PeersToLeadMin { get; init; }
 
     /// <summary>k: chunks opened by a storage proof.</summary>
     public required int StorageSteps { get; init; }
 
-    /// <summary>Entries of a shard's index that are opened beside its chunks. The genesis file has the number, since
-    /// older networks open none.</summary>
+    /// <summary>Index entries that a storage proof opens in addition to chunks. Set in the genesis file, since older
+    /// networks open none.</summary>
     public int IndexSteps { get; init; }
 
-    /// <summary>A shard is challenged by one in so many frames.</summary>
+    /// <summary>The interval, in frames, at which a shard is challenged.</summary>
     public ulong ChallengeFrames { get; init; } = 1;
 
     /// <summary>D_o: pulses between the one a frame names and the one that orders its requests.</summary>
@@ -66,23 +66,22 @@ public sealed record ConsensusProfile
     /// <summary>T of the emission formula.</summary>
     public required ulong EmissionDifficulty { get; init; }
 
-    /// <summary>Frames between joining and its confirmation, and between leaving and its own: at least so many, in
-    /// which all learn of it.</summary>
+    /// <summary>Minimum frames between a join or leave and its confirmation, so that all members learn of it.</summary>
     public ulong ConfirmFramesMin { get; init; } = 8;
 
-    /// <summary>And at most so many, in which a new member copies what the others have.</summary>
+    /// <summary>Maximum frames until that confirmation. A new member must copy the data within this time.</summary>
     public ulong ConfirmFramesMax { get; init; } = 3_600;
 
-    /// <summary>Who is away or silent for longer is a member no more until it comes back.</summary>
+    /// <summary>A member that is paused or silent for more frames is evicted until it rejoins.</summary>
     public ulong IdleFramesMax { get; init; } = 360;
 
-    /// <summary>Seven days: so long an identity can veto a successor that was named without its signature.</summary>
+    /// <summary>How long (seven days) an identity can veto a successor that was named without its signature.</summary>
     public ulong TimelockFrames { get; init; } = 604_800;
 
     /// <summary>Whether requests must burn <see cref="Fees"/>.</summary>
     public bool ChargesFees { get; init; }
 
-    /// <summary>Whether its discriminants are large enough against strangers.</summary>
+    /// <summary>Whether the VDF's discriminants are large enough for an untrusted network.</summary>
     public bool Secure { get; init; }
 
     /// <summary>3 to 7 nodes on one machine, slots of one second.</summary>
@@ -126,7 +125,7 @@ public sealed record ConsensusProfile
         StorageSteps = 512,
         ChallengeFrames = 16,
         OrderDelayPulses = 4,
-        // Every difficulty that a frame can have here is of this generation.
+        // All permitted frame difficulties belong to the same emission generation as this one.
         EmissionDifficulty = 1_150_000,
         ConfirmFramesMin = 360,
         ConfirmFramesMax = 720,
@@ -141,13 +140,13 @@ public sealed record ConsensusProfile
     public Fees FeesAt(ChainState state) => ChargesFees ? new Fees(EmissionDifficulty, state.WorldStateBytes) : default;
 }
 
-/// <summary>Bounds of what a node remembers of a chain.</summary>
+/// <summary>Limits on the chain data that a node holds in memory.</summary>
 public static class ConsensusLimits
 {
-    /// <summary>Frames behind the head that a branch may fork from, with their executed states.</summary>
+    /// <summary>The maximum reorg depth: this many frames are held with their executed states.</summary>
     public const int ReelFrames = 1_024;
 
-    /// <summary>Frames between two from which a recovery can begin.</summary>
+    /// <summary>The snapshot interval, in frames.</summary>
     public const int SnapshotFrames = 128;
 
     /// <summary>Frames whose parent is not known yet.</summary>
@@ -155,13 +154,13 @@ public static class ConsensusLimits
 
     public const long OrphanBytesMax = 64L * 1024 * 1024;
 
-    /// <summary>An orphan is kept only this near to the head.</summary>
+    /// <summary>An orphan is kept only within this distance of the head.</summary>
     public const ulong OrphanHorizonFrames = 360;
 
     /// <summary>Frames that a shard update may be older than the frame that includes it.</summary>
     public const ulong ShardUpdateAgeFrames = 360;
 
-    /// <summary>Slots from a frame's stamp in which it joins only with the bodies behind its work.</summary>
+    /// <summary>For this many slots after its timestamp, a frame is accepted only with its proof bodies.</summary>
     public const int WorkSlots = 8;
 
     /// <summary>Members per ring.</summary>
@@ -174,10 +173,10 @@ public static class ConsensusLimits
 
     public const long RequestPoolBytesMax = 64L * 1024 * 1024;
 
-    /// <summary>Pulses ahead of the newest one that are parked.</summary>
+    /// <summary>How many pulses beyond the newest one are buffered.</summary>
     public const ulong MasterAheadMax = 128;
 
-    /// <summary>Of the filter; one frame can pay them all.</summary>
+    /// <summary>Members of the filter: as many as one frame can pay.</summary>
     public const int MembersMax = FrameLimits.RewardedMax;
 
     /// <summary>2^8 shards at most, since every member of a devnet joins every shard.</summary>

@@ -6,8 +6,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>Executes frames that are due: a frame's requests run in ascending H_qa/order(y of master p + D_o ||
-/// requestHash), once that pulse exists. So nobody who makes a frame knows the order of its requests.</summary>
+/// <summary>Delayed execution of frames. A frame's requests run in ascending H_qa/order(y of master p + D_o ||
+/// requestHash), once that pulse exists, so a leader cannot know the order of the requests that it includes.</summary>
 sealed class Execution
 {
     readonly List<ShardCommit> _committed = [];
@@ -16,7 +16,7 @@ sealed class Execution
     readonly Genesis _genesis;
     readonly ConsensusProfile _profile;
 
-    /// <summary>Of the frame whose state is made.</summary>
+    /// <summary>Number of the frame whose state is being computed.</summary>
     readonly ulong _number;
     ImmutableSortedDictionary<ulong, ReadOnlyMemory<byte>> _used =
         ImmutableSortedDictionary<ulong, ReadOnlyMemory<byte>>.Empty;
@@ -41,7 +41,7 @@ sealed class Execution
     /// <summary>y of the pulse that the child names.</summary>
     public ReadOnlyMemory<byte> MasterOutputY { get; private set; }
 
-    /// <summary>The pulses that this needed.</summary>
+    /// <summary>The pulses that the execution used.</summary>
     public FramePulses Pulses => new(_used);
 
     /// <summary>Executes what is due for a child of <paramref name="parent"/> that names pulse

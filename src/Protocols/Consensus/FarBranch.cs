@@ -4,8 +4,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>A branch that parted from this node's before the oldest frame of its reel. It is judged by the same rules,
-/// frame by frame from a final one on, so that nobody is believed which branch is the better one.</summary>
+/// <summary>A deep fork: a branch that diverged before the oldest frame of this node's reel. It is validated by the
+/// usual rules, frame by frame from a final one, so the fork choice does not depend on a peer's claims.</summary>
 public sealed class FarBranch
 {
     readonly ChainRules _rules;
@@ -14,14 +14,14 @@ public sealed class FarBranch
     readonly int _startFrames;
     readonly SortedDictionary<Bytes32, ProofTally> _tallies;
 
-    /// <summary>Frames that a chain can begin with, oldest first.</summary>
+    /// <summary>Snapshots of the branch, oldest first.</summary>
     readonly Queue<ChainStart> _starts = new();
     MasterLine _line;
 
     /// <param name="from">A final frame; frame 0 is one.</param>
     /// <param name="firstPulse">Pulse 0.</param>
-    /// <param name="reelFrames">Frames behind the head that a branch may fork from.</param>
-    /// <param name="startFrames">Frames between two that a chain can begin with.</param>
+    /// <param name="reelFrames">The maximum reorg depth, in frames.</param>
+    /// <param name="startFrames">The snapshot interval, in frames.</param>
     public FarBranch(ChainRules rules, ChainStart from, MasterFrame firstPulse, int reelFrames, int startFrames)
     {
         (_rules, _firstPulse, _reelFrames, _startFrames) = (rules, firstPulse, reelFrames, startFrames);
@@ -40,12 +40,11 @@ public sealed class FarBranch
     /// <summary>Number of the pulse that it needs next.</summary>
     public ulong NextPulse => _line.Next;
 
-    /// <summary>Selectors of its checkpoints behind the final frame.</summary>
+    /// <summary>Selectors of its checkpoints after the final frame.</summary>
     public ImmutableSortedDictionary<ulong, Bytes32> Checkpoints { get; private set; }
         = ImmutableSortedDictionary<ulong, Bytes32>.Empty;
 
-    /// <summary>What a chain can begin with to go on with this branch: as far behind its head as a reorg reaches.
-    /// </summary>
+    /// <summary>The snapshot to install when switching to this branch: one reorg depth below its head.</summary>
     public ChainStart? Start => _starts.TryPeek(out var start) ? start : null;
 
     /// <summary>The same branch without its newest frames, which may have been undone since; null where it has no
@@ -67,13 +66,13 @@ public sealed class FarBranch
     /// <summary>Whether this frame comes next.</summary>
     public bool Continues(Frame frame) => frame.Header.ParentSelector == Head.Selector;
 
-    /// <summary>Judges the next frame, but for its delay proof: checks 3 to 8 and 11 of docs/PROTOCOL.md, section 6.
-    /// The pulse that it names must be here.</summary>
-    /// <returns>None when it is the head now; null when its time has not come yet.</returns>
+    /// <summary>Validates the next frame except for its VDF proof: checks 3 to 8 and 11 of docs/PROTOCOL.md, section 6.
+    /// Its pulse must have been added.</summary>
+    /// <returns>None if the frame is now the head; null if its timestamp is in the future.</returns>
     public FrameReject? Take(Frame frame, Instant now)
     {
         var header = frame.Header;
-        Invariant.Require(Continues(frame) && header.MasterNumber < _line.Next, "frames are judged in order");
+        Invariant.Require(Continues(frame) && header.MasterNumber < _line.Next, "frames are validated in order");
         var (reject, holdUntil) = _rules.CheckHeader(Head, header, _line, now);
         if (holdUntil is not null)
             return null;

@@ -5,12 +5,13 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>Which frames can never be undone any more, by the votes of the members. A checkpoint that more than two
-/// thirds voted for is justified; one from which they went on to the very next checkpoint is final. Its state changes
-/// by <see cref="Apply"/> only: store what <see cref="Next"/> gives, apply it, and only then tell others.</summary>
+/// <summary>The finality gadget, in the style of Casper FFG with one vote per member. A vote links a source checkpoint
+/// to a target. More than two thirds of the votes for one link justify its target, and finalize its source if the
+/// target is the very next checkpoint. Durable state changes only through <see cref="Apply"/>: persist the result of
+/// <see cref="Next"/>, apply it, and only then publish it.</summary>
 public sealed class Finality
 {
-    /// <summary>Votes of one member that are remembered: those for the highest checkpoints.</summary>
+    /// <summary>Votes kept per member: those with the highest targets.</summary>
     const int VotesHeld = 4;
 
     readonly Genesis _genesis;
@@ -36,13 +37,13 @@ public sealed class Finality
     /// <summary>The highest checkpoint that is justified; the head never leaves its branch.</summary>
     public Checkpoint Justified { get; private set; }
 
-    /// <summary>The highest one that is final; frame 0 always is.</summary>
+    /// <summary>The highest final checkpoint. Frame 0 is always final.</summary>
     public Checkpoint Final { get; private set; }
 
-    /// <summary>That <see cref="Justified"/> is; null for frame 0.</summary>
+    /// <summary>The certificate for <see cref="Justified"/>; null for frame 0.</summary>
     public FinalityCertificate? Proof { get; private set; }
 
-    /// <summary>That <see cref="Final"/> is; null for frame 0.</summary>
+    /// <summary>The certificate for <see cref="Final"/>; null for frame 0.</summary>
     public FinalityCertificate? FinalProof { get; private set; }
 
     /// <summary>This node's newest vote.</summary>
@@ -58,11 +59,11 @@ public sealed class Finality
     /// <summary>Number of the highest justified checkpoint, whether or not its proof is stored yet.</summary>
     internal ulong HighestProved => (_found?.Target ?? Justified).Number;
 
-    /// <summary>Breaches that were proved, by member; the first of each.</summary>
+    /// <summary>The first evidence of equivocation against each member.</summary>
     public IReadOnlyDictionary<Bytes32, Evidence> Breaches => _breaches;
 
-    /// <summary>What to tell others, also again after a start. A vote that led to something here may not have been
-    /// heard by those whose turn it is to vote from there.</summary>
+    /// <summary>The vote to publish, also after a restart. A vote that completed a quorum here may not have reached the
+    /// members that must vote next.</summary>
     public ProvedVote? ToTell => Own is null || (Own.Target.Number < Justified.Number && !IsHandingOver) ? null
         : new ProvedVote(Own, Proof is not null && MayCarry(Own, Proof) ? Proof : null);
 
@@ -76,24 +77,24 @@ public sealed class Finality
         => proof.Target == vote.Source || proof.Target.Number >= vote.Target.Number;
 
     /// <summary>The head's branch changed.</summary>
-    /// <param name="above">Number of the newest frame that stayed.</param>
-    /// <param name="joined">Checkpoints that are on it now, oldest first, with their members.</param>
-    /// <param name="isNews">Whether the head is of about now: who catches up does not vote on the past.</param>
+    /// <param name="above">Number of the newest frame that the old and the new branch share.</param>
+    /// <param name="joined">The checkpoints added to the branch, oldest first, with their members.</param>
+    /// <param name="isNews">Whether the head is recent. A node that is catching up does not vote.</param>
     public void Follow(ulong above, IEnumerable<(Checkpoint At, ProverRing Ring)> joined, ulong head, bool isNews)
     {
         _line.Follow(above, joined, head, isNews);
-        // What was voted before the frames were here.
+        // Recount the votes that arrived before their frames.
         foreach (var way in _votes.Values.SelectMany(votes => votes).DistinctBy(vote => (vote.Source, vote.Target))
             .OrderBy(vote => vote.Target.Number).ToArray())
             Certify(way);
     }
 
-    /// <summary>A vote came.</summary>
+    /// <summary>Validates and counts a received vote.</summary>
     public Verdict On(ProvedVote news)
     {
         var (vote, proof) = news;
         var voters = _line.VotersBehind(vote.Source, out var isSure);
-        // Members may have come or gone where this node has not been yet.
+        // The members may differ at a checkpoint that this node has not reached.
         var refusal = isSure ? Verdict.Reject : Verdict.Ignore;
         if (!voters.Has(vote.Voter))
             return refusal;
@@ -116,15 +117,15 @@ public sealed class Finality
         return Verdict.Accept;
     }
 
-    /// <summary>Votes that came in frames of the head's branch, oldest first: who was cut off has not heard them.
-    /// </summary>
+    /// <summary>Counts the votes included in frames of the head's branch, oldest first. A node that was partitioned
+    /// missed them in gossip.</summary>
     public void OnIncluded(IEnumerable<Vote> votes)
     {
         foreach (var vote in votes)
             On(new ProvedVote(vote, null));
     }
 
-    /// <summary>A member made two frames on one parent; both were judged.</summary>
+    /// <summary>Reports that a member signed two frames on one parent. Both have been validated.</summary>
     public void On(Evidence evidence)
     {
         if (evidence.Accused() is { } accused && !_breaches.ContainsKey(accused))
@@ -154,7 +155,7 @@ public sealed class Finality
         return _found ?? (object?)Due()?.Signed(_seed, _signatures);
     }
 
-    /// <summary>Takes what was stored, now or before a start.</summary>
+    /// <summary>Applies a persisted record, either just written or replayed.</summary>
     public void Apply(object stored)
     {
         switch (stored)
@@ -178,25 +179,25 @@ public sealed class Finality
         }
     }
 
-    /// <summary>What of all that was stored still matters, in the order to apply it.</summary>
+    /// <summary>The records that a snapshot must keep, in the order in which to apply them.</summary>
     public IReadOnlyList<object> Stored()
         => [.. new object?[] { FinalProof, Proof, Own, Own is not null && Floor == VoteFloor.Of(Own) ? null : Floor }
             .OfType<object>(), .. _breaches.Values];
 
-    /// <summary>All votes that are known, for frames to include; the newest proofs have those from before a start.
-    /// </summary>
+    /// <summary>All known votes, for inclusion in frames. Votes from before a restart come from the newest
+    /// certificates.</summary>
     public IReadOnlyList<Vote> Votes() => [.. _votes.Values.SelectMany(votes => votes).Concat(
         new[] { FinalProof, Proof }.OfType<FinalityCertificate>().SelectMany(
             proof => _line.VotersBehind(proof.Source, out var isSure) is var voters && isSure
                 ? voters.Votes(proof) : []))];
 
-    /// <summary>How far it is, and whom it waits for.</summary>
+    /// <summary>The progress of finality, and the voters that it waits for.</summary>
     public FinalityState State()
     {
         var newest = _line.Newest?.Number ?? 0;
         var late = 2 * Frames;
         var voters = _line.VotersBehind(Source, out _);
-        // Votes of others are not stored: after a start they are not known yet.
+        // Other members' votes are not persisted, so just after a restart nobody counts as silent.
         Bytes32[] silent = newest >= _line.Began + late
             ? [.. voters.Addresses.Where(address
                 => (_votes.GetValueOrDefault(address)?[^1].Target.Number ?? 0) + late <= newest)]
@@ -208,19 +209,20 @@ public sealed class Finality
 
     ulong Frames => (ulong)_genesis.Profile.CheckpointFrames;
 
-    /// <summary>Such votes matter to nobody any more, and could be told again and again. Those of others who are on a
-    /// branch of their own may be far behind this node's and decide all the same.</summary>
+    /// <summary>Whether a vote is stale and could only be replayed endlessly. A low target alone is not enough: votes
+    /// on another branch may be far below this node's and still form a quorum.</summary>
     bool IsOld(Vote vote, List<Vote> known)
         => (known.Count == VotesHeld && vote.Target.Number < known[0].Target.Number)
             || (vote.Target.Number <= Justified.Number
                 && vote.Target.Number + (VotesHeld * Frames) <= (_line.Newest?.Number ?? 0));
 
-    /// <summary>From where to vote: the highest justified checkpoint, but for those who go on without the others, who
-    /// begin where these were evicted.</summary>
+    /// <summary>The source of the next vote: the highest justified checkpoint or, after a recovery, the first
+    /// checkpoint without the evicted members.</summary>
     Checkpoint Source => _genesis.Recoveries.Where(recovery => Justified.Number < recovery.From)
         .Select(recovery => _line.From(recovery.From)).FirstOrDefault(static first => first is not null) ?? Justified;
 
-    /// <summary>No honest member votes twice for one number, or around a vote of its own: numbers only rise.</summary>
+    /// <summary>The vote to cast now, if any. Targets rise and sources never fall, which rules out double votes and
+    /// surround votes.</summary>
     Vote? Due()
     {
         var source = Source;
@@ -229,7 +231,7 @@ public sealed class Finality
             return null;
         var isOpen = Floor?.Allows(source, target) ?? MayBegin(source, target);
         var vote = new Vote(_genesis.Filter, source, target, _self, default);
-        // Frames and peers may tell of own votes that the journal has lost.
+        // Frames and peers may hold votes of this node that its journal has lost.
         return isOpen && _votes.GetValueOrDefault(_self)?.Exists(vote.Contradicts) != true ? vote : null;
     }
 
@@ -243,12 +245,12 @@ public sealed class Finality
             || (!IsHonest(vote => vote.Source.Number > source.Number) && (target.Number - Frames > _line.Began
                 || IsHonest(vote => vote.Source == source && vote.Target == target))));
 
-        // More voted so than can be liars.
+        // More members voted this way than can be faulty.
         bool IsHonest(Predicate<Vote> like)
             => _votes.Count(one => voters.Has(one.Key) && one.Value.Exists(like)) > voters.Count - voters.Needed;
     }
 
-    /// <summary>The votes of others that led to a vote's source.</summary>
+    /// <summary>Verifies a certificate, and adopts it if it justifies a higher checkpoint.</summary>
     bool Learn(FinalityCertificate proof, out Verdict refusal)
     {
         refusal = Verdict.Reject;
@@ -274,7 +276,7 @@ public sealed class Finality
         Certify(vote);
     }
 
-    /// <summary>Looks whether enough went the same way.</summary>
+    /// <summary>Builds a certificate if a quorum voted for the same source and target as this vote.</summary>
     void Certify(Vote way)
     {
         if (!way.Target.IsAbove(_found?.Target ?? Justified)
@@ -297,15 +299,15 @@ public sealed class Finality
     }
 }
 
-/// <summary>What is known of the newest frames' finality.</summary>
+/// <summary>A report on the progress of finality.</summary>
 /// <param name="Final">The highest final checkpoint.</param>
 /// <param name="Justified">The highest justified one.</param>
 /// <param name="Head">Number of the head.</param>
 /// <param name="Voters">Members whose votes count.</param>
-/// <param name="Needed">So many of them must agree.</param>
+/// <param name="Needed">The quorum size.</param>
 /// <param name="Silent">Voters who did not vote on the last two checkpoints, as far as is known here.</param>
-/// <param name="Breaches">Voters who signed what contradicts itself.</param>
-/// <param name="IsLate">The head is further ahead than it is while all goes well.</param>
+/// <param name="Breaches">Voters who equivocated.</param>
+/// <param name="IsLate">Too few voters are active, or finality lags further behind the head than normal.</param>
 public sealed record FinalityState(
     Checkpoint Final, Checkpoint Justified, ulong Head, int Voters, int Needed, IReadOnlyList<Bytes32> Silent,
     IReadOnlyList<Bytes32> Breaches, bool IsLate)

@@ -17,7 +17,7 @@ sealed class FinalityLearner(Genesis genesis, Bytes32 self, Finality finality, R
     /// <summary>Replies kept per peer: on a slow link its newest head is always ahead of this node's.</summary>
     const int RepliesMax = 4;
 
-    /// <summary>Polls that a node which knows no other member leaves its peers to connect.</summary>
+    /// <summary>Polls for which a node that knows no other member waits for peers to connect.</summary>
     const int ConnectPolls = 5;
 
     const int NamesMax = 4;

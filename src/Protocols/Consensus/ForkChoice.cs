@@ -4,8 +4,10 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>What a frame weighs: work(f) = floor(T_f * (7 * rho + 3 * pi) / 10). A pure function of the frame and its
-/// branch; no decay, no previous choice.</summary>
+/// <summary>The fork choice rule: the heaviest branch wins. A frame weighs work(f) = floor(T_f * (7 * rho + 3 * pi) /
+/// 10), where T is its difficulty, rho the leader's closeness to the parent's selector and pi the share of members with
+/// work in it. The weight depends only on the frame and its branch: it does not decay, and the previous choice plays no
+/// part.</summary>
 static class ForkChoice
 {
     static readonly BigInteger HalfCircle = BigInteger.One << 255;

@@ -3,12 +3,12 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>Finds the last frame that two branches share: exponential steps back from the head, then finer ones between
-/// the last equal and the first different number.</summary>
+/// <summary>Finds the common ancestor of two branches, as with a block locator: exponential steps back from the head,
+/// then finer steps between the last matching and the first differing number.</summary>
 public static class ForkProbe
 {
     /// <summary>head, head-1, head-2, head-4, .. and the first one, ascending.</summary>
-    /// <param name="first">Older frames are not kept.</param>
+    /// <param name="first">The oldest frame that is kept.</param>
     public static IReadOnlyList<ulong> Exponential(ulong head, ulong first = 0)
     {
         var numbers = new SortedSet<ulong> { head, first };
@@ -17,7 +17,7 @@ public static class ForkProbe
         return [.. numbers];
     }
 
-    /// <summary>What the answers say.</summary>
+    /// <summary>Narrows the search by comparing the selectors of both branches.</summary>
     /// <param name="numbers">Ascending, as asked.</param>
     /// <returns>The newest number known to be common (null for none), and the numbers to ask next: none when the fork
     /// is found.</returns>
@@ -34,8 +34,8 @@ public static class ForkProbe
         return (numbers[last], Between(numbers[last], numbers[last + 1]));
     }
 
-    /// <summary>The common number itself and up to 62 between the two, evenly, the last one below the different one.
-    /// </summary>
+    /// <summary>Both bounds and up to 62 evenly spaced numbers between them, ending just below the upper
+    /// bound.</summary>
     static ulong[] Between(ulong common, ulong different)
     {
         var gap = different - common - 1;

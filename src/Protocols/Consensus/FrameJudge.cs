@@ -6,14 +6,14 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>What a <see cref="FrameJudge"/> decides.</summary>
+/// <summary>An effect that a <see cref="FrameJudge"/> asks its host to execute.</summary>
 public abstract record FrameDecision;
 
-/// <summary>Have the delay proof of this header checked. Answer: <see cref="FrameJudge.OnProof"/>.</summary>
+/// <summary>Verify the VDF proof of this header. Reply: <see cref="FrameJudge.OnProof"/>.</summary>
 public sealed record CheckProof(Bytes32 HeaderHash, FrameHeader Header) : FrameDecision;
 
-/// <summary>To the work pool: have the bodies behind these summaries, fetched from peers if need be.</summary>
-/// <param name="Attempt">How often they were required before: then others are asked.</param>
+/// <summary>Asks the work pool for the proof bodies of these summaries, fetched from peers if necessary.</summary>
+/// <param name="Attempt">The number of earlier attempts. A retry asks other peers.</param>
 public sealed record RequireWork(
     Bytes32 HeaderHash, FrameNode Challenge, IReadOnlyList<WorkSummary> Work, PeerId? Source, int Attempt)
     : FrameDecision
@@ -22,34 +22,35 @@ public sealed record RequireWork(
     internal bool NeedsAudit { get; init; }
 }
 
-/// <summary>Answer of <see cref="RequireWork"/>.</summary>
+/// <summary>The reply to <see cref="RequireWork"/>.</summary>
 public sealed record WorkRequired(Bytes32 HeaderHash, WorkReject Reject, bool Missing)
 {
-    /// <summary>Of the bodies that are missing.</summary>
+    /// <summary>The result of recomputing the missing bodies.</summary>
     internal WorkAudit Audit { get; init; }
 }
 
-/// <summary>A frame came whose parent is not here.</summary>
+/// <summary>A frame with an unknown parent arrived.</summary>
 public sealed record ParentMissing(ulong Number, PeerId? Source) : FrameDecision;
 
-/// <summary>Tell <see cref="FrameJudge.Resume"/> after this time.</summary>
+/// <summary>A retry timer: call <see cref="FrameJudge.Resume"/> after this delay.</summary>
 public sealed record LookAgain(Bytes32 HeaderHash, TimeSpan After) : FrameDecision;
 
-/// <summary>To the chain: a frame joined the reel, perhaps with a change of its head.</summary>
+/// <summary>To the chain: a frame was added to the reel, possibly changing the head.</summary>
 public sealed record AppendFrame(FrameNode Node, HeadChange? Change) : FrameDecision;
 
-/// <summary>To the chain: the head went on to frames that had joined before.</summary>
+/// <summary>To the chain: the head moved to a frame that was already in the reel.</summary>
 public sealed record MoveHead(HeadChange Change) : FrameDecision;
 
-/// <summary>To the voters: a prover made two frames on one parent.</summary>
+/// <summary>Equivocation: a prover signed two frames on one parent.</summary>
 public sealed record TwinsFound(Evidence Evidence) : FrameDecision;
 
-/// <summary>What those are told who gave a frame; it is not under judgement any more, unless it waits.</summary>
-/// <param name="Verdict">For gossip.</param>
-/// <param name="Joined">It is in the reel now, or was before.</param>
-/// <param name="Reject">Why not.</param>
-/// <param name="Reason">In words, when it is neither in nor rejected.</param>
-/// <param name="Waits">It is kept and joins later by itself.</param>
+/// <summary>The validation result for those who submitted a frame. Validation has ended unless the frame
+/// waits.</summary>
+/// <param name="Verdict">The verdict for the gossip router.</param>
+/// <param name="Joined">The frame is in the reel.</param>
+/// <param name="Reject">Why it was rejected.</param>
+/// <param name="Reason">An explanation if it was neither accepted nor rejected.</param>
+/// <param name="Waits">The frame is kept and retried automatically.</param>
 public sealed record FrameJudged(
     Bytes32 HeaderHash, FrameHeader Header, Verdict Verdict, bool Joined, FrameReject Reject, string Reason,
     bool Waits = false) : FrameDecision
@@ -58,16 +59,16 @@ public sealed record FrameJudged(
     internal Frame? BadCopy { get; init; }
 }
 
-/// <summary>Judges the frames of one chain in the order of the checks, cheapest first, and keeps the tree of the valid
-/// ones. Whatever it decides is taken out by <see cref="TryTake"/> and carried out in order.</summary>
-/// <param name="self">Address of this node: it made its own frames from bodies that it had verified.</param>
-/// <param name="reel">The frames that joined before.</param>
+/// <summary>The frame validator of one chain. It runs the checks, cheapest first, and adds valid frames to the reel.
+/// Execute the effects from <see cref="TryTake"/> in order.</summary>
+/// <param name="self">Address of this node. The proof bodies of its own frames have already been verified.</param>
+/// <param name="reel">The frames accepted so far.</param>
 public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, MasterLine line)
 {
-    /// <summary>Frames under judgement at once; more are ignored and found again by sync.</summary>
+    /// <summary>Frames in validation at once. Further frames are ignored, and sync fetches them later.</summary>
     public const int FramesMax = 256;
 
-    /// <summary>How often a frame that is ahead of clock or pulse is looked at again.</summary>
+    /// <summary>Retries for a frame whose timestamp or pulse is in the future.</summary>
     const int HoldsMax = 4;
 
     /// <summary>Header hashes of rejected frames that are remembered.</summary>
@@ -83,11 +84,11 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
 
     enum Stage
     {
-        /// <summary>It names a time or a pulse that is not there yet.</summary>
+        /// <summary>Its timestamp or pulse is in the future.</summary>
         Held,
         Proof,
         Work,
-        /// <summary>Nobody who was asked has a body of its work.</summary>
+        /// <summary>A proof body is missing, and no peer asked so far has it.</summary>
         Bodies,
     }
 
@@ -99,9 +100,9 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
 
     public bool TryTake(out FrameDecision decision) => _decisions.TryDequeue(out decision!);
 
-    /// <summary>A frame came.</summary>
-    /// <param name="source">The peer it came from; null for an own one.</param>
-    /// <param name="isSpared">It is of long ago, and its delay proof was not drawn for a check.</param>
+    /// <summary>Starts validating a frame.</summary>
+    /// <param name="source">The peer that sent it; null for this node's own.</param>
+    /// <param name="isSpared">Skip the VDF proof: the frame is old and was not sampled.</param>
     public void On(Frame frame, PeerId? source, bool isSpared, Instant now)
         => On(new JudgeFrame(frame, source, isSpared), now);
 
@@ -116,7 +117,7 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
         else if (_rejected.Contains(judged.Key))
             End(judged, Verdict.Reject, reject: FrameReject.KnownBad);
         else if (_cases.Count >= FramesMax)
-            End(judged, Verdict.Ignore, reason: $"{FramesMax} frames are under judgement");
+            End(judged, Verdict.Ignore, reason: $"{FramesMax} frames are already being validated");
         else if (ChainRules.CheckBody(frame) is not FrameReject.None and var reject)
             RejectCopy(judged, reject);
         else
@@ -126,7 +127,7 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
         }
     }
 
-    /// <summary>The frame under judgement has the right signature and body, so no copy can replace it.</summary>
+    /// <summary>The frame in validation has the right signature and body, so no copy can replace it.</summary>
     void OnCopy(Case copy, Case running, Instant now)
     {
         var reject = ChainRules.CheckBody(copy.Frame);
@@ -145,7 +146,7 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
             TellWaiting(running);
     }
 
-    /// <summary>The master clock went on.</summary>
+    /// <summary>The master clock advanced.</summary>
     public void OnPulse(MasterLine newer, Instant now)
     {
         line = newer;
@@ -154,15 +155,15 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
             Start(held, now);
     }
 
-    /// <summary>The head does not leave the branch of this frame any more.</summary>
-    /// <param name="final">While it is not here, the head does not leave this one.</param>
+    /// <summary>Restricts the head to this justified frame and its descendants.</summary>
+    /// <param name="final">Used instead until the justified frame arrives.</param>
     public void OnJustified(Bytes32 selector, Bytes32 final = default)
     {
         if (reel.HoldTo(selector, final) is { } change)
             _decisions.Enqueue(new MoveHead(change));
     }
 
-    /// <summary>It is time to look at a frame again.</summary>
+    /// <summary>Retries a waiting frame.</summary>
     public void Resume(Bytes32 headerHash, Instant now)
     {
         if (!_cases.TryGetValue(headerHash, out var judged))
@@ -173,7 +174,7 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
             CheckWork(judged, now);
     }
 
-    /// <summary>The delay proof was checked, or could not be.</summary>
+    /// <summary>Handles the result of the VDF verification.</summary>
     public void OnProof(Bytes32 headerHash, VdfVerdict verdict, Instant now)
     {
         if (!_cases.TryGetValue(headerHash, out var judged) || judged.Stage != Stage.Proof)
@@ -186,7 +187,7 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
             End(judged, Verdict.LocalFault, reason: $"not verified: {verdict}");
     }
 
-    /// <summary>The bodies behind a frame's work are here, are bad, or are missing.</summary>
+    /// <summary>Handles the result of fetching a frame's proof bodies: valid, invalid or missing.</summary>
     public void OnWork(WorkRequired work, Instant now)
     {
         if (!_cases.TryGetValue(work.HeaderHash, out var judged) || judged.Stage != Stage.Work)
@@ -218,7 +219,7 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
         Join(judged, now);
     }
 
-    /// <summary>Checks 2 to 8 of docs/PROTOCOL.md, section 6; then the delay proof.</summary>
+    /// <summary>Checks 2 to 8 of docs/PROTOCOL.md, section 6; then the VDF proof.</summary>
     void Start(Case judged, Instant now)
     {
         var header = judged.Header;
@@ -261,7 +262,7 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
             _orphans.Add(orphan.Frame, Canonical.ToArray(orphan.Frame).Length);
         if (!_cases.Values.Any(other => other.Selector == orphan.Header.ParentSelector))
             _decisions.Enqueue(new ParentMissing(number, orphan.Source));
-        End(orphan, Verdict.Ignore, reason: "its parent is not here");
+        End(orphan, Verdict.Ignore, reason: "its parent is unknown");
     }
 
     void Hold(Case judged, TimeSpan time)
@@ -270,7 +271,7 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
         if (judged.Holds++ < HoldsMax)
             LookAgain(judged, time);
         else
-            End(judged, Verdict.Ignore, reason: "it names a time or pulse that did not come");
+            End(judged, Verdict.Ignore, reason: "its timestamp or pulse is still in the future");
     }
 
     void CheckWork(Case judged, Instant now)
@@ -292,7 +293,7 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
     bool IsWitnessed(Case judged) => WorkWitnesses.Suffice(rules, judged.Parent!, judged.Header, judged.Successors)
         || WorkWitnesses.Suffice(rules, judged.Parent!, judged.Header, _orphans.Successors(judged.Selector));
 
-    /// <summary>Nobody who was asked has a body: others are asked a slot later.</summary>
+    /// <summary>No peer asked so far has a missing body. Other peers are asked a slot later.</summary>
     void AwaitBodies(Case judged, Instant now)
     {
         judged.Stage = Stage.Bodies;
@@ -307,11 +308,11 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
 
     void TellWaiting(Case judged) => _decisions.Enqueue(new FrameJudged(
         judged.Key, judged.Header, Verdict.Ignore, Joined: false, FrameReject.None,
-        "it waits for the bodies of its work", Waits: true));
+        "its work proof bodies have not arrived", Waits: true));
 
     void Join(Case judged, Instant now)
     {
-        // It may have waited for long.
+        // The parent may have been pruned while the frame waited.
         if (reel.Find(judged.Header.ParentSelector) is not { } parent)
         {
             End(judged, Verdict.Ignore, reject: FrameReject.TooOld);
@@ -351,7 +352,7 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
         _decisions.Enqueue(new FrameJudged(judged.Key, judged.Header, verdict, joined, reject, reason));
     }
 
-    /// <summary>A frame under judgement.</summary>
+    /// <summary>A frame in validation.</summary>
     sealed record Case(Frame Frame, PeerId? Source, bool IsSpared)
     {
         public Bytes32 Key { get; } = Frame.Header.HeaderHash();
@@ -366,7 +367,7 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
 
         public int Holds { get; set; }
 
-        /// <summary>How often the bodies of its work were asked for.</summary>
+        /// <summary>How often its proof bodies were requested.</summary>
         public int Attempts { get; set; }
 
         /// <summary>How often this node lacked the data to recompute them.</summary>

@@ -5,14 +5,14 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>Answer of an executed request.</summary>
+/// <summary>The result of executing a request.</summary>
 public enum RequestResult
 {
     Applied,
     Duplicate,
     BadShardUpdate,
 
-    /// <summary>It asks for what no request of its kind can.</summary>
+    /// <summary>The body is not valid for the request's kind.</summary>
     BadBody,
 
     /// <summary>No such coin, or it was spent.</summary>
@@ -21,25 +21,25 @@ public enum RequestResult
     /// <summary>The coin belongs to somebody else.</summary>
     NotOwner,
 
-    /// <summary>Another request of the same frame was before it.</summary>
+    /// <summary>An earlier request of the same frame spent the coin.</summary>
     CoinLocked,
 
-    /// <summary>The frame up to which earnings are claimed is none of the newest checkpoints of this branch.</summary>
+    /// <summary>The claim does not refer to a recent checkpoint of this branch.</summary>
     NotFinal,
 
-    /// <summary>All that was earned up to there was claimed before.</summary>
+    /// <summary>All earnings up to that checkpoint have already been claimed.</summary>
     NothingDue,
 
-    /// <summary>The parts are not as much as the whole.</summary>
+    /// <summary>The amounts of a split do not add up to the coin.</summary>
     BadSum,
 
-    /// <summary>The coin for the fee is not there, not the signer's, or too small; or more is asked for.</summary>
+    /// <summary>The fee is below the minimum, or its coin is missing, not the signer's or too small.</summary>
     FeeTooLow,
 
-    /// <summary>A reveal less than 12 frames behind its commit.</summary>
+    /// <summary>A reveal less than 12 frames after its commit.</summary>
     PcasTooEarly,
 
-    /// <summary>A reveal more than 720 frames behind its commit, or a veto behind the timelock.</summary>
+    /// <summary>A reveal more than 720 frames after its commit, or a veto after the timelock.</summary>
     PcasExpired,
 
     /// <summary>A reveal without its commit, or a veto without a reveal.</summary>
@@ -50,23 +50,23 @@ public enum RequestResult
     /// <summary>A reveal or a veto has a signature that is not the old identity's.</summary>
     BadSignature,
 
-    /// <summary>Not by a member, not one step from the shards that there are, or another one is under way.</summary>
+    /// <summary>Not signed by a member, not a single split or merge, or resharding is already in progress.</summary>
     BadReshard,
 }
 
-/// <summary>What became of one request.</summary>
+/// <summary>A request's hash with its result.</summary>
 /// <param name="Hash">Its request hash.</param>
 /// <param name="Frame">The frame that included it.</param>
 public sealed record ExecutedRequest(Bytes32 Hash, ulong Frame, RequestResult Result);
 
-/// <summary>A frame that is on a branch but not in the state of its newest header yet.</summary>
+/// <summary>A frame that is on a branch but has not been executed yet.</summary>
 sealed record PendingFrame(
     ulong Number, ulong MasterNumber, IReadOnlyList<Request> Requests, IReadOnlyList<AcceptedProof> Accepted,
     IReadOnlyList<MissedProof> Missed, FrameReward Reward);
 
-/// <summary>A valid frame in the reel with all that follows from it and its ancestors. Immutable, so it is handed
-/// between actors by reference. Its canonical form has what its descendants follow from: a node that was read back has
-/// neither <see cref="Committed"/> nor <see cref="Executed"/> nor <see cref="Pulses"/>.</summary>
+/// <summary>A node of the frame tree: a valid frame with its derived state. It is immutable, so actors share it by
+/// reference. Its encoding holds only what descendants need: a decoded node has no <see cref="Committed"/>,
+/// <see cref="Executed"/> or <see cref="Pulses"/>.</summary>
 public sealed class FrameNode : ICanonical<FrameNode>
 {
     internal FrameNode(
@@ -89,7 +89,7 @@ public sealed class FrameNode : ICanonical<FrameNode>
 
     public Bytes32 Selector { get; }
 
-    /// <summary>The state that the header describes.</summary>
+    /// <summary>The state that the header commits to.</summary>
     public ChainState State { get; }
 
     /// <summary>Sum of the fork choice's work over the branch.</summary>
@@ -101,7 +101,7 @@ public sealed class FrameNode : ICanonical<FrameNode>
     /// <summary>y of the pulse it names.</summary>
     public ReadOnlyMemory<byte> MasterOutputY { get; }
 
-    /// <summary>The pulses without which it could not join.</summary>
+    /// <summary>The pulses needed to validate and execute it.</summary>
     public FramePulses Pulses { get; internal init; } = FramePulses.None;
 
     /// <summary>Proofs that it includes for its parent's challenge.</summary>
@@ -113,25 +113,25 @@ public sealed class FrameNode : ICanonical<FrameNode>
     /// <summary>The mesh scores of its branch, its own reports included.</summary>
     public MeshEpoch Mesh { get; internal init; } = MeshEpoch.First;
 
-    /// <summary>What it pays for; null in a node that was read back.</summary>
+    /// <summary>The work that it rewards; null in a decoded node.</summary>
     public FrameWork? Work { get; internal init; }
 
     /// <summary>What it pays.</summary>
     public FrameReward Reward { get; internal init; } = FrameReward.None;
 
-    /// <summary>Shard entries that its state has and its parent's has not.</summary>
+    /// <summary>Shard entries committed since its parent's state.</summary>
     public IReadOnlyList<ShardCommit> Committed { get; internal init; } = [];
 
     /// <summary>Requests executed between its parent's state and its own.</summary>
     public IReadOnlyList<ExecutedRequest> Executed { get; internal init; } = [];
 
-    /// <summary>Frames of its branch, itself included, that its state does not hold.</summary>
+    /// <summary>Frames of its branch, itself included, that have not been executed yet.</summary>
     internal ImmutableQueue<PendingFrame> Pending { get; init; } = [];
 
-    /// <summary>Over the header hashes 0 to its own. Never changed after construction.</summary>
+    /// <summary>The Merkle accumulator of header hashes from frame 0 to this one. Never mutated.</summary>
     internal ListRootAccumulator Headers { get; init; } = new();
 
-    /// <summary>Its state as the next frame finds it: with itself, if it is a checkpoint.</summary>
+    /// <summary>The state that a child starts from, which records this frame if it is a checkpoint.</summary>
     internal ChainState StateBehind(ConsensusProfile profile)
         => Number > 0 && Number % (ulong)profile.CheckpointFrames == 0
             ? State.Behind(new Checkpoint(Number, Selector)) : State;
@@ -147,7 +147,7 @@ public sealed class FrameNode : ICanonical<FrameNode>
         return earned;
     }
 
-    /// <summary>The first root of the header that is not that of the state; None when all are.</summary>
+    /// <summary>The first header root that does not match the state; None if all match.</summary>
     public FrameReject CheckRoots() => Header.StateRoot != State.StateRoot ? FrameReject.WrongStateRoot
         : Header.ScoreRoot != State.ScoreRoot ? FrameReject.WrongScoreRoot
         : Header.RingRoot != State.Ring.Root ? FrameReject.WrongRingRoot

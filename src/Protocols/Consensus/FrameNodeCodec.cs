@@ -8,8 +8,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>The canonical form of a node: frame, work of its branch, pulse, state, mesh scores, frames that are not
-/// executed, headers. Its own proofs and reward are those of the newest frame that is not executed.</summary>
+/// <summary>The canonical encoding of a frame node: frame, cumulative work, pulse, state, mesh scores, pending frames
+/// and header accumulator. The node's own proofs and reward are those of the newest pending frame.</summary>
 static class FrameNodeCodec
 {
     const int ShardsMax = 1 << ConsensusLimits.ShardBitsMax;
@@ -20,15 +20,15 @@ static class FrameNodeCodec
     /// <summary>Requests live until they expire, so they are in this many frames at most.</summary>
     const int SeenMax = FrameLimits.RequestsMax * ((int)FrameLimits.ExpiryFramesMax + 1);
 
-    /// <summary>Frames wait for a pulse: twelve days without one, at a frame a second.</summary>
+    /// <summary>Pending frames wait for a pulse. This allows twelve days without one, at a frame a second.</summary>
     const int PendingMax = 1 << 20;
     const int PendingBytesMin = 2 * 8 + 4 * 4 + 3 * 16 + 2 * 8;
     const int AcceptedBytes = 2 * 32 + 8 + 2 * 4;
     const int MissedBytes = 2 * 32 + 1;
     const int CoinBytes = 2 * 32 + 16 + 8 + 4;
 
-    /// <summary>Flags of a node. The first version had no coins, and the second none of what members say: each has a
-    /// flag less.</summary>
+    /// <summary>Flags of an encoded node. Older formats lack the sections for coins or votes, and their
+    /// flags.</summary>
     const int IsChallenge = 1, HasCoins = 2, HasVotes = 4, HasSuccessions = 8, HasResharding = 16;
 
     public static void Write(CanonicalWriter writer, FrameNode node)
@@ -145,7 +145,7 @@ static class FrameNodeCodec
     {
         var coins = Canonical.ReadList<Coin>(ref reader, int.MaxValue, CoinBytes)
             .Aggregate(CoinRules.None, static (map, coin) => map.With(coin.Id, coin));
-        // As long as frames had no votes, nobody came or went.
+        // In formats without votes, the members never changed.
         var voters = Voter.Of(state.Ring);
         var checkpoints = reader.List(ChainState.CheckpointsMax, Checkpoint.BytesExact + 4, (ref r) =>
         {
@@ -164,7 +164,7 @@ static class FrameNodeCodec
         PastCheckpoint? last = null;
         foreach (var past in state.Checkpoints)
         {
-            // Nearly always those of the checkpoint before.
+            // An empty list means the same voters as at the previous checkpoint, which is the usual case.
             writer.Count(past.Voters == last?.Voters ? 0 : past.Voters.Length);
             foreach (var voter in past.Voters == last?.Voters ? [] : past.Voters)
                 writer.B32(voter.PublicKey);

@@ -4,18 +4,18 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>Outputs of the master clock by the pulses' numbers.</summary>
+/// <summary>Outputs of the master clock, by pulse number.</summary>
 public interface IPulses
 {
     /// <summary>y of a pulse, if it is known.</summary>
     bool TryGetY(ulong number, out ReadOnlyMemory<byte> y);
 }
 
-/// <summary>The pulses that a frame needs to join: the one it names, and those that order the requests executed with
-/// it. Stored with the frame, so that a recovery needs no clock.</summary>
+/// <summary>The pulses needed to validate a frame: the one it references, and those that order the requests executed
+/// with it. They are stored with the frame, so a replay does not need the master clock.</summary>
 public sealed class FramePulses : IPulses, ICanonical<FramePulses>
 {
-    /// <summary>One and the order delay are needed.</summary>
+    /// <summary>A frame needs at most the order delay plus one.</summary>
     const int PulsesMax = 64;
 
     readonly ImmutableSortedDictionary<ulong, ReadOnlyMemory<byte>> _outputs;

@@ -7,10 +7,10 @@ using Member = QuilActors.Protocols.Frames.Member;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>What all nodes of a network start from.</summary>
+/// <summary>The genesis configuration that all nodes of a network share.</summary>
 /// <param name="Profile">Constants of the network.</param>
 /// <param name="Filter">The chain; never zero, which is the master clock's.</param>
-/// <param name="TimeMs">Milliseconds since 1970-01-01 UTC: the stamp of frame 0.</param>
+/// <param name="TimeMs">The timestamp of frame 0, in milliseconds since 1970-01-01 UTC.</param>
 /// <param name="Seed">1 to 256 bytes; the first input of the master clock.</param>
 /// <param name="App">The application whose shards are proved.</param>
 /// <param name="ShardBits">2^bits shards.</param>
@@ -27,7 +27,7 @@ public sealed record Genesis(
     readonly Memo _memo = new();
     readonly RecoveryCell _recovery = new();
 
-    /// <summary>A changed copy computes its ring anew.</summary>
+    /// <summary>A modified copy must recompute its ring.</summary>
     Genesis(Genesis original)
     {
         (Profile, Filter, TimeMs, Seed) = (original.Profile, original.Filter, original.TimeMs, original.Seed);
@@ -36,7 +36,7 @@ public sealed record Genesis(
         _memo = new Memo();
     }
 
-    /// <summary>No part of the file: what people decided since.</summary>
+    /// <summary>The newest recovery ordered by the operators. It is not part of the genesis file.</summary>
     public Recovery? Recovery { get => _recovery.Newest; init => _recovery = new RecoveryCell { Newest = value }; }
 
     /// <summary>All recoveries, newest first.</summary>
@@ -69,11 +69,11 @@ public sealed record Genesis(
     /// <summary>The members at frame 0.</summary>
     public ProverRing Ring() => _memo.Ring ??= MakeRing();
 
-    /// <summary>Names frame 0 and with it the network.</summary>
+    /// <summary>The selector of frame 0, which identifies the network.</summary>
     public Bytes32 FirstSelector()
         => (_memo.First ??= new StrongBox<Bytes32>(FirstHeader(ChainState.First(Ring())).Selector())).Value;
 
-    /// <summary>Squarings of a frame on this parent.</summary>
+    /// <summary>The difficulty, in squarings, of a child of this parent.</summary>
     public uint DifficultyBehind(FrameHeader parent) => Profile.AdjustedDifficultyMax is { } max
         ? Math.Min(max, new Asert(0, TimeMs - Profile.SlotMilliseconds, Profile.DataDifficulty)
             .Next(parent.Number, parent.TimestampMs))
@@ -97,7 +97,7 @@ public sealed record Genesis(
         public Recovery? Newest { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
     }
 
-    /// <summary>What follows from the rest and is asked for often; no part of what makes two of them equal.</summary>
+    /// <summary>A cache of derived values, ignored by record equality.</summary>
     sealed class Memo : IEquatable<Memo>
     {
         public ProverRing? Ring { get; set; }

@@ -45,7 +45,7 @@ public static class GenesisFile
         return Encoding.UTF8.GetString(output.ToArray()) + "\n";
     }
 
-    /// <exception cref="GenesisException">The text is no usable genesis.</exception>
+    /// <exception cref="GenesisException">The text is not a valid genesis file.</exception>
     public static Genesis Parse(string text)
     {
         try
@@ -55,14 +55,14 @@ public static class GenesisFile
         }
         catch (JsonException e)
         {
-            throw new GenesisException($"no JSON: {e.Message}");
+            throw new GenesisException($"not valid JSON: {e.Message}");
         }
     }
 
     static Genesis Read(JsonElement root)
     {
         if (root.ValueKind != JsonValueKind.Object)
-            throw new GenesisException("a JSON object is needed");
+            throw new GenesisException("the file must contain a JSON object");
         foreach (var property in root.EnumerateObject())
         {
             if (!Fields.Contains(property.Name))
@@ -78,7 +78,7 @@ public static class GenesisFile
             profile = profile with { IndexSteps = Number(root, "indexSteps", FrameLimits.IndexStepsMax) };
         var filter = Hash(root, "filter");
         if (filter.IsZero)
-            throw new GenesisException("filter must not be zero, which is the master clock's");
+            throw new GenesisException("filter must not be zero, which is reserved for the master clock");
         return new Genesis(profile, filter, Time(root), Seed(root), Hash(root, "app"),
             Number(root, "shardBits", ConsensusLimits.ShardBitsMax), Members(root));
     }

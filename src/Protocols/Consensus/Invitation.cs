@@ -3,11 +3,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>What shows that somebody was given the key that the nodes of a network share: HMAC-SHA256 under it of
-/// "qa/join", the filter and the public key. It is of use to its owner only.</summary>
+/// <summary>Proof that a node knows the network's shared key: HMAC-SHA256 under that key of "qa/join", the filter and
+/// the node's public key. It is useless with any other public key.</summary>
 public static class Invitation
 {
-    /// <summary>Whether somebody has it; takes as long for each wrong answer.</summary>
+    /// <summary>Verifies an invitation in constant time.</summary>
     public static bool IsOf(Bytes32 shown, ReadOnlySpan<byte> clusterKey, Bytes32 filter, Bytes32 publicKey)
         => CryptographicOperations.FixedTimeEquals(shown.ToArray(), Of(clusterKey, filter, publicKey).ToArray());
 

@@ -3,13 +3,14 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>How much of its past a node keeps, by one of three measures; without any, all of it.</summary>
-/// <param name="Frames">At least so many behind the head.</param>
-/// <param name="Age">At least those that are younger.</param>
-/// <param name="Bytes">At most so many of frames, pulses and what goes with them.</param>
+/// <summary>The retention policy for chain history: by frames, age or size. With none set, everything is
+/// kept.</summary>
+/// <param name="Frames">Keep at least this many frames below the head.</param>
+/// <param name="Age">Keep at least the frames younger than this.</param>
+/// <param name="Bytes">Keep at most this many bytes of frames, pulses and related events.</param>
 public sealed record KeepRule(ulong? Frames = null, TimeSpan? Age = null, long? Bytes = null)
 {
-    /// <summary>Fewer would leave nothing to a peer that was away for an hour.</summary>
+    /// <summary>Enough for a peer that was offline for an hour to catch up.</summary>
     public const ulong FramesMin = 4_096;
 
     public const long BytesMin = 16L * 1024 * 1024;
@@ -20,9 +21,9 @@ public sealed record KeepRule(ulong? Frames = null, TimeSpan? Age = null, long? 
 
     public bool IsAll => this == All;
 
-    /// <summary>Whether the oldest frames may go.</summary>
-    /// <param name="bytes">Of all that is kept.</param>
-    /// <param name="next">The frame with which the others begin.</param>
+    /// <summary>Whether the oldest frames may be pruned.</summary>
+    /// <param name="bytes">The size of everything that is kept.</param>
+    /// <param name="next">The oldest frame that would remain.</param>
     /// <param name="head">Number of the head.</param>
     public bool LetsGo(long bytes, FrameHeader next, ulong head, Instant now)
         => Frames is { } frames ? next.Number + frames <= head

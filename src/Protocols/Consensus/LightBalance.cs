@@ -6,7 +6,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>A coin that is in a ledger.</summary>
+/// <summary>A coin with its Merkle inclusion proof.</summary>
 public sealed record ProvedCoin(Coin Coin, MapProof Proof) : ICanonical<ProvedCoin>
 {
     internal const int BytesMin = Bytes32.Length + 16 + Bytes32.Length + 8 + 4 + 4;
@@ -20,17 +20,17 @@ public sealed record ProvedCoin(Coin Coin, MapProof Proof) : ICanonical<ProvedCo
     public static ProvedCoin Read(ref CanonicalReader reader) => new(Coin.Read(ref reader), MapProof.Read(ref reader));
 }
 
-/// <summary>Coins of one owner as of a final frame, proved to anyone who has the genesis: members signed that the frame
-/// is final, its delay proof binds its header, and that has the root of the ledger. A node can leave coins out, but not
-/// invent any.</summary>
-/// <param name="Certificate">That the frame is final.</param>
-/// <param name="Header">Of the frame.</param>
-/// <param name="ShardsRoot">Beside the ledger's in the root of the state.</param>
+/// <summary>A light-client proof of one owner's coins at a final frame, verifiable with the genesis alone. The
+/// certificate finalizes the frame, the VDF proof binds its header, and the header commits to the ledger root. A node
+/// can omit coins but cannot invent any.</summary>
+/// <param name="Certificate">Proves that the frame is final.</param>
+/// <param name="Header">The frame's header.</param>
+/// <param name="ShardsRoot">The sibling of the ledger root under the state root.</param>
 public sealed record LightBalance(
     FinalityCertificate Certificate, FrameHeader Header, Bytes32 LedgerRoot, Bytes32 ShardsRoot,
     IReadOnlyList<ProvedCoin> Coins) : ICanonical<LightBalance>
 {
-    /// <summary>More are too much for one answer: the largest ones are shown.</summary>
+    /// <summary>Coins per proof. If the owner has more, the largest are included.</summary>
     public const int CoinsMax = 1_000;
 
     /// <param name="final">The source of the certificate.</param>
@@ -42,9 +42,9 @@ public sealed record LightBalance(
                 .Take(CoinsMax).Select(coin => new ProvedCoin(coin, state.Coins.Prove(coin.Id)!))]);
     }
 
-    /// <summary>Why it proves nothing; null when it does.</summary>
-    /// <param name="isProved">Whether the delay proof of a header is valid.</param>
-    /// <param name="trail">Leads to the voters of its frame, where those are not the members of the genesis.</param>
+    /// <summary>Why the proof is invalid; null if it is valid.</summary>
+    /// <param name="isProved">Verifies the VDF proof of a header.</param>
+    /// <param name="trail">Proves the frame's voters if they differ from the genesis members.</param>
     public string? Fault(
         Genesis genesis, SignatureScheme signatures, Bytes32 owner, Func<FrameHeader, bool> isProved,
         VoterTrail? trail = null)
@@ -55,12 +55,12 @@ public sealed record LightBalance(
             Certificate, Header, trail.Voters(genesis), genesis, signatures, isProved)) is { } fault)
             return fault;
         if (Header.StateRoot != ChainState.RootOf(LedgerRoot, ShardsRoot))
-            return $"frame {source.Number} has another ledger";
+            return $"the ledger root does not match frame {source.Number}";
         return Coins.Select(static proved => proved.Coin.Id).Distinct().Count() == Coins.Count
             && Coins.All(proved => proved.Coin.Owner == owner
                 && proved.Proof.RootOf(proved.Coin.Id, ChainHashes.Coin.Of(Canonical.ToArray(proved.Coin)))
                     == LedgerRoot)
-            ? null : "a coin is not in the ledger, or somebody else's";
+            ? null : "a coin is not in the ledger, is listed twice or has another owner";
     }
 
     public void Write(CanonicalWriter writer)

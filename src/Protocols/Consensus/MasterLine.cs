@@ -4,8 +4,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>The newest pulses of the master clock, without a gap, and pulse 0. Immutable: the clock hands a newer one
-/// to whoever needs outputs.</summary>
+/// <summary>A contiguous window of the master clock's newest pulses, plus pulse 0. It is immutable: the clock publishes
+/// a new one when it advances.</summary>
 public sealed class MasterLine : IPulses
 {
     readonly MasterFrame? _first;
@@ -25,10 +25,10 @@ public sealed class MasterLine : IPulses
     /// <summary>Pulse 0; there must be one.</summary>
     public MasterFrame First => _first!;
 
-    /// <summary>The pulse with which the newest ones begin; there must be one.</summary>
+    /// <summary>The oldest pulse of the window, which must not be empty.</summary>
     public MasterFrame Oldest => _frames[0];
 
-    /// <summary>There must be one.</summary>
+    /// <summary>The newest pulse of the window, which must not be empty.</summary>
     public MasterFrame Newest => _frames[^1];
 
     /// <summary>Number of the pulse that comes next.</summary>
@@ -36,7 +36,7 @@ public sealed class MasterLine : IPulses
 
     public static MasterLine Empty(uint difficulty) => new(difficulty, null, []);
 
-    /// <summary>A line that goes on from a pulse whose predecessors are not held.</summary>
+    /// <summary>A window that starts at a pulse whose predecessors are not held.</summary>
     public static MasterLine From(MasterFrame first, MasterFrame oldest) => new(first.Difficulty, first, [oldest]);
 
     public bool TryGetY(ulong number, out ReadOnlyMemory<byte> y)
@@ -46,39 +46,39 @@ public sealed class MasterLine : IPulses
         return frame is not null;
     }
 
-    /// <summary>Whether a pulse is among the newest ones.</summary>
+    /// <summary>Whether a pulse is in the window.</summary>
     public bool Holds(ulong number) => number < Next && number >= Oldest.Number;
 
-    /// <summary>A pulse among the newest ones.</summary>
+    /// <summary>A pulse of the window.</summary>
     public MasterFrame this[ulong number] => _frames[(int)(number - Oldest.Number)];
 
     /// <summary>VDF input of the pulse that comes next.</summary>
-    /// <param name="seed">Of the genesis.</param>
+    /// <param name="seed">The genesis seed.</param>
     public Bytes32 NextInput(ReadOnlyMemory<byte> seed)
         => IsEmpty ? MasterFrame.FirstInput(seed) : MasterFrame.InputAfter(Next, Difficulty, Newest.Y);
 
-    /// <summary>Whether this pulse continues the line, but for its VDF.</summary>
+    /// <summary>Whether this pulse can be appended. Its VDF proof is not checked.</summary>
     public bool Fits(MasterFrame frame, int outputBytes)
         => IsEmpty
             ? frame.Number == 0 && frame.Difficulty == Difficulty && frame.VdfOutput.Length == outputBytes
                 && frame.ParentSelector.IsZero
             : frame.Follows(Newest, outputBytes);
 
-    /// <summary>The line with the next pulse, whose VDF was verified.</summary>
+    /// <summary>Appends the next pulse, whose VDF proof has been verified.</summary>
     public MasterLine With(MasterFrame frame)
     {
         Invariant.Require(frame.Number == Next, "pulses are appended in order");
         return new MasterLine(Difficulty, _first ?? frame, _frames.Add(frame));
     }
 
-    /// <summary>The line with the pulses before its oldest one.</summary>
+    /// <summary>Prepends older pulses.</summary>
     public MasterLine After(IReadOnlyList<MasterFrame> older)
     {
-        Invariant.Require(older[^1].Number + 1 == Oldest.Number, "the line has no gap");
+        Invariant.Require(older[^1].Number + 1 == Oldest.Number, "the pulses are contiguous");
         return new MasterLine(Difficulty, _first, _frames.InsertRange(0, older));
     }
 
-    /// <summary>The line without the pulses before this one, which is held.</summary>
+    /// <summary>Drops the pulses before this one, which must be in the window.</summary>
     public MasterLine Behind(ulong number)
         => new(Difficulty, _first, _frames.RemoveRange(0, (int)(number - Oldest.Number)));
 }

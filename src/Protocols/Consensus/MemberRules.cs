@@ -5,26 +5,26 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>How members come and go. Who is new is admitted by more than two thirds of the members, copies what they
-/// have, and confirms. All steps are taken when the frame that brought them is final, and one at a time: the majorities
-/// before and behind it always share a member. <see cref="MembershipStep"/> makes each step wait for the data.
-/// </summary>
+/// <summary>The rules for membership changes. A new node is admitted by more than two thirds of the members, copies
+/// their data, and confirms. Changes take effect one at a time, once the frame that includes them is final, so the
+/// majorities before and after a change always overlap. <see cref="MembershipStep"/> makes each change wait for the
+/// data.</summary>
 public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
 {
-    /// <summary>Steps that wait; a frame that brings more is not valid.</summary>
+    /// <summary>The limit on pending changes. Once it is reached, a frame with a further request is invalid.</summary>
     internal const int WaitingMax = 4 * ConsensusLimits.MembersMax;
 
     readonly ulong _checkpoint = (ulong)genesis.Profile.CheckpointFrames;
 
-    /// <summary>Whether the frame behind this one may include a wish.</summary>
+    /// <summary>Whether a child of the parent may include this membership request.</summary>
     public bool IsValid(MemberOp op, FrameNode parent) => IsSigned(op) && MayHave(op, parent.State, parent.Number);
 
-    /// <summary>Whether it is well made, whatever the state of the chain.</summary>
+    /// <summary>Whether the request is well-formed and signed, regardless of the chain's state.</summary>
     public bool IsSigned(MemberOp op) => op.Filter == genesis.Filter
         && (op.Subject.IsZero ? op.Wish != MemberWish.Admit : op.Wish is MemberWish.Admit or MemberWish.Join)
         && signatures.Verify(op.PublicKey.ToArray(), op.SignedHash().ToArray(), op.Signature.Span);
 
-    /// <summary>Whether a member's word for somebody is of use behind this frame.</summary>
+    /// <summary>Whether this sponsor's admission of the key would have an effect after the head.</summary>
     public static bool IsWanted(Bytes32 sponsor, Bytes32 key, FrameNode head) => IsWanted(sponsor, key, head.State);
 
     /// <summary>Sponsors are counted only when one is added. If they became a quorum because another member left, one
@@ -49,20 +49,20 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
             _ => false,
         };
 
-    /// <summary>The wishes that the frame behind this one includes, of those that are known.</summary>
-    /// <param name="known">Signed ones.</param>
+    /// <summary>Selects the membership requests that a child of the parent includes.</summary>
+    /// <param name="known">Requests whose signatures have been verified.</param>
     public IReadOnlyList<MemberOp> Cut(FrameNode parent, IEnumerable<MemberOp> known)
         => [.. known.Where(op => MayHave(op, parent.State, parent.Number)).OrderBy(op => op.Address)
             .ThenByDescending(op => op.Frame).DistinctBy(op => op.Address).Take(FrameLimits.MemberOpsMax)];
 
-    /// <summary>The breaches that the frame behind this one tells of, of those that are known.</summary>
+    /// <summary>Selects the evidence of equivocation that a child of the parent includes.</summary>
     public IReadOnlyList<Evidence> Cut(FrameNode parent, IEnumerable<Evidence> known)
         => [.. known.Where(evidence => IsProved(evidence, parent.State))
             .OrderBy(evidence => evidence.Accused()).Take(FrameLimits.EvidenceMax)];
 
-    /// <summary>Takes in what a frame says of members.</summary>
-    /// <param name="parent">Says what they may ask for.</param>
-    /// <param name="state">Of the frame.</param>
+    /// <summary>Validates a frame's membership requests and evidence, and queues the resulting changes.</summary>
+    /// <param name="parent">Its state determines which requests are allowed.</param>
+    /// <param name="state">The frame's state.</param>
     internal FrameReject TryTake(FrameNode parent, FrameBody body, ref ChainState state)
     {
         var frame = parent.Number + 1;
@@ -89,7 +89,7 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
         return FrameReject.None;
     }
 
-    /// <summary>The state in which a frame of this number finds the members.</summary>
+    /// <summary>Applies the timeouts, recoveries and finalized changes that are due at this frame.</summary>
     internal ChainState Settle(ChainState state, ulong frame)
     {
         var (ring, moves) = Expire(state.Ring, frame) is var left && left != state.Ring
@@ -123,7 +123,7 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
         => !left.Active(Bytes32.Zero).Select(member => member.Address).ToHashSet()
             .SetEquals(right.Active(Bytes32.Zero).Select(member => member.Address));
 
-    /// <summary>The others go on, if any of those who shall is a member.</summary>
+    /// <summary>Evicts all but the survivors, provided that at least one survivor is an active member.</summary>
     static ProverRing Recover(ProverRing ring, Recovery recovery, ulong frame)
     {
         var kept = recovery.MemberKeys.Select(ChainHashes.AddressOf).ToHashSet();
@@ -135,7 +135,7 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
         return ring;
     }
 
-    /// <summary>Who said that it would come, go or be back, and did not in time.</summary>
+    /// <summary>Removes members that did not confirm a join or leave, or resume, in time.</summary>
     ProverRing Expire(ProverRing ring, ulong frame)
     {
         foreach (var member in ring.All)
@@ -154,7 +154,7 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
         return ring;
     }
 
-    /// <summary>Notes who was silent at a checkpoint that the others made final.</summary>
+    /// <summary>Records who did not vote on a final checkpoint, and queues evictions for long silence.</summary>
     (ProverRing Ring, RingMoves Moves) Tally(ProverRing ring, RingMoves moves, PastCheckpoint past, ulong frame)
     {
         for (var place = 0; place < past.Voters.Length; place++)
@@ -176,7 +176,7 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
         return (ring, moves);
     }
 
-    /// <summary>Null when there is nothing to take any more.</summary>
+    /// <summary>Applies one change. Returns null if it has no effect on the ring.</summary>
     ProverRing? Take(ProverRing ring, ref RingMoves moves, RingChange change, ulong frame)
     {
         var address = ChainHashes.AddressOf(change.PublicKey);
@@ -204,7 +204,7 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
 
     bool IsHeard(RingMember member, ulong frame) => frame - member.Since >= genesis.Profile.ConfirmFramesMin;
 
-    /// <summary>A member wants to see somebody among them; when more than two thirds do, that one may join.</summary>
+    /// <summary>Records a sponsor's admission. The key may join once more than two thirds have admitted it.</summary>
     static ProverRing? Admit(ProverRing ring, ref RingMoves moves, Bytes32 sponsor, Bytes32 key, ulong frame)
     {
         moves = moves with { Admitted = moves.Admitted.SetItem(sponsor, key) };
@@ -238,7 +238,7 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
         => ring.With(address, (_, known) => known!.Having(known.Member with
         {
             State = state,
-            // A new rank, behind all who stayed.
+            // A joining member ranks after all existing members.
             JoinFrame = state == MemberState.Active && known.Member.State == MemberState.Joining
                 ? frame : known.Member.JoinFrame,
             Seniority = state is MemberState.Left or MemberState.Kicked ? 0 : known.Member.Seniority,
@@ -277,7 +277,7 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
         return IsOf(evidence.A, member.Member) && IsOf(evidence.B, member.Member);
     }
 
-    /// <summary>Whether it is a record of this member, made since it joined.</summary>
+    /// <summary>Whether this member signed the vote or header since it joined.</summary>
     bool IsOf(ReadOnlyMemory<byte> record, Member member)
     {
         var (filter, number, hash, signature) = Canonical.TryRead<Vote>(record.Span, out var vote)

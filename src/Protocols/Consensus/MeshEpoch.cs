@@ -4,12 +4,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>The mesh scores of a branch. The frames of an epoch include what ring 0 reported on the epoch before; when
-/// it ends, the medians of these reports count for the next one. A function of the branch alone, so all nodes have the
-/// same.</summary>
+/// <summary>The mesh scores of a branch. The frames of an epoch include ring 0's reports on the previous epoch, and
+/// their medians apply in the next one. The scores depend only on the branch, so all nodes agree on them.</summary>
 public sealed class MeshEpoch
 {
-    /// <summary>Fewer reporters are no majority of anything.</summary>
+    /// <summary>The fewest reporters for which a median is meaningful.</summary>
     public const int ReportersMin = 3;
 
     internal MeshEpoch(
@@ -23,14 +22,14 @@ public sealed class MeshEpoch
     /// <summary>Frame number / E.</summary>
     public ulong Number { get; }
 
-    /// <summary>On the epoch before, by reporter; those that the branch included so far.</summary>
+    /// <summary>The reports on the previous epoch that the branch has included so far, by reporter.</summary>
     public ImmutableSortedDictionary<Bytes32, MeshReport> Reports { get; }
 
-    /// <summary>What counts in this epoch, by member, 0 to 255; members without one are worth 0.</summary>
+    /// <summary>The scores that apply in this epoch, by member, 0 to 255. A missing member has 0.</summary>
     public ImmutableSortedDictionary<Bytes32, byte> Medians { get; }
 
-    /// <summary>Lower median of what ring 0 but the peer itself reported; 0 when fewer than two thirds of the ring, or
-    /// fewer than three, did. A third of liars moves it no further than to another honest value.</summary>
+    /// <summary>The lower median of ring 0's reports on a peer, excluding its own; 0 if fewer than three, or fewer than
+    /// two thirds of the ring, reported. A dishonest third cannot move it outside the honest values.</summary>
     public static byte MedianOf(Bytes32 peer, IReadOnlyCollection<Bytes32> ring, IEnumerable<MeshReport> reports)
     {
         List<byte> values = [.. reports.Where(report => report.Reporter != peer && ring.Contains(report.Reporter))
@@ -41,8 +40,8 @@ public sealed class MeshEpoch
         return values[(values.Count - 1) / 2];
     }
 
-    /// <summary>As a frame of this number, the next of the branch, finds it.</summary>
-    /// <param name="ring">Of the frame's parent.</param>
+    /// <summary>The epoch as seen by the branch's next frame, which has this number.</summary>
+    /// <param name="ring">The ring of that frame's parent.</param>
     internal MeshEpoch At(ulong number, ProverRing ring, ConsensusProfile profile)
     {
         var epoch = number / profile.MeshEpochFrames;

@@ -4,21 +4,21 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>Which mesh reports a frame may include. Only ring 0 is heard: reports of others would count for nothing.
-/// </summary>
+/// <summary>The rules for including mesh reports in a frame. Only reports from ring 0 count, so no others are
+/// accepted.</summary>
 public sealed class MeshRules(Genesis genesis, SignatureScheme signatures)
 {
-    /// <summary>The epoch that reports in the frame behind this one are about; null in the first epoch.</summary>
+    /// <summary>The epoch that reports in a child of the parent must cover; null in the first epoch.</summary>
     public uint? ReportedBehind(FrameNode parent)
         => (parent.Number + 1) / genesis.Profile.MeshEpochFrames is > 0 and var epoch ? (uint)(epoch - 1) : null;
 
-    /// <summary>Whether a report is well made, whatever epoch it is about.</summary>
+    /// <summary>Whether a report is well-formed and signed, regardless of its epoch.</summary>
     /// <param name="parent">Its state says who is a member.</param>
     public bool IsValid(MeshReport report, FrameNode parent)
         => Fits(report, parent, out var reporter) && signatures.Verify(
             reporter.Member.PublicKey.ToArray(), report.SignedHash().ToArray(), report.Signature.Span);
 
-    /// <summary>Whether those whom it names are members still.</summary>
+    /// <summary>Whether the reporter and all listed peers are still members.</summary>
     bool Fits(MeshReport report, FrameNode parent, out RingMember reporter)
     {
         reporter = parent.State.Ring.Active(Bytes32.Zero).Take(ConsensusLimits.RingMembers)
@@ -35,8 +35,8 @@ public sealed class MeshRules(Genesis genesis, SignatureScheme signatures)
         return true;
     }
 
-    /// <summary>The reports that the frame behind this one includes, of those that are known.</summary>
-    /// <param name="known">Ones that were valid when they came.</param>
+    /// <summary>Selects the reports that a child of the parent includes.</summary>
+    /// <param name="known">Reports that were valid on arrival.</param>
     public IReadOnlyList<MeshReport> Cut(FrameNode parent, IEnumerable<MeshReport> known)
     {
         var epoch = ReportedBehind(parent);
@@ -46,7 +46,7 @@ public sealed class MeshRules(Genesis genesis, SignatureScheme signatures)
             .OrderBy(report => report.Reporter).Take(FrameLimits.MeshReportsMax)];
     }
 
-    /// <summary>By ascending reporter, each once in an epoch.</summary>
+    /// <summary>Reports must ascend by reporter, with one per reporter and epoch.</summary>
     internal bool AreValid(IReadOnlyList<MeshReport> reports, FrameNode parent)
     {
         if (reports.Count == 0)
@@ -61,7 +61,7 @@ public sealed class MeshRules(Genesis genesis, SignatureScheme signatures)
         return true;
     }
 
-    /// <summary>What the frame behind this one finds.</summary>
+    /// <summary>The mesh epoch that a child of the parent starts from.</summary>
     internal MeshEpoch EpochBehind(FrameNode parent)
         => parent.Mesh.At(parent.Number + 1, parent.State.Ring, genesis.Profile);
 }

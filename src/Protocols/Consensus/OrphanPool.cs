@@ -4,9 +4,9 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>Frames whose parent is not known yet, by that parent. Full: the one that came first is dropped.</summary>
-/// <param name="framesMax">Named limit on frames.</param>
-/// <param name="bytesMax">Named limit on their sizes.</param>
+/// <summary>Frames whose parent is not known yet, indexed by parent. When it is full, the oldest is dropped.</summary>
+/// <param name="framesMax">The maximum number of frames.</param>
+/// <param name="bytesMax">Their maximum total size.</param>
 public sealed class OrphanPool(
     int framesMax = ConsensusLimits.OrphansMax, long bytesMax = ConsensusLimits.OrphanBytesMax)
 {
@@ -18,11 +18,11 @@ public sealed class OrphanPool(
 
     public long Bytes { get; private set; }
 
-    /// <summary>Keeps a frame; one that is kept already changes nothing.</summary>
-    /// <param name="sizeBytes">Of its encoding.</param>
+    /// <summary>Adds a frame. A duplicate is ignored.</summary>
+    /// <param name="sizeBytes">The size of its encoding.</param>
     public void Add(Frame frame, int sizeBytes)
     {
-        // Of all its bytes: the signature cannot be checked yet, and a bad copy must not keep the true frame out.
+        // Hash all bytes: the signature cannot be checked yet, and a bad copy must not keep the true frame out.
         var hash = new Bytes32(SHA256.HashData(Canonical.ToArray(frame)));
         if (sizeBytes > bytesMax || !_known.Add(hash))
             return;
@@ -36,7 +36,7 @@ public sealed class OrphanPool(
             Remove(_order.First!.Value);
     }
 
-    /// <summary>Takes out the frames that wait for this parent, by arrival.</summary>
+    /// <summary>Removes and returns the children of this parent, in order of arrival.</summary>
     public IReadOnlyList<Frame> Take(Bytes32 parent)
     {
         if (!_byParent.TryGetValue(parent, out var waiting))
@@ -47,7 +47,7 @@ public sealed class OrphanPool(
         return [.. frames.Select(orphan => orphan.Frame)];
     }
 
-    /// <summary>One line of frames that claim to descend from this one, oldest first. Nothing is verified, so it may
+    /// <summary>One chain of frames that claim to descend from this one, oldest first. Nothing is verified, so it may
     /// be endless.</summary>
     internal IEnumerable<FrameHeader> Successors(Bytes32 selector)
     {

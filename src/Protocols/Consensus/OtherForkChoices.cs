@@ -4,26 +4,26 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Consensus;
 
 /// <summary>A frame of a branch as the fork choices of Quilibrium's releases see it.</summary>
-/// <param name="Distance">From its leader to who should have led, of 2^64 - 1.</param>
-/// <param name="Seniority">Of its leader, of 2^64 - 1.</param>
+/// <param name="Distance">The distance from its leader to the expected leader, scaled to 2^64 - 1.</param>
+/// <param name="Seniority">Its leader's seniority, scaled to 2^64 - 1.</param>
 /// <param name="Prover">Its leader.</param>
 public readonly record struct BranchFrame(ulong Distance, ulong Seniority, string Prover);
 
-/// <summary>Which of several branches a release follows: to compare with <see cref="ForkChoice"/>, which this chain
-/// goes by.</summary>
+/// <summary>The fork choice of a Quilibrium release, for comparison only. This chain uses
+/// <see cref="ForkChoice"/>.</summary>
 public interface IOtherForkChoice
 {
-    /// <summary>Of the release.</summary>
+    /// <summary>The name of the release.</summary>
     string Name { get; }
 
-    /// <param name="branches">Their frames behind the last common one, oldest first.</param>
-    /// <param name="previous">Index of the one that was followed before: it stays unless another one is better.</param>
-    /// <returns>An index.</returns>
+    /// <param name="branches">The frames of each branch after the common ancestor, oldest first.</param>
+    /// <param name="previous">Index of the current branch, which wins ties.</param>
+    /// <returns>Index of the chosen branch.</returns>
     int Choose(IReadOnlyList<IReadOnlyList<BranchFrame>> branches, int previous);
 }
 
-/// <summary>Release 2.0.1: the branch whose leaders are nearer to those expected. What one branch has more is neither
-/// for nor against it.</summary>
+/// <summary>Release 2.0.1: prefers the branch whose leaders are closer to the expected ones. Frames beyond the length
+/// of the shorter branch are ignored.</summary>
 public sealed class DistanceV201 : IOtherForkChoice
 {
     public string Name => "v2.0.1";
@@ -78,13 +78,13 @@ public sealed class BranchScoreV21 : IOtherForkChoice
     }
 }
 
-/// <summary>What other releases would make of a fork.</summary>
+/// <summary>Compares how Quilibrium's releases would resolve a fork.</summary>
 public static class OtherForkChoices
 {
     public static IReadOnlyList<IOtherForkChoice> All { get; } = [new DistanceV201(), new BranchScoreV21()];
 
-    /// <summary>Those that would follow this branch instead of the head's.</summary>
-    /// <param name="fork">Number of its newest frame that is on the head's branch too.</param>
+    /// <summary>The releases that would prefer this branch to the head's.</summary>
+    /// <param name="fork">Number of its common ancestor with the head.</param>
     /// <param name="end">Its last frame.</param>
     public static IReadOnlyList<string> Preferring(TimeReel reel, ulong fork, FrameNode end)
     {

@@ -2,26 +2,26 @@ using QuilActors.Protocols.Frames;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>What a node wants to be in its chain. It stays so until its operator says otherwise, whatever the others
-/// make of it meanwhile.</summary>
+/// <summary>A node's desired membership state. Only its operator changes it; an eviction, for example, does
+/// not.</summary>
 public enum MemberAim : byte
 {
-    /// <summary>It follows the chain and has no part in it.</summary>
+    /// <summary>It follows the chain without being a member.</summary>
     Out = 0,
 
     /// <summary>It leads, votes and stores.</summary>
     Member = 1,
 
-    /// <summary>It is a member that is away for a while.</summary>
+    /// <summary>It is a paused member.</summary>
     Away = 2,
 }
 
-/// <summary>How a node comes from where it stands to where it wants to be.</summary>
+/// <summary>Reconciles a node's actual membership state with its desired state.</summary>
 public static class OwnPlace
 {
-    /// <summary>What it asks for next; null when it is there, or has to wait.</summary>
-    /// <param name="state">Null for one that never was a member.</param>
-    /// <param name="hasData">It has what the members have.</param>
+    /// <summary>The next request to send; null if the desired state is reached or the node must wait.</summary>
+    /// <param name="state">Null if the node has never been a member.</param>
+    /// <param name="hasData">The node has copied the members' data.</param>
     public static MemberWish? Next(MemberAim aim, MemberState? state, bool hasData) => (aim, state) switch
     {
         (_, MemberState.Leaving) => MemberWish.ConfirmLeave,
@@ -42,7 +42,7 @@ public static class OwnPlace
         _ => MemberAim.Member,
     };
 
-    /// <summary>Whether it must have what the members have to go on.</summary>
+    /// <summary>Whether the node must copy the members' data before its next request.</summary>
     public static bool NeedsData(MemberAim aim, MemberState? state)
         => aim == MemberAim.Member && state is MemberState.Joining or MemberState.Paused;
 }

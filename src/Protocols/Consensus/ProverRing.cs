@@ -22,7 +22,7 @@ public sealed class ProverRing
     public Bytes32 Root => (_root ??= new(MapRoot.Of(
         Members.Select(member => (member.Key, member.ValueHash))))).Value;
 
-    /// <summary>Of the filter and all shards, by shard and address.</summary>
+    /// <summary>The members of the filter and all shards, ordered by shard and address.</summary>
     internal IEnumerable<RingMember> Members => _byShard.Values.SelectMany(members => members);
 
     public static ProverRing Of(IEnumerable<Member> members) => Of(members.Select(RingMember.Of));
@@ -63,11 +63,11 @@ public sealed class ProverRing
     public static int RingsOf(int active)
         => (active + ConsensusLimits.RingMembers - 1) / ConsensusLimits.RingMembers;
 
-    /// <summary>The order in which the filter's members may lead behind the frame of this selector: ring 0 by distance
-    /// to it, then rings 1, 2, .. likewise.</summary>
+    /// <summary>The leader order for the child of the frame with this selector: ring 0 by distance to the selector,
+    /// then rings 1, 2, .. likewise.</summary>
     public IReadOnlyList<RingMember> LeaderOrder(Bytes32 selector)
     {
-        // All who judge or extend one frame ask for the same order.
+        // Cached: validating and extending a frame need the same order.
         if (_order is { } last && last.Selector == selector)
             return last.Members;
         var active = Active(Bytes32.Zero);
@@ -83,7 +83,7 @@ public sealed class ProverRing
         return members;
     }
 
-    /// <summary>How long after the parent's stamp this member may lead; null when it may not.</summary>
+    /// <summary>How long after the parent's timestamp this member may lead; null if it may not.</summary>
     public int? OpeningMilliseconds(Bytes32 selector, Bytes32 address, ConsensusProfile profile)
     {
         var order = LeaderOrder(selector);
@@ -125,8 +125,8 @@ public sealed class ProverRing
         return new ProverRing(next.ToImmutable());
     }
 
-    /// <summary>The same change to one member everywhere.</summary>
-    /// <param name="change">Its record in the filter or a shard; null while it has none.</param>
+    /// <summary>Applies a change to one member in the filter and in every shard.</summary>
+    /// <param name="change">Maps a shard and the member's record in it (null if none) to the new record.</param>
     internal ProverRing With(Bytes32 address, Func<Bytes32, RingMember?, RingMember> change)
     {
         var next = _byShard.ToBuilder();
@@ -142,17 +142,17 @@ public sealed class ProverRing
         return new ProverRing(next.ToImmutable());
     }
 
-    /// <summary>The members of the filter, and the same in these shards instead of those so far.</summary>
+    /// <summary>Replaces the shards by these, each with all members of the filter.</summary>
     internal ProverRing In(IEnumerable<Bytes32> shards) => Of(All.Concat(shards.SelectMany(
         shard => All.Select(member => RingMember.Of(member.Member with { Shard = shard })))));
 
     internal ProverRing Without(Bytes32 address) => new(_byShard.ToImmutableSortedDictionary(
         static pair => pair.Key, pair => pair.Value.RemoveAll(member => member.Address == address)));
 
-    /// <summary>Of the filter, whatever their state, by address.</summary>
+    /// <summary>The members of the filter in any state, ordered by address.</summary>
     public IReadOnlyList<RingMember> All => _byShard.TryGetValue(Bytes32.Zero, out var members) ? members : [];
 
-    /// <summary>A change of what is noted of a member of the filter.</summary>
+    /// <summary>Updates a member's record in the filter only.</summary>
     internal ProverRing Noting(Bytes32 address, Func<RingMember, RingMember> change)
     {
         var next = _byShard.ToBuilder();
@@ -177,7 +177,7 @@ public sealed class ProverRing
 
     sealed record Order(Bytes32 Selector, IReadOnlyList<RingMember> Members);
 
-    /// <summary>In the leader order: ring, distance, address.</summary>
+    /// <summary>The sort key of the leader order: ring, distance, address.</summary>
     readonly record struct Place(int Ring, Bytes32 Distance, RingMember Member) : IComparable<Place>
     {
         public int CompareTo(Place other)

@@ -3,8 +3,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>Old pulses that join the master clock together or not at all: when each follows from the one before and all
-/// delay proofs that were drawn are valid.</summary>
+/// <summary>A batch of old pulses that is imported atomically: each must follow the previous one, and all sampled VDF
+/// proofs must be valid.</summary>
 public sealed class PulseStretch
 {
     PulseStretch(IReadOnlyList<MasterFrame> pulses, IReadOnlyList<(Bytes32 Input, MasterFrame Pulse)> drawn)
@@ -13,12 +13,12 @@ public sealed class PulseStretch
     /// <summary>Ascending.</summary>
     public IReadOnlyList<MasterFrame> Pulses { get; }
 
-    /// <summary>Those whose proofs are checked, with the inputs of these.</summary>
+    /// <summary>The pulses sampled for verification, with their VDF inputs.</summary>
     public IReadOnlyList<(Bytes32 Input, MasterFrame Pulse)> Drawn { get; }
 
-    /// <summary>Null where the pulses do not continue the line.</summary>
-    /// <param name="line">It has pulses. Those that it has already are left out.</param>
-    /// <param name="drawn">By <see cref="SpotChecks.Draw"/>, for each of them.</param>
+    /// <summary>Returns null if the pulses do not continue the master clock.</summary>
+    /// <param name="line">Must not be empty. Pulses that it already has are skipped.</param>
+    /// <param name="drawn">One flag per pulse, from <see cref="SpotChecks.Draw"/>.</param>
     public static PulseStretch? Of(
         MasterLine line, IReadOnlyList<MasterFrame> pulses, IReadOnlyList<bool> drawn, int outputBytes)
     {

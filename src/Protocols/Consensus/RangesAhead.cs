@@ -4,13 +4,13 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>The ranges of frames that other peers fetch while a <see cref="SyncRun"/> is busy with an earlier one.
-/// Nobody waits for such a helper: what is not here at its turn is asked of the run's own peer, and that helper is not
-/// asked again in this run.</summary>
+/// <summary>Prefetches ranges of frames from other peers (helpers) while a <see cref="SyncRun"/> processes an earlier
+/// range. The run never waits for a helper: a late range is requested from the primary peer, and its helper is not used
+/// again in this run.</summary>
 sealed class RangesAhead
 {
-    /// <summary>A range is a quarter of a reel at most, and the run's own peer gives the one behind theirs: helpers on
-    /// another branch cannot lead the head further away than a reorg reaches back.</summary>
+    /// <summary>A range is at most a quarter of the reel, and the primary peer supplies the one after the helpers'.
+    /// Helpers on another branch therefore cannot move the head further than a reorg can undo.</summary>
     const int HelpersMax = 3;
 
     readonly List<Range> _ranges = [];
@@ -19,7 +19,7 @@ sealed class RangesAhead
     /// <summary>The first frame that a helper was asked for.</summary>
     public ulong? First => _ranges.Count == 0 ? null : _ranges[0].Asked.Question.From;
 
-    /// <summary>Shares out the ranges behind one, unless some are out already.</summary>
+    /// <summary>Assigns the ranges after the primary peer's, unless some are still outstanding.</summary>
     /// <param name="last">The last frame that is wanted.</param>
     public IReadOnlyList<AskRange> Plan(GetFrames own, ulong last, IEnumerable<KeyValuePair<PeerId, SyncPeer>> others)
     {
@@ -49,9 +49,8 @@ sealed class RangesAhead
             known.Frames = frames;
     }
 
-    /// <summary>The frames that go on behind the one that was fetched last, if a helper has brought them.</summary>
-    /// <param name="pulseMax">The newest pulse of the run's own peer, who is not to be blamed for lacking others.
-    /// </param>
+    /// <summary>The frames that follow the last fetched one, if a helper has delivered them.</summary>
+    /// <param name="pulseMax">The primary peer's newest pulse. It must not be penalised for lacking later ones.</param>
     public (PeerId Helper, IReadOnlyList<Frame> Frames)? Take(ulong from, Bytes32 parent, ulong pulseMax)
     {
         while (First <= from)

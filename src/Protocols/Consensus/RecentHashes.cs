@@ -2,7 +2,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>Hashes that were met. Full: the one that came first is forgotten.</summary>
+/// <summary>A bounded set of hashes with FIFO eviction.</summary>
 sealed class RecentHashes(int max)
 {
     readonly HashSet<Bytes32> _all = [];

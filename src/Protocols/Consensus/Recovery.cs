@@ -4,11 +4,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>What people decide when a third of the members or more are gone for good, so that nothing becomes final any
-/// more: who goes on, and from when. All who go on must have the same.</summary>
+/// <summary>An operator's override for when a third or more of the members are permanently lost and finality has
+/// stopped. It names the survivors and a frame. All survivors must have the same recovery.</summary>
 /// <param name="Filter">The chain.</param>
-/// <param name="From">In this frame all other members are evicted. It must not be there yet.</param>
-/// <param name="MemberKeys">Those who go on.</param>
+/// <param name="From">The frame in which all other members are evicted. It must not exist yet.</param>
+/// <param name="MemberKeys">The keys of the survivors.</param>
 public sealed record Recovery(Bytes32 Filter, ulong From, IReadOnlyList<Bytes32> MemberKeys)
 {
     public const string Format = "quilactors-recovery/1";
@@ -55,7 +55,7 @@ public sealed record Recovery(Bytes32 Filter, ulong From, IReadOnlyList<Bytes32>
         return System.Text.Encoding.UTF8.GetString(output.ToArray()) + "\n";
     }
 
-    /// <exception cref="GenesisException">The text is none, or is for another network.</exception>
+    /// <exception cref="GenesisException">The text is not a valid recovery for this network.</exception>
     public static Recovery Parse(string text, Genesis genesis)
     {
         try
@@ -78,7 +78,7 @@ public sealed record Recovery(Bytes32 Filter, ulong From, IReadOnlyList<Bytes32>
         }
         catch (JsonException e)
         {
-            throw new GenesisException($"no JSON: {e.Message}");
+            throw new GenesisException($"not valid JSON: {e.Message}");
         }
     }
 
@@ -100,7 +100,7 @@ public sealed record Recovery(Bytes32 Filter, ulong From, IReadOnlyList<Bytes32>
             throw new GenesisException("each recovery must be for a later frame than the one before it");
         Bytes32[] keys = [.. Members(entry)];
         return keys.Length > 0 ? After(previous, filter, frame, keys)
-            : throw new GenesisException("members must name those who go on");
+            : throw new GenesisException("members must list the public key of at least one surviving member");
     }
 
     static string? Text(JsonElement root, string name)

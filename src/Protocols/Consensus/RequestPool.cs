@@ -3,17 +3,17 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>Requests that wait for a frame. Where fees are asked for, the higher one goes first. Full: the oldest of
-/// those with the lowest fee is dropped.</summary>
-/// <param name="chargesFees">Else a fee counts for nothing: nobody has looked whether it can be paid.</param>
+/// <summary>The mempool: requests that wait for a frame, highest fee first if the network charges fees. When it is
+/// full, the oldest request with the lowest fee is dropped.</summary>
+/// <param name="chargesFees">If false, fees are ignored, since nobody has checked that they can be paid.</param>
 public sealed class RequestPool(
     int requestsMax = ConsensusLimits.RequestPoolMax, long bytesMax = ConsensusLimits.RequestPoolBytesMax,
     bool chargesFees = false)
 {
-    /// <summary>A coin pays once, so more would take room for nothing; a few, since one may be sent anew.</summary>
+    /// <summary>Requests per fee coin. Only one can succeed, but a few are allowed for resubmissions.</summary>
     internal const int PerCoinMax = 4;
 
-    /// <summary>Free ones of one signer: an entry for each shard.</summary>
+    /// <summary>Free requests per signer: enough for one entry per shard.</summary>
     const int FreeMax = 1 << ConsensusLimits.ShardBitsMax;
 
     readonly Dictionary<Bytes32, Waiting> _byHash = [];
@@ -30,14 +30,14 @@ public sealed class RequestPool(
     public IEnumerable<Request> All => _order.Select(static waiting => waiting.Request);
 
     /// <summary>Keeps a request whose form was checked.</summary>
-    /// <returns>False when it is there already, or there is no room for it.</returns>
+    /// <returns>False if it is a duplicate or exceeds a limit.</returns>
     public bool Add(Request request)
     {
         var hash = request.RequestHash();
         var others = _byPayer.GetValueOrDefault(PayerOf(request));
         if (_byHash.ContainsKey(hash) || (chargesFees && others >= (request.Fee == 0 ? FreeMax : PerCoinMax)))
             return false;
-        // No fee may keep the entries of shards out.
+        // Shard updates outrank any fee.
         var worth = !chargesFees ? 0 : request.Kind == (byte)RequestKind.ShardUpdate ? UInt128.MaxValue : request.Fee;
         var waiting = new Waiting(request, hash, Canonical.ToArray(request).Length, worth, _arrivals++);
         _order.Add(_byHash[hash] = waiting);
@@ -60,15 +60,15 @@ public sealed class RequestPool(
         Bytes -= waiting.SizeBytes;
     }
 
-    /// <summary>Drops what can be in no frame behind the head any more.</summary>
+    /// <summary>Drops expired requests.</summary>
     public void Forget(ulong headNumber)
     {
         foreach (var waiting in _order.Where(waiting => waiting.Request.Expires <= headNumber).ToArray())
             Remove(waiting.Hash);
     }
 
-    /// <summary>What a child of <paramref name="parent"/> includes: by fee and arrival up to the bounds, then in the
-    /// order that the frame needs.</summary>
+    /// <summary>Selects the requests for a child of <paramref name="parent"/> by fee and arrival, up to the limits, and
+    /// sorts them by hash.</summary>
     public IReadOnlyList<Request> Cut(FrameNode parent, int bytesLeft)
     {
         var chosen = new SortedDictionary<Bytes32, Request>();

@@ -6,13 +6,13 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>Which shards a chain has, once a member has asked for others than those of the genesis. From that wish on
-/// each shard takes one more entry, its last. When all have it, the next generation takes their place; the last entries
-/// are kept until each of the new shards has an entry of its own. Only then does another wish count.</summary>
-/// <param name="Generation">Of the shards that take entries.</param>
+/// <summary>The chain's resharding state. After a reshard request each shard accepts one more entry, its last. When all
+/// have it, the next generation replaces them. The last entries are kept until every new shard has an entry of its own,
+/// and only then is another request accepted.</summary>
+/// <param name="Generation">The generation of the current shards.</param>
 /// <param name="ShardBits">There are 2^bits of them.</param>
-/// <param name="Wanted">The bits of the next generation; null when nobody wants one.</param>
-/// <param name="Since">The frame whose state was the first with that wish, or else with this generation.</param>
+/// <param name="Wanted">The shard bits of the next generation; null if none is requested.</param>
+/// <param name="Since">The first frame whose state had that request or, without one, this generation.</param>
 /// <param name="Closed">The last entries of the generation before, by shard address.</param>
 public sealed record Resharding(
     uint Generation, int ShardBits, int? Wanted, ulong Since, ImmutableSortedDictionary<Bytes32, ShardCommit> Closed)
@@ -29,20 +29,20 @@ public sealed record Resharding(
         writer.B32(MapRoot.Of(Closed.Select(static pair => (pair.Key, pair.Value.Entry.ValueHash()))));
     });
 
-    /// <summary>Of a chain whose state has none.</summary>
+    /// <summary>The state of a chain that has never been resharded.</summary>
     public static Resharding First(Genesis genesis)
         => new(0, genesis.ShardBits, null, 0, ImmutableSortedDictionary<Bytes32, ShardCommit>.Empty);
 
-    /// <summary>A member's wish is executed.</summary>
-    /// <param name="frame">Whose state it will be.</param>
-    /// <returns>Null when it counts for nothing.</returns>
+    /// <summary>Executes a reshard request.</summary>
+    /// <param name="frame">The frame whose state is being computed.</param>
+    /// <returns>Null if the request is refused.</returns>
     internal Resharding? After(Reshard wish, ulong frame)
         => IsSteady && wish.Generation == Generation + 1 && wish.Generation <= ShardPlacement.GenerationMax
             && Math.Abs(wish.ShardBits - ShardBits) == 1 && wish.ShardBits <= ConsensusLimits.ShardBitsMax
             ? this with { Wanted = wish.ShardBits, Since = frame }
             : null;
 
-    /// <summary>The state behind the entries that were executed for a frame.</summary>
+    /// <summary>Advances resharding after a frame's shard entries have been executed.</summary>
     internal ChainState Settle(ChainState state, Bytes32 app, ulong frame)
     {
         if (IsSteady || state.Shards.Count < 1 << ShardBits)

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>A member with what follows from its record.</summary>
+/// <summary>A member's committed record with the values derived from the chain.</summary>
 /// <param name="Member">Its record, as committed.</param>
 /// <param name="MissRun">Consecutive challenges it missed; follows from the chain, hence is not committed.</param>
 /// <param name="Key">Its key in the ring trie.</param>
@@ -15,7 +15,7 @@ public sealed record RingMember(Member Member, ulong MissRun, Bytes32 Key, Bytes
     /// <summary>Number of the frame that brought it into its present state.</summary>
     public ulong Since { get; init; }
 
-    /// <summary>The head at its newest wish that was granted: an older one never counts again.</summary>
+    /// <summary>The frame number in its last granted request. Older requests are ignored as replays.</summary>
     public ulong Asked { get; init; }
 
     /// <summary>Final checkpoints in a row that it did not vote on.</summary>
@@ -23,8 +23,8 @@ public sealed record RingMember(Member Member, ulong MissRun, Bytes32 Key, Bytes
 
     public static RingMember Of(Member member) => new(member, 0, member.Key(), member.ValueHash());
 
-    /// <summary>It answered in <paramref name="frame"/>: one more, less the square of the run of misses that ends.
-    /// </summary>
+    /// <summary>Records a proof in <paramref name="frame"/>. Seniority loses the square of the preceding run of misses,
+    /// then gains one.</summary>
     internal RingMember Answered(ulong frame)
     {
         var penalty = (UInt128)MissRun * MissRun;

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>What moves a member: its own wishes, and what the others know of it.</summary>
+/// <summary>The kind of a membership change: a member's request, or a penalty.</summary>
 enum RingStep : byte
 {
     Join = MemberWish.Join,
@@ -18,17 +18,17 @@ enum RingStep : byte
     /// <summary>It was silent for too long.</summary>
     Evict,
 
-    /// <summary>It broke the rules.</summary>
+    /// <summary>It equivocated.</summary>
     Kick,
 }
 
-/// <summary>A step that a frame brought. It is taken once that frame is final, so no two branches that could both
-/// become final have other members.</summary>
+/// <summary>A membership change included in a frame. It takes effect once that frame is final, so two branches that
+/// could both become final have the same members.</summary>
 /// <param name="Frame">Number of that frame.</param>
-/// <param name="Step">Which.</param>
-/// <param name="PublicKey">Whose.</param>
-/// <param name="Subject">Whom it admits.</param>
-/// <param name="Asked">The head when it was asked.</param>
+/// <param name="Step">The kind of change.</param>
+/// <param name="PublicKey">The member concerned, or the sponsor of an admission.</param>
+/// <param name="Subject">The key being admitted.</param>
+/// <param name="Asked">Number of the head when the request was signed.</param>
 sealed record RingChange(ulong Frame, RingStep Step, Bytes32 PublicKey, Bytes32 Subject, ulong Asked)
 {
     public const int BytesExact = (2 * 8) + 1 + (2 * Bytes32.Length);
@@ -46,11 +46,11 @@ sealed record RingChange(ulong Frame, RingStep Step, Bytes32 PublicKey, Bytes32 
         => new(reader.U64(), (RingStep)reader.U8(), reader.B32(), reader.B32(), reader.U64());
 }
 
-/// <summary>Members on their way, at one state of a branch.</summary>
+/// <summary>The membership changes in progress at one state of a branch.</summary>
 /// <param name="Tallied">The newest checkpoint whose silent voters were noted.</param>
 /// <param name="Changed">The frame in which the Active members changed last.</param>
-/// <param name="Waiting">Steps of frames that are not final, oldest first.</param>
-/// <param name="Admitted">Whose key each member wants to see among them, by the member's address.</param>
+/// <param name="Waiting">Changes that have not taken effect yet, oldest first.</param>
+/// <param name="Admitted">The key that each member sponsors, by the member's address.</param>
 sealed record RingMoves(
     ulong Tallied, ulong Changed, ImmutableQueue<RingChange> Waiting,
     ImmutableSortedDictionary<Bytes32, Bytes32> Admitted)

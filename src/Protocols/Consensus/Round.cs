@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>What the chain of this node does now.</summary>
+/// <summary>The current phase of this node's chain.</summary>
 public enum ChainPhase
 {
     Starting,
@@ -15,42 +15,43 @@ public enum ChainPhase
     Degraded,
 }
 
-/// <summary>It is this node's turn on this parent from that time on; null when it is never.</summary>
+/// <summary>When this node may lead on a parent. The time is null if it may not lead at all.</summary>
 public sealed record LeaderTurn(FrameNode Parent, int Position, Instant? Opens);
 
-/// <summary>What a <see cref="Round"/> wants to be done.</summary>
+/// <summary>An effect that a <see cref="Round"/> asks its host to execute.</summary>
 public abstract record RoundEffect;
 
-/// <summary>To the work pool: everything that answers this frame's challenge. Answer: <see cref="WorkCut"/>.</summary>
+/// <summary>Asks the work pool for all proofs that answer this frame's challenge. Reply:
+/// <see cref="WorkCut"/>.</summary>
 public sealed record CutWork(FrameNode Challenge) : RoundEffect;
 
 public sealed record WorkCut(FrameNode Challenge, IReadOnlyList<WorkSummary> Work);
 
-/// <summary>Compute the delay proof of this header. Answer: <see cref="Round.OnProved"/> or
+/// <summary>Compute the VDF proof of this header. Reply: <see cref="Round.OnProved"/> or
 /// <see cref="Round.OnNotProved"/>.</summary>
-/// <param name="Run">Not used twice.</param>
+/// <param name="Run">A unique id of the computation.</param>
 public sealed record ProveFrame(ulong Run, FrameHeader Header) : RoundEffect;
 
-/// <summary>The proof is of no use any more.</summary>
+/// <summary>Cancel a proof that is no longer needed.</summary>
 public sealed record StopProving(ulong Run) : RoundEffect;
 
-/// <summary>Sign this own frame and store it before it is sent. Answer: <see cref="Round.OnStored"/>.</summary>
+/// <summary>Sign this node's frame and persist it before it is sent. Reply: <see cref="Round.OnStored"/>.</summary>
 public sealed record ProposeFrame(Frame Frame) : RoundEffect;
 
-/// <summary>Have this own frame judged, and publish it: it is in the journal.</summary>
+/// <summary>Validate and publish this node's frame, which is now in the journal.</summary>
 public sealed record PublishFrame(Frame Frame) : RoundEffect;
 
-/// <summary>The rounds of one chain as this node sees them. Recovering -> Syncing -> Following &lt;-> Leading (collect,
-/// prove, publish); Degraded while there are too few peers. Give it what happens, and carry out in order what
-/// <see cref="TryTake"/> gives.</summary>
+/// <summary>The state machine of frame production: Recovering -> Syncing -> Following &lt;-> Leading (collect, prove,
+/// publish), or Degraded while there are too few peers. Feed it events, and execute the effects from
+/// <see cref="TryTake"/> in order.</summary>
 /// <param name="self">Address of this node.</param>
-/// <param name="peersMin">Peers that must be heard to lead.</param>
+/// <param name="peersMin">Responsive peers required to lead.</param>
 public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
 {
     /// <summary>A node this many frames behind the best head it knows does not lead.</summary>
     const ulong BehindMax = 2;
 
-    /// <summary>A node that just became able to lead waits at most so many slots.</summary>
+    /// <summary>The longest delay, in slots, for a node that has just become able to lead.</summary>
     const int StaggerSlotsMax = 4;
 
     readonly TimeSpan _slot = TimeSpan.FromMilliseconds(rules.Profile.SlotMilliseconds);
@@ -84,10 +85,10 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
 
     public int Peers => _around.Peers;
 
-    /// <summary>Frames of this node that the head changed to.</summary>
+    /// <summary>Count of this node's frames applied to the head's branch.</summary>
     public ulong Made { get; private set; }
 
-    /// <summary>Frames of others that the head changed to.</summary>
+    /// <summary>Count of other nodes' frames applied to the head's branch.</summary>
     public ulong Followed { get; private set; }
 
     public (ChainPhase Phase, string Reason) Phase
@@ -118,9 +119,9 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
 
     public bool TryTake(out RoundEffect effect) => _effects.TryDequeue(out effect!);
 
-    /// <summary>The chain was read.</summary>
-    /// <param name="unsent">An own frame on the head that may not have been sent: there must never be another one.
-    /// </param>
+    /// <summary>The chain has been recovered from the journal.</summary>
+    /// <param name="unsent">This node's stored child of the head, possibly never sent. Signing another would be
+    /// equivocation.</param>
     public void OnReady(FrameNode head, Frame? unsent)
     {
         Head = head;
@@ -145,14 +146,14 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
 
     public void OnPulse(MasterLine line) => _line = line;
 
-    /// <summary>The mesh reports that frames may include, all of them.</summary>
+    /// <summary>Replaces the mesh reports available for inclusion.</summary>
     public void OnMesh(IReadOnlyList<MeshReport> reports) => _mesh = reports;
 
-    /// <summary>The votes that frames may include, and the breaches that were proved; all of them.</summary>
+    /// <summary>Replaces the votes and the evidence available for inclusion.</summary>
     public void OnVotes(IReadOnlyList<Vote> votes, IReadOnlyList<Evidence> breaches)
         => (_votes, _breaches) = (votes, breaches);
 
-    /// <summary>What members ask for; all of it.</summary>
+    /// <summary>Replaces the membership requests available for inclusion.</summary>
     public void OnWishes(IReadOnlyList<MemberOp> wishes) => _wishes = wishes;
 
     public void OnSync(SyncState sync)
@@ -174,7 +175,7 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
             OnAround(around => around.OtherMembers = others);
     }
 
-    /// <summary>Something around this node changed.</summary>
+    /// <summary>The node's connectivity or clock status changed.</summary>
     public void OnAround(Action<Surroundings> change)
     {
         change(_around);
@@ -195,8 +196,8 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
         Schedule();
     }
 
-    /// <summary>A node that just became able to lead waits by its position, so that not all who waited lead at once.
-    /// </summary>
+    /// <summary>Sets the deadline for leading. A node that has just become able to lead waits according to its
+    /// position, so that nodes which were waiting do not all lead at once.</summary>
     void Schedule()
     {
         if (!MaySign && _draft is not null)
@@ -215,7 +216,7 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
         _collectedAt = new[] { _collectedAt, Now + TimeSpan.FromMilliseconds(rules.Profile.CollectMilliseconds) }.Min();
         if (_turn is not { Opens: { } opens } turn)
         {
-            // It was a member of the last head's state.
+            // Clear a deadline left from a head at which this node was still a member.
             Deadline = null;
             return;
         }
@@ -261,7 +262,7 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
         _effects.Enqueue(new ProposeFrame(new Frame(header with { VdfOutput = proof }, body)));
     }
 
-    /// <summary>A run that gave no proof is begun again with a new cut.</summary>
+    /// <summary>The proof failed. A new frame is drafted a slot later.</summary>
     public void OnNotProved(ulong run)
     {
         if (!IsProving(run))
@@ -270,6 +271,6 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
         Deadline = Now + _slot;
     }
 
-    /// <param name="frame">The one that the journal has on its parent.</param>
+    /// <param name="frame">The frame that the journal holds for that parent.</param>
     public void OnStored(Frame frame) => _effects.Enqueue(new PublishFrame(frame));
 }

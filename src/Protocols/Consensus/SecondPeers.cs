@@ -4,17 +4,17 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>The others who are given a question of a <see cref="SyncRun"/> while its own peer does not answer: one
-/// packet that is lost again and again holds up a connection for seconds, and seldom two at once.</summary>
+/// <summary>Hedged requests: sends a <see cref="SyncRun"/>'s request to other peers while the primary peer has not
+/// answered. Repeated packet loss can stall one connection for seconds, but rarely two at once.</summary>
 sealed class SecondPeers(SyncMessage question, Instant now)
 {
-    /// <summary>A node that lacks more frames waits for large answers, which a second one would only slow down.
-    /// </summary>
+    /// <summary>The largest lag at which requests are hedged. Beyond it replies are large, and duplicates would slow
+    /// them down.</summary>
     public const ulong BehindMax = 64;
 
     const int PeersMax = 3;
 
-    /// <summary>A packet that was lost once has come by then.</summary>
+    /// <summary>Long enough for one retransmission of a lost packet.</summary>
     static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(300);
 
     readonly List<AskSecond> _asked = [];
@@ -22,7 +22,8 @@ sealed class SecondPeers(SyncMessage question, Instant now)
     /// <summary>When <see cref="Next"/> is due; null when enough were asked.</summary>
     public Instant? Due { get; private set; } = now + Patience;
 
-    /// <summary>To the one with the most frames, of those who can answer and were not asked.</summary>
+    /// <summary>A request to the peer with the highest head among those that can answer and were not asked
+    /// yet.</summary>
     public AskSecond? Next(IEnumerable<KeyValuePair<PeerId, SyncPeer>> others, Instant at)
     {
         var second = others.Where(other => CanAnswer(other.Value) && !_asked.Exists(ask => ask.Peer == other.Key))
@@ -34,7 +35,7 @@ sealed class SecondPeers(SyncMessage question, Instant now)
         return second;
     }
 
-    /// <summary>Whether it is an answer to this question that the run can go on with.</summary>
+    /// <summary>Whether this is a usable reply to one of these requests.</summary>
     public bool Fits(SecondAnswered answered) => _asked.Exists(ask => ReferenceEquals(ask, answered.Asked))
         && answered.Reply is SelectorsReply or FramesReply { Frames.Count: > 0 } or MastersReply { Masters.Count: > 0 };
 

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>A shard's committed entry with what made it.</summary>
+/// <summary>A shard's committed entry and its origin.</summary>
 /// <param name="Entry">The entry.</param>
 /// <param name="Cut">The batches it covers.</param>
 /// <param name="BaseFrame">The frame at which it was made.</param>

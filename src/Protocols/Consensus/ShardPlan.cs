@@ -3,28 +3,30 @@ using QuilActors.Protocols.Hypergraph.Replication;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>What a head of the chain asks of a node's shards.</summary>
-/// <param name="Placement">The shards that take entries.</param>
-/// <param name="Known">What the chain's state says of them.</param>
-/// <param name="IsFinal">No other branch can take back the wish for others, or else that they are these.</param>
+/// <summary>The shard layout that the chain's head requires of a node.</summary>
+/// <param name="Placement">The current shards.</param>
+/// <param name="Known">The chain's resharding state.</param>
+/// <param name="IsFinal">The reshard request or, without one, the switch to these shards is final.</param>
 public sealed record ShardPlan(ShardPlacement Placement, Resharding Known, bool IsFinal)
 {
-    /// <summary>Nodes shall have these shards. Who wants others has waited until most nodes had them.</summary>
+    /// <summary>Nodes must run these shards. A further request implies this, since its sender waited until most nodes
+    /// had them.</summary>
     public bool IsDecided => IsFinal || Known.Wanted is not null;
 
-    /// <summary>They shall make their last entries.</summary>
+    /// <summary>The shards must commit their last entries.</summary>
     public bool IsClosing => IsFinal && Known.Wanted is not null;
 
-    /// <returns>Null where nobody has ever asked for other shards.</returns>
+    /// <returns>Null if there has never been a reshard request.</returns>
     public static ShardPlan? Of(Genesis genesis, ChainState state) => state.Resharding is { } known
         ? new(new ShardPlacement(genesis.App, known.ShardBits, known.Generation), known, state.Final >= known.Since)
         : null;
 
-    /// <summary>Whether the chain has an entry of each shard of a generation, with all that they inherited.</summary>
+    /// <summary>Whether every shard of a generation has committed an entry with all its migrated data.</summary>
     public bool HasSettled(uint generation)
         => Known.Generation > generation || (Known.Generation == generation && Known.Closed.IsEmpty);
 
-    /// <summary>The cut of the last entry of a shard; null when that is not kept any more, or not yet.</summary>
+    /// <summary>The version vector of a shard's last entry; null if it does not exist yet or is no longer
+    /// kept.</summary>
     public VersionVector? LastCutOf(uint shard)
         => Known.Closed.TryGetValue(Placement.ShardAddress(shard), out var last)
             ? EntryDesk.VersionsOf(last.Cut)

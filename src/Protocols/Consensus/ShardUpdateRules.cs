@@ -6,12 +6,12 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>When a shard update takes effect.</summary>
+/// <summary>The validity rules for shard updates.</summary>
 static class ShardUpdateRules
 {
-    /// <summary>False for anything that is not a well-made update of a known shard, signed by two thirds of its Active
-    /// provers, that covers more than the entry before it.</summary>
-    /// <param name="isClosing">Other shards are wanted: each takes its last entry, and no other.</param>
+    /// <summary>Accepts a well-formed update of a known shard that is signed by two thirds of its Active provers and
+    /// covers more than the previous entry.</summary>
+    /// <param name="isClosing">Resharding was requested, so only a shard's last entry is accepted.</param>
     public static bool TryApply(
         Request request, ulong frame, ImmutableSortedDictionary<Bytes32, ShardCommit> shards, ProverRing ring,
         bool isClosing, out ShardCommit commit)
@@ -31,14 +31,14 @@ static class ShardUpdateRules
         return true;
     }
 
-    /// <summary>Chunks are of 1,024 bytes, the last of each blob shorter; the index has no segments.</summary>
+    /// <summary>Chunks have 1,024 bytes, except the last of each blob. The index has no segments.</summary>
     static bool IsConsistent(ShardEntry entry)
         => entry.Bytes <= (ulong)entry.LeafCount * FrameLimits.ChunkBytesMax && entry.Bytes >= entry.LeafCount
             && entry.LeafCount == 0 == entry.ChunkRoot.IsZero && entry.IndexRoot.IsZero
             && entry.Segments is 0 or ShardEntry.Last;
 
-    /// <summary>Covers all batches that the entry before covers, and one more; or the same with another chunk root, as
-    /// when all began to make it in a new form. A last entry need not cover more.</summary>
+    /// <summary>The update must cover more batches than the previous entry, or the same ones with another chunk root
+    /// (after a change of the root's format). A last entry need not cover more.</summary>
     static bool IsNewer(ShardUpdate update, ShardCommit before)
     {
         if (before.Entry.IsLast)

@@ -3,28 +3,28 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>Which delay proofs are checked by who was away for long. What no reorg can undo any more is checked by
-/// sample: forging a few proofs gains seconds, forging many is found at once. Everything newer is checked whole. Links,
-/// signatures, leaders and execution always are.</summary>
+/// <summary>Sampled verification of VDF proofs during a long sync. Proofs deeper than any reorg are sampled: forging a
+/// few gains only seconds, and forging many is detected at once. Newer proofs are all verified, and links, signatures,
+/// leaders and execution always are.</summary>
 public static class SpotChecks
 {
-    /// <summary>One proof of so many is checked.</summary>
+    /// <summary>On average one proof in this many is verified.</summary>
     public const int OneOf = 64;
 
-    /// <summary>Whether a frame is so old that a sample will do: by its stamp and by what the peer has. A peer that
-    /// claims more than it has can only give frames a sample that are long past anyway.</summary>
-    /// <param name="head">Number of the head that the peer told.</param>
+    /// <summary>Whether a frame is old enough for sampling, both by timestamp and by depth below the peer's head. A
+    /// peer that overstates its head therefore affects only frames that are old anyway.</summary>
+    /// <param name="head">Number of the head that the peer reported.</param>
     /// <param name="now">By this node's own clock.</param>
-    /// <param name="reelFrames">Frames behind the head that a branch may fork from.</param>
+    /// <param name="reelFrames">The maximum reorg depth, in frames.</param>
     public static bool IsSettled(
         FrameHeader header, ulong head, Instant now, ConsensusProfile profile, int reelFrames)
         => header.Number + (ulong)reelFrames <= head
             && now - header.Timestamp > TimeSpan.FromMilliseconds(profile.SlotMilliseconds) * reelFrames;
 
-    /// <summary>The newest pulse that is so old that a sample will do; 0 for none. The clock has no forks, so that one
-    /// forged pulse would part a node from all others: two peers must have given the same pulses.</summary>
-    /// <param name="one">The newest pulse that one of them told.</param>
-    /// <param name="other">The newest one that the other told.</param>
+    /// <summary>The newest pulse that is old enough for sampling; 0 for none. The master clock has no forks, so one
+    /// forged pulse would isolate a node. Two peers must therefore supply the same pulses.</summary>
+    /// <param name="one">The newest pulse that one peer reported.</param>
+    /// <param name="other">The newest pulse that the other peer reported.</param>
     public static ulong SettledUpTo(ulong one, ulong other, int reelFrames)
         => Math.Max(Math.Min(one, other), (ulong)reelFrames) - (ulong)reelFrames;
 
@@ -33,8 +33,8 @@ public static class SpotChecks
         => one.Count == other.Count && one.Zip(other).All(pair => pair.First.Number == pair.Second.Number
             && pair.First.VdfOutput.Span.SequenceEqual(pair.Second.VdfOutput.Span));
 
-    /// <summary>Draws the proofs that are checked.</summary>
-    /// <param name="random">A byte for each, that nobody could foresee when the proofs were made.</param>
+    /// <summary>Samples the proofs to verify.</summary>
+    /// <param name="random">One byte per proof, unpredictable when the proofs were made.</param>
     public static IReadOnlyList<bool> Draw(ReadOnlySpan<byte> random)
     {
         var drawn = new bool[random.Length];

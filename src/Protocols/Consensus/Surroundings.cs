@@ -2,30 +2,30 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>What around a node keeps it from leading: peers that are not there or cannot be heard, and a clock that is
-/// not theirs: frames with its stamps would all be undone.</summary>
-/// <param name="peersMin">Peers that must be heard.</param>
+/// <summary>The preconditions for leading: enough connected and responsive peers, and a clock that agrees with theirs.
+/// Frames with timestamps from a wrong clock would all be undone.</summary>
+/// <param name="peersMin">The number of responsive peers required.</param>
 public sealed class Surroundings(int peersMin)
 {
     readonly HashSet<PeerId> _peers = [], _silent = [];
     ClockVerdict _clock;
 
-    /// <summary>Connected ones.</summary>
+    /// <summary>The number of connected peers.</summary>
     public int Peers => _peers.Count;
 
     /// <summary>Other members that are expected to run. No more peers than these are required.</summary>
     internal int OtherMembers { get; set; } = int.MaxValue;
 
-    /// <summary>In one line, or null.</summary>
+    /// <summary>Why the node cannot lead, in one line; null if it can.</summary>
     public string? Fault
     {
         get
         {
             var needed = Math.Min(peersMin, OtherMembers);
             if (_peers.Count < needed)
-                return $"NoPeers: {_peers.Count} of at least {needed} to lead";
+                return $"NoPeers: {_peers.Count} connected, at least {needed} needed to lead";
             if (_peers.Count - _silent.Count < needed)
-                return $"Alone: {_silent.Count} of {_peers.Count} peers cannot be heard; see this machine's network";
+                return $"Alone: {_silent.Count} of {_peers.Count} peers do not respond; check this machine's network";
             return _clock.IsOff ? $"Clock: {_clock.Text}" : null;
         }
     }
@@ -38,7 +38,7 @@ public sealed class Surroundings(int peersMin)
         _silent.Remove(peer);
     }
 
-    /// <summary>It is connected, and nothing comes from it.</summary>
+    /// <summary>The peer is connected but unresponsive.</summary>
     public void OnSilent(PeerId peer)
     {
         _peers.Add(peer);

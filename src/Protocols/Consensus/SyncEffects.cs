@@ -4,21 +4,21 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>What a <see cref="ChainSync"/> wants to be done.</summary>
+/// <summary>An effect that a <see cref="ChainSync"/> asks its host to execute.</summary>
 public abstract record SyncEffect;
 
 /// <summary>Ask this peer. Its answer comes by <see cref="ChainSync.OnReply"/>, or <see cref="ChainSync.OnFailed"/>.
 /// </summary>
 public sealed record AskPeer(PeerId Peer, SyncMessage Question) : SyncEffect;
 
-/// <summary>Ask this peer for frames that are needed later. Answer: <see cref="RangeAnswered"/>, which unlike a bare
-/// reply cannot be taken for that to another question.</summary>
+/// <summary>Prefetch frames from this peer. Reply: <see cref="RangeAnswered"/>, which carries the request so that it
+/// cannot be mistaken for the reply to another one.</summary>
 public sealed record AskRange(PeerId Peer, GetFrames Question) : SyncEffect;
 
 /// <param name="Reply">Null when none came.</param>
 public sealed record RangeAnswered(AskRange Asked, SyncMessage? Reply);
 
-/// <summary>Ask this peer what another one has not answered yet. Answer: <see cref="SecondAnswered"/>.</summary>
+/// <summary>A hedged request: repeat an unanswered request to this peer. Reply: <see cref="SecondAnswered"/>.</summary>
 public sealed record AskSecond(PeerId Peer, SyncMessage Question) : SyncEffect;
 
 /// <param name="Reply">Null when none came.</param>
@@ -32,48 +32,48 @@ public sealed record ReadSelectors(IReadOnlyList<ulong> Numbers) : SyncEffect;
 public sealed record BranchSelectors(IReadOnlyList<ulong> Numbers, IReadOnlyList<Bytes32> Selectors);
 
 /// <summary>Pulses fetched from a peer, ascending. Answered only by <see cref="MastersRefused"/>.</summary>
-/// <param name="Drawn">Old pulses that another peer gave too: whose delay proofs are checked. Null: all.</param>
+/// <param name="Drawn">For old pulses that a second peer confirmed, which VDF proofs to verify. Null means all.</param>
 public sealed record ImportMasters(IReadOnlyList<MasterFrame> Frames, IReadOnlyList<bool>? Drawn = null) : SyncEffect;
 
-/// <summary>An imported pulse does not join, nor do those behind it.</summary>
-/// <param name="IsForged">Else it could not be checked.</param>
+/// <summary>An imported pulse was refused, and with it all later ones.</summary>
+/// <param name="IsForged">True if it is invalid; false if it could not be verified.</param>
 public sealed record MastersRefused(ulong Number, bool IsForged);
 
-/// <summary>Judge this frame. Answer: <see cref="FrameJudged"/>.</summary>
-/// <param name="Source">The peer it came from; null for an own one.</param>
-/// <param name="IsSpared">It is of long ago, and its delay proof was not drawn for a check.</param>
+/// <summary>Validate this frame. Reply: <see cref="FrameJudged"/>.</summary>
+/// <param name="Source">The peer that sent it; null for this node's own.</param>
+/// <param name="IsSpared">Skip the VDF proof: the frame is old and was not sampled.</param>
 public sealed record JudgeFrame(Frame Frame, PeerId? Source, bool IsSpared = false) : SyncEffect
 {
     /// <summary>The headers that came after it, unverified; see <see cref="WorkWitnesses"/>.</summary>
     internal IReadOnlyList<FrameHeader> Successors { get; init; } = [];
 }
 
-/// <summary>Judge the branch of this peer, which parted from this node's before the reel began. Answers:
+/// <summary>Validate this peer's branch, which diverged before the oldest frame of the reel. Replies:
 /// <see cref="BranchJudging"/>, then <see cref="BranchJudged"/> or <see cref="BranchRefused"/>.</summary>
-/// <param name="Head">Number of its head, as the peer told.</param>
+/// <param name="Head">Number of the head that the peer reported.</param>
 public sealed record JudgeBranch(PeerId Peer, ulong Head) : SyncEffect;
 
-/// <summary>The judge of a branch has come to this frame.</summary>
+/// <summary>Progress: a branch has been validated up to this frame.</summary>
 public sealed record BranchJudging(PeerId Peer, ulong Number);
 
 /// <summary>All frames of the branch are valid.</summary>
-/// <param name="Start">What a chain can begin with to go on with it; null where it is too short.</param>
+/// <param name="Start">The snapshot to install for this branch; null if the branch is too short.</param>
 /// <param name="From">Number of a final frame that it shares with this node's branch.</param>
-/// <param name="Checkpoints">Selectors of its checkpoints behind that frame.</param>
+/// <param name="Checkpoints">Selectors of its checkpoints after that frame.</param>
 public sealed record BranchJudged(
     PeerId Peer, FrameNode Head, ChainStart? Start, ulong From,
     IReadOnlyDictionary<ulong, Bytes32> Checkpoints)
 {
-    /// <summary>Whether to leave this node's branch for it. Votes decide before work does, and no final frame is ever
-    /// left.</summary>
+    /// <summary>Whether to switch to this branch. Votes take precedence over work, and a final frame is never
+    /// abandoned.</summary>
     /// <param name="fork">The newest frame that both may share.</param>
-    /// <param name="head">Of this node's branch.</param>
-    /// <param name="hasFinal">Whether that has the frame which is final.</param>
-    /// <param name="hasJustified">Whether it has the justified one.</param>
+    /// <param name="head">This node's head.</param>
+    /// <param name="hasFinal">Whether this node's branch contains the final checkpoint.</param>
+    /// <param name="hasJustified">Whether it contains the justified checkpoint.</param>
     public bool IsBetterThan(
         ulong fork, FrameNode head, Checkpoint final, bool hasFinal, Checkpoint justified, bool hasJustified)
         => (!hasFinal || LeadsOver(final))
-            // Its own frames may have the votes that made some of them final.
+            // The branch's own frames may carry votes that finalize it beyond the fork.
             && (Head.State.Final > fork
                 || (hasJustified == LeadsOver(justified) ? ForkChoice.IsBetter(Head, head) : !hasJustified));
 
@@ -81,54 +81,54 @@ public sealed record BranchJudged(
         || (Checkpoints.TryGetValue(checkpoint.Number, out var selector) && selector == checkpoint.Selector);
 }
 
-/// <summary>Why a branch was not judged to its end.</summary>
+/// <summary>Why the validation of a branch stopped early.</summary>
 public enum BranchFault
 {
-    /// <summary>Nothing is wrong with it: another time.</summary>
+    /// <summary>No fault was found; retry later.</summary>
     None,
 
-    /// <summary>No honest peer has it.</summary>
+    /// <summary>The branch is invalid.</summary>
     Forged,
 
     /// <summary>It lacks a frame that is final here.</summary>
     LeavesFinal,
 
-    /// <summary>Frames or pulses are not kept any more without which nobody can judge it.</summary>
+    /// <summary>Frames or pulses needed to validate it have been pruned.</summary>
     FramesGone,
 }
 
 public sealed record BranchRefused(PeerId Peer, string Reason, BranchFault Fault);
 
-/// <summary>Leave this node's branch for a better one.</summary>
+/// <summary>Switch to a better branch by installing its snapshot.</summary>
 /// <param name="Fork">The newest frame that both share, or an older one.</param>
 public sealed record TakeBranch(ChainStart Start, ulong Fork) : SyncEffect;
 
-/// <summary>This frame will be judged soon: have its delay proof checked meanwhile.</summary>
+/// <summary>This frame will be validated soon: verify its VDF proof in advance.</summary>
 public sealed record ExpectFrame(FrameHeader Header) : SyncEffect;
 
-/// <summary>Tell by <see cref="ChainSync.OnStored"/>, once for each journal that follows the chain's, when all up to
-/// this frame is stored.</summary>
+/// <summary>A write barrier: call <see cref="ChainSync.OnStored"/> once for each journal derived from the chain's, when
+/// it has stored everything up to this frame.</summary>
 public sealed record StoreFrames(ulong Number) : SyncEffect;
 
 /// <summary>Look for a <see cref="ChainStart"/> until told otherwise. Answers: <see cref="StartSought"/>.</summary>
-/// <param name="Members">As far as this node knows them; null: stop looking.</param>
+/// <param name="Members">The members known to this node; null stops the search.</param>
 public sealed record SeekStart(ProverRing? Members) : SyncEffect;
 
-/// <summary>How far the search is.</summary>
-/// <param name="Alike">Members that give the same one.</param>
-/// <param name="Needed">How many it takes.</param>
+/// <summary>The progress of the search for a snapshot.</summary>
+/// <param name="Alike">Members that offer the same snapshot.</param>
+/// <param name="Needed">How many must agree.</param>
 public sealed record StartSought(int Alike, int Needed)
 {
-    /// <summary>What is missing, and the mend.</summary>
+    /// <summary>The problem and its remedy, for the operator.</summary>
     public string Text(ulong frame) => $"NoHistory: no peer has frame {frame} any more; {Alike} of {Needed} members "
-        + "give a frame to go on with; start more members, or a node with quil.journal.keep = all";
+        + "offer the same snapshot; start more members, or a node with quil.journal.keep = all";
 }
 
-/// <summary>What sync knows of the others.</summary>
+/// <summary>This node's sync status relative to its peers.</summary>
 /// <param name="Settled">At least one peer answered, or there is none to ask; and none is ahead by more than two.
 /// </param>
-/// <param name="FramesBehind">Against the best known head.</param>
-/// <param name="Reason">What goes on, for people.</param>
+/// <param name="FramesBehind">The distance to the best known head.</param>
+/// <param name="Reason">The current activity, for the operator.</param>
 /// <param name="IsStuck">No peer has the frames that come next.</param>
 public sealed record SyncState(bool Settled, ulong FramesBehind, string Reason, bool IsStuck = false) : SyncEffect
 {
@@ -136,12 +136,12 @@ public sealed record SyncState(bool Settled, ulong FramesBehind, string Reason, 
     internal bool HasAnswer { get; init; }
 }
 
-/// <summary>For the log: a peer is left alone for a while.</summary>
+/// <summary>For the log: sync with a peer failed, and the node backs off from it.</summary>
 public sealed record SyncFailed(PeerId Peer, string Reason) : SyncEffect;
 
-/// <summary>For the log: a frame is kept and joins later; what is behind it too.</summary>
+/// <summary>For the log: a frame and its descendants are kept and retried later.</summary>
 public sealed record SyncWaits(ulong Number, string Reason) : SyncEffect;
 
 /// <summary>For the log: no peer has this frame any more.</summary>
-/// <param name="From">The oldest one that they have.</param>
+/// <param name="From">The oldest frame that any of them has.</param>
 public sealed record FramesGone(ulong Number, ulong From) : SyncEffect;

@@ -4,31 +4,30 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>Catching up with the branch of one peer: finds the fork by selectors (exponential, then finer), fetches
-/// frames with the pulses they need, has them judged one by one, then fetches the newest pulses. Other peers help with
-/// ranges of frames, and as witnesses of pulses; where little is missing, one that answers first takes its place.
-/// </summary>
-/// <param name="target">What the peer had when the run began.</param>
+/// <summary>One sync attempt with a primary peer: find the common ancestor, fetch frames and their pulses, have the
+/// frames validated in order, then fetch the newest pulses. Other peers supply prefetched ranges (helpers) and confirm
+/// pulses (witnesses). Near the head requests are hedged, and the first peer to answer becomes the primary.</summary>
+/// <param name="target">The peer's status when the run began.</param>
 sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
 {
-    /// <summary>Delay proofs that are checked before their turn.</summary>
+    /// <summary>How many VDF proofs are verified in advance.</summary>
     const int ExpectedMax = 8;
 
     static readonly TimeSpan StepTime = TimeSpan.FromSeconds(20);
 
-    /// <summary>Who takes longer to answer holds up a node that has much to fetch, if others have it too.</summary>
+    /// <summary>During a long sync, a peer that answers more slowly is replaced if another has the frames.</summary>
     static readonly TimeSpan SlowTime = TimeSpan.FromSeconds(1);
 
     readonly Queue<JudgeFrame> _toJudge = new();
     readonly Queue<FrameHeader> _toExpect = new();
 
-    /// <summary>Null once a helper has led onto another branch.</summary>
+    /// <summary>Null once a helper has supplied frames of another branch.</summary>
     RangesAhead? _ahead = new();
 
-    /// <summary>Who gave the newest range, unless the run's own peer did.</summary>
+    /// <summary>The peer that supplied the newest range; null for the primary.</summary>
     PeerId? _helper;
 
-    /// <summary>Who gave the frame that is being judged.</summary>
+    /// <summary>The peer that supplied the frame being validated.</summary>
     PeerId _source;
     Bytes32 _lastFetched;
 
@@ -39,26 +38,26 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
     bool _isSlow;
     int _expected;
 
-    /// <summary>One of the two nodes has nothing before this frame.</summary>
+    /// <summary>The oldest frame that both nodes keep.</summary>
     ulong _first;
 
     /// <summary>The newest frame that both branches share, when that is too old for the reel.</summary>
     ulong? _farFork;
 
-    /// <summary>The pulse without which it does not go on.</summary>
+    /// <summary>The pulse that the next step needs.</summary>
     ulong _pulsesUpTo;
 
-    /// <summary>Null unless the run's own peer owes an answer that others may give too.</summary>
+    /// <summary>Set while a request to the primary peer is outstanding and may be hedged.</summary>
     SecondPeers? _seconds;
     Instant _stepEnds;
 
     public Instant Deadline => _seconds?.Due is { } due && due < _stepEnds ? due : _stepEnds;
 
-    /// <summary>What goes on, for people.</summary>
+    /// <summary>The current activity, for the operator.</summary>
     public string Text => _step switch
     {
         SyncStep.Pulses => $"fetching pulses, {sync.Line.Newest.Number} of {_pulsesUpTo}",
-        SyncStep.Branch branch => $"judging another branch, {branch.Number} of {target.HeadNumber}",
+        SyncStep.Branch branch => $"validating another branch, {branch.Number} of {target.HeadNumber}",
         _ => $"fetching frames, {sync.Head.Number} of {target.HeadNumber}",
     };
 
@@ -98,7 +97,7 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
                 Probe(gone.From);
                 break;
             case (NotKept gone, SyncStep.Frames or SyncStep.Pulses):
-                sync.Fail(peer, $"it has them from {gone.From} on");
+                sync.Fail(peer, $"the peer has pruned its history before number {gone.From}");
                 break;
             case (FramesReply { Frames: [var first, ..] }, SyncStep.Frames)
                 when _helper is not null && first.Header.ParentSelector != _lastFetched:
@@ -108,7 +107,7 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
                 Take(null, frames.Frames);
                 break;
             default:
-                sync.Fail(peer, "a reply that does not fit");
+                sync.Fail(peer, "the reply does not match the request");
                 break;
         }
     }
@@ -147,16 +146,16 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
             LoseWitness(pulses);
         }
         else
-            sync.Fail(peer, "no answer in time");
+            sync.Fail(peer, "timed out waiting for a reply");
     }
 
-    // Where the branches parted.
+    // Finding the common ancestor.
     void Probe(ulong first)
     {
         _first = Math.Max(first, sync.KeptFrom!.Value);
         var head = Math.Min(sync.Head.Number, target.HeadNumber);
         if (_first > head)
-            sync.Fail(peer, $"it has frames from {_first} on, and this node's head is {head}");
+            sync.Fail(peer, $"frames before {_first} have been pruned, and the lower of the two heads is {head}");
         else
             AskFork(ForkProbe.Exponential(head, _first));
     }
@@ -180,11 +179,11 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
 
     public void OnOwnGone()
     {
-        // It began behind them, when both had been decided.
+        // The local history starts after both checkpoints, so it descends from them.
         if (_step is SyncStep.Branch { Judged: not null } branch)
             Choose(branch, [branch.Final.Selector, branch.Justified.Selector]);
         else
-            sync.Fail(peer, "frames of this node went meanwhile");
+            sync.Fail(peer, "this node pruned the required frames during the sync");
     }
 
     void Compare(SyncStep.Fork fork)
@@ -193,7 +192,7 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
             return;
         var (common, next) = ForkProbe.Narrow(fork.Numbers, fork.Mine, fork.Theirs);
         if (common is null && _first == 0)
-            sync.Fail(peer, "no common frame: another genesis");
+            sync.Fail(peer, "no common frame: the peer has a different genesis");
         else if (next.Count > 0)
             AskFork(next);
         else if (common >= sync.Oldest)
@@ -227,7 +226,7 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
 
     public void OnRange(RangeAnswered answered) => _ahead?.On(answered);
 
-    /// <summary>A helper's frames were valid, but of another branch.</summary>
+    /// <summary>Restarts without helpers, after one supplied valid frames of another branch.</summary>
     void GoOnAlone()
     {
         (_ahead, _helper) = (null, null);
@@ -237,7 +236,7 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
         Probe(_first);
     }
 
-    /// <summary>Of frames of long ago only some have their delay proofs checked.</summary>
+    /// <summary>Queues a range for validation. The VDF proofs of old frames are only sampled.</summary>
     void Take(PeerId? helper, IReadOnlyList<Frame> frames)
     {
         _helper = helper;
@@ -287,13 +286,13 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
         else if (judged.Waits)
             Leave(header.Number, judged.Reason);
         else
-            sync.Fail(_source, $"frame {header.Number} did not join: "
+            sync.Fail(_source, $"frame {header.Number} was not accepted: "
                 + (judged.Reject == FrameReject.None ? judged.Reason : judged.Reject.ToString()),
                 isFault: judged.Reject != FrameReject.None);
     }
 
-    /// <summary>Ledger and scores recover only from a frame that the reel holds: a crash must not find them far behind
-    /// it.</summary>
+    /// <summary>Waits for the ledger and the scores. They can recover only from a frame in the reel, so they must not
+    /// be far behind at a crash.</summary>
     void Store(ulong number)
     {
         Await(new SyncStep.Storing(number));
@@ -306,7 +305,7 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
             NextFrames(number + 1 + (ulong)_toJudge.Count);
     }
 
-    /// <summary>The frame joins by itself and takes those behind it along; nobody is to blame.</summary>
+    /// <summary>Ends the run without a penalty. The validator retries the waiting frame and its descendants.</summary>
     void Leave(ulong number, string reason)
     {
         foreach (var later in _toJudge)
@@ -332,8 +331,7 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
         }
     }
 
-    /// <summary>Also of another peer that has them for long, by chance: what both give alike needs no full check.
-    /// </summary>
+    /// <summary>Requests pulses, and old ones also from a random witness. If both agree, sampling is enough.</summary>
     void AskPulses()
     {
         var witnesses = sync.UsableBeside(peer).Select(pair => ((PeerId?)pair.Key, UpTo: SpotChecks.SettledUpTo(
@@ -347,14 +345,14 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
             sync.Do(new AskPeer(second, question));
     }
 
-    /// <summary>Then all of these pulses are checked; the next ones have another witness.</summary>
+    /// <summary>Without a witness all these pulses are verified. The next batch picks another witness.</summary>
     void LoseWitness(SyncStep.Pulses asked)
     {
         asked.Witness = null;
         Import(asked);
     }
 
-    /// <summary>Both have answered, or there is no witness.</summary>
+    /// <summary>Imports the pulses once the primary peer and the witness, if any, have answered.</summary>
     void Import(SyncStep.Pulses asked)
     {
         if (asked.Given is not { } pulses || (asked.Witness is not null && asked.Witnessed is null))
@@ -375,10 +373,10 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
     public void OnRefused(MastersRefused refused)
     {
         if (_step is SyncStep.Importing)
-            sync.Fail(peer, $"pulse {refused.Number} did not join", refused.IsForged);
+            sync.Fail(peer, $"pulse {refused.Number} was not accepted", refused.IsForged);
     }
 
-    // Which branch is the better one, when they parted long ago.
+    // Fork choice for a deep fork.
     public void OnJudging(BranchJudging judging)
     {
         if (_step is not SyncStep.Branch branch || judging.Peer != peer)
@@ -406,7 +404,7 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
         sync.Fail(peer, refused.Reason, refused.Fault == BranchFault.Forged);
     }
 
-    /// <param name="mine">Selectors of this node's branch where the votes have decided.</param>
+    /// <param name="mine">This node's selectors at the numbers of the final and the justified checkpoint.</param>
     void Choose(SyncStep.Branch branch, IReadOnlyList<Bytes32> mine)
     {
         var (judged, fork) = (branch.Judged!, _farFork!.Value);

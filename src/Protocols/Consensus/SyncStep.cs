@@ -28,16 +28,16 @@ abstract record SyncStep
         public IReadOnlyList<MasterFrame>? Witnessed { get; set; }
     }
 
-    /// <summary>The judge of a branch that parted long ago, then the selectors of this node's own branch where the
-    /// votes have decided.</summary>
+    /// <summary>The validation of a deep fork, then this node's selectors at the final and the justified
+    /// checkpoint.</summary>
     public sealed record Branch : SyncStep
     {
-        /// <summary>How far the judge is.</summary>
+        /// <summary>The last validated frame.</summary>
         public ulong Number { get; set; }
 
         public BranchJudged? Judged { get; set; }
 
-        /// <summary>What the votes had decided then.</summary>
+        /// <summary>The final checkpoint when validation ended.</summary>
         public Checkpoint Final { get; set; }
 
         public Checkpoint Justified { get; set; }
@@ -48,13 +48,13 @@ abstract record SyncStep
     /// <summary>The master clock, until it has this pulse.</summary>
     public sealed record Importing(ulong UpTo) : SyncStep;
 
-    /// <summary>The judge of this frame.</summary>
+    /// <summary>The validation of this frame.</summary>
     public sealed record Judging(FrameHeader Header) : SyncStep;
 
     /// <summary>The journals, until they have this frame.</summary>
     public sealed record Storing(ulong Number) : SyncStep
     {
-        /// <summary>Ledger and scores follow the chain.</summary>
+        /// <summary>Outstanding acknowledgements: one from the ledger and one from the scores.</summary>
         public int Journals { get; set; } = 2;
     }
 }

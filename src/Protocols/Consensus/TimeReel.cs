@@ -11,7 +11,7 @@ namespace QuilActors.Protocols.Consensus;
 public sealed record HeadChange(
     FrameNode From, FrameNode To, IReadOnlyList<FrameNode> Undone, IReadOnlyList<FrameNode> Applied)
 {
-    /// <summary>The way from one frame to another through their last common ancestor; null when that is not among
+    /// <summary>The path from one frame to another through their common ancestor; null if that is not among
     /// <paramref name="nodes"/>.</summary>
     public static HeadChange? Between(FrameNode from, FrameNode to, IReadOnlyDictionary<Bytes32, FrameNode> nodes)
     {
@@ -36,23 +36,23 @@ public sealed record HeadChange(
 }
 
 /// <summary>A branch that is not the head's.</summary>
-/// <param name="Fork">Number of its newest frame that is on the head's branch too.</param>
+/// <param name="Fork">Number of its common ancestor with the head.</param>
 /// <param name="End">Its last frame.</param>
 public sealed record OtherBranch(ulong Fork, FrameNode End);
 
-/// <summary>The tree of valid frames. Its head is a pure function of the set of frames and of the one it is held to:
-/// whatever the order in which they come, and however often. Frames more than <paramref name="frames"/> behind the head
-/// are forgotten, with every branch that forked before.</summary>
+/// <summary>The block tree: all recent valid frames, with the head chosen by <see cref="ForkChoice"/> among the
+/// descendants of an anchor (the justified checkpoint). The head does not depend on arrival order or duplicates. Frames
+/// more than <paramref name="frames"/> below the head are pruned, with every branch that forked earlier.</summary>
 public sealed class TimeReel(FrameNode root, int frames = ConsensusLimits.ReelFrames)
 {
     readonly Dictionary<Bytes32, FrameNode> _nodes = new() { [root.Selector] = root };
     readonly SortedDictionary<ulong, List<FrameNode>> _byNumber = new() { [root.Number] = [root] };
     readonly Dictionary<ulong, FrameNode> _branch = new() { [root.Number] = root };
 
-    /// <summary>The head does not leave its branch.</summary>
+    /// <summary>The head is always this frame or a descendant.</summary>
     FrameNode _anchor = root;
 
-    /// <summary>The next anchor, while it is not here.</summary>
+    /// <summary>The selector of the next anchor, until its frame arrives.</summary>
     Bytes32? _awaited;
 
     public FrameNode Head { get; private set; } = root;
@@ -65,7 +65,7 @@ public sealed class TimeReel(FrameNode root, int frames = ConsensusLimits.ReelFr
     /// <summary>All frames that are held, by selector.</summary>
     public IReadOnlyDictionary<Bytes32, FrameNode> Snapshot() => new Dictionary<Bytes32, FrameNode>(_nodes);
 
-    /// <summary>All that are held, in no order.</summary>
+    /// <summary>All frames that are held, unordered.</summary>
     public IEnumerable<FrameNode> Frames => _nodes.Values;
 
     public FrameNode? Find(Bytes32 selector) => _nodes.GetValueOrDefault(selector);
@@ -73,8 +73,8 @@ public sealed class TimeReel(FrameNode root, int frames = ConsensusLimits.ReelFr
     /// <summary>The frame of the head's branch with this number, if it is held.</summary>
     public FrameNode? OnBranch(ulong number) => _branch.GetValueOrDefault(number);
 
-    /// <summary>Whether a frame of a branch that parted before <see cref="Oldest"/> is better than the one with the
-    /// same number here.</summary>
+    /// <summary>Whether a frame of a branch that diverged before <see cref="Oldest"/> beats the local frame with the
+    /// same number.</summary>
     public bool GivesWayTo(FrameNode other) => OnBranch(other.Number) is { } own && own.Selector != other.Selector
         && ForkChoice.IsBetter(other, own);
 
@@ -82,7 +82,7 @@ public sealed class TimeReel(FrameNode root, int frames = ConsensusLimits.ReelFr
     public IEnumerable<Request> RequestsAbove(ulong number) => _branch.Values.Where(node => node.Number > number)
         .OrderBy(node => node.Number).SelectMany(node => node.Frame.Body.Requests);
 
-    /// <summary>Those that are held, in no order.</summary>
+    /// <summary>The branches other than the head's, unordered.</summary>
     public IEnumerable<OtherBranch> OtherBranches()
     {
         var parents = _nodes.Values.Select(node => node.Header.ParentSelector).ToHashSet();
@@ -108,13 +108,13 @@ public sealed class TimeReel(FrameNode root, int frames = ConsensusLimits.ReelFr
         return ForkChoice.IsBetter(node, Head) && IsBehindAnchor(node) ? MoveTo(node) : null;
     }
 
-    /// <summary>The same without a look at the head.</summary>
-    /// <returns>False when it was there.</returns>
+    /// <summary>Adds a frame without running the fork choice.</summary>
+    /// <returns>False if it was already held.</returns>
     public bool Add(FrameNode node)
     {
         if (!_nodes.TryAdd(node.Selector, node))
             return false;
-        Invariant.Require(_nodes.ContainsKey(node.Header.ParentSelector), "a frame joins the reel behind its parent");
+        Invariant.Require(_nodes.ContainsKey(node.Header.ParentSelector), "a frame joins the reel after its parent");
         if (!_byNumber.TryGetValue(node.Number, out var sameNumber))
             _byNumber[node.Number] = sameNumber = [];
         sameNumber.Add(node);
@@ -129,9 +129,9 @@ public sealed class TimeReel(FrameNode root, int frames = ConsensusLimits.ReelFr
         return change;
     }
 
-    /// <summary>From now on the head does not leave the branch of this frame, however heavy another one is. If it is
-    /// not here yet, it counts when it comes.</summary>
-    /// <param name="final">Counts until then: a reel that was just recovered is held to nothing.</param>
+    /// <summary>Sets the anchor: the head stays on this frame's branch, however heavy another one is. An unknown frame
+    /// becomes the anchor when it arrives.</summary>
+    /// <param name="final">The anchor until then, since a freshly recovered reel has none but its root.</param>
     /// <returns>The change of the head, or null when it stays.</returns>
     public HeadChange? HoldTo(Bytes32 selector, Bytes32 final = default)
     {
@@ -147,8 +147,8 @@ public sealed class TimeReel(FrameNode root, int frames = ConsensusLimits.ReelFr
         return OnBranch(anchor.Number) == anchor ? null : MoveTo(BestBehind(anchor));
     }
 
-    /// <summary>Whether a branch may lead from one frame to another: false only when both are held and it does not.
-    /// </summary>
+    /// <summary>Whether the first frame may be an ancestor of the second: false only if both are held and it is
+    /// not.</summary>
     public bool MayLead(Bytes32 from, Bytes32 to)
     {
         if (Find(from) is not { } first || Find(to) is not { } node)
@@ -164,7 +164,7 @@ public sealed class TimeReel(FrameNode root, int frames = ConsensusLimits.ReelFr
 
     bool IsBehindAnchor(FrameNode node)
     {
-        // All that is held descends from the oldest frame, and that from an older anchor.
+        // Every held frame descends from the oldest one, which descends from any older anchor.
         while (node.Number > _anchor.Number && node.Number > Oldest)
         {
             if (OnBranch(node.Number) == node)

@@ -5,8 +5,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>Those whose votes count behind one checkpoint, and whether something is signed by enough of them. A
-/// certificate names them by their place, which is that of their address.</summary>
+/// <summary>The validator set for votes from one source checkpoint. It verifies votes and builds and verifies
+/// certificates, which identify voters by their index in address order.</summary>
 public sealed class VoterSet
 {
     readonly Genesis _genesis;
@@ -16,39 +16,39 @@ public sealed class VoterSet
     internal VoterSet(Genesis genesis, SignatureScheme signatures, ImmutableArray<Voter> voters)
         => (_genesis, _signatures, _voters) = (genesis, signatures, voters);
 
-    /// <summary>Behind frame 0, and as long as no member comes or goes.</summary>
+    /// <summary>The genesis voters, who apply until the membership changes.</summary>
     public static VoterSet Behind(Genesis genesis, SignatureScheme signatures)
         => new(genesis, signatures, Voter.Of(genesis.Ring()));
 
-    /// <summary>By their place.</summary>
+    /// <summary>The voters' addresses, ascending.</summary>
     public IEnumerable<Bytes32> Addresses => _voters.Select(voter => voter.Address);
 
     public int Count => _voters.Length;
 
-    /// <summary>More than two thirds.</summary>
+    /// <summary>The quorum size: more than two thirds.</summary>
     public int Needed => Voter.Needed(Count);
 
     public bool Has(Bytes32 address) => Voter.PlaceOf(_voters, address) >= 0;
 
     internal bool Equals(ImmutableArray<Voter> voters) => _voters == voters || _voters.SequenceEqual(voters);
 
-    /// <summary>Whether it could be an honest member's vote: its form and signature.</summary>
+    /// <summary>Whether the vote is well-formed and signed by one of these voters.</summary>
     public bool IsValid(Vote vote) => IsWay(vote.Filter, vote.Source, vote.Target)
         && Voter.PlaceOf(_voters, vote.Voter) is >= 0 and var place && IsSigned(vote, place);
 
-    /// <summary>Whether it proves what it says.</summary>
+    /// <summary>Whether the certificate is well-formed and signed by a quorum.</summary>
     public bool IsValid(FinalityCertificate certificate)
         => IsWay(certificate.Filter, certificate.Source, certificate.Target)
             && certificate.Ranks(Count) is { } places && places.Count >= Needed
             && Votes(certificate).Zip(places).All(pair => IsSigned(pair.First, pair.Second));
 
-    /// <summary>The votes in a certificate; none when it is of other voters.</summary>
+    /// <summary>The votes in a certificate; none if its bitmask does not fit this set.</summary>
     public IReadOnlyList<Vote> Votes(FinalityCertificate certificate)
         => [.. (certificate.Ranks(Count) ?? []).Zip(certificate.Signatures).Select(pair => new Vote(
             certificate.Filter, certificate.Source, certificate.Target, _voters[pair.First].Address, pair.Second))];
 
-    /// <summary>The votes of one way as a certificate; null while they are too few.</summary>
-    /// <param name="votes">Valid ones, each voter's once.</param>
+    /// <summary>Builds a certificate from votes with the same source and target; null without a quorum.</summary>
+    /// <param name="votes">Valid votes, at most one per voter.</param>
     public FinalityCertificate? Certify(IReadOnlyCollection<Vote> votes)
     {
         if (votes.Count < Needed)
@@ -76,13 +76,13 @@ public sealed class VoterSet
 /// <summary>A member whose votes count.</summary>
 readonly record struct Voter(Bytes32 Address, Bytes32 PublicKey)
 {
-    /// <summary>The first members by rank, by ascending address.</summary>
+    /// <summary>The highest-ranked active members, sorted by address.</summary>
     public static ImmutableArray<Voter> Of(ProverRing ring) => [.. ring.Active(Bytes32.Zero).Take(FrameLimits.VotersMax)
         .Select(member => new Voter(member.Address, member.Member.PublicKey)).OrderBy(voter => voter.Address)];
 
     public static int Needed(int voters) => (2 * voters / 3) + 1;
 
-    /// <summary>Negative when it is none of them.</summary>
+    /// <summary>The index of a voter; negative if the address is not one.</summary>
     public static int PlaceOf(ImmutableArray<Voter> voters, Bytes32 address)
         => voters.BinarySearch(new Voter(address, default), ByAddress);
 

@@ -30,8 +30,8 @@ public sealed record VoterLink(FinalityCertificate Certificate, FrameHeader Head
         return new VoterLink(certificate, header, ProverRing.Of(members));
     }
 
-    /// <summary>Whether more than a third of these keys are among its signers: then an honest one is, who votes only
-    /// from a checkpoint of the real chain.</summary>
+    /// <summary>Whether more than a third of the trusted keys signed the certificate. At least one of them is then
+    /// honest, and votes only from a checkpoint of the real chain.</summary>
     internal bool IsVouchedBy(IReadOnlyCollection<Bytes32> trusted)
     {
         var voters = Voters;
@@ -45,27 +45,27 @@ public sealed record VoterLink(FinalityCertificate Certificate, FrameHeader Head
         SignatureScheme signatures, Func<FrameHeader, bool> isProved)
     {
         var (source, profile) = (certificate.Source, genesis.Profile);
-        // Votes that leap further only justify.
+        // Votes that skip a checkpoint justify their target but do not finalize their source.
         if (source.Number == 0 || certificate.Target.Number != source.Number + (ulong)profile.CheckpointFrames
             || !new VoterSet(genesis, signatures, voters).IsValid(certificate))
-            return $"two thirds of the members have not signed that frame {source.Number} is final";
+            return $"the certificate does not prove that frame {source.Number} is final";
         if (header.Filter != genesis.Filter || header.Number != source.Number
             || (profile.AdjustedDifficultyMax is null && header.Difficulty != profile.DataDifficulty)
             || header.VdfOutput.Length != profile.VdfOutputBytes || header.Selector() != source.Selector)
-            return $"its header is not that of frame {source.Number}";
-        return isProved(header) ? null : $"the delay proof of frame {source.Number} is not valid";
+            return $"the header does not match frame {source.Number}";
+        return isProved(header) ? null : $"the VDF proof of frame {source.Number} is not valid";
     }
 }
 
-/// <summary>Leads who has only the genesis to later voters: those of each link vouch for the next. One link spans any
-/// number of changes, as long as more than a third of the voters before it still sign.</summary>
+/// <summary>A light-client proof of voter set changes since the genesis: the voters of each link vouch for the next.
+/// One link can span any number of changes, as long as more than a third of the previous voters still sign.</summary>
 public sealed record VoterTrail(IReadOnlyList<VoterLink> Links) : ICanonical<VoterTrail>
 {
     const int LinksMax = 256;
 
     public static VoterTrail None { get; } = new([]);
 
-    /// <summary>The shortest beginning of this trail that leads to the voters of a link; null when none does.</summary>
+    /// <summary>Appends the link to the shortest prefix of this trail that vouches for it; null if none does.</summary>
     public VoterTrail? To(VoterLink link, Genesis genesis)
     {
         if (link.Voters.SequenceEqual(None.Voters(genesis)))
@@ -83,10 +83,10 @@ public sealed record VoterTrail(IReadOnlyList<VoterLink> Links) : ICanonical<Vot
     public static VoterTrail Read(ref CanonicalReader reader)
         => new(Canonical.ReadList<VoterLink>(ref reader, LinksMax, Bytes32.Length));
 
-    /// <summary>Those whom it leads to.</summary>
+    /// <summary>The voters at the end of the trail.</summary>
     internal ImmutableArray<Voter> Voters(Genesis genesis) => Voter.Of(Links is [] ? genesis.Ring() : Links[^1].Ring);
 
-    /// <summary>Why it proves nothing; null when it does.</summary>
+    /// <summary>Why the trail is invalid; null if it is valid.</summary>
     internal string? Fault(Genesis genesis, SignatureScheme signatures, Func<FrameHeader, bool> isProved)
     {
         VoterLink? before = null;
@@ -94,17 +94,17 @@ public sealed record VoterTrail(IReadOnlyList<VoterLink> Links) : ICanonical<Vot
         {
             var (certificate, header, ring) = link;
             if (!Follows(link, before, genesis))
-                return $"too few of the members before them vouch for those of frame {header.Number}";
+                return $"too few of the previous voters vouch for the voters of frame {header.Number}";
             if (VoterLink.FaultOf(certificate, header, link.Voters, genesis, signatures, isProved) is { } fault)
                 return fault;
             if (ring.Root != header.RingRoot)
-                return $"frame {header.Number} has other members";
+                return $"the member list does not match frame {header.Number}";
             before = link;
         }
         return null;
     }
 
-    /// <param name="before">Null for the genesis, beside which those count whom people chose to go on.</param>
+    /// <param name="before">Null for the genesis. The survivors named in a recovery are then trusted too.</param>
     static bool Follows(VoterLink link, VoterLink? before, Genesis genesis)
     {
         if (before is not null)

@@ -3,11 +3,11 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>Keeps a <see cref="VoterTrail"/> up with the chain. It goes by the votes in frames and not by gossip, so a
-/// node that catches up learns of every change too.</summary>
+/// <summary>Extends a <see cref="VoterTrail"/> as the chain grows. It uses the votes in frames rather than gossip, so a
+/// node that is catching up also sees every change.</summary>
 public sealed class VoterWatch(Genesis genesis, SignatureScheme signatures)
 {
-    /// <summary>Checkpoints with other voters than the trail's, until they are final.</summary>
+    /// <summary>Checkpoints that are not final yet and whose voters differ from the trail's.</summary>
     readonly List<Awaited> _awaited = [];
 
     public VoterTrail Trail { get; set; } = VoterTrail.None;
@@ -15,7 +15,7 @@ public sealed class VoterWatch(Genesis genesis, SignatureScheme signatures)
     /// <summary>A frame joined the head's branch.</summary>
     public void On(FrameNode node)
     {
-        // What a reorg has undone, and what frames can have no votes for any more.
+        // Drop checkpoints that a reorg has undone, or that are too old for frames to include their votes.
         var frames = (ulong)genesis.Profile.CheckpointFrames;
         _awaited.RemoveAll(one => one.Header.Number >= node.Number
             || one.Header.Number + ChainState.CheckpointsMax * frames < node.Number);

@@ -1,10 +1,10 @@
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>Why a work proof does not count.</summary>
+/// <summary>Why a work proof is rejected.</summary>
 public enum WorkReject
 {
     None,
-    /// <summary>The bytes are no work proof, or of a kind that this version does not judge.</summary>
+    /// <summary>The bytes are not a work proof of a supported kind.</summary>
     Malformed,
     BadSignature,
     /// <summary>Another filter or selector, or a frame that challenges nobody.</summary>

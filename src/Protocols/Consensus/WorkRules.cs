@@ -19,8 +19,8 @@ enum WorkAudit
     NoData,
 }
 
-/// <summary>Judges answers to the challenge of one frame, cheapest first. All of it follows from that frame's state.
-/// </summary>
+/// <summary>Validates the answers to one frame's challenge, cheapest check first, using only that frame's
+/// state.</summary>
 public static class WorkRules
 {
     /// <summary>The challenges of a frame: every shard with chunks whose turn it is, for each of its Active provers.
@@ -35,7 +35,7 @@ public static class WorkRules
     public static Instant BodiesNeededUntil(FrameHeader header, ConsensusProfile profile)
         => header.Timestamp + TimeSpan.FromMilliseconds(profile.SlotMilliseconds) * ConsensusLimits.WorkSlots;
 
-    /// <summary>Everything but the body.</summary>
+    /// <summary>Checks everything except the proof body.</summary>
     /// <param name="challenge">The frame that the summary answers.</param>
     public static WorkReject Check(
         WorkSummary summary, FrameNode challenge, ConsensusProfile profile, SignatureScheme? signatures = null)
@@ -56,7 +56,7 @@ public static class WorkRules
             : WorkReject.BadSignature;
     }
 
-    /// <summary>The whole proof: up to k chunks are hashed.</summary>
+    /// <summary>Checks the whole proof, which hashes up to k chunks.</summary>
     public static WorkReject Check(
         WorkProof proof, FrameNode challenge, ConsensusProfile profile, SignatureScheme? signatures = null)
     {
@@ -107,7 +107,7 @@ public static class WorkRules
 
     static WorkKind KindOf(ConsensusProfile profile) => profile.IndexSteps > 0 ? WorkKind.Index : WorkKind.Storage;
 
-    /// <summary>The address of a shard is a hash, so the turns of many are spread evenly.</summary>
+    /// <summary>Shard addresses are hashes, so challenges spread evenly over the frames.</summary>
     static bool IsDue(ShardEntry entry, FrameNode frame, ConsensusProfile profile) => entry.LeafCount > 0
         && frame.Number % profile.ChallengeFrames == entry.ShardId.Prefix % profile.ChallengeFrames;
 

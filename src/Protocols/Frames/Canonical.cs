@@ -3,8 +3,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Frames;
 
-/// <summary>A record with one canonical encoding C(x): its fields by number, without tags. <see cref="Read"/> never
-/// throws on a stranger's bytes; it marks the reader as failed.</summary>
+/// <summary>A record with one canonical encoding C(x): its fields in order, without tags. <see cref="Read"/> never
+/// throws on untrusted bytes; it marks the reader as failed.</summary>
 public interface ICanonical<TSelf> where TSelf : class, ICanonical<TSelf>
 {
     void Write(CanonicalWriter writer);
@@ -12,7 +12,7 @@ public interface ICanonical<TSelf> where TSelf : class, ICanonical<TSelf>
     static abstract TSelf Read(ref CanonicalReader reader);
 }
 
-/// <summary>Whole records to and from bytes.</summary>
+/// <summary>Encodes and decodes canonical records.</summary>
 public static class Canonical
 {
     public static byte[] ToArray<T>(T record) where T : class, ICanonical<T>

@@ -2,7 +2,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Frames;
 
-/// <summary>The closed set of hash purposes of the chain.</summary>
+/// <summary>All domain-separated hash functions of the chain.</summary>
 public static class ChainHashes
 {
     public static readonly TaggedHash Frame = new("qa/frame");
@@ -33,7 +33,7 @@ public static class ChainHashes
         return Address.Of(key);
     }
 
-    /// <summary>What names a frame everywhere: H_qa/sel(y || u64be number || filter). y is the first half of the VDF
+    /// <summary>A frame's identifier: H_qa/sel(y || u64be number || filter). y is the first half of the VDF
     /// output.</summary>
     public static Bytes32 SelectorOf(ReadOnlySpan<byte> vdfOutput, ulong number, Bytes32 filter)
     {

@@ -4,16 +4,16 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Frames;
 
-/// <summary>One opened blob.</summary>
-/// <param name="First">Number of its first chunk among all of the shard.</param>
-/// <param name="Chunks">Opens some of its chunks, by their places in the blob.</param>
+/// <summary>The Merkle proof for the challenged chunks of one blob.</summary>
+/// <param name="First">The shard-wide index of its first chunk.</param>
+/// <param name="Chunks">Proves chunks by their index in the blob.</param>
 public readonly record struct BlobOpening(uint First, MultiProof Chunks);
 
-/// <summary>Opens chunks of a shard's content. The chunks of a blob are a list of their own; above them the shard's
-/// list has a leaf for each blob. So a blob is hashed once, whatever comes and goes before it.</summary>
-/// <param name="List">Opens the leaves of the blobs. With no <paramref name="Blobs"/> this is the first form, where all
-/// chunks are one list and this opens them.</param>
-/// <param name="Blobs">The opened ones, in order.</param>
+/// <summary>A two-level Merkle proof for chunks of a shard. Each blob has a tree of its chunks, and the shard's tree
+/// has a leaf per blob. A blob is therefore hashed once, even if others are added or removed before it.</summary>
+/// <param name="List">Proves the blobs' leaves. Without <paramref name="Blobs"/> this is the legacy format, in which it
+/// proves the chunks directly in a single tree.</param>
+/// <param name="Blobs">The opened blobs, in order.</param>
 public sealed record ChunkProof(MultiProof List, IReadOnlyList<BlobOpening> Blobs)
 {
     internal const int LeafBytes = 8 + Bytes32.Length;
@@ -44,7 +44,7 @@ public sealed record ChunkProof(MultiProof List, IReadOnlyList<BlobOpening> Blob
         return ChainHashes.Chunks.Of(content);
     }
 
-    /// <summary>Whether these are the chunks with these rising numbers of an entry.</summary>
+    /// <summary>Verifies that these are the entry's chunks at these ascending indices.</summary>
     public bool Opens(ShardEntry entry, IReadOnlyList<uint> numbers, IReadOnlyList<ReadOnlyMemory<byte>> chunks)
     {
         if (Blobs.Count == 0)
@@ -81,7 +81,7 @@ public sealed record ChunkProof(MultiProof List, IReadOnlyList<BlobOpening> Blob
         }
     }
 
-    /// <summary>Reads a proof that ends with the input: the first form has no blobs, not even their number.</summary>
+    /// <summary>Reads a proof that extends to the end of the input. The legacy format has no blob count.</summary>
     public static ChunkProof Read(ref CanonicalReader reader)
     {
         var list = MultiProof.Read(ref reader);

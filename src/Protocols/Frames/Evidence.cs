@@ -2,7 +2,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Frames;
 
-/// <summary>What no honest member signs both of.</summary>
+/// <summary>The kind of an equivocation.</summary>
 public enum EvidenceKind : byte
 {
     /// <summary>Two frames on one parent.</summary>
@@ -12,7 +12,7 @@ public enum EvidenceKind : byte
     Votes = 2,
 }
 
-/// <summary>Two signed records of one member that prove its breach to anyone.</summary>
+/// <summary>Proof of equivocation: two conflicting records signed by one member, which anyone can verify.</summary>
 /// <param name="Kind">What they are.</param>
 /// <param name="A">C(FrameHeader) or C(Vote).</param>
 /// <param name="B">Another one of the same kind.</param>
@@ -26,7 +26,7 @@ public sealed record Evidence(EvidenceKind Kind, ReadOnlyMemory<byte> A, ReadOnl
     public static Evidence Of(FrameHeader first, FrameHeader second)
         => new(EvidenceKind.Headers, Canonical.ToArray(first), Canonical.ToArray(second));
 
-    /// <summary>Whom it accuses; null where the two may both be honest. Signatures are not looked at.</summary>
+    /// <summary>The member that equivocated; null if the records do not conflict. Signatures are not checked.</summary>
     public Bytes32? Accused() => Kind switch
     {
         EvidenceKind.Votes => Canonical.TryRead<Vote>(A.Span, out var first)

@@ -2,8 +2,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Frames;
 
-/// <summary>What a data frame brings: requests by ascending request hash, work summaries, and what members say of the
-/// chain, of themselves and of each other.</summary>
+/// <summary>The body of a data frame: requests by ascending hash, work summaries, votes, membership requests, evidence
+/// and mesh reports.</summary>
 public sealed record FrameBody(IReadOnlyList<Request> Requests, IReadOnlyList<WorkSummary> Work)
     : ICanonical<FrameBody>
 {
@@ -11,16 +11,16 @@ public sealed record FrameBody(IReadOnlyList<Request> Requests, IReadOnlyList<Wo
 
     public static FrameBody Empty { get; } = new([], []);
 
-    /// <summary>That lead from a checkpoint of the branch to the next one, by ascending source and voter.</summary>
+    /// <summary>Votes from a checkpoint of the branch to the next one, by ascending source and voter.</summary>
     public IReadOnlyList<Vote> Votes { get; init; } = [];
 
-    /// <summary>By ascending address, one of each.</summary>
+    /// <summary>Membership requests by ascending address, at most one per address.</summary>
     public IReadOnlyList<MemberOp> Members { get; init; } = [];
 
-    /// <summary>Of breaches, by ascending address of the accused.</summary>
+    /// <summary>Evidence of equivocation, by ascending address of the accused.</summary>
     public IReadOnlyList<Evidence> Evidence { get; init; } = [];
 
-    /// <summary>On the epoch before, by ascending reporter.</summary>
+    /// <summary>Reports on the previous epoch, by ascending reporter.</summary>
     public IReadOnlyList<MeshReport> Mesh { get; init; } = [];
 
     public void Write(CanonicalWriter writer)
@@ -44,7 +44,7 @@ public sealed record FrameBody(IReadOnlyList<Request> Requests, IReadOnlyList<Wo
     };
 }
 
-/// <summary>A header with its body, as they travel and are stored together.</summary>
+/// <summary>A block of the chain: a header with its body, sent and stored together.</summary>
 public sealed record Frame(FrameHeader Header, FrameBody Body) : ICanonical<Frame>
 {
     internal const int BytesMin = FrameHeader.BytesMin + FrameBody.BytesMin;

@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Frames;
 /// <param name="Number">0 for genesis.</param>
 /// <param name="ParentSelector">Zero for genesis.</param>
 /// <param name="MasterNumber">The pulse of the master clock the frame names.</param>
-/// <param name="TimestampMs">Milliseconds since 1970-01-01 UTC, when the set was cut.</param>
+/// <param name="TimestampMs">When the leader drafted the frame, in milliseconds since 1970-01-01 UTC.</param>
 /// <param name="Difficulty">Squarings of its VDF.</param>
 /// <param name="Prover">Consensus address of the leader.</param>
 /// <param name="VdfOutput">y || pi; empty for genesis.</param>

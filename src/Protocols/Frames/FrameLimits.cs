@@ -1,6 +1,6 @@
 namespace QuilActors.Protocols.Frames;
 
-/// <summary>Bounds of everything a frame holds; what is over one is <see cref="FrameReject.TooLarge"/>.</summary>
+/// <summary>Size limits of a frame and its parts. Exceeding one gives <see cref="FrameReject.TooLarge"/>.</summary>
 public static class FrameLimits
 {
     public const int HeaderBytesMax = 2 * 1024;
@@ -14,10 +14,10 @@ public static class FrameLimits
     public const int MemberOpsMax = 64;
     public const int EvidenceMax = 16;
 
-    /// <summary>Requests that show a clique: each costs 780 hashes.</summary>
+    /// <summary>PCAS reveals per frame: verifying each one's clique costs 780 hashes.</summary>
     public const int RevealsMax = 64;
 
-    /// <summary>Members on whom one mesh report tells.</summary>
+    /// <summary>Members that one mesh report may score.</summary>
     public const int MeshEntriesMax = 256;
 
     /// <summary>A frame with its body on its gossip topic; the router takes messages of 1 MiB.</summary>
@@ -47,6 +47,6 @@ public static class FrameLimits
     public const int SyncFramesMax = 256;
     public const int SyncBytesMax = 4 * 1024 * 1024;
 
-    /// <summary>Frames ahead that a request may expire.</summary>
+    /// <summary>How many frames ahead a request's expiry may be.</summary>
     public const ulong ExpiryFramesMax = 1024;
 }

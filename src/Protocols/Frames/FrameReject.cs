@@ -1,6 +1,6 @@
 namespace QuilActors.Protocols.Frames;
 
-/// <summary>Why a frame is not accepted. Holds and orphans are no rejects: they are tried again.</summary>
+/// <summary>Why a frame is rejected. Early frames and orphans are not rejected but retried.</summary>
 public enum FrameReject
 {
     None,
@@ -24,11 +24,11 @@ public enum FrameReject
     BadRequest,
     BadWork,
     BadMesh,
-    /// <summary>A vote that is not a voter's, not of this branch, or in it already.</summary>
+    /// <summary>A vote is from a non-voter, for another branch, or already included.</summary>
     BadVotes,
-    /// <summary>A wish that the member cannot have, or has already.</summary>
+    /// <summary>A membership request is not allowed in the member's state, or is a duplicate.</summary>
     BadMembers,
-    /// <summary>It proves nothing, or nothing new.</summary>
+    /// <summary>Evidence is invalid or redundant.</summary>
     BadEvidence,
     /// <summary>A parent, or the frame itself, was rejected before.</summary>
     KnownBad,

@@ -2,7 +2,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Frames;
 
-/// <summary>What a frame pays. A pure function: every node computes the same units.</summary>
+/// <summary>Computes a frame's rewards. It must be a pure function, so that every node gets the same units.</summary>
 public interface IRewardPolicy
 {
     FrameReward Reward(FrameWork work);
@@ -11,23 +11,23 @@ public interface IRewardPolicy
 /// <summary>A storage proof that a frame includes, with what it is worth.</summary>
 /// <param name="Prover">Consensus address.</param>
 /// <param name="ShardId">The shard.</param>
-/// <param name="Bytes">Of the shard's entry that was challenged.</param>
+/// <param name="Bytes">The size of the challenged shard entry.</param>
 /// <param name="Ring">The prover's ring in the shard: rank / 8.</param>
 /// <param name="Provers">Active provers of the shard.</param>
 public readonly record struct AcceptedProof(Bytes32 Prover, Bytes32 ShardId, ulong Bytes, int Ring, int Provers);
 
 /// <summary>The work of one frame, as of its parent's state.</summary>
 /// <param name="Leader">Its prover.</param>
-/// <param name="Proofs">Those it includes.</param>
+/// <param name="Proofs">The proofs that it includes.</param>
 /// <param name="WorldStateBytes">Bytes of all shard entries.</param>
 /// <param name="Rings">Rings of the filter.</param>
 public sealed record FrameWork(
     Bytes32 Leader, IReadOnlyList<AcceptedProof> Proofs, ulong WorldStateBytes, int Rings)
 {
-    /// <summary>Median mesh scores of members, 0 to 255; who is not in it has 0.</summary>
+    /// <summary>Median mesh scores of members, 0 to 255. A missing member has 0.</summary>
     public IReadOnlyDictionary<Bytes32, byte> Mesh { get; init; } = new Dictionary<Bytes32, byte>();
 
-    /// <summary>Those that have an entry.</summary>
+    /// <summary>The number of shards that have an entry.</summary>
     public int Shards { get; init; }
 }
 

@@ -17,7 +17,7 @@ public sealed record MasterFrame(
 
     public ReadOnlyMemory<byte> Y => VdfOutput[..(VdfOutput.Length / 2)];
 
-    /// <summary>Whether it continues the clock behind this pulse, but for its VDF.</summary>
+    /// <summary>Whether this pulse directly follows the given one. Its VDF proof is not checked.</summary>
     public bool Follows(MasterFrame before, int outputBytes)
         => Number == before.Number + 1 && Difficulty == before.Difficulty && VdfOutput.Length == outputBytes
             && ParentSelector == before.Selector();

@@ -2,7 +2,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Frames;
 
-/// <summary>Where a member stands. Only Active ones lead, prove and sign.</summary>
+/// <summary>The membership state. Only Active members lead, prove and sign.</summary>
 public enum MemberState : byte
 {
     Joining = 1,

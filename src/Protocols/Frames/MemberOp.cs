@@ -2,38 +2,36 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Frames;
 
-/// <summary>What a member, or who wants to be one, asks for. A member has a part in the filter and all its shards.
-/// </summary>
+/// <summary>The kind of a membership request. Membership covers the filter and all its shards.</summary>
 public enum MemberWish : byte
 {
-    /// <summary>To be told everything, so that it can take part.</summary>
+    /// <summary>Start joining, and receive the members' data.</summary>
     Join = 1,
 
-    /// <summary>It has what the others have, and takes part from now on.</summary>
+    /// <summary>The data has been copied: become active.</summary>
     ConfirmJoin = 2,
 
-    /// <summary>To take part no more.</summary>
+    /// <summary>Start leaving.</summary>
     Leave = 3,
 
-    /// <summary>Nobody needs it any more.</summary>
+    /// <summary>Finish leaving, once the others no longer depend on this member.</summary>
     ConfirmLeave = 4,
 
-    /// <summary>It will be away and comes back.</summary>
+    /// <summary>Suspend the membership temporarily.</summary>
     Pause = 5,
 
-    /// <summary>It is back.</summary>
+    /// <summary>Become active again after a pause.</summary>
     Resume = 6,
 
-    /// <summary>That somebody else may join.</summary>
+    /// <summary>Sponsor another node's admission.</summary>
     Admit = 7,
 }
 
-/// <summary>A signed wish of a member or of who wants to be one.</summary>
+/// <summary>A signed membership request from a member or a candidate.</summary>
 /// <param name="Filter">The chain.</param>
-/// <param name="Subject">The public key of who is admitted; of who wants to join, what shows that it may; else zero.
-/// </param>
+/// <param name="Subject">For Admit the candidate's public key, for Join the invitation, otherwise zero.</param>
 /// <param name="Wish">See <see cref="MemberWish"/>.</param>
-/// <param name="Frame">The head when it was asked; a later wish of the same member replaces an earlier one.</param>
+/// <param name="Frame">Number of the head at signing. A member's later request replaces an earlier one.</param>
 /// <param name="PublicKey">Ed25519.</param>
 /// <param name="Signature">Over H_qa/member(C(1-5)).</param>
 public sealed record MemberOp(
@@ -42,7 +40,7 @@ public sealed record MemberOp(
 {
     internal const int BytesExact = (3 * Bytes32.Length) + 1 + 8 + FrameLimits.SignatureBytes;
 
-    /// <summary>Consensus address of who asks.</summary>
+    /// <summary>Consensus address of the signer.</summary>
     public Bytes32 Address => ChainHashes.AddressOf(PublicKey);
 
     /// <summary>What is signed.</summary>

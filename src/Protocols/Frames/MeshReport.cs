@@ -2,8 +2,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Frames;
 
-/// <summary>What one member thought of the others in an epoch: its mesh scores without P7, in 256 steps. A score is one
-/// observer's view and easily bent: only the median of many counts.</summary>
+/// <summary>One member's gossip scores of the others in an epoch, without P7, quantised to 256 steps. A single report
+/// is subjective and easy to manipulate, so only the median counts.</summary>
 /// <param name="Filter">The chain.</param>
 /// <param name="Epoch">The epoch it is about; frames of the next one include it.</param>
 /// <param name="Reporter">Consensus address.</param>

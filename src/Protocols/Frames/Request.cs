@@ -30,7 +30,7 @@ public interface IRequestBody
 /// <summary>A signed request to a chain.</summary>
 /// <param name="Filter">The chain.</param>
 /// <param name="Kind">See <see cref="RequestKind"/>; kept as read.</param>
-/// <param name="Nonce">Any; makes equal requests different.</param>
+/// <param name="Nonce">An arbitrary value that distinguishes otherwise equal requests.</param>
 /// <param name="Body">Canonical, by kind.</param>
 /// <param name="FeeCoin">Zero for none.</param>
 /// <param name="Fee">Units.</param>
@@ -46,7 +46,7 @@ public sealed record Request(
     /// <summary>H_qa/req(C(1-8)), which is also what is signed.</summary>
     public Bytes32 RequestHash() => ChainHashes.Request.Of(WriteContent);
 
-    /// <summary>Null when the body is no such record.</summary>
+    /// <summary>Decodes the body; null if it is not a valid record of this type.</summary>
     public T? BodyAs<T>() where T : class, ICanonical<T> => Canonical.TryRead<T>(Body.Span, out var body) ? body : null;
 
     public void Write(CanonicalWriter writer)

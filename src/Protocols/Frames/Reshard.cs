@@ -2,9 +2,9 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Frames;
 
-/// <summary>Body of a request of kind 10: all shards shall be split in two, or merged in pairs.</summary>
-/// <param name="Generation">That the new shards will be; so the same wish counts once.</param>
-/// <param name="ShardBits">There will be 2^bits.</param>
+/// <summary>The body of a reshard request (kind 10): split all shards in two, or merge them in pairs.</summary>
+/// <param name="Generation">The generation of the new shards, which makes the request idempotent.</param>
+/// <param name="ShardBits">There will be 2^bits shards.</param>
 public sealed record Reshard(uint Generation, byte ShardBits) : ICanonical<Reshard>
 {
     public void Write(CanonicalWriter writer)

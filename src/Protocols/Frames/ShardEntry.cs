@@ -2,7 +2,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Frames;
 
-/// <summary>What the chain commits to of one shard.</summary>
+/// <summary>The chain's commitment to the content of one shard.</summary>
 /// <param name="ShardId">The shard's 32-byte address.</param>
 /// <param name="ContentRoot">Root of its records.</param>
 /// <param name="ChunkRoot">List root of its chunks of 1,024 bytes, which storage proofs open.</param>
@@ -16,8 +16,7 @@ public sealed record ShardEntry(
 {
     internal const int BytesExact = 32 * 4 + 4 + 8 + 4;
 
-    /// <summary>In the place of the segments: the shard is split or merged, and takes no entry behind this one.
-    /// </summary>
+    /// <summary>The segment count that marks a shard's last entry before it is split or merged.</summary>
     public const uint Last = uint.MaxValue;
 
     public bool IsLast => Segments == Last;

@@ -5,8 +5,8 @@ namespace QuilActors.Protocols.Frames;
 /// <summary>Body of a request of kind 5: a shard's new entry, signed by its provers.</summary>
 /// <param name="Entry">The new entry.</param>
 /// <param name="BaseFrame">The frame the entry was made at.</param>
-/// <param name="Bitmask">Who signed: bit i, counted from the top of byte 0, is the i-th Active prover of the shard by
-/// ascending address. As long as it must be, unused bits zero.</param>
+/// <param name="Bitmask">The signers: bit i, counted from the top of byte 0, is the shard's i-th Active prover by
+/// ascending address. It has minimal length, and unused bits are zero.</param>
 /// <param name="Signatures">64 bytes each, in the order of the bits.</param>
 /// <param name="Cut">The batches the entry covers, by ascending author.</param>
 public sealed record ShardUpdate(

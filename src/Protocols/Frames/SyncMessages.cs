@@ -22,7 +22,7 @@ public abstract record SyncMessage
         return Scratch.Finish(output);
     }
 
-    /// <summary>Reads a message from exactly these bytes; null when they are none.</summary>
+    /// <summary>Decodes a message from exactly these bytes; null if they are malformed.</summary>
     public static SyncMessage? TryRead(ReadOnlySpan<byte> bytes)
     {
         var reader = new CanonicalReader(bytes);
@@ -59,9 +59,9 @@ public abstract record SyncMessage
     }
 }
 
-/// <summary>What a node knows of a chain.</summary>
-/// <param name="FinalSelector">Of genesis while nothing is final: it also tells whether two nodes share a genesis.
-/// </param>
+/// <summary>A node's position on a chain, as exchanged by sync.</summary>
+/// <param name="FinalSelector">The genesis selector while the final number is 0, which shows whether two nodes share a
+/// genesis.</param>
 /// <param name="MmrRoot">Of the head's header.</param>
 public sealed record SyncStatus(
     Bytes32 Filter, ulong FinalNumber, Bytes32 FinalSelector, ulong HeadNumber, Bytes32 HeadSelector, Bytes32 MmrRoot,
@@ -82,7 +82,7 @@ public sealed record SyncStatus(
         reader.B32(), reader.U64(), reader.B32(), reader.U64(), reader.B32(), reader.B32(), reader.U64());
 }
 
-/// <summary>"This is what I know; what do you?"</summary>
+/// <summary>Sends this node's status and asks for the peer's.</summary>
 public sealed record StatusRequest(SyncStatus Status) : SyncMessage
 {
     internal override byte Kind => 1;
@@ -118,7 +118,7 @@ public sealed record GetSelectors(Bytes32 Filter, IReadOnlyList<ulong> Numbers) 
     }
 }
 
-/// <summary>In the order asked; zero where the branch has no such frame.</summary>
+/// <summary>The selectors in the requested order; zero where the branch has no such frame.</summary>
 public sealed record SelectorsReply(IReadOnlyList<Bytes32> Selectors) : SyncMessage
 {
     internal override byte Kind => 4;
@@ -130,7 +130,7 @@ public sealed record SelectorsReply(IReadOnlyList<Bytes32> Selectors) : SyncMess
 /// <param name="Filter">The chain.</param>
 /// <param name="From">The first number.</param>
 /// <param name="Count">1 to 256.</param>
-/// <param name="BytesMax">Of the frames together, at most 4 MiB; one frame is always given.</param>
+/// <param name="BytesMax">The limit on their total size, at most 4 MiB. The first frame is sent regardless.</param>
 public sealed record GetFrames(Bytes32 Filter, ulong From, int Count, int BytesMax) : SyncMessage
 {
     internal override byte Kind => 5;
@@ -163,7 +163,7 @@ public sealed record FramesReply(IReadOnlyList<Frame> Frames) : SyncMessage
     internal override void WriteContent(CanonicalWriter writer) => Canonical.WriteList(writer, Frames);
 }
 
-/// <summary>Asks for the work proof behind a summary.</summary>
+/// <summary>Asks for a work proof by the body digest in its summary.</summary>
 public sealed record GetWork(Bytes32 BodyDigest) : SyncMessage
 {
     internal override byte Kind => 7;
@@ -208,8 +208,8 @@ public sealed record MastersReply(IReadOnlyList<MasterFrame> Masters) : SyncMess
     internal override void WriteContent(CanonicalWriter writer) => Canonical.WriteList(writer, Masters);
 }
 
-/// <summary>Answers a question for frames, selectors or pulses that its holder had once.</summary>
-/// <param name="IsOfPulses">Else it is about frames.</param>
+/// <summary>The requested frames, selectors or pulses have been pruned.</summary>
+/// <param name="IsOfPulses">True for pulses, false for frames.</param>
 /// <param name="From">The first number that it still has.</param>
 public sealed record NotKept(bool IsOfPulses, ulong From) : SyncMessage
 {
@@ -254,8 +254,8 @@ sealed record VotesReply(Checkpoint Head, FinalityCertificate? Proof, Vote? Vote
         reader.Flag() ? FinalityCertificate.Read(ref reader) : null, reader.Flag() ? Vote.Read(ref reader) : null);
 }
 
-/// <summary>Asks for a frame with its state, with which a chain can begin.</summary>
-/// <param name="Offset">Of the first byte.</param>
+/// <summary>Asks for a part of the peer's newest state snapshot.</summary>
+/// <param name="Offset">The byte offset of the part.</param>
 public sealed record GetStart(Bytes32 Filter, uint Offset) : SyncMessage
 {
     internal override byte Kind => 13;
@@ -267,12 +267,12 @@ public sealed record GetStart(Bytes32 Filter, uint Offset) : SyncMessage
     }
 }
 
-/// <summary>Bytes of the one that its holder has now.</summary>
-/// <param name="Number">Of its frame.</param>
-/// <param name="Digest">SHA-256 of all bytes.</param>
-/// <param name="BytesTotal">How many these are.</param>
+/// <summary>A part of the peer's newest state snapshot.</summary>
+/// <param name="Number">The snapshot's frame number.</param>
+/// <param name="Digest">The SHA-256 of the whole snapshot.</param>
+/// <param name="BytesTotal">The size of the whole snapshot.</param>
 /// <param name="Offset">As asked.</param>
-/// <param name="Bytes">At most 4 MiB; none behind the end.</param>
+/// <param name="Bytes">At most 4 MiB; empty past the end.</param>
 public sealed record StartPart(
     ulong Number, Bytes32 Digest, uint BytesTotal, uint Offset, ReadOnlyMemory<byte> Bytes) : SyncMessage
 {

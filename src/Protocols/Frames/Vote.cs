@@ -8,8 +8,8 @@ public readonly record struct Checkpoint(ulong Number, Bytes32 Selector)
 {
     internal const int BytesExact = Bytes32.Length + 8;
 
-    /// <summary>The higher one; of two with one number, which only breaches can bring about, all take the same.
-    /// </summary>
+    /// <summary>Orders checkpoints by number. Two justified ones can tie only after equivocation, and then the smaller
+    /// selector wins on every node.</summary>
     public bool IsAbove(Checkpoint other)
         => Number > other.Number || (Number == other.Number && Selector < other.Selector);
 
@@ -28,7 +28,8 @@ public readonly record struct Checkpoint(ulong Number, Bytes32 Selector)
     public override string ToString() => $"{Number} {Selector.ToShortString()}";
 }
 
-/// <summary>A member's word that its branch leads from one checkpoint, which is justified, to another one.</summary>
+/// <summary>A finality vote: a member attests that its branch links a justified source checkpoint to a
+/// target.</summary>
 /// <param name="Filter">The chain.</param>
 /// <param name="Source">The highest justified checkpoint that the voter knew.</param>
 /// <param name="Target">The newest checkpoint of its head's branch.</param>
@@ -43,8 +44,8 @@ public sealed record Vote(
     /// <summary>What the voter signs.</summary>
     public Bytes32 SignedHash() => ChainHashes.Vote.Of(output => WriteContent(new CanonicalWriter(output)));
 
-    /// <summary>Whether an honest member never gives both: two targets of one number, or one way around another.
-    /// </summary>
+    /// <summary>Casper's slashing conditions: two different votes for one target number (a double vote), or one vote
+    /// that surrounds the other.</summary>
     public bool Contradicts(Vote other) => Filter == other.Filter && Voter == other.Voter
         && (Source, Target) != (other.Source, other.Target)
         && (Target.Number == other.Target.Number || Surrounds(other) || other.Surrounds(this));
@@ -71,13 +72,14 @@ public sealed record Vote(
     }
 }
 
-/// <summary>The votes of more than two thirds of the voters for one way. It proves to anyone who knows the voters that
-/// its target is justified, and that its source is final when the target is the next checkpoint.</summary>
+/// <summary>A quorum certificate: the votes of more than two thirds of the voters for one source and target. To anyone
+/// who knows the voters it proves that the target is justified, and that the source is final if the target is the next
+/// checkpoint.</summary>
 /// <param name="Filter">The chain.</param>
-/// <param name="Source">Of all these votes.</param>
-/// <param name="Target">Of all these votes.</param>
-/// <param name="Bitmask">Who voted: bit i, counted from the top of byte 0, is the voter of rank i. As long as it must
-/// be, unused bits zero.</param>
+/// <param name="Source">The votes' common source.</param>
+/// <param name="Target">The votes' common target.</param>
+/// <param name="Bitmask">The signers: bit i, counted from the top of byte 0, is the i-th voter by ascending address. It
+/// has minimal length, and unused bits are zero.</param>
 /// <param name="Signatures">Of their votes, in the order of the bits.</param>
 public sealed record FinalityCertificate(
     Bytes32 Filter, Checkpoint Source, Checkpoint Target, ReadOnlyMemory<byte> Bitmask,
@@ -85,7 +87,7 @@ public sealed record FinalityCertificate(
 {
     internal const int BytesMin = Bytes32.Length + (2 * Checkpoint.BytesExact) + (2 * 4);
 
-    /// <summary>Ranks of those who voted; null where mask and signatures do not fit each other.</summary>
+    /// <summary>The signers' indices; null if the bitmask does not match the voter count or the signatures.</summary>
     public IReadOnlyList<int>? Ranks(int voters)
     {
         var count = 0;
@@ -116,7 +118,8 @@ public sealed record FinalityCertificate(
             static (ref r) => r.Raw(FrameLimits.SignatureBytes).ToArray()));
 }
 
-/// <summary>A vote as it is gossiped. Who missed how its source was justified learns it from here.</summary>
+/// <summary>A vote as it is gossiped, with a certificate for nodes that missed the justification of its
+/// source.</summary>
 /// <param name="Vote">The vote.</param>
 /// <param name="Proof">That its source is justified; null where that is frame 0. A repeated vote may instead carry a
 /// certificate for its target or a later checkpoint.</param>

@@ -8,7 +8,7 @@ public enum WorkKind : byte
 {
     Storage = 1,
 
-    /// <summary>Storage, and the shard's index beside it.</summary>
+    /// <summary>Storage together with the shard's index.</summary>
     Index = 2,
 }
 
@@ -20,7 +20,7 @@ public enum WorkKind : byte
 /// <param name="Selector">Selector of that frame.</param>
 /// <param name="Prover">Consensus address.</param>
 /// <param name="Segments">The shard.</param>
-/// <param name="Body">C(StorageBody), in kind 2 behind the bytes of an index proof.</param>
+/// <param name="Body">C(StorageBody), preceded in kind 2 by an index proof.</param>
 /// <param name="Signature">Ed25519 over H_qa/work(C(1-6) || bodyDigest).</param>
 public sealed record WorkProof(
     byte Kind, Bytes32 Filter, ulong Frame, Bytes32 Selector, Bytes32 Prover, IReadOnlyList<Bytes32> Segments,
@@ -56,7 +56,8 @@ public sealed record WorkSummary(
 {
     internal const int BytesMin = 1 + 32 + 8 + 32 + 32 + 4 + 32 + FrameLimits.SignatureBytes;
 
-    /// <summary>The proof, when its body came by another way: a small shard gives many challenges one body.</summary>
+    /// <summary>Rebuilds the proof from a separately obtained body. In a small shard, many proofs have the same
+    /// body.</summary>
     public WorkProof With(ReadOnlyMemory<byte> body)
         => new(Kind, Filter, Frame, Selector, Prover, Segments, body, Signature);
 

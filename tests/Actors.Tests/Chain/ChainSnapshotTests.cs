@@ -234,7 +234,7 @@ public sealed class ChainSnapshotTests
         var actors = PersistentActors.Of(node.System!);
         Assert.True(world.Run(20, () => node.Changes.Count >= 3));
         Task<SnapshotRow?> Take() => actors.TakeSnapshot(node.ChainId, TimeSpan.FromSeconds(1));
-        Assert.Contains("16 behind its head", Assert.Throws<NotSupportedException>(() => node.Wait(Take)).Message,
+        Assert.Contains("16 frames behind", Assert.Throws<NotSupportedException>(() => node.Wait(Take)).Message,
             StringComparison.Ordinal);
         Assert.True(world.Run(120, () => node.Changes.Count >= 50));
         world.Run(0.1);

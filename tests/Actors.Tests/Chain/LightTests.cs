@@ -41,17 +41,17 @@ public class LightTests
         }), StringComparison.Ordinal);
         Assert.Contains("a coin is not", Fault(light with { Coins = [.. light.Coins, .. light.Coins] }),
             StringComparison.Ordinal);
-        Assert.Contains("another ledger", Fault(light with { LedgerRoot = light.ShardsRoot }),
+        Assert.Contains("ledger root does not match", Fault(light with { LedgerRoot = light.ShardsRoot }),
             StringComparison.Ordinal);
-        Assert.Contains("not that of frame", Fault(light with
+        Assert.Contains("header does not match frame", Fault(light with
         {
             Header = light.Header with { Number = light.Header.Number + 1 },
         }), StringComparison.Ordinal);
-        Assert.Contains("have not signed", Fault(light with
+        Assert.Contains("certificate does not prove", Fault(light with
         {
             Certificate = light.Certificate with { Signatures = [.. light.Certificate.Signatures.Reverse()] },
         }), StringComparison.Ordinal);
-        Assert.Contains("delay proof", light.Fault(
+        Assert.Contains("VDF proof", light.Fault(
             world.Genesis, SignatureScheme.Ed25519, owner.Address, static _ => false), StringComparison.Ordinal);
 
         string? Fault(LightBalance balance) => balance.Fault(

@@ -26,7 +26,7 @@ public sealed class GenesisFileTests
     [InlineData("20Z", "20", "time must look like 2026-01-31T12:00:00.000Z")]
     [InlineData("\"aaaa", "\"a", "filter must have 64 hex digits")]
     [InlineData("quilactors-genesis/1", "x", "format is 'x', this version reads 'quilactors-genesis/1'")]
-    [InlineData("{", "", "no JSON")]
+    [InlineData("{", "", "not valid JSON")]
     public void A_bad_genesis_says_what_is_wrong(string old, string replacement, string message)
     {
         var text = Good.Replace("20.000Z", "20Z", StringComparison.Ordinal) is var loose && old == "20Z"

@@ -57,12 +57,12 @@ public sealed class RecoveryTests
     }
 
     [Theory]
-    [InlineData("{", "no JSON")]
+    [InlineData("{", "not valid JSON")]
     [InlineData("[]", "format must be")]
     [InlineData("{\"format\":\"quilactors-recovery/2\"}", "format must be")]
     [InlineData("{\"format\":\"quilactors-recovery/1\",\"filter\":\"00\"}", "another network")]
     [InlineData("{\"format\":\"quilactors-recovery/1\",\"filter\":FILTER}", "from must be")]
-    [InlineData("{\"format\":\"quilactors-recovery/1\",\"filter\":FILTER,\"from\":5}", "members must name")]
+    [InlineData("{\"format\":\"quilactors-recovery/1\",\"filter\":FILTER,\"from\":5}", "members must list")]
     [InlineData("{\"format\":\"quilactors-recovery/1\",\"filter\":FILTER,\"from\":5,\"members\":[7]}", "members[0]")]
     public void Anything_else_is_refused_by_its_reason(string text, string reason)
     {

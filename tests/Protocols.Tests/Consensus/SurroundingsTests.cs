@@ -12,13 +12,13 @@ public sealed class SurroundingsTests
     [Fact]
     public void A_node_that_hears_nobody_is_alone_though_its_connections_stand()
     {
-        Assert.Equal("NoPeers: 0 of at least 1 to lead", _around.Fault);
+        Assert.Equal("NoPeers: 0 connected, at least 1 needed to lead", _around.Fault);
         _around.OnConnected(One);
         _around.OnConnected(Two);
         _around.OnSilent(One);
         Assert.Null(_around.Fault);
         _around.OnSilent(Two);
-        Assert.StartsWith("Alone: 2 of 2 peers cannot be heard", _around.Fault, StringComparison.Ordinal);
+        Assert.StartsWith("Alone: 2 of 2 peers do not respond", _around.Fault, StringComparison.Ordinal);
         _around.OnHeard(One);
         Assert.Null(_around.Fault);
     }

@@ -74,14 +74,14 @@ public sealed class VoterTrailTests
             Assert.Null(Fault(Watched()));
             Assert.InRange(Watched().Links.Count, 1, Math.Min(founder + 1, 3));
         }
-        Assert.Contains("have not signed", Fault(VoterTrail.None), StringComparison.Ordinal);
+        Assert.Contains("certificate does not prove", Fault(VoterTrail.None), StringComparison.Ordinal);
         Assert.Contains("vouch", Fault(new VoterTrail([Watched().Links[^1]])), StringComparison.Ordinal);
         Assert.Null(VoterTrail.None.To(Watched().Links[^1], _chain.Genesis));
     }
 
     [Theory]
     [InlineData(1, "vouch")]
-    [InlineData(2, "other members")]
+    [InlineData(2, "member list does not match")]
     public void Some_members_cannot_pass_for_all(int some, string expected)
     {
         Until(() => Head.State.Final > 0);
