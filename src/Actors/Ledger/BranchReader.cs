@@ -76,12 +76,12 @@ sealed class BranchReader(IActorRef chain, ConsensusProfile profile, Bytes32 own
     static string FailureOf(RequestResult result) => result switch
     {
         RequestResult.Applied => "",
-        RequestResult.NothingDue => "nothing that was earned has become final since the last claim",
-        RequestResult.NotFinal => "the chain went on too far meanwhile; try again",
+        RequestResult.NothingDue => "no earnings have become final since the last claim",
+        RequestResult.NotFinal => "the claim's checkpoint is no longer a recent one; try again",
         RequestResult.UnknownCoin => "there is no such coin, or it was spent",
-        RequestResult.NotOwner => "the coin is not this node's",
-        RequestResult.BadSum => "the parts are not as much as the coin",
-        RequestResult.FeeTooLow => "the fee rose meanwhile, or its coin was spent; try again",
+        RequestResult.NotOwner => "the coin does not belong to this node",
+        RequestResult.BadSum => "the amounts do not add up to the value of the coin",
+        RequestResult.FeeTooLow => "the fee has risen, or the coin that pays it was spent; try again",
         _ => $"{result}",
     };
 

@@ -5,8 +5,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Ledger;
 
-/// <summary>Whose coins there are at a state: all are gone through once for each change of them, however often and by
-/// how many they are asked for.</summary>
+/// <summary>An index of coins by owner. It is rebuilt only when the coins have changed, not for each query.</summary>
 sealed class CoinBook(ConsensusProfile profile)
 {
     MerkleMap<Coin>? _coins;

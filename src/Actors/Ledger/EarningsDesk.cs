@@ -11,14 +11,14 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Ledger;
 
-/// <summary>Accounts for every unit that frames paid, from the journals of ledger and scores alone: of a running node,
-/// or of one that is stopped.</summary>
+/// <summary>The earnings audit: accounts for every unit that frames paid, using only the journals of the ledger and the
+/// scores. The node may be running or stopped.</summary>
 public sealed class EarningsDesk
 {
     /// <summary>Frames that are held at a time.</summary>
     const ulong FramesAtOnce = 1_024;
 
-    /// <summary>Of an epoch, where the journal does not say it.</summary>
+    /// <summary>The epoch length for older journals, which do not record it.</summary>
     const int EpochFramesOnce = 16;
 
     const string LedgerStart = "ledger/";
@@ -28,11 +28,11 @@ public sealed class EarningsDesk
 
     EarningsDesk(EventStores store, IJournalCatalog catalog) => (_store, _catalog) = (store, catalog);
 
-    /// <summary>Null if the system has no journal, or one that tells nothing of itself.</summary>
+    /// <summary>Null if the system has no journal, or one that cannot list its streams.</summary>
     public static EarningsDesk? Of(ActorSystem system)
         => system.Events() is { Journal: IJournalCatalog catalog } store ? new EarningsDesk(store, catalog) : null;
 
-    /// <summary>By number; none where no frame was made yet.</summary>
+    /// <summary>The accounts of the requested frames in order; empty before the first frame.</summary>
     /// <param name="nameOf">Name of a node by its address, else empty.</param>
     /// <param name="rejected">Proofs that were refused by a running node.</param>
     public async IAsyncEnumerable<FrameAccountView> ExplainAsync(
@@ -68,8 +68,8 @@ public sealed class EarningsDesk
 
     /// <summary>What one prover earned up to the newest frame, frame by frame: at most an hour of a devnet.</summary>
     /// <param name="prover">Consensus address.</param>
-    /// <param name="since">How long before that frame it begins.</param>
-    /// <param name="cancel">Ends it.</param>
+    /// <param name="since">How far back from the newest frame the history reaches.</param>
+    /// <param name="cancel">Cancels the read.</param>
     public async Task<IReadOnlyList<EarningEntryView>> HistoryAsync(
         Bytes32 prover, TimeSpan since, CancellationToken cancel = default)
     {
@@ -109,7 +109,8 @@ public sealed class EarningsDesk
         _ => null,
     });
 
-    /// <summary>The newest frame, and what is known to be final: as the ledger itself recovers.</summary>
+    /// <summary>Finds the head and the newest confirmation as the ledger's recovery does: from snapshot and
+    /// events.</summary>
     async Task<(ulong Head, RewardsConfirmed Final, ulong EpochFrames)> NewestAsync(string id)
     {
         var (first, head, final, epochFrames) = (1L, 0UL, RewardsConfirmed.None, EpochFramesOnce);

@@ -4,17 +4,17 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Ledger;
 
-/// <summary>Journal of the ledger: a frame joined the head's branch. What it paid, and all that this follows from but
-/// the mesh scores, whose part is among the scores.</summary>
+/// <summary>Ledger event: a frame joined the head's branch. It records the rewards and their inputs, except the mesh
+/// medians, whose contribution is in the provers' scores.</summary>
 /// <param name="Work">Without mesh scores.</param>
-/// <param name="SlotMilliseconds">Of the chain.</param>
-/// <param name="EpochFrames">Of the chain.</param>
+/// <param name="SlotMilliseconds">The chain's slot length.</param>
+/// <param name="EpochFrames">The chain's epoch length.</param>
 sealed record FramePaid(EmissionComputed Emission, FrameWork Work, int SlotMilliseconds, int EpochFrames)
     : ICanonical<FramePaid>
 {
     const int ProofBytesExact = (2 * Bytes32.Length) + 8 + 4 + 4;
 
-    /// <param name="node">One that was not read back.</param>
+    /// <param name="node">Must not be a decoded node, which lacks its work.</param>
     public static FramePaid Of(FrameNode node, ConsensusProfile profile) => new(
         EmissionComputed.Of(node), node.Work!, profile.SlotMilliseconds, (int)profile.MeshEpochFrames);
 

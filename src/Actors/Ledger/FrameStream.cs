@@ -4,18 +4,17 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Ledger;
 
-/// <summary>The journal of a <see cref="HeadFollower"/>, read by frame numbers beside the actor that writes it.
-/// </summary>
-/// <param name="store">Of the node.</param>
+/// <summary>Reads the journal of a <see cref="HeadFollower"/> by frame number, without involving the actor.</summary>
+/// <param name="store">The node's event stores.</param>
 /// <param name="id">The stream.</param>
 /// <param name="frameOf">The frame that an event is about; null for one that is about many.</param>
 sealed class FrameStream(EventStores store, string id, Func<object, ulong?> frameOf)
 {
-    /// <summary>Between the first time that a frame joins the branch and the last one, at most: a reorg undoes so many
-    /// frames and applies as many.</summary>
+    /// <summary>The most events between the first and the last time that a frame joins the branch: a reorg can undo a
+    /// whole reel and apply another.</summary>
     const int ReorgEvents = 2 * ConsensusLimits.ReelFrames;
 
-    /// <summary>An event about a frame is among so many.</summary>
+    /// <summary>This many consecutive events always include one about a single frame.</summary>
     const int Neighbours = 16;
 
     /// <summary>All events about the frames of a range, in order, and some around them.</summary>
@@ -33,7 +32,7 @@ sealed class FrameStream(EventStores store, string id, Func<object, ulong?> fram
         }
     }
 
-    /// <summary>Number of an event before all that are about this frame.</summary>
+    /// <summary>Binary search for a sequence number before all events about this frame.</summary>
     async Task<long> FindAsync(ulong frame, long last)
     {
         var (low, high) = (1L, last);

@@ -9,8 +9,8 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Ledger;
 
-/// <summary>Counts along the head's branch: its journal has an event for each frame that joins the branch or leaves it.
-/// </summary>
+/// <summary>An event-sourced projection of the head's branch, with one event for each frame that joins or leaves
+/// it.</summary>
 abstract class HeadFollower : TrimmedActor, IInspectable, ISnapshotting, IStateHash
 {
     Bytes32? _told;
@@ -33,7 +33,7 @@ abstract class HeadFollower : TrimmedActor, IInspectable, ISnapshotting, IStateH
 
     protected ChainSettings Settings { get; }
 
-    /// <summary>The frame behind which the counts stand.</summary>
+    /// <summary>Selector of the last frame applied to the state.</summary>
     protected Bytes32 Last { get; set; }
 
     public abstract IReadOnlyDictionary<string, object?> Inspect();
@@ -42,16 +42,16 @@ abstract class HeadFollower : TrimmedActor, IInspectable, ISnapshotting, IStateH
 
     public abstract void WriteState(IBufferWriter<byte> to);
 
-    /// <summary>The event of a chain that begins anew.</summary>
+    /// <summary>The event to store when the chain has installed a snapshot.</summary>
     protected abstract object Begun(ChainBegun begun);
 
     protected abstract object Joined(FrameNode node);
 
     /// <param name="node">The frame.</param>
-    /// <param name="head">Where the head has gone.</param>
+    /// <param name="head">Selector of the new head.</param>
     protected abstract object Left(FrameNode node, Bytes32 head);
 
-    /// <summary>An event of these, or a snapshot.</summary>
+    /// <summary>Applies an event or a snapshot.</summary>
     protected abstract void Apply(object stored);
 
     void Begin(ReelReady ready)
@@ -76,7 +76,7 @@ abstract class HeadFollower : TrimmedActor, IInspectable, ISnapshotting, IStateH
         Store([.. change.Undone.Select(node => Left(node, change.To.Selector)), .. change.Applied.Select(Joined)]);
     }
 
-    /// <summary>What comes meanwhile is written together.</summary>
+    /// <summary>Persists without stashing commands, so that events are batched.</summary>
     protected void Store(IEnumerable<object> events) => PersistAllAsync(events, stored =>
     {
         Apply(stored);

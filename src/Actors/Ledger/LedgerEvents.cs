@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Ledger;
 
-/// <summary>Journal of the scores: the proofs of one frame, accepted and missed.</summary>
+/// <summary>Scores event: the accepted and missed proofs of one frame.</summary>
 sealed record ScoresClosed(
     ulong Frame, Bytes32 Selector, IReadOnlyList<(Bytes32 Prover, Bytes32 ShardId)> Accepted,
     IReadOnlyList<(Bytes32 Prover, Bytes32 ShardId)> Missed) : ICanonical<ScoresClosed>
@@ -40,7 +40,7 @@ sealed record ScoresClosed(
             static (ref r) => (r.B32(), r.B32()));
 }
 
-/// <summary>Journal of the scores: a frame left the head's branch.</summary>
+/// <summary>Scores event: a frame left the head's branch.</summary>
 /// <param name="Closed">What was counted for it.</param>
 /// <param name="Parent">Selector of its parent, where the branch ends now.</param>
 sealed record ScoresUndone(ScoresClosed Closed, Bytes32 Parent) : ICanonical<ScoresUndone>
@@ -55,7 +55,7 @@ sealed record ScoresUndone(ScoresClosed Closed, Bytes32 Parent) : ICanonical<Sco
         => new(ScoresClosed.Read(ref reader), reader.B32());
 }
 
-/// <summary>Journal of the scores: they go on from this frame, whatever there was before.</summary>
+/// <summary>Scores event: the counts were reset to those of an installed snapshot.</summary>
 sealed record ScoresBegun(ScoresMark Mark) : ICanonical<ScoresBegun>
 {
     public void Write(CanonicalWriter writer) => Mark.Write(writer);
@@ -63,10 +63,10 @@ sealed record ScoresBegun(ScoresMark Mark) : ICanonical<ScoresBegun>
     public static ScoresBegun Read(ref CanonicalReader reader) => new(ScoresMark.Read(ref reader));
 }
 
-/// <summary>Journal of the ledger: it goes on from this frame, whatever there was before.</summary>
+/// <summary>Ledger event: the totals were reset to those of an installed snapshot.</summary>
 /// <param name="Newest">What the frame itself emitted.</param>
 /// <param name="Accrued">Units by prover up to there.</param>
-/// <param name="Fork">What frames with a higher number had paid was on another branch.</param>
+/// <param name="Fork">Rewards of frames above this number belonged to the abandoned branch.</param>
 sealed record LedgerBegun(
     EmissionComputed Newest, IReadOnlyList<KeyValuePair<Bytes32, UInt128>> Accrued, ulong Fork)
     : ICanonical<LedgerBegun>
@@ -84,7 +84,7 @@ sealed record LedgerBegun(
     public static LedgerBegun Read(ref CanonicalReader reader)
         => ReadFirst(ref reader) with { Fork = reader.U64() };
 
-    /// <summary>Version 1 was only for who had missed frames.</summary>
+    /// <summary>Version 1 was written only after missed frames, so it has no fork number.</summary>
     public static LedgerBegun ReadFirst(ref CanonicalReader reader)
         => new(EmissionComputed.Read(ref reader), LedgerSnapshot.ReadUnits(ref reader), ulong.MaxValue);
 }
@@ -123,13 +123,13 @@ sealed record EmissionComputed(ulong Frame, Bytes32 Selector, long TimestampMs, 
     }
 }
 
-/// <summary>Journal of the ledger: a frame left the head's branch, and with it what it paid.</summary>
+/// <summary>Ledger event: a frame left the head's branch, and its rewards are reverted.</summary>
 /// <param name="Emission">As it was accrued.</param>
 /// <param name="Parent">Selector of its parent, where the branch ends now.</param>
 /// <param name="NewHead">Selector of the head that the reorg led to.</param>
 sealed record RewardReverted(EmissionComputed Emission, Bytes32 Parent, Bytes32 NewHead) : ICanonical<RewardReverted>
 {
-    /// <summary>In words.</summary>
+    /// <summary>The explanation shown to the operator.</summary>
     public string Reason => ReasonOf(Emission.Frame, NewHead);
 
     public static string ReasonOf(ulong frame, Bytes32 head)
@@ -149,10 +149,10 @@ sealed record RewardReverted(EmissionComputed Emission, Bytes32 Parent, Bytes32 
         => new(EmissionComputed.ReadFirst(ref reader), reader.B32(), reader.B32());
 }
 
-/// <summary>Journal of the ledger: no reorg can take back any more what the frames up to this one paid.</summary>
+/// <summary>Ledger event: the rewards up to this frame are final.</summary>
 /// <param name="Frame">Number of a final frame.</param>
-/// <param name="Units">Of all frames up to it, by prover.</param>
-/// <param name="Claimed">Those of them that were claimed up to there.</param>
+/// <param name="Units">The total earnings up to it, by prover.</param>
+/// <param name="Claimed">The part of them that had been claimed by then.</param>
 sealed record RewardsConfirmed(
     ulong Frame, IReadOnlyList<KeyValuePair<Bytes32, UInt128>> Units,
     IReadOnlyList<KeyValuePair<Bytes32, UInt128>> Claimed) : ICanonical<RewardsConfirmed>
@@ -175,7 +175,7 @@ sealed record RewardsConfirmed(
     public static RewardsConfirmed Read(ref CanonicalReader reader)
         => ReadFirst(ref reader) with { Claimed = LedgerSnapshot.ReadUnits(ref reader) };
 
-    /// <summary>Version 1 knew nothing of claims.</summary>
+    /// <summary>Version 1 has no claims.</summary>
     public static RewardsConfirmed ReadFirst(ref CanonicalReader reader)
         => new(reader.U64(), LedgerSnapshot.ReadUnits(ref reader), []);
 }

@@ -19,7 +19,8 @@ sealed record LedgerPage(EmissionComputed Emission, FramePaid? Paid)
     public void Claim(Bytes32 prover) => _claimed.Add(prover);
 }
 
-/// <summary>What a ledger's events say of a range of frames. Give it the events around them in order.</summary>
+/// <summary>Reconstructs the accounts of a range of frames. Feed it the ledger's events around that range, in
+/// order.</summary>
 /// <param name="from">The first frame.</param>
 /// <param name="to">The last frame.</param>
 /// <param name="final">The newest confirmation of the whole journal.</param>
@@ -27,10 +28,10 @@ sealed class LedgerPages(ulong from, ulong to, RewardsConfirmed final)
 {
     readonly List<LedgerPage> _pages = [];
 
-    /// <summary>The pages of the branch by number, with those before the range from which its sums follow.</summary>
+    /// <summary>The branch's accounts by frame number, including earlier ones that the running totals need.</summary>
     readonly SortedDictionary<ulong, LedgerPage> _branch = [];
 
-    /// <summary>All that was earned up to a frame before the range; null where the events do not say it.</summary>
+    /// <summary>The total earnings at some frame before the range; null if no event gives them.</summary>
     (ulong Frame, IReadOnlyList<KeyValuePair<Bytes32, UInt128>> Units)? _before;
 
     public void Add(object stored)
@@ -41,13 +42,13 @@ sealed class LedgerPages(ulong from, ulong to, RewardsConfirmed final)
             case EmissionComputed emission: Join(new LedgerPage(emission, null)); break;
             case RewardReverted reverted: Leave(reverted); break;
             case RewardsConfirmed confirmed: Know(confirmed.Frame, confirmed.Units); break;
-            // There is a gap before it, for which no sum stands.
+            // Frames before an installed snapshot are missing, so earlier totals do not apply.
             case LedgerBegun begun: _before = (begun.Newest.Frame, begun.Accrued); break;
             default: break;
         }
     }
 
-    /// <summary>Those of the range, by number; of equal ones the older first.</summary>
+    /// <summary>The accounts in the range by frame number; the older one first if numbers are equal.</summary>
     public IEnumerable<LedgerPage> All()
     {
         foreach (var (frame, page) in _branch)

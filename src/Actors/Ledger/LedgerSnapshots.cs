@@ -5,13 +5,13 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Ledger;
 
-/// <summary>The ledger behind one frame: what all of its journal up to there adds up to.</summary>
+/// <summary>The ledger's snapshot: its totals after one frame.</summary>
 /// <param name="Last">Selector of that frame.</param>
 /// <param name="Emitted">Units of all frames.</param>
 /// <param name="Newest">The frame's own emission; null before the first.</param>
 /// <param name="Accrued">Units by prover.</param>
 /// <param name="History">Rewards of this node, oldest first.</param>
-/// <param name="Confirmed">What of it is final.</param>
+/// <param name="Confirmed">The final part of the earnings.</param>
 /// <param name="Reverted">Units that this node had accrued and lost again.</param>
 sealed record LedgerSnapshot(
     Bytes32 Last, UInt128 Emitted, EmissionComputed? Newest, IReadOnlyList<KeyValuePair<Bytes32, UInt128>> Accrued,
@@ -43,7 +43,7 @@ sealed record LedgerSnapshot(
             Reverted = reader.U128(),
         };
 
-    /// <summary>Version 2 did not count what was reverted: it is what the history says.</summary>
+    /// <summary>Version 2 has no reverted total, so it is summed from the history.</summary>
     public static LedgerSnapshot ReadSecond(ref CanonicalReader reader)
         => ReadReasons(ref reader, ReadFirst(ref reader) with { Confirmed = RewardsConfirmed.ReadFirst(ref reader) });
 
@@ -55,7 +55,7 @@ sealed record LedgerSnapshot(
         return snapshot with { History = history, Reverted = RevertedIn(history) };
     }
 
-    /// <summary>Version 1 knew nothing of final frames.</summary>
+    /// <summary>Version 1 has no confirmations.</summary>
     public static LedgerSnapshot ReadFirst(ref CanonicalReader reader)
     {
         var (last, emitted) = (reader.B32(), reader.U128());
@@ -102,7 +102,7 @@ sealed record LedgerSnapshot(
         reader.U128(), reader.U128(), (int)reader.U32());
 }
 
-/// <summary>The scores behind one frame.</summary>
+/// <summary>The proof counts after one frame.</summary>
 /// <param name="Frame">Selector of that frame.</param>
 /// <param name="Tallies">By prover; rejected proofs count since the start of the process and are not in it.</param>
 sealed record ScoresMark(Bytes32 Frame, IReadOnlyList<ProofTally> Tallies) : ICanonical<ScoresMark>
@@ -119,8 +119,8 @@ sealed record ScoresMark(Bytes32 Frame, IReadOnlyList<ProofTally> Tallies) : ICa
 }
 
 /// <summary>Snapshot of the scores.</summary>
-/// <param name="Last">Behind the newest frame.</param>
-/// <param name="Marks">Behind older frames with which a chain can begin, oldest first.</param>
+/// <param name="Last">The counts after the newest frame.</param>
+/// <param name="Marks">The counts at the chain's snapshot frames, oldest first.</param>
 sealed record ScoresSnapshot(ScoresMark Last, IReadOnlyList<ScoresMark> Marks) : ICanonical<ScoresSnapshot>
 {
     const int MarksMax = 4_096;

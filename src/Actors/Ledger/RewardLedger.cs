@@ -49,7 +49,7 @@ sealed class RewardLedger : HeadFollower
         return shown;
     }
 
-    /// <summary>The frame behind which it stands with the units up to there, and the same of the final one.</summary>
+    /// <summary>The last applied frame and the final frame, each with its totals.</summary>
     public (Bytes32 Last, UInt128 Emitted, UInt128 Earned, ulong Final, UInt128 Minted) Totals()
         => (Last, _emitted, Sum(_accrued), _confirmed.Frame, Sum(_confirmed.Units));
 
@@ -91,7 +91,7 @@ sealed class RewardLedger : HeadFollower
             _history.AddLast(entry);
     }
 
-    /// <summary>The history of this node stays, with a gap in it.</summary>
+    /// <summary>Resets the totals. This node's history is kept, with a gap.</summary>
     void Apply(LedgerBegun begun)
     {
         _accrued.Clear();

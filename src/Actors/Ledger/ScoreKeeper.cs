@@ -17,7 +17,7 @@ sealed record ProofCounts(ulong Accepted, ulong Missed, ulong Rejected)
 sealed record EarningsWithCounts(
     GetEarnings Query, IReadOnlyDictionary<Bytes32, ProofCounts> Counts, IReadOnlyList<ProofRejected> Rejected);
 
-/// <summary>To the scores: what they were behind this frame. Answer: <see cref="ScoresRead"/>.</summary>
+/// <summary>Asks for the proof counts after this frame. Answer: <see cref="ScoresRead"/>.</summary>
 sealed record ReadScores(Bytes32 Frame);
 
 /// <param name="Mark">Null where it is not known.</param>
@@ -33,7 +33,7 @@ sealed class ScoreKeeper : HeadFollower
     readonly SortedDictionary<Bytes32, ProofCounts> _counts = [];
     readonly Queue<ProofRejected> _rejected = [];
 
-    /// <summary>Behind the frames of which the chain has snapshots, or will have: some more than a reel has.</summary>
+    /// <summary>The counts at current and future snapshot frames, covering a little more than the reel.</summary>
     readonly List<ScoresMark> _marks = [];
     readonly int _marksMax;
 
@@ -69,7 +69,7 @@ sealed class ScoreKeeper : HeadFollower
 
     ScoresSnapshot Snapshot() => new(Mark(), [.. _marks]);
 
-    /// <summary>Without provers of whom only rejected proofs came: those are in no event.</summary>
+    /// <summary>Omits provers that have only rejected proofs, since rejections are not journaled.</summary>
     ScoresMark Mark() => new(Last, [.. _counts.Where(pair => pair.Value is not { Accepted: 0, Missed: 0 })
         .Select(pair => new ProofTally(pair.Key, pair.Value.Accepted, pair.Value.Missed))]);
 

@@ -13,8 +13,8 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Ledger;
 
-/// <summary>/user/wallet: the shell of an <see cref="OrderBook"/>. It signs what the node does with its own coins and
-/// follows each order until it is final. A request is in the journal before it is submitted.</summary>
+/// <summary>/user/wallet: hosts an <see cref="OrderBook"/>. It signs requests for the node's own coins and tracks each
+/// order until it is final. A request is journaled before it is submitted.</summary>
 public sealed class WalletActor : ReceiveActor, IWithTimers, IInspectable
 {
     static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);

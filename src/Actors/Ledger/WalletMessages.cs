@@ -10,14 +10,14 @@ public sealed record GetCoins(Bytes32 Owner);
 
 /// <param name="ExecutedUpTo">Number of the newest frame whose requests count; null before the chain is read.</param>
 /// <param name="Items">By id.</param>
-/// <param name="Claimed">Units that its owner ever made of earnings.</param>
-/// <param name="Circulating">Units of all coins of everybody.</param>
+/// <param name="Claimed">The total earnings that the owner has claimed.</param>
+/// <param name="Circulating">The value of all coins on the chain.</param>
 public sealed record CoinList(ulong? ExecutedUpTo, IReadOnlyList<Coin> Items, UInt128 Claimed, UInt128 Circulating)
 {
     /// <summary>Before the chain is read.</summary>
     public static CoinList None { get; } = new(null, [], 0, 0);
 
-    /// <summary>What requests must burn now.</summary>
+    /// <summary>The current fees.</summary>
     public Fees Fees { get; init; }
 
     /// <summary>The owner has coins or earnings, or is or was a member.</summary>
@@ -30,27 +30,27 @@ public sealed record GetFinalProof
     public static GetFinalProof Instance { get; } = new();
 }
 
-/// <param name="Certificate">That its source is final; null while nothing is but frame 0.</param>
+/// <param name="Certificate">Proves that its source is final; null while only frame 0 is.</param>
 public sealed record FinalProof(FinalityCertificate? Certificate);
 
 /// <summary>Asks /user/consensus for the coins of somebody in a final frame. Answer: <see cref="LightRead"/>.</summary>
-/// <param name="Certificate">That it is final.</param>
+/// <param name="Certificate">Proves that the frame is final.</param>
 public sealed record GetLight(Bytes32 Owner, FinalityCertificate Certificate);
 
-/// <param name="Balance">Null where the frame is not at hand.</param>
+/// <param name="Balance">Null if the frame is not available.</param>
 /// <param name="Trail">From the genesis to the frame's voters; null where this node knows none.</param>
 public sealed record LightRead(LightBalance? Balance, VoterTrail? Trail = null);
 
-/// <summary>To /user/wallet: do this with the node's own coins. Answer: <see cref="OrderState"/>.</summary>
+/// <summary>To /user/wallet: an operation on the node's own coins. Answer: <see cref="OrderState"/>.</summary>
 public abstract record WalletOrder;
 
 /// <summary>Pay an amount, in as many steps as the coins need.</summary>
 public sealed record PayOrder(Bytes32 To, UInt128 Units) : WalletOrder;
 
-/// <summary>Make a coin of all that is earned, final and not claimed.</summary>
+/// <summary>Mint a coin from all final, unclaimed earnings.</summary>
 public sealed record ClaimOrder : WalletOrder;
 
-/// <summary>One request as it is.</summary>
+/// <summary>Submit a single coin request unchanged.</summary>
 public sealed record CoinOrder(ICoinRequest What) : WalletOrder;
 
 /// <summary>To /user/wallet. Answer: <see cref="OrderState"/>, with <see cref="OrderPhase.Unknown"/> for one that is
@@ -68,15 +68,15 @@ public enum OrderPhase
     Failed,
 }
 
-/// <param name="Id">Of the order.</param>
-/// <param name="Phase">Where it is.</param>
+/// <param name="Id">The order's id.</param>
+/// <param name="Phase">Its progress.</param>
 /// <param name="Reason">Why it failed, or what it waits for.</param>
-/// <param name="Frame">The newest frame that took a request of it; 0 for none.</param>
+/// <param name="Frame">The newest frame that included one of its requests; 0 for none.</param>
 /// <param name="Fee">Units that its requests have burned.</param>
 public sealed record OrderState(long Id, OrderPhase Phase, string Reason, ulong Frame, UInt128 Fee = default)
 {
-    /// <summary>Until then, an order that is <see cref="OrderPhase.Done"/> is only included, and may wait again.
-    /// </summary>
+    /// <summary>While this is false, an order that is <see cref="OrderPhase.Done"/> is only included, and a reorg may
+    /// revert it.</summary>
     public bool IsFinal { get; init; }
 
     /// <summary>How often it was included and then reverted.</summary>

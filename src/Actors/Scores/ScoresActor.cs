@@ -5,8 +5,8 @@ using QuilActors.Protocols.Scoring;
 
 namespace QuilActors.Actors.Scores;
 
-/// <summary>/user/scores: asks the router for the scores of all peers again and again, publishes them on the event
-/// stream as <see cref="ScoreList"/>, and answers <see cref="GetScores"/> with the last ones.</summary>
+/// <summary>/user/scores: polls the gossip router for all peer scores, publishes them on the event stream as
+/// <see cref="ScoreList"/>, and answers <see cref="GetScores"/> with the latest.</summary>
 public sealed class ScoresActor : ReceiveActor, IWithTimers
 {
     readonly IActorRef _topics;

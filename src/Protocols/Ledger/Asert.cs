@@ -1,10 +1,10 @@
 namespace QuilActors.Protocols.Ledger;
 
-/// <summary>The difficulty of a frame by the time that frames took since an anchor: it doubles or halves with each half
-/// life that they are ahead or behind. Whole numbers only, so all compute the same. The profile mainnet goes by this,
-/// as Quilibrium's 2.1 does.</summary>
+/// <summary>ASERT difficulty adjustment: the difficulty doubles or halves for each half-life by which the chain is
+/// ahead of or behind its schedule since an anchor. It uses only integers, so all nodes agree. The mainnet profile uses
+/// it, as does Quilibrium 2.1.</summary>
 /// <param name="AnchorFrame">Number of the anchor.</param>
-/// <param name="AnchorParentTime">Stamp of its parent, in ms.</param>
+/// <param name="AnchorParentTime">The timestamp of its parent, in ms.</param>
 /// <param name="AnchorDifficulty">Of the anchor.</param>
 public readonly record struct Asert(ulong AnchorFrame, long AnchorParentTime, uint AnchorDifficulty)
 {
@@ -12,7 +12,7 @@ public readonly record struct Asert(ulong AnchorFrame, long AnchorParentTime, ui
     const uint Least = 50_000;
 
     /// <param name="frame">Number of the parent.</param>
-    /// <param name="time">Its stamp in ms.</param>
+    /// <param name="time">The parent's timestamp, in ms.</param>
     /// <returns>The difficulty of its child.</returns>
     public uint Next(ulong frame, long time)
     {

@@ -4,16 +4,16 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Ledger;
 
-/// <summary>An amount that one address owns.</summary>
-/// <param name="Id">Follows from all that made it, so it is the same on every branch: see <see cref="Of"/>.</param>
+/// <summary>An unspent output (UTXO): an amount that one address owns.</summary>
+/// <param name="Id">Derived from the coin's origin, so it is the same on every branch: see <see cref="Of"/>.</param>
 /// <param name="Amount">In units; 1 QUIL has <see cref="Emission.UnitsPerQuil"/>.</param>
 /// <param name="Owner">A consensus address.</param>
 /// <param name="OriginFrame">The frame that made it; 0 for those of the genesis.</param>
-/// <param name="OriginSeq">Tells the coins of one origin apart.</param>
+/// <param name="OriginSeq">Its index among the outputs of its origin.</param>
 public sealed record Coin(Bytes32 Id, UInt128 Amount, Bytes32 Owner, ulong OriginFrame, uint OriginSeq)
     : ICanonical<Coin>
 {
-    /// <summary>So many one request makes or takes.</summary>
+    /// <summary>The most coins that one request can create or spend.</summary>
     public const int AtOnceMax = 100;
 
     /// <summary>Makes a coin with its id, H_qa/coin(originRef || u32be originSeq || u128be amount || owner).</summary>

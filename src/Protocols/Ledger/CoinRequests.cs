@@ -22,7 +22,7 @@ public sealed record Transfer(Bytes32 Coin, Bytes32 To) : ICoinRequest, ICanonic
     public static Transfer Read(ref CanonicalReader reader) => new(reader.B32(), reader.B32());
 }
 
-/// <summary>Makes several coins of one; together they are as much.</summary>
+/// <summary>Splits a coin into several with the same total value.</summary>
 public sealed record Split(Bytes32 Coin, IReadOnlyList<UInt128> Amounts) : ICoinRequest, ICanonical<Split>
 {
     public RequestKind Kind => RequestKind.Split;
@@ -41,8 +41,8 @@ public sealed record Split(Bytes32 Coin, IReadOnlyList<UInt128> Amounts) : ICoin
         => new(reader.B32(), reader.List(Ledger.Coin.AtOnceMax, 16, static (ref r) => r.U128()));
 }
 
-/// <summary>Makes a coin of all that its signer earned up to a final frame and did not claim yet.</summary>
-/// <param name="Proof">That its source is final: its target is the next checkpoint.</param>
+/// <summary>Mints a coin from the signer's unclaimed earnings up to a final frame.</summary>
+/// <param name="Proof">A certificate that finalizes its source, so its target must be the next checkpoint.</param>
 public sealed record Claim(FinalityCertificate Proof) : ICoinRequest, ICanonical<Claim>
 {
     public RequestKind Kind => RequestKind.MintClaim;
@@ -54,7 +54,7 @@ public sealed record Claim(FinalityCertificate Proof) : ICoinRequest, ICanonical
     public static Claim Read(ref CanonicalReader reader) => new(FinalityCertificate.Read(ref reader));
 }
 
-/// <summary>Makes one coin of several.</summary>
+/// <summary>Merges several coins into one.</summary>
 public sealed record Merge(IReadOnlyList<Bytes32> Coins) : ICoinRequest, ICanonical<Merge>
 {
     public RequestKind Kind => RequestKind.Merge;

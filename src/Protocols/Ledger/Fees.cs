@@ -3,14 +3,15 @@ using QuilActors.Protocols.Frames;
 
 namespace QuilActors.Protocols.Ledger;
 
-/// <summary>The least that requests must burn at one state of a chain. The default asks for nothing.</summary>
+/// <summary>The minimum fees at one state of a chain. Fees are burned. The default value charges none.</summary>
 /// <param name="EmissionDifficulty">T of the emission formula.</param>
 /// <param name="WorldStateBytes">W; it counts as at least 1 GiB, as in the emission.</param>
 public readonly record struct Fees(ulong EmissionDifficulty, ulong WorldStateBytes)
 {
     public bool AreAsked => EmissionDifficulty > 0;
 
-    /// <summary>Entries of shards are the members' duty, and a claim makes the first coin that could pay.</summary>
+    /// <summary>Shard requests are free as a duty of members, and claims because they create an owner's first
+    /// coin.</summary>
     public static bool IsFree(RequestKind kind)
         => kind is RequestKind.ShardUpdate or RequestKind.MintClaim or RequestKind.Reshard;
 

@@ -24,7 +24,7 @@ public sealed record GenesisBalance(ReadOnlyMemory<byte> Peer, ulong Quil)
 /// </summary>
 public sealed class GenesisBalances
 {
-    /// <summary>More than all that can ever be: the sum of a file then fits anywhere.</summary>
+    /// <summary>Above any possible supply, yet small enough that a file's total cannot overflow.</summary>
     const ulong QuilMax = 1_000_000_000_000;
 
     const int MultihashBytes = 34;
@@ -56,7 +56,7 @@ public sealed class GenesisBalances
     public Bytes32 LedgerRoot => Coin.RootOf(Items.Select(static item => item.ToCoin()));
 
     /// <summary>Reads a whole file, or nothing.</summary>
-    /// <param name="json">UTF-8, with or without a mark at its beginning.</param>
+    /// <param name="json">UTF-8, with or without a byte order mark.</param>
     /// <param name="balances">Null when there is a fault.</param>
     /// <param name="fault">Line, field and what is wrong with it.</param>
     public static bool TryRead(
@@ -75,14 +75,14 @@ public sealed class GenesisBalances
             fault = Read(ref reader, json, items);
             while (fault is null && reader.Read())
             {
-                // What follows the balances is JSON too, or throws.
+                // Read to the end, so that malformed trailing JSON throws.
             }
-            fault ??= items.Count == 0 ? "there are no balances in it" : null;
+            fault ??= items.Count == 0 ? "the file contains no balances" : null;
             balances = fault is null ? new GenesisBalances(items) : null;
         }
         catch (JsonException e)
         {
-            fault = string.Create(CultureInfo.InvariantCulture, $"line {e.LineNumber + 1}: this is no JSON");
+            fault = string.Create(CultureInfo.InvariantCulture, $"line {e.LineNumber + 1}: not valid JSON");
         }
         return fault is null;
     }
@@ -98,11 +98,11 @@ public sealed class GenesisBalances
         {
             var line = LineOf(json, reader.TokenStartIndex);
             if (reader.TokenType != JsonTokenType.StartObject)
-                return $"line {line}: a balance is an object with a peer and an amount";
+                return $"line {line}: a balance must be an object with a peer and an amount";
             if (ReadOne(ref reader, out var balance) is { } fault)
                 return $"line {line}: {fault}";
             if (!peers.Add(Convert.ToHexString(balance!.Peer.Span)))
-                return $"line {line}: this peer has a balance already";
+                return $"line {line}: this peer already has a balance";
             items.Add(balance);
         }
         return null;
@@ -122,12 +122,12 @@ public sealed class GenesisBalances
                 case "peerId" or "peer_id":
                     peer = PeerOf(reader, isBase58: field == "peerId");
                     if (peer is null)
-                        return $"{field} is no peer id";
+                        return $"{field} is not a valid peer id";
                     break;
                 case "reward" or "token_balance":
                     quil = QuilOf(reader);
                     if (quil == 0)
-                        return $"{field} is no whole number of QUIL from 1 to {QuilMax}";
+                        return $"{field} must be a whole number of QUIL from 1 to {QuilMax}";
                     break;
                 default:
                     reader.Skip();

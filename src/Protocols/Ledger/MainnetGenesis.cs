@@ -2,11 +2,11 @@ using System.Text.Json;
 
 namespace QuilActors.Protocols.Ledger;
 
-/// <summary>The frame that Quilibrium's mainnet began 2.1 with, as it was published. It has no balances, and no chain
-/// here goes on from it.</summary>
+/// <summary>The published genesis frame of Quilibrium's 2.1 mainnet. It has no balances, and no QuilActors chain
+/// continues from it.</summary>
 /// <param name="Frame">Its number.</param>
 /// <param name="TimestampMs">Since 1970-01-01 UTC.</param>
-/// <param name="Difficulty">Squarings of its delay proof.</param>
+/// <param name="Difficulty">Squarings of its VDF proof.</param>
 /// <param name="ArchivePeers">Their ids, in the order of the file.</param>
 public sealed record MainnetGenesis(ulong Frame, long TimestampMs, uint Difficulty, IReadOnlyList<string> ArchivePeers)
 {
@@ -30,7 +30,7 @@ public sealed record MainnetGenesis(ulong Frame, long TimestampMs, uint Difficul
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
-            // The second one is of a name that is no UTF-8.
+            // A property name that is not valid UTF-8 throws InvalidOperationException.
             return null;
         }
     }

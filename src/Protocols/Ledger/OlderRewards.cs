@@ -12,7 +12,7 @@ public sealed class PreDuskReward : IRewardPolicy
     public FrameReward Reward(FrameWork work) => Paid(work, work.Proofs.Select(proof => proof.Prover)
         .Append(work.Leader).Distinct().Select(prover => (prover, (UInt128)UnitsPerIncrement)));
 
-    /// <summary>These policies know no scores: what they emit is what they pay.</summary>
+    /// <summary>These policies have no scores: the emission is the sum of the payments.</summary>
     internal static FrameReward Paid(FrameWork work, IEnumerable<(Bytes32 Prover, UInt128 Units)> paid)
     {
         ProverReward[] provers = [.. paid.OrderBy(prover => prover.Prover)

@@ -3,21 +3,21 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Ledger;
 
-/// <summary>What is asked for, and the coin that pays for it.</summary>
+/// <summary>A request body with its fee and the coin that pays the fee.</summary>
 public sealed record PricedRequest(IRequestBody Body, Bytes32 FeeCoin = default, UInt128 Fee = default)
 {
-    /// <summary>Not signed yet.</summary>
+    /// <summary>Builds the unsigned request.</summary>
     public Request ToRequest(Bytes32 filter, ulong nonce, ulong expires, Bytes32 publicKey) => new(
         filter, (byte)Body.Kind, nonce, Body.ToArray(), Fee == 0 ? Bytes32.Zero : FeeCoin, Fee, expires, publicKey,
         ReadOnlyMemory<byte>.Empty);
 }
 
-/// <summary>How amounts and fees are paid with the coins there are.</summary>
+/// <summary>Coin selection for payments and fees.</summary>
 public static class Payment
 {
-    /// <summary>What is to be done next, until a coin of just this amount is given. Each step pays its fee out of a
-    /// coin that it takes.</summary>
-    /// <param name="coins">Of the payer, as they are now.</param>
+    /// <summary>The next merge, split or transfer of a payment, which ends by transferring a coin of the exact amount.
+    /// Each step pays its fee from one of its inputs.</summary>
+    /// <param name="coins">The payer's current coins.</param>
     /// <param name="units">More than zero.</param>
     /// <param name="to">Consensus address.</param>
     /// <returns>Null when the coins are not enough.</returns>
@@ -30,14 +30,14 @@ public static class Payment
         if (coins.Where(coin => coin.Amount >= needed).MinBy(static coin => coin.Amount) is not { } enough)
             return Gathering(coins, needed, fees);
         var (spare, fee) = (enough.Amount - needed, fees.Of(new Split(default, [0, 0])));
-        // What would cost more to split off than it is goes into the fee.
+        // Change that is worth no more than the fee for a split (dust) is added to the fee.
         return spare <= fee
             ? new(new Transfer(enough.Id, to), enough.Id, enough.Amount - units)
             : new(new Split(enough.Id, [needed, spare - fee]), enough.Id, fee);
     }
 
-    /// <summary>Finds the coin for the fee of one request. Where only the coin that is split can pay, its largest part
-    /// is smaller by the fee.</summary>
+    /// <summary>Selects the coin that pays a request's fee. If only the coin being split can pay, the fee is deducted
+    /// from its largest part.</summary>
     /// <returns>Null when there is none.</returns>
     public static PricedRequest? Priced(IRequestBody body, IReadOnlyCollection<Coin> coins, Fees fees)
     {
@@ -57,7 +57,8 @@ public static class Payment
         return new(split with { Amounts = parts }, payer.Id, fee);
     }
 
-    /// <summary>More than fit into one request, or than the largest can pay for, are joined step by step.</summary>
+    /// <summary>Merges the largest coins. This takes several steps if they exceed one request, or the fee that the
+    /// largest can pay.</summary>
     static PricedRequest? Gathering(IReadOnlyCollection<Coin> coins, UInt128 needed, Fees fees)
     {
         Coin[] largest = [.. coins.OrderByDescending(static coin => coin.Amount).Take(Coin.AtOnceMax)];

@@ -5,11 +5,11 @@ namespace QuilActors.Protocols.Ledger;
 /// <summary>The rules by which a release of the network paid its provers: frames can be replayed under each of them.
 /// </summary>
 /// <param name="Name">E.g. <c>v2.1</c>.</param>
-/// <param name="Policy">Made for the difficulty of the emission.</param>
-/// <param name="Note">How its formula is read for frames of today.</param>
+/// <param name="Policy">Creates the policy for an emission difficulty.</param>
+/// <param name="Note">How its formula is applied to this chain's frames.</param>
 public sealed record RewardProfile(string Name, Func<ulong, IRewardPolicy> Policy, string Note)
 {
-    /// <summary>What the frames really paid.</summary>
+    /// <summary>The name of the policy that this chain uses.</summary>
     public const string Own = "qa-1";
 
     const string Cores = "1,200,000 units per core and increment; whoever proved or led counts as one core";
@@ -26,15 +26,15 @@ public sealed record RewardProfile(string Name, Func<ulong, IRewardPolicy> Polic
         },
         new("v1.4.19", static _ => new PreDuskReward(), Cores),
         new("v2.0.1", static _ => new MintReward(), "each shard that was proved counts as one of 256 bits of a filter"),
-        new("v2.1", static difficulty => new PomwReward(difficulty), "each frame pays what one of 10 s does"),
+        new("v2.1", static difficulty => new PomwReward(difficulty), "each frame pays as much as a 10 s frame"),
     ];
 
     public static RewardProfile? Find(string name) => Others.FirstOrDefault(profile => profile.Name == name);
 }
 
 /// <summary>Which frames to account for.</summary>
-/// <param name="From">Null: as many as an epoch has, up to the last one.</param>
-/// <param name="To">Null: the newest one.</param>
-/// <param name="Epoch">All frames of this one instead.</param>
-/// <param name="Profiles">Under which rules of other releases to replay them.</param>
+/// <param name="From">The first frame; null for one epoch's worth of frames.</param>
+/// <param name="To">The last frame; null for the head.</param>
+/// <param name="Epoch">Selects all frames of this epoch instead of a range.</param>
+/// <param name="Profiles">The reward rules of other releases to compare with.</param>
 public sealed record AccountQuery(ulong? From, ulong? To, ulong? Epoch, IReadOnlyList<RewardProfile> Profiles);

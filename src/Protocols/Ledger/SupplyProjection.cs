@@ -1,17 +1,17 @@
 namespace QuilActors.Protocols.Ledger;
 
-/// <summary>One point of a projection. Amounts are QUIL, for people: no ledger uses them.</summary>
+/// <summary>One point of a supply projection. Amounts are in QUIL and for display only.</summary>
 /// <param name="Day">Days after its start.</param>
 /// <param name="WorldGib">Size of the world state in GiB; 0 where it does not count.</param>
 /// <param name="PerDay">Issued a day at that time.</param>
-/// <param name="Supply">All that there is.</param>
+/// <param name="Supply">The total supply.</param>
 public readonly record struct SupplyPoint(int Day, double WorldGib, double PerDay, double Supply);
 
-/// <summary>How the supply of QUIL may grow, by the published rules of emission. What the network will do is assumed:
-/// each projection has growth that doubles in a fixed time.</summary>
+/// <summary>Projects the supply of QUIL from the published emission rules, assuming that the network grows
+/// exponentially with a fixed doubling time.</summary>
 public static class SupplyProjection
 {
-    /// <summary>QUIL there were on <see cref="Start"/>.</summary>
+    /// <summary>The supply in QUIL on <see cref="Start"/>.</summary>
     public const double SupplyAtStart = 340e6;
 
     const double TensOfSecondsPerDay = 8_640;
@@ -26,12 +26,12 @@ public static class SupplyProjection
     /// <summary>Emission by the size of the world state: the more data there is, the less is issued.</summary>
     /// <param name="worldGib">GiB at the start.</param>
     /// <param name="doublingDays">Days in which it doubles.</param>
-    /// <param name="difficulty">Of the delay function; from 10^8 on more is issued for large worlds.</param>
+    /// <param name="difficulty">The VDF difficulty. From 10^8 on, more is issued for a large world state.</param>
     /// <param name="rings">Rings of provers: each halves what is left unissued.</param>
     /// <param name="day">Days after the start.</param>
     public static SupplyPoint ByBasis(double worldGib, double doublingDays, ulong difficulty, int rings, int day)
     {
-        // (2^20 / W)^(1 / 2^g): integrated over a W that grows by an exponent.
+        // Integrates (2^20 / W)^(1 / 2^g) over an exponentially growing W.
         var power = Math.Pow(2, -Emission.Generation(difficulty));
         var issued = 1 - Math.Pow(2, -rings);
         var atStart = TensOfSecondsPerDay * Math.Pow(GibPerPib / worldGib, power) * issued;

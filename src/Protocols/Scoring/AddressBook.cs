@@ -4,8 +4,8 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Protocols.Scoring;
 
-/// <summary>How many tracked peers stand behind each ip address (P6). An IPv6 peer counts at its address and at its
-/// /64, which one host gets as a whole.</summary>
+/// <summary>Counts the tracked peers per IP address, for the colocation penalty (P6). An IPv6 peer also counts towards
+/// its /64, since one host usually has a whole /64.</summary>
 sealed class AddressBook
 {
     const int Ipv6NetBits = IpReach.HostNetBits;
@@ -14,7 +14,7 @@ sealed class AddressBook
 
     public int Count => _nets.Count;
 
-    /// <summary>The nets an address stands for; none for loopback and whitelisted ones.</summary>
+    /// <summary>The networks that an address counts towards; none for loopback and whitelisted addresses.</summary>
     public static IReadOnlyList<IPNetwork> NetsOf(IPAddress address, IReadOnlyList<IPNetwork> whitelist)
     {
         var plain = IpReach.Plain(address);
@@ -25,8 +25,7 @@ sealed class AddressBook
             : [new IPNetwork(plain, 32)];
     }
 
-    /// <summary>One more peer behind <paramref name="net"/>. The answer is shared by all of them and counts on.
-    /// </summary>
+    /// <summary>Adds a peer to <paramref name="net"/>, and returns the live counter that its peers share.</summary>
     public AddressNet Enter(IPNetwork net)
     {
         if (!_nets.TryGetValue(net, out var shared))
@@ -42,11 +41,11 @@ sealed class AddressBook
     }
 }
 
-/// <summary>An address, or a /64 of IPv6, behind which peers stand.</summary>
+/// <summary>The peer counter of one address or IPv6 /64.</summary>
 sealed class AddressNet(IPNetwork net)
 {
     public IPNetwork Net { get; } = net;
 
-    /// <summary>Tracked peers behind it, connected or retained.</summary>
+    /// <summary>Its tracked peers, connected or retained.</summary>
     public int Peers { get; set; }
 }

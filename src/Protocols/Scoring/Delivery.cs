@@ -3,14 +3,14 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Scoring;
 
-/// <summary>How a message arrived: who sent it, and what became of it. One per message id; a router makes its record of
-/// the id one of these, since it keeps many.</summary>
+/// <summary>The delivery record of one message id: its senders and validation outcome. A router keeps many, so it
+/// derives its own per-message record from this class.</summary>
 public class Delivery
 {
     /// <summary>Senders remembered per message; later ones earn nothing by it.</summary>
     public const int SendersMax = 256;
 
-    /// <summary>Null until a second one comes.</summary>
+    /// <summary>Allocated only for a second sender.</summary>
     List<PeerId>? _senders;
 
     public Delivery(PeerId first, IReadOnlyList<string> keys)
@@ -26,7 +26,7 @@ public class Delivery
         Valid,
         Invalid,
 
-        /// <summary>Dropped without fault of anybody.</summary>
+        /// <summary>Dropped without a penalty.</summary>
         Ignored,
     }
 

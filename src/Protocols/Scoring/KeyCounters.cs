@@ -2,7 +2,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Scoring;
 
-/// <summary>What one peer did on one key.</summary>
+/// <summary>The score counters of one peer for one key (a topic or a one-bit mask).</summary>
 sealed class KeyCounters
 {
     public bool InMesh { get; set; }
@@ -49,7 +49,7 @@ sealed class KeyCounters
         Invalid = Decay.Step(Invalid, settings.InvalidDecay, decayToZero);
         if (!InMesh)
             return;
-        // A tick that comes late may be due before the graft: a time below zero would cost the peer its place.
+        // A delayed tick may predate the graft, and a negative mesh time would get the peer pruned.
         MeshTime = now > GraftedAt ? now - GraftedAt : TimeSpan.Zero;
         Active |= MeshTime > settings.MeshDeliveriesActivation;
     }

@@ -51,7 +51,7 @@ public sealed record KeyScoreSettings
 
     public double InvalidDecay { get; init; } = InvalidDecayDefault;
 
-    /// <summary>The delivery window of keys whose validators take their time: by then all copies have come.</summary>
+    /// <summary>The delivery window for keys with slow validators: long enough for all copies to arrive.</summary>
     public static readonly TimeSpan SlowValidatorWindow = TimeSpan.FromSeconds(2);
 
     /// <summary>Nothing on the key is scored.</summary>
@@ -93,11 +93,11 @@ public sealed record KeyScoreSettings
             yield return "the quantum of P1 must be positive";
         double[] decays = [FirstDeliveriesDecay, MeshDeliveriesDecay, MeshFailureDecay, InvalidDecay];
         if (decays.Any(decay => decay is <= 0 or >= 1))
-            yield return "decay factors lie between 0 and 1";
+            yield return "decay factors must be greater than 0 and less than 1";
         var rewardMax = MeshTimeWeight * MeshTimeCap
             + (FirstDeliveriesWeight > 0 ? FirstDeliveriesWeight * FirstDeliveriesCap : 0);
         var deficit = -MeshDeliveriesWeight * MeshDeliveriesThreshold * MeshDeliveriesThreshold;
         if (deficit > 0 && deficit <= rewardMax)
-            yield return "a full deficit (|w3| thr^2) must outweigh the most of P1 + P2";
+            yield return "a full deficit (|w3| thr^2) must outweigh the maximum of P1 + P2";
     }
 }

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace QuilActors.Protocols.Scoring;
 
-/// <summary>The parameters of the score that belong to no key: the cap, P5 to P7, decay and thresholds.</summary>
+/// <summary>The global peer score parameters: the cap, P5 to P7, decay and thresholds.</summary>
 public sealed record PeerScoreSettings
 {
     public ScoreThresholds Thresholds { get; init; } = new();
@@ -20,7 +20,7 @@ public sealed record PeerScoreSettings
     /// <summary>w6 of P6, peers sharing an address.</summary>
     public double AddressWeight { get; init; } = -10;
 
-    /// <summary>T: that many peers of one address are free.</summary>
+    /// <summary>T: this many peers may share an address without a penalty.</summary>
     public double AddressThreshold { get; init; } = 10;
 
     /// <summary>Nets whose addresses P6 skips; loopback is always skipped.</summary>
@@ -41,10 +41,10 @@ public sealed record PeerScoreSettings
     /// <summary>How long a score of at most 0 outlives the connection.</summary>
     public TimeSpan RetainScore { get; init; } = TimeSpan.FromMinutes(60);
 
-    /// <summary>The most scores retained of peers that are gone; the oldest leaves first.</summary>
+    /// <summary>The limit on retained scores of disconnected peers. The oldest is evicted first.</summary>
     public int RetainedMax { get; init; } = 4096;
 
-    /// <summary>Scores are reported and nothing is decided by them.</summary>
+    /// <summary>Scores are reported but do not affect routing.</summary>
     public bool DryRun { get; init; }
 
     /// <summary>The profile upstream-2.0: P5 alone acts, as in Quilibrium's node 2.0; no keys, no cap, no P6 and P7.
@@ -75,7 +75,7 @@ public sealed record PeerScoreSettings
         if (AddressWeight > 0 || BehaviourWeight > 0)
             yield return "w6 and w7 must not be positive";
         if (BehaviourDecay is <= 0 or >= 1 || DecayToZero is <= 0 or >= 1)
-            yield return "decay factors lie between 0 and 1";
+            yield return "decay factors must be greater than 0 and less than 1";
         if (DecayInterval <= TimeSpan.Zero || RetainScore < TimeSpan.Zero)
             yield return "intervals must be positive";
         if (KeysCap > 0 && KeysCap + ApplicationWeight * ApplicationMax < t.AcceptPeerExchange)

@@ -4,8 +4,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Scoring;
 
-/// <summary>The scores of all peers, from events of a router it does not know. Time comes in; scores are cached and
-/// recomputed when read after a change or a tick. Peers without record have score 0.</summary>
+/// <summary>GossipSub 1.1 peer scoring, driven by events and times that a router supplies. Scores are cached, and
+/// recomputed when read after a change or a tick. An unknown peer has score 0.</summary>
 public sealed class PeerScores(PeerScoreSettings settings)
 {
     readonly Dictionary<PeerId, PeerRecord> _peers = [];
@@ -168,7 +168,7 @@ public sealed class PeerScores(PeerScoreSettings settings)
 
     public double Score(PeerId id) => _peers.TryGetValue(id, out var peer) ? Fresh(peer).Score : 0;
 
-    /// <summary>What the router decides by: always 0 in a dry run.</summary>
+    /// <summary>The score used for routing: always 0 in a dry run.</summary>
     public double Effective(PeerId id) => Settings.DryRun ? 0 : Score(id);
 
     public ScoreReport? Report(PeerId id) => _peers.TryGetValue(id, out var peer) ? ReportOf(peer) : null;
@@ -182,7 +182,7 @@ public sealed class PeerScores(PeerScoreSettings settings)
     {
         if (_nextTick is not { } tick)
             return;
-        // After a long silence the counters decay as often as they should have; beyond this they are 0 anyway.
+        // Apply every missed interval. After this many, all counters are 0 anyway.
         const int CatchUpMax = 10_000;
         for (var i = 0; tick <= now; i++)
         {
@@ -244,8 +244,8 @@ public sealed class PeerScores(PeerScoreSettings settings)
         return counters;
     }
 
-    /// <summary>Others come to an address of this peer and leave it: instead of telling all who stand behind it, what
-    /// it costs is compared when the score is read.</summary>
+    /// <summary>Refreshes the cached score. P6 changes as other peers on the same address come and go, so it is
+    /// compared on each read instead of invalidating all of them.</summary>
     PeerRecord Fresh(PeerRecord peer)
     {
         var crowding = Crowding(peer);
@@ -276,7 +276,7 @@ public sealed class PeerScores(PeerScoreSettings settings)
         return ScoreFormula.OfKey(key, settings.KeyWeight ?? 1.0 / _keys.Count, settings, counters);
     }
 
-    /// <summary>Made when somebody asks: the router needs only the score, and that often.</summary>
+    /// <summary>Built on demand, since the router's frequent reads need only the score.</summary>
     ScoreReport ReportOf(PeerRecord peer)
     {
         if (Fresh(peer).Report is { } made)
@@ -329,7 +329,7 @@ public sealed class PeerScores(PeerScoreSettings settings)
 
         public AddressNet[] Nets { get; set; } = [];
 
-        /// <summary>What <see cref="Score"/> was made with.</summary>
+        /// <summary>The unweighted P6 with which <see cref="Score"/> was computed.</summary>
         public double Crowding { get; set; }
 
         public bool Connected { get; set; }

@@ -27,10 +27,10 @@ public sealed record ScoreReport
     /// <summary>Without P7, which is for routing: what earnings may use.</summary>
     public double ScoreForEarnings => KeysCapped + P5 + P6;
 
-    /// <summary>The same in 256 steps, as mesh reports tell it.</summary>
+    /// <summary>The same quantised to 256 steps, for mesh reports.</summary>
     public byte Quantised => Quantise(ScoreForEarnings);
 
-    /// <summary>q = floor(255 clamp(S, 0, 200) / 200); a score that is no number is 0.</summary>
+    /// <summary>q = floor(255 clamp(S, 0, 200) / 200); NaN gives 0.</summary>
     public static byte Quantise(double score)
         => double.IsNaN(score) ? (byte)0 : (byte)Math.Floor(255 * Math.Clamp(score, 0, QuantisedMax) / QuantisedMax);
 }

@@ -61,7 +61,7 @@ public sealed class WalletTests
         var first = Ask<OrderState>(world, wallet, new PayOrder(payee, 3 * Quil / 2));
         Assert.Equal(OrderPhase.Done, Do(world, wallet, new PayOrder(payee, Quil)).Phase);
         Assert.Equal(OrderPhase.Done, Ask<OrderState>(world, wallet, new GetOrder(first.Id)).Phase);
-        Assert.Contains("not so much", Do(world, wallet, new PayOrder(payee, claimed)).Reason);
+        Assert.Contains("do not cover the amount", Do(world, wallet, new PayOrder(payee, claimed)).Reason);
         world.Run(3);
         foreach (var node in world.Nodes)
             node.Kill();

@@ -36,7 +36,7 @@ public sealed class TokenCommandTests : IDisposable
         var (exit, output, error) = await RunAsync("import-genesis", file);
         Assert.Equal(ExitCode.Usage, exit);
         Assert.Empty(output);
-        Assert.StartsWith($"quil: {file}: line 1: reward is no whole number", error, StringComparison.Ordinal);
+        Assert.StartsWith($"quil: {file}: line 1: reward must be a whole number", error, StringComparison.Ordinal);
         Assert.Equal(ExitCode.NotFound, (await RunAsync("import-genesis", file + "x")).Exit);
     }
 

@@ -54,18 +54,18 @@ public sealed class GenesisBalancesTests
         => Assert.Equal(5UL, Assert.Single(Read(Encoding.UTF8.GetBytes(Filled(json))).Items).Quil);
 
     [Theory]
-    [InlineData("", "line 1: this is no JSON")]
-    [InlineData("[]", "there are no balances in it")]
-    [InlineData("[\n1]", "line 2: a balance is an object with a peer and an amount")]
+    [InlineData("", "line 1: not valid JSON")]
+    [InlineData("[]", "the file contains no balances")]
+    [InlineData("[\n1]", "line 2: a balance must be an object with a peer and an amount")]
     [InlineData("[\n{\"peerId\": \"PEER\"}]", "line 2: the amount is missing (reward)")]
     [InlineData("[{\"reward\": \"5\"}]", "line 1: the peer is missing (peerId or peer_id)")]
-    [InlineData("[\n\n{\"peerId\": \"Qm\", \"reward\": \"5\"}]", "line 3: peerId is no peer id")]
+    [InlineData("[\n\n{\"peerId\": \"Qm\", \"reward\": \"5\"}]", "line 3: peerId is not a valid peer id")]
     [InlineData("[{\"peerId\": \"PEER\", \"reward\": \"0.5\"}]",
-        "line 1: reward is no whole number of QUIL from 1 to 1000000000000")]
+        "line 1: reward must be a whole number of QUIL from 1 to 1000000000000")]
     [InlineData("[{\"peerId\": \"PEER\", \"reward\": \"5\"},\n{\"peerId\": \"PEER\", \"reward\": \"5\"}]",
-        "line 2: this peer has a balance already")]
-    [InlineData("[{\"peerId\": \"PEER\", \"reward\": \"5\"}", "line 1: this is no JSON")]
-    [InlineData("[{\"peerId\": \"PEER\", \"reward\": \"5\"}] x", "line 1: this is no JSON")]
+        "line 2: this peer already has a balance")]
+    [InlineData("[{\"peerId\": \"PEER\", \"reward\": \"5\"}", "line 1: not valid JSON")]
+    [InlineData("[{\"peerId\": \"PEER\", \"reward\": \"5\"}] x", "line 1: not valid JSON")]
     public void A_fault_is_named_with_its_line_and_nothing_is_read(string json, string expected)
     {
         Assert.False(GenesisBalances.TryRead(Encoding.UTF8.GetBytes(Filled(json)), out var balances, out var fault));

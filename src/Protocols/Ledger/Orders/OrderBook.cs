@@ -20,7 +20,7 @@ sealed class OrderBook : ICanonical<OrderBook>
     public IEnumerable<TrackedOrder> Waiting => _orders.Where(static order => order.Status == OrderStatus.Waiting);
 
     /// <summary>Null while another order can be added.</summary>
-    public string? WhyFull => Waiting.Count() >= WaitingMax ? $"{WaitingMax} orders wait already"
+    public string? WhyFull => Waiting.Count() >= WaitingMax ? $"{WaitingMax} orders are waiting; try again later"
         : Open.Count() >= OpenMax ? $"{OpenMax} orders are not final yet; `quil status` says what finality waits for"
         : null;
 

@@ -61,7 +61,7 @@ sealed class TrackedOrder(long id, string description, OrderGoal? goal) : ICanon
 
     /// <summary>Why the newest request came to nothing; null if it was applied, or there is none.</summary>
     string? Setback => _refusal
-        ?? (_steps is [.., { IsApplied: false } last] ? last.Outcome?.Failure ?? "no frame took it in time" : null);
+        ?? (_steps is [.., { IsApplied: false } last] ? last.Outcome?.Failure ?? "no frame included it in time" : null);
 
     /// <summary>Updates the order to what the branch has done with its requests.</summary>
     public void Follow(BranchView view)
@@ -182,8 +182,8 @@ sealed class TrackedOrder(long id, string description, OrderGoal? goal) : ICanon
             : Payment.Priced(goal.Request!, view.Coins, view.Fees);
         if (next is null)
         {
-            Fail($"the coins of this node are not so much{(view.Fees.AreAsked ? ", with the fee" : "")}; "
-                + "`quil token claim` makes one of what was earned");
+            Fail($"this node's coins do not cover the amount{(view.Fees.AreAsked ? " and the fee" : "")}; "
+                + "`quil token claim` turns final earnings into a coin");
         }
         return next;
     }
@@ -191,7 +191,7 @@ sealed class TrackedOrder(long id, string description, OrderGoal? goal) : ICanon
     PricedRequest? Claiming(BranchView view)
     {
         if (view.Proof is not { } proof)
-            Fail("no frame is final yet: more than two thirds of the members must be there");
+            Fail("no frame is final yet: more than two thirds of the members must be online");
         else if (Reverts > 0 && proof.Target.Number + ExpiryFrames / 2 < view.ExecutedUpTo)
             Reason = $"{Reverted}; waiting for a recent final frame to claim with";
         else
