@@ -6,7 +6,7 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Proving;
 
-/// <summary>Journal of a prover: a long run began; what came before is over.</summary>
+/// <summary>Prover event: a long run started, superseding any earlier one.</summary>
 /// <param name="Profile">Its name.</param>
 /// <param name="Challenge">What the discriminant is derived from.</param>
 /// <param name="Difficulty">T.</param>
@@ -33,7 +33,7 @@ sealed record VdfRunStarted(string Profile, ReadOnlyMemory<byte> Challenge, uint
         reader.Text(NameBytesMax), reader.Bytes(ChallengeBytesMax).ToArray(), reader.U32(), reader.U8());
 }
 
-/// <summary>Journal of a prover: the run can go on from here if the blob of its stride forms is there.</summary>
+/// <summary>Prover event: a checkpoint. The run can resume from it if the blob of its stride forms exists.</summary>
 /// <param name="Position">Squarings done.</param>
 /// <param name="BlockFrom">The first block whose form is in the blob.</param>
 /// <param name="BlockTo">The block after the last one.</param>
@@ -60,7 +60,7 @@ sealed record VdfCheckpointed(
     public ProverCheckpoint With(ReadOnlyMemory<byte> strides) => new(Position, BlockFrom, BlockTo, Form, strides);
 }
 
-/// <summary>Journal of a prover: the run gave its proof, failed or was cancelled.</summary>
+/// <summary>Prover event: the run completed, failed or was cancelled.</summary>
 sealed record VdfRunEnded : ICanonical<VdfRunEnded>
 {
     public void Write(CanonicalWriter writer)

@@ -2,12 +2,12 @@ using Akka.Actor;
 
 namespace QuilActors.Actors.Proving;
 
-/// <summary>Checks of delay proofs that begin before their turn: who catches up has the next ones checked while the one
-/// before is judged and stored.</summary>
+/// <summary>Pipelined VDF verification: during sync, upcoming proofs are verified while the current frame or pulse is
+/// validated and stored.</summary>
 /// <param name="verifiers">/user/verifiers.</param>
 sealed class EarlyChecks(IActorRef verifiers)
 {
-    /// <summary>Checks begun or done whose turn has not come.</summary>
+    /// <summary>The limit on checks whose result has not been requested yet.</summary>
     public const int Max = 16;
 
     readonly List<Check> _checks = [];
@@ -15,7 +15,7 @@ sealed class EarlyChecks(IActorRef verifiers)
     /// <summary>Whether one more may begin.</summary>
     public bool HasRoom => _checks.Count < Max;
 
-    /// <summary>Begins a check, unless there are enough. One that is done and was never asked for makes room.</summary>
+    /// <summary>Starts a check if there is capacity, evicting a finished but unused one if necessary.</summary>
     public void Begin(VerifyVdf request)
     {
         if (_checks.Exists(check => check.IsOf(request)))
@@ -28,8 +28,8 @@ sealed class EarlyChecks(IActorRef verifiers)
         verifiers.Tell(request);
     }
 
-    /// <summary>It is this check's turn. Its verdict comes as <see cref="VdfVerified"/> of the request that is given
-    /// back, to the actor itself where it is known already.</summary>
+    /// <summary>Requests a result, reusing an earlier check if there is one. The actor receives a
+    /// <see cref="VdfVerified"/> for the returned request.</summary>
     /// <param name="self">The actor.</param>
     public VerifyVdf Take(VerifyVdf request, IActorRef self)
     {
@@ -46,8 +46,8 @@ sealed class EarlyChecks(IActorRef verifiers)
         return check.Request;
     }
 
-    /// <summary>Keeps the verdict of a check whose turn has not come. One that the verifiers were too busy for begins
-    /// anew then.</summary>
+    /// <summary>Keeps a result until it is requested. An inconclusive check is dropped, and repeated on
+    /// request.</summary>
     public void OnVerified(VdfVerified verified)
     {
         var index = _checks.FindIndex(check => ReferenceEquals(check.Request, verified.Request));

@@ -2,11 +2,11 @@ using Akka.Actor;
 
 namespace QuilActors.Actors.Proving;
 
-/// <summary>Has another machine of this node check a proof.</summary>
-/// <returns>Whether it found it valid, in time. Null when no machine works for this one.</returns>
+/// <summary>Verifies a VDF proof on another machine of this node.</summary>
+/// <returns>Whether it was found valid in time; null if no worker machine is available.</returns>
 public delegate Task<bool>? CheckElsewhere(VerifyVdf request);
 
-/// <summary>The checks that a <see cref="VdfVerifierPool"/> has given to other machines.</summary>
+/// <summary>The checks that a <see cref="VdfVerifierPool"/> has offloaded to other machines.</summary>
 sealed class FarChecks(CheckElsewhere? check)
 {
     public const int OutMax = 32;
@@ -16,8 +16,8 @@ sealed class FarChecks(CheckElsewhere? check)
     /// <summary>Proofs that they found valid.</summary>
     public long Valid { get; private set; }
 
-    /// <summary>Answer, unless this gives false: <see cref="Ended"/>. A challenge that a peer claims stays here, where
-    /// its budget is.</summary>
+    /// <summary>Tries to offload a check; the pool then receives <see cref="Ended"/>. A challenge supplied by a peer is
+    /// never offloaded, because that peer's rate limit is kept here.</summary>
     public bool TryGive(VerifyItem item, IActorRef pool)
     {
         if (_out == OutMax || item.Request.From is not null || check?.Invoke(item.Request) is not { } answer)
@@ -30,7 +30,7 @@ sealed class FarChecks(CheckElsewhere? check)
 
     public void OnEnded(Ended ended)
     {
-        // An earlier life of the pool may have given it.
+        // The check may have been sent before the pool restarted.
         _out = Math.Max(0, _out - 1);
         Valid += ended.IsValid ? 1 : 0;
     }

@@ -4,11 +4,11 @@ using QuilActors.Protocols.Vdf;
 
 namespace QuilActors.Actors.Proving;
 
-/// <summary>A thread that computes one share of a proof for the prover above it, in slices, so that it can be stopped.
-/// </summary>
+/// <summary>Computes one share of a proof for its parent on a dedicated thread, in slices so that it can be
+/// stopped.</summary>
 sealed class ProofShareWorker : ReceiveActor
 {
-    /// <summary>In an answer without forms: whatever the share waits for is lost.</summary>
+    /// <summary>A wildcard in a reply without forms: whichever block the share waits for is lost.</summary>
     public const int AnyBlock = -1;
 
     const int SliceCompositions = 256;

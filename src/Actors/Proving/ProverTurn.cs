@@ -3,7 +3,7 @@ using QuilActors.Protocols.Vdf;
 
 namespace QuilActors.Actors.Proving;
 
-/// <summary>What a prover knows of its run.</summary>
+/// <summary>The prover actor's state for its active run.</summary>
 sealed class ProverTurn(StartVdf start)
 {
     public StartVdf Start => start;
@@ -17,7 +17,7 @@ sealed class ProverTurn(StartVdf start)
 
     public uint Position => Run?.Position ?? 0;
 
-    /// <summary>Of the slices that count: another one after each pause.</summary>
+    /// <summary>Identifies the valid slice messages. It changes at each pause.</summary>
     public object Token { get; set; } = new();
 
     public bool IsPaused { get; set; }
@@ -51,7 +51,7 @@ sealed class ProverTurn(StartVdf start)
         CheckpointPosition = Math.Max(CheckpointPosition, Run!.ResumedAt);
     }
 
-    /// <summary>The rate is that of this process: squarings taken over from an earlier one do not count.</summary>
+    /// <summary>The rate excludes squarings restored from a checkpoint.</summary>
     public VdfProgressed Progressed()
     {
         var squared = Position - (Run?.ResumedAt ?? 0);

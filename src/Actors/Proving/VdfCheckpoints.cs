@@ -9,10 +9,10 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Proving;
 
-/// <summary>Keeps the checkpoints of one prover's long run: small events in the journal, the stride forms as blobs. A
-/// prover never waits for it, and without it a run goes on in memory.</summary>
-/// <remarks>The event comes before its blob, so that no blob is without an owner after a crash; a checkpoint whose blob
-/// is missing or damaged ends the chain of those that can be used.</remarks>
+/// <summary>Stores the checkpoints of a long VDF run: small events in the journal, and the stride forms as blobs. The
+/// prover does not wait for these writes, and continues in memory if they fail.</summary>
+/// <remarks>An event is written before its blob, so a crash leaves no orphaned blob. A missing or damaged blob makes
+/// its checkpoint and all later ones unusable.</remarks>
 sealed class VdfCheckpoints : EventSourcedActor, IInspectable
 {
     readonly IBlobStore _blobs;
@@ -162,7 +162,7 @@ sealed class VdfCheckpoints : EventSourcedActor, IInspectable
             }
             catch (BlobStoreException)
             {
-                // The disk refuses; the blob stays and harms nobody.
+                // A blob that cannot be deleted only wastes space.
             }
     }
 

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Vdf;
 
 namespace QuilActors.Actors.Proving;
 
-/// <summary>What provers and verifiers count. Safe to share.</summary>
+/// <summary>The metrics of VDF provers and verifiers. Thread-safe.</summary>
 public sealed class VdfMetrics
 {
     readonly Histogram<double> _seconds;
@@ -17,16 +17,16 @@ public sealed class VdfMetrics
     {
         ArgumentNullException.ThrowIfNull(meter);
         _seconds = meter.CreateHistogram<double>(
-            "quil_vdf_seconds", "s", "Seconds of one proof in each of its stages.");
+            "quil_vdf_seconds", "s", "Time to compute one VDF proof, by stage.");
         meter.CreateObservableGauge("quil_vdf_squarings_per_second", () => Volatile.Read(ref _squaringsPerSecond),
-            description: "Rate of the newest proof in the making.");
-        _verdicts = meter.CreateCounter<long>("quil_vdf_verify_total", description: "Verdicts on proofs.");
+            description: "Squaring rate of the most recent VDF run.");
+        _verdicts = meter.CreateCounter<long>("quil_vdf_verify_total", description: "VDF verifications, by verdict.");
         _verifySeconds = meter.CreateHistogram<double>(
-            "quil_vdf_verify_seconds", "s", "Seconds of one verification without its discriminant.");
+            "quil_vdf_verify_seconds", "s", "Time to verify one VDF proof, without deriving its discriminant.");
         _cache = meter.CreateCounter<long>("quil_vdf_discriminant_cache_total",
-            description: "Discriminants that were known, had to be derived, or were refused to a peer.");
+            description: "Discriminant cache lookups: hit, miss, or refused by a peer's rate limit.");
         _failures = meter.CreateCounter<long>("quil_vdf_selfcheck_failures_total",
-            description: "Runs that went back because a check of the prover failed.");
+            description: "Failed self-checks of the VDF prover.");
     }
 
     internal void Rate(double squaringsPerSecond) => Volatile.Write(ref _squaringsPerSecond, squaringsPerSecond);

@@ -6,11 +6,11 @@ using QuilActors.Protocols.Vdf;
 
 namespace QuilActors.Actors.Proving;
 
-/// <summary>Computes one proof at a time on the prover threads, in slices, so that pausing and cancelling are answered
-/// within a few milliseconds. Long runs leave checkpoints on disk and are taken up after a crash when their owner
-/// starts them again; short ones begin anew.</summary>
-/// <remarks>Idle -> (opening, for long runs) -> running &lt;-> paused -> idle. The next slice is a message to itself
-/// behind whatever came in.</remarks>
+/// <summary>Computes one VDF proof at a time on the prover threads, in slices, so that it can pause or cancel within a
+/// few milliseconds. Long runs write checkpoints and resume when they are started again after a crash; short runs start
+/// over.</summary>
+/// <remarks>Idle -> (opening, for long runs) -> running &lt;-> paused -> idle. Each slice is a message to itself,
+/// queued after any that arrived meanwhile.</remarks>
 public sealed class VdfProverActor : ReceiveActor, IInspectable
 {
     static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(250);
@@ -42,7 +42,7 @@ public sealed class VdfProverActor : ReceiveActor, IInspectable
         Receive<Terminated>(OnTerminated);
     }
 
-    /// <param name="arithmetics">The node's.</param>
+    /// <param name="arithmetics">The node's arithmetic factory.</param>
     /// <param name="settings">Null for the defaults, without checkpoints.</param>
     /// <param name="dispatcher">Dedicated threads.</param>
     /// <exception cref="ArgumentOutOfRangeException">A setting is out of range.</exception>
@@ -79,7 +79,7 @@ public sealed class VdfProverActor : ReceiveActor, IInspectable
         base.PreRestart(reason, message);
     }
 
-    // The checkpoints stay: a later process takes the run up.
+    // Keep the checkpoints, so that a later process can resume the run.
     protected override void PostStop()
     {
         if (_active is { } active)
@@ -100,7 +100,8 @@ public sealed class VdfProverActor : ReceiveActor, IInspectable
         {
             Context.Parent.Tell(new VdfFailed(
                 start.RunId,
-                $"{start.Profile} takes no challenge of {start.Challenge.Length} bytes with T = {start.Difficulty}"));
+                $"VDF profile {start.Profile} does not accept a challenge of {start.Challenge.Length} bytes "
+                + $"with T = {start.Difficulty}"));
             return;
         }
         _active = new(start);
@@ -150,7 +151,7 @@ public sealed class VdfProverActor : ReceiveActor, IInspectable
                 : new VdfFailed(active.RunId, $"{run.SelfCheckFailures} self-checks failed"));
             return;
         }
-        // The last squaring is always told: a short run has no other moment that knows its rate.
+        // Always report the last squaring: it is a short run's only rate measurement.
         if (now - active.PushedAt >= ProgressInterval.Ticks || (stage == VdfStage.Square && run.Stage != stage))
         {
             active.PushedAt = now;
@@ -169,7 +170,7 @@ public sealed class VdfProverActor : ReceiveActor, IInspectable
             Self.Tell(slice);
     }
 
-    /// <summary>Stride forms of a run too long for the memory, for the prover or one of its workers.</summary>
+    /// <summary>Loads stride forms that did not fit in memory, for the prover or one of its workers.</summary>
     void Load(VdfCheckpoints.LoadForms load, IActorRef replyTo)
     {
         if (_checkpoints is { } checkpoints)
@@ -186,7 +187,7 @@ public sealed class VdfProverActor : ReceiveActor, IInspectable
         GoOn(active);
     }
 
-    /// <summary>What a waiting run waited for may be there.</summary>
+    /// <summary>Wakes a run that was waiting for forms or shares.</summary>
     void GoOn(ProverTurn active)
     {
         if (!active.IsWaiting)
@@ -254,7 +255,7 @@ public sealed class VdfProverActor : ReceiveActor, IInspectable
                 worker.Tell(new VdfCheckpoints.FormsLoaded(active.RunId, ProofShareWorker.AnyBlock, null));
         }
         else if (_active?.Workers.Contains(terminated.ActorRef) == true)
-            throw new InvalidOperationException("a worker of the proof stopped");
+            throw new InvalidOperationException("a VDF proof worker stopped unexpectedly");
     }
 
     void NotResumable(string why)
@@ -280,7 +281,7 @@ public sealed class VdfProverActor : ReceiveActor, IInspectable
             End(new VdfCancelled(cancel.RunId));
     }
 
-    /// <summary>The run is over and will not be taken up.</summary>
+    /// <summary>Ends the run and discards its checkpoints.</summary>
     void End(object outcome)
     {
         if (_active is { } active && IsLong(active.Start))

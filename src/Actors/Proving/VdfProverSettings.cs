@@ -2,8 +2,8 @@ using QuilActors.Protocols.Vdf;
 
 namespace QuilActors.Actors.Proving;
 
-/// <summary>How a prover works.</summary>
-/// <param name="SliceSquarings">The work of one turn, 64 to 65,536 squarings.</param>
+/// <summary>The settings of a VDF prover.</summary>
+/// <param name="SliceSquarings">Squarings per slice, 64 to 65,536.</param>
 /// <param name="Workers">Threads that share a proof once the squarings are done, 1 to 64.</param>
 /// <param name="Resume">Where long runs are kept; null for none.</param>
 /// <param name="Metrics">Null for none.</param>

@@ -7,14 +7,13 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Proving;
 
-/// <summary>Checks proofs on threads of their own. Cheap rules are decided at once; deriving a discriminant and the
-/// algebra are separate work, and algebra goes first, also between the steps of a derivation, so a known challenge does
-/// not wait behind bogus ones. One derivation serves all who wait for its challenge. What would wait behind others goes
-/// to other machines of the node, if there are any; nobody is blamed on their word, so all but a valid proof is checked
-/// here again.</summary>
+/// <summary>Verifies VDF proofs on dedicated threads. Cheap checks are answered at once. Verification takes priority
+/// over deriving discriminants, even between the steps of a derivation, so bogus challenges cannot delay a known one.
+/// Requests for one challenge share a derivation. A backlog is offloaded to the node's other machines, if any; every
+/// result but "valid" is checked again here before a peer is penalised.</summary>
 public sealed class VdfVerifierPool : ReceiveActor, IInspectable
 {
-    /// <summary>Requests for each thread that stay on this machine: the one at work, and the next.</summary>
+    /// <summary>Requests per thread that are not offloaded: the current one and the next.</summary>
     const int NearPerWorker = 2;
 
     readonly VdfArithmetics _arithmetics;
@@ -27,7 +26,7 @@ public sealed class VdfVerifierPool : ReceiveActor, IInspectable
     readonly Dictionary<string, List<VerifyItem>> _waiting = new(StringComparer.Ordinal);
     readonly Dictionary<IActorRef, object> _busy = [];
 
-    /// <summary>Checks that deriving workers do in between.</summary>
+    /// <summary>Checks that workers run between the steps of a derivation.</summary>
     readonly Dictionary<IActorRef, VdfVerifierWorker.Check> _between = [];
 
     readonly Queue<IActorRef> _free = new();
@@ -96,7 +95,7 @@ public sealed class VdfVerifierPool : ReceiveActor, IInspectable
     {
         _far.OnEnded(ended);
         if (ended.Fault is { } fault)
-            Context.GetLogger().Warning("no other machine could check a proof, so this one does: {0}", fault.Message);
+            Context.GetLogger().Warning("remote VDF verification failed, verifying locally: {0}", fault.Message);
         if (ended.IsValid)
             Answer(ended.Item, VdfVerdict.ValidElsewhere);
         else
@@ -205,8 +204,8 @@ public sealed class VdfVerifierPool : ReceiveActor, IInspectable
         Dispatch();
     }
 
-    /// <summary>All who waited for a discriminant go on to the algebra. Without one, those whose time is over are
-    /// cancelled and the others, who joined later, wait for the next attempt.</summary>
+    /// <summary>Queues the requests that waited for a discriminant. If the derivation timed out, expired requests are
+    /// cancelled and the rest wait for another attempt.</summary>
     void Release(VdfVerifierWorker.Derive work, ChallengeDiscriminant? discriminant)
     {
         var key = Key(work.Profile, work.Challenge);

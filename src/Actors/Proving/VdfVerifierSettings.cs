@@ -13,7 +13,7 @@ public sealed record VdfVerifierSettings(
 {
     public const int WorkersMax = 64;
 
-    /// <summary>Gets what would wait here; null where the node has one machine.</summary>
+    /// <summary>Offloads a backlog to other machines; null if the node has only one.</summary>
     public CheckElsewhere? Elsewhere { get; init; }
 
     public TimeSpan Refill => PeerRefill ?? TimeSpan.FromSeconds(2);

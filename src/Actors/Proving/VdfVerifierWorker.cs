@@ -5,11 +5,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Proving;
 
-/// <summary>One thread of the pool: derives a discriminant or checks one proof, as told. A derivation goes on in steps,
-/// so that a check which comes meanwhile waits for one step and not for the end.</summary>
+/// <summary>One thread of the verifier pool, which derives discriminants and verifies proofs. A derivation runs in
+/// steps, so a verification waits for one step at most.</summary>
 sealed class VdfVerifierWorker : ReceiveActor
 {
-    /// <summary>Tests between two looks at the mailbox and the clock, about 10 ms at 2048 bits.</summary>
+    /// <summary>Primality tests between two checks of the mailbox and the deadline: about 10 ms at 2048 bits.</summary>
     const int TestsPerLook = 4;
 
     readonly VdfArithmetic _arithmetic;
@@ -53,10 +53,10 @@ sealed class VdfVerifierWorker : ReceiveActor
 
     /// <param name="Profile">Of the challenge.</param>
     /// <param name="Challenge">Whose discriminant is wanted.</param>
-    /// <param name="Deadline">The last of those who wait; null if one of them has none.</param>
+    /// <param name="Deadline">The latest deadline of the waiting requests; null if one of them has none.</param>
     internal sealed record Derive(VdfProfile Profile, ReadOnlyMemory<byte> Challenge, Instant? Deadline);
 
-    /// <summary>Null: the deadline passed.</summary>
+    /// <summary>The end of a derivation. The result is null if the deadline passed.</summary>
     internal sealed record Derived(Derive Work, ChallengeDiscriminant? Result);
 
     sealed record Step(Derive Work, DiscriminantDerivation Derivation);

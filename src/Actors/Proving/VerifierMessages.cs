@@ -8,7 +8,7 @@ namespace QuilActors.Actors.Proving;
 /// <param name="Challenge">Computed locally, or claimed by a peer.</param>
 /// <param name="Difficulty">T, in squarings.</param>
 /// <param name="Proof">form(y) || form(pi).</param>
-/// <param name="Profile">The chain's.</param>
+/// <param name="Profile">The chain's VDF profile.</param>
 /// <param name="From">The peer who claims the challenge: deriving its discriminant counts against the peer's budget.
 /// Null when the challenge follows from what this node knows.</param>
 /// <param name="Deadline">After it the answer is Cancelled; null for none.</param>

@@ -1,7 +1,7 @@
 namespace QuilActors.Crypto.ClassGroup;
 
-/// <summary>Makes arithmetic objects for threads after deciding the path once, with a comparison of both paths.
-/// </summary>
+/// <summary>Creates per-thread class group arithmetic. It chooses between GMP and managed code once, after checking
+/// that both give the same results.</summary>
 public sealed class ArithmeticFactory
 {
     const int ComparedSquarings = 64;
@@ -20,7 +20,7 @@ public sealed class ArithmeticFactory
         }
         using var mpn = MpnArithmetic.TryCreate(out var reason);
         if (mpn is not null && !Agrees(mpn))
-            (Faulty, reason) = (true, $"GMP {mpn.GmpVersion} gives other results than the managed path");
+            (Faulty, reason) = (true, $"the results of GMP {mpn.GmpVersion} differ from those of the managed path");
         else if (mpn is not null)
         {
             _mpn = true;
@@ -35,7 +35,7 @@ public sealed class ArithmeticFactory
     /// <summary>The path and why, for the log.</summary>
     public string Note { get; }
 
-    /// <summary>GMP is there but computes wrongly: worth an error in the log.</summary>
+    /// <summary>GMP is installed but gives wrong results, which should be logged as an error.</summary>
     public bool Faulty { get; }
 
     /// <summary>A new object, for one thread.</summary>

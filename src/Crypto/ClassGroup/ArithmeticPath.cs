@@ -3,7 +3,7 @@ namespace QuilActors.Crypto.ClassGroup;
 /// <summary>The setting <c>quil.vdf.path</c>.</summary>
 public enum ArithmeticPath
 {
-    /// <summary>mpn where GMP is there and agrees with the managed path, else managed.</summary>
+    /// <summary>GMP's mpn functions if they are available and agree with the managed code; otherwise managed.</summary>
     Auto,
     Mpn,
     Managed,

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace QuilActors.Crypto.ClassGroup;
 
-/// <summary>The one algorithm, over one kind of limb vectors.</summary>
+/// <summary>Class group squaring and composition, generic over the limb backend (GMP or managed).</summary>
 sealed class ClassGroupArithmetic<TLimbs> : IDisposable
     where TLimbs : struct, ILimbs
 {
@@ -51,7 +51,7 @@ sealed class ClassGroupArithmetic<TLimbs> : IDisposable
     internal void Compose(FormSlot f, FormSlot g)
     {
         if (!ReferenceEquals(f.Discriminant, g.Discriminant))
-            throw new ArgumentException("another discriminant", nameof(g));
+            throw new ArgumentException("both forms must have the same discriminant", nameof(g));
         if (g.IsIdentity)
             return;
         Load(_f, f);
@@ -66,7 +66,7 @@ sealed class ClassGroupArithmetic<TLimbs> : IDisposable
     void Load(FormRegisters form, FormSlot slot)
     {
         if (slot.IsEmpty)
-            throw new InvalidOperationException("no form is stored here");
+            throw new InvalidOperationException("the form slot is empty");
         if (!ReferenceEquals(_discriminant, slot.Discriminant))
         {
             _discriminant = slot.Discriminant;

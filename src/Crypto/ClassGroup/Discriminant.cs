@@ -32,8 +32,7 @@ public sealed class Discriminant
     /// <summary>Limbs of c of a reduced form.</summary>
     internal int FullLimbs => (Bits + 63) / 64;
 
-    /// <summary>The discriminant that belongs to a seed of 1 to 4,096 bytes: always the same, whatever finds it.
-    /// </summary>
+    /// <summary>Derives the discriminant of a seed of 1 to 4,096 bytes. Every backend gives the same result.</summary>
     /// <exception cref="ArgumentException">The seed's or the discriminant's length is out of range.</exception>
     /// <exception cref="OperationCanceledException">Between two primality tests.</exception>
     public static Discriminant FromSeed(ReadOnlySpan<byte> seed, int bits, CancellationToken cancellation = default)
@@ -44,7 +43,7 @@ public sealed class Discriminant
         return search.Found;
     }
 
-    /// <summary>Checks a discriminant from outside, primality included.</summary>
+    /// <summary>Validates an untrusted discriminant, including its primality.</summary>
     public static bool TryCreate(BigInteger value, int bits, out Discriminant? discriminant, out FormReject why)
     {
         discriminant = null;
@@ -83,7 +82,7 @@ public sealed class Discriminant
         return bytes;
     }
 
-    /// <summary>One whose primality the caller has established.</summary>
+    /// <summary>Creates a discriminant from a number that the caller has found to be prime.</summary>
     internal static Discriminant OfPrime(BigInteger prime, int bits) => new(-prime, bits);
 
     internal static void FormWords(in QuadraticForm form, FormSlot slot)

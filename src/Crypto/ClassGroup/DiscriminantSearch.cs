@@ -4,9 +4,9 @@ using System.Numerics;
 
 namespace QuilActors.Crypto.ClassGroup;
 
-/// <summary>The search of section "discriminant" in short steps, so that a caller can give up between them. A sieve of
-/// windows leaves few candidates; the first that is prime is the result, whatever the sieve and however many are tested
-/// at once.</summary>
+/// <summary>The prime search that derives a discriminant from a seed, in short steps so that it can be cancelled. A
+/// segmented sieve filters the candidates. The result is the first prime, regardless of sieve size and batch
+/// size.</summary>
 public sealed class DiscriminantSearch : IDisposable
 {
     /// <summary>8 * 3 * 5 * 7 * 11 * 13: candidates are congruent mod this.</summary>
@@ -14,7 +14,7 @@ public sealed class DiscriminantSearch : IDisposable
 
     const int Window = 4096;
 
-    /// <summary>Below, so few candidates are tested that most lanes would be wasted.</summary>
+    /// <summary>Below this size so few candidates are tested that most SIMD lanes would be wasted.</summary>
     const int LanesBitsMin = 400;
 
     static readonly uint[] Residues = FindResidues();
@@ -26,14 +26,14 @@ public sealed class DiscriminantSearch : IDisposable
     readonly int _bits;
     int _index = -1;
 
-    /// <exception cref="ArgumentException">The seed has not 1 to 4,096 bytes, or the length is not 40 to 4,096 bits.
-    /// </exception>
+    /// <exception cref="ArgumentException">The seed is not 1 to 4,096 bytes long, or the size is not 40 to 4,096
+    /// bits.</exception>
     public DiscriminantSearch(ReadOnlySpan<byte> seed, int bits)
     {
         if (seed.Length is 0 or > Discriminant.SeedBytesMax)
-            throw new ArgumentException($"a seed has 1 to {Discriminant.SeedBytesMax} bytes", nameof(seed));
+            throw new ArgumentException($"the seed must have 1 to {Discriminant.SeedBytesMax} bytes", nameof(seed));
         if (bits is < Discriminant.BitsMin or > Discriminant.BitsMax)
-            throw new ArgumentOutOfRangeException(nameof(bits), bits, "40 to 4,096 bits");
+            throw new ArgumentOutOfRangeException(nameof(bits), bits, "a discriminant must have 40 to 4,096 bits");
         _bits = bits;
         _first = FirstCandidate(seed, bits);
         _sieve = new(_first, Modulus, Window, SieveBound(bits));
@@ -41,8 +41,8 @@ public sealed class DiscriminantSearch : IDisposable
             _lanes = new();
     }
 
-    /// <summary>The result, once <see cref="Advance"/> said so.</summary>
-    public Discriminant Found => _found ?? throw new InvalidOperationException("the search goes on");
+    /// <summary>The result, once <see cref="Advance"/> has returned true.</summary>
+    public Discriminant Found => _found ?? throw new InvalidOperationException("the search has not finished");
 
     Discriminant? _found;
 

@@ -6,8 +6,8 @@ using System.Runtime.Intrinsics.X86;
 
 namespace QuilActors.Crypto.ClassGroup;
 
-/// <summary>Fermat's test to base 2 of eight odd numbers at once: Montgomery arithmetic in AVX-512, a number a lane.
-/// </summary>
+/// <summary>A base-2 Fermat test of eight odd numbers at once: Montgomery arithmetic in AVX-512, one number per
+/// lane.</summary>
 /// <remarks>Numbers are digits of 28 bits in lanes of 64: a column of the product and of its reduction adds up at most
 /// 152 products of 56 bits, which fit 64, so carries wait until the end. Values stay below twice the modulus, which has
 /// at least 4 bits less than the digits hold; only the last comparison is modulo it.</remarks>
@@ -15,7 +15,8 @@ unsafe sealed class FermatLanes : IDisposable
 {
     internal const int Lanes = 8;
 
-    /// <summary>Of a discriminant: its candidates may grow by a bit. Longer ones would overflow a column.</summary>
+    /// <summary>The largest discriminant size; candidates may be one bit longer. More would overflow a
+    /// column.</summary>
     internal const int BitsMax = 2048;
 
     const int DigitBits = 28;
@@ -65,7 +66,7 @@ unsafe sealed class FermatLanes : IDisposable
         {
             Square();
             Reduce(inverse);
-            // The exponent n - 1 has the bits of n but the lowest.
+            // The exponent n - 1 is n with its lowest bit cleared.
             Normalise(bit == 0
                 ? Vector512<ulong>.Zero
                 : (_modulus[bit / DigitBits] >>> (bit % DigitBits)) & Vector512<ulong>.One);

@@ -53,7 +53,7 @@ unsafe sealed class FormComposer<TLimbs>(LimbMath<TLimbs> math, LehmerEuclid<TLi
         Combine(a1, a2, c2, to);
     }
 
-    /// <summary>With d = gcd(s, h) = v2 s + u2 h: k = k u2 - v2 c2, then a1, a2 and c2 lose or gain d.</summary>
+    /// <summary>With d = gcd(s, h) = v2 s + u2 h: k = k u2 - v2 c2, then a1 /= d, a2 /= d and c2 *= d.</summary>
     void ClearCommonDivisor(LimbNumber a1, LimbNumber a2, LimbNumber c2)
     {
         math.Mod(_k, a1);

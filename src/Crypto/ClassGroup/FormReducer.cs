@@ -10,7 +10,7 @@ sealed class FormReducer<TLimbs>(LimbMath<TLimbs> math, LimbArena arena)
     /// <summary>Longer quotients are divided exactly.</summary>
     const int QuotientBitsMax = 60;
 
-    /// <summary>A form of the right discriminant needs a dozen; only flipped memory needs more.</summary>
+    /// <summary>A valid form needs about a dozen passes; only memory corruption can reach this limit.</summary>
     const int PassesMax = 4 * Discriminant.BitsMax;
 
     readonly LimbNumber _h = arena.Take();
@@ -34,7 +34,7 @@ sealed class FormReducer<TLimbs>(LimbMath<TLimbs> math, LimbArena arena)
             if (LimbNumber.CompareMagnitude(b, a) <= 0)
                 break;
             if (pass == PassesMax)
-                throw new InvalidDiscriminantException("a form that does not reduce");
+                throw new InvalidDiscriminantException("the form cannot be reduced; memory may be corrupt");
             // With t = |b|: h = t - qa, c -= qh, t = h - qa, b = sign(b) t; q is the nearest integer to t / 2a.
             var negative = b.Negative;
             b.Negative = false;

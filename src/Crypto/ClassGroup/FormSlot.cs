@@ -1,7 +1,7 @@
 namespace QuilActors.Crypto.ClassGroup;
 
-/// <summary>A place for one reduced form in a <see cref="FormTable"/>: header word, then frames of fixed size for a, b
-/// and c.</summary>
+/// <summary>The storage of one reduced form in a <see cref="FormTable"/>: a header word, then fixed-size buffers for a,
+/// b and c.</summary>
 public readonly ref struct FormSlot
 {
     const int CountBits = 8;
@@ -24,7 +24,7 @@ public readonly ref struct FormSlot
     public bool IsIdentity => CountOf(0) == 1 && _words[1] == 1;
 
     /// <summary>Puts a reduced form of the table's discriminant here.</summary>
-    /// <exception cref="ArgumentException">The form is not one.</exception>
+    /// <exception cref="ArgumentException">The form is not reduced, or has another discriminant.</exception>
     public void Store(in QuadraticForm form)
     {
         if (!form.IsReduced || !form.IsOn(Discriminant))
@@ -35,7 +35,7 @@ public readonly ref struct FormSlot
     public void Store(FormSlot other)
     {
         if (!ReferenceEquals(Discriminant, other.Discriminant))
-            throw new ArgumentException("another discriminant", nameof(other));
+            throw new ArgumentException("both slots must have the same discriminant", nameof(other));
         other._words.CopyTo(_words);
     }
 
@@ -52,12 +52,12 @@ public readonly ref struct FormSlot
     public QuadraticForm Load()
     {
         if (IsEmpty)
-            throw new InvalidOperationException("no form is stored here");
+            throw new InvalidOperationException("the form slot is empty");
         var b = ToNumber(Frame(1));
         return new(ToNumber(Frame(0)), IsNegative ? -b : b, ToNumber(Frame(2)));
     }
 
-    /// <summary>b^2 - 4ac = D: what a flipped bit breaks.</summary>
+    /// <summary>Checks b^2 - 4ac = D, which detects a flipped bit.</summary>
     public bool IsOnDiscriminant() => Load().IsOn(Discriminant);
 
     internal bool IsNegative => (_words[0] & NegativeFlag) != 0;
@@ -69,7 +69,7 @@ public readonly ref struct FormSlot
     internal void Write(ReadOnlySpan<ulong> a, ReadOnlySpan<ulong> b, bool bNegative, ReadOnlySpan<ulong> c)
     {
         if (a.Length > Discriminant.HalfLimbs || b.Length > Discriminant.HalfLimbs || c.Length > Discriminant.FullLimbs)
-            throw new InvalidDiscriminantException("a form too long for its discriminant");
+            throw new InvalidDiscriminantException("the form is too long for its discriminant; memory may be corrupt");
         a.CopyTo(_words.Slice(Start(0), Discriminant.HalfLimbs));
         b.CopyTo(_words.Slice(Start(1), Discriminant.HalfLimbs));
         c.CopyTo(_words.Slice(Start(2), Discriminant.FullLimbs));

@@ -1,7 +1,7 @@
 namespace QuilActors.Crypto.ClassGroup;
 
-/// <summary>Reduced forms of one discriminant with their third coefficient, packed: 528 bytes each at 2048 bits. Grown
-/// in blocks as slots are first used, so that a table may be given its greatest size at once.</summary>
+/// <summary>A packed array of reduced forms of one discriminant, including c: 528 bytes each at 2048 bits. Blocks are
+/// allocated on first use, so a table can be created at its maximum size.</summary>
 public sealed class FormTable
 {
     const int SlotsPerBlock = 256;
@@ -24,11 +24,10 @@ public sealed class FormTable
 
     public int Count { get; }
 
-    /// <summary>Of all slots, whether used or not.</summary>
+    /// <summary>The size of all slots, used or not.</summary>
     public long Bytes => (long)Count * _slotWords * sizeof(ulong);
 
-    /// <summary>Frees what lies below a slot, up to a block of slots that it shares with others. The forms there are
-    /// gone.</summary>
+    /// <summary>Frees all whole blocks below a slot, discarding their forms.</summary>
     public void ReleaseBelow(int index) => Array.Clear(_blocks, 0, index / SlotsPerBlock);
 
     public FormSlot this[int index]

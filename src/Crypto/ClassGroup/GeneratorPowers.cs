@@ -6,8 +6,8 @@ namespace QuilActors.Crypto.ClassGroup;
 /// of D modulo 2^(e + 2) that is 1 modulo 4.</summary>
 public sealed class GeneratorPowers
 {
-    /// <summary>a = 2^e then still is one limb, so a composition with it costs a fraction of one with any form.
-    /// </summary>
+    /// <summary>Up to here a = 2^e fits one limb, which makes a composition much cheaper than with a general
+    /// form.</summary>
     public const int ExponentMax = 63;
 
     readonly Discriminant _discriminant;
@@ -26,8 +26,8 @@ public sealed class GeneratorPowers
     }
 
     /// <summary>x^exponent, 0 to 63.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">2^exponent is more than half the discriminant's bits, or no limb.
-    /// </exception>
+    /// <exception cref="ArgumentOutOfRangeException">2^exponent exceeds half the discriminant's bits, or one
+    /// limb.</exception>
     public QuadraticForm this[int exponent]
     {
         get

@@ -1,8 +1,9 @@
 namespace QuilActors.Crypto.ClassGroup;
 
-/// <summary>Unsigned limb vectors: the seam between GMP's mpn functions and the managed path. Implemented by structs
-/// so that the generic code above is compiled once for each. Callers keep: counts >= 1, the larger operand first,
-/// results of products and divisions disjoint from their operands, a divisor with a top limb other than 0.</summary>
+/// <summary>Unsigned multi-precision primitives, implemented by GMP's mpn functions and in managed code.
+/// Implementations are structs, so that the JIT specialises generic callers. Preconditions: counts >= 1, the larger
+/// operand comes first, products and quotients do not overlap their operands, and a divisor's top limb is not
+/// 0.</summary>
 unsafe interface ILimbs
 {
     /// <summary>r = a * x; returns the limb carried out. r may be a.</summary>

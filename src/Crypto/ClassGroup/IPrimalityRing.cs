@@ -3,8 +3,7 @@ using QuilActors.Crypto.Gmp;
 
 namespace QuilActors.Crypto.ClassGroup;
 
-/// <summary>The tests that primality is decided by, on odd numbers > 2 of at most 4,160 bits. Used by one thread.
-/// </summary>
+/// <summary>Probable-prime tests for odd numbers > 2 of at most 4,160 bits. Not thread-safe.</summary>
 interface IPrimalityRing : IDisposable
 {
     bool PassesFermat(BigInteger modulus);
@@ -13,7 +12,7 @@ interface IPrimalityRing : IDisposable
 
     bool PassesStrongLucas(BigInteger modulus, long discriminant);
 
-    /// <summary>On GMP's limb vectors where there are any, else on managed ones.</summary>
+    /// <summary>Uses GMP if it is available, and managed code otherwise.</summary>
     static IPrimalityRing Create()
         => GmpLibrary.TryLoad(out _) is { } gmp
             ? new MontgomeryRing<GmpLimbs>(arena => GmpLimbs.In(gmp, arena))

@@ -25,7 +25,7 @@ unsafe sealed class LaneRows
     /// <summary>Shorter rows gain nothing here.</summary>
     const int BitsMin = 257;
 
-    /// <summary>A frame of the arena holds the digits of that many bits, and a vector of zeros below them.</summary>
+    /// <summary>An arena buffer holds the digits of this many bits, preceded by a vector of zeros.</summary>
     const int BitsMax = Discriminant.BitsMax / 2;
 
     /// <summary>Where the eight digits of 31 bytes begin, as eight bytes and the bits to drop.</summary>
@@ -48,18 +48,18 @@ unsafe sealed class LaneRows
         _y1 = Frame(arena);
     }
 
-    /// <returns>Null where the processor has not the instructions.</returns>
+    /// <returns>Null if the processor lacks AVX-512 VBMI.</returns>
     internal static LaneRows? TryCreate(LimbArena arena) => Avx512Vbmi.IsSupported ? new(arena) : null;
 
-    /// <summary>Nobody writes below it, so there are zeros.</summary>
+    /// <summary>A buffer preceded by a vector that is never written, and so stays zero.</summary>
     static long* Frame(LimbArena arena) => (long*)arena.Take().Limbs + Lanes;
 
     /// <summary>Whether rows are long enough, not too long, and the first is the greater.</summary>
     internal static bool Suit(LimbNumber r0, LimbNumber r1)
         => r0.BitLength is >= BitsMin and <= BitsMax && LimbNumber.CompareMagnitude(r0, r1) >= 0;
 
-    /// <summary>Euclid's algorithm on rows (r0, 0) and (r1, 1), as far as matrices lead: to the end, to the limit, or
-    /// to a quotient too great for a matrix. All four numbers are magnitudes then.</summary>
+    /// <summary>Runs Euclid's algorithm on rows (r0, 0) and (r1, 1) by Lehmer matrices, until it ends, reaches the
+    /// limit, or meets a quotient too large for a matrix. All four results are magnitudes.</summary>
     /// <returns>The number of steps.</returns>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     internal int Run(LimbNumber r0, LimbNumber r1, LimbNumber y0, LimbNumber y1, LimbNumber? limit)
@@ -252,9 +252,9 @@ unsafe sealed class LaneRows
 
     /// <summary>Pairs of digits, 62 bits apart, added into limbs.</summary>
     /// <param name="row">The digits.</param>
-    /// <param name="bits">The number has at most so many.</param>
+    /// <param name="bits">An upper bound on the number's bit length.</param>
     /// <param name="sign">-1 to take the negative.</param>
-    /// <param name="number">Where to; not negative.</param>
+    /// <param name="number">Receives the non-negative result.</param>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     static void Write(long* row, int bits, long sign, LimbNumber number)
     {

@@ -6,9 +6,9 @@ namespace QuilActors.Crypto.ClassGroup;
 /// <summary>Euclid's algorithm on two rows with one cofactor each, by Lehmer's matrices. Start: rows (R0, 0) and
 /// (R1, 1). After s steps the cofactor signs alternate: Y0 counts positive for odd s, Y1 for even s; both are kept as
 /// magnitudes. Without a limit it ends with R1 = 0, R0 = gcd; with one, at R1 &lt;= limit.</summary>
-/// <param name="math">On the numbers of the arena.</param>
-/// <param name="arena">Where the rows are.</param>
-/// <param name="lanes">Does the long part of a run; null where the processor has no lanes.</param>
+/// <param name="math">The arithmetic on the arena's numbers.</param>
+/// <param name="arena">Allocates the rows.</param>
+/// <param name="lanes">The AVX-512 fast path for long rows; null if it is not supported.</param>
 unsafe sealed class LehmerEuclid<TLimbs>(LimbMath<TLimbs> math, LimbArena arena, LaneRows? lanes)
     where TLimbs : struct, ILimbs
 {

@@ -3,8 +3,9 @@ using System.Runtime.CompilerServices;
 
 namespace QuilActors.Crypto.ClassGroup;
 
-/// <summary>What a run of Euclid's quotients does to a pair of rows, as magnitudes: signs alternate, so the parity of
-/// the step count says them. Entries stay below 2^62 after two passes and the determinant is +1 or -1.</summary>
+/// <summary>The 2x2 matrix of a sequence of Euclid steps in Lehmer's GCD. Entries are magnitudes, whose alternating
+/// signs follow from the parity of the step count. They stay below 2^62 after two passes, and the determinant is +1 or
+/// -1.</summary>
 /// <remarks>A pass works on the leading 64 bits alone and stops before a remainder below <see cref="RemainderMin"/>.
 /// Cofactors then stay below 2^31, so the error of the truncated rows is smaller than the remainder: rows never get
 /// negative. They can end in the wrong order, though; the caller treats that as a step with quotient 0.</remarks>
@@ -75,7 +76,7 @@ struct LehmerMatrix
         BitsGone = shift + BitOperations.LeadingZeroCount(pass.X | pass.Y);
     }
 
-    /// <summary>Exchanges two words after an odd number of steps, without a branch that nobody could predict.</summary>
+    /// <summary>Swaps two words if the step count is odd. Branch-free, since the parity is unpredictable.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     static void Swap(ref ulong x, ref ulong y, int steps)
     {
@@ -85,8 +86,8 @@ struct LehmerMatrix
     }
 }
 
-/// <summary>One pass over normalised tops. It is a method of its own so that the loop's few values stay in registers.
-/// </summary>
+/// <summary>One Lehmer pass over the normalised leading words. It is a separate method so that the loop's variables
+/// stay in registers.</summary>
 struct LehmerPass
 {
     /// <summary>The remainders: the newest is Y after an even number of steps, X after an odd one.</summary>

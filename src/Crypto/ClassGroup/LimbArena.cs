@@ -2,8 +2,8 @@ using System.Runtime.InteropServices;
 
 namespace QuilActors.Crypto.ClassGroup;
 
-/// <summary>Native memory for the numbers of one arithmetic object, which one thread uses. Frames start on cache lines
-/// and never move, so native calls need no pinning. Limit: <c>numbers</c> frames, fixed at the start.</summary>
+/// <summary>A single-threaded arena of native memory with a fixed number of limb buffers (frames). They are aligned to
+/// cache lines and never move, so native calls need no pinning.</summary>
 unsafe sealed class LimbArena : IDisposable
 {
     const int LineBytes = 64;

@@ -2,8 +2,8 @@ using System.Runtime.CompilerServices;
 
 namespace QuilActors.Crypto.ClassGroup;
 
-/// <summary>Signed arithmetic on <see cref="LimbNumber"/> over one kind of limb vectors. Results of products and
-/// divisions must be other numbers than their operands; sums may overwrite an operand.</summary>
+/// <summary>Signed arithmetic on <see cref="LimbNumber"/>, generic over the limb backend. Products and quotients must
+/// not alias their operands; sums may.</summary>
 unsafe sealed class LimbMath<TLimbs>(TLimbs limbs, LimbNumber quotient, LimbNumber remainder)
     where TLimbs : struct, ILimbs
 {
@@ -121,7 +121,7 @@ unsafe sealed class LimbMath<TLimbs>(TLimbs limbs, LimbNumber quotient, LimbNumb
         x.Trim();
     }
 
-    /// <summary>r = n / d, which must leave no remainder; r is neither.</summary>
+    /// <summary>r = n / d, which must leave no remainder. r must not alias n or d.</summary>
     [MethodImpl(Hot)]
     internal void DivExact(LimbNumber r, LimbNumber n, LimbNumber d)
     {
@@ -136,7 +136,7 @@ unsafe sealed class LimbMath<TLimbs>(TLimbs limbs, LimbNumber quotient, LimbNumb
         r.Trim();
     }
 
-    /// <summary>q and r of |n| / |d|, neither an operand.</summary>
+    /// <summary>The quotient and remainder of |n| / |d|. Neither may alias an operand.</summary>
     [MethodImpl(Hot)]
     internal void DivRem(LimbNumber q, LimbNumber r, LimbNumber n, LimbNumber d)
     {
@@ -170,7 +170,7 @@ unsafe sealed class LimbMath<TLimbs>(TLimbs limbs, LimbNumber quotient, LimbNumb
             Sub(x, m, x);
     }
 
-    /// <summary>r -= a * q, signs minded; r and a are different numbers.</summary>
+    /// <summary>Signed r -= a * q. r must not alias a.</summary>
     [MethodImpl(Hot)]
     internal void SubMul(LimbNumber r, LimbNumber a, ulong q)
     {

@@ -20,7 +20,7 @@ unsafe sealed class LimbNumber(ulong* frame, int capacity)
     internal int BitLength
         => Count == 0 ? 0 : 64 * Count - BitOperations.LeadingZeroCount(Limbs[Count - 1]);
 
-    /// <summary>The 64 bits below and with the highest set bit; the number is not zero.</summary>
+    /// <summary>The 64 most significant bits. The number must not be zero.</summary>
     internal ulong Top64
     {
         get

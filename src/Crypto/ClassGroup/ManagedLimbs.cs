@@ -4,8 +4,8 @@ using System.Runtime.CompilerServices;
 namespace QuilActors.Crypto.ClassGroup;
 
 /// <summary>Limb vectors without native code, for any processor and wherever GMP is missing.</summary>
-/// <param name="dividend">Scratch of the greatest dividend and one limb more.</param>
-/// <param name="divisor">Scratch of the greatest divisor.</param>
+/// <param name="dividend">Scratch space for the largest dividend plus one limb.</param>
+/// <param name="divisor">Scratch space for the largest divisor.</param>
 unsafe struct ManagedLimbs(ulong* dividend, ulong* divisor) : ILimbs
 {
     const MethodImplOptions Hot = MethodImplOptions.AggressiveOptimization;
@@ -29,7 +29,8 @@ unsafe struct ManagedLimbs(ulong* dividend, ulong* divisor) : ILimbs
         return carry;
     }
 
-    /// <summary>The carry comes last, so that the chain through it is short; so it is in the next ones.</summary>
+    /// <summary>Here and in the following methods the carry is added last, to keep the dependency chain
+    /// short.</summary>
     [MethodImpl(Hot)]
     public readonly ulong AddMul1(ulong* r, ulong* a, int n, ulong x)
     {

@@ -34,7 +34,7 @@ unsafe sealed class MontgomeryRing<TLimbs> : IPrimalityRing
 
     public void Dispose() => _arena.Dispose();
 
-    /// <summary>2^(n-1) = 1 mod n: what nearly every composite number fails.</summary>
+    /// <summary>The Fermat test 2^(n-1) = 1 mod n, which nearly every composite number fails.</summary>
     public bool PassesFermat(BigInteger modulus)
     {
         Reset(modulus);
@@ -63,7 +63,7 @@ unsafe sealed class MontgomeryRing<TLimbs> : IPrimalityRing
 
     /// <summary>The strong Lucas test with Selfridge's parameters P = 1, Q = (1 - D) / 4: U_d = 0 or V_(d 2^r) = 0
     /// for an r below s, n + 1 = d 2^s.</summary>
-    /// <param name="modulus">n, odd and no square.</param>
+    /// <param name="modulus">n, odd and not a square.</param>
     /// <param name="discriminant">D with Jacobi symbol (D | n) = -1.</param>
     public bool PassesStrongLucas(BigInteger modulus, long discriminant)
     {

@@ -8,7 +8,8 @@ public static class PrimalityTest
 {
     const int TrialBound = 1000;
 
-    /// <summary>Selfridge's search ends early for every number but squares, which are checked here.</summary>
+    /// <summary>Selfridge's search never ends for a perfect square, so squares are checked after this many
+    /// steps.</summary>
     const int SelfridgeStepsBeforeSquareCheck = 20;
 
     static readonly (ulong Product, uint[] Primes)[] Groups = GroupPrimes();

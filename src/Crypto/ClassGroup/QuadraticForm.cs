@@ -56,7 +56,7 @@ public readonly record struct QuadraticForm(BigInteger A, BigInteger B, BigInteg
         return -a < b && b <= a ? FormReject.None : FormReject.BNotNormal;
     }
 
-    /// <summary>The rules of <see cref="CheckShape"/> that a form must keep which need not be reduced: length, a > 0, b
+    /// <summary>The checks of <see cref="CheckShape"/> that also apply to unreduced forms: length, a > 0, b
     /// odd.</summary>
     public static FormReject CheckAnyShape(ReadOnlySpan<byte> encoded, int discriminantBits)
     {
@@ -100,13 +100,12 @@ public readonly record struct QuadraticForm(BigInteger A, BigInteger B, BigInteg
     }
 
     /// <summary>Writes a and b; c follows from the discriminant.</summary>
-    /// <exception cref="ArgumentException">The destination has not the length for the form's discriminant, or is too
-    /// short for a or b.</exception>
+    /// <exception cref="ArgumentException">The destination has an odd length, or is too short for a or b.</exception>
     public void Encode(Span<byte> destination)
     {
         var half = destination.Length / 2;
         if (destination.Length != 2 * half || !Fits(A, half) || !Fits(B, half))
-            throw new ArgumentException("not the length of an encoded form", nameof(destination));
+            throw new ArgumentException("the destination has the wrong length for this form", nameof(destination));
         Write(A, destination[..half]);
         Write(B, destination[half..]);
     }

@@ -2,8 +2,8 @@ using System.Numerics;
 
 namespace QuilActors.Crypto.ClassGroup;
 
-/// <summary>Which terms of the progression n, n + M, n + 2M, ... have no prime divisor below a bound, window by
-/// window. All terms exceed the bound.</summary>
+/// <summary>A segmented sieve that finds the terms of n, n + M, n + 2M, ... without a prime divisor below a bound. All
+/// terms must exceed the bound.</summary>
 sealed class SieveWindow
 {
     readonly uint[] _primes;

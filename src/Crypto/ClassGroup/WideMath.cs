@@ -3,7 +3,7 @@ using System.Runtime.Intrinsics.X86;
 
 namespace QuilActors.Crypto.ClassGroup;
 
-/// <summary>One machine instruction each where the processor has it.</summary>
+/// <summary>Wide multiplication and division, each a single instruction where the processor supports it.</summary>
 static class WideMath
 {
     /// <summary>The high limb of a * b. With the low one as a plain product this is faster than

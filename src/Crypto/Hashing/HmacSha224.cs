@@ -4,7 +4,8 @@ using Org.BouncyCastle.Crypto.Parameters;
 
 namespace QuilActors.Crypto.Hashing;
 
-/// <summary>Neither .NET nor libsodium has SHA-224. BouncyCastle is loaded at the first call.</summary>
+/// <summary>HMAC-SHA-224 from BouncyCastle, which is loaded on first use. Neither .NET nor libsodium has
+/// SHA-224.</summary>
 public static class HmacSha224
 {
     public static byte[] Of(ReadOnlySpan<byte> key, ReadOnlySpan<byte> message)

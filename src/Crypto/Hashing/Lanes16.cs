@@ -19,7 +19,7 @@ readonly unsafe struct Lanes16(Vector512<uint> words) : ISha256Lanes<Lanes16>
     [MethodImpl(Inline)]
     public static Lanes16 Load(uint* words) => new(Vector512.Load(words));
 
-    /// <summary>The next block of sixteen messages, at each of these places, as its sixteen words.</summary>
+    /// <summary>Loads one block from each of sixteen messages, transposed into sixteen vectors of words.</summary>
     public static void LoadBlocks(byte** places, Lanes16* words)
     {
         var order = Vector512.Create(Vector128.Create(

@@ -4,8 +4,8 @@ using System.Security.Cryptography;
 
 namespace QuilActors.Crypto.Hashing;
 
-/// <summary>SHA-256 of the chunks of a list, each behind one mark byte and its number: sixteen at once where the
-/// processor has so many lanes. Digests are four numbers as those of <see cref="Sha256Pairs"/>.</summary>
+/// <summary>Multi-buffer SHA-256 of Merkle leaves: each chunk is prefixed by a domain byte (the mark) and its index.
+/// With AVX-512, sixteen are hashed at once. Digests have the layout of <see cref="Sha256Pairs"/>.</summary>
 public static unsafe class Sha256Chunks
 {
     const int DigestWords = 4;
@@ -15,14 +15,14 @@ public static unsafe class Sha256Chunks
     const int HeadBytes = 1 + sizeof(uint);
 
     /// <summary>digests[i] = SHA-256(mark || first + i || chunk i). The last chunk may be shorter.</summary>
-    /// <exception cref="ArgumentException">There is not room for exactly the digests.</exception>
+    /// <exception cref="ArgumentException">The output does not have exactly one digest per chunk.</exception>
     public static void Hash(byte mark, uint first, ReadOnlySpan<byte> data, int chunkBytes, Span<ulong> digests)
     {
         var count = (data.Length + chunkBytes - 1) / chunkBytes;
         if (digests.Length != count * DigestWords)
             throw new ArgumentException("one digest for each chunk is needed", nameof(digests));
         var i = 0;
-        // Blocks are read whole, also the one that the head begins.
+        // The SIMD path reads whole blocks, so a chunk must fill the first one.
         if (Lanes16.IsSupported && chunkBytes >= BlockBytes)
         {
             var whole = data.Length / chunkBytes;

@@ -4,8 +4,8 @@ using System.Security.Cryptography;
 
 namespace QuilActors.Crypto.Hashing;
 
-/// <summary>SHA-256 of many tree nodes: messages of one mark byte and two digests, as many at once as the processor
-/// has lanes. Digests are four numbers, the big-endian values of their 8-byte parts.</summary>
+/// <summary>Multi-buffer SHA-256 of Merkle tree nodes, one per SIMD lane. A message is a domain byte (the mark) and two
+/// digests. A digest is four 64-bit words, read big-endian.</summary>
 public static unsafe class Sha256Pairs
 {
     const int DigestWords = 4;
@@ -33,7 +33,7 @@ public static unsafe class Sha256Pairs
         0x6a09e667, 0xbb67ae85, 0x3c6ef372, 0xa54ff53a, 0x510e527f, 0x9b05688c, 0x1f83d9ab, 0x5be0cd19,
     ];
 
-    /// <summary>The lanes this processor has: 16, 8, or 1 for the library.</summary>
+    /// <summary>This processor's SIMD lanes: 16, 8, or 1 if .NET's SHA-256 is used.</summary>
     public static int Lanes => Lanes16.IsSupported ? Lanes16.Count : Lanes8.IsSupported ? Lanes8.Count : 1;
 
     /// <summary>parents[i] = SHA-256(mark || pair i); the parents may overwrite the start of the pairs.</summary>
@@ -45,10 +45,10 @@ public static unsafe class Sha256Pairs
     public static void Hash(byte mark, ReadOnlySpan<ulong> pairs, Span<ulong> parents, int lanes)
     {
         if (lanes > Lanes || lanes is not (1 or 8 or LanesMax))
-            throw new ArgumentOutOfRangeException(nameof(lanes), lanes, $"1, 8 or 16, at most {Lanes}");
+            throw new ArgumentOutOfRangeException(nameof(lanes), lanes, $"must be 1, 8 or 16, and at most {Lanes}");
         var count = pairs.Length / PairWords;
         if (pairs.Length != count * PairWords || parents.Length < count * DigestWords)
-            throw new ArgumentException("whole pairs and room for their parents are needed", nameof(pairs));
+            throw new ArgumentException("the input must be whole pairs, with one output digest each", nameof(pairs));
         fixed (ulong* from = pairs, to = parents)
         {
             // A single pair is not worth the lanes.
@@ -108,7 +108,7 @@ public static unsafe class Sha256Pairs
                     (ulong)words[2 * i * T.Count + lane] << 32 | words[(2 * i + 1) * T.Count + lane];
     }
 
-    /// <summary>Sixteen rounds a turn, so that the eight variables change roles by name and not by moves.</summary>
+    /// <summary>Unrolled by sixteen rounds, so that the eight working variables rotate without being copied.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     internal static void Compress<T>(T* state, T* w)
         where T : unmanaged, ISha256Lanes<T>

@@ -4,11 +4,11 @@ using System.Security.Cryptography;
 
 namespace QuilActors.Crypto.Hashing;
 
-/// <summary>SHA-256 of a few blocks. On Linux .NET's call spends four fifths of its time on OpenSSL's contexts and list
-/// of errors, so the same library is called without them where it has the functions for that.</summary>
+/// <summary>A fast SHA-256 for short inputs. On Linux, .NET spends four fifths of such a call on OpenSSL's contexts and
+/// error queue, so this calls OpenSSL's low-level functions if they are available.</summary>
 public static unsafe class ShortSha256
 {
-    /// <summary>Longer ones would hold up the collector of garbage, and gain little.</summary>
+    /// <summary>Longer inputs would block the garbage collector, and gain little.</summary>
     const int BytesMax = 2048;
 
     /// <summary>More than the 112 of a SHA256_CTX.</summary>
@@ -25,7 +25,7 @@ public static unsafe class ShortSha256
     static readonly delegate* unmanaged[SuppressGCTransition]<void*, void*, int> End
         = (delegate* unmanaged[SuppressGCTransition]<void*, void*, int>)Export("SHA256_Final");
 
-    /// <summary>Of two parts, one behind the other.</summary>
+    /// <summary>Hashes the concatenation of two parts.</summary>
     /// <param name="digest">32 bytes.</param>
     [SkipLocalsInit]
     public static void Hash(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second, Span<byte> digest)
@@ -49,7 +49,7 @@ public static unsafe class ShortSha256
     {
         if ((long)first.Length + second.Length <= BytesMax)
         {
-            // An object that takes the parts costs more than their copy.
+            // Copying the parts is cheaper than creating an IncrementalHash.
             Span<byte> joined = stackalloc byte[first.Length + second.Length];
             first.CopyTo(joined);
             second.CopyTo(joined[first.Length..]);

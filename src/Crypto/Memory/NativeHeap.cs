@@ -2,10 +2,10 @@ using System.Runtime.InteropServices;
 
 namespace QuilActors.Crypto.Memory;
 
-/// <summary>The memory of the compiler, of SQLite and of other native code.</summary>
+/// <summary>The C heap, used by the JIT compiler, SQLite and other native code.</summary>
 public static partial class NativeHeap
 {
-    /// <summary>Gives back to the system the free pages that the GNU C library would keep.</summary>
+    /// <summary>Returns free pages that glibc would otherwise keep to the operating system.</summary>
     public static void Trim()
     {
         try

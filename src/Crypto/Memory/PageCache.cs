@@ -3,14 +3,13 @@ using Microsoft.Win32.SafeHandles;
 
 namespace QuilActors.Crypto.Memory;
 
-/// <summary>The system's memory of what files hold.</summary>
+/// <summary>Hints to the operating system's page cache.</summary>
 public static partial class PageCache
 {
     const int DontNeed = 4;
 
-    /// <summary>Says that the bytes of a file, which are on the disk, will not be read soon. Else each file written
-    /// takes new memory until all of the machine is used, which costs more than writing. Does nothing where the system
-    /// takes no such advice.</summary>
+    /// <summary>Drops a flushed file from the page cache. Otherwise each written file takes fresh pages until memory is
+    /// full, which costs more than the write. Does nothing except on 64-bit Linux.</summary>
     public static void Forget(SafeFileHandle file)
     {
         if (OperatingSystem.IsLinux() && Environment.Is64BitProcess)

@@ -7,8 +7,8 @@ using Library = System.Security.Cryptography;
 
 namespace QuilActors.Crypto.Oblivious;
 
-/// <summary>AES-128 as a generator and as a hash of blocks: eight at once by AES-NI, elsewhere by the platform's
-/// library. Numbers stand in blocks with the lowest byte first.</summary>
+/// <summary>AES-128 as a pseudorandom generator and as a block hash. It uses AES-NI, eight blocks at a time, or else
+/// the platform's library. Numbers in blocks are little-endian.</summary>
 public sealed unsafe class Aes128
 {
     public const int BlockBytes = 16;
@@ -37,7 +37,7 @@ public sealed unsafe class Aes128
         }
     }
 
-    /// <summary>What goes into the cipher, block after block, and what becomes of its output.</summary>
+    /// <summary>A mode of operation: supplies each input block and consumes each output block.</summary>
     interface IMode
     {
         Block Next(nint index);
@@ -55,8 +55,8 @@ public sealed unsafe class Aes128
             Run(new Counting(Vector128.CreateScalar(first), (Block*)to), bytes.Length / BlockBytes);
     }
 
-    /// <summary>output[j] = AES(AES(x) ^ (first + j)) ^ AES(x) for x = input[j] ^ offset: hashes that look unrelated
-    /// although their inputs differ by one secret. Input and output may be the same.</summary>
+    /// <summary>A tweakable correlation-robust hash: output[j] = AES(AES(x) ^ (first + j)) ^ AES(x) for x = input[j] ^
+    /// offset. Outputs look independent even if inputs differ by one secret. It may run in place.</summary>
     public void Hash(ulong first, ReadOnlySpan<UInt128> input, UInt128 offset, Span<UInt128> output)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(output.Length, input.Length);

@@ -6,8 +6,8 @@ using Pair = System.Runtime.Intrinsics.Vector256<byte>;
 
 namespace QuilActors.Crypto.Oblivious;
 
-/// <summary>The matrices of bits of an OT extension: rows of equal length, one behind the other, in blocks of 128 bits.
-/// No branch and no address depends on a bit of them.</summary>
+/// <summary>Constant-time operations on the bit matrices of an OT extension, stored row-major in blocks of 128 bits. No
+/// branch or memory address depends on their content.</summary>
 public static unsafe class BitRows
 {
     public const int Height = 128;
@@ -87,7 +87,8 @@ public static unsafe class BitRows
         return new UInt128(low[1], low[0]);
     }
 
-    /// <summary>The first columns of 128 rows, a multiple of 128 of them: bit r of a column is of row r.</summary>
+    /// <summary>Transposes the first columns (a multiple of 128) of 128 rows: bit r of a column comes from row
+    /// r.</summary>
     public static void Transpose(ReadOnlySpan<UInt128> rows, Span<UInt128> columns)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual((rows.Length | columns.Length) % Height, 0);
@@ -103,7 +104,7 @@ public static unsafe class BitRows
         fixed (UInt128* from = rows, to = columns)
             for (var block = 0; block < blocks; block += 2)
             {
-                // Of an odd number the last but one is done twice.
+                // With an odd number of blocks, the second to last is processed twice.
                 var at = Math.Min(block, blocks - 2);
                 TransposePair(from + at, width, (Vector128<byte>*)to + at * Height, scratch);
             }

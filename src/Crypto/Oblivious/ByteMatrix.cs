@@ -6,7 +6,8 @@ using System.Runtime.Intrinsics.X86;
 
 namespace QuilActors.Crypto.Oblivious;
 
-/// <summary>Ways to the same products; a processor that has one has those before it.</summary>
+/// <summary>The SIMD implementations of the matrix product. A processor that supports one supports the earlier
+/// ones.</summary>
 public enum ScanKernel
 {
     Scalar,
@@ -20,14 +21,14 @@ public static unsafe class ByteMatrix
     const int RowsAtOnce = 4;
     const int ColumnsAtOnce = 32;
 
-    /// <summary>So many rows stay in the cache while all vectors pass them.</summary>
+    /// <summary>Rows per tile: they stay in the cache while they are multiplied by all vectors.</summary>
     const int TileRows = 16;
 
     public static ScanKernel Fastest => Avx2.IsSupported ? ScanKernel.Avx2
         : Vector128.IsHardwareAccelerated ? ScanKernel.Vector128
         : ScanKernel.Scalar;
 
-    /// <summary>The vectors stand one behind the other, and so do their products.</summary>
+    /// <summary>Multiplies the matrix by each vector. The vectors are concatenated, and so are the products.</summary>
     public static void Multiply(
         ReadOnlySpan<byte> matrix, int columns, ReadOnlySpan<uint> vectors, Span<uint> products, ScanKernel kernel)
     {

@@ -2,14 +2,14 @@ using System.Runtime.InteropServices;
 
 namespace QuilActors.Crypto.Sodium;
 
-/// <summary>ChaCha20-Poly1305 of RFC 8439 with a nonce of 12 bytes, XChaCha20-Poly1305 with one of 24. The tag stands
-/// behind the ciphertext. Input and output may begin at the same byte.</summary>
+/// <summary>ChaCha20-Poly1305 of RFC 8439 with a 12-byte nonce, or XChaCha20-Poly1305 with a 24-byte nonce. The tag
+/// follows the ciphertext, and <c>bound</c> is the associated data. It may run in place.</summary>
 public static partial class Aead
 {
     public const int KeyBytes = 32;
     public const int NonceBytes = 12;
 
-    /// <summary>Long enough to be drawn by chance.</summary>
+    /// <summary>Long enough to be chosen at random.</summary>
     public const int LongNonceBytes = 24;
 
     public const int TagBytes = 16;
@@ -24,7 +24,7 @@ public static partial class Aead
             : EncryptShort(cipher, 0, plain, (ulong)plain.Length, bound, (ulong)bound.Length, 0, nonce, key);
     }
 
-    /// <summary>False when the tag does not fit or the ciphertext has another length than plaintext and tag.</summary>
+    /// <summary>False if authentication fails, or the ciphertext's length is not that of plaintext plus tag.</summary>
     public static bool TryDecrypt(
         ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> cipher, ReadOnlySpan<byte> bound,
         Span<byte> plain)

@@ -11,7 +11,7 @@ public static partial class Argon2id
     const nuint MemoryBytes = 64 << 20;
     const int Algorithm = 2;
 
-    /// <exception cref="InsufficientMemoryException">The system did not give the memory.</exception>
+    /// <exception cref="InsufficientMemoryException">The memory could not be allocated.</exception>
     public static byte[] Derive(ReadOnlySpan<byte> passphrase, ReadOnlySpan<byte> salt)
     {
         Lengths.Require(salt, SaltBytes, nameof(salt));
@@ -19,7 +19,7 @@ public static partial class Argon2id
         var key = new byte[KeyBytes];
         return Hash(key, KeyBytes, passphrase, (ulong)passphrase.Length, salt, Passes, MemoryBytes, Algorithm) == 0
             ? key
-            : throw new InsufficientMemoryException("a passphrase needs 64 MiB of free memory to become a key");
+            : throw new InsufficientMemoryException("deriving a key from a passphrase needs 64 MiB of free memory");
     }
 
     [LibraryImport(SodiumNative.Library, EntryPoint = "crypto_pwhash")]

@@ -3,12 +3,12 @@ using System.Runtime.InteropServices;
 
 namespace QuilActors.Crypto.Sodium;
 
-/// <summary>The key stream of ChaCha20 with a nonce of 8 bytes: it stretches a seed.</summary>
+/// <summary>The ChaCha20 keystream with an 8-byte nonce, used to expand a seed.</summary>
 public static partial class ChaCha20
 {
     public const int KeyBytes = 32;
 
-    /// <param name="nonce">Taken with its lowest byte first.</param>
+    /// <param name="nonce">Encoded little-endian.</param>
     public static void Fill(ReadOnlySpan<byte> key, ulong nonce, Span<byte> stream)
     {
         Lengths.Require(key, KeyBytes, nameof(key));

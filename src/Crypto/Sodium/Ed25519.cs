@@ -27,7 +27,8 @@ public static class Ed25519
         return expanded;
     }
 
-    /// <summary>Signs with a 32-byte seed (the key is expanded anew each time) or a 64-byte expanded secret.</summary>
+    /// <summary>Signs with a 32-byte seed, which is expanded on every call, or with a 64-byte expanded
+    /// secret.</summary>
     public static void Sign(ReadOnlySpan<byte> secret, ReadOnlySpan<byte> message, Span<byte> signature)
     {
         Lengths.Require(signature, SignatureBytes, nameof(signature));
@@ -54,8 +55,8 @@ public static class Ed25519
         return signature;
     }
 
-    /// <summary>False for a wrong signature and for a key or signature of a wrong length: both may be a stranger's.
-    /// </summary>
+    /// <summary>False for an invalid signature, and for a key or signature of the wrong length: both may be
+    /// untrusted.</summary>
     public static bool Verify(ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature)
     {
         SodiumNative.Require();

@@ -4,8 +4,8 @@ using System.Security.Cryptography;
 
 namespace QuilActors.Crypto.Sodium;
 
-/// <summary>HMAC-SHA-512 with its key taken in once: a step of a ratchet needs two sums under one key, and the key is
-/// half of the work of each.</summary>
+/// <summary>HMAC-SHA-512 with a precomputed key state. A ratchet step needs two MACs under one key, and processing the
+/// key is half the work of each.</summary>
 public ref partial struct HmacSha512 : IDisposable
 {
     public const int SumBytes = 64;
@@ -15,12 +15,12 @@ public ref partial struct HmacSha512 : IDisposable
     public HmacSha512(scoped ReadOnlySpan<byte> key)
     {
         SodiumNative.Require();
-        // A key is padded with zeros, and the library takes no null.
+        // libsodium rejects a null key. Keys are zero-padded, so one zero byte is equivalent.
         key = key.IsEmpty ? "\0"u8 : key;
         _ = Init(_keyed, key, (nuint)key.Length);
     }
 
-    /// <summary>Fills <paramref name="sum"/> with the first bytes of the sum.</summary>
+    /// <summary>Fills <paramref name="sum"/> with the leading bytes of the MAC.</summary>
     public readonly void Sum(scoped ReadOnlySpan<byte> message, scoped Span<byte> sum)
     {
         var state = _keyed;

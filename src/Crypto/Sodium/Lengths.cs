@@ -6,6 +6,6 @@ static class Lengths
     internal static void Require(ReadOnlySpan<byte> span, int bytes, string name)
     {
         if (span.Length != bytes)
-            throw new ArgumentException($"{bytes} bytes are needed, not {span.Length}", name);
+            throw new ArgumentException($"expected {bytes} bytes, but got {span.Length}", name);
     }
 }

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 
 namespace QuilActors.Crypto.Sodium;
 
-/// <summary>ML-KEM-768 of FIPS 203. A private key is its seed, and chance is handed in.</summary>
+/// <summary>ML-KEM-768 of FIPS 203. A private key is its seed, and the caller supplies the randomness.</summary>
 public static partial class MlKem768
 {
     public const int SeedBytes = 64;

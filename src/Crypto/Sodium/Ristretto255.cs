@@ -2,8 +2,8 @@ using System.Runtime.InteropServices;
 
 namespace QuilActors.Crypto.Sodium;
 
-/// <summary>The group of prime order of RFC 9496 through libsodium. Points and scalars have 32 bytes, scalars the
-/// lowest first; the neutral point is all zeros. A stranger's bytes must pass <see cref="IsPoint"/> first.</summary>
+/// <summary>The prime-order group of RFC 9496, through libsodium. Points and scalars have 32 bytes, scalars are
+/// little-endian, and the identity is all zeros. Untrusted bytes must pass <see cref="IsPoint"/> first.</summary>
 public static partial class Ristretto255
 {
     public const int ElementBytes = 32;
@@ -12,25 +12,25 @@ public static partial class Ristretto255
     public static bool IsPoint(ReadOnlySpan<byte> point)
     {
         SodiumNative.Require();
-        // Some versions of the library overlook the highest bit, which would give each point two spellings.
+        // Some libsodium versions ignore the highest bit, which would give each point two encodings.
         return point.Length == ElementBytes && point[^1] < 0x80 && IsValidPoint(point) == 1;
     }
 
-    /// <exception cref="ArgumentException">One of them is no point.</exception>
+    /// <exception cref="ArgumentException">An operand is not a valid point.</exception>
     public static byte[] Add(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right)
     {
         var sum = ResultFor(left, right);
-        return PointAdd(sum, left, right) == 0 ? sum : throw new ArgumentException("two points are needed");
+        return PointAdd(sum, left, right) == 0 ? sum : throw new ArgumentException("not a valid Ristretto255 point");
     }
 
-    /// <exception cref="ArgumentException">It is no point.</exception>
+    /// <exception cref="ArgumentException">The point is not valid.</exception>
     public static byte[] Multiply(ReadOnlySpan<byte> scalar, ReadOnlySpan<byte> point)
     {
         var product = ResultFor(scalar, point);
-        // The library also fails when the product is the neutral point.
+        // libsodium also reports failure when the product is the identity.
         return Scalarmult(product, scalar, point) == 0 || IsPoint(point)
             ? product
-            : throw new ArgumentException("a point is needed", nameof(point));
+            : throw new ArgumentException("not a valid Ristretto255 point", nameof(point));
     }
 
     public static byte[] MultiplyBase(ReadOnlySpan<byte> scalar)

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace QuilActors.Crypto.Sodium;
 
-/// <summary>SipHash-2-4: 64 bits of a short message, which nobody can foretell without the key.</summary>
+/// <summary>SipHash-2-4: a keyed 64-bit hash of short messages, unpredictable without the key.</summary>
 public static partial class SipHash
 {
     public const int KeyBytes = 16;

@@ -8,8 +8,7 @@ static partial class SodiumNative
 {
     internal const string Library = "libsodium";
 
-    /// <summary>The one that comes with the program; then the system's, for platforms that the package does not know.
-    /// </summary>
+    /// <summary>The bundled library first, then the system's for platforms that the package does not cover.</summary>
     static readonly string[] Names = [Library, "libsodium.so.23", "libsodium.23.dylib"];
 
     /// <summary>Null when the library is loaded and started; else why not. sodium_init is safe to call twice.
@@ -28,7 +27,7 @@ static partial class SodiumNative
         var assembly = typeof(SodiumNative).Assembly;
         nint library = 0;
         if (!names.Any(name => NativeLibrary.TryLoad(name, assembly, null, out library)))
-            return $"there is none for {RuntimeInformation.RuntimeIdentifier}";
+            return $"no library was found for {RuntimeInformation.RuntimeIdentifier}";
         NativeLibrary.SetDllImportResolver(assembly, (name, _, _) => name == Library ? library : 0);
         return Init() < 0 ? "sodium_init failed" : null;
     }

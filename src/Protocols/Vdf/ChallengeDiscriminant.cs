@@ -21,8 +21,8 @@ public sealed class ChallengeDiscriminant
 
     internal Discriminant Value { get; }
 
-    /// <summary>Compares a discriminant that came with a proof. A wrong one is tested for being prime, to say what is
-    /// wrong with it.</summary>
+    /// <summary>Compares a discriminant supplied with a proof. A wrong one is tested for primality, to report the exact
+    /// reason.</summary>
     /// <param name="magnitude">|D|, big endian.</param>
     public VdfReject Check(ReadOnlySpan<byte> magnitude)
     {

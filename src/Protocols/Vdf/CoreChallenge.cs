@@ -4,8 +4,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Vdf;
 
-/// <summary>The challenges of Quilibrium's stored proofs, one for each core: SHA3-256 of concatenated fields. Own
-/// networks define their challenges in their consensus.</summary>
+/// <summary>The per-core challenges of Quilibrium's stored proofs: SHA3-256 of concatenated fields. QuilActors networks
+/// define their challenges in the consensus rules instead.</summary>
 static class CoreChallenge
 {
     const uint DifficultyStart = 200_000;

@@ -3,12 +3,12 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Vdf;
 
-/// <summary>How many discriminants each peer may have derived: a token bucket a peer. A bogus challenge costs 160 ms
-/// of processor time at 2048 bits, so they are rationed.</summary>
+/// <summary>A per-peer token bucket that limits discriminant derivations. A bogus challenge costs 160 ms of processor
+/// time at 2048 bits.</summary>
 public sealed class DerivationBudget
 {
-    /// <summary>Peers remembered; at the limit those with a full bucket are forgotten, which changes nothing, and if
-    /// there are none a new peer gets nothing.</summary>
+    /// <summary>The limit on tracked peers. At the limit full buckets are dropped, which loses nothing; if none is
+    /// full, a new peer is refused.</summary>
     public const int PeersMax = 4096;
 
     readonly Dictionary<PeerId, (int Tokens, Instant Since)> _peers = [];
@@ -34,7 +34,7 @@ public sealed class DerivationBudget
         return tokens != 0;
     }
 
-    /// <summary>With the tokens that came since.</summary>
+    /// <summary>The bucket after refilling it for the elapsed time.</summary>
     (int Tokens, Instant Since) Filled((int Tokens, Instant Since) bucket, Instant now)
     {
         var came = Math.Clamp((now - bucket.Since).Ticks / _refill.Ticks, 0, _burst - bucket.Tokens);

@@ -1,7 +1,6 @@
 namespace QuilActors.Protocols.Vdf;
 
-/// <summary>Derived discriminants by challenge, the least recently used dropped first. Not for several threads.
-/// </summary>
+/// <summary>An LRU cache of derived discriminants, by challenge. Not thread-safe.</summary>
 public sealed class DiscriminantCache
 {
     public const int DefaultCapacity = 1024;

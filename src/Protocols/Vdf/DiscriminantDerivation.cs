@@ -16,14 +16,16 @@ public sealed class DiscriminantDerivation : IDisposable
     {
         ArgumentNullException.ThrowIfNull(profile);
         if (!profile.Accepts(challenge))
-            throw new ArgumentException($"not a challenge of {profile.Name}", nameof(challenge));
+            throw new ArgumentException(
+                $"VDF profile {profile.Name} does not accept a challenge of {challenge.Length} bytes",
+                nameof(challenge));
         _profile = profile;
         _challenge = challenge.ToArray();
         _search = new(Transcript.DiscriminantSeed(profile, challenge), profile.DiscriminantBits);
     }
 
-    /// <exception cref="InvalidOperationException">The search goes on.</exception>
-    public ChallengeDiscriminant Result => _result ?? throw new InvalidOperationException("the search goes on");
+    /// <exception cref="InvalidOperationException">The search has not finished.</exception>
+    public ChallengeDiscriminant Result => _result ?? throw new InvalidOperationException("the search has not ended");
 
     /// <summary>About <paramref name="tests"/> tests; true when the result is there.</summary>
     public bool Advance(int tests)

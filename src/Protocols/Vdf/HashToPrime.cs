@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Vdf;
 /// <summary>Derives the challenge prime B from x, y and T: the first prime of a hash sequence.</summary>
 public static class HashToPrime
 {
-    /// <summary>About 90 are needed; more than this never happens.</summary>
+    /// <summary>A bound that is never reached in practice: about 90 candidates are needed.</summary>
     const int CandidatesMax = 100_000;
 
     const int DigestBytes = 32;
@@ -16,7 +16,7 @@ public static class HashToPrime
     const int CompatCounterAt = 5;
 
     /// <param name="profile">Gives the length of B and the way of hashing.</param>
-    /// <param name="d">Bound into B in own profiles.</param>
+    /// <param name="d">The discriminant, which QuilActors profiles bind into B.</param>
     /// <param name="x">The encoded generator.</param>
     /// <param name="y">The encoded result.</param>
     /// <param name="difficulty">T.</param>

@@ -2,9 +2,9 @@ using QuilActors.Crypto.ClassGroup;
 
 namespace QuilActors.Protocols.Vdf;
 
-/// <summary>Multiplies many forms with small exponents: forms of one exponent share a bucket, inverted for a negative
-/// one, and the buckets are joined by suffix products. One composition a form and two a bucket; empty buckets cost
-/// nothing.</summary>
+/// <summary>Multi-exponentiation by the bucket method. Forms with the same small exponent share a bucket (inverted if
+/// it is negative), and the buckets are combined by suffix products. It costs one composition per form and at most two
+/// per bucket.</summary>
 public sealed class ProofBuckets
 {
     readonly IClassGroupArithmetic _group;
@@ -15,7 +15,7 @@ public sealed class ProofBuckets
 
     /// <param name="d">The forms' discriminant.</param>
     /// <param name="width">k: exponents are those of <see cref="ProofDigits"/>.</param>
-    /// <param name="group">The caller's thread's.</param>
+    /// <param name="group">The calling thread's arithmetic.</param>
     public ProofBuckets(Discriminant d, int width, IClassGroupArithmetic group)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(width, 1);
@@ -28,7 +28,7 @@ public sealed class ProofBuckets
         _next = _buckets.Count - 1;
     }
 
-    /// <summary>The product takes form^digit in; digit 0 is skipped.</summary>
+    /// <summary>Multiplies the product by form^digit. Digit 0 is skipped.</summary>
     public void Add(int digit, FormSlot form)
     {
         var greatest = _buckets.Count - 1;
@@ -67,7 +67,7 @@ public sealed class ProofBuckets
     /// <summary>The joined product.</summary>
     /// <exception cref="InvalidOperationException">Not all buckets are joined yet.</exception>
     public QuadraticForm Product()
-        => _next == 0 ? _sums[1].Load() : throw new InvalidOperationException("buckets are left to join");
+        => _next == 0 ? _sums[1].Load() : throw new InvalidOperationException("not all buckets have been joined");
 
     void Multiply(FormSlot to, FormSlot form)
     {

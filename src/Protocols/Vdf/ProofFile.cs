@@ -31,7 +31,7 @@ public static class ProofFile
         fault = "";
         if (utf8.Length > BytesMax)
         {
-            fault = $"more than {BytesMax >> 20} MiB";
+            fault = $"the file is larger than {BytesMax >> 20} MiB";
             return false;
         }
         try
@@ -48,19 +48,19 @@ public static class ProofFile
         }
         catch (JsonException e)
         {
-            fault = $"not JSON in line {e.LineNumber + 1}, byte {e.BytePositionInLine}";
+            fault = $"not valid JSON at line {e.LineNumber + 1}, byte {e.BytePositionInLine}";
             return false;
         }
         if (found.Count == 0)
         {
-            fault = "no record";
+            fault = "the file contains no records";
             return false;
         }
         records = found;
         return true;
     }
 
-    /// <param name="owner">The object whose list <paramref name="element"/> is: it may name the peer of all.</param>
+    /// <param name="owner">The object that contains the list. It may name one peer for all records.</param>
     static bool TryAdd(JsonElement element, JsonElement? owner, List<ProofRecord> records, out string fault)
     {
         if (element.ValueKind == JsonValueKind.Object)
@@ -85,19 +85,19 @@ public static class ProofFile
         string At(string field, string what) => $"record {index}, field '{field}': {what}";
         if (element.ValueKind != JsonValueKind.Object)
         {
-            fault = $"record {index} is no JSON object";
+            fault = $"record {index} is not a JSON object";
             return false;
         }
         var profile = VdfProfile.Quilibrium2048;
         if (element.TryGetProperty("format", out var format) && Text(format) != Format)
             fault = At("format", $"'{Text(format)}' is not {Format}");
         else if (element.TryGetProperty("profile", out var name) && !VdfProfile.TryFind(Text(name), out profile))
-            fault = At("profile", $"'{Text(name)}' is none of {string.Join(", ", VdfProfile.All)}");
+            fault = At("profile", $"'{Text(name)}' is not one of {string.Join(", ", VdfProfile.All)}");
         else if (!TryHex(element, ChallengeNames, out var challenge, out var why))
             fault = At(ChallengeNames[0], why);
         else if (!element.TryGetProperty("difficulty", out var difficulty)
             || difficulty.ValueKind != JsonValueKind.Number || !difficulty.TryGetUInt32(out var squarings))
-            fault = At("difficulty", "a number of squarings below 2^32 is needed");
+            fault = At("difficulty", "must be a number of squarings below 2^32");
         else if (!TryHex(element, ProofNames, out var proof, out why))
             fault = At(ProofNames[0], why);
         else if (Find(element, DiscriminantNames) is not null & !TryHex(element, DiscriminantNames, out var d, out why))

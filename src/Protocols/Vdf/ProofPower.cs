@@ -3,8 +3,8 @@ using QuilActors.Crypto.ClassGroup;
 
 namespace QuilActors.Protocols.Vdf;
 
-/// <summary>pi^B x^r in one pass over the exponents' bits: one squaring a bit, one composition with an odd power of pi
-/// for each window of signed digits, and powers of x whose forms are so small that they hardly cost anything.</summary>
+/// <summary>Computes pi^B x^r by simultaneous exponentiation with wNAF digits: one squaring per bit, one composition
+/// with an odd power of pi per window, and cheap compositions with small powers of x.</summary>
 static class ProofPower
 {
     /// <summary>w: digits are odd and below 2^(w - 1) in magnitude, with at least w - 1 zeros between them.</summary>

@@ -1,6 +1,6 @@
 namespace QuilActors.Protocols.Vdf;
 
-/// <summary>One proof of a file, with what the file says of it.</summary>
+/// <summary>One record of a proof file, as read and not yet verified.</summary>
 /// <param name="Index">From 0, in the order of the file.</param>
 /// <param name="Label">Its name or increment; empty if it has none.</param>
 /// <param name="Profile">By name; quilibrium-2048 if none is given.</param>

@@ -34,8 +34,7 @@ public sealed class ProofShare
     /// <summary>A form did not compose or was lost: the proof must be begun again.</summary>
     public bool IsFaulty { get; private set; }
 
-    /// <summary>A block whose form is not in memory: the share goes on once it is given the checkpoint that has it.
-    /// </summary>
+    /// <summary>A block whose form is not in memory. The share waits for the checkpoint that contains it.</summary>
     public int? Wanted => IsDone || _added == _digits.Length || Has(_first + _added) ? null : _first + _added;
 
     /// <summary>Set once <see cref="Advance"/> returned true, unless it is faulty.</summary>
@@ -54,7 +53,7 @@ public sealed class ProofShare
             IsFaulty = true;
     }
 
-    /// <summary>Up to so many compositions; true when there is nothing left to do.</summary>
+    /// <summary>Performs up to this many compositions; true when the share is finished.</summary>
     public bool Advance(VdfArithmetic arithmetic, int compositions)
     {
         ArgumentNullException.ThrowIfNull(arithmetic);
@@ -87,15 +86,15 @@ public sealed class ProofShare
     bool Has(int block)
         => block >= _formsFrom || (_given is { } given && block >= given.BlockFrom && block < given.BlockTo);
 
-    /// <exception cref="InvalidDiscriminantException">The bytes that were given are no form of the discriminant.
-    /// </exception>
+    /// <exception cref="InvalidDiscriminantException">The checkpoint's bytes are not a valid form of the
+    /// discriminant.</exception>
     FormSlot Form(int block)
     {
         if (block >= _formsFrom)
             return _forms[block];
         var bytes = _given!.Strides.Span.Slice((block - _given.BlockFrom) * _profile.FormBytes, _profile.FormBytes);
         if (QuadraticForm.TryDecode(bytes, _discriminant, out var form) != FormReject.None)
-            throw new InvalidDiscriminantException("a stored form that is none of the discriminant");
+            throw new InvalidDiscriminantException("a stored form is not valid for the discriminant");
         var slot = (_read ??= new(_discriminant, 1))[0];
         slot.Store(form);
         return slot;

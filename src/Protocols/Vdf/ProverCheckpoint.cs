@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Vdf;
 
-/// <summary>A point from which a run can go on: the form there and the stride forms since the checkpoint before. The
-/// checkpoints of a run follow each other without gaps; one that begins earlier replaces those from there on.</summary>
+/// <summary>A checkpoint of a VDF run: the current form and the stride forms since the previous checkpoint. Checkpoints
+/// are contiguous, and one that starts at an earlier block replaces all from there on.</summary>
 /// <param name="Position">Squarings done: <paramref name="BlockTo"/> strides.</param>
 /// <param name="BlockFrom">The first block whose form is in <paramref name="Strides"/>.</param>
 /// <param name="BlockTo">The block after the last one.</param>

@@ -1,8 +1,8 @@
 namespace QuilActors.Protocols.Vdf;
 
-/// <summary>How a proof is computed; it never changes the proof's bytes.</summary>
+/// <summary>Performance options of a prover. They never change the proof's bytes.</summary>
 /// <param name="Width">k: checkpoint stride and digit width, 1 to 16; null for the cheapest.</param>
-/// <param name="Workers">p: shares into which the proof is cut for as many threads, 1 to 64.</param>
+/// <param name="Workers">p: the number of shares, and so of threads, that compute the proof, 1 to 64.</param>
 /// <param name="FormsBytesMax">A run whose stride forms need more keeps in memory only those that its owner has not
 /// stored.</param>
 public sealed record ProverOptions(
@@ -12,7 +12,7 @@ public sealed record ProverOptions(
 
     public const int WorkersMax = 64;
 
-    /// <summary>The k with the fewest compositions a worker: ceil(T / (k p)) + 2^k.</summary>
+    /// <summary>The k with the fewest compositions per worker: ceil(T / (k p)) + 2^k.</summary>
     public static int CheapestWidth(uint difficulty, int workers = 1)
     {
         var best = 1;

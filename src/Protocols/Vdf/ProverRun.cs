@@ -2,9 +2,9 @@ using QuilActors.Crypto.ClassGroup;
 
 namespace QuilActors.Protocols.Vdf;
 
-/// <summary>One proof in small steps, for a caller that wants to pause or give up between them:
-/// discriminant, squarings with checkpoints, proof, self-verification. No wrong proof leaves it: every 2^16 squarings
-/// the form is checked against D, and the finished proof is verified.</summary>
+/// <summary>Computes a Wesolowski proof in small steps, between which the caller can pause or cancel: discriminant,
+/// squarings with checkpoints, proof, self-verification. It never returns a wrong proof: the form is checked against D
+/// every 2^16 squarings, and the result is verified.</summary>
 public sealed class ProverRun : IDisposable
 {
     /// <summary>Failed self-checks after which the run fails.</summary>
@@ -31,14 +31,14 @@ public sealed class ProverRun : IDisposable
     QuadraticForm _product;
     byte[]? _proof;
 
-    /// <param name="profile">The chain's.</param>
+    /// <param name="profile">The chain's VDF profile.</param>
     /// <param name="challenge">What the discriminant is derived from.</param>
     /// <param name="difficulty">T.</param>
-    /// <param name="arithmetic">The thread's.</param>
+    /// <param name="arithmetic">The calling thread's arithmetic.</param>
     /// <param name="options">Null for the defaults.</param>
-    /// <param name="resumeTo">The last block of an earlier run's checkpoints with the same width; the run asks for them
-    /// by <see cref="Wanted"/> and begins after the last one of those that hold. 0 for none.</param>
-    /// <exception cref="ArgumentException">Challenge or difficulty are not the profile's.</exception>
+    /// <param name="resumeTo">The block at which the checkpoints of an earlier run with the same width end; 0 for none.
+    /// The run requests them through <see cref="Wanted"/> and resumes after the last valid one.</param>
+    /// <exception cref="ArgumentException">The profile does not accept the challenge or the difficulty.</exception>
     public ProverRun(
         VdfProfile profile, ReadOnlySpan<byte> challenge, uint difficulty, VdfArithmetic arithmetic,
         ProverOptions? options = null, int resumeTo = 0)
@@ -46,17 +46,19 @@ public sealed class ProverRun : IDisposable
         ArgumentNullException.ThrowIfNull(profile);
         ArgumentNullException.ThrowIfNull(arithmetic);
         if (!profile.Accepts(difficulty))
-            throw new ArgumentOutOfRangeException(nameof(difficulty), difficulty, $"1 to {profile.DifficultyMax}");
+            throw new ArgumentOutOfRangeException(
+                nameof(difficulty), difficulty, $"the difficulty must be 1 to {profile.DifficultyMax}");
         _profile = profile;
         _arithmetic = arithmetic;
         Difficulty = difficulty;
         _workers = options?.Workers ?? 1;
         if (_workers is < 1 or > ProverOptions.WorkersMax)
             throw new ArgumentOutOfRangeException(
-                nameof(options), _workers, $"1 to {ProverOptions.WorkersMax} workers");
+                nameof(options), _workers, $"there must be 1 to {ProverOptions.WorkersMax} workers");
         _width = options?.Width ?? ProverOptions.CheapestWidth(difficulty, _workers);
         if (_width is < 1 or > ProofDigits.WidthMax)
-            throw new ArgumentOutOfRangeException(nameof(options), _width, $"a width of 1 to {ProofDigits.WidthMax}");
+            throw new ArgumentOutOfRangeException(
+                nameof(options), _width, $"the width must be 1 to {ProofDigits.WidthMax}");
         _formsBytesMax = options?.FormsBytesMax ?? ProverOptions.FormsBytesDefault;
         _resumeTo = resumeTo;
         _derivation = new(profile, challenge);
@@ -64,7 +66,7 @@ public sealed class ProverRun : IDisposable
 
     public uint Difficulty { get; }
 
-    /// <summary>Where an earlier run was taken up; 0 for a run from the beginning.</summary>
+    /// <summary>The position restored from checkpoints; 0 for a fresh run.</summary>
     public uint ResumedAt { get; private set; }
 
     public VdfStage Stage { get; private set; }
@@ -80,11 +82,11 @@ public sealed class ProverRun : IDisposable
     /// <exception cref="InvalidOperationException">The stage is not Done.</exception>
     public ReadOnlyMemory<byte> Proof => _proof ?? throw new InvalidOperationException("there is no proof yet");
 
-    /// <summary>Nothing can be done here until forms are given or other threads give back their shares.</summary>
+    /// <summary>The run is blocked until it receives forms, or other threads return their shares.</summary>
     public bool IsWaiting => Wanted is not null || (Stage == VdfStage.Prove && _own.Count == 0 && _lent.Count != 0);
 
-    /// <summary>A block without whose stride form the run cannot go on: its owner gives the checkpoint that has it.
-    /// </summary>
+    /// <summary>The block whose stride form the run needs next. The owner must supply the checkpoint that contains
+    /// it.</summary>
     public int? Wanted => Stage switch
     {
         VdfStage.Resume when _resuming is null && _strides!.Exported < _resumeTo => _strides.Exported,
@@ -92,8 +94,8 @@ public sealed class ProverRun : IDisposable
         _ => null,
     };
 
-    /// <summary>Gives the checkpoint with the wanted block; null if it is lost, which costs what depends on it.
-    /// </summary>
+    /// <summary>Supplies the checkpoint with the wanted block, or null if it is lost and the work must be
+    /// redone.</summary>
     public void Give(ProverCheckpoint? checkpoint)
     {
         if (Wanted is null)
@@ -115,8 +117,8 @@ public sealed class ProverRun : IDisposable
             _strides!.ReleaseBelow(Math.Min(checkpoint.BlockTo, (int)(_checkedPosition / (uint)_width)));
     }
 
-    /// <summary>The shares of the proof for other threads, once in the stage Prove: all but the run's own. Each comes
-    /// back by <see cref="Return(ProofShare)"/>. Who does not ask has them computed here.</summary>
+    /// <summary>In the Prove stage, hands out all shares but the first for other threads. Each comes back through
+    /// <see cref="Return(ProofShare)"/>. Shares that are not taken are computed by this run.</summary>
     public IReadOnlyList<ProofShare> TakeShares()
     {
         if (Stage != VdfStage.Prove || _own.Count <= 1)
@@ -138,8 +140,7 @@ public sealed class ProverRun : IDisposable
             BeginAgain();
     }
 
-    /// <summary>What a later process needs to go on from here, beyond what earlier calls gave: at most so many forms.
-    /// Null if there is nothing new.</summary>
+    /// <summary>Exports an incremental checkpoint of at most this many forms; null if nothing is new.</summary>
     public ProverCheckpoint? TakeCheckpoint(int formsMax)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(formsMax, 1);
@@ -202,7 +203,7 @@ public sealed class ProverRun : IDisposable
         Stage = VdfStage.Resume;
     }
 
-    /// <summary>Reading a form costs about a squaring. The first checkpoint that does not hold ends it.</summary>
+    /// <summary>Imports checkpoints up to the first invalid one. Decoding a form costs about one squaring.</summary>
     void Resume(int forms)
     {
         for (; forms > 0 && _resuming is { } checkpoint; forms--)
@@ -302,8 +303,8 @@ public sealed class ProverRun : IDisposable
         Stage = VdfStage.Done;
     }
 
-    /// <summary>A stride form may be damaged without breaking its discriminant, or be lost outside, so none is trusted
-    /// and the new ones all stay in memory. Other threads may still read the old ones.</summary>
+    /// <summary>Restarts the squarings. A stride form can be damaged yet keep its discriminant, or be lost on disk, so
+    /// none is trusted and the new ones stay in memory. Other threads may still read the old table.</summary>
     void BeginAgain()
     {
         _checkedPosition = 0;
@@ -318,7 +319,7 @@ public sealed class ProverRun : IDisposable
         return verifier.Verify(_derivation.Result, Difficulty, proof).IsValid;
     }
 
-    /// <summary>To the last checked position.</summary>
+    /// <summary>Rolls back to the last checked position.</summary>
     void Return()
     {
         if (++SelfCheckFailures > FailuresMax)

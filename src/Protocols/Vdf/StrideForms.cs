@@ -2,8 +2,8 @@ using QuilActors.Crypto.ClassGroup;
 
 namespace QuilActors.Protocols.Vdf;
 
-/// <summary>The forms at the start of each block of a run, in memory, and their way out of it and back. A run whose
-/// forms need more than <paramref name="bytesMax"/> bytes keeps only those that are nowhere else.</summary>
+/// <summary>The intermediate forms at the start of each block of a run, with export to and import from checkpoints. If
+/// they need more than <paramref name="bytesMax"/> bytes, only unsaved ones stay in memory.</summary>
 sealed class StrideForms(VdfProfile profile, Discriminant discriminant, uint difficulty, int width, long bytesMax)
 {
     /// <summary>Where exported and imported checkpoints end, after 0.</summary>
@@ -19,8 +19,8 @@ sealed class StrideForms(VdfProfile profile, Discriminant discriminant, uint dif
     /// <summary>Blocks below were exported or imported.</summary>
     public int Exported => _cuts[^1];
 
-    /// <summary>The forms of blocks below are stored elsewhere. Those of a checkpoint that goes on further stay: it may
-    /// be exported anew.</summary>
+    /// <summary>Frees the saved forms below a block. A checkpoint that extends beyond it keeps its forms, since it may
+    /// be exported again.</summary>
     public void ReleaseBelow(int block)
     {
         if (Table.Bytes <= bytesMax)
@@ -36,7 +36,7 @@ sealed class StrideForms(VdfProfile profile, Discriminant discriminant, uint dif
         _stored = Math.Max(_stored, block + 1);
     }
 
-    /// <summary>Blocks from here on will be stored anew: the checkpoints that go beyond are void.</summary>
+    /// <summary>Rolls back to this block, invalidating the checkpoints that extend beyond it.</summary>
     public void ReturnTo(int block)
     {
         _stored = Math.Min(_stored, block);
@@ -70,8 +70,9 @@ sealed class StrideForms(VdfProfile profile, Discriminant discriminant, uint dif
             && checkpoint.Strides.Length
                 == (long)(checkpoint.BlockTo - checkpoint.BlockFrom) * profile.FormBytes;
 
-    /// <summary>Takes in the form of one block of a checkpoint that fits; the one after its last is its own.</summary>
-    /// <returns>False for bytes that are no reduced form of the discriminant.</returns>
+    /// <summary>Imports one block's form from a checkpoint that fits. Its end block is the checkpoint's current
+    /// form.</summary>
+    /// <returns>False if the bytes are not a reduced form of the discriminant.</returns>
     public bool TryImport(ProverCheckpoint checkpoint, int block)
     {
         var bytes = block == checkpoint.BlockTo

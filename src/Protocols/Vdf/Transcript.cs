@@ -6,7 +6,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Vdf;
 
-/// <summary>The hashes of own profiles, each under its tag and bound to the profile's name.</summary>
+/// <summary>The Fiat-Shamir hashes of the VDF. In QuilActors profiles each has a domain tag and binds the profile's
+/// name; compat profiles hash as Quilibrium does.</summary>
 static class Transcript
 {
     static readonly TaggedHash DiscriminantTag = new("qa/vdf-disc");
@@ -25,7 +26,7 @@ static class Transcript
         return DiscriminantTag.Of(buffer.WrittenSpan).ToArray();
     }
 
-    /// <summary>S: what the candidates of the challenge prime are expanded from, in own profiles.</summary>
+    /// <summary>S: the seed of the challenge prime's candidates, in QuilActors profiles.</summary>
     internal static Bytes32 PrimeSeed(
         VdfProfile profile, Discriminant d, ReadOnlySpan<byte> x, ReadOnlySpan<byte> y, uint difficulty)
     {
@@ -39,7 +40,7 @@ static class Transcript
         return PrimeTag.Of(buffer.WrittenSpan);
     }
 
-    /// <summary>What every candidate of a compat prime is hashed with, the counter at byte 5.</summary>
+    /// <summary>The hash input for a compat prime's candidates, with the counter at byte 5.</summary>
     internal static byte[] CompatPreimage(ReadOnlySpan<byte> x, ReadOnlySpan<byte> y, uint difficulty)
     {
         var buffer = new ArrayBufferWriter<byte>();

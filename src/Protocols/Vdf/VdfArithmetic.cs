@@ -2,8 +2,8 @@ using QuilActors.Crypto.ClassGroup;
 
 namespace QuilActors.Protocols.Vdf;
 
-/// <summary>The computing part of provers and verifiers, for one thread. Made by <see cref="VdfArithmetics"/>.
-/// </summary>
+/// <summary>The class group arithmetic of one prover or verifier thread, created by
+/// <see cref="VdfArithmetics"/>.</summary>
 public sealed class VdfArithmetic : IDisposable
 {
     internal VdfArithmetic(IClassGroupArithmetic group) => Group = group;

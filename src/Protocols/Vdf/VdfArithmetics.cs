@@ -3,15 +3,14 @@ using QuilActors.Crypto.ClassGroup;
 
 namespace QuilActors.Protocols.Vdf;
 
-/// <summary>Makes arithmetic for the threads of a node, all on one path: GMP's or the managed one. Safe to share.
-/// </summary>
+/// <summary>A thread-safe factory of per-thread VDF arithmetic, all with the same backend: GMP or managed.</summary>
 public sealed class VdfArithmetics
 {
     readonly ArithmeticFactory _factory;
 
     VdfArithmetics(ArithmeticPath path) => _factory = new(path);
 
-    /// <summary>GMP where it is there and right, else managed.</summary>
+    /// <summary>Uses GMP if it is available and correct, and managed code otherwise.</summary>
     public static VdfArithmetics Auto() => new(ArithmeticPath.Auto);
 
     /// <summary>By the setting <c>quil.vdf.path</c>: auto, mpn or managed.</summary>
@@ -24,7 +23,7 @@ public sealed class VdfArithmetics
         fault = "";
         if (!Enum.TryParse<ArithmeticPath>(path, ignoreCase: true, out var parsed) || !Enum.IsDefined(parsed))
         {
-            fault = $"'{path}' is none of auto, mpn, managed";
+            fault = $"'{path}' is not one of auto, mpn, managed";
             return false;
         }
         try
@@ -42,7 +41,7 @@ public sealed class VdfArithmetics
     /// <summary>The path and why, for the log.</summary>
     public string Note => _factory.Note;
 
-    /// <summary>GMP is there but computes wrongly: worth an error in the log.</summary>
+    /// <summary>GMP is installed but gives wrong results, which should be logged as an error.</summary>
     public bool Faulty => _factory.Faulty;
 
     public VdfArithmetic Create() => new(_factory.Create());

@@ -3,7 +3,7 @@ using QuilActors.Crypto.ClassGroup;
 
 namespace QuilActors.Protocols.Vdf;
 
-/// <summary>The parameters of one delay function. A chain pins one in its genesis and never mixes them.</summary>
+/// <summary>The parameters of a VDF. A chain fixes one profile in its genesis.</summary>
 /// <param name="Name">As in settings and records; part of own transcripts.</param>
 /// <param name="DiscriminantBits">L, the length of |D|.</param>
 /// <param name="ChallengePrimeBits">P, the length of the challenge prime B.</param>

@@ -1,6 +1,6 @@
 namespace QuilActors.Protocols.Vdf;
 
-/// <summary>How far a run is.</summary>
+/// <summary>The progress of a VDF run.</summary>
 /// <param name="Position">Squarings done.</param>
 /// <param name="Total">T.</param>
 /// <param name="PerSecond">Squarings a second since the squaring began; 0 before.</param>

@@ -7,7 +7,7 @@ public enum VdfReject
 {
     None,
 
-    /// <summary>The proof has not the profile's length.</summary>
+    /// <summary>The proof does not have the profile's length.</summary>
     WrongLength,
 
     ChallengeOutOfRange,
@@ -43,7 +43,7 @@ public enum VdfReject
     /// <summary>The caller gave up; it says nothing about the proof.</summary>
     Cancelled,
 
-    /// <summary>The verifiers have no room; it says nothing about the proof.</summary>
+    /// <summary>The verifiers' queue is full. This says nothing about the proof.</summary>
     Busy,
 }
 

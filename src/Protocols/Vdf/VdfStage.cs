@@ -5,7 +5,7 @@ public enum VdfStage
 {
     Discriminant,
 
-    /// <summary>Taking in the checkpoints of an earlier process.</summary>
+    /// <summary>Importing the checkpoints of an earlier process.</summary>
     Resume,
     Square,
     Prove,

@@ -1,6 +1,6 @@
 namespace QuilActors.Protocols.Vdf;
 
-/// <summary>The answer of a verifier.</summary>
+/// <summary>The result of verifying a VDF proof: valid, invalid or not checked.</summary>
 public readonly struct VdfVerdict
 {
     internal VdfVerdict(VdfReject reason, VdfPart part = VdfPart.None) => (Reason, Part) = (reason, part);
@@ -10,15 +10,15 @@ public readonly struct VdfVerdict
     /// <summary>Another machine of this node has found the proof valid.</summary>
     public static VdfVerdict ValidElsewhere => Valid;
 
-    /// <summary>A proof that was not looked at: the caller gave up or there is no room.</summary>
-    /// <exception cref="ArgumentException">The reason says something about the proof.</exception>
+    /// <summary>The proof was not checked, because the request was cancelled or the verifiers are busy.</summary>
+    /// <exception cref="ArgumentException">The reason is neither Cancelled nor Busy.</exception>
     public static VdfVerdict NotChecked(VdfReject reason)
         => reason is VdfReject.Cancelled or VdfReject.Busy
             ? new(reason)
-            : throw new ArgumentException("only Cancelled and Busy are no verdict", nameof(reason));
+            : throw new ArgumentException($"the reason must be Cancelled or Busy, not {reason}", nameof(reason));
 
-    /// <summary>The verdict of a simulation, whose proofs are tokens that stand for a delay: its judge says whether the
-    /// token is the one.</summary>
+    /// <summary>The verdict in a simulation, where a token stands in for the proof and is valid if it
+    /// matches.</summary>
     internal static VdfVerdict OfToken(bool isTheOne) => isTheOne ? Valid : new(VdfReject.ProofMismatch);
 
     /// <summary><see cref="VdfReject.None"/> for a valid proof.</summary>
@@ -28,7 +28,7 @@ public readonly struct VdfVerdict
 
     public bool IsValid { get; private init; }
 
-    /// <summary>The proof is wrong, whoever asks: its sender may be blamed.</summary>
+    /// <summary>The proof is definitely wrong, so its sender may be penalised.</summary>
     public bool IsInvalid => Reason is not (VdfReject.None or VdfReject.Cancelled or VdfReject.Busy);
 
     public override string ToString()

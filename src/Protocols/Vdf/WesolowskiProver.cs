@@ -1,6 +1,6 @@
 namespace QuilActors.Protocols.Vdf;
 
-/// <summary>A whole proof on the caller's thread.</summary>
+/// <summary>Computes a Wesolowski VDF proof synchronously, on the caller's thread.</summary>
 public sealed class WesolowskiProver(VdfProfile profile, VdfArithmetic arithmetic)
 {
     const int Slice = 1024;
@@ -9,9 +9,9 @@ public sealed class WesolowskiProver(VdfProfile profile, VdfArithmetic arithmeti
     /// <param name="challenge">What the discriminant is derived from.</param>
     /// <param name="difficulty">T.</param>
     /// <param name="options">Null for the defaults.</param>
-    /// <param name="position">Told the squarings done, after each slice.</param>
-    /// <param name="cancellation">Taken between slices.</param>
-    /// <exception cref="ArgumentException">Challenge or difficulty are not the profile's.</exception>
+    /// <param name="position">Receives the number of squarings done after each slice.</param>
+    /// <param name="cancellation">Checked between slices.</param>
+    /// <exception cref="ArgumentException">The profile does not accept the challenge or the difficulty.</exception>
     /// <exception cref="VdfFaultException">The self-checks failed too often.</exception>
     public byte[] Prove(
         ReadOnlySpan<byte> challenge, uint difficulty, ProverOptions? options = null, Action<uint>? position = null,

@@ -2,7 +2,7 @@ using QuilActors.Crypto.ClassGroup;
 
 namespace QuilActors.Protocols.Vdf;
 
-/// <summary>Checks proofs, the cheap rules first. Bytes from outside never throw.</summary>
+/// <summary>Verifies Wesolowski VDF proofs, cheapest check first. It never throws on untrusted bytes.</summary>
 public sealed class WesolowskiVerifier
 {
     readonly VdfProfile _profile;
@@ -10,11 +10,11 @@ public sealed class WesolowskiVerifier
     readonly DiscriminantCache _cache;
     readonly bool _allowNonReducedProof;
 
-    /// <param name="profile">Of all proofs.</param>
-    /// <param name="arithmetic">The thread's.</param>
-    /// <param name="cache">The thread's.</param>
-    /// <param name="allowNonReducedProof">For the history of Quilibrium alone: pi may be any form of its class.</param>
-    /// <exception cref="ArgumentException">A profile of our own is strict.</exception>
+    /// <param name="profile">The profile of all proofs.</param>
+    /// <param name="arithmetic">The calling thread's arithmetic.</param>
+    /// <param name="cache">The calling thread's cache.</param>
+    /// <param name="allowNonReducedProof">Accept an unreduced pi, only for Quilibrium's historical proofs.</param>
+    /// <exception cref="ArgumentException">Unreduced proofs were allowed for a QuilActors profile.</exception>
     public WesolowskiVerifier(
         VdfProfile profile, VdfArithmetic arithmetic, DiscriminantCache cache, bool allowNonReducedProof = false)
     {
@@ -51,10 +51,10 @@ public sealed class WesolowskiVerifier
     }
 
     /// <summary>Derives the discriminant, or takes it from the cache, and checks everything.</summary>
-    /// <param name="challenge">Of the sender's claim.</param>
+    /// <param name="challenge">The challenge that the proof claims to answer.</param>
     /// <param name="difficulty">T.</param>
     /// <param name="proof">form(y) || form(pi).</param>
-    /// <param name="cancellation">Taken between the steps of the derivation; the verdict then is Cancelled.</param>
+    /// <param name="cancellation">Checked between derivation steps; the verdict is then Cancelled.</param>
     public VdfVerdict Verify(
         ReadOnlySpan<byte> challenge, uint difficulty, ReadOnlySpan<byte> proof,
         CancellationToken cancellation = default)

@@ -87,8 +87,8 @@ public sealed class VdfCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("nonsense", "not JSON")]
-    [InlineData("[1]", "record 0 is no JSON object")]
+    [InlineData("nonsense", "not valid JSON")]
+    [InlineData("[1]", "record 0 is not a JSON object")]
     [InlineData("""[{"difficulty":1,"challenge":"aa"}]""", "record 0, field 'proof': missing")]
     [InlineData("""[{"difficulty":1,"challenge":"xx","proof":"aa"}]""", "record 0, field 'challenge': not plain")]
     [InlineData("""[{"difficulty":-1,"challenge":"aa","proof":"aa"}]""", "record 0, field 'difficulty'")]

@@ -106,7 +106,7 @@ public sealed class SodiumTests
     public void A_missing_library_names_the_package_to_install()
     {
         var fault = SodiumNative.Load(["libsodium.so.none"]);
-        Assert.StartsWith("there is none for ", fault, StringComparison.Ordinal);
+        Assert.StartsWith("no library was found for ", fault, StringComparison.Ordinal);
         Assert.Equal($"libsodium cannot be used ({fault}); on Debian or Ubuntu: apt-get install libsodium23",
             new SodiumMissingException(fault!).Message);
     }

@@ -26,10 +26,10 @@ public sealed class ProofFileTests
     }
 
     [Theory]
-    [InlineData("", "no record")]
-    [InlineData("{", "not JSON")]
-    [InlineData("[]", "no record")]
-    [InlineData("[3]", "record 0 is no JSON object")]
+    [InlineData("", "the file contains no records")]
+    [InlineData("{", "not valid JSON")]
+    [InlineData("[]", "the file contains no records")]
+    [InlineData("[3]", "record 0 is not a JSON object")]
     [InlineData("""{"challenge":"00","difficulty":1}""", "record 0, field 'proof': missing")]
     [InlineData("""{"challenge":"0g","difficulty":1,"proof":"00"}""", "record 0, field 'challenge': not plain hex")]
     [InlineData("""{"challenge":"000","difficulty":1,"proof":"00"}""", "record 0, field 'challenge': not plain hex")]
