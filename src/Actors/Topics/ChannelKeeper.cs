@@ -4,10 +4,9 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Topics;
 
-/// <summary>Which of our channels to a peer are open, wanted or to be tried again: after a close 100 ms, doubling to
-/// 10 s, at most 4 tries in 10 minutes on one connection. A peer that identify has not told to speak gossip within 2 s
-/// is asked all the same: its list may be older than its router. Frames that come before the peer is known wait here.
-/// </summary>
+/// <summary>Tracks outbound gossip channels and their retries: exponential backoff from 100 ms to 10 s, at most 4
+/// retries in 10 minutes per connection. If identify lists no gossip protocol within 2 s, a channel is tried anyway,
+/// since the list may predate the peer's router. Also buffers frames that arrive before their peer is known.</summary>
 sealed class ChannelKeeper
 {
     public const int RetriesMax = 4;
@@ -199,7 +198,7 @@ sealed class ChannelKeeper
 
         public Instant? RetryAt { get; set; }
 
-        /// <summary>The time set is that of the first try, not of another one.</summary>
+        /// <summary>The scheduled attempt is the first one, not a retry.</summary>
         public bool IsFirst { get; set; }
 
         public List<Instant> Retries { get; } = [];

@@ -20,7 +20,7 @@ public sealed record TopicList(
     /// <summary>The counts of joined keys, for metrics.</summary>
     public IReadOnlyList<TrafficSeries> Series { get; init; } = [];
 
-    /// <summary>How many ids the control messages of peers had; null without a router.</summary>
+    /// <summary>Histograms of the ids per received control message; null without a router.</summary>
     public ControlIds? Ids { get; init; }
 }
 
@@ -39,5 +39,5 @@ public sealed record ScoreList(IReadOnlyList<PeerScore> Items, ScoreThresholds T
 /// <param name="Connected">False for a score kept of a peer that is gone.</param>
 public sealed record PeerScore(PeerId Peer, bool Connected, ScoreReport Report);
 
-/// <summary>To /user/topics: P5 of a peer, set and not added; -200 to 10 by default.</summary>
+/// <summary>To /user/topics: sets a peer's application score (P5); the default range is -200 to 10.</summary>
 public sealed record SetApplicationScore(PeerId Peer, double Value);

@@ -3,8 +3,7 @@ using QuilActors.Protocols.BlossomSub;
 
 namespace QuilActors.Actors.Topics;
 
-/// <summary>The joined topics and masks, each with the actor that asks its validator. Candidates of one burst wait here
-/// and are told together.</summary>
+/// <summary>The joined topics and masks, each with its topic actor. Batches the candidates of one burst.</summary>
 sealed class JoinedKeys
 {
     readonly Dictionary<Key, IActorRef> _actors = [];
@@ -51,8 +50,7 @@ sealed class JoinedKeys
         }
     }
 
-    /// <summary>The validator has the message already, and its Accept is the delivery; other masks that cover it are
-    /// told.</summary>
+    /// <summary>Notifies the other masks that cover the message. The validating one already has it.</summary>
     public void TellOthers(RouterEffect.Deliver deliver)
     {
         if (deliver.Key.Family == KeyFamily.Topic)

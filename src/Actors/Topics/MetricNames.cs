@@ -3,7 +3,7 @@ using QuilActors.Protocols.BlossomSub;
 
 namespace QuilActors.Actors.Topics;
 
-/// <summary>The names of the router's counters outside of it: DeliverMessage is deliver_message.</summary>
+/// <summary>Converts router counters to metric names: DeliverMessage becomes deliver_message.</summary>
 static class MetricNames
 {
     public static string Of(RouterCount count)

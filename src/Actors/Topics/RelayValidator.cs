@@ -3,7 +3,7 @@ using QuilActors.Protocols.BlossomSub;
 
 namespace QuilActors.Actors.Topics;
 
-/// <summary>Finds every message good whose signature is: for topics that are only passed on.</summary>
+/// <summary>Accepts every correctly signed message, for topics that are only relayed.</summary>
 sealed class RelayValidator : ReceiveActor
 {
     public RelayValidator()

@@ -9,8 +9,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Topics;
 
-/// <summary>The shell of the one <see cref="Router"/> of a node: peers and frames of /user/net in, frames, signature
-/// checks and candidates out. One timer stands at the router's deadline.</summary>
+/// <summary>Runs the node's <see cref="Router"/>: feeds it peers and frames from /user/net, and emits frames, signature
+/// checks and candidates. A single timer tracks the router's deadline.</summary>
 sealed class RouterActor : ReceiveActor, IWithTimers
 {
     const string DeadlineTimer = "deadline", HeldTimer = "held";
@@ -64,8 +64,7 @@ sealed class RouterActor : ReceiveActor, IWithTimers
         Arm();
     }
 
-    /// <summary>A new router has never heard its peers' subscriptions, and they are told only once per connection: all
-    /// begin anew.</summary>
+    /// <summary>Reconnects all peers, because they send their subscriptions only once per connection.</summary>
     protected override void PostRestart(Exception reason)
     {
         _mustReconnect = true;
@@ -165,11 +164,9 @@ sealed class RouterActor : ReceiveActor, IWithTimers
         Give(new RouterInput.PeerDisconnected(peer));
     }
 
-    /// <summary>While many messages wait for their checks, frames wait too, and with them the credit of their senders:
-    /// who sends faster than we can check is slowed down and loses nothing. A frame waits for a short while only: a
-    /// slow validator is no reason to be deaf, its messages are throttled. What is held is bounded by the streams'
-    /// windows.
-    /// </summary>
+    /// <summary>Applies backpressure: while many messages await checks, frames are held along with their flow-control
+    /// credit, which slows fast senders without loss. Frames are held only briefly, so that a slow validator has its
+    /// messages throttled instead of stalling the router. The streams' windows bound what is held.</summary>
     void OnFrame(FrameReceived received)
     {
         if (_held.Count == 0 && _router.ChecksPending < _settings.ChecksPendingHigh)
@@ -205,7 +202,7 @@ sealed class RouterActor : ReceiveActor, IWithTimers
         if (_channels.IsKnown(received.From))
             Give(new RouterInput.RpcReceived(received.From, version.Family, received.Frame));
         else if (!_channels.TryKeepEarly(received.From, version, received.Frame))
-            _log.Debug("frames of {0} come before the peer is known", received.From);
+            _log.Debug("dropped a frame from {0}, which is not yet a known peer", received.From);
     }
 
     void OnVerified(SignaturesVerified verified)
@@ -244,8 +241,8 @@ sealed class RouterActor : ReceiveActor, IWithTimers
         Give(new RouterInput.ChannelClosed(peer, family));
     }
 
-    /// <summary>A lost message is repaired by gossip. Lost control is not: the channel starts anew, with all
-    /// subscriptions and an empty mesh.</summary>
+    /// <summary>Gossip repairs a lost message, but not a lost control message. In that case the channel is reopened,
+    /// with all subscriptions and an empty mesh.</summary>
     void OnDropped(FrameDropped dropped)
     {
         if (WireVersion.Find(dropped.ProtocolId) is not { } version || !_channels.IsOpen(dropped.To, version.Family))
@@ -255,7 +252,7 @@ sealed class RouterActor : ReceiveActor, IWithTimers
             Give(new RouterInput.Written(dropped.To, version.Family, dropped.FrameBytes));
             return;
         }
-        _log.Warning("the control queue to {0} is full: its channel is opened anew", dropped.To);
+        _log.Warning("the control queue to {0} is full; reopening its channel", dropped.To);
         _net.Tell(new CloseChannel(dropped.To, dropped.ProtocolId));
         OnChannelLost(dropped.To, version.Family);
     }
@@ -278,7 +275,7 @@ sealed class RouterActor : ReceiveActor, IWithTimers
         FlushSoon();
     }
 
-    /// <summary>Effects are taken behind what waits in the mailbox now: messages of one burst share RPCs, checks and
+    /// <summary>Defers effects until after the messages now in the mailbox, so that a burst shares RPCs, checks and
     /// system calls.</summary>
     void FlushSoon()
     {

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Topics;
 
-/// <summary>Who waits for an answer of the router: publishers for the outcome, others for peers of a topic.</summary>
+/// <summary>Callers that await the router: for the outcome of a publish, or for a topic to have peers.</summary>
 sealed class RouterAskers
 {
     readonly Dictionary<long, (IActorRef Publisher, string Topic, bool AllowNoPeers)> _publishers = [];
@@ -38,7 +38,7 @@ sealed class RouterAskers
         });
     }
 
-    /// <summary>Answers those whose peers are there or whose time is over.</summary>
+    /// <summary>Answers the waits that are satisfied or have timed out.</summary>
     public void AnswerWaits(Router router, Instant now)
     {
         foreach (var wait in _waits.ToArray())

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Topics;
 
-/// <summary>The router as others see it.</summary>
+/// <summary>Builds the topic and score views of a router.</summary>
 static class RouterLists
 {
     public static TopicList TopicsOf(Router router)

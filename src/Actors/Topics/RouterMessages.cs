@@ -5,7 +5,7 @@ using QuilActors.Protocols.Scoring;
 
 namespace QuilActors.Actors.Topics;
 
-/// <summary>Router to manager: a new life began, it knows of no topic.</summary>
+/// <summary>Router to manager: the router has started or restarted, and has no topics.</summary>
 sealed record RouterStarted;
 
 /// <summary>Manager to router.</summary>
@@ -13,10 +13,10 @@ sealed record RouterStarted;
 /// <param name="Exact">Of a mask: see <see cref="JoinMask.Exact"/>.</param>
 sealed record JoinKey(Key Key, KeyScoreSettings? Score, IActorRef TopicActor, bool Exact);
 
-/// <summary>Manager to router, with who waits as sender.</summary>
+/// <summary>Manager to router, with the waiting actor as sender.</summary>
 sealed record AwaitPeers(Key Key, WaitForPeers Question);
 
-/// <summary>Manager to topic actor: from now on.</summary>
+/// <summary>Manager to topic actor: replaces the validator.</summary>
 sealed record NewValidator(IActorRef Validator);
 
 /// <summary>Manager to router.</summary>

@@ -3,7 +3,7 @@ using QuilActors.Protocols.BlossomSub;
 
 namespace QuilActors.Actors.Topics;
 
-/// <summary>What the router notes, for the log; changes of a mesh also for the event stream.</summary>
+/// <summary>Logs router events, and publishes mesh changes on the event stream.</summary>
 static class RouterNotes
 {
     public static void Tell(EventStream events, ILoggingAdapter log, RouterEffect.Noted noted)
@@ -16,7 +16,7 @@ static class RouterNotes
                 log.Debug("{0} {1} '{2}' {3}", noted.Note, noted.Peer, noted.Key, noted.Reason);
                 break;
             case RouterNote.LocalFault:
-                log.Warning("a message on {0} was dropped by our own fault", noted.Key);
+                log.Warning("a message on {0} was dropped because of a local fault", noted.Key);
                 break;
             case RouterNote.SlowPeer:
                 log.Warning("{0} reads too slowly", noted.Peer);

@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Topics;
 
-/// <summary>Signatures of one burst on their way to the verifiers.</summary>
+/// <summary>Batches the signatures of one burst for the verifiers.</summary>
 sealed class SignatureChecks(IActorRef verifiers, SignatureScheme scheme)
 {
     readonly List<VerifySignature> _waiting = [];
@@ -13,8 +13,7 @@ sealed class SignatureChecks(IActorRef verifiers, SignatureScheme scheme)
     public void Add(RouterEffect.VerifySignature check)
         => _waiting.Add(new VerifySignature(check.Ticket, check.Key, check.Message, check.Signature));
 
-    /// <summary>While nothing else is being checked, a signature is checked here: the way to the verifiers and back
-    /// takes longer than the check.</summary>
+    /// <summary>Verifies a lone signature inline, which is faster than a round trip to the verifiers.</summary>
     public bool TryCheckLone(Router router, Instant now)
     {
         if (_waiting.Count != 1 || router.ChecksPending != 1)

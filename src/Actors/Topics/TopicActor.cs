@@ -5,9 +5,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Topics;
 
-/// <summary>One joined topic: brings candidates to the validator and its verdicts to the router. A validator that is
-/// silent for too long or stops is at fault itself; its open candidates end as LocalFault. The number of open ones is
-/// bounded by the router.</summary>
+/// <summary>One joined topic: passes candidates to the validator and its verdicts to the router. If the validator times
+/// out or stops, its pending candidates end as LocalFault. The router bounds their number.</summary>
 sealed class TopicActor : ReceiveActor, IWithTimers
 {
     static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(1);
@@ -55,12 +54,12 @@ sealed class TopicActor : ReceiveActor, IWithTimers
             Timers.StartSingleTimer(nameof(Sweep), new Sweep(), SweepInterval);
     }
 
-    /// <summary>The second verdict on a ticket, and one that came too late, say nothing.</summary>
+    /// <summary>Ignores duplicate and late verdicts.</summary>
     void Finish(long ticket, Verdict verdict)
     {
         if (!_open.Remove(ticket))
             return;
-        // What waits in the mailbox now goes to the router in the same message.
+        // Verdicts already in the mailbox are batched with this one.
         if (_verdicts.Count == 0)
             Self.Tell(new Flush());
         _verdicts.Add(new VerdictReached(ticket, verdict));

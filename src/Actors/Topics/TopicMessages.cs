@@ -9,27 +9,27 @@ namespace QuilActors.Actors.Topics;
 /// validator. When the validator stops, the topic is left.</summary>
 public sealed record JoinTopic(string Topic, IActorRef Validator)
 {
-    /// <summary>Messages per second expected on the topic, by which its peers are scored; null takes the default, which
-    /// expects little and punishes no silence.</summary>
+    /// <summary>The expected message rate, used to score peers. Null selects the default, which expects little traffic
+    /// and does not penalise silence.</summary>
     public double? MessagesPerSecond { get; init; }
 
-    /// <summary>The validator computes for long: copies that come up to two seconds later are still credited.</summary>
+    /// <summary>Validation is slow, so duplicates that arrive up to two seconds later still earn credit.</summary>
     public bool ValidatesSlowly { get; init; }
 }
 
 /// <summary>To /user/topics: unsubscribe.</summary>
 public sealed record LeaveTopic(string Topic);
 
-/// <summary>To /user/topics: subscribe every slice of a mask of 1 to 64 bytes. Messages of all masks of this length
-/// that have no other bits come. Of several joined masks that cover a message the first validates it, the others are
-/// told by <see cref="MessageAccepted"/>. <see cref="Candidate.Topic"/> is <c>mask:</c> and the hex digits of the
-/// message's own mask.</summary>
+/// <summary>To /user/topics: subscribe to every slice of a mask of 1 to 64 bytes. Matches messages whose mask has the
+/// same length and a subset of the bits. If several joined masks cover a message, the first validates it and the others
+/// get <see cref="MessageAccepted"/>. <see cref="Candidate.Topic"/> is <c>mask:</c> followed by the message's own mask
+/// in hex.</summary>
 public sealed record JoinMask(ReadOnlyMemory<byte> Mask, IActorRef Validator)
 {
     /// <summary>As <see cref="JoinTopic.MessagesPerSecond"/>, for each slice.</summary>
     public double? MessagesPerSecond { get; init; }
 
-    /// <summary>Only messages of this very mask come, not those of fewer bits.</summary>
+    /// <summary>Matches only this exact mask, not its subsets.</summary>
     public bool Exact { get; init; }
 }
 

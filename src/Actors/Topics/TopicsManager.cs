@@ -28,8 +28,8 @@ public sealed class TopicsManager : ReceiveActor
 
     /// <param name="identity">Signs own messages.</param>
     /// <param name="net">/user/net.</param>
-    /// <param name="seed">Of the router's choices.</param>
-    /// <param name="verifiers">A <see cref="VerifierPool"/>; null makes an own one.</param>
+    /// <param name="seed">Seeds the router's random choices.</param>
+    /// <param name="verifiers">A <see cref="VerifierPool"/>; null creates one.</param>
     public TopicsManager(
         NodeIdentity identity, TopicsSettings settings, IActorRef net, int seed, IActorRef? verifiers)
     {
@@ -72,7 +72,7 @@ public sealed class TopicsManager : ReceiveActor
     {
         if (key is null)
         {
-            _log.Error("{0} joins '{1}', which is no topic or mask", validator, text);
+            _log.Error("{0} cannot join '{1}': it is not a valid topic or mask", validator, text);
             return;
         }
         if (_joined.TryGetValue(key, out var joined))
@@ -97,8 +97,7 @@ public sealed class TopicsManager : ReceiveActor
 
     IActorRef Relay() => _relay ??= Context.ActorOf(NodeProps.Of(() => new RelayValidator()), "relay!");
 
-    /// <summary>The topic itself where it can be a name; a number is added while an earlier child still has it.
-    /// </summary>
+    /// <summary>The escaped topic, with a number appended while an earlier child still has that name.</summary>
     string NameOf(string topic)
     {
         var name = Uri.EscapeDataString(topic);
@@ -113,7 +112,7 @@ public sealed class TopicsManager : ReceiveActor
         Context.Stop(joined.Actor);
     }
 
-    /// <summary>A burst goes to one topic, whose key is made once.</summary>
+    /// <summary>Caches the last key, since a burst usually goes to one topic.</summary>
     Key? KeyToPublish(string topic)
     {
         if (_lastPublished.Topic != topic)

@@ -11,17 +11,16 @@ public sealed record TopicsSettings
     /// <summary>Where to find the router's direct peers, each with its /p2p/ id.</summary>
     public IReadOnlyList<Multiaddr> DirectAddresses { get; init; } = [];
 
-    /// <summary>A validator that is silent for longer is at fault itself.</summary>
+    /// <summary>A validation that takes longer counts as a local fault.</summary>
     public TimeSpan ValidationTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>While so many messages wait for signature checks and validators, frames of peers wait too.</summary>
+    /// <summary>Incoming frames are held while this many messages await signature checks or validators.</summary>
     public int ChecksPendingHigh { get; init; } = 512;
 
-    /// <summary>The longest a frame waits for that; a busy node that loses the processor for a while is no slow one.
-    /// </summary>
+    /// <summary>The longest that a frame is held. Long enough to ride out a brief lack of processor time.</summary>
     public TimeSpan FrameHeldMax { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>A heartbeat that takes more of its interval is worth a warning.</summary>
+    /// <summary>A heartbeat that takes a larger share of its interval logs a warning.</summary>
     public double SlowHeartbeatShare { get; init; } = 0.1;
 
     /// <summary>How often all scores are read and published.</summary>

@@ -4,9 +4,9 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Actors.Topics;
 
-/// <summary>Checks signatures on several workers side by side; batches are cut into pieces that go to them in turn.
-/// What may wait here is bounded by the router's validation queue. A worker that fails is restarted; its checks are
-/// lost and their messages stay unaccepted.</summary>
+/// <summary>Verifies signatures in parallel, distributing pieces of each batch round-robin. The router's validation
+/// queue bounds the backlog. A failed worker is restarted; its checks are lost and their messages are not
+/// accepted.</summary>
 public sealed class VerifierPool : ReceiveActor
 {
     /// <summary>Small enough that all workers have some of a batch, large enough that messages between actors cost

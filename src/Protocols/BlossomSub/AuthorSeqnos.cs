@@ -3,14 +3,13 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Protocols.BlossomSub;
 
-/// <summary>The highest seqno of each author, for the opt-in replay check. When full, the author longest unheard of
-/// leaves.</summary>
+/// <summary>An LRU cache of each author's highest seqno, for the opt-in replay check.</summary>
 sealed class AuthorSeqnos(int max)
 {
     readonly Dictionary<PeerId, LinkedListNode<(PeerId Author, ulong Highest)>> _byAuthor = [];
     readonly LinkedList<(PeerId Author, ulong Highest)> _byAge = new();
 
-    /// <summary>False when the author has been this far already.</summary>
+    /// <summary>False unless the seqno is higher than the author's last.</summary>
     public bool TryAdvance(PeerId author, ReadOnlySpan<byte> seqno)
     {
         var number = BinaryPrimitives.ReadUInt64BigEndian(seqno);

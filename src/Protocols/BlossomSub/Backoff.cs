@@ -19,8 +19,8 @@ sealed class Backoff(int max)
         Keep(key, peer, new(now, end, end));
     }
 
-    /// <summary>The peer left the key, so its PRUNE is on the way, perhaps behind its next SUBSCRIBE (js-libp2p). Only
-    /// own GRAFTs wait: how long the peer's must is for the PRUNE to say.</summary>
+    /// <summary>The peer left the key, so its PRUNE is in flight, perhaps after its next SUBSCRIBE (js-libp2p). Delays
+    /// only our own GRAFTs; the PRUNE will set the peer's backoff.</summary>
     public void Expect(Key key, PeerId peer, Instant now, TimeSpan duration)
     {
         var free = now + duration;
@@ -42,7 +42,7 @@ sealed class Backoff(int max)
         return true;
     }
 
-    /// <summary>Own GRAFTs wait for the entry to go, some heartbeats after its end: clocks and links differ.</summary>
+    /// <summary>Our GRAFTs wait a few extra heartbeats, to allow for clock drift and latency.</summary>
     public bool Blocks(Key key, PeerId peer) => _entries.ContainsKey((key, peer));
 
     public void Expire(Instant now, TimeSpan slack)

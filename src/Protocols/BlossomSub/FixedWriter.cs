@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.BlossomSub;
 
-/// <summary>Writes exactly so many bytes into one array: no growing, no copy at the end.</summary>
+/// <summary>A buffer writer of a known exact size, which avoids growth and a final copy.</summary>
 sealed class FixedWriter(int bytes) : IBufferWriter<byte>
 {
     readonly byte[] _buffer = GC.AllocateUninitializedArray<byte>(bytes);
@@ -15,7 +15,7 @@ sealed class FixedWriter(int bytes) : IBufferWriter<byte>
 
     public Span<byte> GetSpan(int sizeHint = 0) => _buffer.AsSpan(_written);
 
-    /// <summary>The array, which must be full: what was not written would be somebody's old memory.</summary>
+    /// <summary>Returns the array. It must be full, or it would expose uninitialised memory.</summary>
     public byte[] Finish()
     {
         Invariant.Require(_written == _buffer.Length, "the size was counted right");

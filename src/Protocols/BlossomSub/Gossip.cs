@@ -3,8 +3,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.BlossomSub;
 
-/// <summary>IHAVE, IWANT and IDONTWANT, both ways: repair of what meshes lost, and saving of what they would send
-/// twice.</summary>
+/// <summary>Sends and handles IHAVE and IWANT, which recover lost messages, and IDONTWANT, which avoids
+/// duplicates.</summary>
 sealed class Gossip(RouterState state, SeenCache seen, MessageCache cache, Spread spread)
 {
     /// <summary>Longest id taken from a peer; ours have at most 52 bytes.</summary>
@@ -16,7 +16,7 @@ sealed class Gossip(RouterState state, SeenCache seen, MessageCache cache, Sprea
 
     public int PromiseCount => _promises.Count;
 
-    /// <summary>Somebody delivered it, or its check beyond the signature began.</summary>
+    /// <summary>Fulfils all promises of a message, once any peer's copy has passed the signature check.</summary>
     public void Fulfilled(MessageId id) => _promises.Fulfil(id);
 
     public void Forget(Peer peer) => _promises.Forget(peer.Id);
@@ -130,15 +130,15 @@ sealed class Gossip(RouterState state, SeenCache seen, MessageCache cache, Sprea
         }
     }
 
-    /// <summary>Offers the ids of the last heartbeats to a peer that gets a key's messages in full from now on: those
-    /// before were not sent to it, or were lost with its last channel, and <see cref="Emit"/> leaves it out.</summary>
+    /// <summary>Offers recent ids to a new mesh peer. It has not received those messages, or lost them with its last
+    /// channel, and <see cref="Emit"/> skips mesh peers.</summary>
     public void OfferMissed(Peer peer, Key key)
     {
         if (peer.OutboxOf(key.Family) is not null && cache.GossipIds(key) is { Count: > 0 } missed)
             Offer([peer], key, missed);
     }
 
-    /// <summary>All get the same ids, or each its own choice of too many.</summary>
+    /// <summary>Sends all peers the same ids or, if there are too many, each a random subset.</summary>
     void Offer(List<Peer> peers, Key key, List<MessageId> ids)
     {
         var offered = Math.Min(ids.Count, Settings.IHaveIdsMax);

@@ -3,8 +3,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.BlossomSub;
 
-/// <summary>Who said it had a message that we then asked for, and until when it must have come from anybody. One id per
-/// IWANT is tracked.</summary>
+/// <summary>Tracks IWANT promises: which peer advertised a message that we requested, and by when it must arrive from
+/// anyone. One id per IWANT is tracked.</summary>
 sealed class GossipPromises
 {
     readonly Dictionary<MessageId, Dictionary<PeerId, Instant>> _promises = [];
@@ -20,7 +20,7 @@ sealed class GossipPromises
 
     public void Fulfil(MessageId id) => _promises.Remove(id);
 
-    /// <summary>Takes out what is overdue: broken promises per peer, in the order of ids.</summary>
+    /// <summary>Removes overdue promises and returns their count per peer, ordered by peer id.</summary>
     public IEnumerable<(PeerId Peer, int Broken)> TakeBroken(Instant now)
     {
         if (_promises.Count == 0)

@@ -1,12 +1,12 @@
 namespace QuilActors.Protocols.BlossomSub;
 
-/// <summary>How many message ids received RPCs name, by size.</summary>
+/// <summary>A histogram of the number of message ids per received RPC.</summary>
 sealed class IdHistogram
 {
     readonly long[] _counts = new long[IdCounts.Limits.Count + 1];
     long _sum;
 
-    /// <summary>Nothing for an RPC without ids.</summary>
+    /// <summary>Ignores an RPC without ids.</summary>
     public void Add(int ids)
     {
         if (ids == 0)

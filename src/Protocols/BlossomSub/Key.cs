@@ -2,8 +2,8 @@ using System.Text;
 
 namespace QuilActors.Protocols.BlossomSub;
 
-/// <summary>What messages are published to and subscribed by: a topic of 1 to 1024 UTF-8 bytes, or a mask of 1 to 64
-/// bytes whose length is part of its identity.</summary>
+/// <summary>A pub/sub routing key: a topic of 1 to 1024 UTF-8 bytes, or a mask of 1 to 64 bytes whose length is part of
+/// its identity.</summary>
 public sealed class Key : IEquatable<Key>
 {
     public const int TopicBytesMax = 1024;
@@ -73,13 +73,13 @@ public sealed class Key : IEquatable<Key>
     public static Key Topic(string topic)
         => TryCreate(KeyFamily.Topic, Encoding.UTF8.GetBytes(topic), out var key)
             ? key
-            : throw new ArgumentException($"a topic has 1 to {TopicBytesMax} bytes", nameof(topic));
+            : throw new ArgumentException($"a topic must have 1 to {TopicBytesMax} bytes", nameof(topic));
 
     /// <exception cref="ArgumentException">Empty or longer than 64 bytes.</exception>
     public static Key Mask(ReadOnlySpan<byte> mask)
         => TryCreate(KeyFamily.Mask, mask, out var key)
             ? key
-            : throw new ArgumentException($"a mask has 1 to {MaskBytesMax} bytes", nameof(mask));
+            : throw new ArgumentException($"a mask must have 1 to {MaskBytesMax} bytes", nameof(mask));
 
     /// <summary>Whether a subscription to this key receives messages of <paramref name="message"/>.</summary>
     public bool Covers(Key message)

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.BlossomSub;
 
-/// <summary>Keys used a moment ago: those of most messages need not be made, checked and sliced anew. A stranger's keys
-/// push others out and cost nothing more.</summary>
+/// <summary>A direct-mapped cache of parsed keys, so that most messages skip validating and slicing theirs. A hostile
+/// peer can only cause evictions.</summary>
 sealed class KeyCache
 {
     const int Places = 64;

@@ -1,7 +1,6 @@
 namespace QuilActors.Protocols.BlossomSub;
 
-/// <summary>Messages of one joined key since it was joined; those of a mask of several bits count on each of them.
-/// </summary>
+/// <summary>Message counts of one key since it was joined. A multi-bit mask counts for each of its bits.</summary>
 /// <param name="Delivered">Accepted from others.</param>
 public sealed record KeyTraffic(
     long Delivered, long Duplicates, long Rejected, long Ignored, long Throttled, long Published)
@@ -57,7 +56,7 @@ sealed class TrafficCounters
             t[Traffic.Published])
         : KeyTraffic.None;
 
-    /// <summary>Nothing for keys that are not joined.</summary>
+    /// <summary>Ignores keys that are not joined.</summary>
     public void Count(Key key, Traffic what)
     {
         if (!key.IsMultiBit)
@@ -81,7 +80,7 @@ sealed class TrafficCounters
             counts.Reasons[reason] = counts.Reasons.GetValueOrDefault(reason) + 1;
     }
 
-    /// <summary>Every message under one key only.</summary>
+    /// <summary>The metric series, in which each message counts under one key only.</summary>
     public IReadOnlyList<TrafficSeries> Series()
         => [.. _byKey.SelectMany(pair => SeriesOf(pair.Key.Name, pair.Value)),
             .. SeriesOf(TrafficSeries.Multi, _multi)];
@@ -95,10 +94,10 @@ sealed class TrafficCounters
     {
         public long[] Own { get; } = new long[Kinds];
 
-        /// <summary>Of masks of several bits, this one among them.</summary>
+        /// <summary>Counts of multi-bit masks that include this bit.</summary>
         public long[] Shared { get; } = new long[Kinds];
 
-        /// <summary>Reasons are words of ours: a few.</summary>
+        /// <summary>Bounded, because the reasons are our own constants.</summary>
         public SortedDictionary<string, long> Reasons { get; } = new(StringComparer.Ordinal);
 
         public long this[Traffic what] => Own[(int)what] + Shared[(int)what];

@@ -2,7 +2,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.BlossomSub;
 
-/// <summary>A queue bounded in bytes. Full, it refuses what is new.</summary>
+/// <summary>A byte-bounded queue that rejects new items when full.</summary>
 sealed class Lane(int bytesMax)
 {
     readonly Queue<ReadOnlyMemory<byte>> _parts = new();

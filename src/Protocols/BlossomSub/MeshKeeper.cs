@@ -2,8 +2,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.BlossomSub;
 
-/// <summary>Who is in which mesh: joining, leaving, GRAFT and PRUNE in both directions, and the upkeep of every
-/// heartbeat.</summary>
+/// <summary>Maintains the meshes: joining, leaving, sent and received GRAFT and PRUNE, and heartbeat
+/// maintenance.</summary>
 sealed class MeshKeeper(RouterState state, Gossip gossip)
 {
     RouterSettings Settings => state.Settings;
@@ -55,7 +55,7 @@ sealed class MeshKeeper(RouterState state, Gossip gossip)
         {
             state.Counters.Add(RouterCount.BackoffViolation);
             state.Misbehaved(peer, since < Settings.GraftFloodThreshold ? 2 : 1, "graft in backoff");
-            // Renewed is what was said: the GRAFT may have crossed the PRUNE of a short leave, which says 10 s.
+            // Renew the same duration: the GRAFT may have crossed an unsubscribe PRUNE, whose backoff is only 10 s.
             SendPrune(peer, key, duration, exchange: false, now);
         }
         else if (state.ScoreOf(peer) < 0)
@@ -74,8 +74,8 @@ sealed class MeshKeeper(RouterState state, Gossip gossip)
         }
     }
 
-    /// <summary>Whether a peer has earned more than half of a weak mesh: what opportunistic grafting would look for. A
-    /// mesh that sybils have filled is open to it.</summary>
+    /// <summary>Whether the peer outscores the median of a low-scoring mesh, as in opportunistic grafting. This lets it
+    /// into a mesh that sybils have filled.</summary>
     bool IsBetter(Mesh mesh, Peer peer)
         => mesh.Count > 0 && MedianScore(mesh) is var median && median < state.Scores.Thresholds.OpportunisticGraft
             && state.ScoreOf(peer) > Math.Max(median, 0);
@@ -109,7 +109,7 @@ sealed class MeshKeeper(RouterState state, Gossip gossip)
             Remove(mesh, peer, reason);
     }
 
-    /// <summary>GRAFTs and PRUNEs that found no room go now unless the mesh has changed meanwhile.</summary>
+    /// <summary>Retries GRAFTs and PRUNEs that met a full queue, unless the mesh has changed since.</summary>
     public void RetryDeferred(Peer peer)
     {
         if (peer.Deferred.Count == 0)
@@ -236,8 +236,8 @@ sealed class MeshKeeper(RouterState state, Gossip gossip)
         state.SendMeshControl(peer, new DeferredControl(key, backoff), exchange ? Offer(peer, key) : []);
     }
 
-    /// <summary>Other good subscribers the pruned peer may turn to. The record of a peer has the addresses that we may
-    /// know: it is not for peers from farther away.</summary>
+    /// <summary>Peer exchange: other good subscribers for the pruned peer. A signed record may contain local addresses,
+    /// so it is not offered to peers in a wider address scope.</summary>
     IEnumerable<OfferedPeer> Offer(Peer pruned, Key key)
     {
         if (!Settings.PeerExchange || state.ScoreOf(pruned) < 0)

@@ -2,8 +2,8 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Protocols.BlossomSub;
 
-/// <summary>Who a message says it is from, checked without arithmetic: the fields that its signature policy wants, and
-/// the key that its signature must be of.</summary>
+/// <summary>A message's claimed author and public key. Checks the fields that the signature policy requires, but not
+/// the signature itself.</summary>
 readonly record struct MessageAuth(PeerId Author, PublicKey? Key)
 {
     const int SeqnoBytes = 8;

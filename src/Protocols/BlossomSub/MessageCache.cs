@@ -3,12 +3,12 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.BlossomSub;
 
-/// <summary>The messages of the last heartbeats: offered by IHAVE while young, given on IWANT while kept. Each is found
-/// by its record in the <see cref="SeenCache"/>, which stays for much longer. The first few short ones stay in the
-/// memory they came in; others are copied into blocks, where the collector leaves them alone.</summary>
+/// <summary>GossipSub's message cache (mcache): recent messages are advertised by IHAVE and served on IWANT. Each is
+/// found through its longer-lived <see cref="SeenCache"/> entry. The first few short messages keep their receive
+/// buffers; others are copied into reusable blocks to reduce GC work.</summary>
 sealed class MessageCache(int historyLength, int historyGossip, long bytesMax)
 {
-    /// <summary>Messages kept as they came.</summary>
+    /// <summary>The number of messages cached without copying.</summary>
     public const int LooseMax = 64;
 
     const int ShortBytesMax = ByteBlocks.BlockBytes / 8;
@@ -16,7 +16,7 @@ sealed class MessageCache(int historyLength, int historyGossip, long bytesMax)
     readonly LinkedList<Window> _windows = new([new Window()]);
     readonly ByteBlocks _blocks = new(), _large = new(ByteBlocks.LargeBlockBytes);
 
-    /// <summary>How often a message was given to whom.</summary>
+    /// <summary>How often each message was served to each peer.</summary>
     readonly Dictionary<Seen, Dictionary<PeerId, int>> _given = [];
 
     public int Count { get; private set; }

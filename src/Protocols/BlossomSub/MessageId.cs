@@ -15,14 +15,14 @@ public readonly struct MessageId : IEquatable<MessageId>
     {
         Family = family;
         _bytes = bytes;
-        // Seeded per process by the runtime: a stranger cannot aim for one bucket.
+        // The runtime seeds this per process, which prevents hash flooding.
         var hash = new HashCode();
         hash.Add(family);
         hash.AddBytes(bytes);
         _hash = hash.ToHashCode();
     }
 
-    /// <summary>Keeps the bytes, which must not change.</summary>
+    /// <summary>Takes ownership of the bytes, which must not change.</summary>
     internal static MessageId Keep(KeyFamily family, byte[] bytes) => new(family, bytes);
 
     public KeyFamily Family { get; }

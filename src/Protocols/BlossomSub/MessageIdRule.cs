@@ -12,7 +12,7 @@ public enum MessageIdRule
     /// <summary>02 || SHA-256 of mask, from, seqno, data, each with a u32 length: the default of masks.</summary>
     Bound,
 
-    /// <summary>01 || SHA-256(data): BlossomSub's original. Honest repeats of the same bytes vanish.</summary>
+    /// <summary>01 || SHA-256(data): BlossomSub's original. Legitimate repeats are dropped as duplicates.</summary>
     Content,
 
     /// <summary>SHA-256(data).</summary>

@@ -5,8 +5,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.BlossomSub;
 
-/// <summary>A message from its arrival to its forwarding: key, seen, IDONTWANT, signature, validators, score, forward;
-/// and the publishing of own ones.</summary>
+/// <summary>The pipeline of a received message: key, seen cache, IDONTWANT, signature, validators, scoring, forwarding.
+/// Also publishes this node's messages.</summary>
 sealed class MessagePath(
     RouterState state, MessageSigner signer, SeenCache seen, MessageCache cache, Spread spread, Gossip gossip,
     Instant start)
@@ -36,8 +36,8 @@ sealed class MessagePath(
         }
         if (!MessageAuth.TryRead(view, Settings.Signed, out var auth, out var reason))
             RejectUnseen(from, key, reason);
-        // js-libp2p forwards a message to its author too: what this node has published is not forged. Nor is what
-        // another node with its key publishes, or this one before a restart: who forwards that is an honest peer.
+        // A message under our own id need not be forged. js-libp2p forwards messages to their author too, and honest
+        // peers forward what we published before a restart, or what another node with our key publishes.
         else if (Settings.Signed && auth.Author == state.Self && MessageSigner.IsLongPast(view, start)
             && !seen.Contains(MessageIds.Of(Settings.IdRule(key), key, view)))
             RejectUnseen(from, key, "self origin");
@@ -57,7 +57,7 @@ sealed class MessagePath(
             return;
         }
         Finish(candidate);
-        // The id says nothing about true copies: forget it, and try those that came meanwhile.
+        // A genuine copy may have the same id, so forget the id and try the copies that arrived meanwhile.
         seen.Forget(candidate.Seen.Id);
         Reject(candidate, "wrong signature");
         foreach (var arrival in candidate.Alternates)
@@ -119,7 +119,7 @@ sealed class MessagePath(
 
     public void Forget(Peer peer, KeyFamily? family) => _waiting.Forget(peer, family);
 
-    /// <summary>When the oldest waiting publish is over.</summary>
+    /// <summary>When the earliest waiting publish times out.</summary>
     public Instant? Deadline => _waiting.Deadline;
 
     public void OnDeadline(Instant now) => _waiting.OnDeadline(now);
@@ -138,7 +138,7 @@ sealed class MessagePath(
         return seen.Contains(id) ? new PublishOutcome.Duplicate(id) : null;
     }
 
-    /// <summary>A key was left: verdicts on its messages are of no use any more.</summary>
+    /// <summary>Discards the pending validations of keys that were left.</summary>
     public void ForgetUnjoined()
     {
         foreach (var candidate in _validation.Where(key => !state.IsJoined(key)))
@@ -191,7 +191,7 @@ sealed class MessagePath(
                 candidate.Alternates = [.. candidate.Alternates, arrival];
             return;
         }
-        // An author may sign two messages of one id: who sends the good one must not pay for the bad one.
+        // An author may sign two messages with one id; the sender of the valid one must not be penalised.
         if (known.InvalidDigest is { } digest && !digest.AsSpan().SequenceEqual(Digest(arrival.View)))
             return;
         state.Scores.Duplicate(known, arrival.From, now);

@@ -5,8 +5,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.BlossomSub;
 
-/// <summary>Makes the Message of own data: signed (StrictSign) with Ed25519 and a seqno that starts at the clock in
-/// nanoseconds and grows by one, or without any author.</summary>
+/// <summary>Builds outgoing messages: either anonymous, or signed with Ed25519 (StrictSign) with a seqno that starts at
+/// the time in nanoseconds and increments.</summary>
 public sealed class MessageSigner
 {
     const int SeqnoBytes = 8;
@@ -41,7 +41,7 @@ public sealed class MessageSigner
     /// <summary>StrictNoSign.</summary>
     public static MessageSigner None(PeerId self) => new(null, self, 0, SignatureScheme.Ed25519);
 
-    /// <summary>Whether no run of a node that lives today can have made a signed message.</summary>
+    /// <summary>Whether the seqno is too old to come from any process that could still be running.</summary>
     internal static bool IsLongPast(in MessageView message, Instant now)
         => BinaryPrimitives.ReadUInt64BigEndian(message.Seqno.Span) < SeqnoAt(now - RunMax);
 

@@ -9,12 +9,12 @@ enum MessageForm
     /// <summary>Legal protobuf, but with unknown, repeated or unordered fields or long numbers.</summary>
     Unusual,
 
-    /// <summary>No protobuf at all.</summary>
+    /// <summary>Not valid protobuf.</summary>
     Malformed,
 }
 
-/// <summary>A Message as slices of the bytes it came in; these are kept and forwarded as they are. A missing field is
-/// empty and not <c>Has</c>.</summary>
+/// <summary>A zero-copy view of a received Message, whose bytes are cached and forwarded unchanged. A missing field is
+/// empty, and its <c>Has</c> property is false.</summary>
 readonly struct MessageView
 {
     const int FromField = 1, DataField = 2, SeqnoField = 3, KeyField = 4, SignatureField = 5, PublicKeyField = 6;
@@ -49,7 +49,7 @@ readonly struct MessageView
 
     public ReadOnlyMemory<byte> PublicKey => Raw[_publicKey];
 
-    /// <summary>Fields 1 to 4 as received: what the signature covers, behind its prefix.</summary>
+    /// <summary>Fields 1 to 4 as received. The signature covers a fixed prefix followed by these.</summary>
     public ReadOnlyMemory<byte> SignedPart => Raw[.._signedLength];
 
     public bool HasFrom => Has(FromField);

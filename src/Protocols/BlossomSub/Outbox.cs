@@ -2,11 +2,10 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.BlossomSub;
 
-/// <summary>What waits to be written to one peer on one channel: control first, then own messages, then forwarded ones.
-/// It joins them into RPCs and hands out only a window's worth of bytes not yet confirmed as written. A subscription
-/// never overtakes control: within one RPC peers look at subscriptions first, so leaving and joining again in one RPC
-/// would be read as joining before the PRUNE, and be answered by a GRAFT that breaks the backoff. No RPC has more
-/// entries of a kind than peers read.</summary>
+/// <summary>The send queues of one channel to a peer, by priority: control, own messages, forwarded messages. Packs
+/// them into RPCs within the peers' entry limits, with at most one window of unconfirmed bytes. A subscription never
+/// overtakes control: peers process an RPC's subscriptions first, so a leave and rejoin in one RPC would be read as a
+/// join before the PRUNE, and answered by a GRAFT that violates the backoff.</summary>
 sealed class Outbox(WireVersion version, RouterSettings settings)
 {
     readonly Lane _subscriptions = new(int.MaxValue);
@@ -26,7 +25,7 @@ sealed class Outbox(WireVersion version, RouterSettings settings)
 
     public bool IsEmpty => QueuedBytes == 0;
 
-    /// <summary>Never refused: bounded by the own keys.</summary>
+    /// <summary>Never refused, since the number of joined keys bounds it.</summary>
     public void AddSubscription(byte[] part, bool subscribe)
     {
         if (_groupHasControl && subscribe)
@@ -86,8 +85,8 @@ sealed class Outbox(WireVersion version, RouterSettings settings)
 
     /// <summary>The worst of the lanes; and how long the peer has read nothing of what is in flight to it. Called every
     /// heartbeat.</summary>
-    /// <remarks>Own messages wait for room: while there are many, their lane is full also to a peer that takes all it
-    /// can.</remarks>
+    /// <remarks>A full lane of own messages does not count as stuck: heavy publishing keeps it full even for a peer
+    /// that reads as fast as it can.</remarks>
     public (TimeSpan HalfFull, TimeSpan Stuck) Observe(Instant now)
     {
         _unreadSince = _inFlight == 0 ? null : _wasWritten ? now : _unreadSince ?? now;
@@ -138,7 +137,7 @@ sealed class Outbox(WireVersion version, RouterSettings settings)
 
     static int FirstGroup(Queue<Place> places) => places.TryPeek(out var place) ? place.Group : int.MaxValue;
 
-    /// <param name="Group">What must not share an RPC with the groups before it.</param>
-    /// <param name="Entries">What the part counts for among those of an RPC.</param>
+    /// <param name="Group">Parts of different groups never share an RPC.</param>
+    /// <param name="Entries">How much the part counts towards an RPC's entry limit.</param>
     readonly record struct Place(int Group, int Entries);
 }

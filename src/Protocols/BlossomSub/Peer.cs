@@ -2,7 +2,7 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Protocols.BlossomSub;
 
-/// <summary>A connected peer: all of it dies with its last connection.</summary>
+/// <summary>The router's state for a connected peer, discarded with its last connection.</summary>
 sealed class Peer(PeerId id, bool outbound, bool direct, Reach reach)
 {
     readonly Outbox?[] _outboxes = new Outbox?[2];
@@ -15,7 +15,7 @@ sealed class Peer(PeerId id, bool outbound, bool direct, Reach reach)
     /// <summary>Always forwarded to, never in a mesh, exempt from the graylist.</summary>
     public bool Direct { get; } = direct;
 
-    /// <summary>Of its address.</summary>
+    /// <summary>The scope of its address.</summary>
     public Reach Reach { get; } = reach;
 
     /// <summary>Topics and one-bit masks it subscribes.</summary>
@@ -25,7 +25,7 @@ sealed class Peer(PeerId id, bool outbound, bool direct, Reach reach)
 
     public UnwantedIds Unwanted { get; } = new();
 
-    /// <summary>GRAFTs and PRUNEs that found no room, to be sent unless stale; one per key, the last wins.</summary>
+    /// <summary>GRAFTs and PRUNEs that met a full queue, retried unless stale. Only a key's newest is kept.</summary>
     public List<DeferredControl> Deferred { get; } = [];
 
     public ReadOnlyMemory<byte> SignedRecord { get; set; }
@@ -40,7 +40,7 @@ sealed class Peer(PeerId id, bool outbound, bool direct, Reach reach)
     /// <summary>Own messages that wait for room in its queues.</summary>
     public int PublishesWaiting { get; set; }
 
-    /// <summary>When SlowPeer was last raised; once per time the lane fills.</summary>
+    /// <summary>SlowPeer has been raised; it is raised once each time the lane fills.</summary>
     public bool IsSlow { get; set; }
 
     public Outbox? OutboxOf(KeyFamily family) => _outboxes[(int)family];

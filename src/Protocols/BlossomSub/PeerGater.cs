@@ -5,9 +5,9 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.BlossomSub;
 
-/// <summary>What an overloaded node still takes of whom. While much is throttled, the messages of a source are taken
-/// with probability (1 + delivered) / (1 + delivered + weighted others); its control is always taken. Peers of one
-/// address are one source. Source: go-libp2p-pubsub's peer gater.</summary>
+/// <summary>Load shedding by source, after go-libp2p-pubsub's peer gater. While many messages are throttled, a source's
+/// messages are accepted with probability (1 + delivered) / (1 + delivered + weighted others). Control messages are
+/// always accepted. Peers at one address count as one source.</summary>
 sealed class PeerGater(PeerGaterSettings settings, Random random)
 {
     readonly Dictionary<object, Source> _sources = [];
@@ -54,7 +54,7 @@ sealed class PeerGater(PeerGaterSettings settings, Random random)
         _lastThrottle = now;
     }
 
-    /// <summary>Whether the messages of an RPC are taken; false leaves its control only.</summary>
+    /// <summary>Whether to accept an RPC's messages; if false, only its control part is processed.</summary>
     public bool TakesMessages(PeerId from, Instant now)
     {
         if (_lastThrottle is not { } last || now - last > settings.Quiet || _throttled == 0

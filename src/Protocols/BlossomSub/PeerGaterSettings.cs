@@ -7,13 +7,13 @@ public sealed record PeerGaterSettings
 {
     const double ToZero = 0.01;
 
-    /// <summary>Off by default: a node behind one address of many good peers would suffer for the bad ones.</summary>
+    /// <summary>Off by default, because good peers that share an address with bad ones would suffer too.</summary>
     public bool Enabled { get; init; }
 
-    /// <summary>Throttled messages per validated one from which it works.</summary>
+    /// <summary>The ratio of throttled to validated messages that activates the gater.</summary>
     public double Threshold { get; init; } = 0.33;
 
-    /// <summary>It stops when nothing was throttled for so long.</summary>
+    /// <summary>The gater deactivates after this long without throttling.</summary>
     public TimeSpan Quiet { get; init; } = TimeSpan.FromSeconds(60);
 
     public double RejectWeight { get; init; } = 16;
@@ -22,11 +22,11 @@ public sealed record PeerGaterSettings
 
     public double DuplicateWeight { get; init; } = 0.125;
 
-    /// <summary>Of the node's own counts: gone after 2 minutes.</summary>
+    /// <summary>Decays the node's own counts to zero in 2 minutes.</summary>
     public double GlobalDecay { get; init; }
         = Decay.Factor(TimeSpan.FromMinutes(2), TimeSpan.FromSeconds(1), ToZero);
 
-    /// <summary>Of a source's counts: gone after an hour.</summary>
+    /// <summary>Decays a source's counts to zero in an hour.</summary>
     public double SourceDecay { get; init; } = Decay.Factor(TimeSpan.FromHours(1), TimeSpan.FromSeconds(1), ToZero);
 
     public double DecayToZero { get; init; } = ToZero;
@@ -34,6 +34,6 @@ public sealed record PeerGaterSettings
     /// <summary>How long a source is remembered without a connection.</summary>
     public TimeSpan Retain { get; init; } = TimeSpan.FromHours(6);
 
-    /// <summary>Most sources; the one gone for longest is forgotten first.</summary>
+    /// <summary>The most sources tracked; the one disconnected longest is evicted first.</summary>
     public int SourcesMax { get; init; } = 4096;
 }

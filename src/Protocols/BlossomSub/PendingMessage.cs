@@ -2,7 +2,7 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Protocols.BlossomSub;
 
-/// <summary>A message on its way from the wire to acceptance.</summary>
+/// <summary>A received message that awaits its signature check or validation.</summary>
 sealed class PendingMessage(long ticket, Seen seen, Key key, Arrival first)
 {
     /// <summary>Copies with the same id and other bytes that wait for the first one's signature check: with an id that
@@ -19,7 +19,7 @@ sealed class PendingMessage(long ticket, Seen seen, Key key, Arrival first)
 
     public IReadOnlyList<Arrival> Alternates { get; set; } = [];
 
-    /// <summary>Else it is with the validators.</summary>
+    /// <summary>False once the message is with the validators.</summary>
     public bool SignaturePending { get; set; }
 }
 

@@ -75,7 +75,7 @@ public sealed class Router
         if (now >= _nextHeartbeat)
         {
             Heartbeat(now);
-            // A late heartbeat is not made up for: the next one keeps its distance.
+            // Missed heartbeats are not caught up: the next is a full interval away.
             _nextHeartbeat = now + _state.Settings.HeartbeatInterval;
         }
     }
@@ -119,7 +119,7 @@ public sealed class Router
     /// <summary>The counts of joined keys.</summary>
     public IReadOnlyList<TrafficSeries> Traffic() => _state.Traffic.Series();
 
-    /// <summary>Sizes of all that grows.</summary>
+    /// <summary>The sizes of all collections that can grow.</summary>
     public RouterSizes Sizes() => new(
         _state.Peers.All.Count, _state.Peers.KeyCount, _seen.Count, _seen.Evicted, _cache.Count, _cache.Bytes,
         _state.Backoff.Count, _gossip.PromiseCount, _spread.FanoutCount, _spread.VirtualCount, _path.PendingCount,
@@ -296,7 +296,7 @@ public sealed class Router
         _gossip.OnIDontWants(peer, family, rpc.IDontWants);
     }
 
-    /// <summary>False when the peer would have more keys than a peer may.</summary>
+    /// <summary>False if the peer would exceed its subscription limits.</summary>
     bool Subscribe(Peer peer, KeyFamily family, List<SubOpts> entries, Instant now)
     {
         if (entries.Count == 0)
@@ -320,7 +320,7 @@ public sealed class Router
         return true;
     }
 
-    /// <summary>The last word on each key, in the order of the entries; masks by their slices.</summary>
+    /// <summary>The last change of each key, in entry order, with masks expanded to their slices.</summary>
     static List<(Key Key, bool Subscribe)> Changes(KeyFamily family, List<SubOpts> entries)
     {
         var changes = new List<(Key Key, bool Subscribe)>();

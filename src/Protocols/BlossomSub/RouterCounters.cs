@@ -16,7 +16,7 @@ public enum RouterCount
     IgnoreMessage,
     ThrottleMessage,
 
-    /// <summary>Not taken by the peer gater.</summary>
+    /// <summary>Dropped by the peer gater.</summary>
     GatedMessage,
     LocalFault,
     Graft,
@@ -46,7 +46,7 @@ public sealed class RouterCounters
 
     public long this[RouterCount count] => _totals[(int)count];
 
-    /// <summary>Sizes of what peers sent.</summary>
+    /// <summary>Histograms of the ids per received control message.</summary>
     public ControlIds Ids() => new(IHaves.Read(), IWants.Read(), IDontWants.Read());
 
     /// <summary>Why messages and RPCs were refused.</summary>

@@ -2,7 +2,7 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Protocols.BlossomSub;
 
-/// <summary>Everything a <see cref="Router"/> wants done, in order.</summary>
+/// <summary>An action that the owner of a <see cref="Router"/> must perform, in order.</summary>
 public abstract record RouterEffect
 {
     RouterEffect() { }
@@ -34,13 +34,13 @@ public abstract record RouterEffect
 
     /// <summary>Peer exchange: dial the peer by its signed record once that is checked. An empty record says only the
     /// id.</summary>
-    /// <param name="From">Where the peer is that told it.</param>
+    /// <param name="From">The address scope of the peer that sent the record.</param>
     public sealed record Exchange(PeerId Peer, ReadOnlyMemory<byte> SignedRecord, Reach From) : RouterEffect;
 
     /// <summary>A direct peer is not connected.</summary>
     public sealed record DialDirect(PeerId Peer) : RouterEffect;
 
-    /// <summary>Something an operator may want to see; it asks for nothing.</summary>
+    /// <summary>An event for logs and traces; it requires no action.</summary>
     public sealed record Noted(RouterNote Note, PeerId Peer, string Key, string Reason) : RouterEffect;
 }
 

@@ -3,11 +3,11 @@ using QuilActors.Protocols.Scoring;
 
 namespace QuilActors.Protocols.BlossomSub;
 
-/// <summary>The parameters of the router; the defaults are those of GossipSub 1.1 and 1.2 where nothing else is said.
-/// "hb" is a heartbeat. Peers and messages unless a unit is in the name.</summary>
+/// <summary>The router's parameters. Defaults follow GossipSub 1.1 and 1.2 unless noted. Counts are of peers or
+/// messages unless the name has a unit.</summary>
 public sealed record RouterSettings
 {
-    /// <summary>RPC, and so any message in it.</summary>
+    /// <summary>The default size limit of an RPC, and hence of a message.</summary>
     public const int RpcBytesMaxDefault = 1 << 20;
 
     public int D { get; init; } = 6;
@@ -94,7 +94,7 @@ public sealed record RouterSettings
 
     public int RpcBytesMax { get; init; } = RpcBytesMaxDefault;
 
-    /// <summary>An RPC is sent once it is this long although more waits.</summary>
+    /// <summary>An RPC is sent once it reaches this size, even if more is queued.</summary>
     public int RpcBytesTarget { get; init; } = 64 << 10;
 
     /// <summary>Bytes handed out and not yet confirmed as written, per channel.</summary>
@@ -123,10 +123,10 @@ public sealed record RouterSettings
     /// <summary>Messages waiting for their signature check.</summary>
     public int ValidationQueueMax { get; init; } = 4096;
 
-    /// <summary>Messages of one key with its validators.</summary>
+    /// <summary>The most messages of one key in validation.</summary>
     public int ValidationPerKeyMax { get; init; } = 1024;
 
-    /// <summary>Messages of the node with validators or in signature checks.</summary>
+    /// <summary>The most messages in validation or signature checks, over all keys.</summary>
     public int ValidationPerNodeMax { get; init; } = 8192;
 
     /// <summary>Keys one peer may subscribe, and the bytes of their names together.</summary>
@@ -134,7 +134,7 @@ public sealed record RouterSettings
 
     public int PeerKeyBytesMax { get; init; } = 1 << 20;
 
-    /// <summary>Keys and bytes of names this node may join.</summary>
+    /// <summary>The most keys that this node may join.</summary>
     public int OwnKeysMax { get; init; } = 4096;
 
     /// <summary>StrictSign; false is StrictNoSign: no from, seqno, signature and key at all.</summary>
@@ -159,18 +159,18 @@ public sealed record RouterSettings
 
     public PeerScoreSettings Score { get; init; } = new();
 
-    /// <summary>What makes the settings unusable, empty when nothing does: a start-up error.</summary>
+    /// <summary>The errors in these settings, if any. Each prevents start-up.</summary>
     public IEnumerable<string> Problems()
     {
         var noMesh = D == 0 && Dlo == 0 && Dhi == 0 && Dout == 0;
         if (!(0 <= Dlo && Dlo <= D && D <= Dhi))
             yield return "dlo <= d <= dhi must hold";
         if (Dscore > Dhi && !noMesh)
-            yield return "dscore must not be over dhi";
+            yield return $"dscore must not exceed dhi, but {Dscore} > {Dhi}";
         if (!noMesh && !(Dout < Dlo && 2 * Dout < D))
             yield return "dout must be below dlo and below d / 2";
         if (HistoryGossip > HistoryLength || HistoryGossip < 1)
-            yield return "history-gossip lies between 1 and history-length";
+            yield return $"history-gossip must be between 1 and history-length ({HistoryLength}), not {HistoryGossip}";
         TimeSpan[] intervals =
         [
             HeartbeatFirst, HeartbeatInterval, FanoutTtl, PruneBackoff, UnsubscribeBackoff, IWantFollowupTime,

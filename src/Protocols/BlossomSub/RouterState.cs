@@ -70,8 +70,8 @@ sealed class RouterState(RouterSettings settings, PeerId self, Random random)
         return peers.Take(count);
     }
 
-    /// <summary>Up to <paramref name="count"/> of the list: first up to Dscore that have earned the best scores above
-    /// zero, then at random. Chance alone would be an eclipse's: sybils are most of the subscribers.</summary>
+    /// <summary>Picks up to <paramref name="count"/> peers: up to Dscore with the best positive scores, then random
+    /// ones. A purely random choice would allow an eclipse when most subscribers are sybils.</summary>
     public List<Peer> ChooseEarned(List<Peer> peers, int count)
     {
         Random.Shuffle(CollectionsMarshal.AsSpan(peers));
@@ -177,7 +177,7 @@ sealed class RouterState(RouterSettings settings, PeerId self, Random random)
         return _effects.TryDequeue(out effect!);
     }
 
-    /// <summary>RPCs are joined only when everything else is taken: inputs given in one go share them.</summary>
+    /// <summary>Builds RPCs only after all other effects are taken, so that a burst of inputs shares them.</summary>
     void Pump()
     {
         foreach (var peer in _waiting)

@@ -5,8 +5,9 @@ namespace QuilActors.Protocols.BlossomSub;
 /// <see cref="EntriesMax"/> of any kind: the caller resets the stream.</summary>
 static class RpcReader
 {
-    /// <summary>Most subscriptions, messages, control entries and exchanged peers, each, in one RPC, and most ids in
-    /// one control entry. Of all ids of an RPC no more are looked at: some peers offer so many of each topic.</summary>
+    /// <summary>The limit on each of: subscriptions, messages, control entries and exchanged peers per RPC, and ids per
+    /// control entry. Further ids in an RPC are ignored, not refused, because some peers offer this many per
+    /// topic.</summary>
     public const int EntriesMax = 5000;
 
     const int ExpectedMax = 128;
@@ -51,7 +52,7 @@ static class RpcReader
     {
         if (MessageView.Read(bytes, out var view) is var form && form == MessageForm.Malformed)
             return false;
-        // Messages of one RPC are mostly of one kind; of tiny ones a stranger is not to make us expect thousands.
+        // Messages in one RPC tend to be of similar size. The cap stops a tiny one from causing a large allocation.
         if (rpc.Messages.Count == 0)
             rpc.Messages.EnsureCapacity(Math.Min(ExpectedMax, rpcBytes / ProtoWriter.Size(bytes.Length)));
         rpc.Messages.Add(new ReceivedMessage(view, form));

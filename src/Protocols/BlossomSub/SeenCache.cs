@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.BlossomSub;
 
-/// <summary>A message id that has been seen, and how it came.</summary>
+/// <summary>A seen message id with its delivery record.</summary>
 sealed class Seen(MessageId id, PeerId first, IReadOnlyList<string> keys) : Delivery(first, keys)
 {
     public MessageId Id { get; } = id;
@@ -20,14 +20,13 @@ sealed class Seen(MessageId id, PeerId first, IReadOnlyList<string> keys) : Deli
     /// <summary>SHA-256 of the bytes that validators rejected.</summary>
     public byte[]? InvalidDigest { get; set; }
 
-    // Neighbours in the order of sighting; of the cache alone.
+    // Links of the cache's LRU list.
     internal Seen? Older { get; set; }
 
     internal Seen? Newer { get; set; }
 }
 
-/// <summary>The ids of the last while. Every sighting renews the time; when full, the one not seen for longest leaves.
-/// </summary>
+/// <summary>An LRU cache of recently seen message ids. Each duplicate renews the entry's time to live.</summary>
 sealed class SeenCache(TimeSpan ttl, int max)
 {
     readonly Dictionary<MessageId, Seen> _entries = [];
@@ -35,15 +34,15 @@ sealed class SeenCache(TimeSpan ttl, int max)
 
     public int Count => _entries.Count;
 
-    /// <summary>Left because the cache was full, not because of age.</summary>
+    /// <summary>The number of entries evicted because the cache was full.</summary>
     public long Evicted { get; private set; }
 
     public bool Contains(MessageId id) => _entries.ContainsKey(id);
 
-    /// <summary>Null for an unknown id. Looking is no sighting.</summary>
+    /// <summary>Null for an unknown id. Does not renew the entry.</summary>
     public Seen? Find(MessageId id) => _entries.GetValueOrDefault(id);
 
-    /// <summary>Null for an unknown id; else the sighting renews it.</summary>
+    /// <summary>Renews and returns the entry; null for an unknown id.</summary>
     public Seen? Sight(MessageId id, Instant now)
     {
         if (!_entries.TryGetValue(id, out var seen))

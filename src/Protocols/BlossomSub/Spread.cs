@@ -2,8 +2,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.BlossomSub;
 
-/// <summary>Which peers get a message in full. One-bit keys: the mesh, or a fanout while not joined. Multi-bit masks:
-/// a virtual mesh of peers that subscribe all slices, which nobody is told of.</summary>
+/// <summary>Selects the peers that get a full message. Topics and one-bit masks use the mesh, or a fanout if not
+/// joined. Multi-bit masks use a virtual mesh: a purely local set of peers that subscribe to all slices.</summary>
 sealed class Spread(RouterState state)
 {
     readonly Dictionary<Key, Group> _fanouts = [];
@@ -95,7 +95,7 @@ sealed class Spread(RouterState state)
         return group;
     }
 
-    /// <summary>Drops who no longer fits and fills up.</summary>
+    /// <summary>Removes ineligible peers and refills the group.</summary>
     void Mend(Group group)
     {
         group.Peers.RemoveAll(peer => !CanPublishTo(peer) || !group.Key.Slices.All(peer.Subscribed.Contains)

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.BlossomSub;
 
 /// <summary>The messages being checked, by ticket, within the limits of queue, key and node.</summary>
-/// <param name="firstTicket">Different after every restart: a verdict of an earlier life must not match.</param>
+/// <param name="firstTicket">Differs after every restart, so that stale verdicts match nothing.</param>
 sealed class Validation(RouterSettings settings, long firstTicket)
 {
     readonly Dictionary<long, PendingMessage> _byTicket = [];

@@ -1,6 +1,6 @@
 namespace QuilActors.Protocols.BlossomSub;
 
-/// <summary>What a validator says of a message.</summary>
+/// <summary>The result of validating a message.</summary>
 public enum Verdict
 {
     /// <summary>Deliver and forward; its senders are credited.</summary>

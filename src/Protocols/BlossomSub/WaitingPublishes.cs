@@ -2,9 +2,9 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.BlossomSub;
 
-/// <summary>Own messages that some peer's queue has no room for yet. Each waits until all its peers took it or its
-/// deadline; the peers that are left then count as dropped. The publisher is answered at the end, which slows it down.
-/// </summary>
+/// <summary>Published messages that wait for queue space at some peers, until all have taken them or the deadline
+/// passes; the remaining peers then count as dropped. The publisher is answered only then, which gives
+/// backpressure.</summary>
 sealed class WaitingPublishes(RouterState state)
 {
     readonly LinkedList<Waiting> _byDeadline = new();
@@ -86,7 +86,7 @@ sealed class WaitingPublishes(RouterState state)
         }
     }
 
-    /// <summary>From the end: most wait equally long.</summary>
+    /// <summary>Searches from the end, since most messages have the same timeout.</summary>
     void Insert(Waiting waiting)
     {
         var before = _byDeadline.Last;

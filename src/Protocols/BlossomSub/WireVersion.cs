@@ -28,6 +28,6 @@ public sealed record WireVersion
 
     public bool HasIDontWant { get; }
 
-    /// <summary>Null for an id that is none of the router's.</summary>
+    /// <summary>Null for an unsupported protocol id.</summary>
     public static WireVersion? Find(string protocolId) => ById.GetValueOrDefault(protocolId);
 }
