@@ -24,8 +24,8 @@ public sealed record ObliviousReply(byte[] Bytes);
 
 public sealed record TooManyLookups;
 
-/// <summary>/user/lookups: follows the shards from the first question on, and hands questions one by one to a child
-/// with a thread of its own. The child, and all tables with it, is there only while people ask.</summary>
+/// <summary>/user/lookups: subscribes to the shards at the first query, and passes queries one at a time to a child on
+/// a dedicated thread. The child and its tables are discarded when idle.</summary>
 [Experimental(Experiments.Diagnostic)]
 sealed class LookupsActor : ReceiveActor, IWithTimers
 {
@@ -37,14 +37,14 @@ sealed class LookupsActor : ReceiveActor, IWithTimers
     readonly Entropy _entropy;
     readonly Queue<(LookupQuestion Question, IActorRef Asker)> _waiting = [];
 
-    /// <summary>Keys of the facts that a shard has told ahead of its atoms.</summary>
+    /// <summary>Keys of the facts that a shard reported before sending its updated atoms.</summary>
     readonly Dictionary<uint, HashSet<ulong>> _changing = [];
     readonly AtomFollower<KnownAtoms> _atoms;
     IActorRef? _tables;
     bool _isSubscribed;
     bool _isEnding;
 
-    /// <summary>The child has a question, or is ending.</summary>
+    /// <summary>The child is handling a query or stopping.</summary>
     bool _isOccupied;
 
     LookupsActor(IActorRef shards, ShardPlacement placement, Entropy entropy)

@@ -9,7 +9,7 @@ using QuilActors.Protocols.Os.Oblivious;
 
 namespace QuilActors.Actors.Oblivious;
 
-/// <summary>/user/lookups/tables: the shell of an <see cref="ObliviousServer"/>. It builds between questions.</summary>
+/// <summary>/user/lookups/tables: runs an <see cref="ObliviousServer"/>, building tables between queries.</summary>
 [Experimental(Experiments.Diagnostic)]
 sealed class TablesActor : ReceiveActor
 {

@@ -6,9 +6,9 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Oblivious;
 
-/// <summary>128 oblivious transfers of random keys after Masny and Rindal. One side says A = aG. For its choice c the
-/// other says two points, r[1-c] at random and r[c] = bG + H(r[1-c]). Key j comes from a(r[j] - H(r[1-j])), which is bA
-/// for j = c and which the chooser cannot compute for both.</summary>
+/// <summary>128 Masny-Rindal base oblivious transfers of random keys. The sender sends A = aG. For choice c, the
+/// receiver sends a random r[1-c] and r[c] = bG + H(r[1-c]). Key j is derived from a(r[j] - H(r[1-j])), which equals bA
+/// for j = c; the receiver cannot compute both.</summary>
 static class BaseOt
 {
     public const int Count = 128;
@@ -19,7 +19,7 @@ static class BaseOt
 
     static readonly TaggedHash KeyHash = new("qa/ot/base-key");
 
-    /// <summary>What to say to the holder of a point, and the keys that the bits choose.</summary>
+    /// <summary>The receiver's side: its reply to the sender's point, and the chosen keys.</summary>
     public static (byte[] Pairs, UInt128[] Keys) Choose(Bytes32 session, byte[] point, UInt128 choices, Entropy entropy)
     {
         var (pairs, keys) = (new byte[PairsBytes], new UInt128[Count]);
@@ -36,7 +36,7 @@ static class BaseOt
         return (pairs, keys);
     }
 
-    /// <summary>Key j of transfer i at 2i + j; null unless all are points.</summary>
+    /// <summary>The sender's side: key j of transfer i is at 2i + j. Null if a point is invalid.</summary>
     public static UInt128[]? Both(Bytes32 session, byte[] secret, ReadOnlySpan<byte> pairs)
     {
         var (point, keys) = (Ristretto255.MultiplyBase(secret), new UInt128[2 * Count]);
@@ -57,7 +57,7 @@ static class BaseOt
     static byte[] Mask(Bytes32 session, int i, int side, ReadOnlySpan<byte> other) => RistrettoHash.ToPoint(
         SHA512.HashData([.. "qa/ot/base-mask\0"u8, .. session.ToArray(), (byte)i, (byte)side, .. other]));
 
-    // With all that was said, so that one A may serve all transfers and no two of them can be made equal.
+    // Hashing the transcript lets one A serve all transfers, and prevents two from being made equal.
     static UInt128 Key(Bytes32 session, int i, int side, byte[] point, ReadOnlySpan<byte> pair, byte[] shared)
         => BitConverter.ToUInt128(
             KeyHash.Of([.. session.ToArray(), (byte)i, (byte)side, .. point, .. pair, .. shared]).ToArray());

@@ -3,8 +3,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Oblivious;
 
-/// <summary>The life of one key of the VOPRF: a main table of the records as they were at its beginning, and a small
-/// stash of those that changed since, which is sealed anew when somebody comes.</summary>
+/// <summary>The tables of one VOPRF key: a main table of the records at its start, and a small stash of those changed
+/// since, which is re-encrypted on demand.</summary>
 sealed class Epoch
 {
     readonly Entropy _entropy;
@@ -35,8 +35,8 @@ sealed class Epoch
     /// <summary>Null while it is being built.</summary>
     public KeyedTable? Main { get; private set; }
 
-    /// <summary>Who has it may go on, a newcomer gets a new one. Each is offered once at least: else nobody would be
-    /// served while much is written.</summary>
+    /// <summary>Existing clients may continue, but new ones get a new epoch. Each epoch is offered at least once, or
+    /// heavy writing would starve all clients.</summary>
     public bool IsOutdated => _isOverrun && _wasOffered;
 
     public void BuildOn()
@@ -57,7 +57,7 @@ sealed class Epoch
             _changed.Clear();
     }
 
-    /// <summary>behind u8 || manifest of the main table || of the stash || the stash.</summary>
+    /// <summary>outdated flag u8 || main table's manifest || stash's manifest || stash.</summary>
     public byte[] Offer(IRecordSource source)
     {
         var stash = _stash ??= SealStash(source);

@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Oblivious;
 
-/// <summary>How a step ended. The numbers are on the wire.</summary>
+/// <summary>The outcome of one request. The numeric values are part of the wire format.</summary>
 public enum ObliviousStatus : byte
 {
     Ok,
@@ -17,17 +17,17 @@ public enum ObliviousStatus : byte
     Stale,
     OverQuota,
 
-    /// <summary>A table is being built, or there is no room now: send the same again.</summary>
+    /// <summary>A table is being built, or the server is full: retry the request.</summary>
     Busy,
 
-    /// <summary>A proof, a digest or a tag does not fit.</summary>
+    /// <summary>A proof, digest or tag is invalid.</summary>
     CheckFailed,
 
     /// <summary>The table would not fit the server's memory: ask for a <see cref="KeyRange"/> of more bits.</summary>
     TooLarge,
 }
 
-/// <summary>The keys of a table: those with the same first bits. The server learns these bits.</summary>
+/// <summary>The keys of a table, which share a prefix. The server learns this prefix.</summary>
 public readonly record struct KeyRange
 {
     public const int BitsMax = 16;
@@ -49,14 +49,15 @@ public readonly record struct KeyRange
     public bool Has(ulong key) => Around(key, Bits) == this;
 }
 
-/// <summary>A client's side of several requests in a row. Whoever drives it carries the bytes.</summary>
+/// <summary>The client side of a multi-round exchange. The caller transports the bytes.</summary>
 [Experimental(Experiments.Diagnostic)]
 public interface IObliviousTalk
 {
     /// <summary>What to send now; null at the end.</summary>
     byte[]? Request { get; }
 
-    /// <summary>Goes on if the reply is Ok. After Busy the request is sent again; all else ends the talk.</summary>
+    /// <summary>Advances if the reply is Ok. After Busy, resend the request; any other status ends the
+    /// exchange.</summary>
     ObliviousStatus Take(ReadOnlySpan<byte> reply);
 }
 
@@ -70,9 +71,8 @@ enum RequestKind : byte
     Transfer,
 }
 
-/// <summary>request = version u8 || kind u8 || bytes of the expected reply's body u32 || subject 32 || body; reply =
-/// status u8 || body. A refusal is filled to the expected length, also where the server has forgotten the table.
-/// </summary>
+/// <summary>The wire format. request = version u8 || kind u8 || expected reply body length u32 || subject 32 || body;
+/// reply = status u8 || body. A refusal is padded to the expected length, even if the table is gone.</summary>
 static class Exchange
 {
     public const byte Version = 1;

@@ -5,15 +5,15 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Oblivious;
 
-/// <summary>What a client makes of a reply. Ok without a record says that there is none.</summary>
+/// <summary>The result of a lookup. Ok without a record means that the key does not exist.</summary>
 public readonly record struct LookupResult(ObliviousStatus Status, byte[]? Record = null);
 
-/// <summary>One lookup: what to send, and what makes sense of the reply. Open replies only when all is sent, and send
-/// nothing because of them: else the server could learn the outcome from what follows, or from when.</summary>
+/// <summary>One lookup's request and reply decoder. Decode replies only after all requests are sent, and send nothing
+/// in reaction; otherwise later traffic or its timing could reveal the outcome.</summary>
 public sealed record PendingLookup(byte[] Request, Func<byte[], LookupResult> Open);
 
-/// <summary>Reads records by key so that the server learns neither the key nor whether it is there. As a talk it
-/// fetches what is the same for all keys; after that each lookup is one request.</summary>
+/// <summary>A keyword PIR client: the server learns neither the key nor whether it exists. An initial exchange fetches
+/// the data common to all keys; after that, each lookup is one request.</summary>
 [Experimental(Experiments.Diagnostic)]
 public sealed class KeyedClient(KeyRange range, Entropy entropy) : IObliviousTalk
 {
@@ -26,17 +26,16 @@ public sealed class KeyedClient(KeyRange range, Entropy entropy) : IObliviousTal
     public byte[]? Request { get; private set; }
         = Exchange.Request(RequestKind.Hello, 0, default, [(byte)range.Bits, .. Slots.InputOf(range.First)]);
 
-    /// <summary>So much was written while the table was built that it shows the time when the building began.
-    /// </summary>
+    /// <summary>The table shows the data as of the start of its build, because too much changed meanwhile.</summary>
     public bool IsBehind { get; private set; }
 
-    /// <summary>The <see cref="NewHint"/> of an earlier client, or any bytes: if they fit, none are fetched.</summary>
+    /// <summary>A cached <see cref="NewHint"/>, or any bytes. If its digest matches, the download is skipped.</summary>
     public Func<byte[]> KeptHint { get; init; } = static () => [];
 
-    /// <summary>At the end of the talk: the hint of a scanned table, if it had to be fetched.</summary>
+    /// <summary>After the initial exchange: the hint of a scanned table, if it had to be downloaded.</summary>
     public byte[]? NewHint { get; private set; }
 
-    Manifest Main => _main ?? throw new InvalidOperationException("the table is not fetched yet");
+    Manifest Main => _main ?? throw new InvalidOperationException("the table has not been fetched yet");
 
     int PartBytes => Math.Min(Exchange.PartBytes, _download.Length - _fetched);
 
@@ -55,7 +54,7 @@ public sealed class KeyedClient(KeyRange range, Entropy entropy) : IObliviousTal
         return status;
     }
 
-    /// <summary>The lookups of these keys in their order, and idle ones behind them up to a power of two.</summary>
+    /// <summary>Lookups for these keys in order, padded with dummy lookups to a power of two.</summary>
     public IReadOnlyList<PendingLookup> Ask(IReadOnlyList<ulong> keys)
         => [.. Enumerable.Range(0, (int)BitOperations.RoundUpToPowerOf2((uint)keys.Count))
             .Select(i => Ask(i < keys.Count ? keys[i] : range.First))];

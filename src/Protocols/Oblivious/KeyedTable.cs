@@ -6,11 +6,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Oblivious;
 
-/// <summary>All that a client must know of a table before it fetches it.</summary>
+/// <summary>The table metadata that a client needs before downloading.</summary>
 /// <param name="Layout">Its shape.</param>
-/// <param name="PublicKey">Of the VOPRF.</param>
-/// <param name="Digest">Of what is fetched: the hint, or the whole table.</param>
-/// <param name="ColumnDigests">They tell a wrong answer from a key that is not there.</param>
+/// <param name="PublicKey">The VOPRF's public key.</param>
+/// <param name="Digest">The digest of the download: the hint, or the whole table.</param>
+/// <param name="ColumnDigests">These distinguish a wrong answer from a missing key.</param>
 sealed record Manifest(TableLayout Layout, byte[] PublicKey, Bytes32 Digest, Bytes32[] ColumnDigests)
 {
     static readonly TaggedHash Content = new("qa/oq/content");
@@ -38,7 +38,7 @@ sealed record Manifest(TableLayout Layout, byte[] PublicKey, Bytes32 Digest, Byt
     }
 }
 
-/// <summary>Records sealed under a key of the VOPRF, as the server holds them. It never changes.</summary>
+/// <summary>The server's immutable table of records encrypted under a VOPRF key.</summary>
 sealed class KeyedTable(Manifest manifest, byte[] key, byte[] matrix, byte[] download)
 {
     const int RecordsPerStep = 256;
@@ -50,7 +50,7 @@ sealed class KeyedTable(Manifest manifest, byte[] key, byte[] matrix, byte[] dow
 
     public byte[] Download => download;
 
-    /// <summary>Builds in short steps, so that others are served meanwhile: null after each but the last.</summary>
+    /// <summary>Builds in short steps, so that requests are served in between. Yields null until the last.</summary>
     public static IEnumerable<KeyedTable?> Build(
         TableLayout layout, IReadOnlyList<KeyedRecord> records, byte[] key, Entropy entropy)
     {
@@ -87,8 +87,7 @@ sealed class KeyedTable(Manifest manifest, byte[] key, byte[] matrix, byte[] dow
             download);
     }
 
-    /// <summary>blinded point || query gives evaluated point || proof || answer; null if it is of another form.
-    /// </summary>
+    /// <summary>Maps blinded point || query to evaluated point || proof || answer; null if malformed.</summary>
     public byte[]? Answer(ReadOnlySpan<byte> lookup, Entropy entropy)
     {
         if (lookup.Length != Voprf.ElementBytes + Layout.QueryBytes || !Voprf.IsElement(lookup[..Voprf.ElementBytes]))
@@ -99,7 +98,7 @@ sealed class KeyedTable(Manifest manifest, byte[] key, byte[] matrix, byte[] dow
         return [.. evaluated[0], .. proof, .. answer];
     }
 
-    // Then the place of a slot says nothing of how many others are in use.
+    // After sorting, a slot's position does not reveal how many others are in use.
     static void SortByTag(byte[] slots, Span<byte> column)
     {
         foreach (var slot in Enumerable.Range(0, slots.Length / Slots.SlotBytes)
@@ -110,7 +109,7 @@ sealed class KeyedTable(Manifest manifest, byte[] key, byte[] matrix, byte[] dow
         }
     }
 
-    // 64 columns at once fill a line of the cache in each row.
+    // Transposing 64 columns at once fills one cache line in each row.
     static void StandUp(byte[] band, Span<byte> matrix, int rows, int columns)
     {
         for (var row = 0; row < rows; row++)

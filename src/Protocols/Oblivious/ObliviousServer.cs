@@ -4,10 +4,10 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Oblivious;
 
-/// <summary>What a server gives out, as it is now.</summary>
+/// <summary>The current records and lists that an oblivious server offers.</summary>
 public interface IRecordSource
 {
-    /// <summary>Each key once, with 1 to 2,032 bytes; null if there are more than so many.</summary>
+    /// <summary>One record of 1 to 2,032 bytes per key; null if there are more than the given maximum.</summary>
     IEnumerable<KeyedRecord>? Records(Func<ulong, bool> isWanted, int countMax);
 
     /// <summary>1 to 16,384 items of at most 63 bytes; null if no list has that name.</summary>
@@ -19,7 +19,7 @@ public sealed record ObliviousLimits
     /// <summary>With more changed keys a new epoch begins.</summary>
     public const int StashKeysMax = 2048;
 
-    /// <summary>Of all main tables and their hints together.</summary>
+    /// <summary>The total size of all main tables and their hints.</summary>
     public int TableBytesMax { get; init; } = 128 << 20;
 
     /// <summary>A table of more slots is scanned and not fetched whole.</summary>
@@ -39,7 +39,7 @@ public sealed class ObliviousServer(IRecordSource source, ObliviousLimits limits
     internal const int EpochsMax = 8;
     internal const int ListsMax = 8;
 
-    /// <summary>For so long after a request a table or list does not give way to another.</summary>
+    /// <summary>A table or list is protected from eviction for this long after a request.</summary>
     static readonly TimeSpan InUse = TimeSpan.FromSeconds(5);
 
     /// <summary>It bounds how long a deleted record stays in a main table.</summary>
@@ -48,7 +48,7 @@ public sealed class ObliviousServer(IRecordSource source, ObliviousLimits limits
     readonly List<Epoch> _epochs = [];
     readonly List<PositionalTable> _lists = [];
 
-    /// <summary>When all lookups so far would have been allowed at the steady rate.</summary>
+    /// <summary>The rate limiter's state: when all lookups so far would have passed at the steady rate.</summary>
     Instant _paidUntil;
 
     public byte[] Answer(ReadOnlySpan<byte> request, Instant now)
@@ -73,7 +73,7 @@ public sealed class ObliviousServer(IRecordSource source, ObliviousLimits limits
         return outcome.Body is { } reply ? Exchange.Reply(reply) : Exchange.Refusal(outcome.Status, expected);
     }
 
-    /// <summary>The source has other records under these keys; null: under any.</summary>
+    /// <summary>The records with these keys have changed; null means that any may have.</summary>
     public void OnChanged(IReadOnlyCollection<ulong>? keys) => _epochs.ForEach(epoch => epoch.OnChanged(keys));
 
     /// <summary>A short step of building. False when there is nothing to do before the next request.</summary>
@@ -84,7 +84,7 @@ public sealed class ObliviousServer(IRecordSource source, ObliviousLimits limits
         while (_epochs.Count > EpochsMax || _epochs.Sum(static epoch => epoch.Bytes) > limits.TableBytesMax)
         {
             var oldest = _epochs.Where(epoch => epoch != next).MinBy(static epoch => epoch.LastAsked)!;
-            // A table that clients hold on to would keep all others out for its hour.
+            // The wait is bounded, or a table in constant use would block all others for an hour.
             if (now - oldest.LastAsked < InUse && now - next.Begun < 6 * InUse)
                 return false;
             _epochs.Remove(oldest);
@@ -177,7 +177,7 @@ public sealed class ObliviousServer(IRecordSource source, ObliviousLimits limits
         list.LastAsked = now;
         if (kind == RequestKind.Extend && list.Extend(body) is { } challenge)
             return challenge;
-        // Each further try at a check would tell a bit of the sender's secret.
+        // Each further attempt at the check would leak a bit of the sender's secret.
         _lists.Remove(list);
         return kind == RequestKind.Extend ? ObliviousStatus.CheckFailed
             : !TryPay(now) ? ObliviousStatus.OverQuota

@@ -23,7 +23,7 @@ abstract class OtExtension
     readonly UInt128[] _rows;
     readonly UInt128[] _weights;
 
-    // No block of a generator serves two rounds.
+    // Advances each round, so that no generator block is reused.
     ulong _firstBlock;
 
     protected OtExtension(Bytes32 session, Aes128[] generators, int count)
@@ -45,7 +45,7 @@ abstract class OtExtension
 
     public int CorrectionsBytes => SeedTrees.Count * Width * Aes128.BlockBytes;
 
-    /// <summary>Blocks of a row.</summary>
+    /// <summary>The number of blocks in a row.</summary>
     protected int Width { get; }
 
     protected Stage Now { get; set; }
@@ -80,7 +80,7 @@ abstract class OtExtension
         => _hash.Hash(_firstBlock * CountStep, columns, offset, keys);
 }
 
-/// <summary>Gets one key of each pair, by a random bit.</summary>
+/// <summary>The OT receiver: obtains one key of each pair, chosen by a random bit.</summary>
 sealed class OtReceiver(Bytes32 session, Aes128[] generators, int count) : OtExtension(session, generators, count)
 {
     readonly UInt128[] _choices = new UInt128[count / CountStep + 1];
@@ -119,15 +119,14 @@ sealed class OtReceiver(Bytes32 session, Aes128[] generators, int count) : OtExt
     }
 }
 
-/// <summary>Gets both keys of each pair. After anything wrong it refuses all.</summary>
+/// <summary>The OT sender: obtains both keys of each pair. After any failure it refuses all further input.</summary>
 sealed class OtSender(Bytes32 session, Aes128[] generators, UInt128 delta, int count)
     : OtExtension(session, generators, count)
 {
     readonly UInt128[] _unusedSum = new UInt128[count / CountStep + 1];
     byte[] _challenge = [];
 
-    /// <summary>Begins a round and gives its challenge; null for corrections out of turn or of another length.
-    /// </summary>
+    /// <summary>Starts a round and returns its challenge; null if out of sequence or of the wrong length.</summary>
     public byte[]? Extend(ReadOnlySpan<byte> corrections, Entropy entropy)
     {
         if (Now is Stage.Extended or Stage.Burnt || corrections.Length != CorrectionsBytes)

@@ -31,10 +31,10 @@ public sealed class PositionalClient : IObliviousTalk
 
     public byte[]? Request { get; private set; }
 
-    /// <summary>At the end of the talk; null if the list is shorter.</summary>
+    /// <summary>The item, once the exchange is complete; null if the list is too short.</summary>
     public byte[]? Item { get; private set; }
 
-    // For a position beyond all pages another is fetched and thrown away.
+    // An out-of-range position fetches a dummy page.
     int Page => (int)(_position & ((1u << _levels) - 1));
 
     public ObliviousStatus Take(ReadOnlySpan<byte> reply) => Exchange.StatusOf(reply, _expectedBytes) switch

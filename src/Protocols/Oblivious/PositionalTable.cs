@@ -6,15 +6,15 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Oblivious;
 
-/// <summary>A list as it is offered to one client for one transfer of 1 of N. The server commits to all pages and then
-/// seals each under the leaf of a tree of hashes; for each level of the tree the client has one key of two.</summary>
+/// <summary>The server side of one 1-out-of-N oblivious transfer from a list. It commits to all pages, then encrypts
+/// each under a leaf of a hash tree. The client obtains one of two keys for each level of the tree.</summary>
 sealed class PositionalTable
 {
     public const int NameBytesMax = 255;
     public const int LevelsMax = 14;
     public const int ItemBytesMax = 63;
 
-    /// <summary>length u8 || item || random bytes, 16 at least: a guess cannot be tried on the commitment.</summary>
+    /// <summary>length u8 || item || at least 16 random bytes, which make the commitment hiding.</summary>
     public const int PageBytes = 1 + ItemBytesMax + 16;
     public const int SealedBytes = PageBytes + Aead.TagBytes;
 
@@ -49,7 +49,7 @@ sealed class PositionalTable
 
     public Instant LastAsked { get; set; }
 
-    /// <summary>Both sides put chance into it, so a recorded session cannot be played again.</summary>
+    /// <summary>Both sides contribute randomness, so a recorded session cannot be replayed.</summary>
     public static Bytes32 SessionOf(Bytes32 point, ReadOnlySpan<byte> commitments)
         => SessionHash.Of([.. point.ToArray(), .. commitments]);
 
@@ -58,7 +58,7 @@ sealed class PositionalTable
     public static Bytes32 Below(Bytes32 node, UInt128 key)
         => PathHash.Of([.. node.ToArray(), .. BitConverter.GetBytes(key)]);
 
-    /// <summary>trees || corrections gives the challenge; null ends the session.</summary>
+    /// <summary>Maps trees || corrections to the challenge; null ends the session.</summary>
     public byte[]? Extend(ReadOnlySpan<byte> body)
     {
         if (_sender is not null || body.Length < SeedTrees.MessageBytes
@@ -68,7 +68,7 @@ sealed class PositionalTable
         return _sender.Extend(body[SeedTrees.MessageBytes..], _entropy);
     }
 
-    /// <summary>response || position ^ choices u16 gives all pages, sealed; null if the check fails.</summary>
+    /// <summary>Maps response || position ^ choices u16 to all encrypted pages; null if the check fails.</summary>
     public byte[]? Transfer(ReadOnlySpan<byte> body)
     {
         var reader = new CanonicalReader(body);

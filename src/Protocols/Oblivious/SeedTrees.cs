@@ -5,9 +5,9 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Oblivious;
 
-/// <summary>32 trees of 16 seeds. Who grows them knows all seeds; the other side learns all but one of each tree, the
-/// one that four bits of its secret name, and the grower does not learn which. For each level the grower says the XOR
-/// of the left and of the right nodes, under the two keys of a base transfer.</summary>
+/// <summary>A punctured PRF: 32 GGM trees of 16 seeds. The builder knows all seeds. The other side learns all but one
+/// per tree, selected by four bits of its secret, and the builder does not learn which. For each level the builder
+/// sends the XOR of the left nodes and of the right nodes, masked with the two keys of a base transfer.</summary>
 static class SeedTrees
 {
     public const int Count = 32;
@@ -43,8 +43,8 @@ static class SeedTrees
         return (message, [.. generators]);
     }
 
-    /// <summary>The keys are those that ~delta chose. Of each tree, generator y is that of leaf y ^ the missing one, so
-    /// the first is of no use. Null unless the message is of whole trees.</summary>
+    /// <summary>Rebuilds the trees from the keys chosen by ~delta. In each tree, generator y belongs to leaf y ^ the
+    /// missing leaf, so generator 0 is unusable. Null if the message is malformed or inconsistent.</summary>
     public static Aes128[]? Puncture(Bytes32 session, UInt128 delta, UInt128[] keys, ReadOnlySpan<byte> message)
     {
         var reader = new CanonicalReader(message);

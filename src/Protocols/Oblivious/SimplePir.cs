@@ -4,9 +4,9 @@ using QuilActors.Protocols.Comms;
 
 namespace QuilActors.Protocols.Oblivious;
 
-/// <summary>Fetches one column of a matrix D of bytes so that its holder does not learn which. Modulo 2^32, with a
-/// public random A: hint = D A, query = A s + e + 2^24 unit(column), answer = D query; the top bytes of answer - hint s
-/// are the column. A and the hint are laid out by their 1,024 columns.</summary>
+/// <summary>SimplePIR: fetches one column of a byte matrix D without revealing which. Modulo 2^32, with a public random
+/// A: hint = D A, query = A s + e + 2^24 unit(column), answer = D query; the top bytes of answer - hint s are the
+/// column. A and the hint are column-major, with 1,024 columns.</summary>
 sealed class SimplePir(ReadOnlySpan<byte> seed, int rows, int columns)
 {
     public const int Dimension = 1024;
@@ -15,7 +15,7 @@ sealed class SimplePir(ReadOnlySpan<byte> seed, int rows, int columns)
     const int NoiseMax = 64;
     const int ScaleBits = 24;
 
-    /// <summary>For each k the chance of |e| > k, of 2^63.</summary>
+    /// <summary>For each k, the probability that |e| > k, scaled by 2^63.</summary>
     static readonly long[] Tails = TailsOfGaussian();
 
     readonly Aes128 _public = new(seed);
@@ -66,7 +66,7 @@ sealed class SimplePir(ReadOnlySpan<byte> seed, int rows, int columns)
         return words;
     }
 
-    // The whole table is read without a branch, so that time tells nothing of the noise.
+    // Reads the whole table without branching, so that timing does not leak the noise.
     static int Noise(ulong draw)
     {
         var (size, sign) = (0, -(int)(draw & 1));
@@ -83,7 +83,7 @@ sealed class SimplePir(ReadOnlySpan<byte> seed, int rows, int columns)
         return Array.ConvertAll(tails, tail => (long)Math.ScaleB(tail / (sum + 1), 63));
     }
 
-    // Whole blocks of the cipher.
+    // Rounded up to whole cipher blocks.
     uint[] NewLine() => new uint[(columns + 3) & ~3];
 
     Span<uint> PublicColumn(int number, uint[] line)

@@ -5,9 +5,9 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Oblivious;
 
-/// <summary>How a record stands in a column: in up to eight slots of tag 16 || sealed page 256 || 16, where a page is
-/// the record's length u16 and a piece of it. Tag and key of a slot follow from the VOPRF's output for the record's
-/// key; without that output a slot cannot be told from random bytes.</summary>
+/// <summary>The encoding of a record in a column: up to eight slots of tag 16 || encrypted page 256 || MAC 16. A page
+/// is the record's length (u16) and a fragment of it. A slot's tag and key derive from the VOPRF output for the
+/// record's key; without that output, the slot is indistinguishable from random bytes.</summary>
 static class Slots
 {
     public const int SlotBytes = TagBytes + PageBytes + Aead.TagBytes;
@@ -17,7 +17,7 @@ static class Slots
     const int PageBytes = 256;
     const int PieceBytes = PageBytes - sizeof(ushort);
 
-    // Each table has a new id and is never changed, so a key seals one page.
+    // A zero nonce suffices: each table is immutable and has a fresh id, so a key encrypts only one page.
     static ReadOnlySpan<byte> Nonce => [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0];
 
     public static int CountFor(int recordBytes) => Math.Max(1, (recordBytes + PieceBytes - 1) / PieceBytes);
@@ -47,7 +47,7 @@ static class Slots
         }
     }
 
-    /// <summary>False for a record that is damaged; true and null for none.</summary>
+    /// <summary>False if the record is damaged; true with null if there is none.</summary>
     public static bool TryOpen(Bytes32 table, byte[] output, ReadOnlySpan<byte> column, out byte[]? record)
     {
         record = null;

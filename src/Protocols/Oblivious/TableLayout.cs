@@ -3,13 +3,13 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Oblivious;
 
-/// <summary>What is kept under a key. In a stash no bytes say that it is gone.</summary>
+/// <summary>A key and its value. In a stash, an empty value marks a deletion.</summary>
 public readonly record struct KeyedRecord(ulong Key, byte[] Bytes);
 
 /// <summary>The public shape of a keyed table: a matrix of bytes whose columns are slots.</summary>
-/// <param name="Id">Drawn for each table; it decides the column of a key.</param>
+/// <param name="Id">Random for each table; it determines the column of a key.</param>
 /// <param name="Columns">A multiple of 64.</param>
-/// <param name="Capacity">Slots of every column: what the fullest one needs.</param>
+/// <param name="Capacity">Slots per column: as many as the fullest column needs.</param>
 /// <param name="IsScanned">Clients fetch a hint and then columns by SimplePIR, not the whole table.</param>
 sealed record TableLayout(Bytes32 Id, int Columns, int Capacity, bool IsScanned)
 {

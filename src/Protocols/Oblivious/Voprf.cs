@@ -16,14 +16,14 @@ static class Voprf
 
     public static byte[] RandomScalar(Entropy entropy) => Ristretto255.Reduce(entropy(Ristretto255.WideBytes));
 
-    /// <summary>A point in its one spelling, and not the neutral one.</summary>
+    /// <summary>Whether this is the canonical encoding of a point other than the identity.</summary>
     public static bool IsElement(ReadOnlySpan<byte> point)
         => Ristretto255.IsPoint(point) && point.ContainsAnyExcept((byte)0);
 
     public static byte[] Blind(ReadOnlySpan<byte> input, byte[] blind)
         => Ristretto255.Multiply(blind, RistrettoHash.ToPoint(Expand(input, "HashToGroup-"u8)));
 
-    /// <summary>The output for who has both key and input.</summary>
+    /// <summary>Evaluates the function directly, given both key and input.</summary>
     public static byte[] Evaluate(byte[] key, ReadOnlySpan<byte> input) => Output(input, Blind(input, key));
 
     /// <summary>The points have passed <see cref="IsElement"/>; the nonce is a new random scalar.</summary>
