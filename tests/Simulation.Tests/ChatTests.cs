@@ -97,7 +97,7 @@ public sealed class ChatTests
         net.Hears("n2", "team", "before", "between", "after");
         net.Hears("n3", "team", "before", "between");
         Assert.Equal(CommsError.NotMember, net.Ask<CommsRefused>("n3", new Say("team", "me too", null)).Error);
-        Assert.Equal(["n4 is a member now", "n3 is no member any more"], net.Lines("n2", "team", LineKind.Notice));
+        Assert.Equal(["n4 is a member now", "n3 is no longer a member"], net.Lines("n2", "team", LineKind.Notice));
     }
 
     [Fact]

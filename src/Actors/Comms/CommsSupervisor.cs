@@ -15,8 +15,8 @@ using QuilActors.Protocols.Rollback;
 
 namespace QuilActors.Actors.Comms;
 
-/// <summary>/user/comms: the parts of private communication. They speak to each other through it, so that each can
-/// begin anew without the others, and all do when the node has a new identity.</summary>
+/// <summary>/user/comms: supervises private messaging. Its children communicate through it, so each can restart
+/// independently. Those that use the identity restart when it changes.</summary>
 sealed class CommsSupervisor : Keeper
 {
     const string Identity = "identity", Contacts = "contacts", PreKeys = "prekeys", Post = "post";
@@ -69,7 +69,7 @@ sealed class CommsSupervisor : Keeper
     public static Props Props(NodePorts ports, Vault vault, NodeActors node)
         => NodeProps.Of(() => new CommsSupervisor(ports, vault, node));
 
-    /// <summary>Of what an identity stores.</summary>
+    /// <summary>The persistence id of one part of an identity's state.</summary>
     public static string IdOf(IdentityKeys keys, string part) => $"comms/{keys.Address.ToShortString()}/{part}";
 
     protected override void PreStart()
@@ -120,7 +120,7 @@ sealed class CommsSupervisor : Keeper
         }
     }
 
-    /// <param name="isAsked">Somebody waits for an answer; all else is told again by its sender.</param>
+    /// <param name="isAsked">The sender awaits a reply. Other messages are retried by their senders.</param>
     void Hand(string name, object message, bool isAsked = false)
     {
         if (Find(name) is { } child)
@@ -130,5 +130,5 @@ sealed class CommsSupervisor : Keeper
     }
 
     internal static CommsRefused Starting(string name) => new(
-        CommsError.NotReady, $"/user/comms/{name} is starting", "try again in a second; if it stays, see `quil log`");
+        CommsError.NotReady, $"/user/comms/{name} is starting", "try again shortly; if this persists, see `quil log`");
 }

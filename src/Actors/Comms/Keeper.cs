@@ -2,8 +2,8 @@ using Akka.Actor;
 
 namespace QuilActors.Actors.Comms;
 
-/// <summary>The parent of <see cref="SealedActor"/>s. One that fails is stopped, so that no answer of a store reaches
-/// its successor, and started again after a pause that doubles while it goes on failing.</summary>
+/// <summary>A backoff supervisor for <see cref="SealedActor"/>s. A failed child is stopped, so that no stale reply from
+/// a store reaches its successor, and is recreated with exponential backoff.</summary>
 public abstract class Keeper : ReceiveActor, IWithTimers
 {
     static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(200);
@@ -21,11 +21,11 @@ public abstract class Keeper : ReceiveActor, IWithTimers
 
     protected int KeptCount => _kept.Count;
 
-    /// <summary>The child of this name; null while it pauses, and when there is none.</summary>
+    /// <summary>The child with this name; null during backoff or if there is none.</summary>
     protected IActorRef? Find(string name) => _kept.GetValueOrDefault(name)?.Actor;
 
-    /// <summary>Starts a child unless it is kept already.</summary>
-    /// <returns>Null while it pauses.</returns>
+    /// <summary>Starts a child unless it is already supervised.</summary>
+    /// <returns>Null during backoff.</returns>
     protected IActorRef? Keep(string name, Func<Props> props)
     {
         if (_kept.TryGetValue(name, out var kept))
@@ -38,7 +38,7 @@ public abstract class Keeper : ReceiveActor, IWithTimers
         return Find(name);
     }
 
-    /// <summary>Stops a child, for good unless it is kept again.</summary>
+    /// <summary>Stops a child until <see cref="Keep"/> is called for it again.</summary>
     protected void Release(string name)
     {
         if (!_kept.TryGetValue(name, out var kept))
@@ -48,7 +48,7 @@ public abstract class Keeper : ReceiveActor, IWithTimers
         (kept.Actor, kept.Props) = (null, null);
     }
 
-    /// <summary>A child is there, for the first time or again.</summary>
+    /// <summary>Called after each start or restart of a child.</summary>
     protected virtual void OnStarted(string name, IActorRef child)
     {
     }

@@ -3,8 +3,8 @@ using QuilActors.Protocols.Comms;
 
 namespace QuilActors.Actors.Comms;
 
-/// <summary>The names of a keeper's children that have a journal, so that all are woken at a start: any may have
-/// something to send. It stands in a key slot.</summary>
+/// <summary>The names of a supervisor's persistent children, stored in a key slot. All are started with the node, since
+/// any may have something to send.</summary>
 sealed class Roll(Vault vault, string id)
 {
     readonly SortedSet<string> _names = new(StringComparer.Ordinal);
@@ -24,6 +24,6 @@ sealed class Roll(Vault vault, string id)
     public Task AddAsync(string name) => !_names.Add(name) ? Task.CompletedTask : vault.Slots.Write(id,
         Seal.Wrap(vault.MasterKey.Span, Encoding.UTF8.GetBytes(string.Join(' ', _names)), Place, vault.Entropy));
 
-    /// <summary>The first message of such a keeper, from its parent: one of its own could be overtaken.</summary>
+    /// <summary>The supervisor's first message. Its parent sends it; a self-message could be overtaken.</summary>
     public sealed record Load;
 }

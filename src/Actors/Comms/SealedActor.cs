@@ -16,12 +16,12 @@ namespace QuilActors.Actors.Comms;
 [Secret]
 public sealed record Vault(IKeySlots Slots, ReadOnlyMemory<byte> MasterKey, Entropy Entropy);
 
-/// <summary>An actor whose state is a <see cref="SealedJournal"/>. It changes its state at once and acts on the change
-/// only <see cref="WhenStored"/>. What comes during one write goes into the next, all of it or nothing. A failed write
-/// stops the actor, whose parent starts it again.</summary>
+/// <summary>A persistent actor with encrypted state in a <see cref="SealedJournal"/>. State changes at once, but side
+/// effects wait for <see cref="WhenStored"/>. Changes made during one write go atomically into the next. A failed write
+/// stops the actor, and its parent restarts it.</summary>
 public abstract class SealedActor : EventSourcedActor, IWithTimers
 {
-    /// <summary>Who seizes disk and master key reads about so many past states, and none after a pause.</summary>
+    /// <summary>Roughly how many earlier states the disk and master key reveal; none after an idle period.</summary>
     public const int EventsPerSlot = 64;
 
     const string EpisodePart = "episode";
@@ -36,7 +36,7 @@ public abstract class SealedActor : EventSourcedActor, IWithTimers
     readonly List<(long, SealedEvent)> _recovered = [];
     SealedJournal _journal = null!;
 
-    /// <summary>For the next write, for the next whole state, and for the slot of the last one.</summary>
+    /// <summary>Callbacks that await the next write, the next snapshot, and the last snapshot's key slot.</summary>
     List<Action> _waiting = [], _forgetting = [], _awaitingSlot = [];
     bool _isWriteAsked, _isWriting, _isSlotBusy, _isForgetDue, _isForgetTimed, _isDeleting;
 
@@ -78,8 +78,7 @@ public abstract class SealedActor : EventSourcedActor, IWithTimers
 
     protected Entropy Entropy => _vault.Entropy;
 
-    /// <summary>For a core that notes its own changes; they are written with the next <see cref="WhenStored"/>.
-    /// </summary>
+    /// <summary>For a core that records its own changes; the next <see cref="WhenStored"/> writes them.</summary>
     private protected IParts Notes => _journal;
 
     protected static Instant Now => Clock.Now(Context.System);
@@ -93,7 +92,7 @@ public abstract class SealedActor : EventSourcedActor, IWithTimers
 
     /// <summary>Called once, before the first command.</summary>
     /// <param name="parts">What was stored, in the order of the names.</param>
-    /// <param name="isLost">There was a state and it cannot be read: this one is empty.</param>
+    /// <param name="isLost">The stored state is unreadable, so the actor starts empty.</param>
     protected abstract void Restore(IReadOnlyDictionary<string, byte[]> parts, bool isLost);
 
     /// <summary>Called before each write: a part that changes with each message is best put here, once.</summary>
@@ -120,7 +119,7 @@ public abstract class SealedActor : EventSourcedActor, IWithTimers
         AskWrite();
     });
 
-    /// <summary>Takes a copy. A value that is there already costs no event.</summary>
+    /// <summary>Copies the value. An unchanged value writes no event.</summary>
     protected void Put(string name, ReadOnlySpan<byte> value)
     {
         _journal.Put(name, value);
@@ -133,22 +132,22 @@ public abstract class SealedActor : EventSourcedActor, IWithTimers
         AskWrite();
     }
 
-    /// <summary>Runs it in a later turn, when all changes up to now are durable; several in their order. There is no
-    /// Sender then.</summary>
+    /// <summary>Runs the action once all changes so far are durable. Actions run in order, while a later message is
+    /// handled, so Sender is not available.</summary>
     protected void WhenStored(Action action)
     {
         _waiting.Add(action);
         AskWrite();
     }
 
-    /// <summary>Runs it when nothing on the disk gives an earlier state than this one any more.</summary>
+    /// <summary>Runs the action once no earlier state can be recovered from the disk.</summary>
     protected void WhenForgotten(Action action)
     {
         _forgetting.Add(action);
         AskWrite();
     }
 
-    /// <summary>For a journal that one identity leaves to the next: erases what another has stored.</summary>
+    /// <summary>For a journal that outlives identities: erases what another identity stored.</summary>
     /// <returns>The parts that are left.</returns>
     protected IReadOnlyDictionary<string, byte[]> OwnedBy(Bytes32 owner, IReadOnlyDictionary<string, byte[]> parts)
     {
@@ -160,7 +159,7 @@ public abstract class SealedActor : EventSourcedActor, IWithTimers
         return new Dictionary<string, byte[]>();
     }
 
-    /// <summary>The state in memory is ahead of the journal for good.</summary>
+    /// <summary>Stops the actor, because the state in memory is now permanently ahead of the journal.</summary>
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr)
     {
         base.OnPersistRejected(cause, @event, sequenceNr);
@@ -198,7 +197,7 @@ public abstract class SealedActor : EventSourcedActor, IWithTimers
         }
         var isLost = slot is not null || LastSequenceNr > 0;
         if (isLost)
-            Log.Warning("StateCorrupt: {0} does not fit its key slot and begins anew", PersistenceId);
+            Log.Warning("StateCorrupt: {0} does not match its key slot and starts with an empty state", PersistenceId);
         _journal = SealedJournal.Begin(
             PersistenceId, _vault.MasterKey, Entropy, LastSequenceNr + 1, isLost ? Now + UnreadableKept : default);
         WriteSlot(_journal.Slot(), isLost);
@@ -227,7 +226,7 @@ public abstract class SealedActor : EventSourcedActor, IWithTimers
         OnVerdict(verdict);
     }
 
-    /// <summary>Has <see cref="Collect"/> called, and what changed written.</summary>
+    /// <summary>Schedules a call of <see cref="Collect"/> and a write of the changes.</summary>
     protected void AskWrite()
     {
         if (!_isWriteAsked && !_isWriting)
@@ -282,7 +281,7 @@ public abstract class SealedActor : EventSourcedActor, IWithTimers
         if (_forgetting.Count > 0)
             AskWrite();
         TimeForgetting();
-        // The slot has made older events unreadable. Deleting them only wins room.
+        // The new key slot has made older events unreadable. Deleting them only frees space.
         if ((Clock.Agreed(Context.System) ?? default) < _journal.KeepsUntil)
             return;
         _unreadableTo = _journal.First - 1;

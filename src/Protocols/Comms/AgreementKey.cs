@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms;
 
-/// <summary>A pair of X25519 keys. Its secret half is wiped when it is disposed, and never shown.</summary>
+/// <summary>An X25519 key pair. The private key is never printed, and is wiped on disposal.</summary>
 public sealed class AgreementKey : IDisposable
 {
     readonly byte[] _secret;
@@ -20,13 +20,13 @@ public sealed class AgreementKey : IDisposable
 
     public void Write(CanonicalWriter writer) => writer.Raw(_secret);
 
-    /// <summary>False for a key of small order, and for a second spelling of a key, with which a handshake could be
-    /// played again.</summary>
+    /// <summary>False for a small-order key or a non-canonical encoding, which would allow a handshake
+    /// replay.</summary>
     public bool TryAgree(Bytes32 other, Span<byte> shared)
     {
         Span<byte> key = stackalloc byte[X25519.KeyBytes];
         other.CopyTo(key);
-        // Below 2^255 - 19, the lowest byte first.
+        // The little-endian value must be below 2^255 - 19.
         var isReduced = key[31] < 0x7f
             || key[31] == 0x7f && (key[1..31].ContainsAnyExcept((byte)0xff) || key[0] < 0xed);
         return isReduced && X25519.TryAgree(_secret, key, shared);

@@ -1,4 +1,4 @@
 namespace QuilActors.Protocols.Comms;
 
-/// <summary>So many new bytes that are fit for keys. A simulation draws them from its seed.</summary>
+/// <summary>A source of cryptographically secure random bytes. A simulation derives them from its seed.</summary>
 public delegate byte[] Entropy(int bytes);

@@ -1,9 +1,9 @@
 namespace QuilActors.Protocols.Comms;
 
-/// <summary>How the compositions are labelled that nobody has reviewed.</summary>
+/// <summary>Labels for the cryptographic constructions that have had no independent review.</summary>
 public static class Experiments
 {
-    /// <summary>Of the attribute Experimental: a program that uses such a type must say that it knows.</summary>
+    /// <summary>The diagnostic id of the Experimental attribute, which programs must suppress to opt in.</summary>
     public const string Diagnostic = "QA0001";
 
     /// <summary>The first line that their commands write to the error stream.</summary>

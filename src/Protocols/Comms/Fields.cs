@@ -3,8 +3,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms;
 
-/// <summary>The canonical encoding of what may be secret: unlike a buffer that is used again, this one is wiped.
-/// </summary>
+/// <summary>Canonical encoding of values that may be secret. The buffer is wiped and never pooled.</summary>
 public static class Fields
 {
     public static byte[] Join(Action<CanonicalWriter> write)
@@ -17,7 +16,7 @@ public static class Fields
     }
 
     /// <summary>Reads what this node stored itself.</summary>
-    /// <exception cref="InvalidDataException">It is of another form.</exception>
+    /// <exception cref="InvalidDataException">The data is malformed.</exception>
     public static T Split<T>(ReadOnlySpan<byte> stored, CanonicalRead<T> read)
     {
         var reader = new CanonicalReader(stored);

@@ -2,8 +2,8 @@ using System.Globalization;
 
 namespace QuilActors.Protocols.Comms;
 
-/// <summary>Where a core notes the parts of its state as they change. Its shell makes them durable before it carries
-/// out what the core asks for.</summary>
+/// <summary>A key-value sink in which a protocol core records changes to its state. The owning actor makes them durable
+/// before it performs the core's effects.</summary>
 public interface IParts
 {
     void Put(string name, ReadOnlySpan<byte> value);
@@ -11,7 +11,7 @@ public interface IParts
     void Erase(string name);
 }
 
-/// <summary>Names of parts of which there are many; they sort as their numbers do.</summary>
+/// <summary>Names of numbered parts, which sort in numeric order.</summary>
 static class PartNames
 {
     public static string Of(string kind, long number) => $"{kind}/{number:x16}";

@@ -9,7 +9,7 @@ public static class Kdf
 {
     public const int KeyBytes = 32;
 
-    /// <summary>SHA-256 of both.</summary>
+    /// <summary>SHA-256(tag || data).</summary>
     public static Bytes32 Hash(ReadOnlySpan<byte> tag, ReadOnlySpan<byte> data) => JoinedHash.Of(tag, data);
 
     /// <summary>HKDF with SHA-512.</summary>

@@ -2,8 +2,7 @@ using System.Buffers.Binary;
 
 namespace QuilActors.Protocols.Comms;
 
-/// <summary>A plaintext is its type, its length, its data and zeros up to one of four sizes: a ciphertext tells little
-/// of how much was said.</summary>
+/// <summary>Pads a plaintext (type, length, data) with zeros to one of four sizes, to hide its exact length.</summary>
 public static class Padding
 {
     public const int HeadBytes = 5;
@@ -29,7 +28,7 @@ public static class Padding
         padded[(HeadBytes + data.Length)..].Clear();
     }
 
-    /// <summary>Only for bytes whose tag was checked.</summary>
+    /// <summary>Call only on authenticated plaintext.</summary>
     public static bool TryRead(ReadOnlySpan<byte> padded, out byte type, out ReadOnlySpan<byte> data)
     {
         type = 0;

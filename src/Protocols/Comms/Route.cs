@@ -1,9 +1,9 @@
 namespace QuilActors.Protocols.Comms;
 
-/// <summary>The way of a private message.</summary>
+/// <summary>How a private message is transported.</summary>
 public enum Route : byte
 {
-    /// <summary>Over the connection of two nodes: who watches it sees that they talk.</summary>
+    /// <summary>Over the direct connection; an observer can see that the two nodes communicate.</summary>
     Mesh,
 
     /// <summary>Through the mixnet, receipts too.</summary>

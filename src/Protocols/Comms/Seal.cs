@@ -4,17 +4,17 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms;
 
-/// <summary>Bytes that only the owner of a key can read, without a session.</summary>
+/// <summary>Encryption without a session: anonymous public-key boxes and symmetric wrapping.</summary>
 public static class Seal
 {
-    /// <summary>Of <see cref="To"/>: a public key that is used once, and the tag.</summary>
+    /// <summary>The overhead of <see cref="To"/>: an ephemeral public key and the tag.</summary>
     public const int OverheadBytes = Bytes32.Length + Aead.TagBytes;
 
     const int WrapBytes = Aead.LongNonceBytes + Aead.TagBytes;
 
     static ReadOnlySpan<byte> ZeroNonce => [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0];
 
-    /// <summary>Shows neither sender nor recipient. Null when the key is none.</summary>
+    /// <summary>Encrypts to a public key, revealing neither sender nor recipient. Null if the key is invalid.</summary>
     public static byte[]? To(Bytes32 recipient, ReadOnlySpan<byte> plain, Entropy entropy)
     {
         using var once = AgreementKey.Create(entropy);
@@ -41,8 +41,8 @@ public static class Seal
         return isOpen ? plain : null;
     }
 
-    /// <summary>Under a secret key that may be used again: a nonce by chance, then XChaCha20-Poly1305.</summary>
-    /// <param name="place">Where it belongs; it opens nowhere else.</param>
+    /// <summary>Encrypts under a reusable symmetric key: a random nonce, then XChaCha20-Poly1305.</summary>
+    /// <param name="place">Associated data, which must match on decryption.</param>
     public static byte[] Wrap(
         ReadOnlySpan<byte> key, ReadOnlySpan<byte> plain, ReadOnlySpan<byte> place, Entropy entropy)
     {
@@ -52,7 +52,7 @@ public static class Seal
         return box;
     }
 
-    /// <summary>Null when key or place are others, or it was changed.</summary>
+    /// <summary>Null if the key or associated data is wrong, or the box was modified.</summary>
     public static byte[]? Unwrap(ReadOnlySpan<byte> key, ReadOnlySpan<byte> box, ReadOnlySpan<byte> place)
     {
         if (box.Length < WrapBytes)

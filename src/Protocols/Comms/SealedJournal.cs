@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms;
 
-/// <summary>An event that only its writer can read.</summary>
+/// <summary>An encrypted journal event.</summary>
 public sealed record SealedEvent(ReadOnlyMemory<byte> Box) : ICanonical<SealedEvent>
 {
     /// <summary>Its name and format in a journal.</summary>
@@ -16,9 +16,9 @@ public sealed record SealedEvent(ReadOnlyMemory<byte> Box) : ICanonical<SealedEv
     public static SealedEvent Read(ref CanonicalReader reader) => new(reader.Raw(reader.Remaining).ToArray());
 }
 
-/// <summary>A secret state as named parts, and its changes as events. Each event has a key of its own from a chain that
-/// only goes forward. Some events have all parts; the key slot names one of those with its place in the chain. Once the
-/// slot is overwritten nobody can read what came before, whatever copies of the journal there are.</summary>
+/// <summary>A forward-secure encrypted journal for state made of named parts. Each event has its own key from a one-way
+/// chain. Some events are snapshots of all parts, and the key slot holds the number and chain key of one. Once the slot
+/// is overwritten, earlier events are unreadable in every copy of the journal.</summary>
 public sealed class SealedJournal : IParts
 {
     const byte Version = 1;
@@ -37,10 +37,10 @@ public sealed class SealedJournal : IParts
         First = Next = next;
     }
 
-    /// <summary>Number of the newest event with all parts.</summary>
+    /// <summary>The number of the newest snapshot event.</summary>
     public long First { get; private set; }
 
-    /// <summary>Number of the event to come.</summary>
+    /// <summary>The number of the next event.</summary>
     public long Next { get; private set; }
 
     /// <summary>Events that could not be read are not deleted before then.</summary>
@@ -53,8 +53,8 @@ public sealed class SealedJournal : IParts
         string id, ReadOnlyMemory<byte> masterKey, Entropy entropy, long next, Instant keepsUntil = default)
         => new(id, masterKey, entropy, next, entropy(Kdf.KeyBytes)) { KeepsUntil = keepsUntil };
 
-    /// <summary>Null when the slot or an event behind it does not open, or one is missing.</summary>
-    /// <param name="last">The highest number that the journal has given.</param>
+    /// <summary>Null if the slot or a later event cannot be decrypted, or an event is missing.</summary>
+    /// <param name="last">The journal's highest sequence number.</param>
     public static SealedJournal? Open(
         string id, ReadOnlyMemory<byte> masterKey, Entropy entropy, ReadOnlySpan<byte> slot,
         IEnumerable<(long Number, SealedEvent Event)> events, long last)
@@ -118,14 +118,14 @@ public sealed class SealedJournal : IParts
         _changed.Clear();
         Span<byte> key = stackalloc byte[Kdf.KeyBytes];
         var place = Advance(key);
-        // The nonce is drawn: after a crash the same number, and so the same key, has other content.
+        // The nonce is random, because after a crash the same number and key may encrypt different content.
         var box = Seal.Wrap(key, plain, place, _entropy);
         CryptographicOperations.ZeroMemory(key);
         CryptographicOperations.ZeroMemory(plain);
         return new SealedEvent(box);
     }
 
-    /// <summary>The next event, with all parts, and the slot to be stored once the event is.</summary>
+    /// <summary>Returns a snapshot event, and the slot to store once that event is durable.</summary>
     public (SealedEvent Event, byte[] Slot) TakeAll()
     {
         var slot = SlotOfNext(hasEvent: true);
@@ -171,7 +171,7 @@ public sealed class SealedJournal : IParts
         return reader.Complete;
     }
 
-    /// <returns>What binds the event to its journal and number.</returns>
+    /// <returns>The associated data that binds the event to its journal and number.</returns>
     byte[] Advance(Span<byte> key)
     {
         Kdf.Step(_chainKey, key);

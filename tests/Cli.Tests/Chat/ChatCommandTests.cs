@@ -44,7 +44,7 @@ public sealed class ChatCommandTests(RunningNetwork network)
     [InlineData(2, "the message is empty", "send", "n2", " ")]
     [InlineData(2, "checksum", "who", "Qxaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa")]
     [InlineData(2, "not a group", "heal", "n2")]
-    [InlineData(5, "there is a node or group 'N2'", "create", "N2", "n3")]
+    [InlineData(5, "the name 'N2' is already taken", "create", "N2", "n3")]
     [InlineData(6, "quil up --nodes 6", "send", "n2", "hello", "--mix")]
     [InlineData(8, "not the safety number", "verify", "n2", "12345")]
     public async Task A_refusal_names_its_cause(int exit, string cause, params string[] arguments)

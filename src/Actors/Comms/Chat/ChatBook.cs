@@ -9,7 +9,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Comms.Chat;
 
-/// <param name="Key">Of the other node, or the id of the group.</param>
+/// <param name="Key">The other node's public key, or the group's id.</param>
 readonly record struct ChatId(bool IsGroup, Bytes32 Key)
 {
     public static ChatId Parse(string name)
@@ -23,8 +23,8 @@ sealed record Summary(
     ChatId Id, string Title, IReadOnlyList<Person> People, Route Route, Trust Trust, long Last, long Unread,
     int Waiting, string? Trouble);
 
-/// <summary>Contacts, groups and stored conversations put together as a user sees and names them. Others choose their
-/// names, so a name that two have means neither.</summary>
+/// <summary>Resolves names and builds the user's view of contacts, groups and stored conversations. Other nodes choose
+/// their own names, so an ambiguous name is refused.</summary>
 sealed class ChatBook(Person self)
 {
     const string ListHint = "see `quil chat ls`";
@@ -72,14 +72,14 @@ sealed class ChatBook(Person self)
         return fitting.Count switch
         {
             1 => null,
-            > 1 => new(CommsError.NameTaken, $"{fitting.Count} have the name '{text}'",
-                $"say which: {string.Join(", ", fitting.Select(LongNameOf).Order(StringComparer.Ordinal))}"),
+            > 1 => new(CommsError.NameTaken, $"{fitting.Count} nodes or groups have the name '{text}'",
+                $"use one of: {string.Join(", ", fitting.Select(LongNameOf).Order(StringComparer.Ordinal))}"),
             _ when AreAlike(text, self.Name) || (isAddress && address == self.Address)
                 => new(CommsError.UnknownName, $"{self.Name} is this node",
-                    "name another, or speak as one with --node"),
+                    "name another node, or send from another one with --node"),
             _ when !isAddress && text.Length > IdentityAddress.TextChars / 2
                 && AreAlike(text[..2], IdentityAddress.Prefix)
-                => new(CommsError.BadBody, fault!, "copy it again from `quil key ls` of its owner"),
+                => new(CommsError.BadBody, fault!, "copy it again from its owner's `quil key ls`"),
             _ => new(CommsError.UnknownName, $"no node or group is named '{text}'",
                 IsIdentityLost ? IdentityNotices.Own : ListHint),
         };
@@ -90,19 +90,19 @@ sealed class ChatBook(Person self)
         var refused = Find(text, out var id);
         contact = ContactOf(id)!;
         if (refused is not null || contact is null)
-            return refused ?? new(CommsError.UnknownName, $"'{text}' is no node of this network", ListHint);
+            return refused ?? new(CommsError.UnknownName, $"'{text}' is not a node of this network", ListHint);
         return Summaries.GetValueOrDefault(id) is { Trust: not Trust.Unverified, People: [var known] } summary
             && (summary.Trust == Trust.Changed || known.Address != contact.Address)
             ? Conversation.NotTheVerified(NameOf(id))
             : null;
     }
 
-    /// <summary>Null when lines can be sent.</summary>
+    /// <summary>Null if messages can be sent.</summary>
     public CommsRefused? WhyClosed(ChatId id)
         => !Contacts.IsMember
-            ? new(CommsError.NotMember, "only members of the network talk, and this node is none", "quil shard join")
+            ? new(CommsError.NotMember, "this node is not a network member, so it cannot chat", "quil shard join")
             : id.IsGroup && !IsMemberOf(id)
-            ? new(CommsError.NotMember, $"this node is no member of {NameOf(id)}", "an admin of the group can add it")
+            ? new(CommsError.NotMember, $"this node is not a member of {NameOf(id)}", "ask the group to add it")
             : !id.IsGroup && ContactOf(id) is null
             ? new(CommsError.NotMember, $"{NameOf(id)} has left the network", "see `quil shard members`")
             : null;
@@ -116,7 +116,7 @@ sealed class ChatBook(Person self)
             WhyClosed(id)?.Message ?? TroubleOf(id, group, summary));
     }
 
-    /// <summary>What the conversation is to tell its user, once.</summary>
+    /// <summary>The warnings that the conversation shows once.</summary>
     public IReadOnlyList<string> WarningsOf(ChatId id) => GroupOf(id) switch
     {
         { IsMember: false, Unsent: > 0 and var unsent } =>
@@ -137,7 +137,7 @@ sealed class ChatBook(Person self)
 
     public static bool AreAlike(string one, string other) => one.Equals(other, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Until the group has read its state, its conversation knows the members and queues the lines.</summary>
+    /// <summary>Until the group has recovered, the conversation supplies the members and queues messages.</summary>
     bool IsMemberOf(ChatId id) => GroupOf(id)?.IsMember ?? PeopleOf(id).Any(person => person.Address == self.Address);
 
     PersonView ViewOf(Person person, GroupInfo? group)
@@ -150,7 +150,7 @@ sealed class ChatBook(Person self)
             isSelf ? null : SafetyNumber.Of(self.Address, person.Address));
     }
 
-    /// <summary>Between two, a warning is shown only until there is a history to hold it.</summary>
+    /// <summary>In a direct chat, a warning is shown here only until there is a history to hold it.</summary>
     string? TroubleOf(ChatId id, GroupInfo? group, Summary? summary)
     {
         var warnings = group is not null || summary is null ? WarningsOf(id) : [];

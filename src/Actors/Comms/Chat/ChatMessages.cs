@@ -5,25 +5,25 @@ using QuilActors.Protocols.Comms.Groups;
 
 namespace QuilActors.Actors.Comms.Chat;
 
-/// <summary>/user/comms hands it to <c>chat</c>. Any of them may be answered by <see cref="CommsRefused"/>.</summary>
+/// <summary>A message that /user/comms routes to <c>chat</c>. The reply may be <see cref="CommsRefused"/>.</summary>
 public interface IChatMessage;
 
 /// <summary>Answered by a list of <see cref="ConversationView"/>.</summary>
 public sealed record ListConversations : IChatMessage;
 
-/// <summary>Answered by <see cref="ChatDone"/>.</summary>
+/// <summary>Creates a group. Answered by <see cref="ChatDone"/>.</summary>
 public sealed record FoundGroup(
     string Name, IReadOnlyList<string> Members, Route Route, GroupPolicy Policy = GroupPolicy.Admin) : IChatMessage;
 
-/// <summary>About one conversation. Answered by <see cref="ChatDone"/>, unless it says otherwise.</summary>
-/// <param name="With">Its name in either case, the address of a node, or an id.</param>
+/// <summary>A command for one conversation. Answered by <see cref="ChatDone"/> unless stated otherwise.</summary>
+/// <param name="With">The conversation's name (case-insensitive), a node's address, or an id.</param>
 public abstract record ChatOrder(string With) : IChatMessage;
 
 /// <summary>Answered by its <see cref="ConversationView"/>.</summary>
 public sealed record ShowConversation(string With) : ChatOrder(With);
 
 /// <summary>Answered by <see cref="ChatLines"/> with the new line, once that is stored.</summary>
-/// <param name="Route">Null for that of the conversation.</param>
+/// <param name="Route">Null for the conversation's usual route.</param>
 [Secret]
 public sealed record Say(string With, string Text, Route? Route) : ChatOrder(With);
 

@@ -16,10 +16,10 @@ namespace QuilActors.Actors.Comms.Chat;
 /// groups.</summary>
 sealed class ChatSupervisor : Keeper
 {
-    /// <summary>What waits until the contacts are known and the conversations have read their state.</summary>
+    /// <summary>Messages buffered until the contacts are known and the conversations have recovered.</summary>
     const int EarlyMax = 256;
 
-    /// <summary>Shorter than any asker waits: what it has given up on is not done later.</summary>
+    /// <summary>Shorter than any caller's timeout, so that an abandoned request is not executed later.</summary>
     static readonly TimeSpan EarlyPatience = Deadlines.Replica;
 
     readonly Person _self;
@@ -53,7 +53,7 @@ sealed class ChatSupervisor : Keeper
             Begin();
         });
         ReceiveAsync<GroupInfo>(OnGroupAsync);
-        // Groups that are starting tell of themselves.
+        // Groups that are still starting will announce themselves.
         Receive<CommsRefused>(_ => { });
         Receive<EarlyDue>(_ => LetEarlyOnesGo());
         Receive<object>(_ => !_isReady, Hold);
@@ -64,7 +64,7 @@ sealed class ChatSupervisor : Keeper
         ReceiveAsync<SessionLost>(lost => HandAsync(_book.IdOf(lost.Peer), lost));
         ReceiveAsync<PrivateReceived>(async came =>
         {
-            // Who has a new identity sends again under that one.
+            // A sender whose identity was replaced resends under the new one.
             if (came.Reader == Reader.Chat && _book.IdOf(came.From.Address) is { } id)
                 await HandAsync(id, came);
             else
@@ -138,7 +138,7 @@ sealed class ChatSupervisor : Keeper
             ?? await AskGroupsAsync(new AddToGroup(id.Key, contact.Card.Identity)),
         RemoveMember remove => MemberOf(id, remove.Member) is { } member
             ? await AskGroupsAsync(new RemoveFromGroup(id.Key, member.Address))
-            : new CommsRefused(CommsError.UnknownName, $"'{remove.Member}' is no member", "see `quil chat who`"),
+            : new CommsRefused(CommsError.UnknownName, $"'{remove.Member}' is not a member", "see `quil chat who`"),
         Heal => await AskGroupsAsync(new HealGroup(id.Key)),
         _ => await HandAsync(id, order),
     };
@@ -151,7 +151,7 @@ sealed class ChatSupervisor : Keeper
         var usual = _book.RouteOf(id);
         return id.IsGroup && (chosen ?? usual) != usual
             ? new(CommsError.BadBody, $"this group talks {(usual == Route.Mix ? "through the mix" : "over the mesh")}",
-                "a group keeps the route that it was made with; make another one")
+                "a group's route cannot be changed; create another group")
             : await WakeAsync(chosen ?? usual);
     }
 
@@ -162,7 +162,7 @@ sealed class ChatSupervisor : Keeper
     {
         var (name, members) = (found.Name.Trim(), new List<IdentityRecord>());
         if (_book.IsTaken(name))
-            return new CommsRefused(CommsError.NameTaken, $"there is a node or group '{name}'", "choose another name");
+            return new CommsRefused(CommsError.NameTaken, $"the name '{name}' is already taken", "choose another name");
         foreach (var member in found.Members.Where(member => !ChatBook.AreAlike(member.Trim(), _self.Name)))
         {
             if (_book.FindContact(member, out var contact) is { } refused)

@@ -11,12 +11,12 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Comms.Chat;
 
-/// <summary>To a conversation: who is in it now.</summary>
-/// <param name="Group">Null between two nodes.</param>
+/// <summary>Gives a conversation its current participants.</summary>
+/// <param name="Group">Null in a direct chat.</param>
 sealed record Company(IReadOnlyList<Person> People, GroupInfo? Group, IReadOnlyList<string> Warnings)
     : IDeadLetterSuppression;
 
-/// <summary>The shell of a <see cref="Conversation"/>.</summary>
+/// <summary>The actor that runs and persists one <see cref="Conversation"/>.</summary>
 sealed class ConversationActor : SealedActor
 {
     static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(2), FirstReminder = TimeSpan.FromMinutes(10);
@@ -26,7 +26,7 @@ sealed class ConversationActor : SealedActor
     readonly IActorRef _comms;
     readonly Shelves _shelves = new(Context.System.Events().Journal!);
 
-    /// <summary>Routes on which a line is being handed over, or waits for its next try.</summary>
+    /// <summary>Routes with a message that is being submitted or awaits a retry.</summary>
     readonly HashSet<Route> _busy = [];
     Conversation _conversation = null!;
     string? _trouble;
@@ -108,7 +108,7 @@ sealed class ConversationActor : SealedActor
         TimeReminder();
     }
 
-    /// <summary>Ever more seldom, down to one a week: each waits in the session for a peer that is away.</summary>
+    /// <summary>Backs off to one reminder a week, because each stays queued while the peer is offline.</summary>
     void TimeReminder()
     {
         var due = new ReminderDue();
@@ -127,7 +127,7 @@ sealed class ConversationActor : SealedActor
         WhenStored(() => Context.Parent.Tell(summary));
     }
 
-    // Behind the summary: who asks the parent next sees what it has done.
+    // The reply follows the summary, so the caller's next query to the parent sees the change.
     void Answer(object answer)
     {
         var asker = Sender;
@@ -137,7 +137,7 @@ sealed class ConversationActor : SealedActor
 
     void OnCompany(Company company)
     {
-        // Until a group has a key its lines stay here, where the user sees them wait.
+        // Until the group has a key, messages stay here, where the user sees them as pending.
         _hasCompany = company.Group is null or { IsMember: true, HasKey: true };
         if (company.Group is { } group)
             _conversation.OnGroup(group.Name, group.Route, company.People, Now);
@@ -185,7 +185,7 @@ sealed class ConversationActor : SealedActor
         }
         _conversation.Hear(_conversation.Title, default, came.Route, remark, Now);
         var receipt = new SendPrivate(came.From.Address, came.Route, Reader.Chat, Fields.Join(remark.Receipt.Write), 0);
-        // Until the receipt is queued the session shows the line again. If it finds no room, its speaker will.
+        // The session redelivers until the receipt is queued. If the outbox is full, the author will resend.
         WhenStored(() => _ = _comms.Ask<object>(receipt, Deadlines.Write)
             .PipeTo(session, success: _ => taken, failure: _ => new PrivateTaken(0)));
     }
@@ -239,6 +239,6 @@ sealed class ConversationActor : SealedActor
 
     sealed record ReminderDue;
 
-    /// <param name="Last">0 when it failed: it is tried again with the next change.</param>
+    /// <param name="Last">0 on failure; the next change triggers a retry.</param>
     sealed record Shelved(long Last) : IDeadLetterSuppression;
 }

@@ -5,11 +5,11 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Comms.Chat;
 
-/// <summary>The older lines of conversations in the journal: a stream for each shelf, an event for each page. Nobody
-/// replays them; they are read by number.</summary>
+/// <summary>Stores older chat messages in the journal: one stream per archive, one event per page. Pages are read by
+/// number and never replayed.</summary>
 sealed class Shelves(IJournal journal)
 {
-    /// <summary>A page that is there already stays.</summary>
+    /// <summary>Does not overwrite an existing page.</summary>
     public async Task<bool> TryPutAsync(Shelf shelf, long page, SealedEvent box, Instant now)
     {
         if (await journal.Highest(IdOf(shelf)) >= page)

@@ -17,13 +17,13 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Comms.Contacts;
 
 /// <summary>Another member of the network.</summary>
-/// <param name="IsHere">Connected, and not silent.</param>
+/// <param name="IsHere">Connected and responsive.</param>
 public sealed record Contact(Card Card, PeerId Peer, bool IsHere)
 {
     public IdentityAddress Address => Card.Identity.Address;
 }
 
-/// <summary>Told to /user/comms whenever it changes, from the first <see cref="WantContacts"/> on.</summary>
+/// <summary>The contacts. Sent to /user/comms on every change after the first <see cref="WantContacts"/>.</summary>
 /// <param name="IsMember">Whether this node is a contact of the others.</param>
 public sealed record ContactList(IReadOnlyList<Contact> Items, bool IsMember) : IDeadLetterSuppression
 {
@@ -42,9 +42,9 @@ sealed record WantContacts;
 /// <summary>To the groups: this identity has a newer card, as it has after a restore.</summary>
 sealed record CardRenewed(IdentityAddress Peer);
 
-/// <summary>/user/comms/contacts: whom this node can talk to. Those are the members of the chain, since strangers could
-/// be many. It does nothing in a node that never talks. Any member can write an old card over a new one, so the newest
-/// that was seen is stored, and each node is asked for its own when it connects.</summary>
+/// <summary>/user/comms/contacts: tracks the nodes that this one can message. Only members qualify, which bounds their
+/// number. Idle until the node first chats. Any member can overwrite a card with an older one, so the newest card seen
+/// is stored, and each node is asked for its own when it connects.</summary>
 sealed class ContactsActor : SealedActor
 {
     /// <summary>Any request is answered with the node's card.</summary>
@@ -100,7 +100,7 @@ sealed class ContactsActor : SealedActor
                 Learn(member, answer.Payload.Span);
             Tell();
         });
-        // It is asked again at the next look.
+        // The next poll retries.
         Command<RequestFailed>(_ => { });
     }
 

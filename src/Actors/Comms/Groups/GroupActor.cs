@@ -10,14 +10,14 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Comms.Groups;
 
-/// <summary>The shell of one <see cref="Group"/> and its <see cref="GroupSync"/>. Nothing leaves it before the state
-/// behind it is stored.</summary>
+/// <summary>Runs one <see cref="Group"/> and its <see cref="GroupSync"/>. Output is sent only after the state that
+/// produced it is stored.</summary>
 sealed class GroupActor : SealedActor, IParts
 {
     static readonly TimeSpan RepeatMin = TimeSpan.FromSeconds(2);
     static readonly TimeSpan RepeatMax = TimeSpan.FromMinutes(1);
 
-    /// <summary>How long an actor without a state waits for a charter.</summary>
+    /// <summary>How long an actor without state waits for the group's charter.</summary>
     static readonly TimeSpan EmptyKept = TimeSpan.FromHours(1);
 
     readonly Bytes32 _id;
@@ -25,10 +25,10 @@ sealed class GroupActor : SealedActor, IParts
     readonly IActorRef _comms;
     readonly GroupSettings _settings;
 
-    /// <summary>The names of all that is stored, to be erased at the end.</summary>
+    /// <summary>The names of all stored parts, which are erased when the group ends.</summary>
     readonly HashSet<string> _parts = [];
 
-    /// <summary>One for each member: a second could overtake a first that its session did not take.</summary>
+    /// <summary>One packet in flight per member: a second could overtake a first that the session refused.</summary>
     readonly Dictionary<IdentityAddress, Offer> _offers = [];
     Group? _group;
     GroupSync? _sync;
@@ -146,7 +146,7 @@ sealed class GroupActor : SealedActor, IParts
         _group ??= Group.Join(_self, packet, _settings, Entropy, Now);
         _sync ??= _group is null ? null : new(_group, null);
         if (_sync?.OnPacket(from, packet, Now) is { } error and not CommsError.Replay)
-            Log.Debug("{0}: a letter of {1} is refused", error, from.ToShortString());
+            Log.Debug("{0}: rejected a group message from {1}", error, from.ToShortString());
     }
 
     void OnAnswer(long ticket, bool isQueued)

@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Comms.Groups;
 
-/// <summary>The groups of an identity, each with the one who brought it.</summary>
+/// <summary>The persistent list of an identity's groups, each with its inviter.</summary>
 sealed class GroupIndex : SealedActor
 {
     const byte Version = 1;
@@ -33,13 +33,13 @@ sealed class GroupIndex : SealedActor
         return (reader.B32(), new(reader.B32()));
     }
 
-    /// <param name="First">For the group's actor, which must store nothing before a restart would find it.</param>
+    /// <param name="First">The group actor's first message, held back until a restart would find the group.</param>
     internal sealed record Enlist(Bytes32 Group, IdentityAddress Inviter, object First, IActorRef Sender);
 
     internal sealed record Enlisted(Enlist Entry);
 
     internal sealed record Delist(Bytes32 Group);
 
-    /// <summary>Told to the parent at each start.</summary>
+    /// <summary>Sent to the parent at each start.</summary>
     internal sealed record Listed(IReadOnlyList<(Bytes32 Group, IdentityAddress Inviter)> Groups);
 }

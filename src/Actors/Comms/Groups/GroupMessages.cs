@@ -6,42 +6,41 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Comms.Groups;
 
-/// <summary>/user/comms hands it to <c>groups</c>. Any of them may be answered by <see cref="CommsRefused"/>.</summary>
+/// <summary>A message that /user/comms routes to <c>groups</c>. The reply may be <see cref="CommsRefused"/>.</summary>
 public interface IGroupsMessage;
 
-/// <summary>It is about one group.</summary>
+/// <summary>A request that concerns one group.</summary>
 public interface IGroupWish : IGroupsMessage
 {
     Bytes32 Group { get; }
 }
 
 /// <summary>Answered by <see cref="GroupInfo"/> once it is stored, before the members have a key.</summary>
-/// <param name="Route">Of all that the members send each other.</param>
+/// <param name="Route">The route of all traffic between the members.</param>
 public sealed record CreateGroup(string Name, IReadOnlyList<IdentityRecord> Others, Route Route) : IGroupsMessage
 {
-    /// <summary>Under <see cref="GroupPolicy.Majority"/> a wish to add or remove another is a vote.</summary>
+    /// <summary>Under <see cref="GroupPolicy.Majority"/>, a request to add or remove someone is a vote.</summary>
     public GroupPolicy Policy { get; init; }
 }
 
-/// <summary>Answered by <see cref="GroupInfo"/> once the wish is stored, as are the next three.</summary>
+/// <summary>Answered by <see cref="GroupInfo"/> once the request is stored, as are the next three.</summary>
 public sealed record AddToGroup(Bytes32 Group, IdentityRecord Member) : IGroupWish;
 
-/// <summary>Who names itself leaves.</summary>
+/// <summary>Removes a member. A member leaves by naming itself.</summary>
 public sealed record RemoveFromGroup(Bytes32 Group, IdentityAddress Member) : IGroupWish;
 
-/// <summary>Begins a new epoch, which a stolen state does not open.</summary>
+/// <summary>Starts a new epoch, which cannot be decrypted with previously stolen state.</summary>
 public sealed record HealGroup(Bytes32 Group) : IGroupWish;
 
-/// <summary>Up to <see cref="Padding.DataBytesMax"/> for all other members; it waits while the group has no key.
-/// </summary>
+/// <summary>Sends up to <see cref="Padding.DataBytesMax"/> to all other members; queued until there is a key.</summary>
 [Secret]
 public sealed record SendToGroup(Bytes32 Group, ReadOnlyMemory<byte> Data) : IGroupWish;
 
 /// <summary>The Sender gets a <see cref="GroupInfo"/> of each group.</summary>
 public sealed record ListGroups : IGroupsMessage;
 
-/// <summary>Also told to /user/comms when a group's actor has started, and whenever it differs from the last.</summary>
-/// <param name="Trouble">Whom the group waits for, or who was caught at what; null when all is well.</param>
+/// <summary>A group's status. Also sent to /user/comms when the group's actor starts and on every change.</summary>
+/// <param name="Trouble">Whom the group waits for, or who misbehaved and how; null if all is well.</param>
 public sealed record GroupInfo(
     Bytes32 Id, string Name, Route Route, IReadOnlyList<IdentityRecord> Members, IReadOnlyList<IdentityAddress> Admins,
     uint Epoch, bool HasKey, bool IsMember, string? Trouble)
@@ -50,8 +49,8 @@ public sealed record GroupInfo(
     internal int Unsent { get; init; }
 }
 
-/// <summary>Told to /user/comms, again and again until the Sender has <see cref="GroupTaken"/>; only then comes the
-/// next. Those of one member come in its order.</summary>
+/// <summary>A received group message, redelivered to /user/comms until the Sender gets <see cref="GroupTaken"/>. Only
+/// then is the next one delivered. Each member's messages arrive in order.</summary>
 [Secret]
 public sealed record GroupReceived(Bytes32 Group, IdentityAddress From, ReadOnlyMemory<byte> Data, long Number);
 

@@ -18,18 +18,18 @@ public sealed class GroupSupervisor : Keeper
     const int EarlyMax = 1_000;
 
     static readonly CommsRefused NotReady = new(
-        CommsError.NotReady, "the journal of the groups cannot be used just now", "try again; the node's log says why");
+        CommsError.NotReady, "the group journal is temporarily unavailable", "try again; see `quil log` for the cause");
 
     readonly IdentityKeys _self;
     readonly Vault _vault;
     readonly IActorRef _comms;
     readonly GroupSettings _settings;
 
-    /// <summary>Also of the groups that are on their way into the index.</summary>
+    /// <summary>Includes groups that are still being written to the index.</summary>
     readonly Dictionary<Bytes32, IdentityAddress> _inviters = [];
     readonly SortedSet<Bytes32> _listed = [];
 
-    /// <summary>What came before the index was read; then null.</summary>
+    /// <summary>Messages buffered until the index is loaded; null afterwards.</summary>
     List<(object Message, IActorRef Sender)>? _early = [];
 
     GroupSupervisor(IdentityKeys self, Vault vault, IActorRef comms, GroupSettings settings)
@@ -53,7 +53,7 @@ public sealed class GroupSupervisor : Keeper
             Release(delist.Group.ToString());
             Find(IndexName)?.Tell(delist);
         });
-        // The answers to asking back, which the next packet repeats if need be.
+        // Replies to a request for lost state; the next packet repeats the request if needed.
         Receive<PrivateQueued>(_ => { });
         Receive<PrivateRefused>(_ => { });
     }
@@ -61,12 +61,12 @@ public sealed class GroupSupervisor : Keeper
     internal static CommsRefused Unknown { get; } = new(
         CommsError.UnknownName, "this node knows no such group", "create it, or ask its admin to add you");
 
-    /// <param name="comms">Is told <see cref="SendPrivate"/>, <see cref="GroupInfo"/> and <see cref="GroupReceived"/>.
-    /// </param>
+    /// <param name="comms">Gets <see cref="SendPrivate"/>, <see cref="GroupInfo"/> and
+    /// <see cref="GroupReceived"/>.</param>
     public static Props Props(IdentityKeys self, Vault vault, IActorRef comms, GroupSettings settings)
         => NodeProps.Of(() => new GroupSupervisor(self, vault, comms, settings));
 
-    /// <summary>A packet of a group that this node does not know: it may have lost its state.</summary>
+    /// <summary>Asks the sender about a group that this node does not know, in case it lost its state.</summary>
     internal static void AskBack(PrivateReceived received, IActorRef comms)
     {
         if (GroupPacket.AskBack(received.Data.Span) is { } packet)

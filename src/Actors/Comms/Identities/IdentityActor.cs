@@ -15,9 +15,9 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Comms.Identities;
 
-/// <summary>/user/comms/identity: keeps the node's <see cref="Keyring"/>, makes the first identity, and sends what the
-/// ring wants frames to have. It looks at the chain for each question, each slot while something is under way, and else
-/// just often enough to warn of a recovery.</summary>
+/// <summary>/user/comms/identity: stores the node's <see cref="Keyring"/>, creates the first identity, and submits the
+/// keyring's requests to the chain. It reads the chain for each query, every slot while a request is pending, and
+/// otherwise just often enough to warn of a recovery.</summary>
 public sealed class IdentityActor : SealedActor, IInspectable
 {
     const string Part = "keyring", ReplacementPart = "replacement";
@@ -29,10 +29,10 @@ public sealed class IdentityActor : SealedActor, IInspectable
     static readonly TimeSpan FirstWatch = TimeSpan.FromMinutes(1), WatchEvery = TimeSpan.FromMinutes(10);
 
     static readonly CommsRefused NotInStep = new(
-        CommsError.NotReady, "this node is not in step with the chain", "see `quil status`, then try again");
+        CommsError.NotReady, "this node is not in sync with the chain", "see `quil status`, then try again");
 
     static readonly CommsRefused NotForThisNode = new(
-        CommsError.BadKey, "the identity is not sealed to the one in use here", "try again");
+        CommsError.BadKey, "the identity is not encrypted to this node's current identity", "try again");
 
     readonly IActorRef _consensus;
     readonly Genesis _genesis;
@@ -159,10 +159,10 @@ public sealed class IdentityActor : SealedActor, IInspectable
         if (_ring.Find(address) is not { } held)
             return Keyring.Unknown(address);
         if (export.IsForRecoveryOnly && held.Clique.IsEmpty)
-            return new CommsRefused(CommsError.NotAllowed, $"{address} has no key for recovery", "back up all of it");
+            return new CommsRefused(CommsError.NotAllowed, $"{address} has no recovery key", "make a full backup");
         return (export.IsForRecoveryOnly ? held.ForRecoveryOnly() : held).SealTo(export.To, Entropy) is { } box
             ? new SealedKeyView(box)
-            : new CommsRefused(CommsError.BadKey, "nothing can be sealed to this key", "name an X25519 public key");
+            : new CommsRefused(CommsError.BadKey, "cannot encrypt to this key", "use a valid X25519 public key");
     }
 
     void Store()
@@ -233,6 +233,6 @@ public sealed class IdentityActor : SealedActor, IInspectable
 
     sealed record LookDue;
 
-    /// <param name="Question">Null for a look of the actor's own.</param>
+    /// <param name="Question">Null for a periodic poll.</param>
     sealed record Looked(IIdentityMessage? Question, SuccessionsRead Read) : IDeadLetterSuppression;
 }

@@ -5,28 +5,28 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Comms.Identities;
 
-/// <summary>/user/comms hands it to <c>identity</c>.</summary>
+/// <summary>A message that /user/comms routes to <c>identity</c>.</summary>
 public interface IIdentityMessage;
 
-/// <summary>Told to /user/comms once it is stored: at the start, and when another identity takes its place.</summary>
+/// <summary>The current identity. Sent to /user/comms once stored: at the start, and when it is replaced.</summary>
 public sealed record IdentityInUse(IdentityKeys Keys);
 
 /// <summary>Answered by an <see cref="ItemList{T}"/> of <see cref="KeyView"/>, the one in use first.</summary>
 public sealed record ListIdentities : IIdentityMessage;
 
-/// <summary>Anybody's. Answered by <see cref="KeyView"/>.</summary>
+/// <summary>Looks up any identity, local or not. Answered by <see cref="KeyView"/>.</summary>
 /// <param name="Address">Null, here and below, for the one in use.</param>
 public sealed record ShowIdentity(IdentityAddress? Address) : IIdentityMessage;
 
 /// <summary>Answered by <see cref="SealedKeyView"/> or <see cref="CommsRefused"/>.</summary>
-/// <param name="To">The X25519 key of who asks: no secret is in a message or on a wire in clear.</param>
+/// <param name="To">The caller's X25519 key, so that no message carries a secret in plaintext.</param>
 public sealed record ExportIdentity(IdentityAddress? Address, Bytes32 To, bool IsForRecoveryOnly) : IIdentityMessage;
 
-/// <summary>Puts a new one in use that has nothing to do with the last. This and all below are answered by
-/// <see cref="CommsRefused"/>, or once they are stored by the <see cref="KeyView"/> of whom they are about.</summary>
+/// <summary>Switches to a new identity, unrelated to the previous one. This and the commands below are answered by
+/// <see cref="CommsRefused"/> or, once stored, by the affected identity's <see cref="KeyView"/>.</summary>
 public sealed record CreateIdentity(bool HasRecoveryKey = true) : IIdentityMessage;
 
-/// <param name="Box">A <see cref="HeldIdentity"/>, sealed to the one in use.</param>
+/// <param name="Box">A <see cref="HeldIdentity"/>, encrypted to the current identity.</param>
 public sealed record RestoreIdentity(ReadOnlyMemory<byte> Box) : IIdentityMessage;
 
 /// <summary>See <see cref="Keyring.Rotate"/>.</summary>
@@ -38,7 +38,7 @@ public sealed record RecoverIdentity(ReadOnlyMemory<byte> Box) : IIdentityMessag
 
 public sealed record VetoRecovery(IdentityAddress? Address) : IIdentityMessage;
 
-/// <summary>Erases the secrets of a former one.</summary>
+/// <summary>Erases the secrets of a former identity.</summary>
 public sealed record RemoveIdentity(IdentityAddress? Address) : IIdentityMessage;
 
 /// <summary>To /user/comms: the node lost its stored identity, and made this one in its place.</summary>

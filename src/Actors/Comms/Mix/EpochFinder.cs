@@ -7,7 +7,7 @@ namespace QuilActors.Actors.Comms.Mix;
 /// <summary>The epoch as of the head, or why this node is in none.</summary>
 sealed record EpochFound(MixEpoch? Epoch, CommsRefused? Refusal);
 
-/// <summary>Asks the chain who mixes.</summary>
+/// <summary>Derives the mix's members and committee from the chain.</summary>
 static class EpochFinder
 {
     static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(4);
@@ -27,7 +27,7 @@ static class EpochFinder
                 $"quil up --nodes {rules.CommitteeSize}");
         }
         if (members.All(member => member.PublicKey != ports.Identity.PublicKey))
-            return Unavailable("only members take part in the mix, and this node is none", "quil shard join");
+            return Unavailable("this node is not a member, and only members can use the mix", "quil shard join");
         var number = MixEpoch.NumberAt(ring.Head);
         ReadOnlyMemory<byte> chance = default;
         if (members.Count > rules.CommitteeSize)

@@ -10,14 +10,14 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Comms.Mix;
 
-/// <summary>/user/mix: owns the <see cref="MixRounds"/> and the lines to the other members. It takes
+/// <summary>/user/mix: owns the <see cref="MixRounds"/> and the send queues to other members. It handles
 /// <see cref="SendMixed"/>, <see cref="WakeMix"/> and <see cref="GetMixStats"/>, and publishes
-/// <see cref="BatchMixed"/>, <see cref="BatchEnded"/> and <see cref="MemberBlamed"/>. It stores nothing. Asleep it has
-/// no timer and no child.</summary>
+/// <see cref="BatchMixed"/>, <see cref="BatchEnded"/> and <see cref="MemberBlamed"/>. It stores nothing, and has no
+/// timer or child while asleep.</summary>
 [Experimental(Experiments.Diagnostic)]
 public sealed class MixActor : ReceiveActor, IWithTimers, IInspectable
 {
-    /// <summary>Questions and tickets that wait for the chain's answer; one more is refused.</summary>
+    /// <summary>The most queries and tickets that may wait for the chain's reply; further ones are refused.</summary>
     const int HeldMax = 1_024;
 
     const int HeldBytesMax = 1_024;
@@ -117,7 +117,7 @@ public sealed class MixActor : ReceiveActor, IWithTimers, IInspectable
         GoOn();
     });
 
-    /// <summary>Asleep the node does not follow the chain, and has to ask it first.</summary>
+    /// <summary>While asleep the mix does not follow the chain, so it has to query it first.</summary>
     void OnQuestion(object question)
     {
         if (_rounds.Epoch is not null || _held.Count >= HeldMax
@@ -140,7 +140,7 @@ public sealed class MixActor : ReceiveActor, IWithTimers, IInspectable
                 request.Lent?.GiveBack();
                 var isTaken = Letter.TryRead(bytes, out var letter)
                     && _rounds.TryAccept(MixLines.KeyOf(request.From), letter, Now);
-                asker.Tell(isTaken ? new SendResponse(default) : new RefuseRequest("of no batch of this node"));
+                asker.Tell(isTaken ? new SendResponse(default) : new RefuseRequest("unknown mix batch"));
                 break;
             case GetMixStats:
                 asker.Tell(new MixStats(_settings, Phase, _rounds.Epoch, _refusal, _rounds.Waiting, _rounds.Tally));
@@ -166,7 +166,7 @@ public sealed class MixActor : ReceiveActor, IWithTimers, IInspectable
     void OnFound(EpochFound found)
     {
         _isLooking = false;
-        // A chain that is busy has the members that it had.
+        // If the chain is busy, keep the last known members.
         if (found != EpochFinder.NotReady || _rounds.Epoch is null)
             (_rounds.Epoch, _refusal) = found;
         foreach (var (question, asker) in _held)
@@ -206,7 +206,7 @@ public sealed class MixActor : ReceiveActor, IWithTimers, IInspectable
             EndEpoch();
         }
         _settings.Metrics?.Set(_rounds.Tally);
-        // One that stands is left to ring: it has the chain asked.
+        // A running timer is not moved, because its firing refreshes the epoch from the chain.
         Timers.Stand(new Due(), ref _timer, _timer ?? _rounds.Deadline(now), now);
     }
 

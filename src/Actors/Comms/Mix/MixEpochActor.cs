@@ -5,7 +5,7 @@ using QuilActors.Protocols.Comms.Mix;
 
 namespace QuilActors.Actors.Comms.Mix;
 
-/// <summary>mix/epoch-N: the batches of one committee. A batch stays until the next begins, for late letters.</summary>
+/// <summary>mix/epoch-N: one committee's batches. Each lives until the next starts, to handle late messages.</summary>
 sealed class MixEpochActor : ReceiveActor, IInspectable
 {
     readonly MixEpoch _epoch;
@@ -33,7 +33,7 @@ sealed class MixEpochActor : ReceiveActor, IInspectable
         });
     }
 
-    /// <summary>The end of a batch that cannot tell how far it came.</summary>
+    /// <summary>The result for a batch whose actor stopped at an unknown point.</summary>
     public static BatchEnded Stopped(long batch) => new(batch, MixAbort.Stopped) { HasSent = true };
 
     public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>

@@ -6,16 +6,16 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Comms.Mix;
 
-/// <summary>The letters on their way to each member. Requests may overtake each other and letters must not, so the next
-/// goes when the last was answered. Those of older batches are dropped: a line holds two batches at most.</summary>
+/// <summary>A send queue of mix messages for each member. Requests can be reordered, so the next is sent only after the
+/// previous one is answered. A queue holds at most two batches; older messages are dropped.</summary>
 sealed class MixLines(IActorRef net, IActorRef owner, TimeSpan deadline)
 {
     public const string Protocol = "/quilactors/mix/1";
 
-    /// <summary>The first of each is under way.</summary>
+    /// <summary>The head of each queue is in flight.</summary>
     readonly Dictionary<PeerId, List<Letter>> _lines = [];
 
-    /// <summary>Zero, which is no member's, for a peer with another kind of key.</summary>
+    /// <summary>The peer's Ed25519 key; zero, which matches no member, for other key types.</summary>
     public static Bytes32 KeyOf(PeerId peer)
         => peer.TryGetPublicKey(out var key) && key.Type == KeyType.Ed25519 ? new Bytes32(key.Data.Span) : default;
 
@@ -41,7 +41,7 @@ sealed class MixLines(IActorRef net, IActorRef owner, TimeSpan deadline)
         SendFirst(peer, line);
     }
 
-    /// <returns>The batch whose letters were lost.</returns>
+    /// <returns>The batch whose messages were lost.</returns>
     public long? OnFailure(PeerId peer)
     {
         if (!_lines.TryGetValue(peer, out var line))

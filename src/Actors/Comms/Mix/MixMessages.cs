@@ -3,22 +3,22 @@ using QuilActors.Protocols.Comms.Mix;
 
 namespace QuilActors.Actors.Comms.Mix;
 
-/// <summary>To /user/mix: one slot in a batch to come. It is not answered and not stored: a sender that gets no receipt
-/// from its peer sends again.</summary>
+/// <summary>To /user/mix: fills one slot of a future batch. Neither answered nor stored: the sender retries if its peer
+/// returns no receipt.</summary>
 /// <param name="Box">Made by <see cref="Seal.To"/>, of exactly <see cref="BoxBytes"/>.</param>
 public sealed record SendMixed(ReadOnlyMemory<byte> Box)
 {
     public const int BoxBytes = 1_005;
 }
 
-/// <summary>On the event stream: all boxes of a batch, cover among them. Each node tries its key on each.</summary>
+/// <summary>On the event stream: a batch's boxes, including cover traffic. Each node tries to decrypt all.</summary>
 public sealed record BatchMixed(IReadOnlyList<ReadOnlyMemory<byte>> Boxes);
 
-/// <summary>To /user/mix: have rounds run. Answered by <see cref="MixAwake"/>, or by <see cref="CommsRefused"/> where
+/// <summary>To /user/mix: starts the rounds. Answered by <see cref="MixAwake"/>, or by <see cref="CommsRefused"/> if
 /// the mix is off or the network has too few members for a committee.</summary>
 public sealed record WakeMix;
 
-/// <param name="Round">From one batch to the next.</param>
+/// <param name="Round">The interval between batches.</param>
 public sealed record MixAwake(TimeSpan Round);
 
 /// <summary>To /user/mix; it wakes nothing. Answered by <see cref="MixStats"/>.</summary>

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Comms.Mix;
 
 namespace QuilActors.Actors.Comms.Mix;
 
-/// <summary>What the mix counts; nothing of it tells real boxes from cover. Safe to share.</summary>
+/// <summary>The mix's metrics. None distinguishes real boxes from cover traffic. Thread-safe.</summary>
 public sealed class MixMetrics
 {
     volatile MixTally _tally = new();
@@ -14,9 +14,9 @@ public sealed class MixMetrics
             description: "Slots of the newest batch that other nodes filled.");
         meter.CreateObservableCounter("quil_mix_batches_total",
             () => (Measurement<long>[])[Batches(_tally.Mixed, "mixed"), Batches(_tally.Aborted, "aborted")],
-            description: "Batches of the mix, by their end.");
+            description: "Mix batches, by result.");
         meter.CreateObservableCounter("quil_mix_blames_total", () => _tally.Blamed,
-            description: "Members that their own signature convicted of cheating in a batch.");
+            description: "Members whose own signatures proved that they cheated in a batch.");
     }
 
     internal void Set(MixTally tally) => _tally = tally;

@@ -18,7 +18,7 @@ public sealed record MixSettings
 {
     public MixRun Run { get; init; }
 
-    /// <summary>How long rounds go on after a demand.</summary>
+    /// <summary>How long rounds continue after the last demand.</summary>
     public TimeSpan Awake { get; init; } = TimeSpan.FromMinutes(5);
 
     public MixRules Rules { get; init; } = new() { BoxBytes = SendMixed.BoxBytes };
@@ -26,6 +26,6 @@ public sealed record MixSettings
     public MixMetrics? Metrics { get; init; }
 }
 
-/// <summary>What /user/mix needs of its node.</summary>
+/// <summary>The dependencies of /user/mix.</summary>
 public sealed record MixPorts(
     NodeIdentity Identity, SignatureScheme Signatures, Entropy Entropy, IActorRef Net, IActorRef Chain);

@@ -10,7 +10,7 @@ using QuilActors.Protocols.Comms.Sessions;
 
 namespace QuilActors.Actors.Comms.Sessions;
 
-/// <summary>/user/comms hands it to <c>post</c>.</summary>
+/// <summary>A message that /user/comms routes to <c>post</c>.</summary>
 public interface IPostMessage;
 
 /// <summary>Not answered: the peer's receipt is the answer.</summary>
@@ -19,7 +19,7 @@ public sealed record SendPacket(IdentityAddress To, Route Route, Packet Packet) 
 /// <summary>Answered as a <see cref="SendRequest"/> is.</summary>
 public sealed record FetchOneTimeKey(Contact Of) : IPostMessage;
 
-/// <summary>It is known to be from this contact.</summary>
+/// <summary>A received packet, authenticated as coming from this contact.</summary>
 public sealed record PacketCame(IdentityAddress From, Route Route, Packet Packet) : ISessionsMessage;
 
 /// <summary>/user/comms/post: carries packets to and from contacts, over their connection or through the mix.</summary>
@@ -27,7 +27,7 @@ sealed class PostActor : ReceiveActor, IInspectable
 {
     public const string PacketProtocol = "/quilactors/qa1/1", OneTimeKeyProtocol = "/quilactors/prekey/1";
 
-    /// <summary>What comes before the contacts are known. Its sender repeats what finds no room.</summary>
+    /// <summary>Messages buffered until the contacts are known. Senders retry those that do not fit.</summary>
     const int EarlyMax = 64;
 
     static readonly byte[] OneByte = [0];
@@ -47,7 +47,7 @@ sealed class PostActor : ReceiveActor, IInspectable
         Receive<ContactList>(OnContacts);
         Receive<BatchMixed>(batch =>
         {
-            // All nodes alike: one that began to ask for cards only with a box of its own would show itself.
+            // Every node does this: fetching cards only on receiving a box would reveal the recipient.
             if (_contacts is null)
                 Context.Parent.Tell(new WantContacts());
             foreach (var packet in batch.Boxes.Select(box => _parcels.Unpack(box.Span)).OfType<byte[]>())
@@ -98,7 +98,7 @@ sealed class PostActor : ReceiveActor, IInspectable
     {
         if (request.ProtocolId == PacketProtocol)
         {
-            // Before it is looked at: neither the answer nor its time tells what became of it.
+            // Reply before processing, so that neither the reply nor its timing reveals the outcome.
             Sender.Tell(new SendResponse(OneByte));
             OnPacket(Route.Mesh, request.Payload.Span);
         }

@@ -20,20 +20,20 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Comms.Sessions;
 
-/// <summary>/user/comms hands it to <c>prekeys</c>.</summary>
+/// <summary>A message that /user/comms routes to <c>prekeys</c>.</summary>
 interface IPreKeysMessage;
 
-/// <summary>Answered by <see cref="CallAnswered"/> once the keys that it used up are erased.</summary>
+/// <summary>An incoming handshake. Answered by <see cref="CallAnswered"/> once the used keys are erased.</summary>
 sealed record AnswerCall(IdentityRecord Caller, Letter Letter) : IPreKeysMessage;
 
 /// <summary>One of the two is null.</summary>
 sealed record CallAnswered(Answered? Answered, CommsError? Error);
 
-/// <summary>The Sender is the request of a contact.</summary>
+/// <summary>Requests a one-time key for a contact. The Sender is the responder of that contact's request.</summary>
 sealed record GiveOneTimeKey(Bytes32 Node) : IPreKeysMessage;
 
-/// <summary>/user/comms/prekeys: the shell of <see cref="PreKeys"/>. It keeps the node's card in the hypergraph.
-/// </summary>
+/// <summary>/user/comms/prekeys: persists <see cref="PreKeys"/> and publishes the node's card in the
+/// hypergraph.</summary>
 sealed class PreKeyActor : SealedActor
 {
     const string PublishedPart = "published";

@@ -11,20 +11,20 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Comms.Sessions;
 
-/// <summary>From a session to its parent: nothing has happened for long.</summary>
-/// <param name="Seen">Messages and packets that it was given.</param>
+/// <summary>From a session to its parent: the session is idle and can be passivated.</summary>
+/// <param name="Seen">The number of messages and packets that it has received.</param>
 sealed record SessionIdle(long Seen);
 
 /// <summary>To the chat: what was queued for this peer cannot be read any more.</summary>
 sealed record SessionLost(IdentityAddress Peer);
 
-/// <summary>The shell of a <see cref="Session"/>. No letter leaves before the step of the ratchet that made it is
-/// durable, and no receipt before what it confirms is.</summary>
+/// <summary>Runs and persists one <see cref="Session"/>. A message is sent only after its ratchet step is durable, and
+/// a receipt only after the message that it confirms is.</summary>
 public sealed class SessionActor : SealedActor, IInspectable
 {
     const string PeerPart = "peer";
 
-    /// <summary>Calls that wait for the prekeys; a caller repeats those that find no room.</summary>
+    /// <summary>Incoming handshakes that wait for the prekeys; initiators retry those that do not fit.</summary>
     const int CallsMax = 64;
 
     static readonly TimeSpan ShowAgainAfter = TimeSpan.FromSeconds(2);
@@ -72,7 +72,7 @@ public sealed class SessionActor : SealedActor, IInspectable
 
     public override string PersistenceId { get; }
 
-    /// <param name="comms">Gets packets to carry, and what has come.</param>
+    /// <param name="comms">Receives outgoing packets and delivered messages.</param>
     public static Props Props(
         IdentityKeys keys, IdentityAddress peer, Route route, Vault vault, IActorRef comms, CommsSettings settings)
         => NodeProps.Of(() => new SessionActor(keys, peer, route, vault, comms, settings));
@@ -111,7 +111,7 @@ public sealed class SessionActor : SealedActor, IInspectable
                 _comms.Tell(new SendPacket(_address, _route, packet));
             Show(waiting);
         });
-        // The deadline moves with each receipt; a timer that rings too early costs less than a new one each time.
+        // Each receipt moves the deadline; letting the timer fire early is cheaper than resetting it.
         if (_timer is null || _session.Deadline < _timer)
             Timers.Stand(DeadlineDue.Instance, ref _timer, _session.Deadline, Now);
         if (_session.MustCall && !_isCalling && _contact is { } contact)
@@ -126,10 +126,10 @@ public sealed class SessionActor : SealedActor, IInspectable
         {
             null => new PrivateQueued(send.Ticket),
             CommsError.TooLarge => new PrivateRefused(send.Ticket, new(CommsError.TooLarge,
-                $"a message has at most {Session.MessageBytesMax} bytes", "send it in parts")),
+                $"the message exceeds the limit of {Session.MessageBytesMax} bytes", "send it in parts")),
             { } error => new PrivateRefused(send.Ticket, new(error,
                 $"{_session.Unconfirmed} messages wait for {_contact?.Card.Name ?? _address.ToShortString()}",
-                "more can be sent when it is back")),
+                "the outbox is full; send more when that node is back online")),
         };
         WhenStored(() => sender.Tell(answer));
     }
@@ -138,7 +138,7 @@ public sealed class SessionActor : SealedActor, IInspectable
     {
         var contact = contacts.Find(_address);
         _isReplaced = contact is null && contacts.Items.Any(other => other.Card.Node == _node);
-        // A card that could not be called may have been mended.
+        // A new card may fix a handshake that failed with the old one.
         _isCalling &= ReferenceEquals(contact?.Card, _contact?.Card);
         _contact = contact;
         _session.OnPresence(_contact is { IsHere: true });
@@ -177,7 +177,7 @@ public sealed class SessionActor : SealedActor, IInspectable
     void Call(Contact contact)
     {
         _isCalling = _route == Route.Mix || contact.IsHere;
-        // To ask for a one-time key would show whom this node is about to write to.
+        // Fetching a one-time key would reveal whom this node is about to write to.
         if (_route == Route.Mix)
             Self.Tell(new KeyFetched(null));
         else if (contact.IsHere)
@@ -215,7 +215,7 @@ public sealed class SessionActor : SealedActor, IInspectable
             _refusals[refused] = _refusals.GetValueOrDefault(refused) + 1;
     }
 
-    /// <param name="Key">Null: the handshake does without.</param>
+    /// <param name="Key">Null for a handshake without a one-time key.</param>
     sealed record KeyFetched(OneTimeKey? Key)
     {
         public static KeyFetched Of(object answer) => new(

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Comms.Identities;
 
 namespace QuilActors.Actors.Comms.Sessions;
 
-/// <summary>/user/comms hands it to <c>sessions</c>.</summary>
+/// <summary>A message that /user/comms routes to <c>sessions</c>.</summary>
 public interface ISessionsMessage;
 
 /// <summary>Which part of a node reads a private message.</summary>
@@ -19,14 +19,14 @@ public enum Reader : byte
 public sealed record SendPrivate(IdentityAddress To, Route Route, Reader Reader, ReadOnlyMemory<byte> Data, long Ticket)
     : ISessionsMessage;
 
-/// <summary>It is in the journal and arrives, however long the peer is away, behind all that was queued before it for
-/// this peer and route; unless either node takes another identity first.</summary>
+/// <summary>The message is journaled. It will be delivered in order for its peer and route, however long the peer is
+/// offline, unless either node changes its identity first.</summary>
 public sealed record PrivateQueued(long Ticket);
 
 public sealed record PrivateRefused(long Ticket, CommsRefused Why);
 
-/// <summary>To its reader, again and again until the Sender has <see cref="PrivateTaken"/>; only then comes the next of
-/// this peer and route. So a reader stores what it cannot use yet, and knows a repetition.</summary>
+/// <summary>A received message, redelivered until the Sender gets <see cref="PrivateTaken"/>. Only then is the next one
+/// for this peer and route delivered, so a reader must store what it cannot use yet and detect duplicates.</summary>
 public sealed record PrivateReceived(
     IdentityRecord From, Route Route, Reader Reader, ReadOnlyMemory<byte> Data, long Number);
 

@@ -6,8 +6,8 @@ using QuilActors.Protocols.Comms.Identities;
 
 namespace QuilActors.Actors.Comms.Sessions;
 
-/// <summary>/user/comms/sessions: a child for each peer and route that has something to do. The two routes share
-/// nothing, so that no receipt or handshake on the mesh tells of a message through the mix.</summary>
+/// <summary>/user/comms/sessions: one child per active peer and route. The two routes share nothing, so no receipt or
+/// handshake on the mesh reveals a message sent through the mix.</summary>
 sealed class SessionSupervisor : Keeper
 {
     const string MixEnding = "-mix";
@@ -17,7 +17,7 @@ sealed class SessionSupervisor : Keeper
     readonly CommsSettings _settings;
     readonly Roll _roll;
 
-    /// <summary>Messages given to each child in its present life: it may go only when it has seen them all.</summary>
+    /// <summary>Messages sent to each child since it started. It is passivated only after it has seen all.</summary>
     readonly SortedDictionary<string, long> _given = new(StringComparer.Ordinal);
     ContactList? _contacts;
 
@@ -75,7 +75,7 @@ sealed class SessionSupervisor : Keeper
             if (message is SendPrivate send)
             {
                 Sender.Tell(new PrivateRefused(send.Ticket, new(CommsError.RateLimited,
-                    $"this node has {_settings.SessionsMax} sessions", "raise quil.comms.sessions-max")));
+                    $"the limit of {_settings.SessionsMax} sessions is reached", "raise quil.comms.sessions-max")));
             }
             return;
         }

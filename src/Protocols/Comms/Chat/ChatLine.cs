@@ -8,13 +8,13 @@ public enum LineKind : byte
     Sent,
     Received,
 
-    /// <summary>The node's own word: somebody joined, a safety number changed.</summary>
+    /// <summary>A system message, for example that somebody joined or a safety number changed.</summary>
     Notice,
 }
 
 /// <summary>One line of a conversation's history.</summary>
 /// <param name="Number">Counts the lines of the conversation from 1.</param>
-/// <param name="From">The speaker's name as it was then.</param>
+/// <param name="From">The sender's name at that time.</param>
 public sealed record ChatLine(long Number, LineKind Kind, Route Route, Instant At, string From, string Text)
     : ICanonical<ChatLine>
 {
@@ -35,8 +35,8 @@ public sealed record ChatLine(long Number, LineKind Kind, Route Route, Instant A
     public override string ToString() => $"line {Number}";
 }
 
-/// <summary>What the chat of one node says to that of another: a line, or without text that it has one.</summary>
-/// <param name="Id">Drawn by the speaker; the same when the line is sent again.</param>
+/// <summary>A chat message on the wire or, if it has no text, the receipt for one.</summary>
+/// <param name="Id">Chosen at random by the sender, and unchanged on a resend.</param>
 public sealed record Remark(ulong Id, long AtMilliseconds, string Text) : ICanonical<Remark>
 {
     public const int TextBytesMax = 16_000;

@@ -7,7 +7,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Chat;
 
-/// <summary>What the user knows of the identity behind a name.</summary>
+/// <summary>Whether the user has verified a contact's identity.</summary>
 public enum Trust : byte
 {
     Unverified,
@@ -15,24 +15,24 @@ public enum Trust : byte
     /// <summary>The two have compared their safety number.</summary>
     Verified,
 
-    /// <summary>It was verified and is another now: nothing is sent until it is verified again.</summary>
+    /// <summary>A verified identity was replaced. Nothing is sent until the new one is verified.</summary>
     Changed,
 }
 
 public sealed record Person(IdentityAddress Address, string Name);
 
-/// <summary>An own line that has not arrived.</summary>
-/// <param name="IsHandedOver">A session has it.</param>
+/// <summary>A sent message that has no receipt yet.</summary>
+/// <param name="IsHandedOver">A session has queued it.</param>
 public sealed record Unconfirmed(long Line, Route Route, Remark Remark, bool IsHandedOver);
 
-/// <summary>What a user has said to one node or one group, and heard. It outlives sessions and identities: a line stays
-/// here until the other's chat has confirmed it, or the group has taken it.</summary>
+/// <summary>A user's chat with one node or group. It outlives sessions and identities: a message stays pending until
+/// the peer's chat confirms it or the group accepts it.</summary>
 public sealed class Conversation
 {
     public const int UnconfirmedMax = 1_000;
     const int UnconfirmedBytesMax = 1 << 20;
 
-    /// <summary>More than a speaker can send again.</summary>
+    /// <summary>The deduplication window; larger than the number of messages that a sender can resend.</summary>
     const int HeardMax = 1_024;
 
     const byte Version = 1;
@@ -76,10 +76,10 @@ public sealed class Conversation
 
     public string Title { get; private set; } = "";
 
-    /// <summary>The other one, or all members of the group.</summary>
+    /// <summary>The peer, or all members of the group.</summary>
     public IReadOnlyList<Person> People { get; private set; } = [];
 
-    /// <summary>Of the next line, unless its speaker chooses.</summary>
+    /// <summary>The default route of the next message.</summary>
     public Route Route { get; private set; }
 
     public Trust Trust { get; private set; }
@@ -88,11 +88,11 @@ public sealed class Conversation
 
     public IReadOnlyCollection<long> UnconfirmedLines => _unconfirmed.Keys;
 
-    /// <summary>The next line to be handed over on a route; one after the other keeps their order.</summary>
+    /// <summary>The next message to submit on a route. Submitting one at a time preserves the order.</summary>
     public Unconfirmed? NextOn(Route route) => Trust == Trust.Changed ? null
         : _unconfirmed.Values.FirstOrDefault(one => one.Route == route && !one.IsHandedOver);
 
-    /// <summary>Who the other node is now.</summary>
+    /// <summary>Sets the peer's current identity and name.</summary>
     public void OnPeer(Person peer, Instant now)
     {
         var isOther = People is [var known] && known.Address != peer.Address;
@@ -112,7 +112,7 @@ public sealed class Conversation
         if (People.Count > 0)
         {
             foreach (var gone in People.ExceptBy(members.Select(AddressOf), AddressOf))
-                Notice($"{gone.Name} is no member any more", now);
+                Notice($"{gone.Name} is no longer a member", now);
             foreach (var come in members.ExceptBy(People.Select(AddressOf), AddressOf))
                 Notice($"{come.Name} is a member now", now);
         }
@@ -121,24 +121,24 @@ public sealed class Conversation
         static IdentityAddress AddressOf(Person person) => person.Address;
     }
 
-    /// <summary>What the sessions had is gone.</summary>
+    /// <summary>Resubmits all unconfirmed messages, after the sessions have lost them.</summary>
     public void HandOverAgain()
     {
         foreach (var one in _unconfirmed.Values.ToList())
             Note(one with { IsHandedOver = false });
     }
 
-    /// <returns>Null when it is the newest line of the history.</returns>
+    /// <returns>Null if the message was appended to the history.</returns>
     public CommsRefused? Say(string text, Route? route, Instant now)
     {
         if (route is null && _isRouteLost)
-            return new(CommsError.StateCorrupt, "the route was lost with the history", "say --mix or --mesh, once");
+            return new(CommsError.StateCorrupt, "the route was lost with the history", "pass --mix or --mesh once");
         var bytes = Encoding.UTF8.GetByteCount(text);
         if (string.IsNullOrWhiteSpace(text))
             return new(CommsError.BadBody, "the message is empty", "write something");
         if (bytes > Remark.TextBytesMax)
         {
-            return new(CommsError.TooLarge, $"the message has {bytes} bytes, {Remark.TextBytesMax} are the most",
+            return new(CommsError.TooLarge, $"the message has {bytes} bytes; the limit is {Remark.TextBytesMax}",
                 "send it in parts, or store it with `quil fs cp`");
         }
         if (Trust == Trust.Changed)
@@ -158,7 +158,7 @@ public sealed class Conversation
     }
 
     public static CommsRefused NotTheVerified(string name) => new(CommsError.BadKey,
-        $"{name} has another identity than the one that you verified", "compare the new number: quil chat verify NAME");
+        $"the identity of {name} has changed since you verified it", "compare the new number: quil chat verify NAME");
 
     public void OnHandedOver(long line)
     {
@@ -186,7 +186,8 @@ public sealed class Conversation
         }
     }
 
-    /// <summary>No receipt has come for long: that of the newest line on each route would show what is lost.</summary>
+    /// <summary>Resends the newest message on each route; its receipt will reveal which earlier ones were
+    /// lost.</summary>
     public void Remind()
     {
         _overtaken.Clear();
@@ -202,8 +203,8 @@ public sealed class Conversation
         NoteState();
     }
 
-    /// <summary>A repetition changes nothing.</summary>
-    /// <param name="speaker">Of a group: no member can use up the ids of another.</param>
+    /// <summary>Records a received message, ignoring duplicates.</summary>
+    /// <param name="speaker">The sender in a group. It scopes the id, so no member can use up another's ids.</param>
     public void Hear(string from, IdentityAddress speaker, Route route, Remark remark, Instant now)
     {
         var name = Kdf.Hash(speaker.Hash.ToArray(), Fields.Join(writer => writer.U64(remark.Id))).Prefix;
@@ -215,7 +216,7 @@ public sealed class Conversation
         _notes.Put(PartNames.Of(HeardPart, line.Number), Fields.Join(writer => writer.U64(name)));
         if (_heard.Count > HeardMax)
             _notes.Erase(PartNames.Of(HeardPart, _heard.Dequeue().Line));
-        // An answer over the mesh would give away who wrote through the mix. Only the own user turns the mix off.
+        // A reply over the mesh would reveal who wrote through the mix. Only the local user turns the mix off.
         if (route == Route.Mix)
             Route = route;
         Unread++;
@@ -247,7 +248,7 @@ public sealed class Conversation
         NoteState();
     }
 
-    /// <returns>Null when it is the safety number of these two.</returns>
+    /// <returns>Null if the safety number is correct.</returns>
     public CommsRefused? Verify(string typed)
     {
         if (People is not [var peer] || !SafetyNumber.AreEqual(SafetyNumber.Of(_self.Address, peer.Address), typed))

@@ -3,13 +3,13 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Chat;
 
-/// <summary>Where the older lines of a history are, and what opens them.</summary>
+/// <summary>A chat archive: the key and page numbering of a history's older messages.</summary>
 /// <param name="First">Number of the first line of page 1.</param>
 public sealed record Shelf(ReadOnlyMemory<byte> Key, long First)
 {
     public const int PageLines = 32;
 
-    /// <summary>Tells its pages from those of a history that was cleared or lost.</summary>
+    /// <summary>Distinguishes its pages from those of a cleared or lost history.</summary>
     public string Name => Convert.ToHexStringLower(Kdf.Mac(Key.Span, "qa/chat/shelf/v1\0"u8, 8));
 
     public long PageOf(long line) => (line - First) / PageLines + 1;
@@ -27,8 +27,8 @@ public sealed record Shelf(ReadOnlyMemory<byte> Key, long First)
     static byte[] PlaceOf(long page) => Fields.Join(writer => writer.I64(page));
 }
 
-/// <summary>All lines of a conversation. Only the newest are part of its state; the others go to a shelf page by page,
-/// so a long history costs neither memory nor time at a start.</summary>
+/// <summary>A conversation's messages. Only the newest are part of its state; older ones are archived in pages, so a
+/// long history costs neither memory nor start-up time.</summary>
 public sealed class History
 {
     const string ShelfPart = "shelf", LinePart = "line";
@@ -50,14 +50,14 @@ public sealed class History
 
     public IReadOnlyList<ChatLine> Recent => _recent;
 
-    /// <summary>Number of the newest line there ever was.</summary>
+    /// <summary>The number of the newest message, even if it was cleared.</summary>
     public long Last => _recent.Count > 0 ? _recent[^1].Number : Shelf.First - 1;
 
-    /// <summary>Lines for the shelf; null while there are few.</summary>
+    /// <summary>The next page to archive; null while there are too few messages.</summary>
     public IReadOnlyList<ChatLine>? FullPage
         => _recent.Count >= 2 * Shelf.PageLines ? _recent[..Shelf.PageLines] : null;
 
-    /// <summary>The lines up to this one are on the shelf.</summary>
+    /// <summary>The messages up to this number have been archived.</summary>
     public void OnShelved(long last)
     {
         foreach (var line in _recent.TakeWhile(line => line.Number <= last))
@@ -73,7 +73,7 @@ public sealed class History
         return line;
     }
 
-    /// <summary>With the key of the shelf go all its pages, in every copy of the journal.</summary>
+    /// <summary>Replaces the archive's key, which makes its pages unreadable in every copy of the journal.</summary>
     internal void Clear()
     {
         Shelf = NewShelf(Last + 1);

@@ -6,9 +6,9 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Contacts;
 
-/// <summary>A node's word on its name and identity, with prekeys. The node signs the identity and the identity the
-/// node, so that neither can be claimed by another. The newest counts.</summary>
-/// <param name="Name">Of its own choice: several may have the same.</param>
+/// <summary>A node's signed contact record: name, identity and prekeys. The node and the identity sign each other, so a
+/// third party can claim neither. The newest card wins.</summary>
+/// <param name="Name">Chosen by the node, and not necessarily unique.</param>
 public sealed record Card(string Name, long IssuedMilliseconds, PreKeyBundle Bundle, ReadOnlyMemory<byte> Signature)
     : ICanonical<Card>
 {
@@ -38,7 +38,7 @@ public sealed record Card(string Name, long IssuedMilliseconds, PreKeyBundle Bun
                 ? card
                 : known;
 
-    /// <summary>Of the vertex that has a node's card.</summary>
+    /// <summary>The address of the vertex that holds a node's card.</summary>
     public static Bytes32 AddressOf(Bytes32 node) => Kdf.Hash("qa/card/address/v1\0"u8, node.ToArray());
 
     public void Write(CanonicalWriter writer)

@@ -3,8 +3,8 @@ using QuilActors.Protocols.Comms.Identities;
 
 namespace QuilActors.Protocols.Comms.Contacts;
 
-/// <summary>Sixty digits that two people compare by another way than the network. Each half is of one identity alone,
-/// so who stands between them must hit a given half; two of its own that collide are of no use.</summary>
+/// <summary>Sixty digits that two people compare out of band. Each half depends on one identity only, so a man in the
+/// middle needs a second preimage, not just a collision.</summary>
 public static class SafetyNumber
 {
     const int GroupsPerHalf = 6;

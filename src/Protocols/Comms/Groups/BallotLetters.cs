@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Groups;
 
-/// <summary>Its sender wishes the change.</summary>
+/// <summary>A vote for a membership change.</summary>
 sealed record Vote(Change Change) : Letter
 {
     public static Vote Read(ref CanonicalReader reader) => new(Change.Read(ref reader));
@@ -21,7 +21,7 @@ abstract record SignLetter(Change Change, Bytes32 Epoch) : Letter
     }
 }
 
-/// <summary>Nonces for a signature that the recipient gathers.</summary>
+/// <summary>A FROST nonce commitment, for a signature that the recipient aggregates.</summary>
 sealed record SignOffer(Change Change, Bytes32 Epoch, FrostCommitment Commitment) : SignLetter(Change, Epoch)
 {
     public static SignOffer Read(ref CanonicalReader reader)

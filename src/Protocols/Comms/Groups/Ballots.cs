@@ -3,10 +3,10 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Groups;
 
-/// <summary>The changes that members wish in a group that is ruled by its majority.</summary>
+/// <summary>The open votes on membership changes in a group with the majority policy.</summary>
 sealed class Ballots(Membership group, EpochRatchet ratchet) : IWritten
 {
-    /// <summary>A member's next vote takes the place of its oldest.</summary>
+    /// <summary>Open votes per member; a further vote replaces that member's oldest.</summary>
     const int VotesMax = 8;
 
     readonly List<Ballot> _open = [];
@@ -29,8 +29,8 @@ sealed class Ballots(Membership group, EpochRatchet ratchet) : IWritten
             group.Post(newcomer, new Vote(ballot.Change));
     }
 
-    /// <param name="crossed">An act that the voter has accepted, signed by the key of a roster that this member is past
-    /// or never had, because two changes crossed. It holds once a majority stands behind it.</param>
+    /// <param name="crossed">A signed change that the voter accepted but this member cannot verify, because a
+    /// concurrent change gave it a different roster. It takes effect once a majority supports it.</param>
     public CommsError? Count(IdentityAddress voter, Change change, Act? crossed = null)
     {
         if (group.Roster.Charter.Policy != GroupPolicy.Majority || !group.Roster.Has(voter))
@@ -52,7 +52,7 @@ sealed class Ballots(Membership group, EpochRatchet ratchet) : IWritten
             ? signing.On(from, letter)
             : CommsError.EpochExpired;
 
-    /// <returns>An act that the majority has decided.</returns>
+    /// <returns>A signed change that the majority has decided, if any.</returns>
     public Act? Advance()
     {
         _open.ForEach(ballot => ballot.Voters.RemoveWhere(voter => !group.Roster.Has(voter)));

@@ -5,8 +5,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Groups;
 
-/// <summary>One try of a distributed key generation, after Pedersen. A first try confirms as soon as it can, which
-/// takes two hops. One after a failure sits out its phases, so that all hear the same complaints and answers.</summary>
+/// <summary>One attempt at Pedersen's distributed key generation. A first attempt confirms as early as possible, in two
+/// hops. A retry waits out every phase, so that all members see the same complaints and answers.</summary>
 sealed class Dkg : IWritten
 {
     const byte FailuresMax = 32;
@@ -116,8 +116,8 @@ sealed class Dkg : IWritten
         }
     }
 
-    /// <summary>Goes on as far as the letters allow.</summary>
-    /// <returns>The first epoch of the key, once a majority has confirmed the same.</returns>
+    /// <summary>Advances as far as the received messages allow.</summary>
+    /// <returns>The key's first epoch, once a majority has confirmed the same result.</returns>
     public EpochStart? Advance(Instant now)
     {
         if (Failures == 0 && _phase < Phase.Confirms)
@@ -215,7 +215,7 @@ sealed class Dkg : IWritten
         }
         if (dealing.For == _own)
             _dealt.TryAdd(dealer, (dealing.Share, dealing.Seed));
-        // Passed on, or a dealer could answer before some and stay accused before others.
+        // Rebroadcast, or a dealer could answer some members and remain accused at others.
         if (dealing.IsAnswer && _answers.Add((dealer, dealing.For)))
             _group.Post(_seats, dealing);
         return null;
@@ -226,7 +226,7 @@ sealed class Dkg : IWritten
         var (_, dealer, accuser, signature) = complaint;
         if (RecordAt(dealer) is null || RecordAt(accuser)?.HasSigned([], complaint.Text, signature) != true)
             return CommsError.BadSignature;
-        // No answer to so late a complaint could be in time.
+        // A complaint this late could not be answered in time.
         if (dealer != _own && _phase >= Phase.Answers || !_complaints.Add((dealer, accuser)))
             return null;
         if (dealer == _own && ComplaintsOf(dealer).Count < Threshold && _answers.Add((dealer, accuser)))
@@ -248,7 +248,7 @@ sealed class Dkg : IWritten
         return null;
     }
 
-    /// <summary>Where confirms differ, somebody may have signed two things; they must meet in one place.</summary>
+    /// <summary>If confirmations differ, forwards the evidence, so that any equivocation can be detected.</summary>
     void ShowDifferences()
     {
         if (!_confirms.TryGetValue(_own, out var own))
@@ -303,7 +303,7 @@ sealed class Dkg : IWritten
     {
         var claim = confirms[0].Claim;
         var rounds = Array.ConvertAll(dealers, dealer => _rounds[dealer]);
-        // A dealer must not be able to use the numbers up.
+        // A dealer must not be able to exhaust the epoch numbers.
         var number = rounds.Max(static round => round.Epoch < int.MaxValue ? round.Epoch : 0) + 1;
         var header = new EpochHeader(
             claim.RosterVersion, number, claim.Transcript, _seats,

@@ -4,13 +4,13 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Groups;
 
-/// <summary>One try to make a key for one roster.</summary>
+/// <summary>Identifies one attempt to generate a key for one roster.</summary>
 /// <param name="Roster">Its hash, which covers the group's id.</param>
 sealed record DkgId(Bytes32 Roster, uint Attempt) : IWritten
 {
     public static DkgId Read(ref CanonicalReader reader) => new(reader.B32(), reader.U32());
 
-    /// <summary>Binds a proof, a commitment or a signature to its purpose, this try and these members.</summary>
+    /// <summary>Binds a proof, commitment or signature to its purpose, this attempt and these members.</summary>
     public byte[] Context(ReadOnlySpan<byte> tag, params ushort[] members)
         => [.. tag, .. Fields.Join(Write), .. Fields.Join(writer => writer.Indices(members))];
 
@@ -21,11 +21,11 @@ sealed record DkgId(Bytes32 Roster, uint Attempt) : IWritten
     }
 }
 
-/// <summary>It proves itself, so any member may pass it on.</summary>
+/// <summary>A DKG message. It is self-authenticating, so any member may forward it.</summary>
 abstract record DkgLetter(DkgId Id) : Letter;
 
-/// <summary>What a dealer commits to before all. It travels alone only as evidence.</summary>
-/// <param name="Failures">Tries that failed just before this one.</param>
+/// <summary>A dealer's public commitment. It is sent without a dealing only as evidence.</summary>
+/// <param name="Failures">Consecutive failed attempts before this one.</param>
 /// <param name="Epoch">The number of the dealer's newest epoch.</param>
 sealed record Round1(
     DkgId Id, ushort Dealer, byte Failures, uint Epoch, PublicPolynomial Sharing, KnowledgeProof Proof,
@@ -86,7 +86,7 @@ sealed record Dealing(Round1 Round1, ushort For, Scalar Share, byte[] Seed, bool
     }
 }
 
-/// <summary>The accuser has no right dealing of this dealer.</summary>
+/// <summary>States that the accuser received no valid dealing from this dealer.</summary>
 sealed record Complaint(DkgId Id, ushort Dealer, ushort Accuser, byte[] Signature) : DkgLetter(Id)
 {
     public byte[] Text => Id.Context("qa/msg/DkgComplaint/v1\0"u8, Dealer, Accuser);
@@ -105,7 +105,7 @@ sealed record Complaint(DkgId Id, ushort Dealer, ushort Accuser, byte[] Signatur
     }
 }
 
-/// <summary>What a try came to. A member signs one at most.</summary>
+/// <summary>The result of one DKG attempt. A member signs at most one.</summary>
 sealed record KeyClaim(DkgId Id, uint RosterVersion, Bytes32 Transcript, Point Key) : IWritten
 {
     public byte[] Text => [.. "qa/msg/DkgConfirm/v1\0"u8, .. Fields.Join(Write)];
@@ -137,7 +137,7 @@ sealed record Confirm(KeyClaim Claim, ushort[] Dealers, ushort Member, byte[] Si
     }
 }
 
-/// <summary>The confirms of a majority: it shows a group's key to those who were not there.</summary>
+/// <summary>A majority's confirmations, which prove a group's key to those who missed its generation.</summary>
 sealed record KeyCertificate(KeyClaim Claim, ushort[] Signers, byte[][] Signatures) : IWritten
 {
     public static KeyCertificate Read(ref CanonicalReader reader)

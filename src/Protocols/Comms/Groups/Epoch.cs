@@ -5,16 +5,16 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Groups;
 
-/// <summary>An epoch as a key generation, an update or a welcome gives it.</summary>
-/// <param name="Share">This member's of the group's key, where it has one.</param>
+/// <summary>The initial state of an epoch, from a key generation, an update or a welcome.</summary>
+/// <param name="Share">This member's share of the group key, if it has one.</param>
 sealed record EpochStart(EpochHeader Header, byte[] Secret, Scalar? Share);
 
-/// <summary>What is derived from an epoch's secret. Nothing in it opens a message that was read.</summary>
+/// <summary>The keys derived from an epoch's secret. None of them decrypts a message that was already read.</summary>
 sealed class Epoch : IWritten
 {
     readonly byte[] _headerKey, _nextSalt;
 
-    /// <summary>Of the chains that have not begun.</summary>
+    /// <summary>The seeds of the sender chains that have not started.</summary>
     readonly List<(IdentityAddress Sender, ushort Index, byte[] Seed)> _seeds;
 
     public Epoch(EpochId id, EpochStart start)
@@ -49,18 +49,18 @@ sealed class Epoch : IWritten
 
     public static Epoch Read(ref CanonicalReader reader) => new(ref reader);
 
-    /// <summary>Once for each member; else null.</summary>
+    /// <summary>Starts a member's sender chain; null if its seed is already used or erased.</summary>
     public SenderChain? BeginChain(IdentityAddress sender, SenderKey key)
     {
         if (_seeds.Find(one => one.Sender == sender) is not (_, var index, { } seed))
             return null;
-        // With the sender's fresh key: who lost its state and is welcomed again repeats no message key.
+        // Mixing in the sender's fresh key prevents key reuse by a member that lost its state and is welcomed again.
         var chain = new SenderChain(key, index, [.. _headerKey], Kdf.Mac(seed, key.Key.ToArray()), key.Said);
         EraseSeeds(member => member == sender);
         return chain;
     }
 
-    /// <summary>Null when the update does not go with this epoch. The share is left to the caller.</summary>
+    /// <summary>Null if the update is invalid for this epoch. The caller computes the share.</summary>
     public EpochStart? Next(IdentityAddress author, Update update)
     {
         if (Header is not { Number: < uint.MaxValue } header || header.Seats.SeatOf(author) == 0
@@ -83,7 +83,7 @@ sealed class Epoch : IWritten
         return true;
     });
 
-    /// <summary>It is the parent of no more updates.</summary>
+    /// <summary>Erases what is needed to derive further epochs from this one.</summary>
     public void Retire()
     {
         (Header, Share) = (null, null);

@@ -24,8 +24,8 @@ sealed record EpochId(uint RosterVersion, uint Attempt, uint Number, Bytes32 Has
     }
 }
 
-/// <summary>All of an epoch that is not secret.</summary>
-/// <param name="Seats">Those for whom the key was made, then those who were added.</param>
+/// <summary>The public part of an epoch.</summary>
+/// <param name="Seats">The members at key generation, followed by those added since.</param>
 sealed record EpochHeader(
     uint RosterVersion, uint Number, Bytes32 Transcript, IdentityAddress[] Seats, PublicPolynomial Sharing,
     KeyCertificate Key) : IWritten
@@ -34,7 +34,7 @@ sealed record EpochHeader(
         reader.U32(), reader.U32(), reader.B32(), reader.Addresses(), PublicPolynomial.Read(ref reader),
         KeyCertificate.Read(ref reader));
 
-    /// <summary>It covers the secret: whoever hands out another one has only made another epoch.</summary>
+    /// <summary>The id commits to the secret, so distributing a different secret only creates another epoch.</summary>
     public EpochId IdWith(byte[] secret)
     {
         // Members hold the confirms of different majorities.
@@ -43,7 +43,7 @@ sealed record EpochHeader(
         return new(RosterVersion, Key.Claim.RosterVersion == RosterVersion ? Key.Claim.Id.Attempt : 0, Number, hash);
     }
 
-    /// <summary>It has just the members of today, and nobody has gone since its key was made.</summary>
+    /// <summary>Whether the epoch has exactly the current members, and none has left since key generation.</summary>
     /// <param name="trusted">A certificate that was checked before.</param>
     public bool Fits(Roster roster, KeyCertificate? trusted)
     {
@@ -66,9 +66,9 @@ sealed record EpochHeader(
     }
 }
 
-/// <summary>Its sender has entered an epoch, and writes in no earlier one again.</summary>
+/// <summary>Announces that the sender has entered an epoch and will not write in an earlier one.</summary>
 /// <param name="Said">The number of its next message.</param>
-/// <param name="OldSeed">Of its signing key before this one, if any: now anyone could have made its signatures.</param>
+/// <param name="OldSeed">The seed of its previous signing key, if any, published for deniability.</param>
 sealed record SenderKey(EpochId Epoch, Bytes32 Key, bool Signs, uint Said, bool HasShare, byte[] OldSeed) : Letter
 {
     public static SenderKey Read(ref CanonicalReader reader) => new(
@@ -88,14 +88,14 @@ sealed record SenderKey(EpochId Epoch, Bytes32 Key, bool Signs, uint Said, bool 
 
 /// <summary>Makes the next epoch of a parent, with a new secret and new shares of the same key.</summary>
 /// <param name="Refresh">A sharing of zero.</param>
-/// <param name="Share">The recipient's, of that sharing.</param>
+/// <param name="Share">The recipient's share of that sharing.</param>
 sealed record Update(Bytes32 Parent, IdentityAddress[] Added, PublicPolynomial Refresh, byte[] Secret, Scalar Share)
     : Letter
 {
     public static Update Read(ref CanonicalReader reader) => new(
         reader.B32(), reader.Addresses(), PublicPolynomial.Read(ref reader), reader.Key(), Scalar.Read(ref reader));
 
-    /// <summary>Of what is the same for all recipients.</summary>
+    /// <summary>Hashes the fields that are the same for all recipients.</summary>
     public Bytes32 HashBy(IdentityAddress author)
         => Kdf.Hash("qa/qtr/u/v1\0"u8, [.. author.Hash.ToArray(), .. (this with { Share = default }).Encode()]);
 

@@ -6,11 +6,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Groups;
 
-/// <summary>The epochs that a member knows, the one that it writes in, and the chains that it reads. Whoever writes in
-/// an epoch sees to it that all its members can enter it: no message waits for a third member to come back.</summary>
+/// <summary>A member's known epochs, its sending chain and its receiving chains. A sender ensures that every member can
+/// enter its epoch, so no message depends on a third member being online.</summary>
 sealed class EpochRatchet(Membership group, Action<IdentityAddress, byte[]> deliver) : IWritten
 {
-    /// <summary>So many epochs back an update may still fork off.</summary>
+    /// <summary>How many epochs back an update may still fork.</summary>
     const int GraceEpochs = 2;
     const string VoicePart = "voice", SpeakerPart = "speaker/";
 
@@ -25,7 +25,7 @@ sealed class EpochRatchet(Membership group, Action<IdentityAddress, byte[]> deli
     /// <summary>When this member first entered an epoch of the head's key.</summary>
     public Instant KeyMade { get; private set; }
 
-    /// <summary>The head is of the members of today.</summary>
+    /// <summary>Whether the head epoch belongs to the current roster.</summary>
     public bool HasKey => Head?.Id.RosterVersion == group.Roster.Version;
 
     public Instant? WelcomeDue => Voice is { Secret.Length: > 0 } ? Voice.Entered + group.Phase : null;
@@ -40,7 +40,7 @@ sealed class EpochRatchet(Membership group, Action<IdentityAddress, byte[]> deli
     public uint SaidBy(IdentityAddress member)
         => (member == group.Self ? Voice?.Chain.Next : _speakers.GetValueOrDefault(member)?.Said) ?? 0;
 
-    /// <summary>A member, or one that has gone and whose last messages are yet to come.</summary>
+    /// <summary>True for a member, or a former member whose last messages are still outstanding.</summary>
     public bool ListensTo(IdentityAddress who) => group.Roster.Has(who) || SaidBy(who) < group.Roster.MaySay(who);
 
     /// <summary>Messages of this member wait for their epoch.</summary>
@@ -54,7 +54,7 @@ sealed class EpochRatchet(Membership group, Action<IdentityAddress, byte[]> deli
         _unstored.Add(member);
     }
 
-    /// <summary>Reads a member by the chain that it has handed over, whatever was known of it before.</summary>
+    /// <summary>Replaces the receiving state for a member with the chain that it sent.</summary>
     public void Adopt(IdentityAddress member, SenderChain chain)
     {
         _speakers.GetValueOrDefault(member)?.Chain?.Erase();
@@ -79,7 +79,7 @@ sealed class EpochRatchet(Membership group, Action<IdentityAddress, byte[]> deli
 
     public CommsError? OnSenderKey(IdentityAddress from, SenderKey key)
     {
-        // A member that lost its state counts anew; one that has gone must not.
+        // A member that lost its state may restart its counter; a former member may not.
         if (!_speakers.TryGetValue(from, out var speaker))
             _speakers[from] = speaker = new Speaker(from, key);
         else if (key.Epoch.Beats(speaker.Key.Epoch) && (key.Said >= speaker.Said || group.Roster.Has(from)))
@@ -123,7 +123,7 @@ sealed class EpochRatchet(Membership group, Action<IdentityAddress, byte[]> deli
         return null;
     }
 
-    /// <summary>Enters the epoch if it wins; else it is only read.</summary>
+    /// <summary>Enters the epoch if it beats the head; otherwise keeps it for reading only.</summary>
     public void Learn(EpochStart start, Instant now)
     {
         var id = start.Header.IdWith(start.Secret);
@@ -146,7 +146,7 @@ sealed class EpochRatchet(Membership group, Action<IdentityAddress, byte[]> deli
     }
 
     /// <summary>Makes the next epoch, with those who were added since the head.</summary>
-    /// <returns>False when only a new key will do.</returns>
+    /// <returns>False if a new key generation is needed instead.</returns>
     public bool TryUpdate(Instant now)
     {
         if (Head is not { Header: { } header } parent || group.Roster.AddedSince(header.RosterVersion) is not { } added)
@@ -175,7 +175,7 @@ sealed class EpochRatchet(Membership group, Action<IdentityAddress, byte[]> deli
         group.Post(Head!.Header!.Seats, new GroupMessage(wire));
     }
 
-    /// <summary>After this the secret is gone, with which all messages of the epoch could be read again.</summary>
+    /// <summary>Welcomes the absent members, then erases the secret, which could decrypt the whole epoch.</summary>
     public void WelcomeAbsent()
     {
         if (Voice is not { Secret.Length: > 0 })
@@ -184,7 +184,7 @@ sealed class EpochRatchet(Membership group, Action<IdentityAddress, byte[]> deli
         Voice.EraseSecret();
     }
 
-    /// <summary>Erases what no message to come can need.</summary>
+    /// <summary>Erases the keys that no future message can need.</summary>
     public void Prune()
     {
         if (!Absent.Any())

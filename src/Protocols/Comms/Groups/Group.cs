@@ -15,10 +15,10 @@ public sealed class Group
     const byte Version = 1;
     const string RosterPart = "roster", KeysPart = "keys";
 
-    /// <summary>Who leaves gives its last messages so many phases to get a key.</summary>
+    /// <summary>How many phases a leaving member waits for a key for its last messages.</summary>
     const int LeavePhases = 4;
 
-    /// <summary>A member that lost its state says so for each packet that was on its way; one answer does.</summary>
+    /// <summary>Rate limit for resyncs: a member that lost its state asks once for each packet in flight.</summary>
     const int LostPhases = 4;
 
     readonly Membership _group;
@@ -57,7 +57,7 @@ public sealed class Group
 
     public bool WasEverMember => Roster.TurnOf(_group.Self) > 0;
 
-    /// <summary>This member has been out for so long that the state can be erased.</summary>
+    /// <summary>This member left long enough ago that the state can be erased.</summary>
     public bool IsOver => _forgetDue is null && !Roster.Has(_group.Self) && _inbox.IsEmpty;
 
     public string? Trouble => IsMember ? GroupWords.TroubleOf(_group, _renewal.Dkg, _ballots) : null;
@@ -67,10 +67,10 @@ public sealed class Group
 
     public GroupOutbox Outbox => _group.Outbox;
 
-    /// <summary>False while too much is unread: packets should stay with their channels.</summary>
+    /// <summary>False while the inbox is full; the caller should then leave packets unacknowledged.</summary>
     public bool HasRoom => _inbox.Bytes < _group.Settings.QueueBytesMax;
 
-    /// <summary>The oldest message that is not taken. Numbers rise.</summary>
+    /// <summary>The oldest unacknowledged message. Numbers increase.</summary>
     public (long Number, IdentityAddress From, byte[] Data)? Unread
         => _inbox.Items.FirstOrDefault() is (var number, { } item)
             ? (number, new(new Bytes32(item.AsSpan(0, Bytes32.Length))), item[Bytes32.Length..])
@@ -114,7 +114,7 @@ public sealed class Group
         if (GroupPacket.CharterOf(packet) is not { } charter)
             return null;
         var group = new Group(new(self, new Roster(charter), settings, entropy), now);
-        // Above the numbers of a state that was lost or erased, which the reader may remember.
+        // Start above the numbers of any lost or erased state, which the reader may remember.
         group._inbox.Next = Math.Max(1, now.UnixMilliseconds * 1_000);
         group.OnRosterChanged(isAddition: false, now);
         return group;
@@ -139,7 +139,7 @@ public sealed class Group
         return Fields.Split(parts[KeysPart], (ref reader) => group.RestoreKeys(ref reader, parts));
     }
 
-    /// <returns>Why the first letter was refused that was; the others count all the same.</returns>
+    /// <returns>The error of the first rejected message. The others are still processed.</returns>
     public CommsError? OnPacket(IdentityAddress from, ReadOnlySpan<byte> packet, Instant now)
     {
         if (GroupPacket.GroupOf(packet) != Id || GroupPacket.LettersOf(packet) is not { } letters)
@@ -165,7 +165,7 @@ public sealed class Group
         SendWaiting(now);
     }
 
-    /// <summary>Letters to or from this identity will never arrive.</summary>
+    /// <summary>Messages to or from this identity were lost.</summary>
     public void OnLettersLost(IdentityAddress peer, Instant now)
     {
         if (!IsMember || !Roster.Has(peer))
@@ -174,7 +174,7 @@ public sealed class Group
         Advance(now);
     }
 
-    /// <summary>The channel takes no more: the group does not wait for this member.</summary>
+    /// <summary>The channel is full, so the group stops waiting for this member.</summary>
     public void OnRefused(IdentityAddress to, Instant now)
     {
         Outbox.OnRefused(to);
@@ -205,7 +205,7 @@ public sealed class Group
             : Roster.IsFull ? GroupWords.Full
             : Wish(member, now);
 
-    /// <summary>Who names itself leaves.</summary>
+    /// <summary>Removes a member. A member leaves by naming itself.</summary>
     public CommsRefused? Remove(IdentityAddress member, Instant now)
     {
         if (!IsMember)
@@ -226,12 +226,12 @@ public sealed class Group
         return null;
     }
 
-    /// <summary>This member's help to open a box of <see cref="GroupSeal"/>; null without a share.</summary>
+    /// <summary>This member's decryption share for a <see cref="GroupSeal"/> box; null without a key share.</summary>
     public OpeningPart? PartOf(ReadOnlySpan<byte> box) => HasKey && Ratchet.Head is { Share: { } share } head
         ? GroupSeal.PartOf(box, head.Header!.Seats.SeatOf(_group.Self), share, _group.Entropy)
         : null;
 
-    /// <summary>Hands over what may have changed since the last time.</summary>
+    /// <summary>Writes the parts that may have changed since the last call.</summary>
     public void Store(IParts parts)
     {
         if (_storedVersion != Roster.Version)
@@ -307,7 +307,7 @@ public sealed class Group
         return null;
     }
 
-    /// <summary>A member has missed letters: it is told the roster again, and all begin a new epoch.</summary>
+    /// <summary>Resyncs a member that missed messages: resends the roster and starts a new epoch.</summary>
     internal void BringBack(IdentityAddress member, Instant now)
     {
         Outbox.NoteIgnorant(member);
@@ -352,7 +352,7 @@ public sealed class Group
             _group.Observer?.OnAdded(subject);
             _ballots.RepeatTo(subject);
         }
-        // Not by a newcomer that reads the history.
+        // A new member that is replaying the history does not rebroadcast it.
         if (isOwn || Ratchet.Head is not null && IsMember)
             Outbox.PostRoster(isOwn ? Roster.Seats().Union([subject]) : [subject]);
         OnRosterChanged(act.Change.Adds && Admin is not null, now);

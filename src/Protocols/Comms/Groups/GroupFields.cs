@@ -4,13 +4,13 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Groups;
 
-/// <summary>What has a canonical encoding.</summary>
+/// <summary>A value with a canonical encoding.</summary>
 interface IWritten
 {
     void Write(CanonicalWriter writer);
 }
 
-/// <summary>The fields that the letters and states of a group are made of.</summary>
+/// <summary>Encoding helpers for a group's messages and state.</summary>
 static class GroupFields
 {
     public static void Each<T>(
@@ -43,7 +43,7 @@ static class GroupFields
     public static void Indices(this CanonicalWriter writer, IReadOnlyCollection<ushort> indices)
         => writer.Each(indices, static (w, index) => w.U16(index));
 
-    /// <summary>They rise, from 1 at least.</summary>
+    /// <summary>Reads indices, which must be positive and strictly increasing.</summary>
     public static ushort[] Indices(this ref CanonicalReader reader)
     {
         var indices = reader.PerMember(static (ref r) => r.U16());

@@ -4,8 +4,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Groups;
 
-/// <summary>Letters that no pairwise session has taken yet. One for many members is kept once. Before any letter a
-/// member is sent what it may lack of the roster.</summary>
+/// <summary>Protocol messages that no pairwise session has accepted yet. A message for several members is stored once,
+/// and is preceded by any roster changes that a recipient may lack.</summary>
 public sealed class GroupOutbox
 {
     const string LanesPart = "lanes";
@@ -19,17 +19,17 @@ public sealed class GroupOutbox
     internal GroupOutbox(IdentityAddress self, Roster roster, GroupSettings settings)
         => (_self, _roster, _settings) = (self, roster, settings);
 
-    /// <summary>Those for whom there is a packet.</summary>
+    /// <summary>The members with queued messages.</summary>
     public IEnumerable<IdentityAddress> Recipients => Whose(static lane => lane.Letters.Count > 0);
 
-    /// <summary>Those for whom letters were dropped.</summary>
+    /// <summary>The members for whom messages were dropped.</summary>
     internal IEnumerable<IdentityAddress> CutOff => Whose(static lane => lane.IsCut);
 
     internal bool IsBusy
         => _lanes.Values.Any(lane => !lane.IsRefused && !lane.IsCut && lane.Bytes > _settings.QueueBytesMax);
 
-    /// <summary>The oldest letters for one of the <see cref="Recipients"/>. It may leave once the state is stored, and
-    /// the next one after <see cref="Group.OnQueued"/>.</summary>
+    /// <summary>Packs the oldest messages for one of the <see cref="Recipients"/>. Send the packet once the state is
+    /// stored, and the next one after <see cref="Group.OnQueued"/>.</summary>
     public (byte[] Packet, long Last) PacketFor(IdentityAddress to)
     {
         var (letters, last) = LettersFor(to);
@@ -50,12 +50,12 @@ public sealed class GroupOutbox
     internal void OnRefused(IdentityAddress to)
     {
         _lanes[to].IsRefused = true;
-        // Or what waits for those who were removed for their silence would fill the outbox for good.
+        // Otherwise messages for members that were removed for being offline would fill the outbox forever.
         if (!_roster.Has(to))
             OnQueued(to, _stored.Next - 1);
     }
 
-    /// <returns>Letters were dropped, and now there is room again.</returns>
+    /// <returns>True if messages were dropped earlier and the queue has now drained.</returns>
     internal bool OnQueued(IdentityAddress to, long last)
     {
         var lane = _lanes[to];
@@ -172,10 +172,10 @@ public sealed class GroupOutbox
 
         public int Bytes { get; set; }
 
-        /// <summary>The last letter that the session took.</summary>
+        /// <summary>The number of the last message that the session accepted.</summary>
         public long Queued { get; set; }
 
-        /// <summary>So many acts it has or will get; -1 before the charter.</summary>
+        /// <summary>The number of roster changes that the member has or will get; -1 before the charter.</summary>
         public int Acts { get; set; } = -1;
 
         public bool IsRefused { get; set; }

@@ -2,18 +2,19 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Groups;
 
-/// <summary>The data of one private message: version, the group's id, and letters up to its end.</summary>
+/// <summary>A group's payload in one private message: version, group id, then protocol messages to the end.</summary>
 public static class GroupPacket
 {
     internal const int BytesMax = 64 * 1024;
     const byte Version = 1;
     const int HeadBytes = 1 + Bytes32.Length;
 
-    /// <summary>Null for what is no packet.</summary>
+    /// <summary>Null if the bytes are not a group packet.</summary>
     public static Bytes32? GroupOf(ReadOnlySpan<byte> packet)
         => packet is [Version, ..] and { Length: > HeadBytes and <= BytesMax } ? new(packet[1..HeadBytes]) : null;
 
-    /// <summary>It begins with the signed charter of its group, as the first from any member does.</summary>
+    /// <summary>Whether the packet starts with the group's signed charter, as each member's first packet
+    /// does.</summary>
     public static bool Invites(ReadOnlySpan<byte> packet) => CharterOf(packet) is not null;
 
     /// <summary>The answer of a node that does not know the group; null where the sender does not either.</summary>
@@ -31,7 +32,7 @@ public static class GroupPacket
             writer.Raw(letter);
     });
 
-    /// <summary>Null unless all can be read.</summary>
+    /// <summary>Null if any message is malformed.</summary>
     internal static List<Letter>? LettersOf(ReadOnlySpan<byte> packet)
     {
         var reader = new CanonicalReader(packet[HeadBytes..]);

@@ -6,21 +6,21 @@ public enum GroupPolicy : byte
     /// <summary>The member that has been there longest.</summary>
     Admin,
 
-    /// <summary>More than half of the members, who each wish it and then sign with the group's key.</summary>
+    /// <summary>More than half of the members, who vote and then sign with the group's key.</summary>
     Majority,
 }
 
-/// <summary>Times and limits of a node's groups. Members need not have the same.</summary>
+/// <summary>Timeouts and limits of a node's groups. They may differ between members.</summary>
 public sealed record GroupSettings
 {
-    /// <summary>Of the protocol.</summary>
+    /// <summary>The protocol's limit on the group size.</summary>
     public const int MembersLimit = 128;
 
     public const int NameBytesMax = 128;
 
     public int GroupsMax { get; init; } = 256;
 
-    /// <summary>One other identity cannot take all places.</summary>
+    /// <summary>Stops one inviter from using up <see cref="GroupsMax"/>.</summary>
     public int GroupsPerInviterMax { get; init; } = 64;
 
     /// <summary>How long a silent member is waited for.</summary>
@@ -30,21 +30,21 @@ public sealed record GroupSettings
 
     public TimeSpan UpdateAfter { get; init; } = TimeSpan.FromHours(24);
 
-    /// <summary>Own messages in one epoch.</summary>
+    /// <summary>A member starts a new epoch after sending this many messages.</summary>
     public int UpdateAfterMessages { get; init; } = 1_000;
 
     public TimeSpan NewKeyAfter { get; init; } = TimeSpan.FromDays(7);
 
-    /// <summary>Who is out of a group reads late messages for so long, then erases it.</summary>
+    /// <summary>How long a former member reads late messages before it erases the group.</summary>
     public TimeSpan ForgetAfter { get; init; } = TimeSpan.FromDays(7);
 
-    /// <summary>Past epochs in which a member that is away may still begin to write.</summary>
+    /// <summary>The number of old epochs kept, in which an offline member may still have written.</summary>
     public int EpochsKept { get; init; } = 128;
 
-    /// <summary>Of what waits for a key, for a session that works, or for the reader.</summary>
+    /// <summary>Bounds each queue of messages that wait for a key, a working session, or the reader.</summary>
     public int QueueBytesMax { get; init; } = 512 * 1024;
 
-    /// <summary>Of what waits for members whose sessions take no more. Beyond it they miss messages.</summary>
+    /// <summary>Bounds the backlog for members whose sessions are full. Beyond it they miss messages.</summary>
     public int OutboxBytesMax { get; init; } = 2 * 1024 * 1024;
 
     /// <summary>Without signatures only the pairwise session vouches for the sender.</summary>

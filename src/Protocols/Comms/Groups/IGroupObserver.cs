@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Groups;
 
-/// <summary>What a <see cref="Group"/> tells the layer that makes its channels reliable.</summary>
+/// <summary>Callbacks from a <see cref="Group"/> to the layer that makes its channels reliable.</summary>
 interface IGroupObserver
 {
     /// <summary>Own messages must wait.</summary>
@@ -15,6 +15,6 @@ interface IGroupObserver
 
     void OnAdded(IdentityAddress member);
 
-    /// <summary>The member has missed letters. The next one to it follows the whole roster.</summary>
+    /// <summary>The member has missed messages. The whole roster precedes the next one sent to it.</summary>
     void OnBringingBack(IdentityAddress member, Instant now);
 }

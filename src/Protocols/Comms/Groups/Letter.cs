@@ -2,10 +2,10 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Groups;
 
-/// <summary>What one member tells another inside their pairwise session. A repetition of it does no harm.</summary>
+/// <summary>A group protocol message, sent inside a pairwise session. Duplicates are harmless.</summary>
 abstract record Letter : IWritten
 {
-    /// <summary>The place in this list is the letter's first byte.</summary>
+    /// <summary>The index in this list is the message's first byte on the wire.</summary>
     static readonly (Type Type, CanonicalRead<Letter> Read)[] Kinds =
     [
         Kind(GroupMessage.Read), Kind(Charter.Read), Kind(Act.Read), Kind(static (ref _) => new Lost()),
@@ -37,7 +37,7 @@ abstract record Letter : IWritten
     static (Type, CanonicalRead<Letter>) Kind<T>(CanonicalRead<T> read) where T : Letter => (typeof(T), read);
 }
 
-/// <summary>Its sender knows nothing of the group, and asks to be brought in again.</summary>
+/// <summary>The sender has no state for the group and asks for a resync.</summary>
 sealed record Lost : Letter
 {
     public override void Write(CanonicalWriter writer)

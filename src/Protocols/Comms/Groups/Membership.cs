@@ -2,7 +2,7 @@ using QuilActors.Protocols.Comms.Identities;
 
 namespace QuilActors.Protocols.Comms.Groups;
 
-/// <summary>What a member was caught at. Silence is no offence.</summary>
+/// <summary>Detected misbehaviour of a member. Not responding does not count.</summary>
 enum Offence : byte
 {
     /// <summary>Seen by this member; the other two are proven to all.</summary>
@@ -11,7 +11,7 @@ enum Offence : byte
     TwoConfirms,
 }
 
-/// <summary>What all parts of one member's side of a group work with.</summary>
+/// <summary>The state and services shared by the components of one member's <see cref="Group"/>.</summary>
 sealed class Membership(IdentityKeys keys, Roster roster, GroupSettings settings, Entropy entropy)
 {
     public IdentityKeys Keys => keys;

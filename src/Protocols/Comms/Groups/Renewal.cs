@@ -3,13 +3,13 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Groups;
 
-/// <summary>When a member makes a new epoch, and when a new key.</summary>
-/// <param name="started">A member that was down first reads what has happened meanwhile.</param>
+/// <summary>Decides when a member starts a new epoch or a new key generation.</summary>
+/// <param name="started">Deadlines wait one phase from this time, so a restarted member can catch up.</param>
 sealed class Renewal(Membership group, EpochRatchet ratchet, Instant started) : IWritten
 {
     const int AttemptsAheadMax = 1_024;
 
-    /// <summary>Those who were handed an addition wait so many phases for its update or a welcome.</summary>
+    /// <summary>How many phases members wait for the update or welcome that follows an addition.</summary>
     const int AdditionPhases = 3;
 
     Instant? _keyWanted;
@@ -54,7 +54,7 @@ sealed class Renewal(Membership group, EpochRatchet ratchet, Instant started) : 
                 return CommsError.BadSignature;
             Begin(round.Id.Attempt, round.Failures, now);
         }
-        // Letters of a try that is over come in each run: a majority ends it.
+        // Late messages of a finished attempt are normal, since a majority suffices to finish it.
         return letter.Id == Dkg?.Id ? Dkg.On(from, letter) : null;
     }
 
@@ -112,14 +112,14 @@ sealed class Renewal(Membership group, EpochRatchet ratchet, Instant started) : 
         if (!_isUpdateWanted && !hasLost && !(now >= UpdateDue))
             return;
         Update(now);
-        // Only once again, or members that heal at the same time could chase each other for good.
+        // Retry only once, or members that heal concurrently could supersede each other forever.
         (_healed, _isUpdateWanted) = (_isUpdateWanted ? ratchet.Head.Id : null, false);
     }
 
     void Begin(uint attempt, int failures, Instant now)
         => (Dkg, _keyWanted) = (Dkg.Begin(group, attempt, failures, ratchet.Head?.Id.Number ?? 0, now), null);
 
-    /// <summary>One member after the other, so that as a rule only the first acts.</summary>
+    /// <summary>Staggers the deadline by member index, so that usually only the first member acts.</summary>
     Instant? InTurn(Instant due) => Rested(due) + 2 * ratchet.Head!.Header!.Seats.SeatOf(group.Self) * group.Phase;
 
     Instant? Rested(Instant? due) => due < started + group.Phase ? started + group.Phase : due;

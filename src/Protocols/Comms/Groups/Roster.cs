@@ -4,12 +4,12 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Groups;
 
-/// <summary>Who is in a group: its charter and the acts since. Members pass acts on before anything that builds on
-/// them, and acts about different identities commute, so all reach the same roster and no fork undoes a removal.
-/// </summary>
+/// <summary>A group's membership: its charter and the signed changes since. Members forward a change before anything
+/// that depends on it, and changes of different identities commute, so all converge on the same roster and no fork
+/// undoes a removal.</summary>
 sealed class Roster : IWritten
 {
-    /// <summary>No one is added once the acts have this size.</summary>
+    /// <summary>No member can be added once the changes reach this size.</summary>
     const int HistoryBytesMax = 1024 * 1024;
 
     readonly List<Act> _acts = [];
@@ -31,7 +31,7 @@ sealed class Roster : IWritten
 
     public uint Version => (uint)_acts.Count;
 
-    /// <summary>In the order in which they came.</summary>
+    /// <summary>In the order of joining.</summary>
     public IReadOnlyList<IdentityRecord> Members => _members;
 
     public IdentityRecord? Admin => Charter.Policy == GroupPolicy.Admin ? _members.FirstOrDefault() : null;
@@ -57,16 +57,16 @@ sealed class Roster : IWritten
 
     public IdentityRecord RecordOf(IdentityAddress known) => _latest[known].Change.Member;
 
-    /// <summary>Who has gone learns of no later act.</summary>
+    /// <summary>How many changes this identity may see. A former member sees none after its removal.</summary>
     public int ActsFor(IdentityAddress known) => Has(known) ? _acts.Count : _latest[known].Version;
 
-    /// <summary>Its messages with a lower number are read.</summary>
+    /// <summary>The exclusive upper bound of the message numbers accepted from this identity.</summary>
     public uint MaySay(IdentityAddress who)
         => Has(who) ? uint.MaxValue : _latest.TryGetValue(who, out var latest) ? _acts[latest.Version - 1].Said : 0;
 
     public bool IsNext(Change change) => change.Turn == TurnOf(change.Member.Address) + 1 && !(change.Adds && IsFull);
 
-    /// <summary>Whom an admin has added since; null when anything else happened, which asks for a new key.</summary>
+    /// <summary>The members that an admin added since; null after any other change, which requires a new key.</summary>
     public IdentityAddress[]? AddedSince(uint version)
         => version <= Version && _acts.Skip((int)version).All(act => act.Change.Adds && Admin is not null)
             ? [.. _acts.Skip((int)version).Select(static act => act.Change.Member.Address)]
@@ -79,7 +79,7 @@ sealed class Roster : IWritten
         w.Addresses(seats);
     }));
 
-    /// <param name="keyInUse">It still speaks for the group while its successor is being made.</param>
+    /// <param name="keyInUse">The current key, which stays valid while its successor is generated.</param>
     public bool Proves(Act act, KeyClaim? keyInUse)
     {
         var text = Act.TextOf(Group, act.Change, act.Said);

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Groups;
 
-/// <summary>How a group began, signed by the first of its founders. Its hash is the group's id.</summary>
+/// <summary>A group's founding record, signed by its first founder. Its hash is the group's id.</summary>
 sealed record Charter(
     Bytes32 Salt, string Name, Route Route, GroupPolicy Policy, IdentityRecord[] Founders, byte[] Signature) : Letter
 {
@@ -41,8 +41,8 @@ sealed record Charter(
     }
 }
 
-/// <summary>An identity comes or goes.</summary>
-/// <param name="Turn">Counts both for this identity: 1 is its first coming, 2 its first going.</param>
+/// <summary>The addition or removal of one identity.</summary>
+/// <param name="Turn">Counts this identity's changes from 1: odd adds it, even removes it.</param>
 sealed record Change(IdentityRecord Member, uint Turn) : IWritten
 {
     public bool Adds => Turn % 2 == 1;
@@ -60,9 +60,9 @@ sealed record Change(IdentityRecord Member, uint Turn) : IWritten
     }
 }
 
-/// <summary>A change with its proof.</summary>
-/// <param name="Said">So many messages of a member that goes are still read, however late they arrive.</param>
-/// <param name="Key">The group's key if that has signed; null for the admin, and for who leaves.</param>
+/// <summary>A signed membership change.</summary>
+/// <param name="Said">This many messages of a removed member are still accepted, however late.</param>
+/// <param name="Key">The group key, if it signed; null if the admin or a leaving member did.</param>
 sealed record Act(Change Change, uint Said, KeyCertificate? Key, byte[] Signature) : Letter
 {
     public static byte[] TextOf(Bytes32 group, Change change, uint said) => Fields.Join(writer =>

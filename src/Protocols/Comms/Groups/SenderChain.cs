@@ -5,9 +5,9 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Groups;
 
-/// <summary>The messages of one member in one epoch, on either side. Each is: version, suite, the epoch's tag, a
-/// nonce, the sealed header (epoch, sender, number, flags), the sealed body and, as a rule, a signature. Sessions keep
-/// the order, so no key is stored for a message that was passed over.</summary>
+/// <summary>The symmetric ratchet of one member in one epoch, for sending or receiving. A message consists of version,
+/// suite, epoch tag, nonce, encrypted header (epoch, sender, number, flags), encrypted body and, by default, a
+/// signature. Sessions deliver in order, so no skipped message keys are stored.</summary>
 sealed class SenderChain(SenderKey sender, ushort index, byte[] headerKey, byte[] chainKey, uint next) : IWritten
 {
     public const int SignedOverheadBytes = BodyAt + Aead.TagBytes + Ed25519.SignatureBytes;
@@ -15,7 +15,7 @@ sealed class SenderChain(SenderKey sender, ushort index, byte[] headerKey, byte[
     const int TagAt = 3, NonceAt = TagAt + sizeof(ulong), HeaderAt = NonceAt + Aead.LongNonceBytes;
     const int NumberAt = 6, HeaderBytes = 11, BodyAt = HeaderAt + HeaderBytes + Aead.TagBytes;
 
-    /// <summary>The number of the message to come; it runs on from epoch to epoch.</summary>
+    /// <summary>The next message number; it continues across epochs.</summary>
     public uint Next { get; private set; } = next;
 
     public SenderKey Sender => sender;
@@ -26,7 +26,7 @@ sealed class SenderChain(SenderKey sender, ushort index, byte[] headerKey, byte[
 
     int SignatureBytes => sender.Signs ? Ed25519.SignatureBytes : 0;
 
-    /// <summary>What can be said of a message without a key.</summary>
+    /// <summary>The checks that need no key.</summary>
     public static CommsError? CheckHead(ReadOnlySpan<byte> wire, EpochId epoch)
         => wire.Length < BodyAt ? CommsError.BadHeader
             : !wire.StartsWith(VersionAndSuite) ? CommsError.UnknownSuite

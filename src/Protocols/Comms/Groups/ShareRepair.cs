@@ -4,7 +4,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Groups;
 
-/// <summary>From the asker it is the request, between givers a summand, to the asker a giver's sum.</summary>
+/// <summary>A share repair message: the request, a summand between helpers, or a helper's sum for the
+/// requester.</summary>
 sealed record ShareHelp(Bytes32 Epoch, ushort Asker, ushort[] Givers, Scalar Value) : Letter
 {
     public static ShareHelp Read(ref CanonicalReader reader)
@@ -19,8 +20,8 @@ sealed record ShareHelp(Bytes32 Epoch, ushort Asker, ushort[] Givers, Scalar Val
     }
 }
 
-/// <summary>Gives a share of the group's key to a member that is new or was away. Each of a threshold of givers splits
-/// its term of that share among all givers, and the asker sees only their sums. No message waits for this.</summary>
+/// <summary>Share repair for a member that is new or was offline. Each of a threshold of helpers splits its Lagrange
+/// term of the share among all helpers, and the requester sees only their sums. Messages never wait for this.</summary>
 sealed class ShareRepair(Membership group, EpochRatchet ratchet) : IWritten
 {
     readonly List<Tally> _tallies = [];
@@ -45,7 +46,7 @@ sealed class ShareRepair(Membership group, EpochRatchet ratchet) : IWritten
     }
 
     /// <summary>Asks for this member's share if it has none.</summary>
-    /// <returns>False when it will get none of this key.</returns>
+    /// <returns>False if no share of this key can be obtained.</returns>
     public bool Advance()
     {
         _tallies.RemoveAll(tally => tally.Sum.Epoch != ratchet.Head?.Id.Hash);

@@ -61,7 +61,7 @@ sealed class Signing(Membership group, EpochRatchet ratchet, Change change, Byte
         }
     }
 
-    /// <returns>The act, once it is signed.</returns>
+    /// <returns>The signed change, once it is complete.</returns>
     public Act? Advance(IEnumerable<IdentityAddress> voters)
     {
         if (ratchet.Head!.Share is not { } share)

@@ -3,11 +3,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Groups;
 
-/// <summary>Another member as this one reads it: the epoch that it is in, and what it wrote there before this member
-/// knew that epoch.</summary>
+/// <summary>The receiving state for another member: its epoch, and messages that arrived before that epoch was
+/// known.</summary>
 sealed class Speaker(IdentityAddress address, SenderKey key) : IWritten
 {
-    /// <summary>A sender welcomes the members that it has not heard of before it writes more in an epoch.</summary>
+    /// <summary>Before writing more than this in an epoch, a sender welcomes members not known to be in it.</summary>
     public const int HeldBytesMax = 8 * 1024;
 
     const int UpdatesMax = 8;
@@ -21,7 +21,7 @@ sealed class Speaker(IdentityAddress address, SenderKey key) : IWritten
 
     public List<GroupMessage> Held { get; private init; } = [];
 
-    /// <summary>Those that came before their parents.</summary>
+    /// <summary>Updates that arrived before their parent epoch.</summary>
     public List<Update> Updates { get; private init; } = [];
 
     public uint Said => Chain?.Next ?? Key.Said;
@@ -52,7 +52,7 @@ sealed class Speaker(IdentityAddress address, SenderKey key) : IWritten
         return null;
     }
 
-    /// <summary>What is refused here comes again as a welcome.</summary>
+    /// <summary>Buffers an early update. If it is refused, a welcome delivers the epoch later.</summary>
     public CommsError? Hold(Update update)
     {
         if (Chain is not null || update.Parent != Key.Epoch.Hash || Updates.Count == UpdatesMax)

@@ -2,10 +2,10 @@ using System.Security.Cryptography;
 
 namespace QuilActors.Protocols.Comms.Groups;
 
-/// <summary>Numbered items, each a stored part of its own, so that a long queue costs no long writes.</summary>
+/// <summary>A persistent queue that stores each item as a separate part, so writes stay small as it grows.</summary>
 sealed class StoredQueue(string prefix)
 {
-    /// <summary>About what name and lengths take: empty items fill a queue too.</summary>
+    /// <summary>The approximate overhead per item, so that empty items count too.</summary>
     const int ItemBytes = 40;
 
     readonly SortedDictionary<long, byte[]> _items = [];

@@ -16,7 +16,7 @@ sealed record StreamPosition(Bytes32 Before) : SyncLetter
     public override void Write(CanonicalWriter writer) => writer.B32(Before);
 }
 
-/// <summary>How far its sender has read its recipient. A field is 0 when there is nothing to say.</summary>
+/// <summary>An acknowledgement and resync status for one peer. An unused field is 0.</summary>
 /// <param name="LastRead">Acknowledges the message with this id and all before it.</param>
 /// <param name="Request">Asks for a <see cref="Resync"/>; the same number until that arrives.</param>
 /// <param name="Ping">Asks for a report with this number as its <paramref name="Echo"/>.</param>
@@ -43,7 +43,7 @@ sealed record Resync(SenderChain? Chain) : SyncLetter
     public override void Write(CanonicalWriter writer) => writer.Maybe(Chain);
 }
 
-/// <summary>A message once more, for one member. Like a welcome, it is protected by the pairwise session.</summary>
+/// <summary>A message resent to one member. Like a welcome, it is protected by the pairwise session.</summary>
 sealed record Resent(ulong Id, byte[] Data) : SyncLetter
 {
     public static Resent Read(ref CanonicalReader reader)

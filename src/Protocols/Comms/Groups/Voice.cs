@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Groups;
 
-/// <summary>This member as it writes in its newest epoch.</summary>
+/// <summary>This member's sending state in its newest epoch.</summary>
 sealed class Voice(SenderChain chain, byte[] signingKey, Instant entered) : IWritten
 {
     public SenderChain Chain => chain;
@@ -13,7 +13,7 @@ sealed class Voice(SenderChain chain, byte[] signingKey, Instant entered) : IWri
 
     public Instant Entered => entered;
 
-    /// <summary>The epoch's, until each member has entered or was sent a welcome; then empty.</summary>
+    /// <summary>The epoch's secret, until every member has entered or was sent a welcome; then empty.</summary>
     public required byte[] Secret { get; set; }
 
     public long WrittenBytes { get; set; }

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Identities;
 
-/// <summary>An identity with the secrets that somebody has of it, as a keyring and a backup hold it.</summary>
+/// <summary>An identity with all or some of its secrets, as stored in a keyring or a backup.</summary>
 public sealed class HeldIdentity : ICanonical<HeldIdentity>
 {
     const byte Version = 1;
@@ -16,7 +16,7 @@ public sealed class HeldIdentity : ICanonical<HeldIdentity>
 
     public IdentityAddress Address => Record.Address;
 
-    /// <summary>Null for who can name its successor, but neither read nor sign.</summary>
+    /// <summary>Null in a recovery-only copy, which can name a successor but neither decrypt nor sign.</summary>
     public IdentityKeys? Keys { get; }
 
     /// <summary>The secret of its PCAS-L key; empty when it has none.</summary>
@@ -32,7 +32,7 @@ public sealed class HeldIdentity : ICanonical<HeldIdentity>
 
     public HeldIdentity ForRecoveryOnly() => new(Record, null, Clique);
 
-    /// <summary>For its way between a node and a command. Null when the key is none.</summary>
+    /// <summary>Encrypts the identity for transfer between a node and the CLI. Null if the key is invalid.</summary>
     public byte[]? SealTo(Bytes32 receiver, Entropy entropy)
     {
         var plain = Fields.Join(Write);
@@ -41,7 +41,7 @@ public sealed class HeldIdentity : ICanonical<HeldIdentity>
         return box;
     }
 
-    /// <summary>Null when it is for another key, or no identity.</summary>
+    /// <summary>Null if the box is for another key or does not contain a valid identity.</summary>
     public static HeldIdentity? Open(AgreementKey receiver, ReadOnlySpan<byte> box)
     {
         var plain = Seal.Open(receiver, box);
@@ -50,7 +50,7 @@ public sealed class HeldIdentity : ICanonical<HeldIdentity>
         return isRead ? identity : null;
     }
 
-    /// <summary>With the secrets.</summary>
+    /// <summary>Includes the secrets.</summary>
     public void Write(CanonicalWriter writer)
     {
         writer.U8(Version);
@@ -62,7 +62,7 @@ public sealed class HeldIdentity : ICanonical<HeldIdentity>
         writer.Bytes(Clique.Span);
     }
 
-    /// <summary>Fails the reader when a secret is not that of the record, or its time is no date.</summary>
+    /// <summary>Fails the reader if a secret does not match the record, or the creation time is invalid.</summary>
     public static HeldIdentity Read(ref CanonicalReader reader)
     {
         reader.Version(Version);

@@ -11,14 +11,14 @@ public readonly record struct IdentityAddress(Bytes32 Hash) : IComparable<Identi
     public const int TextChars = 60;
     const int ChecksumBytes = 4;
 
-    /// <summary>Takes either case, and spaces around it.</summary>
+    /// <summary>Ignores case and surrounding white space.</summary>
     public static bool TryParse(string text, out IdentityAddress address, [NotNullWhen(false)] out string? fault)
     {
         address = default;
         var lower = text.Trim().ToLowerInvariant();
         var odd = Array.FindIndex(lower.ToCharArray(), static c => c is not (>= 'a' and <= 'z' or >= '2' and <= '7'));
-        fault = !lower.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase) ? $"an address begins with {Prefix}"
-            : lower.Length != TextChars ? $"an address has {TextChars} characters, this one {lower.Length}"
+        fault = !lower.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase) ? $"an address must begin with {Prefix}"
+            : lower.Length != TextChars ? $"an address must have {TextChars} characters, not {lower.Length}"
             : odd >= 0 ? $"character {odd + 1} is '{lower[odd]}'; an address has only letters and the digits 2 to 7"
             : null;
         if (fault is not null)
@@ -29,7 +29,7 @@ public readonly record struct IdentityAddress(Bytes32 Hash) : IComparable<Identi
             address = new IdentityAddress(new Bytes32(bytes.AsSpan(0, Bytes32.Length)));
             return true;
         }
-        fault = "the checksum of the address does not fit: a character was mistyped";
+        fault = "the checksum of the address does not match: a character was mistyped";
         return false;
     }
 

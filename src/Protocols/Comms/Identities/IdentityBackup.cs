@@ -5,8 +5,8 @@ using QuilActors.Protocols.Frames;
 
 namespace QuilActors.Protocols.Comms.Identities;
 
-/// <summary>An identity under a passphrase, as text that outlives mail and paper: the name of the format, the address,
-/// then in base64 a <see cref="PassphraseBox"/> and a checksum, which tells damage from a wrong passphrase.</summary>
+/// <summary>A passphrase-encrypted identity as text that can be mailed or printed: the format name, the address, then
+/// in base64 a <see cref="PassphraseBox"/> and a checksum that distinguishes damage from a wrong passphrase.</summary>
 public sealed class IdentityBackup
 {
     const string Family = "quilactors-identity/";
@@ -37,7 +37,7 @@ public sealed class IdentityBackup
         if (words is not [Format, ..])
         {
             fault = words.Length > 0 && words[0].StartsWith(Family, StringComparison.Ordinal)
-                ? $"it is of a newer version; this one reads {Format}"
+                ? $"it was written by a newer version; this version reads {Format}"
                 : $"it does not begin with {Format}";
             return false;
         }
@@ -55,7 +55,7 @@ public sealed class IdentityBackup
         return true;
     }
 
-    /// <summary>Null unless it opens, and each secret in it is that of <see cref="Address"/>.</summary>
+    /// <summary>Null unless it decrypts and all its secrets belong to <see cref="Address"/>.</summary>
     public HeldIdentity? Open(string passphrase)
     {
         var plain = PassphraseBox.Open(passphrase, _box, PlaceOf(Address));

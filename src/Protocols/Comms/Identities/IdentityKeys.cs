@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Identities;
 
-/// <summary>An identity with its two secret keys, which have nothing to do with each other.</summary>
+/// <summary>An identity with its two independent private keys, for signing and for key agreement.</summary>
 public sealed class IdentityKeys
 {
     readonly byte[] _signing;
@@ -34,7 +34,7 @@ public sealed class IdentityKeys
     public byte[] Sign(ReadOnlySpan<byte> tag, ReadOnlySpan<byte> message)
         => Ed25519.Sign(_signing, [.. tag, .. message]);
 
-    /// <summary>With the secrets.</summary>
+    /// <summary>Includes the secrets.</summary>
     public void Write(CanonicalWriter writer)
     {
         Record.Write(writer);

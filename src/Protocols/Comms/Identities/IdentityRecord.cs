@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Identities;
 
-/// <summary>The public keys of whoever talks in private. Its hash is their address.</summary>
+/// <summary>The public keys of a messaging identity. The record's hash is the identity's address.</summary>
 public sealed class IdentityRecord(
     Bytes32 signingKey, Bytes32 agreementKey, byte pcasSuite, ReadOnlyMemory<byte> pcasKey, long createdMilliseconds)
     : ICanonical<IdentityRecord>
@@ -19,7 +19,7 @@ public sealed class IdentityRecord(
     /// <summary>X25519.</summary>
     public Bytes32 AgreementKey => agreementKey;
 
-    /// <summary>0 for an identity without a key for recovery.</summary>
+    /// <summary>0 for an identity without a recovery key.</summary>
     public byte PcasSuite => pcasSuite;
 
     public ReadOnlyMemory<byte> PcasKey => pcasKey;
@@ -28,7 +28,7 @@ public sealed class IdentityRecord(
 
     public IdentityAddress Address => Hashed.Address;
 
-    // Behind a reference, since actors on several threads share a record.
+    // Boxed so that it is published atomically: actors on several threads share a record.
     Known Hashed => field ??= new(new(Kdf.Hash("QuilActors/address/v1\0"u8, Canonical.ToArray(this))));
 
     public bool HasSigned(ReadOnlySpan<byte> tag, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature)
@@ -40,7 +40,7 @@ public sealed class IdentityRecord(
         writer.U16(Suite);
         writer.B32(signingKey);
         writer.B32(agreementKey);
-        // No lasting ML-KEM key: those of the prekeys are renewed.
+        // There is no long-term ML-KEM key, only rotating prekeys.
         writer.Flag(false);
         writer.U8(pcasSuite);
         writer.Bytes(pcasKey.Span);

@@ -6,23 +6,24 @@ namespace QuilActors.Protocols.Comms.Identities;
 /// <param name="Final">The newest frame that is final by the votes in the head's branch.</param>
 public sealed record SuccessionsAt(Successions State, ulong Head, ulong Final);
 
-/// <summary>What this node still has to do for an identity.</summary>
-/// <param name="Request">To be sent; null while it waits.</param>
-/// <param name="Text">For people.</param>
+/// <summary>The next step of a pending rotation, recovery or veto.</summary>
+/// <param name="Request">The request to submit; null while waiting.</param>
+/// <param name="Text">The status shown to the user.</param>
 public sealed record KeyErrand(IPcasRequest? Request, string Text);
 
-/// <summary>The identities of a node, of which one is in use, and what it wants frames to say of them. It stores the
-/// wish alone: how far that has come is read from the chain each time, so reorgs and restarts need no rules.</summary>
+/// <summary>A node's identities, one of which is in use, and their pending rotations, recoveries and vetoes. Only the
+/// intent is stored. Progress is read from the chain each time, so reorgs and restarts need no special
+/// handling.</summary>
 public sealed class Keyring
 {
     public const int IdentitiesMax = 64;
 
-    /// <summary>Frames in which a request must find its place.</summary>
+    /// <summary>The number of frames within which a request must be included.</summary>
     public const ulong ExpiryFrames = 32;
 
     const byte Version = 1;
 
-    static readonly CommsRefused Full = new(CommsError.TooLarge, $"this node holds {IdentitiesMax} identities",
+    static readonly CommsRefused Full = new(CommsError.TooLarge, $"the keyring is full: {IdentitiesMax} identities",
         "remove former ones with `quil key rm`");
 
     readonly List<Entry> _entries;
@@ -48,7 +49,7 @@ public sealed class Keyring
     {
         if (identity.Keys is null)
         {
-            return new(CommsError.NotAllowed, $"of {identity} there is only the key for recovery",
+            return new(CommsError.NotAllowed, $"only the recovery key of {identity} is available",
                 "name a successor with `quil key recover`");
         }
         if (Hold(identity) is not { } entry)
@@ -57,8 +58,8 @@ public sealed class Keyring
         return null;
     }
 
-    /// <summary>Makes a successor of the identity in use, which takes its place once a final frame names it. Asked
-    /// again meanwhile, it changes nothing.</summary>
+    /// <summary>Creates a successor, which replaces the current identity once a final frame names it. Repeating the
+    /// call meanwhile has no effect.</summary>
     public CommsRefused? Rotate(SuccessionsAt chain, Entropy entropy, Instant now)
     {
         var old = _entries[0];
@@ -115,7 +116,7 @@ public sealed class Keyring
         return null;
     }
 
-    /// <summary>Ends the wishes that final frames have decided, for them or against them.</summary>
+    /// <summary>Ends the pending requests whose success or failure is final.</summary>
     public void Settle(SuccessionsAt chain)
     {
         foreach (var entry in _entries.ToArray())
@@ -137,7 +138,7 @@ public sealed class Keyring
         if (EntryOf(address) is not { HasErrand: true } entry)
             return null;
         var named = chain.State.Of(address);
-        // Before a veto, behind which not even the owner's older commit would count.
+        // The reveal goes first: after a veto, not even the owner's older commit would count.
         if (entry.Reveal is { } reveal && (named is null || MayReveal(reveal, chain)))
             return Towards(reveal, chain);
         if (named is null)
@@ -147,7 +148,7 @@ public sealed class Keyring
             : new(null, $"waiting until frame {named.Changed} is final");
     }
 
-    /// <summary>With the secrets.</summary>
+    /// <summary>Includes the secrets.</summary>
     public void Write(CanonicalWriter writer)
     {
         writer.U8(Version);
@@ -171,15 +172,15 @@ public sealed class Keyring
         })]);
     }
 
-    /// <summary>A reveal that is refused has shown the clique all the same. So it leaves only behind a final commit,
-    /// and when every frame that can take it is within the window.</summary>
+    /// <summary>Even a rejected reveal discloses the clique. So it is sent only after the commit is final, and only if
+    /// every frame that could include it lies within the reveal window.</summary>
     static KeyErrand Towards(PcasReveal reveal, SuccessionsAt chain)
     {
         var commit = reveal.Commit();
         if (chain.State.FrameOf(commit) is not { } frame || chain.Head >= frame + Successions.RevealFramesMax)
             return new(commit, "sending the commit");
         if (!MayReveal(reveal, chain))
-            return new(null, $"the commit of frame {frame} runs out and will be sent anew");
+            return new(null, $"the commit of frame {frame} is expiring and will be sent again");
         return frame <= chain.Final && chain.Head + 1 >= frame + Successions.RevealFramesMin
             ? new(reveal, "sending the reveal")
             : new(null, $"waiting until the commit of frame {frame} is final");
@@ -194,15 +195,15 @@ public sealed class Keyring
 
     static CommsRefused? WhyNoSuccessor(HeldIdentity old, SuccessionsAt chain)
     {
-        const string Mend = "go on under another identity (`quil key create`) and tell your peers yourself";
-        return old.Clique.IsEmpty ? new(CommsError.NotAllowed, $"{old} has no key for recovery", Mend)
+        const string Hint = "create a new identity with `quil key create` and inform your contacts yourself";
+        return old.Clique.IsEmpty ? new(CommsError.NotAllowed, $"{old} has no recovery key", Hint)
             : chain.State.Of(old.Address) is null ? null
-            : new(CommsError.PcasSpent, $"the key for recovery of {old} is spent; see `quil key show`", Mend);
+            : new(CommsError.PcasSpent, $"the recovery key of {old} is spent; see `quil key show`", Hint);
     }
 
     Entry? EntryOf(IdentityAddress address) => _entries.Find(entry => entry.Held.Address == address);
 
-    /// <summary>Never gives up a secret that is held already. Null when the ring is full.</summary>
+    /// <summary>Adds an identity without discarding any secret already held. Null if the keyring is full.</summary>
     Entry? Hold(HeldIdentity identity)
     {
         var entry = EntryOf(identity.Address);

@@ -4,11 +4,11 @@ using QuilActors.Crypto.Sodium;
 
 namespace QuilActors.Protocols.Comms.Identities;
 
-/// <summary>A salt, then bytes wrapped under Argon2id of a passphrase. Slow on purpose, so not for an actor's turn.
-/// </summary>
+/// <summary>Passphrase encryption: a salt, then the data encrypted under an Argon2id key. Deliberately slow, so do not
+/// call it in an actor's message handler.</summary>
 public static class PassphraseBox
 {
-    /// <param name="place">Where it belongs; it opens nowhere else.</param>
+    /// <param name="place">Associated data, which must match on decryption.</param>
     public static byte[] Close(string passphrase, ReadOnlySpan<byte> plain, ReadOnlySpan<byte> place, Entropy entropy)
     {
         var salt = entropy(Argon2id.SaltBytes);
@@ -18,7 +18,7 @@ public static class PassphraseBox
         return box;
     }
 
-    /// <summary>Null when passphrase or place are others, or it was changed.</summary>
+    /// <summary>Null if the passphrase or associated data is wrong, or the box was modified.</summary>
     public static byte[]? Open(string passphrase, ReadOnlySpan<byte> box, ReadOnlySpan<byte> place)
     {
         if (box.Length < Argon2id.SaltBytes)

@@ -4,11 +4,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Identities;
 
-/// <summary>A request about the successor of an identity. Who signs the request only pays for it.</summary>
+/// <summary>A request about an identity's successor. The request's signer only pays the fee.</summary>
 [Experimental(Experiments.Diagnostic)]
 public interface IPcasRequest : IRequestBody
 {
-    /// <summary>Null for a request of another kind, and for a body that is none of its kind.</summary>
+    /// <summary>Null for another kind of request or a malformed body.</summary>
     static IPcasRequest? Of(Request request) => (RequestKind)request.Kind switch
     {
         RequestKind.PcasCommit => request.BodyAs<PcasCommit>(),
@@ -18,7 +18,7 @@ public interface IPcasRequest : IRequestBody
     };
 }
 
-/// <summary>Binds a clique to a successor without showing either: who copies the clique later comes too late.</summary>
+/// <summary>Commits to a clique and a successor without revealing either, which prevents front-running.</summary>
 [Experimental(Experiments.Diagnostic)]
 public sealed record PcasCommit(IdentityAddress Address, Bytes32 Digest) : IPcasRequest, ICanonical<PcasCommit>
 {
@@ -37,7 +37,7 @@ public sealed record PcasCommit(IdentityAddress Address, Bytes32 Digest) : IPcas
 
 /// <summary>Shows what was committed to, which spends the clique.</summary>
 /// <param name="Old">The whole record: the chain does not know the keys behind an address.</param>
-/// <param name="Signature">Of the old key; empty when that is lost.</param>
+/// <param name="Signature">Made with the old key; empty if that is lost.</param>
 [Experimental(Experiments.Diagnostic)]
 public sealed record PcasReveal(
     IdentityRecord Old, ReadOnlyMemory<byte> Clique, Bytes32 Nonce, IdentityRecord Successor,
@@ -51,7 +51,7 @@ public sealed record PcasReveal(
     public static PcasReveal Of(HeldIdentity old, IdentityRecord successor, Bytes32 nonce)
         => new(old.Record, old.Clique, nonce, successor, old.Keys?.Sign(Tag, Subject(old.Record, successor)));
 
-    /// <summary>What a frame must have had before.</summary>
+    /// <summary>The commitment that an earlier frame must contain.</summary>
     public PcasCommit Commit() => new(Old.Address, Kdf.Hash(
         "qa/pcas/commit/v1\0"u8, [.. Subject(Old, Successor), .. Nonce.ToArray(), .. Clique.Span]));
 
@@ -77,7 +77,7 @@ public sealed record PcasReveal(
         => [.. old.Address.Hash.ToArray(), .. Kdf.Hash([], Canonical.ToArray(successor)).ToArray()];
 }
 
-/// <summary>The old key is not lost, and refuses the successor that was named without it.</summary>
+/// <summary>A veto, signed with the old key, against a successor that was named without that key.</summary>
 [Experimental(Experiments.Diagnostic)]
 public sealed record PcasVeto(IdentityRecord Old, ReadOnlyMemory<byte> Signature) : IPcasRequest, ICanonical<PcasVeto>
 {

@@ -7,16 +7,16 @@ using QuilActors.Crypto.Sodium;
 
 namespace QuilActors.Protocols.Comms.Identities;
 
-/// <summary>PCAS-L. A public key, salt || x, stands for a graph that is never written down: u &lt; v are joined when
-/// a(u,v) = SHAKE128(salt || le32 u || le32 v) and x have an odd number of bits in common. x is chosen so that k secret
-/// vertices are all joined. To show them is the only proof, so a key serves once.</summary>
+/// <summary>PCAS-L, a planted-clique key. The public key, salt || x, defines an implicit graph: u &lt; v are adjacent
+/// if a(u,v) = SHAKE128(salt || le32 u || le32 v) and x share an odd number of set bits. x is chosen so that k secret
+/// vertices form a clique. The only proof is to reveal them, so a key is single-use.</summary>
 [Experimental(Experiments.Diagnostic)]
 public sealed class PcasSuite
 {
     public const int CliqueBytesMax = 100;
     const int SaltBytes = 32;
 
-    /// <summary>Of a vertex in a secret key, in every suite.</summary>
+    /// <summary>The encoded size of a vertex in a secret key, in every suite.</summary>
     const int VertexBits = 20;
 
     readonly int _rowBytes;
@@ -42,7 +42,7 @@ public sealed class PcasSuite
 
     public static PcasSuite? Find(byte id) => id == Standard.Id ? Standard : id == Dev.Id ? Dev : null;
 
-    /// <summary>Whether this is the secret of the record's key for recovery.</summary>
+    /// <summary>Whether the clique is the secret of the record's recovery key.</summary>
     public static bool IsCliqueOf(IdentityRecord record, ReadOnlySpan<byte> clique)
         => Find(record.PcasSuite)?.Verify(record.PcasKey.Span, clique) == true;
 
@@ -52,7 +52,7 @@ public sealed class PcasSuite
         while (drawn.Count < CliqueVertices)
             drawn.Add(BinaryPrimitives.ReadInt32LittleEndian(entropy(sizeof(int))) & (Vertices - 1));
         int[] vertices = [.. drawn];
-        // With 144 and more bits to spare, no second round is to be expected.
+        // With at least 144 spare bits, a retry is practically impossible.
         while (true)
         {
             var (salt, x) = (entropy(SaltBytes), entropy(_rowBytes));
@@ -61,7 +61,7 @@ public sealed class PcasSuite
         }
     }
 
-    /// <summary>Whether they are k ascending vertices of the graph, each joined to each.</summary>
+    /// <summary>Whether the bytes encode k ascending vertices that form a clique.</summary>
     public bool Verify(ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> clique)
     {
         if (publicKey.Length != SaltBytes + _rowBytes || clique.Length != CliqueVertices * VertexBits / 8)
@@ -102,8 +102,8 @@ public sealed class PcasSuite
         return vertices;
     }
 
-    /// <summary>Gaussian elimination over GF(2). Of a random <paramref name="x"/> only the pivots' bits are changed, so
-    /// it becomes any of the solutions with equal chance.</summary>
+    /// <summary>Gaussian elimination over GF(2). Only the pivot bits of a random <paramref name="x"/> change, so the
+    /// result is uniform over all solutions.</summary>
     bool TryPlant(byte[] salt, int[] vertices, byte[] x)
     {
         var equations = new List<Equation>();
@@ -123,7 +123,7 @@ public sealed class PcasSuite
                 return false;
             equations.Add(new Equation(row, isOdd, first, (byte)(row[first] & -row[first])));
         }
-        // No row has the pivot of an earlier one, so mending that leaves the later ones true.
+        // No row contains an earlier row's pivot, so flipping that bit keeps the later equations satisfied.
         foreach (var equation in Enumerable.Reverse(equations))
         {
             if (IsOdd(equation.Row, x) != equation.IsOdd)

@@ -18,8 +18,8 @@ public sealed record Succession(
     /// <summary>Whether its timelock still runs.</summary>
     public bool IsOpenAt(ulong frame) => !IsVetoed && frame < From;
 
-    /// <summary>Who copied the clique from a reveal on its way, and had that held up, has the younger commit. Who
-    /// sent the reveal ahead without its signature has the same one.</summary>
+    /// <summary>Whether the reveal overrides this succession. An attacker who copied the clique from a delayed reveal
+    /// has a newer commit; one who front-ran the reveal with its signature stripped has the same commit.</summary>
     public bool YieldsTo(PcasReveal reveal, ulong committed, ulong frame)
         => IsOpenAt(frame) && (committed < Committed || (committed == Committed && !reveal.Signature.IsEmpty));
 

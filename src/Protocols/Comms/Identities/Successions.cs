@@ -7,9 +7,9 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Identities;
 
-/// <summary>What differs from network to network.</summary>
+/// <summary>The PCAS parameters of a network.</summary>
 /// <param name="TimelockFrames">From a reveal without the old key's signature until its successor counts.</param>
-/// <param name="TakesDevKeys">Whether <see cref="PcasSuite.Dev"/> proves anything.</param>
+/// <param name="TakesDevKeys">Whether <see cref="PcasSuite.Dev"/> keys are accepted.</param>
 [Experimental(Experiments.Diagnostic)]
 public readonly record struct PcasTerms(ulong TimelockFrames, bool TakesDevKeys);
 
@@ -21,7 +21,7 @@ public sealed class Successions : ICanonical<Successions>
     /// <summary>Frames from a commit to its reveal.</summary>
     public const ulong RevealFramesMin = 12, RevealFramesMax = 720;
 
-    /// <summary>Longer than it counts, so that a late reveal is told from a wrong one.</summary>
+    /// <summary>Longer than a commit is valid, to distinguish a late reveal from a wrong one.</summary>
     const ulong CommitKeptFrames = 2 * RevealFramesMax;
 
     const byte Version = 1;
@@ -45,10 +45,10 @@ public sealed class Successions : ICanonical<Successions>
     /// <summary>Null while its clique is not spent.</summary>
     public Succession? Of(IdentityAddress old) => _spent.Find(old.Hash);
 
-    /// <summary>Null when no frame had it, or only long ago.</summary>
+    /// <summary>The frame that included the commit; null if there is none or it was pruned.</summary>
     public ulong? FrameOf(PcasCommit commit) => _commits.Find(KeyOf(commit))?.Frame;
 
-    /// <summary>Executes a request of this frame. With a refusal the state is the same.</summary>
+    /// <summary>Executes a request in this frame. A refusal leaves the state unchanged.</summary>
     public (Successions State, CommsError? Refusal) After(IPcasRequest request, ulong frame, PcasTerms terms)
         => request switch
         {
@@ -58,7 +58,7 @@ public sealed class Successions : ICanonical<Successions>
             _ => throw new UnreachableException(),
         };
 
-    /// <summary>Without the commits that are forgotten at the end of this frame.</summary>
+    /// <summary>Prunes the commits whose retention ends with this frame.</summary>
     public Successions Aged(ulong frame)
     {
         var next = this;
@@ -89,7 +89,7 @@ public sealed class Successions : ICanonical<Successions>
             .Aggregate(state, static (all, one) => all.With(one));
     }
 
-    // Anybody can send a commit again: that must not make it younger while it counts.
+    // Anyone can replay a commit, which must not reset its age while it is valid.
     (Successions, CommsError?) After(PcasCommit commit, ulong frame)
         => Of(commit.Address) is not null ? (this, CommsError.PcasSpent)
             : FrameOf(commit) + RevealFramesMax >= frame ? (this, CommsError.Replay)

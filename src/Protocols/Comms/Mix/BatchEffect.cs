@@ -21,7 +21,8 @@ public enum MixPhase
     Listening,
 }
 
-/// <summary>What a member's own signature convicts it of. Silence is none of them: it may be the network's.</summary>
+/// <summary>Misbehaviour proven by a member's own signature. Silence is excluded: the network may be at
+/// fault.</summary>
 public enum MixOffence
 {
     Equivocation,
@@ -46,37 +47,37 @@ public enum MixAbort
     Stopped,
 }
 
-/// <summary>What a node enters a batch with.</summary>
+/// <summary>A node's parameters and input for one batch.</summary>
 /// <param name="Number">Rounds since the year 1.</param>
 /// <param name="Boxes"><see cref="MixEpoch.SlotsEach"/> of them.</param>
 public sealed record BatchPlan(MixEpoch Epoch, long Number, IReadOnlyList<ReadOnlyMemory<byte>> Boxes)
 {
-    /// <summary>Up to which rounds are to run.</summary>
+    /// <summary>The last batch that this node wants to run.</summary>
     public long LastBatch { get; init; }
 
-    /// <summary>Whom this node, if it leads, would rather not have mix; the worst first.</summary>
+    /// <summary>Members that this node, as leader, avoids as mixers; the worst first.</summary>
     public IReadOnlyList<int> Benched { get; init; } = [];
 
-    /// <summary>Who was not heard in the last batch, and is hardly waited for.</summary>
+    /// <summary>Members that were silent in the last batch, and are waited for only briefly.</summary>
     public IReadOnlyList<int> Absent { get; init; } = [];
 }
 
-/// <summary>What a <see cref="MixBatch"/> is told.</summary>
+/// <summary>An input to a <see cref="MixBatch"/>.</summary>
 public abstract record BatchInput;
 
 /// <param name="From">The node at the other end of the connection.</param>
 public sealed record LetterCame(Bytes32 From, Letter Letter) : BatchInput;
 
-/// <summary>It cannot be reached, until it is heard again.</summary>
+/// <summary>A member is unreachable until it is heard from again.</summary>
 public sealed record MemberLost(Bytes32 Key) : BatchInput;
 
-/// <summary>It is in a later batch.</summary>
+/// <summary>A member has moved on to a later batch.</summary>
 public sealed record MemberMovedOn(Bytes32 Key) : BatchInput;
 
-/// <summary>What a <see cref="MixBatch"/> asks for or has found.</summary>
+/// <summary>An action or result emitted by a <see cref="MixBatch"/>.</summary>
 public abstract record BatchEffect;
 
-/// <summary>Letters to one node must arrive in their order, and be read by nobody else.</summary>
+/// <summary>Sends a protocol message. Delivery to each node must be ordered and confidential.</summary>
 public sealed record SendLetter(Bytes32 To, Letter Letter) : BatchEffect;
 
 public sealed record PhaseEntered(MixPhase Phase) : BatchEffect;
@@ -90,7 +91,7 @@ public sealed record BatchEnded(long Batch, MixAbort? Abort) : BatchEffect
 
     public IReadOnlyList<Bytes32> Mixers { get; init; } = [];
 
-    /// <summary>Whom this node waited for in vain.</summary>
+    /// <summary>The members that did not respond.</summary>
     public IReadOnlyList<Bytes32> Missing { get; init; } = [];
 
     /// <summary>Whether others may have seen this node's boxes come out.</summary>
@@ -98,7 +99,7 @@ public sealed record BatchEnded(long Batch, MixAbort? Abort) : BatchEffect
 
     public bool IsUnchecked { get; init; }
 
-    /// <summary>Filled slots whose check was wrong.</summary>
+    /// <summary>Filled slots that failed their integrity check.</summary>
     public int Damaged { get; init; }
 
     public TimeSpan Took { get; init; }

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Comms.Mix;
 
 /// <summary>The boxes of a batch in the order in which they came out.</summary>
-/// <param name="Damaged">Filled slots whose check was wrong.</param>
+/// <param name="Damaged">Filled slots that failed their integrity check.</param>
 sealed record BatchOutput(bool IsUnchecked, int Damaged, ReadOnlyMemory<byte> Boxes) : ICanonical<BatchOutput>
 {
     public static BatchOutput Of(Table table, ulong[] slots, int filled, bool isUnchecked)

@@ -3,8 +3,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Mix;
 
-/// <summary>The letters of one batch at one node: signs what goes, checks and keeps what comes, knows who will say no
-/// more, and finds who said different things to different nodes.</summary>
+/// <summary>The messaging layer of one batch: signs outgoing messages, verifies and stores incoming ones, tracks
+/// members that have left, and detects equivocation.</summary>
 sealed class BatchPost(BatchPlan plan, LetterSigner signer, Queue<BatchEffect> effects)
 {
     const int ExhibitsMax = 512;
@@ -21,7 +21,7 @@ sealed class BatchPost(BatchPlan plan, LetterSigner signer, Queue<BatchEffect> e
     /// <summary>Zero until there is a roster.</summary>
     public Bytes32 RosterId { get; set; }
 
-    /// <summary>The committee speaks with all; the others speak with the committee.</summary>
+    /// <summary>Committee members talk to everyone; other members talk only to the committee.</summary>
     public int[] Audience => field ??= _epoch.Committee.Contains(Self)
         ? [.. Enumerable.Range(0, _epoch.Keys.Count)]
         : [.. _epoch.Committee, Self];
@@ -53,7 +53,8 @@ sealed class BatchPost(BatchPlan plan, LetterSigner signer, Queue<BatchEffect> e
 
     public void Pass(int to, Letter letter) => effects.Enqueue(new SendLetter(_epoch.Keys[to], letter));
 
-    /// <summary>Shows the others what this node was told, for them to compare.</summary>
+    /// <summary>Broadcasts the signed headers that this node received, so that others can detect
+    /// equivocation.</summary>
     /// <param name="kind">Exhibit, or Leave.</param>
     public void Show(LetterKind kind) => Send(Audience, kind, Fields.Join(
         writer => Canonical.WriteList<LetterHead>(writer, [.. _witnessed.TakeLast(ExhibitsMax)])));
@@ -63,7 +64,7 @@ sealed class BatchPost(BatchPlan plan, LetterSigner signer, Queue<BatchEffect> e
         => _letters.TryGetValue((kind, layer, author, from ?? author), out var letter)
             && letter.Head.Context == ContextOf(kind) ? letter : null;
 
-    /// <summary>Lets go of a large letter that has been used.</summary>
+    /// <summary>Frees a large message after use.</summary>
     public void Drop(LetterKind kind, int author, int layer) => _letters.Remove((kind, layer, author, author));
 
     public void DropAll() => _letters.Clear();
@@ -77,7 +78,7 @@ sealed class BatchPost(BatchPlan plan, LetterSigner signer, Queue<BatchEffect> e
 
     public bool IsTwoFaced(int member) => _twoFaced.Contains(member);
 
-    /// <returns>Whether that is news.</returns>
+    /// <returns>False if the member was already blamed.</returns>
     public bool Blame(int member, MixOffence offence)
     {
         if (!_blamed.Add(member))
@@ -98,7 +99,7 @@ sealed class BatchPost(BatchPlan plan, LetterSigner signer, Queue<BatchEffect> e
         if (head.Author != from && head.Kind != LetterKind.Input || !IsSigned(head)
             || head.Digest != Letter.DigestOf(letter.Body.Span))
             return;
-        // One that has only just connected has missed ours.
+        // A member that has only just connected missed our ticket.
         if (_lost.Remove(from) && head.Kind == LetterKind.Ticket && Find(LetterKind.Ticket, Self) is { } own)
             Pass(from, own);
         if (head.Kind is LetterKind.Exhibit or LetterKind.Leave)
@@ -153,7 +154,7 @@ sealed class BatchPost(BatchPlan plan, LetterSigner signer, Queue<BatchEffect> e
 
     static bool NeedsRoster(LetterKind kind) => kind is >= LetterKind.Commitment and <= LetterKind.Output;
 
-    /// <summary>Whether an honest node signs one such letter, whoever gets it.</summary>
+    /// <summary>Whether an honest node sends the same message of this kind to every recipient.</summary>
     static bool IsForAll(LetterKind kind)
         => kind is >= LetterKind.Roster and <= LetterKind.Layer and not (LetterKind.Deal or LetterKind.Mask);
 }

@@ -5,9 +5,9 @@ namespace QuilActors.Protocols.Comms.Mix;
 
 /// <summary>One mixer's shares of what is dealt for one layer.</summary>
 /// <param name="Matrices">A permutation matrix for each block, by rows.</param>
-/// <param name="Masks">What hides the layer's input; behind it one for each repetition of the sketch.</param>
-/// <param name="Zeros">Of the degree of the layer's output; behind them one for each repetition.</param>
-/// <param name="SquareZeros">Of degree 2t, one for each repetition.</param>
+/// <param name="Masks">The masks of the layer's input, then one for each repetition of the sketch.</param>
+/// <param name="Zeros">Sharings of zero with the degree of the layer's output, then one per repetition.</param>
+/// <param name="SquareZeros">Sharings of zero with degree 2t, one per repetition.</param>
 sealed record LayerShares(ulong[] Matrices, ulong[] Masks, ulong[] Zeros, ulong[] SquareZeros)
 {
     public void Wipe()
@@ -17,8 +17,9 @@ sealed record LayerShares(ulong[] Matrices, ulong[] Masks, ulong[] Zeros, ulong[
     }
 }
 
-/// <summary>Shares out permutations, masks and zeros. As many shares as a polynomial leaves free follow from a seed of
-/// their mixer and are not sent. A whole dealing follows from one seed, by which a dealer can clear itself.</summary>
+/// <summary>Secret-shares permutations, masks and zeros. A polynomial's free shares are derived from per-mixer seeds
+/// instead of being sent. The whole dealing derives from one seed, which a dealer can reveal to prove it was
+/// honest.</summary>
 static class Dealing
 {
     /// <summary>What each mixer is sent for a layer.</summary>
@@ -35,8 +36,7 @@ static class Dealing
         return parts;
     }
 
-    /// <summary>Where each slot goes within its block, by Fisher and Yates. A remainder is uneven by 2^-55 at most.
-    /// </summary>
+    /// <summary>A Fisher-Yates shuffle of the slots within each block. The modulo bias is at most 2^-55.</summary>
     public static int[] Permutations(int side, SeedStream chance)
     {
         var draws = chance.Elements(side * side);
@@ -81,7 +81,7 @@ static class Dealing
         return parts;
     }
 
-    /// <summary>Null when the part is not of the form that this place gets.</summary>
+    /// <summary>Null if the part is malformed for the mixer at this index.</summary>
     public static LayerShares? Read(MixRules rules, int place, ReadOnlyMemory<byte> part)
     {
         var sections = SectionsOf(rules);

@@ -4,13 +4,13 @@ using System.Security.Cryptography;
 
 namespace QuilActors.Protocols.Comms.Mix;
 
-/// <summary>The integers modulo 2^61 - 1. Elements are below <see cref="P"/>; no branch depends on one. They travel as
-/// they lie in memory: eight bytes, the lowest first.</summary>
+/// <summary>The field of integers modulo 2^61 - 1. Elements are below <see cref="P"/>, and no branch depends on their
+/// values. They are eight little-endian bytes, both in memory and on the wire.</summary>
 static class F61
 {
     public const ulong P = (1UL << 61) - 1;
 
-    /// <summary>So many products and one element fit into 128 bits.</summary>
+    /// <summary>This many products plus one element fit into 128 bits.</summary>
     const int ProductsPerReduction = 60;
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -72,7 +72,7 @@ static class F61
             sums[i] = Add(sums[i], Multiply(values[i], factor));
     }
 
-    /// <summary>Whether a stranger's bytes are exactly so many elements.</summary>
+    /// <summary>Whether untrusted bytes encode exactly this many valid elements.</summary>
     public static bool AreElements(ReadOnlySpan<byte> bytes, int count)
         => bytes.Length == count * sizeof(ulong) && !Elements(bytes).ContainsAnyExceptInRange(0UL, P - 1);
 

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Comms.Mix;
 
-/// <summary>A linear map by chance from many elements to one. The prints of shares are shares of the print, so one
-/// check stands for all. Who does not know the map hides a change with a chance of rows / p.</summary>
+/// <summary>A random linear hash of many elements. Fingerprints of shares are shares of the fingerprint, so one check
+/// covers all elements. An adversary who does not know the map hides a change with probability rows / p.</summary>
 sealed class Fingerprint(SeedStream chance)
 {
     const int RowElements = 960;

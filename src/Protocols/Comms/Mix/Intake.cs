@@ -2,8 +2,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Mix;
 
-/// <summary>A mixer's steps to the masked input of a batch. All must have the very same: the difference between shares
-/// of two inputs would be shares of the permutation.</summary>
+/// <summary>Collects and agrees on a batch's masked input. All mixers must use identical input, because the difference
+/// between shares of two inputs would be shares of the permutation.</summary>
 sealed class Intake(Table table, Shuffler shuffler)
 {
     readonly BatchPost _post = table.Post;
@@ -65,7 +65,7 @@ sealed class Intake(Table table, Shuffler shuffler)
         shuffler.InputMasks[(_senders.Length * table.SeatElements)..].Clear();
         foreach (var (place, sender) in _senders.Index())
         {
-            // What was passed on came before the echo of who passed it.
+            // A mixer's forwarded inputs arrive before its echo.
             if (_agreed[place].IsZero)
                 SeatOf(shuffler.InputMasks, place).Clear();
             else if (_mixers.Prepend(sender).Select(from => InputOf(sender, from))

@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Mix;
 
-/// <summary>What nodes say to each other in a batch, in its order. docs/MIXNET.md has the bodies.</summary>
+/// <summary>The message types of a batch, in protocol order. docs/MIXNET.md describes their bodies.</summary>
 public enum LetterKind : byte
 {
     Ticket = 1,
@@ -25,10 +25,9 @@ public enum LetterKind : byte
     Leave,
 }
 
-/// <summary>What an author signs. Two heads that differ in the digest alone prove that it spoke with two tongues.
-/// </summary>
-/// <param name="Context">The id of the roster; that of the epoch for what is said without one.</param>
-/// <param name="Digest">Of the body.</param>
+/// <summary>The signed header of a mix message. Two that differ only in the digest prove equivocation.</summary>
+/// <param name="Context">The roster's id, or the epoch's for messages that need no roster.</param>
+/// <param name="Digest">The hash of the body.</param>
 public sealed record LetterHead(
     LetterKind Kind, int Layer, long Batch, int Author, Bytes32 Context, Bytes32 Digest, ReadOnlyMemory<byte> Signature)
     : ICanonical<LetterHead>
@@ -61,14 +60,14 @@ public sealed record LetterHead(
     internal byte[] Signed() => [.. "qa/mix/letter/v1\0"u8, .. Canonical.ToArray(this with { Signature = default })];
 }
 
-/// <summary>A signed message of a batch. No record: its body may be shares, which nothing prints.</summary>
+/// <summary>A signed message of a batch. Not a record, so that shares in its body are never printed.</summary>
 public sealed class Letter(LetterHead head, ReadOnlyMemory<byte> body)
 {
     public LetterHead Head => head;
 
     internal ReadOnlyMemory<byte> Body => body;
 
-    /// <summary>Checks the form alone.</summary>
+    /// <summary>Checks the encoding only, not the signature or digest.</summary>
     public static bool TryRead(ReadOnlyMemory<byte> bytes, [NotNullWhen(true)] out Letter? letter)
     {
         letter = bytes.Length >= LetterHead.Bytes
@@ -78,7 +77,7 @@ public sealed class Letter(LetterHead head, ReadOnlyMemory<byte> body)
         return letter is not null;
     }
 
-    /// <summary>Its bytes in two parts, so that a body is not copied for each who gets it.</summary>
+    /// <summary>Encodes header and body separately, so the body is not copied for each recipient.</summary>
     public (byte[] Head, ReadOnlyMemory<byte> Body) ToWire() => (Canonical.ToArray(head), body);
 
     public override string ToString() => $"{head.Kind} of batch {head.Batch}, {body.Length} bytes";
@@ -86,7 +85,7 @@ public sealed class Letter(LetterHead head, ReadOnlyMemory<byte> body)
     internal static Bytes32 DigestOf(ReadOnlySpan<byte> body) => Kdf.Hash("qa/mix/body/v1\0"u8, body);
 }
 
-/// <summary>The node key that letters are signed with.</summary>
+/// <summary>Signs mix messages with the node's key, and verifies those of others.</summary>
 public sealed class LetterSigner(Bytes32 key, ReadOnlyMemory<byte> seed, SignatureScheme scheme)
 {
     public Bytes32 Key => key;

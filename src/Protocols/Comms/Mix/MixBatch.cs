@@ -10,8 +10,8 @@ namespace QuilActors.Protocols.Comms.Mix;
 ///            |                       '--> Dispute --> aborted
 ///            '--> Listening, where the node is no mixer --> mixed
 /// </code>
-/// Up to the first layer every mixer of the roster is needed, and all must agree; from there on any d^2 + t do. A batch
-/// that has ended still takes letters, for what they prove.</summary>
+/// Up to the first layer every mixer of the roster is needed, and all must agree; after that any d^2 + t suffice. A
+/// finished batch still accepts messages as evidence of cheating.</summary>
 [Experimental(Experiments.Diagnostic)]
 public sealed class MixBatch : IDisposable
 {
@@ -35,7 +35,7 @@ public sealed class MixBatch : IDisposable
 
     public MixBatch(BatchPlan plan, LetterSigner signer, Entropy entropy, Instant now)
     {
-        Invariant.Require(BitConverter.IsLittleEndian, "elements lie in memory as they travel");
+        Invariant.Require(BitConverter.IsLittleEndian, "the mix runs on a little-endian processor");
         (_plan, _rules, _entropy, _began) = (plan, plan.Epoch.Rules, entropy, now);
         _post = new BatchPost(plan, signer, _effects);
         _coin = entropy(SeedStream.SeedBytes);
@@ -46,7 +46,7 @@ public sealed class MixBatch : IDisposable
 
     public Instant? Deadline { get; private set; }
 
-    /// <summary>Tests put a cheat here.</summary>
+    /// <summary>Tests replace this with a cheating dealer.</summary>
     internal DealLayer Deal { get; set; } = Dealing.Deal;
 
     public void On(BatchInput input, Instant now)
@@ -79,7 +79,7 @@ public sealed class MixBatch : IDisposable
             yield return step;
     }
 
-    /// <summary>The first in turn that has sent a ticket leads, so a dead node costs no time.</summary>
+    /// <summary>The first member in rotation that has sent a ticket leads, so a dead node causes no delay.</summary>
     IEnumerable<Step> Convene()
     {
         var pledge = Ticket.PledgeOf(_coin);
@@ -105,7 +105,7 @@ public sealed class MixBatch : IDisposable
                 _post.Send(_post.Audience, LetterKind.Roster, Canonical.ToArray(chosen));
             else
             {
-                // The last ones have their time from when the others were there.
+                // The grace period for stragglers starts when enough tickets have arrived.
                 yield return hadEnough ? patience : new Step.Enter(MixPhase.Tickets);
                 hadEnough = true;
             }
@@ -155,7 +155,7 @@ public sealed class MixBatch : IDisposable
         _output = BatchOutput.Of(table, slots, intake.Inputs * _plan.Epoch.SlotsEach, isUnchecked);
     }
 
-    /// <summary>Of t + 1 mixers that say the same, one is honest.</summary>
+    /// <summary>Waits for t + 1 identical outputs, at least one of which is from an honest mixer.</summary>
     IEnumerable<Step> Listen(Table table)
     {
         yield return new Step.Enter(MixPhase.Listening);
@@ -186,7 +186,7 @@ public sealed class MixBatch : IDisposable
             return End(MixAbort.Cheating, [], now);
         if (!steps.MoveNext())
             return End(null, [], now);
-        // Who listens hears nothing of the steps between.
+        // A listener sees none of the intermediate steps, so it waits longer.
         Deadline = _entered + _rules.Timeout * (_phase == MixPhase.Listening ? 4 : 1);
         switch (steps.Current)
         {
@@ -222,7 +222,7 @@ public sealed class MixBatch : IDisposable
         {
             Boxes = _output?.Split(_rules.BoxBytes) ?? [],
             Mixers = [.. _table?.Mixers.Select(member => keys[member]) ?? []],
-            // Who left may have waited for another one.
+            // A member that left is not counted: it may have been waiting for another.
             Missing = [.. missing.Where(member => !_post.HasLeft(member)).Select(member => keys[member])],
             HasSent = _hasSent,
             IsUnchecked = _output?.IsUnchecked ?? false,
@@ -237,7 +237,7 @@ public sealed class MixBatch : IDisposable
 
     bool IsHere(int member) => !_post.IsGone(member) && TicketOf(member) is not null;
 
-    /// <summary>The roster of the leader, or of one before it that has gone since.</summary>
+    /// <summary>The roster proposed by the leader, or by an earlier leader that has since gone.</summary>
     Letter? ProposalOf(int[] turns)
     {
         foreach (var member in turns)
@@ -270,7 +270,7 @@ public sealed class MixBatch : IDisposable
         return opening;
     }
 
-    /// <summary>Goes on beside the steps: each share is checked, however late, and the own input leaves as soon as its
+    /// <summary>Runs alongside the steps: checks every share, however late, and sends this node's input as soon as its
     /// mask is known.</summary>
     void TakeShares()
     {

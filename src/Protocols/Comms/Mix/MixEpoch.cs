@@ -4,13 +4,14 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Mix;
 
-/// <summary>Who sends and who mixes during a stretch of frames. Inside of it a member goes by its index.</summary>
+/// <summary>The mix's members and committee for a range of frames. Members are identified by index.</summary>
 [Experimental(Experiments.Diagnostic)]
 public sealed class MixEpoch
 {
     public const ulong Frames = 720;
 
-    /// <summary>An epoch begins so long after the frame that draws it, by when all have the same one.</summary>
+    /// <summary>The delay between the frame that seeds an epoch and its start, so that all agree on that
+    /// frame.</summary>
     const ulong SettlingFrames = 16;
 
     readonly Bytes32[] _keys;
@@ -19,7 +20,7 @@ public sealed class MixEpoch
     {
         (Rules, Number, _keys) = (rules, number, keys);
         Committee = [.. committee.Select(IndexOf).Order()];
-        // Without the number: where the draw changes nothing, no batch is lost while some see it before others.
+        // The number is omitted, so an epoch change with the same committee loses no batch while it propagates.
         Id = Kdf.Hash("qa/mix/epoch/v1\0"u8, Fields.Join(writer =>
         {
             writer.B32(filter);
@@ -41,19 +42,19 @@ public sealed class MixEpoch
 
     public IReadOnlyList<int> Committee { get; }
 
-    /// <summary>What each sender fills in each batch.</summary>
+    /// <summary>The number of slots that each sender fills in a batch.</summary>
     public int SlotsEach => Rules.Slots / Seats;
 
     /// <summary>Senders of a full batch.</summary>
     internal int Seats => Math.Min(_keys.Length, Math.Min(Rules.Slots, MixRules.SendersMax));
 
-    /// <summary>Fewer would hide each other too little.</summary>
+    /// <summary>Fewer senders would make the anonymity set too small.</summary>
     internal int SendersMin => (Seats + 1) / 2;
 
     public static ulong NumberAt(ulong head) => (Math.Max(head, SettlingFrames) - SettlingFrames) / Frames;
 
-    /// <summary>Those that are at work. Where they are too few for a committee, those that are away keep their seats: a
-    /// mix that goes on without a dead node also goes on once the chain has noticed.</summary>
+    /// <summary>The active members, padded with inactive ones if too few for a committee. A mix that tolerates a dead
+    /// node thus keeps running after the chain marks that node inactive.</summary>
     public static IReadOnlyList<Member> MembersOf(MixRules rules, IReadOnlyList<Member> ring)
     {
         Member[] present = [.. ring.Where(static one => one.State is MemberState.Active or MemberState.Leaving)];
@@ -63,7 +64,7 @@ public sealed class MixEpoch
     }
 
     /// <param name="members">Enough for a committee.</param>
-    /// <param name="vdfOutput">Of the frame <paramref name="number"/> times <see cref="Frames"/>.</param>
+    /// <param name="vdfOutput">The output of frame <paramref name="number"/> times <see cref="Frames"/>.</param>
     public static MixEpoch Draw(
         MixRules rules, Bytes32 filter, ulong number, IReadOnlyList<Member> members, ReadOnlyMemory<byte> vdfOutput)
     {
@@ -73,7 +74,7 @@ public sealed class MixEpoch
             .Take(rules.CommitteeSize).Select(static one => one.PublicKey));
     }
 
-    /// <summary>Negative for a stranger.</summary>
+    /// <summary>Negative for a non-member.</summary>
     public int IndexOf(Bytes32 key) => Array.BinarySearch(_keys, key);
 
     /// <summary>The committee in the order in which it leads and deals in a batch.</summary>

@@ -2,10 +2,10 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Mix;
 
-/// <summary>The boxes that wait for a batch, and the cover that fills up a node's slots.</summary>
+/// <summary>The boxes that wait for a batch, and the cover traffic that fills a node's remaining slots.</summary>
 sealed class MixOutbox(int boxBytes, Entropy entropy)
 {
-    /// <summary>One more is dropped.</summary>
+    /// <summary>Further boxes are dropped.</summary>
     public const int BoxesMax = 1_024;
 
     readonly List<ReadOnlyMemory<byte>> _waiting = [];
@@ -23,11 +23,11 @@ sealed class MixOutbox(int boxBytes, Entropy entropy)
         return true;
     }
 
-    /// <summary>Boxes that others may have seen go again with the same cover: else what comes twice would be known to
-    /// be real.</summary>
+    /// <summary>The boxes for the next batch. If others may have seen the last ones, they are resent with the same
+    /// cover; otherwise a repeated box would be recognisable as real.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Hand(int slots)
     {
-        // All cover is made, so that the time taken does not tell how much is needed.
+        // Always generate full cover, so that timing does not reveal how much is needed.
         ReadOnlyMemory<byte>[] cover = [.. Enumerable.Range(0, slots).Select(_ => Cover())];
         _realInHand = Math.Min(slots, _mayBeSeen ? _realInHand : _waiting.Count);
         return _hand = [.. (_mayBeSeen ? _hand : _waiting.AsEnumerable()).Concat(cover).Take(slots)];
@@ -50,8 +50,7 @@ sealed class MixOutbox(int boxBytes, Entropy entropy)
         (_hand, _mayBeSeen) = ([], false);
     }
 
-    /// <summary>A box of <see cref="Seal.To"/> begins with a point of the curve, as bytes by chance seldom do.
-    /// </summary>
+    /// <summary>Starts with a valid public key, like a <see cref="Seal.To"/> box; random bytes rarely would.</summary>
     ReadOnlyMemory<byte> Cover()
     {
         var box = entropy(boxBytes);

@@ -3,16 +3,15 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Mix;
 
-/// <summary>Which batch a node is in, and whether in any. Batches are numbered by the clock. A node is in one at a
-/// time; behind it, it joins the newest that another one has begun, or begins one with the next round. So a slow
-/// network skips numbers, and nothing piles up.</summary>
-/// <param name="awake">How long rounds go on after a call.</param>
-/// <param name="start">No batch up to then is joined: the node may have spoken in it before it was restarted.</param>
+/// <summary>Schedules a node's mix batches, one at a time and numbered by the clock. After a batch, the node joins the
+/// newest one that another node has started, or starts one in the next round. A slow network therefore skips numbers
+/// instead of building a backlog.</summary>
+/// <param name="awake">How long rounds continue after a wake-up.</param>
+/// <param name="start">Batches up to this time are skipped: the node may have joined them before a restart.</param>
 [Experimental(Experiments.Diagnostic)]
 public sealed class MixRounds(MixRules rules, TimeSpan awake, Entropy entropy, Instant start)
 {
-    /// <summary>Of one member for a batch that this node has not joined: ticket, roster, exhibit, and the end.
-    /// </summary>
+    /// <summary>Messages buffered per member for a batch not yet joined: ticket, roster, exhibit and leave.</summary>
     const int EarlyLettersMax = 4;
 
     const int BlamesKept = 16;
@@ -28,7 +27,7 @@ public sealed class MixRounds(MixRules rules, TimeSpan awake, Entropy entropy, I
     long _joined = start.Ticks / rules.Round.Ticks;
     long _next, _last;
 
-    /// <summary>Of the batches to come; null while there can be none.</summary>
+    /// <summary>The epoch of future batches; null while none can run.</summary>
     public MixEpoch? Epoch { get; set; }
 
     public bool IsInBatch { get; private set; }
@@ -42,7 +41,7 @@ public sealed class MixRounds(MixRules rules, TimeSpan awake, Entropy entropy, I
     /// <summary>The next round, while awake.</summary>
     public Instant? Deadline(Instant now) => IsAwake(now) ? new((RoundAt(now) + 1) * rules.Round.Ticks) : null;
 
-    /// <summary>The members see who asks for more time, so that is done only once half of it has passed.</summary>
+    /// <summary>Extends the awake period only once half of it has passed, since members see who extends it.</summary>
     public void Wake(Instant now)
     {
         if (_last - RoundAt(now) < _awakeRounds / 2)
@@ -57,8 +56,8 @@ public sealed class MixRounds(MixRules rules, TimeSpan awake, Entropy entropy, I
             Tally = Tally with { Dropped = Tally.Dropped + 1 };
     }
 
-    /// <summary>False for a stranger's letter, and for more than an honest member sends.</summary>
-    /// <param name="from">Proved by the connection.</param>
+    /// <summary>False for a message from a non-member, or beyond what an honest member sends.</summary>
+    /// <param name="from">Authenticated by the connection.</param>
     public bool TryAccept(Bytes32 from, Letter letter, Instant now)
     {
         var batch = letter.Head.Batch;
@@ -81,7 +80,7 @@ public sealed class MixRounds(MixRules rules, TimeSpan awake, Entropy entropy, I
         return true;
     }
 
-    /// <param name="batch">Of the letter that did not reach it; null when the connection ended.</param>
+    /// <param name="batch">The batch of the undelivered message; null if the connection ended.</param>
     public void OnLost(Bytes32 member, long? batch)
     {
         if (batch is null)
@@ -142,7 +141,7 @@ public sealed class MixRounds(MixRules rules, TimeSpan awake, Entropy entropy, I
 
     public bool TryTake([NotNullWhen(true)] out BatchInput? input) => _inputs.TryDequeue(out input);
 
-    /// <summary>Lets go of all that takes memory. Boxes that found no batch in all that time are dropped.</summary>
+    /// <summary>Frees all buffers, dropping any boxes that are still waiting.</summary>
     public void Sleep()
     {
         Tally = Tally with { Dropped = Tally.Dropped + Waiting, AnonymitySet = 0 };

@@ -2,7 +2,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Mix;
 
-/// <summary>What a node's mix has done since the node started, and how its newest batch went.</summary>
+/// <summary>Mix statistics since the node started, and the outcome of the latest batch.</summary>
 public sealed record MixTally
 {
     public long Mixed { get; init; }
@@ -11,22 +11,22 @@ public sealed record MixTally
 
     public long Blamed { get; init; }
 
-    /// <summary>Boxes that found no room, or no batch.</summary>
+    /// <summary>Boxes dropped because the outbox was full or no batch ran.</summary>
     public long Dropped { get; init; }
 
-    /// <summary>Without its boxes.</summary>
+    /// <summary>The latest batch, without its boxes.</summary>
     public BatchEnded? Last { get; init; }
 
     public MixAbort? LastAbort { get; init; }
 
     public int FilledSlots { get; init; }
 
-    /// <summary>Slots that other nodes filled: a node's own cover hides nothing of it.</summary>
+    /// <summary>Slots filled by other nodes; a node's own cover traffic does not add to its anonymity.</summary>
     public int AnonymitySet { get; init; }
 
     public IReadOnlyList<Bytes32> Missing { get; init; } = [];
 
-    /// <summary>Who has other rules, or sees other members.</summary>
+    /// <summary>Members with different rules or a different view of the membership.</summary>
     public IReadOnlyList<Bytes32> Differing { get; init; } = [];
 
     /// <summary>The newest ones, oldest first.</summary>

@@ -1,7 +1,8 @@
 namespace QuilActors.Protocols.Comms.Mix;
 
-/// <summary>Collects the shares of many values. Once degree + 1 + t of them fit, enough of those are honest to fix the
-/// values: nobody else is waited for, and whoever differs, then or later, has lied.</summary>
+/// <summary>Robust reconstruction of many shared values. Once degree + 1 + t shares are consistent, the honest ones
+/// among them determine the values. No others are awaited, and any share that differs, then or later, is a
+/// lie.</summary>
 /// <param name="fingerprint">Known to this node alone.</param>
 sealed class Opening(int mixers, int values, int degree, int liarsMax, Fingerprint fingerprint)
 {
@@ -12,7 +13,7 @@ sealed class Opening(int mixers, int values, int degree, int liarsMax, Fingerpri
     readonly Queue<int> _liars = [];
     int[]? _basis;
 
-    /// <summary>Whether those that came contradict each other.</summary>
+    /// <summary>Whether the shares received are inconsistent.</summary>
     public bool IsTorn => !Shamir.Fit([.. _unjudged], _prints, degree);
 
     public bool Has(int place) => _heard[place];
@@ -33,7 +34,7 @@ sealed class Opening(int mixers, int values, int degree, int liarsMax, Fingerpri
             Judge(_basis);
     }
 
-    /// <summary>The values, once; null while too few shares fit.</summary>
+    /// <summary>Returns the values once; null while too few shares are consistent.</summary>
     public ulong[]? TryOpen()
     {
         if (Fitting([.. _unjudged], 0, liarsMax) is not { } fitting)
@@ -43,7 +44,7 @@ sealed class Opening(int mixers, int values, int degree, int liarsMax, Fingerpri
         return Join(_basis);
     }
 
-    /// <summary>Takes the word of too few to show a lie.</summary>
+    /// <summary>Reconstructs from too few shares to be sure of detecting a wrong one.</summary>
     public ulong[]? TryOpenUnchecked()
         => _unjudged.Count > degree && !IsTorn ? Join([.. _unjudged.Take(degree + 1)]) : null;
 

@@ -3,10 +3,10 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Mix;
 
-/// <summary>A mixer's steps before any message is involved: dealing, the joint coin, the sketches, and the dispute
-/// when they do not fit.</summary>
-/// <param name="ownCoin">What this node's ticket pledged.</param>
-/// <param name="seed">Of its dealing, should it deal.</param>
+/// <summary>A mixer's preprocessing phase: dealing, the joint coin toss, the sketches, and a dispute if they are
+/// inconsistent.</summary>
+/// <param name="ownCoin">The coin contribution that this node's ticket committed to.</param>
+/// <param name="seed">The seed of this node's dealing, if it deals.</param>
 sealed class Preparation(Table table, byte[] ownCoin, byte[] seed)
 {
     readonly BatchPost _post = table.Post;
@@ -47,8 +47,7 @@ sealed class Preparation(Table table, byte[] ownCoin, byte[] seed)
         }
     }
 
-    /// <summary>A part of the coin is shown only with all shares in hand, and says which commitments they fit.
-    /// </summary>
+    /// <summary>Reveals the coin contribution only after all shares arrived, with the commitments they match.</summary>
     IEnumerable<Step> TossCoin()
     {
         byte[] seen = [.. _dealers.SelectMany(one => _post.Find(LetterKind.Commitment, one)!.Head.Digest.ToArray())];
@@ -83,8 +82,8 @@ sealed class Preparation(Table table, byte[] ownCoin, byte[] seed)
             yield return step;
     }
 
-    /// <summary>The dealer shows its seed, and all deal again. That harms nobody: it will not vouch in this batch, and
-    /// without its voucher no layer is opened.</summary>
+    /// <summary>The dealer reveals its seed, and everyone recomputes the dealing. This exposes no input: the dealer
+    /// will not vouch in this batch, and without its voucher no layer is opened.</summary>
     IEnumerable<Step> Dispute(int dealer)
     {
         yield return new Step.Enter(MixPhase.Dispute);

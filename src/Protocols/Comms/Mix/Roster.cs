@@ -3,10 +3,9 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Mix;
 
-/// <summary>A member's word that it takes part in a batch.</summary>
-/// <param name="LastBatch">Up to which it wants rounds to run.</param>
-/// <param name="Pledge">The hash of its part of the coin. It is new each time, and so is each roster that has it.
-/// </param>
+/// <summary>A member's announcement that it takes part in a batch.</summary>
+/// <param name="LastBatch">The last batch that it wants to run.</param>
+/// <param name="Pledge">A commitment to its coin contribution. It is fresh, which makes each roster unique.</param>
 sealed record Ticket(long LastBatch, Bytes32 Pledge) : ICanonical<Ticket>
 {
     public static Ticket? Of(Letter? letter)
@@ -40,11 +39,11 @@ sealed class Roster(int mixers, (int Member, Bytes32 Pledge)[] seats) : ICanonic
         var chosen = epoch.Turns(plan.Number).Where(tickets.ContainsKey).ToList();
         foreach (var benched in plan.Benched)
         {
-            // One that cannot be spared does not deal, at least.
+            // A member that is needed as a mixer goes last, so that it does not deal.
             if (chosen.Remove(benched) && chosen.Count < epoch.Rules.CheckedMixersMin)
                 chosen.Add(benched);
         }
-        // Where not all find a seat, others do in the next batch.
+        // Rotate the senders in case not all fit.
         var others = tickets.Keys.Except(chosen).OrderBy(member => (member + plan.Number) % epoch.Keys.Count);
         var roster = new Roster(
             chosen.Count, [.. chosen.Concat(others).Take(epoch.Seats).Select(one => (one, tickets[one].Pledge))]);

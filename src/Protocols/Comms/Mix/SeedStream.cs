@@ -4,7 +4,7 @@ using QuilActors.Crypto.Sodium;
 
 namespace QuilActors.Protocols.Comms.Mix;
 
-/// <summary>All that follows from a seed of 32 bytes, in the order in which it is asked for.</summary>
+/// <summary>A deterministic pseudorandom generator (ChaCha20) with a 32-byte seed.</summary>
 /// <param name="lane">Streams of one seed and different lanes are independent.</param>
 sealed class SeedStream(ReadOnlyMemory<byte> seed, int lane = 0)
 {

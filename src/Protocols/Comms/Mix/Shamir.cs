@@ -1,13 +1,13 @@
 namespace QuilActors.Protocols.Comms.Mix;
 
-/// <summary>Polynomials over <see cref="F61"/> by their values. The secret stands at 0, the share of the mixer in place
-/// i at i + 1.</summary>
+/// <summary>Shamir sharing over <see cref="F61"/>. The secret is the value at 0, and mixer i's share that at i +
+/// 1.</summary>
 static class Shamir
 {
-    /// <summary>The place whose share is the secret.</summary>
+    /// <summary>The pseudo-index whose share is the secret.</summary>
     public const int Secret = -1;
 
-    /// <summary>Lagrange's factors, which make the share of one place from those of others.</summary>
+    /// <summary>The Lagrange coefficients that interpolate one index's share from those of others.</summary>
     public static ulong[] Weights(ReadOnlySpan<int> places, int at)
     {
         var weights = new ulong[places.Length];
@@ -27,7 +27,7 @@ static class Shamir
     }
 
     /// <summary>A value of the polynomial through the shares of <paramref name="basis"/>.</summary>
-    /// <param name="shares">By place.</param>
+    /// <param name="shares">By mixer index.</param>
     public static ulong At(int[] basis, ulong[] shares, int at)
         => F61.Dot(Weights(basis, at), [.. basis.Select(place => shares[place])]);
 

@@ -2,14 +2,14 @@ using System.Runtime.CompilerServices;
 
 namespace QuilActors.Protocols.Comms.Mix;
 
-/// <summary>One mixer's part in the permutation of a batch. A layer permutes each block under the product of all
-/// dealers' matrices, and then turns the square over, so that the next one has other blocks.</summary>
+/// <summary>One mixer's part in the square shuffle of a batch. Each layer permutes every block by the product of all
+/// dealers' matrices, then transposes the square, so that the next layer has different blocks.</summary>
 sealed class Shuffler
 {
     readonly MixRules _rules;
     readonly LayerShares[] _layers;
 
-    /// <param name="dealt">By dealer and layer. The first dealer's arrays take the result.</param>
+    /// <param name="dealt">By dealer and layer. The result overwrites the first dealer's arrays.</param>
     public Shuffler(MixRules rules, IReadOnlyList<LayerShares[]> dealt)
     {
         (_rules, _layers) = (rules, dealt[0]);
@@ -26,11 +26,11 @@ sealed class Shuffler
         }
     }
 
-    /// <summary>Shares of what senders add to their slots.</summary>
+    /// <summary>Shares of the masks that senders add to their slots.</summary>
     public Span<ulong> InputMasks => _layers[0].Masks;
 
-    /// <summary>Shares of the layer's output under the next layer's masks: T(M (Z - R)) + R' + 0. Without the zeros the
-    /// shares of the product would give M away. A layer serves once.</summary>
+    /// <summary>Shares of the layer's output under the next layer's masks: T(M (Z - R)) + R' + 0. Without the sharing
+    /// of zero, the product's shares would reveal M. Each layer is single-use.</summary>
     /// <param name="masked">Z; it is wiped.</param>
     public ulong[] Pass(int layer, ulong[] masked)
     {
@@ -50,9 +50,8 @@ sealed class Shuffler
         return output;
     }
 
-    /// <summary>A matrix of k by k times k rows, column by column, so that the product may lie where the rows do.
-    /// </summary>
-    /// <param name="stride">From one row of the product to the next.</param>
+    /// <summary>Multiplies a k by k matrix with k rows, column by column, so that it can work in place.</summary>
+    /// <param name="stride">The distance between rows of the product.</param>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     void Multiply(ReadOnlySpan<ulong> matrix, ReadOnlySpan<ulong> rows, Span<ulong> product, int stride)
     {

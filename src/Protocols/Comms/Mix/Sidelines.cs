@@ -2,13 +2,13 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Mix;
 
-/// <summary>Whom a leader leaves out of the mixers, as far as it can spare them. They still send and receive.</summary>
+/// <summary>The members that a leader excludes from mixing if it can spare them. They still send and receive.</summary>
 sealed class Sidelines
 {
     public const int BlamedRounds = 1_800;
     public const int SuspectRounds = 32;
 
-    /// <summary>After so many aborts in a row it is no accident.</summary>
+    /// <summary>Consecutive aborts after which a member is suspected.</summary>
     const int AbortsMin = 2;
 
     readonly SortedDictionary<Bytes32, long> _blamedUntil = [];
@@ -18,7 +18,7 @@ sealed class Sidelines
 
     public void On(MemberBlamed blamed) => _blamedUntil[blamed.Key] = blamed.Batch + BlamedRounds;
 
-    /// <summary>Who was left out when a row of aborts ended stays out for a while.</summary>
+    /// <summary>Members whose exclusion ended a run of aborts stay excluded for a while.</summary>
     public void On(BatchEnded batch, MixEpoch epoch)
     {
         if (batch.Abort is null)
@@ -34,9 +34,8 @@ sealed class Sidelines
             => (_suspects, _suspectsUntil) = ([.. keys], batch.Batch + SuspectRounds);
     }
 
-    /// <summary>A member can spoil batches without a trace, and so can a broken line between two. So while aborts go
-    /// on each is left out in turn: by the batch's number, which all leaders have alike, and never when it leads.
-    /// </summary>
+    /// <summary>A member, or a broken connection between two, can abort batches without leaving evidence. While aborts
+    /// continue, each member but the leader is excluded in turn, by batch number so that all leaders agree.</summary>
     public IEnumerable<int> At(long batch, MixEpoch epoch)
     {
         foreach (var (key, _) in _blamedUntil.Where(one => one.Value < batch).ToList())

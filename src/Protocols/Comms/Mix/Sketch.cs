@@ -4,16 +4,16 @@ enum SketchVerdict
 {
     Sound,
 
-    /// <summary>The mixers agree, and what they hold is not what a dealer must deal.</summary>
+    /// <summary>The mixers' shares are consistent, but the dealing is invalid.</summary>
     Unsound,
 
     /// <summary>The shares fit no polynomial: the dealer lied, or a mixer about what it got.</summary>
     Disputed,
 }
 
-/// <summary>Four opened values that show a dealing to be sound and nothing else of it: matrices and masks have degree
-/// t; each row v is a unit vector, as (r.v)^2 = (r*r).v for an r by chance; rows and columns sum to 1; the zeros are
-/// zeros. Sums alone would let [[2,-1],[-1,2]] pass, which marks messages.</summary>
+/// <summary>A zero-knowledge check of a dealing. Four opened values show that matrices and masks have degree t; that
+/// each row v is a unit vector, as (r.v)^2 = (r*r).v for a random r; that rows and columns sum to 1; and that the zeros
+/// are zero. Sums alone would accept [[2,-1],[-1,2]], which tags messages.</summary>
 static class Sketch
 {
     public const int Repetitions = 2;
@@ -46,7 +46,7 @@ static class Sketch
         return sketch;
     }
 
-    /// <param name="sketches">Of all mixers, by place.</param>
+    /// <param name="sketches">All mixers' sketches, by mixer index.</param>
     public static SketchVerdict Judge(MixRules rules, ulong[][] sketches)
     {
         int[] places = [.. Enumerable.Range(0, sketches.Length)];
@@ -86,7 +86,7 @@ static class Sketch
     {
         var rows = side * side;
         ulong[] ones = [.. Enumerable.Repeat(1UL, side)];
-        // Each sum less one: those of the rows, then those of the columns.
+        // Each row sum minus one, then each column sum minus one.
         ulong[] excess = [.. Enumerable.Repeat(F61.P - 1, 2 * rows)];
         for (var row = 0; row < rows; row++)
         {

@@ -3,7 +3,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Mix;
 
-/// <summary>A box as elements of seven bytes. A check behind it tells it from an empty or a damaged slot.</summary>
+/// <summary>Encodes a box as field elements of seven bytes. A trailing checksum identifies empty or damaged
+/// slots.</summary>
 static class Slot
 {
     const int ElementBytes = 7;

@@ -1,20 +1,19 @@
 namespace QuilActors.Protocols.Comms.Mix;
 
-/// <summary>Where a part of a batch stands. The parts are iterators, so that the protocol reads from top to bottom:
-/// each is resumed after every input, and ends when its work is done.</summary>
+/// <summary>The value that a phase of a batch yields. Phases are coroutines (iterators), so that the protocol reads
+/// from top to bottom: each is resumed after every input, and ends when its work is done.</summary>
 abstract record Step
 {
-    /// <summary>Progress: the time allowed begins anew.</summary>
+    /// <summary>Reports progress, which restarts the timeout.</summary>
     public sealed record Enter(MixPhase Phase) : Step;
 
-    /// <summary>The batch fails when one of these is gone, or the time is over.</summary>
+    /// <summary>Waits for all these members; the batch fails if one is gone, or on timeout.</summary>
     public sealed record Need(int[] Members) : Step;
 
-    /// <summary>Not all of these must come; the batch fails when all are gone, or the time is over.</summary>
+    /// <summary>Waits for some of these members; the batch fails if all are gone, or on timeout.</summary>
     public sealed record NeedSome(int[] Members, MixAbort Otherwise) : Step;
 
-    /// <summary>Is resumed with <see cref="IsOver"/> at the latest so long after the last <see cref="Enter"/>.
-    /// </summary>
+    /// <summary>A grace period: <see cref="IsOver"/> is set this long after the last <see cref="Enter"/>.</summary>
     public sealed record Linger(TimeSpan Span) : Step
     {
         public bool IsOver { get; set; }
@@ -23,7 +22,7 @@ abstract record Step
     public sealed record Fail(MixAbort Reason) : Step;
 }
 
-/// <summary>A batch whose roster stands, as its parts see it.</summary>
+/// <summary>The state shared by the phases of a batch once its roster is fixed.</summary>
 sealed class Table(MixEpoch epoch, Roster roster, BatchPost post)
 {
     public MixEpoch Epoch => epoch;
@@ -36,19 +35,19 @@ sealed class Table(MixEpoch epoch, Roster roster, BatchPost post)
 
     public int[] Mixers => roster.Mixers;
 
-    /// <summary>This node's; negative when it has no seat.</summary>
+    /// <summary>This node's index in the roster; negative if it is not in it.</summary>
     public int Place { get; } = Array.IndexOf(roster.Senders, post.Self);
 
-    /// <summary>Of all slots of one sender.</summary>
+    /// <summary>The number of field elements in one sender's slots.</summary>
     public int SeatElements => epoch.SlotsEach * Rules.SlotElements;
 
-    /// <summary>Null once the letters of all these authors are there.</summary>
+    /// <summary>Null once the messages of all these authors have arrived.</summary>
     public Step? Await(LetterKind kind, int[] authors, int layer = 0)
         => Array.FindAll(authors, author => post.Find(kind, author, layer) is null) is { Length: > 0 } late
             ? new Step.Need(late)
             : null;
 
-    /// <summary>Of a letter that was awaited.</summary>
+    /// <summary>The body of a message that has arrived.</summary>
     public ReadOnlyMemory<byte> Body(LetterKind kind, int author) => post.Find(kind, author)!.Body;
 
     /// <summary>Blames them and ends the batch; null when there are none.</summary>

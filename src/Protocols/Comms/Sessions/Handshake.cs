@@ -7,13 +7,13 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Sessions;
 
-/// <summary>Goes with a caller's messages until it has read an answer.</summary>
-/// <param name="Key">X25519, made for this handshake.</param>
+/// <summary>The X3DH initial message, attached to the initiator's messages until it gets a reply.</summary>
+/// <param name="Key">The ephemeral X25519 key.</param>
 /// <param name="OneTimeId">0 for none.</param>
 public sealed record Hello(Suite Suite, Bytes32 Key, uint PreKeyId, uint OneTimeId, ReadOnlyMemory<byte> KemCipher)
     : ICanonical<Hello>
 {
-    /// <summary>Of the ratchet that comes of it.</summary>
+    /// <summary>The id of the resulting ratchet.</summary>
     public UInt128 RatchetId
         => BinaryPrimitives.ReadUInt128BigEndian(Kdf.Hash("qa/sid/v1\0"u8, Key.ToArray()).ToArray());
 
@@ -30,15 +30,15 @@ public sealed record Hello(Suite Suite, Bytes32 Key, uint PreKeyId, uint OneTime
         (Suite)reader.U16(), reader.B32(), reader.U32(), reader.U32(), reader.Bytes(MlKem768.CipherBytes).ToArray());
 }
 
-/// <summary>X3DH with ML-KEM: a shared secret with somebody who need not be there. The caller signs nothing.</summary>
+/// <summary>X3DH with ML-KEM: key agreement with a peer that may be offline. The initiator signs nothing.</summary>
 public static class Handshake
 {
     const int Key = Kdf.KeyBytes;
 
-    /// <summary>What this program speaks, the best last.</summary>
+    /// <summary>The supported suites, the strongest last.</summary>
     public static IReadOnlyList<Suite> Suites { get; } = [Suite.Qa1, Suite.Qa1Pq];
 
-    /// <returns>Null when <paramref name="call"/> is made.</returns>
+    /// <returns>Null on success.</returns>
     public static CommsError? Call(
         IdentityKeys self, PreKeyBundle bundle, OneTimeKey? oneTime, Entropy entropy, Instant now,
         out (Ratchet Ratchet, Hello Hello) call)
@@ -68,7 +68,7 @@ public static class Handshake
         return null;
     }
 
-    /// <summary>Null for a key that is none. Whether the caller has the same secret its first message shows.</summary>
+    /// <summary>Null for an invalid key. Only decrypting the first message confirms the shared secret.</summary>
     internal static Ratchet? Answer(
         IdentityKeys self, IdentityRecord caller, Hello hello, AgreementKey preKey, ReadOnlySpan<byte> kemSeed,
         AgreementKey? oneTime)
@@ -83,8 +83,8 @@ public static class Handshake
         return isAgreed ? Ratchet.Called(hello.Suite, hello.RatchetId, binding, secrets.Derive(binding), preKey) : null;
     }
 
-    // With the suites that were offered, so that nobody can take the better one away, and with the caller's key as it
-    // was sent: adding a point of small order to it would give the same secrets under a new name.
+    // Binds the offered suites, to prevent a downgrade, and the initiator's key exactly as sent: adding a small-order
+    // point to it would give the same secrets under a new id.
     static Bytes32 BindingOf(IdentityRecord caller, IdentityRecord called, IReadOnlyList<Suite> offered, Hello hello)
         => Kdf.Hash([], Fields.Join(writer =>
         {
@@ -94,7 +94,7 @@ public static class Handshake
             hello.Write(writer);
         }));
 
-    /// <summary>32 bytes of 0xff, up to five shared secrets, and the three keys that come of them.</summary>
+    /// <summary>32 bytes of 0xff, up to five shared secrets, and the three keys derived from them.</summary>
     sealed class Secrets : IDisposable
     {
         readonly byte[] _bytes = new byte[9 * Key];

@@ -2,14 +2,14 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Sessions;
 
-/// <summary>A whole message that waits for its reader.</summary>
-/// <param name="Number">Rises from one to the next.</param>
+/// <summary>A reassembled message that waits for its reader.</summary>
+/// <param name="Number">Strictly increasing.</param>
 public sealed record Delivery(long Number, byte Type, ReadOnlyMemory<byte> Data);
 
-/// <summary>Puts pieces in order and together, and holds messages until they are taken.</summary>
+/// <summary>Reorders and reassembles fragments, and holds messages until the reader acknowledges them.</summary>
 sealed class Inbox
 {
-    /// <summary>No sender has more pieces without a receipt.</summary>
+    /// <summary>The send window: the most unacknowledged fragments.</summary>
     public const int EarlyMax = 64;
 
     const string EarlyPart = "early", BegunPart = "begun", WholePart = "in";
@@ -18,7 +18,7 @@ sealed class Inbox
     readonly SortedDictionary<long, Piece> _early = [];
     readonly Queue<Delivery> _whole = [];
 
-    /// <summary>The beginning of a message; null between two.</summary>
+    /// <summary>The partly reassembled message, if any.</summary>
     byte[]? _begun;
 
     public Inbox(IReadOnlyDictionary<string, byte[]> parts, IParts notes, long next)
@@ -31,7 +31,7 @@ sealed class Inbox
         Bytes = _whole.Sum(static one => one.Data.Length);
     }
 
-    /// <summary>All pieces before this one have come.</summary>
+    /// <summary>All fragments before this number have arrived.</summary>
     public long Next { get; private set; }
 
     public int Count => _whole.Count;
@@ -40,7 +40,7 @@ sealed class Inbox
 
     public Delivery? First => _whole.TryPeek(out var first) ? first : null;
 
-    /// <summary>What is no piece, or has come before, is passed over.</summary>
+    /// <summary>Ignores malformed and duplicate fragments.</summary>
     public void Add(Plaintext plain)
     {
         var reader = new CanonicalReader(plain.Data);
@@ -68,7 +68,7 @@ sealed class Inbox
         _notes.Erase(PartNames.Of(WholePart, number));
     }
 
-    /// <summary>The sender has nothing before this number.</summary>
+    /// <summary>Skips ahead, because the sender no longer has anything before this number.</summary>
     void JumpTo(long next)
     {
         foreach (var number in _early.Keys.Where(number => number < next).ToList())

@@ -2,7 +2,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Sessions;
 
-/// <summary>The pieces that the peer has given no receipt for.</summary>
+/// <summary>The fragments that the peer has not acknowledged.</summary>
 sealed class Outbox
 {
     const string Part = "out";
@@ -10,18 +10,18 @@ sealed class Outbox
     readonly IParts _notes;
     readonly List<Piece> _pieces = [];
 
-    /// <param name="first">As it was stored.</param>
+    /// <param name="first">The stored value of <see cref="First"/>.</param>
     public Outbox(IReadOnlyDictionary<string, byte[]> parts, IParts notes, long first, Instant now)
     {
         _notes = notes;
         _pieces.AddRange(parts.Numbered(Part).Select(static part => Piece.OfStored(part.Value)));
         Bytes = _pieces.Sum(static piece => piece.Data.Length);
-        // The clock runs faster than anybody sends. So numbers rise also when the state was lost or is from a backup,
-        // and the peer takes nothing new for a repetition.
+        // Clock ticks outpace any sender. Numbers therefore keep increasing after state is lost or restored, and the
+        // peer never mistakes a new fragment for a duplicate.
         First = _pieces.Count > 0 ? first : Math.Max(first, now.Ticks);
     }
 
-    /// <summary>Number of the first piece.</summary>
+    /// <summary>The number of the oldest fragment.</summary>
     public long First { get; private set; }
 
     public int Count => _pieces.Count;
@@ -39,7 +39,7 @@ sealed class Outbox
         }
     }
 
-    /// <summary>Erases the first ones.</summary>
+    /// <summary>Erases the oldest fragments.</summary>
     public void Drop(int count)
     {
         for (var i = 0; i < count; i++)

@@ -5,22 +5,22 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Sessions;
 
-/// <summary>What the two ends of a session tell each other. Any may be lost, late or doubled.</summary>
+/// <summary>A packet between the two ends of a session. It may be lost, delayed or duplicated.</summary>
 public abstract record Packet;
 
-/// <summary>A message of a ratchet.</summary>
-/// <param name="Hello">From the caller, until it has read an answer.</param>
+/// <summary>A ratchet-encrypted message.</summary>
+/// <param name="Hello">Set by the initiator until it gets a reply.</param>
 public sealed record Letter(UInt128 RatchetId, Hello? Hello, ReadOnlyMemory<byte> Message) : Packet;
 
-/// <summary>All pieces before this one are in the journal of their recipient.</summary>
+/// <summary>A cumulative acknowledgement: the recipient has journaled all fragments before this one.</summary>
 public sealed record Receipt(long Next) : Packet;
 
-/// <summary>Its sender has no such ratchet: shake hands anew.</summary>
+/// <summary>The sender does not have this ratchet, so a new handshake is needed.</summary>
 public sealed record Reset(UInt128 RatchetId) : Packet;
 
-/// <summary>Packets between two identities as bytes, with a sum that only these two can make: a stranger's packet
+/// <summary>Encodes packets between two identities, with a MAC that only they can compute. A forged packet therefore
 /// starts no actor and costs no handshake.
-/// <code>version 1 | sender 32 | route 1 | kind 1 | fields | sum 16</code></summary>
+/// <code>version 1 | sender 32 | route 1 | kind 1 | fields | MAC 16</code></summary>
 public sealed class PacketCodec
 {
     public const int BytesMax = 20 * 1024;
@@ -43,7 +43,7 @@ public sealed class PacketCodec
 
     public IdentityAddress Peer { get; }
 
-    /// <summary>Null when the peer's key is none.</summary>
+    /// <summary>Null if the peer's key is invalid.</summary>
     public static PacketCodec? Between(IdentityKeys self, IdentityRecord peer)
     {
         var shared = new byte[Kdf.KeyBytes];
@@ -53,7 +53,7 @@ public sealed class PacketCodec
             : null;
     }
 
-    /// <summary>Whom the bytes name; null when they are no packet.</summary>
+    /// <summary>The claimed sender; null if the bytes are not a packet.</summary>
     public static IdentityAddress? SenderOf(ReadOnlySpan<byte> bytes)
         => bytes is [Version, ..] and { Length: > RouteAt + SumBytes and <= BytesMax }
             ? new IdentityAddress(new Bytes32(bytes[1..RouteAt]))

@@ -2,14 +2,15 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Sessions;
 
-/// <summary>A packet as boxes of one size for the mix, each sealed by itself: nothing shows which belong together.
+/// <summary>Splits a packet into fixed-size mix boxes and reassembles it. Each box is encrypted separately, so they are
+/// unlinkable.
 /// <code>id 16 | index 1 | count 1 | length 4 | bytes | zeros</code></summary>
 public sealed class Parcels(AgreementKey own, int boxBytes)
 {
-    /// <summary>Packets of which some boxes have come; the oldest goes for the next.</summary>
+    /// <summary>The most partly received packets; the oldest is evicted.</summary>
     public const int BegunMax = 256;
 
-    /// <summary>Anybody can put a box of an earlier batch into a new one, to see who answers.</summary>
+    /// <summary>The replay window. Anyone could resubmit a box from an earlier batch to see who answers.</summary>
     const int DoneMax = 16_384;
 
     const int IdBytes = 16;
@@ -20,7 +21,7 @@ public sealed class Parcels(AgreementKey own, int boxBytes)
 
     int ShareBytes => boxBytes - Seal.OverheadBytes - HeadBytes;
 
-    /// <summary>None for a key that is none.</summary>
+    /// <summary>Returns no boxes if the key is invalid.</summary>
     public IReadOnlyList<byte[]> Pack(Bytes32 recipient, byte[] packet, Entropy entropy)
     {
         var (id, shares) = (entropy(IdBytes), packet.Chunk(ShareBytes).ToList());

@@ -2,17 +2,17 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Sessions;
 
-/// <summary>As much of a message as one letter carries. Pieces are numbered apart from the ratchet, so that their
-/// order outlives it.</summary>
+/// <summary>A message fragment, carried by one packet. Fragments are numbered independently of the ratchet, so their
+/// order survives a new handshake.</summary>
 sealed record Piece(byte Type, bool IsFirst, bool IsLast, byte[] Data)
 {
-    /// <summary>Says nothing: it is there to turn the ratchet.</summary>
+    /// <summary>The type of an empty message that only advances the ratchet.</summary>
     public const byte Pong = 2;
 
-    /// <summary>In a letter: its number, how many before it have no receipt, and the two flags.</summary>
+    /// <summary>The wire header: number, count of earlier unacknowledged fragments, and two flags.</summary>
     public const int HeadBytes = sizeof(long) + 3;
 
-    /// <summary>Far from where a sum could overflow.</summary>
+    /// <summary>Low enough that additions cannot overflow.</summary>
     const long NumberMax = long.MaxValue / 2;
 
     public static long ReadNumber(ref CanonicalReader reader)

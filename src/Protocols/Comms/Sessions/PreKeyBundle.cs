@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Sessions;
 
-/// <summary>What a handshake rests on.</summary>
+/// <summary>The cipher suite of a handshake.</summary>
 public enum Suite : ushort
 {
     /// <summary>X25519.</summary>
@@ -29,7 +29,7 @@ public sealed record OneTimeKey(uint Id, Bytes32 Key) : ICanonical<OneTimeKey>
     public static OneTimeKey Read(ref CanonicalReader reader) => new(reader.U32(), reader.B32());
 }
 
-/// <summary>All that is needed to begin a session with an identity, which has signed it whole.</summary>
+/// <summary>The public keys needed to start a session with an identity, signed by that identity.</summary>
 /// <param name="Node">Key of the node where it is reached.</param>
 /// <param name="Key">X25519.</param>
 /// <param name="KemKey">ML-KEM-768.</param>

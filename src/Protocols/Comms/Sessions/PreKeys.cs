@@ -6,18 +6,18 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Sessions;
 
-/// <summary>A handshake that held: its ratchet, and what the first message said.</summary>
+/// <summary>An accepted handshake: its ratchet and first plaintext.</summary>
 public sealed record Answered(Ratchet Ratchet, Plaintext First);
 
-/// <summary>The secret halves of an identity's prekeys, and the handshakes they have answered: none twice.</summary>
+/// <summary>An identity's private prekeys, and the handshakes already accepted, to reject replays.</summary>
 public sealed class PreKeys
 {
-    /// <summary>Given out and not used yet; the oldest goes for the next.</summary>
+    /// <summary>The most keys issued but not yet used; the oldest is evicted.</summary>
     public const int OneTimeKeysMax = 100;
 
     public const int OneTimeKeysPerMinute = 10;
 
-    /// <summary>Remembered while their prekey lives. When there are so many the prekeys end early.</summary>
+    /// <summary>Handshakes are remembered while their prekey lives. At this many, the prekeys rotate early.</summary>
     public const int HandshakesMax = 10_000;
 
     public static readonly TimeSpan RenewAfter = TimeSpan.FromDays(7);
@@ -30,7 +30,7 @@ public sealed class PreKeys
     readonly Entropy _entropy;
     readonly SortedDictionary<long, Secret> _signed = [], _oneTime = [];
 
-    /// <summary>The prekey of each handshake, by the beginning of the caller's key.</summary>
+    /// <summary>The prekey id of each accepted handshake, by the prefix of its ephemeral key.</summary>
     readonly SortedDictionary<long, uint> _answered = [];
     readonly Queue<(Bytes32 Asker, Instant At)> _given = [];
 
@@ -71,10 +71,10 @@ public sealed class PreKeys
             MlKem768.PublicKey(newest.KemSeed), (newest.Made + Life).UnixMilliseconds, default).SignedBy(_self);
     }
 
-    /// <summary>A caller that holds one of them is refused, and calls again.</summary>
+    /// <summary>An initiator that holds one of them is refused, and retries the handshake.</summary>
     internal void EraseOneTimeKeys() => _oneTime.Keys.ToList().ForEach(id => Erase(_oneTime, OneTimePart, id));
 
-    /// <summary>A new key for one handshake; null for who asks too often, and then calls without.</summary>
+    /// <summary>Issues a one-time key. Null over the rate limit; the initiator then does without.</summary>
     public OneTimeKey? Give(Bytes32 asker, Instant now)
     {
         while (_given.TryPeek(out var first) && now - first.At >= TimeSpan.FromMinutes(1))
@@ -88,7 +88,7 @@ public sealed class PreKeys
         return new OneTimeKey(id, _oneTime[id].Key.Public);
     }
 
-    /// <returns>Null when it is answered. Only then is a key used up.</returns>
+    /// <returns>Null if the handshake is accepted. Only then is a key consumed.</returns>
     public CommsError? Answer(
         IdentityRecord caller, Hello hello, ReadOnlySpan<byte> message, Instant now, out Answered? answered)
     {
@@ -116,7 +116,7 @@ public sealed class PreKeys
         return null;
     }
 
-    // Ids are drawn: counted ones would tell how many sessions there are, and come again after a loss.
+    // Ids are random: a counter would reveal the number of sessions, and repeat after state is lost.
     uint Add(SortedDictionary<long, Secret> keys, string part, byte[] kemSeed, Instant now)
     {
         uint id;

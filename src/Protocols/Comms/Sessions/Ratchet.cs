@@ -5,17 +5,17 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Sessions;
 
-/// <summary>What a message said.</summary>
+/// <summary>A decrypted message.</summary>
 public readonly record struct Plaintext(byte Type, byte[] Data);
 
-/// <summary>QA1: the Double Ratchet with encrypted headers. Each message has a key of its own, and each change of the
-/// speaker mixes a new X25519 secret into the root. A message that is refused changes nothing.
+/// <summary>QA1: the Double Ratchet with header encryption. Each message has its own key, and each change of direction
+/// mixes a new X25519 secret into the root key. A rejected message changes no state.
 /// <code>version 1 | suite 2 | nonce 24 | header 40 + 16 | padded body + 16</code></summary>
 public sealed class Ratchet
 {
     public const int OverheadBytes = BodyAt + Aead.TagBytes;
 
-    /// <summary>Messages of one chain that a message may have overtaken.</summary>
+    /// <summary>The most message keys that one message may skip in a chain.</summary>
     public const int SkipMax = 1_000;
 
     const byte Version = 1;
@@ -41,10 +41,10 @@ public sealed class Ratchet
     /// <summary>The same at both ends.</summary>
     public UInt128 Id { get; }
 
-    /// <summary>How often a new key of the peer has come.</summary>
+    /// <summary>The number of Diffie-Hellman ratchet steps.</summary>
     public uint Turns { get; private set; }
 
-    /// <summary>Messages since then.</summary>
+    /// <summary>Messages sent since the last such step.</summary>
     public uint Sent { get; private set; }
 
     public int SkippedKeys => _skipped.Count;
@@ -63,8 +63,8 @@ public sealed class Ratchet
 
     Span<byte> ReceiveHeader => _keys.AsSpan(6 * Key, Key);
 
-    /// <param name="secret">Of the handshake: root, the caller's first header key, the other's.</param>
-    /// <param name="binding">Hash of who talks and of what was offered.</param>
+    /// <param name="secret">From the handshake: root key, initiator's header key, responder's header key.</param>
+    /// <param name="binding">The hash of both identities and the handshake's parameters.</param>
     internal static Ratchet Calling(
         Suite suite, UInt128 id, Bytes32 binding, ReadOnlySpan<byte> secret, Bytes32 preKey, Entropy entropy)
     {
@@ -76,7 +76,7 @@ public sealed class Ratchet
         return ratchet;
     }
 
-    /// <summary>It can send once it has read a message.</summary>
+    /// <summary>The responder's ratchet. It can send only after decrypting a message.</summary>
     internal static Ratchet Called(
         Suite suite, UInt128 id, Bytes32 binding, ReadOnlySpan<byte> secret, AgreementKey preKey)
     {
@@ -90,7 +90,7 @@ public sealed class Ratchet
     /// <param name="data">At most <see cref="Padding.DataBytesMax"/>.</param>
     public byte[] Encrypt(byte type, ReadOnlySpan<byte> data, Entropy entropy)
     {
-        Invariant.Require(!_theirs.IsZero, "who was called has read a message before it sends one");
+        Invariant.Require(!_theirs.IsZero, "the responder decrypts a message before it sends one");
         Invariant.Require(data.Length <= Padding.DataBytesMax, "long data is split before it is encrypted");
         var message = new byte[OverheadBytes + Padding.SizeOf(data.Length)];
         var bytes = message.AsSpan();
@@ -112,7 +112,7 @@ public sealed class Ratchet
         return message;
     }
 
-    /// <returns>Null when it was read; its key is erased then.</returns>
+    /// <returns>Null on success, after which the message key is erased.</returns>
     public CommsError? Decrypt(ReadOnlySpan<byte> message, Entropy entropy, Instant now, out Plaintext plain)
     {
         plain = default;
@@ -141,7 +141,7 @@ public sealed class Ratchet
         return current is null ? CommsError.BadHeader : CommsError.Replay;
     }
 
-    /// <summary>Erases the keys of messages that have not come for a week.</summary>
+    /// <summary>Erases skipped message keys that are older than a week.</summary>
     public void Expire(Instant now) => _skipped.Expire(Turns, now);
 
     public void Wipe()
@@ -151,7 +151,7 @@ public sealed class Ratchet
         Expire(new Instant(long.MaxValue));
     }
 
-    /// <summary>With all secrets.</summary>
+    /// <summary>Includes all secrets.</summary>
     public void Write(CanonicalWriter writer)
     {
         writer.U16((ushort)Suite);
@@ -223,14 +223,14 @@ public sealed class Ratchet
     void BeginSendChain()
     {
         Span<byte> next = stackalloc byte[3 * Key];
-        Invariant.Require(TryMix(_theirs, next), "a key that was agreed with once can be agreed with again");
+        Invariant.Require(TryMix(_theirs, next), "key agreement succeeds with a key that was already validated");
         NextSendHeader.CopyTo(SendHeader);
         Take(next, SendChain, NextSendHeader);
         CryptographicOperations.ZeroMemory(next);
         (_sentBefore, Sent) = (Sent, 0);
     }
 
-    /// <summary>The next root, a chain, and the header key of the chain after that.</summary>
+    /// <summary>Derives the next root key, a chain key, and the header key of the chain after that.</summary>
     bool TryMix(Bytes32 theirs, Span<byte> next)
     {
         Span<byte> shared = stackalloc byte[Key];
@@ -248,8 +248,8 @@ public sealed class Ratchet
         next[(2 * Key)..].CopyTo(nextHeader);
     }
 
-    /// <summary>Steps a copy of the chain to the message; the chain itself only if the body opens.</summary>
-    /// <returns>The keys before the message's own; null when it does not open.</returns>
+    /// <summary>Advances a copy of the chain to the message, and commits it only if the body decrypts.</summary>
+    /// <returns>The skipped message keys; null if decryption fails.</returns>
     byte[][]? TryAdvance(Span<byte> chain, uint skips, ReadOnlySpan<byte> message, out Plaintext plain)
     {
         Span<byte> keys = stackalloc byte[2 * Key];
@@ -292,7 +292,7 @@ public sealed class Ratchet
         return plain.Data is not null;
     }
 
-    // A key serves once, so zeros would do, until somebody puts a backup of the state back.
+    // A zero nonce would suffice for single-use keys, but restoring a backup can reuse a key.
     static ReadOnlySpan<byte> BodyNonce(ReadOnlySpan<byte> message) => message.Slice(NonceAt, Aead.NonceBytes);
 
     Span<byte> Bound(scoped ReadOnlySpan<byte> message, Span<byte> bound)

@@ -4,18 +4,18 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Sessions;
 
-/// <summary>One end of a private line to a peer over one route. What is queued arrives once and in order, whatever
-/// happens to packets and however often either end starts again; ratchets come and go below that.
-/// <para>The shell gives input, calls <see cref="Flush"/>, makes the notes durable, and only then sends the packets
-/// and shows <see cref="Waiting"/> to its reader.</para></summary>
+/// <summary>One end of a reliable encrypted channel to a peer over one route. Messages are delivered exactly once and
+/// in order, despite lost packets, restarts of either end, and replaced ratchets.
+/// <para>The owner supplies input, calls <see cref="Flush"/>, makes the state durable, and only then sends the packets
+/// and delivers <see cref="Waiting"/>.</para></summary>
 public sealed class Session
 {
     public const int MessageBytesMax = 256 * 1024;
 
-    /// <summary>Of outbox and of inbox: all of a session must fit into one event.</summary>
+    /// <summary>The size limit of the outbox and of the inbox; a whole session must fit into one event.</summary>
     public const int BoxBytesMax = 2 << 20;
 
-    /// <summary>Who has read so many letters without writing one sends a pong, which turns the ratchet.</summary>
+    /// <summary>After receiving this many messages without sending one, a pong advances the ratchet.</summary>
     public const int PongAfter = 100;
 
     public static readonly TimeSpan RatchetIdleMax = TimeSpan.FromDays(30);
@@ -24,7 +24,7 @@ public sealed class Session
     const string StatePart = "state";
     const int RatchetsMax = 4;
 
-    /// <summary>Tries that the peer answered without getting on: then the two ratchets do not fit any more.</summary>
+    /// <summary>Retries that the peer answers without progress before the ratchet counts as out of sync.</summary>
     const int FruitlessMax = 4;
 
     static readonly TimeSpan SpareIdleMax = TimeSpan.FromDays(1);
@@ -36,20 +36,20 @@ public sealed class Session
     readonly Outbox _outbox;
     readonly Inbox _inbox;
 
-    /// <summary>Two when both have called at once. Both ends send on the one with the lowest id.</summary>
+    /// <summary>Two after simultaneous handshakes. Both ends send on the one with the lowest id.</summary>
     readonly SortedList<UInt128, Held> _ratchets = [];
 
-    /// <summary>A letter is sent again as it is: a peer that is away makes no chain longer.</summary>
+    /// <summary>Retransmissions reuse the ciphertext, so an offline peer does not lengthen the chain.</summary>
     readonly Dictionary<long, Letter> _letters = [];
     readonly SortedSet<UInt128> _resets = [];
     (UInt128 Id, uint Turns) _lettersOf;
 
-    /// <summary>Of the first pieces: sent in this try, perhaps sent at any time, and there before the start.</summary>
+    /// <summary>Counts of leading fragments: sent in this attempt, possibly ever sent, and restored at start.</summary>
     int _underWay, _left, _restored;
     int _tries, _fruitless, _unanswered;
     bool _isPeerHere, _isHeard, _isReceiptDue;
 
-    /// <param name="messagesMax">Of outbox and of inbox; a long message counts by its pieces.</param>
+    /// <param name="messagesMax">Limits the outbox and the inbox; a long message counts by its fragments.</param>
     public Session(
         Route route, int messagesMax, IReadOnlyDictionary<string, byte[]> parts, IParts notes, Entropy entropy,
         Instant now)
@@ -58,7 +58,7 @@ public sealed class Session
         var (first, next) = parts.TryGetValue(StatePart, out var state) ? Fields.Split(state, ReadState) : default;
         CryptographicOperations.ZeroMemory(state);
         (_outbox, _inbox) = (new Outbox(parts, notes, first, now), new Inbox(parts, notes, next));
-        // What was left over goes out piece by piece until the peer answers.
+        // Restored fragments are sent one at a time until the peer answers.
         _tries = Math.Min(_outbox.Count, 1);
         _left = _restored = _outbox.Count;
     }
@@ -66,13 +66,13 @@ public sealed class Session
     /// <summary>The next message for its reader, until it is taken.</summary>
     public Delivery? Waiting => _inbox.First;
 
-    /// <summary>Pieces without a receipt.</summary>
+    /// <summary>The number of unacknowledged fragments.</summary>
     public int Unconfirmed => _outbox.Count;
 
-    /// <summary>The one that is sent on.</summary>
+    /// <summary>The ratchet used for sending.</summary>
     public Ratchet? Ratchet => Current?.Ratchet;
 
-    /// <summary>The shell is to make a handshake and give it to <see cref="OnCall"/>.</summary>
+    /// <summary>The owner must initiate a handshake and pass it to <see cref="OnCall"/>.</summary>
     public bool MustCall => _outbox.Count > 0 && _ratchets.Count == 0 && Deadline is null;
 
     /// <summary>When to <see cref="Flush"/> again.</summary>
@@ -94,7 +94,7 @@ public sealed class Session
 
     public void Take(long number) => _inbox.Take(number);
 
-    /// <summary>Nobody has the peer's identity any more: erases the keys, and what waits for it.</summary>
+    /// <summary>The peer's identity was replaced: erases the keys and the outbox.</summary>
     public void Abandon()
     {
         _outbox.Drop(_outbox.Count);
@@ -111,7 +111,7 @@ public sealed class Session
         (_underWay, _tries, Deadline) = (0, Math.Min(_tries, 1), null);
     }
 
-    /// <summary>Who comes back is tried at once, who is away seldom.</summary>
+    /// <summary>Retries at once when the peer comes back online, and rarely while it is offline.</summary>
     public void OnPresence(bool isHere)
     {
         if (isHere && !_isPeerHere)
@@ -121,8 +121,8 @@ public sealed class Session
 
     public void OnCall(Ratchet ratchet, Hello hello, Instant now) => Hold(new Held(ratchet, hello, now));
 
-    /// <summary>Whether the shell is to show it to the prekeys first, and to give what they make of it to
-    /// <see cref="OnAnswered"/>; a call that they refuse goes to <see cref="On"/>.</summary>
+    /// <summary>Whether this is a new handshake, which the owner must pass to the prekeys first. If they accept it,
+    /// call <see cref="OnAnswered"/>; otherwise call <see cref="On"/>.</summary>
     public bool IsNewCall(Letter letter)
         => letter.Hello is not null && !_ratchets.ContainsKey(letter.RatchetId) && !IsInboxFull;
 
@@ -130,12 +130,11 @@ public sealed class Session
     {
         Hold(new Held(answered.Ratchet, null, now));
         _inbox.Add(answered.First);
-        // An answer frees the caller from repeating its handshake, and both from the prekey.
+        // A reply lets the initiator stop repeating its handshake, and moves both ends off the prekey.
         (_isReceiptDue, _unanswered) = (true, PongAfter);
     }
 
-    /// <returns>Why it was refused. The peer does not learn that: it gets the receipt that it would get for a
-    /// repetition.</returns>
+    /// <returns>Why the packet was rejected. The peer only sees the receipt that a duplicate would get.</returns>
     public CommsError? On(Packet packet, Instant now)
     {
         switch (packet)
@@ -146,7 +145,7 @@ public sealed class Session
                 OnReceipt(receipt.Next);
                 return null;
             case Reset reset:
-                // The next call waits for the deadline: a peer that refuses all of them is not asked without pause.
+                // The next handshake waits for the deadline, to avoid a tight loop with a peer that rejects all.
                 Drop(reset.RatchetId);
                 return null;
             default:
@@ -154,7 +153,7 @@ public sealed class Session
         }
     }
 
-    /// <summary>Notes the state, and gives what is to be sent once that is durable.</summary>
+    /// <summary>Records the state, and returns the packets to send once it is durable.</summary>
     public List<Packet> Flush(Instant now)
     {
         if (Deadline <= now)
@@ -205,8 +204,8 @@ public sealed class Session
         _isHeard = true;
         if (next <= _outbox.First)
             return;
-        // A receipt for what never left: this state is older than what the peer has had from us. Then only pieces from
-        // before the start can have arrived, and the others need higher numbers.
+        // A receipt for fragments never sent means that this state was rolled back. Then only the restored fragments
+        // can have arrived, and the others need higher numbers.
         var isBehind = next - _outbox.First > _left;
         var confirmed = isBehind ? _restored : (int)(next - _outbox.First);
         for (var i = 0; i < (isBehind ? _left : confirmed); i++)
@@ -226,7 +225,7 @@ public sealed class Session
         (_underWay, _tries, _isHeard, Deadline) = (0, _tries + 1, false, null);
     }
 
-    /// <summary>Null when the ratchet has gone on alone for as long as the peer could follow.</summary>
+    /// <summary>Null if the sending chain has reached the peer's skip limit and no other ratchet exists.</summary>
     Letter? LetterOf(Held held, int index)
     {
         var (ratchet, number, piece) = (held.Ratchet, _outbox.First + index, _outbox[index]);
@@ -295,11 +294,11 @@ public sealed class Session
         return (reader.I64(), reader.I64());
     }
 
-    /// <param name="Heard">When it was made, or has last read a letter.</param>
+    /// <param name="Heard">When it was created or last decrypted a message.</param>
     sealed record Held(Ratchet Ratchet, Hello? Hello, Instant Heard);
 
-    /// <param name="Window">Pieces under way at once.</param>
-    /// <param name="Patience">For the receipt of a first try.</param>
+    /// <param name="Window">The most fragments in flight.</param>
+    /// <param name="Patience">The initial retransmission timeout.</param>
     sealed record Pace(int Window, int PaddedBytes, TimeSpan Patience)
     {
         public int PieceBytes => PaddedBytes - Padding.HeadBytes - Piece.HeadBytes;

@@ -3,8 +3,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Sessions;
 
-/// <summary>Keys of messages that others have overtaken, by their chain. Each is a way into the past, so there are few
-/// and none stays long: the oldest go first.</summary>
+/// <summary>The Double Ratchet's skipped message keys, by chain. Each weakens forward secrecy, so their number and age
+/// are limited, and the oldest is evicted first.</summary>
 sealed class SkippedKeys
 {
     public const int KeysMax = 2_000;
@@ -17,7 +17,7 @@ sealed class SkippedKeys
 
     public int Count => _chains.Sum(static chain => chain.Keys.Count);
 
-    /// <param name="turn">How often the ratchet had turned when the chain began.</param>
+    /// <param name="turn">The ratchet step at which the chain began.</param>
     /// <param name="first">Number of the first of the keys.</param>
     public void Add(uint turn, ReadOnlySpan<byte> headerKey, uint first, byte[][] keys, Instant now)
     {

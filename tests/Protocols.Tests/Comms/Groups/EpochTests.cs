@@ -173,7 +173,7 @@ public sealed class EpochTests
         circle[0].Add(circle.Stranger());
         circle.Run(phases: 5);
         Assert.Equal(50, circle[1].Read.Count);
-        Assert.Contains("misses what is said", circle[0].Group.Trouble);
+        Assert.Contains("misses messages until", circle[0].Group.Trouble);
 
         circle[2].IsFull = false;
         circle.People.ForEach(circle.Flush);

@@ -48,8 +48,8 @@ public sealed class IdentityTextTests
         select changed);
 
     [Theory]
-    [InlineData("Qm", 58, "begins with Qx")]
-    [InlineData("Qx", 57, "60 characters, this one 59")]
+    [InlineData("Qm", 58, "must begin with Qx")]
+    [InlineData("Qx", 57, "60 characters, not 59")]
     [InlineData("Qxab1", 55, "character 5 is '1'")]
     [InlineData("Qx", 58, "checksum")]
     public void The_fault_of_an_address_is_named(string start, int more, string expected)

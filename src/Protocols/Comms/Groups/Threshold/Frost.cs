@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Groups.Threshold;
 
-/// <summary>Good for one signature: a second one with the same nonces gives the share away.</summary>
+/// <summary>Single-use signing nonces. A second signature with them reveals the share.</summary>
 public sealed record FrostNonces(Scalar Hiding, Scalar Binding)
 {
     public static FrostNonces Draw(Scalar share, Entropy entropy)

@@ -4,14 +4,15 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Groups.Threshold;
 
-/// <summary>What a member gives to open one box, with Chaum and Pedersen's proof that it used its share.</summary>
+/// <summary>A member's decryption share for one box, with a Chaum-Pedersen proof of correctness.</summary>
 public sealed record OpeningPart(ushort Member, Point Value, Scalar Challenge, Scalar Response);
 
-/// <summary>Bytes that anyone can seal to a group's key, and only a threshold of its members can open.</summary>
+/// <summary>Threshold encryption: anyone can encrypt to a group's key, and a threshold of members can
+/// decrypt.</summary>
 [Experimental(Experiments.Diagnostic)]
 public static class GroupSeal
 {
-    /// <summary>A point that is used once, the proof that the sender drew it, and the tag.</summary>
+    /// <summary>The ephemeral point, the proof of knowledge of its secret, and the tag.</summary>
     public const int OverheadBytes = HeadBytes + Aead.TagBytes;
 
     const int HeadBytes = 3 * Ristretto255.ElementBytes;
@@ -27,7 +28,7 @@ public static class GroupSeal
         return [.. once.ToArray(), .. Fields.Join(proof.Write), .. body];
     }
 
-    /// <summary>Null when it is no box or was changed.</summary>
+    /// <summary>Null if the box is malformed or was modified.</summary>
     public static OpeningPart? PartOf(ReadOnlySpan<byte> box, ushort member, Scalar share, Entropy entropy)
     {
         if (PointOf(box) is not { } once)
@@ -37,7 +38,7 @@ public static class GroupSeal
         return new(member, value, challenge, nonce - challenge * share);
     }
 
-    /// <summary>Null without a threshold of right parts; wrong ones are passed over.</summary>
+    /// <summary>Null without a threshold of valid shares; invalid ones are skipped.</summary>
     public static byte[]? Open(ReadOnlySpan<byte> box, PublicPolynomial sharing, IEnumerable<OpeningPart> parts)
     {
         if (PointOf(box) is not { } once)

@@ -2,7 +2,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Groups.Threshold;
 
-/// <summary>Schnorr's proof that one knows the secret of a point, good in one context.</summary>
+/// <summary>A Schnorr proof of knowledge of a discrete logarithm, bound to a context.</summary>
 sealed record KnowledgeProof(Point Nonce, Scalar Response)
 {
     public static KnowledgeProof Of(Scalar secret, ReadOnlySpan<byte> context, Entropy entropy)

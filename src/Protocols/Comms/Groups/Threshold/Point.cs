@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Comms.Groups.Threshold;
 
-/// <summary>A valid element of ristretto255; the default is the neutral one.</summary>
+/// <summary>A valid element of ristretto255; the default value is the identity.</summary>
 public readonly record struct Point
 {
     readonly Bytes32 _value;
@@ -12,7 +12,7 @@ public readonly record struct Point
 
     public bool IsNeutral => _value.IsZero;
 
-    /// <summary>So many times the generator.</summary>
+    /// <summary>Multiplies the generator by the scalar.</summary>
     public static Point Of(Scalar scalar) => new(Ristretto255.MultiplyBase(scalar.ToArray()));
 
     public static Point Sum(IEnumerable<Point> terms) => terms.Aggregate(default(Point), static (a, b) => a + b);

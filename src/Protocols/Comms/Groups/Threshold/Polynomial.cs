@@ -5,11 +5,11 @@ namespace QuilActors.Protocols.Comms.Groups.Threshold;
 /// <summary>Shamir's sharing: the secret is the value at 0, a member's share the value at its index.</summary>
 public sealed class Polynomial(IReadOnlyList<Scalar> coefficients)
 {
-    /// <param name="threshold">So many shares give the secret.</param>
+    /// <param name="threshold">The number of shares needed to recover the secret.</param>
     public static Polynomial Draw(Scalar secret, int threshold, Entropy entropy)
         => new([secret, .. Enumerable.Range(1, threshold - 1).Select(_ => Scalar.Draw(entropy))]);
 
-    /// <summary>Lagrange's factor of one of these distinct indices in the value at another place.</summary>
+    /// <summary>The Lagrange coefficient of one of these distinct indices, evaluated at the given point.</summary>
     public static Scalar Weight(ushort index, IEnumerable<ushort> indices, ushort at = 0)
     {
         var (above, below) = (Scalar.Of(1), Scalar.Of(1));
@@ -49,7 +49,7 @@ public sealed class PublicPolynomial(IReadOnlyList<Point> coefficients)
 
     public bool HasShare(ushort index, Scalar share) => Point.Of(share) == At(index);
 
-    /// <param name="other">Of the same threshold.</param>
+    /// <param name="other">Must have the same threshold.</param>
     public PublicPolynomial Plus(PublicPolynomial other)
         => new([.. _coefficients.Zip(other._coefficients, static (a, b) => a + b)]);
 
