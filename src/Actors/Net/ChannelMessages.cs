@@ -21,7 +21,7 @@ public sealed record OpenChannel(PeerId Peer, IReadOnlyList<string> ProtocolIds,
 /// <see cref="CloseChannel"/>.</summary>
 public sealed record ChannelOpened(PeerId Peer, string ProtocolId, IActorRef Channel);
 
-/// <summary>The channel did not open: not connected, no common protocol, or torn meanwhile.</summary>
+/// <summary>The channel did not open: no connection, no common protocol, or the stream was reset.</summary>
 public sealed record ChannelFailed(PeerId Peer, IReadOnlyList<string> ProtocolIds, string Reason);
 
 /// <summary>To /user/net: frames on inbound streams of this protocol go to <paramref name="Handler"/> as
@@ -29,8 +29,8 @@ public sealed record ChannelFailed(PeerId Peer, IReadOnlyList<string> ProtocolId
 /// stream before it is read.</summary>
 public sealed record RegisterChannelHandler(string ProtocolId, IActorRef Handler, int FrameBytesMax);
 
-/// <summary>One frame (without its length prefix) of a peer's channel to us. The handler calls <see cref="Release"/>
-/// once it has dealt with it: a peer may send only so much more than is released.</summary>
+/// <summary>One frame (without length prefix) from an inbound channel. The handler calls <see cref="Release"/> after
+/// processing it, which returns flow-control credit to the peer.</summary>
 public sealed record FrameReceived(PeerId From, string ProtocolId, ReadOnlyMemory<byte> Frame)
 {
     /// <summary>Where the frame came from; null in networks without flow control.</summary>
@@ -50,13 +50,12 @@ public sealed record SendFrame(PeerId To, string ProtocolId, ReadOnlyMemory<byte
 /// </summary>
 public sealed record FrameDropped(PeerId To, string ProtocolId, FramePriority Priority, int FrameBytes);
 
-/// <summary>To the channel's owner: so many bytes of frames left their lanes for the connection; there is room for as
-/// many.</summary>
+/// <summary>To the channel's owner: this many bytes moved to the connection, freeing that much queue space.</summary>
 public sealed record FramesWritten(PeerId To, string ProtocolId, int FrameBytes);
 
 /// <summary>Half-close our channel after what is queued.</summary>
 public sealed record CloseChannel(PeerId Peer, string ProtocolId);
 
-/// <summary>A channel ended: ours (<paramref name="Outbound"/>, told to its owner) or the peer's (told to the
-/// protocol's handler).</summary>
+/// <summary>A channel ended. Sent to its owner if <paramref name="Outbound"/>, else to the protocol's
+/// handler.</summary>
 public sealed record ChannelClosed(PeerId Peer, string ProtocolId, bool Outbound, string Reason);

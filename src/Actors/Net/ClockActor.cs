@@ -10,7 +10,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Net;
 
-/// <summary>On the event stream, each few seconds: how this node's clock stands among those of others.</summary>
+/// <summary>On the event stream, every few seconds: how this node's clock compares with the other members'.</summary>
 public sealed record ClockCompared(ClockVerdict Verdict);
 
 /// <summary>On the event stream: <see cref="Clock.Now"/> has stepped by more than the tolerance.</summary>

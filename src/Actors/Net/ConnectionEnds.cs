@@ -3,16 +3,16 @@ using System.Collections.Immutable;
 
 namespace QuilActors.Actors.Net;
 
-/// <summary>Why connections ended or never came up. A reason may name a peer or an address: its cause, the words before
-/// that, is what is counted.</summary>
+/// <summary>Counts why connections ended or failed to open. Reasons are grouped by their leading words, without details
+/// such as a peer or an address.</summary>
 sealed class ConnectionEnds
 {
-    /// <summary>Causes counted apart; later ones are "other".</summary>
+    /// <summary>The most distinct causes; further ones count as "other".</summary>
     internal const int CausesMax = 64;
 
     static readonly SearchValues<char> Details = SearchValues.Create("0123456789:,(");
 
-    /// <summary>Immutable: readers keep what they got.</summary>
+    /// <summary>An immutable snapshot, which readers may keep.</summary>
     internal ImmutableSortedDictionary<string, long> Counts { get; private set; }
         = ImmutableSortedDictionary.Create<string, long>(StringComparer.Ordinal);
 

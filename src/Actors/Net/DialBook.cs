@@ -4,11 +4,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Net;
 
-/// <summary>Whom to dial, where and when. Kept addresses are dialled whenever their peer is not connected, those of a
-/// <see cref="DialOnce"/> until one of them answers or all failed. Of several addresses of a peer the best one has a
-/// short head start, then the next is tried beside it. An address that failed rests: 0.2 s doubling to 30 s, with up to
-/// a quarter more by chance. A peer that is silent is dialled as if it were not connected, with rests of a second at
-/// most. Pure: time and chance come in.</summary>
+/// <summary>Schedules outbound dials. Kept (persistent) addresses are dialled whenever their peer is disconnected;
+/// those of a <see cref="DialOnce"/> until one answers or all have failed. As in Happy Eyeballs, a peer's best address
+/// gets a short head start before the next is tried in parallel. A failed address backs off exponentially from 0.2 s to
+/// 30 s, plus up to 25% jitter. An unresponsive peer is dialled as if disconnected, with backoff capped at 1 s. Pure:
+/// time and randomness are parameters.</summary>
 sealed class DialBook
 {
     readonly List<Entry> _entries = [], _underWay = [];
@@ -23,7 +23,7 @@ sealed class DialBook
 
     internal int InFlight => _underWay.Count;
 
-    /// <summary>When <see cref="TakeDue"/> has something; null when all are connected or under way.</summary>
+    /// <summary>When the next dial is due; null if all peers are connected or being dialled.</summary>
     internal Instant? Deadline => Next() is var (_, at) ? at : null;
 
     internal bool IsKept(PeerId peer)
@@ -44,7 +44,7 @@ sealed class DialBook
         return true;
     }
 
-    /// <summary>Null when they will be dialled, else why not.</summary>
+    /// <summary>Returns null if the dial is scheduled, else the reason for refusing it.</summary>
     internal string? AddOnce(DialOnce dial, IActorRef asker, Instant now)
     {
         var wish = new Wish(dial.Addresses[0], asker);
@@ -64,7 +64,7 @@ sealed class DialBook
         return _entries.Count > before ? null : "it failed a moment ago";
     }
 
-    /// <summary>A kept peer tells where else it can be dialled; what it told before is forgotten.</summary>
+    /// <summary>Replaces the additional addresses that a kept peer advertises.</summary>
     internal void Learn(PeerId peer, IEnumerable<Multiaddr> told, Instant now)
     {
         if (_entries.Find(entry => entry.Peer == peer && entry.Wish is null) is not { } kept)
@@ -95,21 +95,21 @@ sealed class DialBook
         return due;
     }
 
-    /// <summary>Attempts whose peer is connected by now. Their end is told all the same.</summary>
+    /// <summary>Attempts to cancel, because their peer is now connected. Their outcome is still reported.</summary>
     internal IEnumerable<long> TakeUseless()
     {
         while (_useless.TryDequeue(out var attempt))
             yield return attempt;
     }
 
-    /// <summary>Dials of once that are over; the fault is null when the peer was reached.</summary>
+    /// <summary>Finished one-off dials; the fault is null if the peer was reached.</summary>
     internal IEnumerable<(Wish Wish, string? Fault)> TakeOver()
     {
         while (_over.TryDequeue(out var over))
             yield return over;
     }
 
-    /// <summary>Returns the address; null for an attempt that had become useless.</summary>
+    /// <summary>Returns the address, or null if the attempt had become redundant.</summary>
     internal Multiaddr? OnFailed(long attempt, Instant now, double chance, string reason = "")
     {
         if (End(attempt) is not { } entry)
@@ -142,8 +142,8 @@ sealed class DialBook
         return entry.Source;
     }
 
-    /// <param name="isInbound">Then dials to it go on. Two that dial each other at once both have the other's
-    /// connection before their own, and would be left with none.</param>
+    /// <param name="isInbound">If true, dials to the peer continue. Two nodes that dial each other simultaneously would
+    /// otherwise both cancel and be left with no connection.</param>
     internal void OnPeerConnected(PeerId peer, Instant now, bool isInbound = false)
     {
         _connected.Add(peer);
@@ -160,7 +160,7 @@ sealed class DialBook
             Finish(wish, null, stops: !isInbound);
     }
 
-    /// <summary>Its connections stay, and nothing comes over them.</summary>
+    /// <summary>The peer's connections are still open, but nothing arrives on them.</summary>
     internal void OnPeerSilent(PeerId peer, Instant now)
     {
         _connected.Remove(peer);
@@ -205,7 +205,7 @@ sealed class DialBook
         return next;
     }
 
-    /// <summary>The address of the same peer that was dialled last, of those under way.</summary>
+    /// <summary>The most recently started dial in flight to the same peer.</summary>
     Entry? Beside(Entry entry)
     {
         for (var i = _underWay.Count - 1; i >= 0; i--)
@@ -226,7 +226,7 @@ sealed class DialBook
         return entry;
     }
 
-    /// <summary>Nobody waits for the wish any more.</summary>
+    /// <summary>Completes a one-off dial and removes its addresses.</summary>
     void Finish(Wish wish, string? fault, bool stops = true)
     {
         var rest = _entries.FindAll(entry => entry.Wish == wish);
@@ -246,7 +246,7 @@ sealed class DialBook
         _useless.Enqueue(attempt);
     }
 
-    /// <summary>Others may tell the address again.</summary>
+    /// <summary>Keeps the backoff of a failed address, in case it is advertised again.</summary>
     void Remember(Entry entry)
     {
         if (_failed.Count >= NetLimits.FailedAddressesMax)
@@ -254,9 +254,9 @@ sealed class DialBook
         _failed[entry.Address] = entry.Rest;
     }
 
-    /// <summary>Who wants a peer to be dialled once.</summary>
-    /// <param name="address">The first one, by which the asker knows it.</param>
-    /// <param name="asker">Is told the outcome.</param>
+    /// <summary>A request to dial a peer once.</summary>
+    /// <param name="address">The first address, which identifies the request.</param>
+    /// <param name="asker">Receives the outcome.</param>
     internal sealed class Wish(Multiaddr address, IActorRef asker)
     {
         public Multiaddr Address { get; } = address;
@@ -264,7 +264,7 @@ sealed class DialBook
         public IActorRef Asker { get; } = asker;
     }
 
-    /// <summary>What is known of an address from its dials.</summary>
+    /// <summary>The backoff state of one address.</summary>
     sealed class Rest
     {
         public int Failures { get; set; }
@@ -293,10 +293,10 @@ sealed class DialBook
 
         public PeerId? Peer { get; set; } = address.Peer;
 
-        /// <summary>Null for what is kept.</summary>
+        /// <summary>Null for a kept address.</summary>
         public Wish? Wish { get; init; }
 
-        /// <summary>By its peer's identify, not by the operator.</summary>
+        /// <summary>Learned from the peer's identify message, not configured.</summary>
         public bool IsLearned { get; set; }
 
         public bool IsSelf { get; set; }
@@ -313,7 +313,7 @@ sealed class DialBook
 
         public bool IsStopped { get; set; }
 
-        /// <summary>What was good before, then what is near, then IPv6.</summary>
+        /// <summary>Prefers addresses that worked before, then nearer ones, then IPv6.</summary>
         public (bool, Reach, bool) Rank => (!Rest.WasReached, Address.Reach, Address.Kind == HostKind.Ip4);
     }
 }

@@ -5,8 +5,8 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Actors.Net;
 
-/// <summary>/user/net/discovery: the shell of the routing table and of one lookup at a time, for our own id and for
-/// points at random in turn. Peers it dialled only to ask them are let go when there are enough others.</summary>
+/// <summary>/user/net/discovery: owns the Kademlia routing table and runs one lookup at a time, alternating between our
+/// own id and random keys. Peers dialled only for a query are disconnected if there are enough others.</summary>
 sealed class DiscoveryActor : ReceiveActor, IWithTimers
 {
     static readonly TimeSpan AnswerDeadline = TimeSpan.FromSeconds(10);
@@ -87,10 +87,10 @@ sealed class DiscoveryActor : ReceiveActor, IWithTimers
                 KadKey.Of(message.Key.Span), KadLimits.BucketPeersMax).Where(peer => peer.Id != question.From)
                 .Select(peer => peer.For(_connected.GetValueOrDefault(question.From))))));
         else
-            Sender.Tell(new RefuseRequest("malformed question"));
+            Sender.Tell(new RefuseRequest("malformed query"));
     }
 
-    /// <summary>A lookup that took a whole interval ends with what it has.</summary>
+    /// <summary>A lookup that is still running after a whole interval ends with its partial results.</summary>
     void StartLookup()
     {
         if (_lookup is { } late)
@@ -157,7 +157,7 @@ sealed class DiscoveryActor : ReceiveActor, IWithTimers
         Step();
     }
 
-    /// <summary>Dials what is wanted, or lets go of what was dialled to be asked.</summary>
+    /// <summary>Dials discovered peers if there are too few, or disconnects queried ones if too many.</summary>
     void End(Lookup lookup)
     {
         _lookup = null;

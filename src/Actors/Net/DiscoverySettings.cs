@@ -20,9 +20,9 @@ public sealed record DiscoverySettings
     /// <summary>Only nodes of one network share it.</summary>
     public string ProtocolId { get; init; } = "/quilactors/kad/1.0.0";
 
-    /// <summary>With fewer peers the found ones are dialled.</summary>
+    /// <summary>Discovered peers are dialled while there are fewer than this.</summary>
     public int PeersWanted { get; init; } = 16;
 
-    /// <summary>Between two lookups.</summary>
+    /// <summary>The time between lookups.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(30);
 }

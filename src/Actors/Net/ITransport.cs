@@ -5,12 +5,12 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Net;
 
-/// <summary>The port to other nodes: authenticated, multiplexed connections. Implementations: TCP with Noise and yamux
-/// (Host/Net), a simulated network (TestKit). Nothing here waits; what happens is told to the events, on any thread,
-/// one call at a time per connection.</summary>
+/// <summary>Authenticated, multiplexed connections to other nodes, implemented over TCP with Noise and yamux (Host/Net)
+/// and by a simulated network (TestKit). No call blocks. Events are raised on any thread, one at a time per
+/// connection.</summary>
 public interface ITransport : IAsyncDisposable
 {
-    /// <summary>Once, before anything else.</summary>
+    /// <summary>Call once, before any other member.</summary>
     void Start(ITransportEvents events);
 
     /// <summary>Binds a listener now; port 0 takes a free one. Returns the bound address.</summary>
@@ -20,20 +20,20 @@ public interface ITransport : IAsyncDisposable
     /// <summary>Closes the listener on a bound address; nothing when there is none.</summary>
     void StopListening(Multiaddr bound);
 
-    /// <summary>Those of this machine's interfaces, where a listener on all of them takes connections.</summary>
+    /// <summary>The addresses of this machine's interfaces, on which a wildcard listener is reachable.</summary>
     IReadOnlyList<IPAddress> LocalAddresses() => [];
 
     /// <summary>Connects; the outcome comes with the number of the attempt. With /p2p/ in the address another peer is
     /// refused.</summary>
     void Dial(Multiaddr address, long attempt);
 
-    /// <summary>The attempt is of no use any more. Its outcome is told all the same.</summary>
+    /// <summary>Cancels a dial. Its outcome is still reported.</summary>
     void StopDial(long attempt)
     {
     }
 }
 
-/// <summary>What a transport tells the node.</summary>
+/// <summary>Callbacks from a transport to the node.</summary>
 public interface ITransportEvents
 {
     /// <summary>A connection is up and waits for <see cref="IPeerConnection.Start"/>; the attempt is null for inbound
@@ -51,7 +51,7 @@ public interface ITransportEvents
 /// <summary>One connection to an authenticated peer. All members may be called from any thread.</summary>
 public interface IPeerConnection
 {
-    /// <summary>Counts up within one transport: the lower, the older.</summary>
+    /// <summary>Increases within one transport, so a lower id means an older connection.</summary>
     long Id { get; }
 
     PeerId Remote { get; }
@@ -59,7 +59,7 @@ public interface IPeerConnection
     /// <summary>The address on the other end, without its /p2p/.</summary>
     Multiaddr RemoteAddress { get; }
 
-    /// <summary>Names the process at the other end: all connections of one run of a node have it in common.</summary>
+    /// <summary>Identifies the remote process: equal for all connections to one run of a node.</summary>
     Bytes32 RemoteProcess { get; }
 
     /// <summary>The other end is this process.</summary>
@@ -67,21 +67,21 @@ public interface IPeerConnection
 
     PeerDirection Direction { get; }
 
-    /// <summary>Counts up whenever something came from the peer.</summary>
+    /// <summary>A counter that increases whenever data arrives from the peer.</summary>
     long Heard { get; }
 
-    /// <summary>Begins to take inbound streams; once.</summary>
+    /// <summary>Starts accepting inbound streams. Call once.</summary>
     void Start(IPeerConnectionEvents events);
 
     /// <summary>Opens a stream and negotiates one of the ids, the first that the peer speaks. The function makes the
     /// reader of the new stream. False, without calling it, when the connection takes no more streams.</summary>
     bool OpenStream(IReadOnlyList<string> protocolIds, Func<IPeerStream, IStreamSink> makeSink);
 
-    /// <summary>Ends it; also for one that was never started.</summary>
+    /// <summary>Closes the connection, even if it was never started.</summary>
     void Close(string reason);
 }
 
-/// <summary>What a connection tells its owner.</summary>
+/// <summary>Callbacks from a connection to its owner.</summary>
 public interface IPeerConnectionEvents
 {
     /// <summary>Whether inbound streams of this protocol are taken.</summary>
@@ -90,21 +90,21 @@ public interface IPeerConnectionEvents
     /// <summary>The reader of a stream the peer opened; null resets it.</summary>
     IStreamSink? OnInboundStream(IPeerStream stream, string protocolId);
 
-    /// <summary>Last call, once. All streams were told before.</summary>
+    /// <summary>The last callback, made once after all streams have been notified.</summary>
     void OnClosed(string reason, bool isOurFault = false);
 }
 
 /// <summary>The writing side of a stream. All members may be called from any thread.</summary>
 public interface IPeerStream
 {
-    /// <summary>Of what was queued: these bytes will still be read.</summary>
+    /// <summary>Queued bytes whose buffers are still in use.</summary>
     int UnsentBytes => 0;
 
     /// <summary>Queues bytes, which must not change afterwards. False while the send buffer is full
     /// (<see cref="IStreamSink.OnWritable"/> follows) or when the stream is not open for writing.</summary>
     bool TryWrite(ReadOnlyMemory<byte> bytes);
 
-    /// <summary>Queues both, one behind the other, or nothing.</summary>
+    /// <summary>Queues both buffers in order, or neither.</summary>
     bool TryWrite(ReadOnlyMemory<byte> head, ReadOnlyMemory<byte> bytes)
         => TryWrite((byte[])[.. head.Span, .. bytes.Span]);
 

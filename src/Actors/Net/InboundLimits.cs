@@ -1,6 +1,6 @@
 namespace QuilActors.Actors.Net;
 
-/// <summary>What the streams a peer opened hold together, over all its connections; for any thread.</summary>
+/// <summary>Limits the resources of a peer's inbound streams across all its connections. Thread-safe.</summary>
 sealed class InboundLimits
 {
     int _pings, _channels;

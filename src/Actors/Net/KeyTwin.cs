@@ -6,8 +6,8 @@ using QuilActors.Protocols.Transport;
 
 namespace QuilActors.Actors.Net;
 
-/// <summary>Another node with this node's key, as after copying its folder. The two seldom meet, so a peer that both
-/// are connected to tells each where the other one is; a dial between them proves it.</summary>
+/// <summary>Detects another node that uses this node's key, for example after its folder was copied. The two rarely
+/// connect directly, so a peer of both sends each the other's address, and a dial confirms the duplicate.</summary>
 sealed class KeyTwin
 {
     /// <summary>One message: an identify with the address of the other node.</summary>
@@ -20,8 +20,8 @@ sealed class KeyTwin
     Multiaddr? _at;
 
     /// <summary>Tells each of two nodes with one key where the other is.</summary>
-    /// <param name="listening">What one of them told of itself: a copy mostly listens where the original does, and an
-    /// inbound connection has a passing port.</param>
+    /// <param name="listening">The addresses that one of them advertised. An inbound connection has an ephemeral port,
+    /// and a copy usually listens on the same port as the original.</param>
     internal static void Introduce(
         IPeerConnection one, IPeerConnection other, IReadOnlyList<Multiaddr>? listening)
     {
@@ -41,7 +41,7 @@ sealed class KeyTwin
     internal static Multiaddr? Read(ReadOnlySpan<byte> message)
         => IdentifyInfo.TryRead(message, out var info) && info.Listening is [var address, ..] ? address : null;
 
-    /// <summary>It was met.</summary>
+    /// <summary>A connection to the duplicate was established.</summary>
     internal void OnMet(ActorSystem system, Multiaddr at)
     {
         if (_at?.Host == at.Host)
@@ -52,7 +52,7 @@ sealed class KeyTwin
         system.EventStream.Publish(new SubjectDegraded(Subject, reason));
     }
 
-    /// <summary>It was not met for a while.</summary>
+    /// <summary>The duplicate has not been seen for a while.</summary>
     internal void OnGone(ActorSystem system)
     {
         _at = null;

@@ -5,8 +5,7 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Actors.Net;
 
-/// <summary>/user/net/listener: holds the bound addresses; one that cannot be bound is told on the event stream and
-/// tried again.</summary>
+/// <summary>/user/net/listener: binds the listen addresses. Failures go to the event stream and are retried.</summary>
 sealed class Listener : ReceiveActor, IWithTimers
 {
     readonly NetState _state;
@@ -56,7 +55,7 @@ sealed class Listener : ReceiveActor, IWithTimers
         }
     }
 
-    /// <summary>They come and go: cables, tunnels, leases of addresses.</summary>
+    /// <summary>Polls the interface addresses, which change with cables, tunnels and DHCP leases.</summary>
     void LookAtInterfaces()
     {
         Context.Parent.Tell(new InterfacesFound(_state.Transport.LocalAddresses()));

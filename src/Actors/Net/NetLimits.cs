@@ -9,15 +9,15 @@ public static class NetLimits
     public const int PeersMax = 128;
     public const int ConnectionsPerPeerMax = 4;
 
-    /// <summary>Our requests under way to one peer. A connection has room for 256 streams that the peer has not seen
-    /// yet, and pings, identify and channels need theirs beside these.</summary>
+    /// <summary>Our requests in flight to one peer. A connection allows 256 unacknowledged streams, and ping, identify
+    /// and channels need some of them.</summary>
     public const int RequestsPerPeerMax = 224;
 
     /// <summary>A peer's requests that wait for our answer.</summary>
     public const int InboundRequestsPerPeerMax = 256;
 
-    /// <summary>Of our requests under way to one peer, all together: a peer that stops reading costs no more memory.
-    /// Less than it holds for us.</summary>
+    /// <summary>The total size of our requests in flight to one peer, which bounds the memory spent on a peer that
+    /// stops reading. Less than <see cref="InboundBytesPerPeerMax"/>.</summary>
     public const int RequestBytesPerPeerMax = 24 << 20;
 
     public const int ProtocolsMax = 128;
@@ -39,41 +39,41 @@ public static class NetLimits
 
     public const int DialsAtOnceMax = 16;
 
-    /// <summary>Peers others told us of: to be dialled, and those of them that are dialled now.</summary>
+    /// <summary>One-off dials to advertised peers: the most that are pending and, below, in flight.</summary>
     public const int OnceDialsMax = 128;
     public const int OnceDialsAtOnceMax = 8;
 
-    /// <summary>Addresses others told us that failed, remembered for their next dial.</summary>
+    /// <summary>Failed advertised addresses whose backoff is remembered.</summary>
     public const int FailedAddressesMax = 1024;
 
-    /// <summary>What the best address of a peer has before the next one is dialled beside it.</summary>
+    /// <summary>The head start of a peer's best address before the next is dialled in parallel.</summary>
     public static readonly TimeSpan DialHeadStart = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Something must come so soon from an older connection when its peer has a newer one elsewhere.</summary>
+    /// <summary>How soon an older connection must respond after its peer connects from another process.</summary>
     public static readonly TimeSpan DoubtedSpeakWithin = TimeSpan.FromSeconds(2);
 
-    /// <summary>Between two looks whether two nodes still have one key.</summary>
+    /// <summary>The time between checks that two nodes still share a key.</summary>
     public static readonly TimeSpan TwinsInterval = TimeSpan.FromSeconds(60);
 
-    /// <summary>Another node with our key that was not met for so long is gone.</summary>
+    /// <summary>A node with our key counts as gone if it is not seen for this long.</summary>
     public static readonly TimeSpan TwinGoneAfter = TimeSpan.FromMinutes(3);
 
-    /// <summary>Between two looks at the addresses of the machine.</summary>
+    /// <summary>The time between polls of the machine's addresses.</summary>
     public static readonly TimeSpan InterfacesInterval = TimeSpan.FromSeconds(30);
 
     public static readonly TimeSpan ResponseDeadline = TimeSpan.FromSeconds(60);
 
-    /// <summary>Only the round trip is read from it: that the peer lives the multiplexer watches.</summary>
+    /// <summary>These pings only measure the round trip; the multiplexer has its own keep-alive.</summary>
     public static readonly TimeSpan PingInterval = TimeSpan.FromSeconds(60);
 
-    /// <summary>A connection that lasted so long was a good one: the next redial begins anew.</summary>
+    /// <summary>A connection that lasts this long resets the redial backoff.</summary>
     public static readonly TimeSpan RedialSettled = TimeSpan.FromSeconds(10);
 
-    /// <summary>Between two tries to bind a listener.</summary>
+    /// <summary>The time between attempts to bind a listener.</summary>
     public static readonly TimeSpan RelistenInterval = TimeSpan.FromSeconds(5);
     public static readonly TimeSpan RedialMin = TimeSpan.FromMilliseconds(200);
     public static readonly TimeSpan RedialMax = TimeSpan.FromSeconds(30);
 
-    /// <summary>The same for a peer that is silent; it ends with its connections, after a minute at most.</summary>
+    /// <summary>The backoff cap for an unresponsive peer until its connections time out, within a minute.</summary>
     public static readonly TimeSpan RedialSilentMax = TimeSpan.FromSeconds(1);
 }

@@ -2,13 +2,13 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Actors.Net;
 
-/// <summary>How a node meets its peers.</summary>
+/// <summary>The settings of the peer network.</summary>
 public sealed record NetSettings
 {
     /// <summary>Where to listen; loopback and a free port unless set.</summary>
     public IReadOnlyList<Multiaddr> Listen { get; init; } = [new Multiaddr(HostKind.Ip4, "127.0.0.1", 0)];
 
-    /// <summary>Where others are told to dial this node; none: where it listens, and where peers see it.</summary>
+    /// <summary>The addresses to advertise. If empty, the listen addresses and observed addresses are used.</summary>
     public IReadOnlyList<Multiaddr> Announce { get; init; } = [];
 
     /// <summary>Peers to keep connected, with or without /p2p/.</summary>
@@ -18,7 +18,7 @@ public sealed record NetSettings
 
     public int PeersMax { get; init; } = NetLimits.PeersMax;
 
-    /// <summary>A peer from which nothing came for so long is called silent.</summary>
+    /// <summary>A peer that sends nothing for this long counts as unresponsive.</summary>
     public TimeSpan SilentAfter { get; init; } = PeerHearing.LimitOf(TimeSpan.FromSeconds(1));
 
     /// <summary>How records of addresses are signed and checked.</summary>

@@ -7,13 +7,12 @@ using QuilActors.Protocols.Transport;
 namespace QuilActors.Actors.Net;
 
 /// <summary>A protocol that peers may open streams for.</summary>
-/// <param name="IsChannel">Frames one way, else one request and one response.</param>
+/// <param name="IsChannel">True for one-way frames, false for request and response.</param>
 sealed record ProtocolEntry(
     string Id, IActorRef Handler, bool IsChannel, int InboundBytesMax, int ResponseBytesMax);
 
-/// <summary>What outlives a restart of the peer manager, and what connections read from their own threads: the
-/// protocols spoken and our identify message. Written by the peer manager only; readers see one snapshot or the next.
-/// </summary>
+/// <summary>State that survives a restart of the peer manager. Connections read the supported protocols and our
+/// identify message from their own threads, as immutable snapshots. Only the peer manager writes it.</summary>
 sealed class NetState(ITransport transport, NetSettings settings, NodeIdentity identity)
 {
     static readonly ImmutableArray<string> BuiltIn =
@@ -22,7 +21,7 @@ sealed class NetState(ITransport transport, NetSettings settings, NodeIdentity i
     volatile ImmutableSortedDictionary<string, ProtocolEntry> _protocols =
         ImmutableSortedDictionary.Create<string, ProtocolEntry>(StringComparer.Ordinal);
 
-    /// <summary>By where the peer is that asks.</summary>
+    /// <summary>Indexed by the <see cref="Reach"/> of the requesting peer's address.</summary>
     volatile IdentifyInfo[] _identify = [];
     ulong _recordSequence;
 
@@ -43,7 +42,7 @@ sealed class NetState(ITransport transport, NetSettings settings, NodeIdentity i
 
     internal ObservedAddresses Observed { get; } = new();
 
-    /// <summary>Registered ones, without those every node speaks.</summary>
+    /// <summary>The registered protocols, excluding the built-in ones.</summary>
     internal IEnumerable<string> Protocols => _protocols.Keys;
 
     internal ProtocolEntry? Find(string protocolId) => _protocols.GetValueOrDefault(protocolId);
@@ -59,24 +58,24 @@ sealed class NetState(ITransport transport, NetSettings settings, NodeIdentity i
         return true;
     }
 
-    /// <summary>Where peers from there are told to dial us.</summary>
+    /// <summary>The addresses advertised to peers in this scope.</summary>
     internal IReadOnlyList<Multiaddr> AddressesFor(Reach partner)
         => OwnAddresses.For(partner, Settings.Announce, Listening, Interfaces, Observed.Believed);
 
-    /// <summary>Takes what a peer sees of us. True when we are to tell others another address now.</summary>
+    /// <summary>Records our address as a peer observed it. True if our advertised addresses change.</summary>
     internal bool TryLearn(PeerInfo peer)
     {
         if (peer.Observed is not { } observed || Settings.Announce.Count > 0
             || Listening.Find(OwnAddresses.IsOpen) is not { } open)
             return false;
-        // A connection that we opened has a passing port on our side.
+        // An outbound connection has an ephemeral local port.
         if (peer.Direction == PeerDirection.Outbound)
             observed = observed with { Port = open.Port };
         return !AddressesFor(Reach.Machine).Contains(observed)
             && Observed.OnTold(peer.Id, peer.Addresses[0], observed);
     }
 
-    /// <summary>Makes our identify message anew; records of later calls have higher sequence numbers.</summary>
+    /// <summary>Rebuilds our identify message, with a higher sequence number in its signed record.</summary>
     internal void Renew(ulong unixMilliseconds)
     {
         _recordSequence = Math.Max(_recordSequence + 1, unixMilliseconds);

@@ -4,8 +4,8 @@ using QuilActors.Protocols.Transport;
 
 namespace QuilActors.Actors.Net;
 
-/// <summary>Our one-way stream of frames to a peer: three lanes, bounded in bytes, in front of the stream's own send
-/// buffer. Used by its session only, except the sink, which tells the session.</summary>
+/// <summary>A one-way stream of frames to a peer, with three byte-bounded priority queues (lanes) in front of the
+/// stream's send buffer. Only its session uses it; the sink just sends messages to the session.</summary>
 sealed class OutboundChannel(IReadOnlyList<string> protocolIds, IActorRef owner)
 {
     static readonly int[] LaneBytesMax =
@@ -31,7 +31,7 @@ sealed class OutboundChannel(IReadOnlyList<string> protocolIds, IActorRef owner)
 
     internal int QueuedBytes(FramePriority lane) => _bytes[(int)lane];
 
-    /// <summary>False when the lane has no room: the newest frame is the one dropped.</summary>
+    /// <summary>False if the lane is full; the new frame is then dropped.</summary>
     internal bool TryQueue(ReadOnlyMemory<byte> frame, FramePriority lane)
     {
         var at = (int)lane;

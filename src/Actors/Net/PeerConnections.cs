@@ -1,8 +1,7 @@
 namespace QuilActors.Actors.Net;
 
-/// <summary>The connections to one peer, the oldest first. Older ones that lead to another process than the newest are
-/// in doubt: the peer started anew, moved to another machine, or two nodes have its key. They stay only while something
-/// comes from them. Pure.</summary>
+/// <summary>The connections to one peer, oldest first. A connection to a different process than the newest is suspect:
+/// the peer restarted or moved, or two nodes share its key. It is kept only while it responds. Pure.</summary>
 sealed class PeerConnections
 {
     readonly List<IPeerConnection> _all = [];
@@ -16,7 +15,7 @@ sealed class PeerConnections
         => [.. _all.Where(connection => connection.RemoteProcess != _all[^1].RemoteProcess)];
 
     /// <summary>False when there are too many.</summary>
-    /// <param name="yields">Made room for it.</param>
+    /// <param name="yields">The connection evicted for the new one, if any.</param>
     internal bool TryAdd(IPeerConnection connection, out IPeerConnection? yields)
     {
         yields = null;
@@ -34,7 +33,7 @@ sealed class PeerConnections
 
     internal void Remove(long id) => _all.RemoveAll(connection => connection.Id == id);
 
-    /// <summary>From now on something has to come from each.</summary>
+    /// <summary>Starts a probe by recording each connection's activity counter.</summary>
     internal void Listen()
     {
         _heard.Clear();
@@ -42,7 +41,7 @@ sealed class PeerConnections
             _heard.Add(connection.Id, connection.Heard);
     }
 
-    /// <summary>Those in doubt from which nothing came since; they are none of the peer's any more.</summary>
+    /// <summary>Removes and returns the suspect connections that have been silent since the probe started.</summary>
     internal IReadOnlyList<IPeerConnection> TakeSilent()
     {
         var silent = InDoubt.Where(connection => !HasSpoken(connection)).ToArray();
@@ -50,7 +49,7 @@ sealed class PeerConnections
         return silent;
     }
 
-    /// <summary>Two from which something came, of two processes that run at once; null when there is one.</summary>
+    /// <summary>Two responsive connections to different processes; null if there is only one process.</summary>
     internal (IPeerConnection One, IPeerConnection Other)? Twins()
         => InDoubt is [var other, ..] && HasSpoken(_all[^1]) ? (other, _all[^1]) : null;
 

@@ -1,15 +1,15 @@
 namespace QuilActors.Actors.Net;
 
-/// <summary>What comes from a peer, over all its connections. Its session writes the list, the peer manager reads the
-/// count.</summary>
+/// <summary>Counts incoming activity on all connections to a peer. Written by its session, read by the
+/// manager.</summary>
 sealed class PeerEar
 {
     volatile Sources _sources = new([], 0);
 
-    /// <summary>Changes whenever something came, and not when a connection ends.</summary>
+    /// <summary>Changes when data arrives, but not when a connection ends.</summary>
     internal long Count => _sources.Count;
 
-    /// <summary>The connection that takes this node's streams, its pings too, and how much came over it.</summary>
+    /// <summary>The connection that carries our streams, including pings, and its activity counter.</summary>
     internal (long Id, long Heard)? InUse => _sources.Open is [var oldest, ..] ? (oldest.Id, oldest.Heard) : null;
 
     internal void ListenTo(IEnumerable<IPeerConnection> connections)

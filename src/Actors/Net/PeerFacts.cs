@@ -19,10 +19,10 @@ sealed record PeerReconnected(PeerId Peer);
 /// times out much later.</summary>
 public sealed record PeerSilent(PeerId Peer);
 
-/// <summary>On the event stream: a silent peer can be heard again.</summary>
+/// <summary>On the event stream: an unresponsive peer responds again.</summary>
 public sealed record PeerHeard(PeerId Peer);
 
-/// <summary>On the event stream: identify told what the peer speaks (again after a push).</summary>
+/// <summary>On the event stream: identify, or an identify push, reported the peer's protocols.</summary>
 public sealed record PeerIdentified(PeerId Peer, string Agent, IReadOnlyList<string> Protocols);
 
 /// <summary>On the event stream: our listener is bound; the port is the real one, with our /p2p/ id.</summary>
@@ -44,7 +44,7 @@ public enum PeerSource
     /// <summary>It dialled us, and we had not dialled it.</summary>
     Inbound,
 
-    /// <summary>Of the bootstrap list.</summary>
+    /// <summary>From the bootstrap list.</summary>
     Bootstrap,
 
     /// <summary>By <see cref="ConnectTo"/>.</summary>
@@ -58,7 +58,7 @@ public enum PeerSource
 }
 
 /// <summary>What is known of a connected peer.</summary>
-/// <param name="Addresses">The address of the oldest connection first, then those identify told.</param>
+/// <param name="Addresses">The address of the oldest connection, then those from identify.</param>
 /// <param name="Agent">Empty until identified.</param>
 /// <param name="RoundTrip">Of the last ping; null until one came back.</param>
 public sealed record PeerInfo(
@@ -72,17 +72,17 @@ public sealed record PeerInfo(
 {
     public PeerSource Source { get; init; }
 
-    /// <summary>How long it cannot be heard; null while it can.</summary>
+    /// <summary>How long the peer has been unresponsive; null if it responds.</summary>
     public TimeSpan? Silence { get; init; }
 
-    /// <summary>Our address as the peer sees it; null until it told.</summary>
+    /// <summary>Our address as the peer sees it; null until reported.</summary>
     public Multiaddr? Observed { get; init; }
 
-    /// <summary>Where it can be dialled, as far as we know. An inbound connection comes from a passing port.</summary>
+    /// <summary>The known dialable addresses, without an inbound connection's ephemeral one.</summary>
     public IEnumerable<Multiaddr> DialAddresses
         => Direction == PeerDirection.Inbound ? Addresses.Skip(1) : Addresses;
 
-    /// <summary>The peer's own signed statement of its addresses, checked; empty while it told none.</summary>
+    /// <summary>The peer's verified signed record of its addresses; empty until it sends one.</summary>
     public ReadOnlyMemory<byte> SignedRecord { get; init; }
 }
 
@@ -103,13 +103,11 @@ public sealed record PeerList(IReadOnlyList<PeerInfo> Items)
     public IReadOnlyDictionary<string, long> Refused { get; init; } = new Dictionary<string, long>();
 }
 
-/// <summary>To /user/net: dial this address now and keep the peer connected from now on, as if it stood in the
-/// bootstrap list.</summary>
+/// <summary>To /user/net: dial this address now and keep the peer connected, like a bootstrap peer.</summary>
 public sealed record ConnectTo(Multiaddr Address);
 
-/// <summary>To /user/net: dial a peer that somebody told us of, once; it is not dialled again when that fails or the
-/// peer goes. Its addresses are tried side by side, the first that answers is taken. Sender gets
-/// <see cref="DialEnded"/>.</summary>
+/// <summary>To /user/net: dial an advertised peer once, with no redial after a failure or disconnect. Its addresses are
+/// tried in parallel and the first to answer wins. Sender gets <see cref="DialEnded"/>.</summary>
 public sealed record DialOnce(IReadOnlyList<Multiaddr> Addresses, PeerSource Source)
 {
     public DialOnce(Multiaddr address, PeerSource source)
@@ -119,7 +117,7 @@ public sealed record DialOnce(IReadOnlyList<Multiaddr> Addresses, PeerSource Sou
 }
 
 /// <summary>Answers <see cref="DialOnce"/>.</summary>
-/// <param name="Address">The first of them.</param>
+/// <param name="Address">The first address of the request.</param>
 /// <param name="Fault">Null when the peer is connected now.</param>
 public sealed record DialEnded(Multiaddr Address, string? Fault) : IDeadLetterSuppression;
 

@@ -68,7 +68,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>The props of /user/net. The transport is started by the actor and disposed by its maker.</summary>
+    /// <summary>The props of /user/net. The actor starts the transport; the caller disposes it.</summary>
     public static Props Props(NetSettings settings, ITransport transport, NodeIdentity identity)
     {
         var state = new NetState(transport, settings, identity);
@@ -144,7 +144,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         Redial();
     }
 
-    /// <summary>Strangers are not to keep those out that the operator named: the newest of them goes.</summary>
+    /// <summary>At the limit, evicts the newest unconfigured inbound peer to admit a configured one.</summary>
     bool HasRoomFor(PeerId peer)
     {
         if (_infos.Count < _state.Settings.PeersMax)
@@ -157,8 +157,8 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         return true;
     }
 
-    /// <summary>An address of ours, or another node with our key: that one is dialled again, to see whether it stays.
-    /// </summary>
+    /// <summary>Handles a connection to this process or to another node with our key. The latter is redialled to check
+    /// whether it is still running.</summary>
     void OnSelf(IPeerConnection connection)
     {
         connection.Close(connection.IsOwn ? "that is ourselves" : "another node has this node's key");
@@ -169,7 +169,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         Timers.StartSingleTimer(nameof(TwinGone), new TwinGone(), NetLimits.TwinGoneAfter);
     }
 
-    /// <summary>The dial proves it, to both.</summary>
+    /// <summary>Dials the reported duplicate, which confirms it to both nodes.</summary>
     void OnTwinTold(TwinTold told)
     {
         Context.GetLogger().Warning("{0} says that another node has this node's key, at {1}", told.By, told.At.Host);
@@ -179,8 +179,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         Redial();
     }
 
-    /// <summary>The session may have told its peer an identify that has grown since, before it could be told to push.
-    /// </summary>
+    /// <summary>Pushes identify if it changed while the session was starting.</summary>
     void OnSessionUp(SessionUp up)
     {
         _sessions[up.Peer] = up.Session;
@@ -218,7 +217,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
             Renew();
     }
 
-    /// <summary>Told from here, as the lists are: no list that is under way has the peer again.</summary>
+    /// <summary>Published by the actor that also sends peer lists, so no stale list can follow the event.</summary>
     void OnSessionGone(SessionGone gone)
     {
         _discovery.Tell(gone);
@@ -252,7 +251,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         if (_state.Register(entry))
             Renew();
         else
-            Context.GetLogger().Error("protocol {0} is not served: over {1} protocols",
+            Context.GetLogger().Error("cannot register protocol {0}: the limit is {1} protocols",
                 entry.Id, NetLimits.ProtocolsMax);
     }
 
@@ -306,7 +305,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         Redial();
     }
 
-    /// <summary>Carries out what the dial book has, and sets the one timer to when it has more.</summary>
+    /// <summary>Performs the dial scheduler's due actions and sets the timer for its next deadline.</summary>
     void Redial()
     {
         var now = Clock.Steady(Context.System);
@@ -333,7 +332,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
 
     IActorRef? SessionOf(PeerId peer) => _sessions.GetValueOrDefault(peer);
 
-    /// <summary>In [0, 1).</summary>
+    /// <summary>A random number in [0, 1).</summary>
     double Chance() => (_random.Next() >> 11) * (1.0 / (1ul << 53));
 
     /// <summary>Called on threads of the transport.</summary>

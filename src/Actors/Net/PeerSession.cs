@@ -7,8 +7,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Net;
 
-/// <summary>/user/net/peers/&lt;id&gt;: all connections to one peer and what goes over them. New streams use the
-/// oldest connection. All of it dies with the session.</summary>
+/// <summary>/user/net/peers/&lt;id&gt;: owns all connections, requests and channels to one peer, which end with it. New
+/// streams use the oldest connection.</summary>
 sealed class PeerSession : ReceiveActor, IWithTimers
 {
     const string Elsewhere = "the peer runs elsewhere now";
@@ -103,7 +103,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers
         yields?.Close(Elsewhere);
         _ear.ListenTo(_connections.All);
         connection.Start(new InboundStreams(_state, connection, _limits, Self));
-        // Whom we dialled we knew, also when it dialled us first.
+        // A peer that we dialled keeps that source, even if it dialled us first.
         if (_source == PeerSource.Inbound)
             _source = attach.Source;
         TellInfo();
@@ -135,7 +135,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers
     void AskIdentify(IPeerConnection connection) => connection.OpenStream(
         [IdentifyInfo.IdentifyId], stream => new IdentifySink(stream, isPush: false, Self));
 
-    /// <summary>Asks the older connections something, and looks later whether they answered.</summary>
+    /// <summary>Probes every connection with identify and schedules a check of the responses.</summary>
     void Doubt(TimeSpan wait)
     {
         _connections.Listen();
@@ -144,8 +144,9 @@ sealed class PeerSession : ReceiveActor, IWithTimers
         Timers.StartSingleTimer(nameof(LookAgain), new LookAgain(), wait);
     }
 
-    /// <summary>A machine that the peer left is silent, and all that goes there is lost. What speaks twice is a second
-    /// node with the same key; of other programs one node may look like several.</summary>
+    /// <summary>Closes silent connections to a machine that the peer has left. One that answers two probes indicates a
+    /// second node with the same key, unless the peer is another implementation, whose single node may look like
+    /// several.</summary>
     void OnLookAgain()
     {
         foreach (var silent in _connections.TakeSilent())
@@ -164,7 +165,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers
         Doubt(_looks > 1 ? NetLimits.TwinsInterval : NetLimits.DoubtedSpeakWithin);
     }
 
-    /// <summary>Taken seldom: a dial follows.</summary>
+    /// <summary>Rate-limited, because each report causes a dial.</summary>
     void OnTwinTold(TwinTold told)
     {
         var now = Clock.Steady(Context.System);
@@ -318,7 +319,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers
 
     void OnInboundFrame(InboundFrame inbound)
     {
-        // A handler that took over must hear the peer from the beginning: a channel that is closed is opened anew.
+        // A replacement handler needs the channel from its start. The peer reopens a channel that is reset.
         if (_state.Find(inbound.Protocol.Id)?.Handler.Equals(inbound.Protocol.Handler) != true)
         {
             inbound.Stream.Reset("another handler took over");
@@ -363,7 +364,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers
     void OnChannelEnded(ChannelEnded ended)
     {
         var channel = ended.Channel;
-        // An owner that has opened another one in its place would take the news for the end of that.
+        // An owner that has opened a replacement would mistake this for the replacement's end.
         if (_channels.Remove(channel) && !(channel.Closing && _channels.Exists(c => c.Serves(channel.ProtocolIds))))
             TellEnded(channel, ended.Fault ?? "closed");
     }
@@ -398,7 +399,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers
             channel.Owner.Tell(new FramesWritten(_peer, channel.ProtocolId!, bytes));
     }
 
-    /// <summary>The one that takes frames: another may still be sending what it has before it closes.</summary>
+    /// <summary>The channel that accepts frames. A closing one may still be draining.</summary>
     OutboundChannel? Channel(string protocolId) => _channels.Find(c => !c.Closing && c.ProtocolId == protocolId);
 
     void TellInfo()
@@ -426,7 +427,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers
     {
         public IActorRef Sender { get; } = sender;
 
-        /// <summary>Of the request.</summary>
+        /// <summary>The size of the request.</summary>
         public int Bytes { get; } = bytes;
 
         public IPeerStream? Stream { get; set; }

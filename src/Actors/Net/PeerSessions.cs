@@ -38,7 +38,7 @@ sealed class PeerSessions : ReceiveActor
         var peer = attach.Connection.Remote;
         if (_entries.TryGetValue(peer, out var entry))
         {
-            // TCP would go on with the old connections only at its next try, and with all that has piled up there.
+            // The old connections would resume only at TCP's next retransmission, and with their whole backlog.
             if (entry.Session.Equals(attach.Replaces))
                 Stop(peer, entry);
             if (entry.Stopping)
@@ -62,7 +62,7 @@ sealed class PeerSessions : ReceiveActor
         entry.Session.Tell(attach);
     }
 
-    /// <summary>Only if it has seen every connection: another may be on its way to it.</summary>
+    /// <summary>Stops the session only if it has seen every connection; another may be in its mailbox.</summary>
     void OnEmpty(SessionEmpty empty)
     {
         if (_entries.TryGetValue(empty.Peer, out var entry) && entry.Attached == empty.Attached)

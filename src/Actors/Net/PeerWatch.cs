@@ -3,9 +3,8 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Actors.Net;
 
-/// <summary>Looks for connected peers that cannot be heard, has quiet ones pinged and silent ones dialled anew, and
-/// tells the node.</summary>
-/// <param name="limit">Without a sound for so long a peer is silent.</param>
+/// <summary>Runs the failure detector: pings quiet peers, redials unresponsive ones and publishes changes.</summary>
+/// <param name="limit">A peer that sends nothing for this long is unresponsive.</param>
 sealed class PeerWatch(TimeSpan limit)
 {
     readonly PeerHearing _hearing = new(limit);
@@ -14,11 +13,11 @@ sealed class PeerWatch(TimeSpan limit)
 
     internal TimeSpan Interval => _hearing.Interval;
 
-    /// <summary>Null for a peer that can be heard.</summary>
+    /// <summary>Null for a responsive peer.</summary>
     internal TimeSpan? SilenceOf(PeerId peer) => _hearing.SilenceOf(peer);
 
-    /// <summary>The session of a peer that was silent, if the connection in use still is: that another one was closed
-    /// meanwhile says nothing. Else null.</summary>
+    /// <summary>The session of a peer whose connection in use is still unresponsive, else null. The closing of another
+    /// connection does not count as activity.</summary>
     internal IActorRef? SilentSession(PeerId peer)
         => _peers.TryGetValue(peer, out var known) && _stalled.TryGetValue(peer, out var stalled)
             && stalled == known.Ear.InUse ? known.Session : null;
@@ -32,7 +31,7 @@ sealed class PeerWatch(TimeSpan limit)
         _hearing.Forget(peer);
     }
 
-    /// <returns>Whether the book has something else to dial.</returns>
+    /// <returns>Whether the dial schedule changed.</returns>
     internal bool Look(ActorSystem system, DialBook dials)
     {
         var isNews = false;

@@ -9,7 +9,7 @@ namespace QuilActors.Actors.Net;
 /// <see cref="RefuseRequest"/>. A later registration of the same id takes its place.</summary>
 /// <param name="RequestBytesMax">A longer request is reset before it is read; at most
 /// <see cref="NetLimits.MessageBytesMax"/>.</param>
-/// <param name="ResponseBytesMax">A longer response is our fault: it is refused and logged.</param>
+/// <param name="ResponseBytesMax">A longer response is a bug in the handler, and resets the stream.</param>
 public sealed record RegisterProtocol(
     string ProtocolId, IActorRef Handler, int RequestBytesMax, int ResponseBytesMax);
 
@@ -18,8 +18,7 @@ public sealed record RegisterProtocol(
 /// </summary>
 public sealed record SendRequest(PeerId To, string ProtocolId, ReadOnlyMemory<byte> Payload, TimeSpan Deadline)
 {
-    /// <summary>Comes behind <see cref="Payload"/> in the same message: what is large need not be copied for it.
-    /// </summary>
+    /// <summary>Follows <see cref="Payload"/> in the same message, so a large body need not be copied.</summary>
     public ReadOnlyMemory<byte> Rest { get; init; }
 
     internal int Bytes => Payload.Length + Rest.Length;
@@ -28,15 +27,13 @@ public sealed record SendRequest(PeerId To, string ProtocolId, ReadOnlyMemory<by
 /// <summary>The peer's whole answer to a <see cref="SendRequest"/>.</summary>
 public sealed record ResponseReceived(PeerId From, ReadOnlyMemory<byte> Payload);
 
-/// <summary>No answer came: not connected, unknown protocol, refused, too long, late or torn; the reason says.
-/// </summary>
+/// <summary>A request failed: not connected, unknown protocol, refused, too long, timed out or reset.</summary>
 public sealed record RequestFailed(PeerId To, string Reason);
 
 /// <summary>To the handler of a protocol: a peer's whole request. Answer Sender.</summary>
 public sealed record RequestReceived(PeerId From, string ProtocolId, ReadOnlyMemory<byte> Payload)
 {
-    /// <summary>The memory of a payload as large as a block. A handler that has done with the payload may give it back,
-    /// once.</summary>
+    /// <summary>The pooled buffer of a block-sized payload. The handler may return it once, when done.</summary>
     public LentBytes? Lent { get; init; }
 }
 
@@ -44,5 +41,5 @@ public sealed record RequestReceived(PeerId From, string ProtocolId, ReadOnlyMem
 /// <see cref="NetLimits.ResponseDeadline"/> it is too late: the stream is reset.</summary>
 public sealed record SendResponse(ReadOnlyMemory<byte> Payload);
 
-/// <summary>Told instead of <see cref="SendResponse"/>: the stream is reset, the reason stays in our log.</summary>
+/// <summary>Sent instead of <see cref="SendResponse"/> to reset the stream. The peer never sees the reason.</summary>
 public sealed record RefuseRequest(string Reason);

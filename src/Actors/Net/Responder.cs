@@ -4,8 +4,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Net;
 
-/// <summary>One request of a peer until it is answered; its handler sees it as Sender. It has no mailbox, which would
-/// cost more than most requests: the first answer goes into the stream on the thread that tells it.</summary>
+/// <summary>The Sender of an inbound request. It has no mailbox, which would cost more than most requests: the first
+/// reply is written to the stream on the caller's thread.</summary>
 sealed class Responder(ActorSystem system, IPeerStream stream, int responseBytesMax, Instant deadline) : MinimalActorRef
 {
     IPeerStream? _open = stream;
@@ -25,7 +25,7 @@ sealed class Responder(ActorSystem system, IPeerStream stream, int responseBytes
         switch (message)
         {
             case SendResponse { Payload.Length: var bytes } when bytes > responseBytesMax:
-                Refuse($"response of {bytes} bytes, over {responseBytesMax}");
+                Refuse($"the response of {bytes} bytes exceeds the limit of {responseBytesMax}");
                 break;
             case SendResponse response when Interlocked.Exchange(ref _open, null) is { } open:
                 open.TryWrite(Uvarint.Encode((ulong)response.Payload.Length), response.Payload);

@@ -6,12 +6,12 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Net;
 
-// Messages between the actors of this folder; none leaves it. What a connection tells a session that has just ended is
-// no dead letter worth a log line.
+// Messages private to the actors of this folder. A connection may still send to a session that has just ended, so those
+// messages suppress dead-letter logging.
 
 sealed record ConnectionUp(IPeerConnection Connection, long? Attempt)
 {
-    /// <summary>Where no attempt tells how we came to know of the peer.</summary>
+    /// <summary>How we learned of the peer, if there is no dial attempt to look it up by.</summary>
     public PeerSource Source { get; init; }
 }
 
@@ -30,7 +30,7 @@ sealed record InterfacesFound(IReadOnlyList<IPAddress> Addresses);
 
 sealed record Attach(IPeerConnection Connection, PeerSource Source)
 {
-    /// <summary>A session with the same peer in which nothing is heard.</summary>
+    /// <summary>An unresponsive session with the same peer.</summary>
     public IActorRef? Replaces { get; init; }
 }
 
@@ -39,8 +39,8 @@ sealed record SessionEmpty(PeerId Peer, int Attached);
 
 sealed record SessionUp(PeerId Peer, IActorRef Session, PeerEar Ear);
 
-/// <summary>To the manager, which ends it behind all that it has sent there: a request that came to a session after its
-/// end would never be answered.</summary>
+/// <summary>Asks the manager to stop a session after all messages that it has forwarded there. A request that arrived
+/// after the stop would never be answered.</summary>
 sealed record EndSession(PeerId Peer, IActorRef Session);
 
 sealed record SessionGone(PeerId Peer);
@@ -53,7 +53,7 @@ sealed record ConnectionEnded(long Id, string Reason, bool IsOurFault) : IDeadLe
 
 sealed record IdentifyReceived(byte[] Message, bool IsPush) : IDeadLetterSuppression;
 
-/// <summary>Whether older connections of a peer still lead to it.</summary>
+/// <summary>Timer: check whether a peer's older connections have responded.</summary>
 sealed record LookAgain;
 
 /// <summary>A peer says where another node with our key is.</summary>
@@ -67,7 +67,7 @@ sealed record PingTick;
 /// <summary>Nothing came from the peer for a while: a ping shows whether it is there.</summary>
 sealed record ProbePeer : IDeadLetterSuppression;
 
-/// <summary>The manager listens whether all peers can be heard.</summary>
+/// <summary>Timer: run the failure detector on all peers.</summary>
 sealed record LookDue;
 
 sealed record PingReturned : IDeadLetterSuppression;

@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Net;
 
-/// <summary>Does nothing with what comes; other sinks override what they need.</summary>
+/// <summary>A base sink that discards its input; subclasses override what they need.</summary>
 abstract class StreamSink(IPeerStream stream) : IStreamSink
 {
     protected IPeerStream Stream { get; } = stream;
@@ -40,7 +40,7 @@ abstract class OneMessageSink(IPeerStream stream, int bytesMax) : StreamSink(str
         var all = bytes.Length;
         if (_isRead || !TryHold(all))
         {
-            Stream.Reset(_isRead ? "bytes behind the message" : "too many bytes under way");
+            Stream.Reset(_isRead ? "trailing bytes after the message" : "too many bytes under way");
             return;
         }
         _isRead = _reader.TryRead(ref bytes, out var message, out var lent);
@@ -48,7 +48,7 @@ abstract class OneMessageSink(IPeerStream stream, int bytesMax) : StreamSink(str
         if (_reader.Fault is { } fault)
             Stream.Reset(fault);
         else if (!bytes.IsEmpty)
-            Stream.Reset("bytes behind the message");
+            Stream.Reset("trailing bytes after the message");
         else if (_isRead)
             OnMessage(message, lent);
     }
@@ -56,14 +56,14 @@ abstract class OneMessageSink(IPeerStream stream, int bytesMax) : StreamSink(str
     public override void OnReadClosed()
     {
         if (!_isRead)
-            Stream.Reset("closed before the message was whole");
+            Stream.Reset("closed before the message was complete");
     }
 
     /// <summary>Whether so many more bytes may be held in memory.</summary>
     protected virtual bool TryHold(int bytes) => true;
 
-    /// <param name="message">All of it.</param>
-    /// <param name="lent">The memory that it stands in; null for memory of its own.</param>
+    /// <param name="message">The complete message.</param>
+    /// <param name="lent">The pooled buffer that holds it; null if it is not pooled.</param>
     protected abstract void OnMessage(ReadOnlyMemory<byte> message, LentBytes? lent);
 }
 
@@ -92,7 +92,7 @@ sealed class ResponseSink(
     IPeerStream stream, long number, SendRequest request, int responseBytesMax, IActorRef session)
     : OneMessageSink(stream, responseBytesMax)
 {
-    // Forgotten when written: it may be as large as a block of a file, and the answer may take long.
+    // Released once written: it may be as large as a file block, and the response may be slow.
     SendRequest? _request = request;
     readonly bool _isLarge = !request.Rest.IsEmpty;
     bool _done;
@@ -111,7 +111,7 @@ sealed class ResponseSink(
 
     public override void OnClosed(string? fault) => End(null, fault ?? "closed without a response");
 
-    // Who has the answer may use the memory of a large request again.
+    // The caller may reuse a large request's buffer as soon as it has the response.
     protected override void OnMessage(ReadOnlyMemory<byte> message, LentBytes? lent)
     {
         if (_isLarge && Stream.UnsentBytes > 0)
@@ -129,8 +129,8 @@ sealed class ResponseSink(
     }
 }
 
-/// <summary>A peer's identify message or push. Some peers send it in parts, each a message with its own length; all
-/// that came is told again with each.</summary>
+/// <summary>Reads a peer's identify message or push. Some peers send it in length-prefixed parts; the accumulated
+/// message is passed on after each.</summary>
 sealed class IdentifySink(IPeerStream stream, bool isPush, IActorRef session) : StreamSink(stream)
 {
     internal const int PartsMax = 10;
@@ -152,7 +152,7 @@ sealed class IdentifySink(IPeerStream stream, bool isPush, IActorRef session) : 
                 Stream.Reset("identify in too many parts");
                 return;
             }
-            // Messages of protobuf one behind the other are read as one.
+            // Concatenated protobuf messages parse as one.
             _message = [.. _message, .. part];
         }
         if (_reader.Fault is { } fault)
@@ -164,13 +164,13 @@ sealed class IdentifySink(IPeerStream stream, bool isPush, IActorRef session) : 
     public override void OnReadClosed()
     {
         if (_parts == 0 || _reader.IsInside)
-            Stream.Reset("closed before the message was whole");
+            Stream.Reset("closed before the message was complete");
         else
             Stream.CloseWrite();
     }
 }
 
-/// <summary>A peer's word about another node with our key.</summary>
+/// <summary>Reads a peer's report of another node with our key.</summary>
 sealed class TwinSink(IPeerStream stream, PeerId by, IActorRef session)
     : OneMessageSink(stream, KeyTwin.MessageBytesMax)
 {
@@ -238,7 +238,7 @@ sealed class PingSink(IPeerStream stream, byte[] first, IActorRef session) : Str
             return;
         if (!returned.AsSpan().SequenceEqual(_sent))
         {
-            Stream.Reset("other bytes than the ping's");
+            Stream.Reset("the ping reply does not match the ping");
             return;
         }
         _sent = null;

@@ -3,18 +3,17 @@ using System.Net.Sockets;
 
 namespace QuilActors.Host.Net;
 
-/// <summary>Connects to a host that has several addresses: one after the other with a short head start, none waiting
-/// for the failure of another. The first that answers is taken.</summary>
+/// <summary>Happy Eyeballs: dials a host's addresses in parallel with staggered starts; the first to answer
+/// wins.</summary>
 static class FirstToAnswer
 {
-    /// <summary>The resolver's order, the two families in turn: where one does not work, the other is tried soon.
-    /// </summary>
+    /// <summary>Interleaves IPv4 and IPv6 in resolver order, so that a broken family causes little delay.</summary>
     internal static IReadOnlyList<IPAddress> InTurn(IEnumerable<IPAddress> found)
         => [.. found.GroupBy(address => address.AddressFamily)
             .SelectMany(family => family.Select((address, place) => (address, place)))
             .OrderBy(entry => entry.place).Select(entry => entry.address)];
 
-    /// <exception cref="IOException">None answers; with the last cause.</exception>
+    /// <exception cref="IOException">All attempts failed; the message is the last cause.</exception>
     internal static async Task<Socket> ConnectAsync(
         IReadOnlyList<IPEndPoint> ends, TimeSpan headStart, TimeProvider time, CancellationToken cancel)
     {

@@ -4,11 +4,10 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Host.Net;
 
-/// <summary>Counts inbound connections per second and host: an address, or a /64 of IPv6. Not for two threads.
-/// </summary>
+/// <summary>Limits inbound connections per second and host (an IPv4 address or IPv6 /64). Not thread-safe.</summary>
 sealed class InboundRate(int perSecondMax)
 {
-    /// <summary>Addresses of the running second; a flood from more is refused as a whole.</summary>
+    /// <summary>The most hosts tracked in one second; further hosts are refused.</summary>
     internal const int AddressesMax = 4096;
 
     readonly Dictionary<IPAddress, int> _counts = [];

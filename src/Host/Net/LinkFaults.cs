@@ -4,25 +4,24 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Host.Net;
 
-/// <summary>What is wrong with the way to a peer.</summary>
-/// <param name="IsCut">Nothing comes through, as with a cable that was pulled out: connections stay as they are, and
-/// new ones are refused.</param>
-/// <param name="Delay">Of all that comes from it.</param>
-/// <param name="LossPercent">How often something comes late because it was lost and is sent again.</param>
+/// <summary>An injected fault on the link to a peer.</summary>
+/// <param name="IsCut">A partition: existing connections stall and new ones are refused.</param>
+/// <param name="Delay">Added to everything received from the peer.</param>
+/// <param name="LossPercent">Packet loss, simulated as a retransmission delay.</param>
 public readonly record struct LinkFault(bool IsCut, TimeSpan Delay, int LossPercent);
 
-/// <summary>Faults of the ways to single peers, for a network that is tried out: `quil lab` sets them while the node
-/// runs. Both ends have the same, and each holds up what it receives.</summary>
+/// <summary>Per-peer fault injection for test networks, set at run time by `quil lab`. Both ends get the same fault,
+/// and each delays what it receives.</summary>
 public sealed class LinkFaults
 {
-    /// <summary>After so long TCP sends again what was lost.</summary>
+    /// <summary>TCP's retransmission timeout.</summary>
     static readonly TimeSpan SentAgain = TimeSpan.FromMilliseconds(200);
 
     volatile State _now = new(FrozenDictionary<PeerId, LinkFault>.Empty);
 
-    /// <summary>The ways that have any, in place of all before: <c>PEER=cut,MILLISECONDS,PERCENT</c> each, separated by
-    /// spaces; <c>open</c> in place of <c>cut</c>.</summary>
-    /// <exception cref="FormatException">It is not written so.</exception>
+    /// <summary>Replaces all faults. The format is a space-separated list of <c>PEER=cut,MILLISECONDS,PERCENT</c>, with
+    /// <c>open</c> instead of <c>cut</c> for a link that is not partitioned.</summary>
+    /// <exception cref="FormatException">The text is malformed.</exception>
     public void Read(string text)
     {
         var faults = new Dictionary<PeerId, LinkFault>();
@@ -30,7 +29,7 @@ public sealed class LinkFaults
         {
             if (item.Split('=', ',') is not [var peer, "cut" or "open", var delay, var loss]
                 || !PeerId.TryParse(peer, out var id))
-                throw new FormatException($"'{item}' is no fault of a way");
+                throw new FormatException($"'{item}' is not a link fault: use PEER=cut|open,MILLISECONDS,PERCENT");
             faults[id] = new LinkFault(item.Contains("=cut,", StringComparison.Ordinal),
                 TimeSpan.FromMilliseconds(int.Parse(delay, CultureInfo.InvariantCulture)),
                 int.Parse(loss, CultureInfo.InvariantCulture));
@@ -42,7 +41,7 @@ public sealed class LinkFaults
 
     internal bool IsCut(PeerId peer) => _now.Faults.TryGetValue(peer, out var fault) && fault.IsCut;
 
-    /// <summary>Done when what came from the peer may go on.</summary>
+    /// <summary>Completes when data received from the peer may be processed.</summary>
     internal ValueTask PassAsync(PeerId peer, TimeProvider time, CancellationToken cancel)
         => _now.Faults.Count == 0 ? default : new ValueTask(HoldUpAsync(peer, time, cancel));
 

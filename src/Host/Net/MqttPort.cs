@@ -7,10 +7,10 @@ using QuilActors.Protocols.Os.Mqtt;
 
 namespace QuilActors.Host.Net;
 
-/// <summary>A TCP port of MQTT: one socket that waits, and nothing else before a client comes.</summary>
+/// <summary>The MQTT listener. It holds only one socket until a client connects.</summary>
 sealed class MqttPort : IAsyncDisposable
 {
-    /// <summary>With those that the hub has closed and that take their last bytes.</summary>
+    /// <summary>Includes sockets that the hub has closed and that are still draining.</summary>
     const int SocketsMax = MqttLimits.ConnectionsMax + MqttLimits.StrangersMax;
 
     static readonly TimeSpan FaultPause = TimeSpan.FromMilliseconds(200), HandshakeMax = TimeSpan.FromSeconds(10);
@@ -30,7 +30,7 @@ sealed class MqttPort : IAsyncDisposable
     /// <param name="listen">Its address.</param>
     /// <param name="gateway">Serves its clients.</param>
     /// <param name="tls">Has the certificate; null for a plain port.</param>
-    /// <exception cref="ListenerException">The port cannot be had.</exception>
+    /// <exception cref="ListenerException">The port cannot be bound.</exception>
     public static MqttPort Open(IPEndPoint listen, MqttGateway gateway, GatewayTls? tls)
     {
         var listener = new Socket(listen.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
@@ -67,7 +67,7 @@ sealed class MqttPort : IAsyncDisposable
             }
             catch (Exception e) when (e is SocketException or OperationCanceledException)
             {
-                // Out of descriptors, say: the clients that are here go on.
+                // For example, out of file descriptors. Connected clients are unaffected.
                 await Task.Delay(FaultPause, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
@@ -80,7 +80,7 @@ sealed class MqttPort : IAsyncDisposable
             if (Interlocked.Increment(ref _sockets) > SocketsMax)
                 return;
             socket.NoDelay = true;
-            // A client without a keep-alive of its own is found out in the end.
+            // Eventually detects a dead client that has no MQTT keep-alive.
             socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
             await using var stream = new NetworkStream(socket);
             await using var secure = _tls is null ? null : new SslStream(stream);
@@ -96,7 +96,7 @@ sealed class MqttPort : IAsyncDisposable
         catch (Exception e)
             when (e is SocketException or IOException or AuthenticationException or OperationCanceledException)
         {
-            // It went before it was served.
+            // The client disconnected before it was served.
         }
         finally
         {
@@ -105,7 +105,7 @@ sealed class MqttPort : IAsyncDisposable
         }
     }
 
-    /// <summary>The hub knows nothing of a client before this, so its limits are kept here.</summary>
+    /// <summary>The hub sees a client only after the TLS handshake, so its limits are enforced here.</summary>
     async Task<bool> TryShakeHandsAsync(SslStream secure, CancellationToken stop)
     {
         try

@@ -4,9 +4,9 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Host.Net;
 
-/// <summary>Inbound connections whose peers have not authenticated yet. Each had its time after a while: where there is
-/// no room it yields to a newcomer. One address has a part of the room only, and while it has more than others its
-/// connections yield at once. Not for two threads.</summary>
+/// <summary>Admission control for unauthenticated inbound connections. When full, a new connection evicts one whose
+/// grace period has passed. Each address has a quota, and an address with more connections than others gets no grace
+/// period. Not thread-safe.</summary>
 sealed class PendingHandshakes<T>(int max, int perAddressMax, TimeSpan yieldsAfter)
     where T : class
 {
@@ -15,7 +15,7 @@ sealed class PendingHandshakes<T>(int max, int perAddressMax, TimeSpan yieldsAft
 
     internal int Count => _entries.Count;
 
-    /// <param name="yields">Has to be closed for the new one, and is not counted any more.</param>
+    /// <param name="yields">The evicted connection, which the caller must close.</param>
     /// <returns>False when there is no room.</returns>
     internal bool TryAdd(T connection, IPAddress address, Instant now, out T? yields)
     {
@@ -40,7 +40,7 @@ sealed class PendingHandshakes<T>(int max, int perAddressMax, TimeSpan yieldsAft
         return true;
     }
 
-    /// <summary>Its handshake is over, well or not.</summary>
+    /// <summary>The handshake has succeeded or failed.</summary>
     internal void Remove(T connection) => _entries.RemoveAll(entry => entry.Connection.Equals(connection));
 
     sealed record Entry(T Connection, IPAddress Net, Instant Since);

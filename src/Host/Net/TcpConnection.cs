@@ -10,8 +10,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Host.Net;
 
-/// <summary>One socket, one reading and one writing loop around the <see cref="Connection"/> core. The gate serialises
-/// all that touches the core; nothing waits while holding it.</summary>
+/// <summary>A socket with a read loop and a write loop around the <see cref="Connection"/> core. <see cref="Gate"/>
+/// guards all access to the core; nothing blocks while holding it.</summary>
 sealed class TcpConnection : IPeerConnection, IConnectionEvents, IDisposable
 {
     const int SendBufferBytes = 2 * TransportLimits.WireFrameBytesMax;
@@ -120,14 +120,13 @@ sealed class TcpConnection : IPeerConnection, IConnectionEvents, IDisposable
         return _events?.OnInboundStream(wrapped, protocolId);
     }
 
-    /// <summary>Under the gate.</summary>
+    /// <summary>Requires <see cref="Gate"/>.</summary>
     internal bool HasOutput => _core.HasOutput;
 
-    /// <summary>The writer looks for output.</summary>
+    /// <summary>Wakes the write loop.</summary>
     internal void Wake() => _wake.Set();
 
-    /// <summary>The same after a write: a writer that waits sends on this thread, unless the core is at work further up
-    /// its stack.</summary>
+    /// <summary>Wakes the write loop and runs it inline, unless this thread is already inside the core.</summary>
     internal void WakeHere() => _wake.Set(here: !Gate.IsHeldByCurrentThread && SynchronizationContext.Current is null);
 
     /// <summary>Upgrades, runs both loops to their end and returns why the connection ended.
@@ -183,8 +182,7 @@ sealed class TcpConnection : IPeerConnection, IConnectionEvents, IDisposable
         _transport.Settings.Buffers, TransportLimits.WireFrameBytesMax, minimumReadSize: 16 * 1024, leaveOpen: true,
         useZeroByteReads: true));
 
-    /// <summary>One after the other: what one side says depends on what the other said. Returns a fault or null.
-    /// </summary>
+    /// <summary>Negotiates the security protocol, alternating writes and reads. Returns a fault or null.</summary>
     async Task<string?> AgreeOnSecurityAsync(Stream stream, PipeReader reader)
     {
         for (; ; )
@@ -273,7 +271,7 @@ sealed class TcpConnection : IPeerConnection, IConnectionEvents, IDisposable
         }
     }
 
-    /// <summary>The world's faults in words.</summary>
+    /// <summary>Converts exceptions to close reasons.</summary>
     async Task<string> ExplainAsync(Func<Task<string>> run)
     {
         try
@@ -295,7 +293,7 @@ sealed class TcpConnection : IPeerConnection, IConnectionEvents, IDisposable
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            // Our fault. It ends this connection only, and its owner logs it.
+            // A bug in this node. It ends only this connection, whose owner logs it.
             _isOurFault = true;
             return $"internal fault: {e}";
         }
@@ -341,7 +339,7 @@ sealed class TcpConnection : IPeerConnection, IConnectionEvents, IDisposable
         }
     }
 
-    /// <summary>All there is. A silent connection keeps no buffer.</summary>
+    /// <summary>Sends all pending output. An idle connection holds no buffer.</summary>
     async ValueTask SendOutputAsync(Stream stream)
     {
         using var rented = _transport.Settings.Buffers.Rent(SendBufferBytes);
@@ -349,7 +347,7 @@ sealed class TcpConnection : IPeerConnection, IConnectionEvents, IDisposable
         while (TakeOutput(buffer.Span) is var bytes and > 0)
         {
             await stream.WriteAsync(buffer[..bytes], _abort.Token);
-            // Who woke the writer is not to send all that others add.
+            // Release the thread that woke the writer, so it does not send all that others queue.
             if (bytes > HereBytesMax)
                 await Task.Yield();
         }
@@ -377,7 +375,7 @@ sealed class TcpConnection : IPeerConnection, IConnectionEvents, IDisposable
             return _core.Fault is not null && !_core.HasOutput;
     }
 
-    /// <summary>Deadlines of the core, and the end of a peer that does not take what it is owed.</summary>
+    /// <summary>Runs the core's deadlines, and aborts a closed connection whose peer does not drain it.</summary>
     void Tick()
     {
         var expired = false;
@@ -405,7 +403,7 @@ sealed class TcpConnection : IPeerConnection, IConnectionEvents, IDisposable
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // The other side was faster; the reader ends all the same.
+            // The peer closed first; the read loop ends anyway.
         }
     }
 

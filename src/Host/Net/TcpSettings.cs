@@ -5,30 +5,30 @@ namespace QuilActors.Host.Net;
 /// <summary>Bounds of the TCP transport; docs/PROTOCOL.md, section 2, has those of a connection.</summary>
 public sealed record TcpSettings
 {
-    /// <summary>Inbound connections that are not upgraded yet; beyond them one has to yield.</summary>
+    /// <summary>Inbound connections that are not upgraded yet; beyond this, one is evicted or refused.</summary>
     public int PendingHandshakesMax { get; init; } = 32;
 
-    /// <summary>Of those from one address that is not loopback, or from one /64 of IPv6.</summary>
+    /// <summary>The same limit per non-loopback IPv4 address or IPv6 /64.</summary>
     public int PendingPerAddressMax { get; init; } = 8;
 
-    /// <summary>Time that an upgrade has at least, however many wait behind it.</summary>
+    /// <summary>The grace period before a pending handshake can be evicted.</summary>
     public TimeSpan HandshakeYieldsAfter { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>From one address that is not loopback, or from one /64 of IPv6.</summary>
     public int InboundPerSecondMax { get; init; } = 20;
 
-    /// <summary>Time for the TCP connection of a dial, names included.</summary>
+    /// <summary>The timeout of a dial's TCP connect, including name resolution.</summary>
     public TimeSpan ConnectDeadline { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>What each address of a name has before the next one is tried beside it.</summary>
+    /// <summary>The head start of each resolved address before the next is tried in parallel.</summary>
     public TimeSpan HeadStart { get; init; } = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Time an ended connection gets to send what it owes.</summary>
+    /// <summary>How long a closed connection may take to flush its output.</summary>
     public TimeSpan DrainDeadline { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>Of a network that is tried out.</summary>
+    /// <summary>Injected faults, for test networks.</summary>
     public LinkFaults Faults { get; init; } = new();
 
-    /// <summary>Lends a connection memory for what it sends and receives: none while both ends are silent.</summary>
+    /// <summary>The pool of send and receive buffers. An idle connection holds none.</summary>
     internal MemoryPool<byte> Buffers { get; init; } = MemoryPool<byte>.Shared;
 }

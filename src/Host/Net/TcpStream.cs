@@ -3,8 +3,7 @@ using QuilActors.Protocols.Transport;
 
 namespace QuilActors.Host.Net;
 
-/// <summary>A stream of a <see cref="TcpConnection"/> for any thread: every call holds the connection's gate.
-/// </summary>
+/// <summary>A thread-safe stream of a <see cref="TcpConnection"/>: every call takes the connection's lock.</summary>
 sealed class TcpStream(TcpConnection connection) : IPeerStream
 {
     ConnectionStream? _stream;
@@ -56,6 +55,6 @@ sealed class TcpStream(TcpConnection connection) : IPeerStream
             connection.Wake();
     }
 
-    /// <summary>Under the gate.</summary>
+    /// <summary>Requires the connection's lock.</summary>
     internal void Bind(ConnectionStream? stream) => _stream = stream;
 }

@@ -73,7 +73,7 @@ public sealed class TcpTransport : ITransport
     {
         Invariant.Require(_events is not null, "a transport is started before it listens");
         if (!IPAddress.TryParse(address.Host, out var ip))
-            throw new ListenFailedException(address, false, "a name is no listen address");
+            throw new ListenFailedException(address, false, "use an IP address, not a host name");
         var socket = new Socket(ip.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
@@ -272,7 +272,7 @@ public sealed class TcpTransport : ITransport
             _events!.OnInboundFailed(connection.RemoteAddress, reason);
     }
 
-    /// <summary>A dial or an inbound handshake is over, well or not.</summary>
+    /// <summary>A dial or an inbound handshake has succeeded or failed.</summary>
     void Settle(long? attempt, TcpConnection? connection = null)
     {
         lock (_gate)
@@ -305,7 +305,7 @@ public sealed class TcpTransport : ITransport
         return true;
     }
 
-    /// <summary>Every task has an owner: Dispose waits for it, a fault of ours is rethrown there.</summary>
+    /// <summary>Registers a task, so that Dispose awaits it and rethrows its exception.</summary>
     void Track(Task task)
     {
         lock (_gate)

@@ -12,9 +12,9 @@ static class TlsUpgrade
     static readonly List<SslApplicationProtocol> Muxers =
         [.. Connection.TlsMuxers.Select(muxer => new SslApplicationProtocol(muxer))];
 
-    /// <summary>Returns the secured stream, which owns <paramref name="wire"/>. Every certificate is shown to
-    /// <paramref name="isPeer"/>; the chain of the platform says nothing about it.</summary>
-    /// <exception cref="AuthenticationException">The peer is not content, or we are not.</exception>
+    /// <summary>Returns the secured stream, which owns <paramref name="wire"/>. <paramref name="isPeer"/> validates the
+    /// certificate; the platform's chain validation is ignored.</summary>
+    /// <exception cref="AuthenticationException">Either side rejected the handshake.</exception>
     internal static async Task<SslStream> RunAsync(
         Stream wire, bool dialler, X509Certificate2 own, Predicate<byte[]> isPeer, CancellationToken cancel)
     {

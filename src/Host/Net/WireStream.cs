@@ -1,6 +1,7 @@
 namespace QuilActors.Host.Net;
 
-/// <summary>Two streams of one socket as one: what was read too far is read first, writes go past it.</summary>
+/// <summary>A duplex stream that reads through a socket's read-ahead buffer and writes to the socket
+/// directly.</summary>
 sealed class WireStream(Stream input, Stream output) : Stream
 {
     public override bool CanRead => true;

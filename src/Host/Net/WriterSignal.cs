@@ -2,14 +2,14 @@ using System.Threading.Tasks.Sources;
 
 namespace QuilActors.Host.Net;
 
-/// <summary>Wakes the one writer of a connection. Signals before it looks again are one.</summary>
+/// <summary>An async auto-reset event for a connection's single writer. Repeated signals coalesce.</summary>
 sealed class WriterSignal : IValueTaskSource
 {
     readonly Lock _gate = new();
     ManualResetValueTaskSourceCore<bool> _source;
     bool _isSet, _isAwaited;
 
-    /// <summary>For the writer alone, one call after the other.</summary>
+    /// <summary>Only the writer calls this, and never concurrently.</summary>
     internal ValueTask WaitAsync()
     {
         lock (_gate)
@@ -25,8 +25,8 @@ sealed class WriterSignal : IValueTaskSource
         }
     }
 
-    /// <param name="here">A writer that waits goes on on this thread, which returns when it waits again: no other
-    /// thread has to wake up for a short message.</param>
+    /// <param name="here">Runs a waiting writer inline until it waits again, which saves a thread switch for short
+    /// messages.</param>
     internal void Set(bool here = false)
     {
         lock (_gate)

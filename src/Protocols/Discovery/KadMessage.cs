@@ -4,8 +4,8 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Protocols.Discovery;
 
-/// <summary>FIND_NODE of libp2p's Kademlia: a question with a key, or the peers nearest to it. The bytes are without
-/// their length prefix.</summary>
+/// <summary>libp2p Kademlia's FIND_NODE: a query for a key, or the closest peers. Encoded without length
+/// prefix.</summary>
 public sealed record KadMessage(ReadOnlyMemory<byte> Key, IReadOnlyList<KadPeer> Closer)
 {
     const uint FindNode = 4;
@@ -30,8 +30,8 @@ public sealed record KadMessage(ReadOnlyMemory<byte> Key, IReadOnlyList<KadPeer>
         return message.ToByteArray();
     }
 
-    /// <summary>False for bytes that are no FIND_NODE message. Peers without a readable id and addresses this node
-    /// cannot dial are left out; of more than the limits the first are kept.</summary>
+    /// <summary>False unless the bytes are a FIND_NODE message. Skips invalid peer ids and undialable addresses, and
+    /// truncates lists to their limits.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out KadMessage? message)
     {
         message = null;

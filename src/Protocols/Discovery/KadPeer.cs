@@ -2,9 +2,9 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Protocols.Discovery;
 
-/// <summary>A peer and where it may be dialled; the addresses are a stranger's word until a dial proved one.</summary>
+/// <summary>A peer and its advertised addresses, which are untrusted until a dial succeeds.</summary>
 public sealed record KadPeer(PeerId Id, IReadOnlyList<Multiaddr> Addresses)
 {
-    /// <summary>With the addresses that a peer from there may be told, or may tell.</summary>
+    /// <summary>Keeps only the addresses that may be exchanged with a peer in this scope.</summary>
     public KadPeer For(Reach partner) => this with { Addresses = [.. Addresses.Where(one => one.IsFor(partner))] };
 }

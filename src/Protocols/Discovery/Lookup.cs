@@ -2,8 +2,8 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Protocols.Discovery;
 
-/// <summary>One iterative search for the k peers nearest to a target. It asks the nearest peers it knows, alpha at a
-/// time, and is done when the k nearest have all answered, or its questions are used up.</summary>
+/// <summary>An iterative Kademlia lookup of the k peers closest to a target. It queries the closest known peers, alpha
+/// at a time, until the k closest have answered or the query limit is reached.</summary>
 public sealed class Lookup
 {
     readonly PeerId _self;
@@ -70,8 +70,8 @@ public sealed class Lookup
         return true;
     }
 
-    /// <summary>In order of distance; the farthest that is not under way leaves when there are too many. A peer is
-    /// taken once, so that one that left does not come again.</summary>
+    /// <summary>Inserts by distance, evicting the farthest candidate with no query in flight when full. Each peer is
+    /// added only once, so an evicted one does not return.</summary>
     void Add(IEnumerable<KadPeer> peers)
     {
         foreach (var peer in peers)

@@ -12,7 +12,7 @@ public sealed class RoutingTable(PeerId self)
 
     public int Count { get; private set; }
 
-    /// <summary>A peer that speaks Kademlia and was reached. False when its bucket or its host has no room.</summary>
+    /// <summary>Adds a reachable Kademlia peer. False if its bucket is full or its host is at the limit.</summary>
     public bool TryAdd(KadPeer peer)
     {
         if (peer.Id == self)
@@ -36,7 +36,7 @@ public sealed class RoutingTable(PeerId self)
         return true;
     }
 
-    /// <summary>It did not answer: it stays until another one wants its place.</summary>
+    /// <summary>Marks a peer as failed. It stays until another needs its place.</summary>
     public void OnFailed(PeerId peer)
     {
         if (BucketOf(peer).Find(entry => entry.Peer.Id == peer) is { } entry)
@@ -51,8 +51,7 @@ public sealed class RoutingTable(PeerId self)
             Remove(bucket, entry);
     }
 
-    /// <summary>At most <paramref name="count"/> peers, the nearest to the key first; failed ones are not told.
-    /// </summary>
+    /// <summary>Up to <paramref name="count"/> peers, closest to the key first, excluding failed ones.</summary>
     public IReadOnlyList<KadPeer> Closest(KadKey key, int count)
     {
         List<Entry> all = [.. _buckets.Values.SelectMany(bucket => bucket).Where(entry => !entry.Failed)];

@@ -3,8 +3,8 @@ using System.Security.Cryptography;
 
 namespace QuilActors.Protocols.Peers;
 
-/// <summary>Signatures of key types that this node never signs with but other libp2p nodes may. Keys are a stranger's
-/// bytes: whatever .NET throws on them means "not valid".</summary>
+/// <summary>Verifies key types that only other libp2p nodes sign with. Keys are untrusted input, so an exception from
+/// parsing one means that the signature is invalid.</summary>
 static class ForeignSignatures
 {
     const int RsaBitsMin = 2048, RsaBitsMax = 8192;
@@ -63,7 +63,7 @@ static class ForeignSignatures
         }
     }
 
-    /// <summary>An unknown curve is a platform that does not support it.</summary>
+    /// <summary>.NET reports an unknown curve as an unsupported platform.</summary>
     static bool IsNoKey(Exception e)
         => e is CryptographicException or PlatformNotSupportedException or ArgumentException or OverflowException;
 

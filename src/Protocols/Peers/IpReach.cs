@@ -3,25 +3,25 @@ using System.Net.Sockets;
 
 namespace QuilActors.Protocols.Peers;
 
-/// <summary>From where an address can be dialled; the wider, the greater.</summary>
+/// <summary>The scope within which an address can be dialled, from narrowest to widest.</summary>
 public enum Reach
 {
-    /// <summary>No address of one host: any, multicast, or good on one link only.</summary>
+    /// <summary>Not dialable: a wildcard, multicast or link-local address.</summary>
     Nowhere,
 
     /// <summary>The same machine.</summary>
     Machine,
 
-    /// <summary>Machines of one private network. Elsewhere the address is another machine's, or nobody's.</summary>
+    /// <summary>One private network. Elsewhere the address leads to a different machine, or to none.</summary>
     Site,
 
     Everywhere,
 }
 
-/// <summary>What an IP address says about its host.</summary>
+/// <summary>Classifies IP addresses by scope and host.</summary>
 public static class IpReach
 {
-    /// <summary>Of an IPv6 address: what one host gets as a whole.</summary>
+    /// <summary>The length of the IPv6 prefix that is treated as one host.</summary>
     public const int HostNetBits = 64;
 
     static readonly IPNetwork[] Unusable =
@@ -30,7 +30,7 @@ public static class IpReach
         IPNetwork.Parse("::/128"), IPNetwork.Parse("fe80::/10"), IPNetwork.Parse("ff00::/8"),
     ];
 
-    /// <summary>With those that providers share among their customers, which overlay networks use too.</summary>
+    /// <summary>Includes the carrier-grade NAT range, which overlay networks also use.</summary>
     static readonly IPNetwork[] Private =
     [
         IPNetwork.Parse("10.0.0.0/8"), IPNetwork.Parse("172.16.0.0/12"), IPNetwork.Parse("192.168.0.0/16"),
@@ -46,10 +46,10 @@ public static class IpReach
             : Reach.Everywhere;
     }
 
-    /// <summary>An IPv4 address as such, also where IPv6 sockets show it in theirs.</summary>
+    /// <summary>Converts an IPv4-mapped IPv6 address to IPv4.</summary>
     public static IPAddress Plain(IPAddress address) => address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
 
-    /// <summary>What one host has: an IPv4 address, or a /64 of IPv6.</summary>
+    /// <summary>Identifies a host by its IPv4 address or IPv6 /64.</summary>
     public static IPAddress NetOfHost(IPAddress address)
     {
         var plain = Plain(address);

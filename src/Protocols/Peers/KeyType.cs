@@ -1,6 +1,6 @@
 namespace QuilActors.Protocols.Peers;
 
-/// <summary>The key types of libp2p's PublicKey message; the numbers are the wire's.</summary>
+/// <summary>The key types of libp2p's PublicKey message, with their wire values.</summary>
 public enum KeyType
 {
     Rsa = 0,

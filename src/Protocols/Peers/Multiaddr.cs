@@ -18,7 +18,7 @@ public enum HostKind
 }
 
 /// <summary>An address this node can dial: /ip4|ip6|dns|dns4|dns6/HOST/tcp/PORT, with /p2p/ID when the peer is known.
-/// Other transports of a stranger's list are not read (TryDecode false).</summary>
+/// Other transports are not supported, and fail to decode.</summary>
 public sealed record Multiaddr(HostKind Kind, string Host, ushort Port, PeerId? Peer = null)
 {
     /// <summary>Longest binary form that is read.</summary>
@@ -33,16 +33,16 @@ public sealed record Multiaddr(HostKind Kind, string Host, ushort Port, PeerId? 
     /// <summary>True when the host is in 127.0.0.0/8 or ::1; a name is never known to be.</summary>
     public bool IsLoopback => IPAddress.TryParse(Host, out var ip) && IPAddress.IsLoopback(ip);
 
-    /// <summary>Of a name it is guessed: those without a domain, or in one for private use, are good on site only.
-    /// </summary>
+    /// <summary>The scope. For a name it is a guess: one with no domain or a private-use domain is
+    /// site-local.</summary>
     public Reach Reach => IPAddress.TryParse(Host, out var ip) ? IpReach.Of(ip)
         : string.Equals(Host, "localhost", StringComparison.OrdinalIgnoreCase) ? Reach.Machine
         : !Host.Contains('.') || PrivateDomains.Any(end => Host.EndsWith(end, StringComparison.OrdinalIgnoreCase))
             ? Reach.Site
             : Reach.Everywhere;
 
-    /// <summary>Whether a peer from there may be told the address, and whether one that it tells is dialled. Private
-    /// addresses of another network are other machines here.</summary>
+    /// <summary>Whether the address may be sent to, or accepted from, a peer in this scope. Another network's private
+    /// addresses would lead to the wrong machines here.</summary>
     public bool IsFor(Reach partner) => Port > 0 && Reach > Reach.Nowhere && Reach >= partner;
 
     public Multiaddr WithPeer(PeerId? peer) => this with { Peer = peer };

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Peers;
 
-/// <summary>Our addresses as peers see them: how a node learns of a router in front of it. One peer may err or lie;
-/// what peers of several hosts tell is believed, until they tell another address of that kind.</summary>
+/// <summary>Our addresses as peers observe them, which reveals a NAT. One peer may err or lie, so an address is
+/// accepted once several hosts report it, and kept until they report another of the same family.</summary>
 public sealed class ObservedAddresses
 {
     public const int WitnessesMin = 2;
@@ -10,11 +10,11 @@ public sealed class ObservedAddresses
 
     readonly Dictionary<PeerId, (string Host, Multiaddr Observed)> _told = [];
 
-    /// <summary>What most tell comes first.</summary>
+    /// <summary>The accepted addresses, the most reported first.</summary>
     public IReadOnlyList<Multiaddr> Believed { get; private set; } = [];
 
-    /// <param name="from">Where the peer is.</param>
-    /// <returns>Whether <see cref="Believed"/> is another list now.</returns>
+    /// <param name="from">The peer's own address.</param>
+    /// <returns>Whether <see cref="Believed"/> changed.</returns>
     public bool OnTold(PeerId peer, Multiaddr from, Multiaddr observed)
     {
         if (observed.Reach <= Reach.Machine || observed.Port == 0)
@@ -31,7 +31,7 @@ public sealed class ObservedAddresses
         return !Believed.SequenceEqual(before);
     }
 
-    /// <summary>It is not connected any more. What it helped to believe stays.</summary>
+    /// <summary>Removes a disconnected peer's report. Addresses already accepted remain.</summary>
     public void Forget(PeerId peer) => _told.Remove(peer);
 
     static string HostOf(Multiaddr address)

@@ -2,15 +2,15 @@ using System.Net;
 
 namespace QuilActors.Protocols.Peers;
 
-/// <summary>Where a node tells others to dial it.</summary>
+/// <summary>Selects the addresses that a node advertises.</summary>
 public static class OwnAddresses
 {
-    /// <summary>Addresses of one node that are told, kept and dialled.</summary>
+    /// <summary>The most addresses per node that are advertised, stored or dialled.</summary>
     public const int Max = 8;
 
-    /// <summary>What the settings announce, and nothing else then. Else what peers observe and the addresses of the
-    /// listeners; one on all interfaces has those of all.</summary>
-    /// <param name="partner">From where the peer is told. It gets no address that leads elsewhere from there.</param>
+    /// <summary>The configured announce addresses, if any; otherwise the observed and listen addresses, with wildcards
+    /// expanded to all interfaces.</summary>
+    /// <param name="partner">The peer's scope. It gets only addresses that are valid there.</param>
     public static IReadOnlyList<Multiaddr> For(
         Reach partner, IReadOnlyList<Multiaddr> announced, IEnumerable<Multiaddr> listening,
         IReadOnlyList<IPAddress> interfaces, IEnumerable<Multiaddr> observed)
@@ -21,7 +21,7 @@ public static class OwnAddresses
         return [.. all.Where(address => address.IsFor(partner)).Distinct().Take(Max)];
     }
 
-    /// <summary>Whether a listener takes connections of other machines.</summary>
+    /// <summary>Whether a listener accepts connections from other machines.</summary>
     public static bool IsOpen(Multiaddr listening) => IsAny(listening) || listening.Reach > Reach.Machine;
 
     static IEnumerable<Multiaddr> OfInterfaces(Multiaddr listening, IReadOnlyList<IPAddress> interfaces)
@@ -30,7 +30,7 @@ public static class OwnAddresses
                 .Where(address => address.Kind == listening.Kind || listening.Kind == HostKind.Ip6)
             : [listening];
 
-    /// <summary>Whether it stands for all interfaces.</summary>
+    /// <summary>Whether this is a wildcard address.</summary>
     public static bool IsAny(Multiaddr address)
         => IPAddress.TryParse(address.Host, out var ip) && (ip.Equals(IPAddress.Any) || ip.Equals(IPAddress.IPv6Any));
 }

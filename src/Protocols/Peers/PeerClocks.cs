@@ -4,10 +4,10 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Peers;
 
-/// <summary>This node's clock among those of others.</summary>
-/// <param name="Ahead">How far it is ahead of them at least; below zero when it is behind.</param>
+/// <summary>How this node's clock compares with its peers' clocks.</summary>
+/// <param name="Ahead">The smallest offset consistent with the samples; negative if this clock is behind.</param>
 /// <param name="Peers">How many it was compared with.</param>
-/// <param name="IsOff">By more than a clock may be.</param>
+/// <param name="IsOff">The offset exceeds the tolerance.</param>
 public readonly record struct ClockVerdict(TimeSpan Ahead, int Peers, bool IsOff)
 {
     /// <summary>How far the members' clocks differ when no majority agrees on the time; otherwise null.</summary>
@@ -16,7 +16,7 @@ public readonly record struct ClockVerdict(TimeSpan Ahead, int Peers, bool IsOff
     /// <summary>Requests that need the time are refused. A node whose clock is merely outvoted still serves.</summary>
     internal bool IsDisputed => Dispute is not null;
 
-    /// <summary>For people; with the mend where one is needed.</summary>
+    /// <summary>A description for the operator, with the remedy if one is needed.</summary>
     public string Text
     {
         get
@@ -35,9 +35,9 @@ public readonly record struct ClockVerdict(TimeSpan Ahead, int Peers, bool IsOff
     }
 }
 
-/// <summary>Compares this node's clock with those of its peers. The verdict is the median, with this node's own clock
-/// as one of them: less than half of all clocks cannot move it, whatever they tell. A peer reads its clock at some
-/// moment between question and answer, so a slow line or a busy machine makes a reading vague, never wrong.</summary>
+/// <summary>Estimates this node's clock offset as the median over its peers and itself, so a minority of clocks cannot
+/// skew it. A peer reads its clock between request and reply, so a slow connection or busy machine makes a sample
+/// imprecise, but never wrong.</summary>
 /// <param name="aheadMax">How far a clock may be off, ahead or behind.</param>
 public sealed class PeerClocks(TimeSpan aheadMax)
 {
@@ -46,18 +46,18 @@ public sealed class PeerClocks(TimeSpan aheadMax)
 
     readonly Dictionary<PeerId, Reading> _readings = [];
 
-    /// <summary>Takes an answer.</summary>
+    /// <summary>Records a sample.</summary>
     /// <param name="told">The peer's time.</param>
-    /// <param name="asked">When it was asked, on a clock of ours that only counts up.</param>
+    /// <param name="asked">When the request was sent, on our monotonic clock.</param>
     /// <param name="answered">When the answer came, on the same clock.</param>
     public void Take(PeerId peer, Instant told, TimeSpan asked, TimeSpan answered)
         => _readings[peer] = new Reading(told - answered, told - asked, answered);
 
     public void Forget(PeerId peer) => _readings.Remove(peer);
 
-    /// <summary>Holds for the clock as it is at this moment: one that was set since is judged anew.</summary>
+    /// <summary>Evaluates the wall clock as it is now, including any step since the samples were taken.</summary>
     /// <param name="now">What this node's clock says.</param>
-    /// <param name="counted">The same moment on the clock that only counts up.</param>
+    /// <param name="counted">The same moment on the monotonic clock.</param>
     public ClockVerdict Judge(Instant now, TimeSpan counted)
     {
         var zero = now - counted;
@@ -69,12 +69,12 @@ public sealed class PeerClocks(TimeSpan aheadMax)
         return new ClockVerdict(median, ahead.Length - 1, median.Duration() > aheadMax);
     }
 
-    /// <summary>What is nearest to zero between the two.</summary>
+    /// <summary>The value in the interval that is closest to zero.</summary>
     static TimeSpan Least(TimeSpan min, TimeSpan max)
         => min > TimeSpan.Zero ? min : max < TimeSpan.Zero ? max : TimeSpan.Zero;
 
-    /// <param name="ZeroMin">The peer's time when our counting clock was at zero, at least.</param>
-    /// <param name="ZeroMax">The same, at most.</param>
+    /// <param name="ZeroMin">The lower bound of the peer's time when our monotonic clock was at zero.</param>
+    /// <param name="ZeroMax">The upper bound.</param>
     readonly record struct Reading(Instant ZeroMin, Instant ZeroMax, TimeSpan Answered);
 }
 

@@ -1,30 +1,30 @@
 namespace QuilActors.Protocols.Peers;
 
-/// <summary>What a look at a peer says.</summary>
+/// <summary>The failure detector's result for one peer.</summary>
 public enum Heard
 {
-    /// <summary>Nothing new.</summary>
+    /// <summary>No change.</summary>
     Same,
 
-    /// <summary>It is quiet: a ping shows whether it is there.</summary>
+    /// <summary>Nothing arrived for half the timeout; the peer should be pinged.</summary>
     Quiet,
 
-    /// <summary>Nothing came for the whole limit.</summary>
+    /// <summary>Nothing arrived for the whole timeout.</summary>
     Silent,
 
-    /// <summary>Something came from a peer that was silent.</summary>
+    /// <summary>An unresponsive peer responds again.</summary>
     Again,
 }
 
-/// <summary>Tells which connected peers cannot be heard, long before a connection to them times out. It looks at all of
-/// them now and then; between two looks only the peers' own counts go on.</summary>
-/// <param name="limit">A peer from which nothing came for so long is silent.</param>
+/// <summary>A timeout failure detector that finds unresponsive peers long before their connections time out. It polls
+/// an activity counter for each peer, and does no work between polls.</summary>
+/// <param name="limit">A peer that sends nothing for this long is unresponsive.</param>
 public sealed class PeerHearing(TimeSpan limit)
 {
-    /// <summary>Looks within the limit.</summary>
+    /// <summary>The number of polls per timeout.</summary>
     public const int Looks = 8;
 
-    /// <summary>Slots without a sound, of peers who gossip in each.</summary>
+    /// <summary>The timeout in slots; healthy peers gossip in every slot.</summary>
     const int SlotsMax = 10;
 
     static readonly TimeSpan _limitMin = TimeSpan.FromSeconds(10), _limitMax = TimeSpan.FromSeconds(20);
@@ -32,16 +32,16 @@ public sealed class PeerHearing(TimeSpan limit)
     readonly Dictionary<PeerId, Ear> _ears = [];
     TimeSpan _looked;
 
-    /// <summary>Between two looks.</summary>
+    /// <summary>The time between polls.</summary>
     public TimeSpan Interval => limit / Looks;
 
-    /// <summary>What fits a chain: short ones notice sooner, and long ones before a connection times out.</summary>
+    /// <summary>The timeout for a chain's slot length, capped to stay below a connection's own timeout.</summary>
     public static TimeSpan LimitOf(TimeSpan slot)
         => slot * SlotsMax < _limitMin ? _limitMin : slot * SlotsMax > _limitMax ? _limitMax : slot * SlotsMax;
 
-    /// <summary>Starts the time of all looks that follow. A node that was frozen or starved itself has not heard
-    /// silence: what is over one interval does not count.</summary>
-    /// <param name="now">On a clock that only counts up.</param>
+    /// <summary>Starts a poll. If it is more than one interval late, this node was paused or starved, so the excess
+    /// does not count as silence.</summary>
+    /// <param name="now">The monotonic time.</param>
     public void Begin(TimeSpan now)
     {
         var missed = now - _looked - 2 * Interval;
@@ -70,11 +70,11 @@ public sealed class PeerHearing(TimeSpan limit)
             : silence >= limit / 2 ? ear.TellOnce(Heard.Quiet) : Heard.Same;
     }
 
-    /// <summary>How long a silent peer is silent; null for one that can be heard.</summary>
+    /// <summary>How long the peer has been unresponsive; null if it responds.</summary>
     public TimeSpan? SilenceOf(PeerId peer)
         => _ears.TryGetValue(peer, out var ear) && ear.Told == Heard.Silent ? _looked - ear.Since : null;
 
-    /// <summary>It is not connected any more.</summary>
+    /// <summary>Stops tracking a disconnected peer.</summary>
     public void Forget(PeerId peer) => _ears.Remove(peer);
 
     sealed class Ear

@@ -80,7 +80,7 @@ public readonly struct PeerId : IEquatable<PeerId>, IComparable<PeerId>
 
     public override bool Equals(object? obj) => obj is PeerId other && Equals(other);
 
-    /// <summary>Of the last bytes, which differ; stable across processes, never used to order anything.</summary>
+    /// <summary>Uses the last bytes, which vary. Stable across processes, but never used for ordering.</summary>
     public override int GetHashCode()
         => _bytes is { Length: >= 8 } ? BitConverter.ToInt32(_bytes, _bytes.Length - 4) : 0;
 

@@ -29,7 +29,8 @@ public sealed class PublicKey : IEquatable<PublicKey>
     public static PublicKey Ed25519(ReadOnlySpan<byte> publicKey)
         => publicKey.Length == Sodium.Ed25519.PublicKeyBytes
             ? new PublicKey(KeyType.Ed25519, publicKey.ToArray())
-            : throw new ArgumentException($"an Ed25519 key has 32 bytes, not {publicKey.Length}", nameof(publicKey));
+            : throw new ArgumentException(
+                $"an Ed25519 key must have 32 bytes, not {publicKey.Length}", nameof(publicKey));
 
     /// <summary>Reads exactly the deterministic form; anything else is false.</summary>
     public static bool TryDecode(ReadOnlySpan<byte> encoded, [NotNullWhen(true)] out PublicKey? key)
@@ -55,8 +56,7 @@ public sealed class PublicKey : IEquatable<PublicKey>
 
     public byte[] Encode() => [TypeTag, (byte)Type, DataTag, .. Uvarint.Prefix(_data)];
 
-    /// <summary>Checks a signature: Ed25519; RSA PKCS#1 v1.5 and ECDSA (DER) over SHA-256. False for a key that is
-    /// no key.</summary>
+    /// <summary>Verifies Ed25519, or RSA PKCS#1 v1.5 or ECDSA (DER) over SHA-256. False for an invalid key.</summary>
     public bool Verify(ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature) => Type switch
     {
         KeyType.Ed25519 => Sodium.Ed25519.Verify(_data, message, signature),

@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Peers;
 /// represented by its origin: what it would have shown when this node's monotonic clock was at zero. An origin stays
 /// constant until its clock is set, so a sample remains usable for minutes.</summary>
 /// <param name="self">This node. Its own clock counts only while it is a member.</param>
-/// <param name="origin">Of the time that was last agreed in this process, if any.</param>
+/// <param name="origin">The origin of the time last agreed in this process, if any.</param>
 sealed class QuorumClock(PeerId self, Instant? origin = null)
 {
     /// <summary>Clocks agree if they differ by no more than this. It is half of the shortest retention period.
@@ -31,7 +31,7 @@ sealed class QuorumClock(PeerId self, Instant? origin = null)
     /// <summary>The active members; empty while they are not known.</summary>
     public IReadOnlySet<PeerId> Members { get; set; } = new HashSet<PeerId>();
 
-    /// <summary>Of the time that was last agreed; null before the first agreement.</summary>
+    /// <summary>The origin of the last agreed time; null before the first agreement.</summary>
     public Instant? Origin { get; private set; } = origin;
 
     /// <summary>Whether a majority vouched for <see cref="Origin"/> at the last <see cref="Update"/>.</summary>

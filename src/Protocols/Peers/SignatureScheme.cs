@@ -4,7 +4,7 @@ namespace QuilActors.Protocols.Peers;
 /// signature 64.</summary>
 public abstract class SignatureScheme
 {
-    /// <summary>The one of the network.</summary>
+    /// <summary>The scheme of real networks.</summary>
     public static SignatureScheme Ed25519 { get; } = new Ed25519Scheme();
 
     /// <summary>Signs with a 32-byte seed.</summary>
@@ -14,7 +14,7 @@ public abstract class SignatureScheme
     public abstract bool Verify(
         ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature);
 
-    /// <summary>The same for a peer's key; foreign kinds of keys verify as themselves.</summary>
+    /// <summary>Verifies with a peer's key. Key types other than Ed25519 use their own algorithm.</summary>
     public bool Verify(PublicKey key, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature)
         => key.Type == KeyType.Ed25519
             ? Verify(key.Data.Span, message, signature)

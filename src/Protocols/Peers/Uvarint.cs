@@ -2,8 +2,7 @@ using System.Buffers;
 
 namespace QuilActors.Protocols.Peers;
 
-/// <summary>What reading a uvarint found: a whole number, a prefix of one, or bytes that can never become one.
-/// </summary>
+/// <summary>The result of reading a uvarint: complete, incomplete or invalid.</summary>
 public enum UvarintStatus
 {
     Done,

@@ -4,11 +4,10 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Transport;
 
-/// <summary>One libp2p connection without its socket: multistream-select, Noise XX, yamux and the negotiation of
-/// streams. Bytes in by <see cref="Receive"/>, bytes out by <see cref="TakeOutput"/>. When the ends agree on TLS, it
-/// stops in <see cref="ConnectionState.Tls"/>: the owner runs TLS, tells <see cref="OnCertificate"/> and
-/// <see cref="OnTls"/>, and from then on gives and takes plaintext. Not for two threads: the owner serialises all
-/// calls, those on its streams included.</summary>
+/// <summary>The state machine of one libp2p connection, without I/O: multistream-select, Noise XX, yamux and stream
+/// negotiation. Feed it with <see cref="Receive"/> and drain it with <see cref="TakeOutput"/>. If TLS is negotiated, it
+/// pauses in <see cref="ConnectionState.Tls"/>: the owner runs TLS, calls <see cref="OnCertificate"/> and
+/// <see cref="OnTls"/>, and then exchanges plaintext with it. Neither it nor its streams are thread-safe.</summary>
 public sealed class Connection : IYamuxEvents, IDisposable
 {
     const string NoiseId = "/noise", TlsId = "/tls/1.0.0";
@@ -47,16 +46,16 @@ public sealed class Connection : IYamuxEvents, IDisposable
         _negotiation.Start(_raw);
     }
 
-    /// <summary>What TLS offers as ALPN, in this order: the muxer, or the word for naming it later.</summary>
+    /// <summary>The ALPN values offered, in order: the muxer, then "libp2p" to negotiate it later.</summary>
     public static IReadOnlyList<string> TlsMuxers { get; } = [ConnectionIdentity.YamuxId, "libp2p"];
 
     public ConnectionState State { get; private set; }
 
-    /// <summary>Why it ended or is ending; null while it lives.</summary>
+    /// <summary>Why the connection ended or is ending; null while it is open.</summary>
     public string? Fault => _fault ?? _mux?.Fault;
 
-    /// <summary>By its key of Noise or its certificate, which a node makes anew at each start. Known when it is ready.
-    /// </summary>
+    /// <summary>Identifies the remote process by its Noise key or certificate, which a node regenerates at each start.
+    /// Known once the connection is ready.</summary>
     public Bytes32 RemoteProcess { get; private set; }
 
     public int StreamCount => _mux?.StreamCount ?? 0;
@@ -83,9 +82,9 @@ public sealed class Connection : IYamuxEvents, IDisposable
 
     internal IConnectionEvents Events { get; }
 
-    /// <summary>Takes whole frames and returns where the next one starts: keep the rest and give it again with more.
-    /// It stops once behind <see cref="IConnectionEvents.OnReady"/>, so that the owner can prepare for streams: give
-    /// the rest again then, even if it is empty.</summary>
+    /// <summary>Consumes whole frames and returns where the next one starts; pass the rest again with more data. It
+    /// pauses once after <see cref="IConnectionEvents.OnReady"/>, so that the owner can prepare for streams. Call it
+    /// again then, even if the rest is empty.</summary>
     public SequencePosition Receive(ReadOnlySequence<byte> input, Instant now)
     {
         _now = now;
@@ -121,7 +120,7 @@ public sealed class Connection : IYamuxEvents, IDisposable
     /// nothing to send. Call again until 0; then, with a <see cref="Fault"/>, close the socket.</summary>
     public int TakeOutput(Span<byte> output)
     {
-        Invariant.Require(output.Length >= TransportLimits.WireFrameBytesMax, "room for one frame");
+        Invariant.Require(output.Length >= TransportLimits.WireFrameBytesMax, "the output buffer holds one frame");
         if (_raw.WrittenCount > 0)
         {
             var bytes = _raw.WrittenCount;
@@ -147,8 +146,8 @@ public sealed class Connection : IYamuxEvents, IDisposable
         return sealedBytes;
     }
 
-    /// <summary>The peer's one certificate, before the handshake of TLS is over. False, with <see cref="Fault"/>, when
-    /// it proves no identity or another one than wanted: TLS must fail then.</summary>
+    /// <summary>Validates the peer's certificate during the TLS handshake. False, with <see cref="Fault"/> set, if it
+    /// proves no identity or the wrong one; the owner must then fail the handshake.</summary>
     public bool OnCertificate(ReadOnlySpan<byte> der, Instant now) => CheckCertificate(der, now, now);
 
     /// <param name="date">For the certificate's validity, where <paramref name="now"/> is a monotonic time.</param>
@@ -166,7 +165,7 @@ public sealed class Connection : IYamuxEvents, IDisposable
         return false;
     }
 
-    /// <summary>TLS is up and <see cref="OnCertificate"/> was content.</summary>
+    /// <summary>TLS is established, and <see cref="OnCertificate"/> accepted the peer.</summary>
     /// <param name="alpn">What both sides chose among <see cref="TlsMuxers"/>; null for a peer without ALPN.</param>
     public void OnTls(string? alpn, Instant now)
     {
@@ -191,7 +190,7 @@ public sealed class Connection : IYamuxEvents, IDisposable
         return opened;
     }
 
-    /// <summary>Ends it; streams are told now, the peer with the next output.</summary>
+    /// <summary>Closes the connection. Streams are notified now, the peer with the next output.</summary>
     public void Close(string reason)
     {
         if (State >= ConnectionState.Draining)
@@ -242,7 +241,7 @@ public sealed class Connection : IYamuxEvents, IDisposable
             AnswerHandshake();
     }
 
-    /// <summary>The memory for its plaintext is lent for this one frame: a silent connection holds none.</summary>
+    /// <summary>Rents the plaintext buffer for this frame only, so an idle connection holds none.</summary>
     void OnFrame(ReadOnlySequence<byte> frame)
     {
         var buffer = ArrayPool<byte>.Shared.Rent(TransportLimits.NoiseMessageBytesMax);
@@ -298,7 +297,7 @@ public sealed class Connection : IYamuxEvents, IDisposable
         return true;
     }
 
-    /// <summary>Both sides always name yamux; a peer that does not negotiates it in the channel.</summary>
+    /// <summary>We always offer yamux in the handshake. If the peer does not, it is negotiated afterwards.</summary>
     void OnSecured(bool muxerKnown)
     {
         if (muxerKnown)

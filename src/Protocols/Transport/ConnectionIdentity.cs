@@ -18,13 +18,13 @@ public sealed class ConnectionIdentity : IDisposable
 
     /// <param name="identitySecret">Ed25519 seed (32 B) or seed || public (64 B); not kept.</param>
     /// <param name="noiseStatic">32 fresh bytes of key material; the certificate's key is derived from them.</param>
-    /// <param name="security">In the order of proposing; each is answered. Noise, then TLS unless set.</param>
+    /// <param name="security">The protocols to propose, in order, and to accept. Default: Noise, then TLS.</param>
     public ConnectionIdentity(
         ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> identitySecret, ReadOnlySpan<byte> noiseStatic,
         IReadOnlyList<SecurityProtocol>? security = null)
     {
         Security = security ?? [SecurityProtocol.Noise, SecurityProtocol.Tls];
-        Invariant.Require(Security.Count > 0, "a connection is secured");
+        Invariant.Require(Security.Count > 0, "at least one security protocol is enabled");
         Key = PublicKey.Ed25519(publicKey);
         PeerId = PeerId.FromPublicKey(Key);
         _noiseStatic = noiseStatic.ToArray();
@@ -38,10 +38,10 @@ public sealed class ConnectionIdentity : IDisposable
 
     public PeerId PeerId { get; }
 
-    /// <summary>What is proposed, the first first, and answered.</summary>
+    /// <summary>The supported security protocols, in order of preference.</summary>
     public IReadOnlyList<SecurityProtocol> Security { get; }
 
-    /// <summary>Ours for TLS, with its private key.</summary>
+    /// <summary>Our TLS certificate, with its private key.</summary>
     public X509Certificate2 Certificate { get; }
 
     /// <summary>Whether <see cref="Connection.RemoteProcess"/> names the process that has these keys.</summary>

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Transport;
 
-/// <summary>Security -> Handshake (Noise) or Tls (the owner's) -> (Muxer) -> Ready -> Draining -> Closed; a fault leads
-/// from any state to Draining, where what is owed to the peer may still be sent.</summary>
+/// <summary>Security -> Handshake (Noise) or Tls (run by the owner) -> (Muxer) -> Ready -> Draining -> Closed. A fault
+/// in Ready leads to Draining, where pending output is still sent; an earlier one leads to Closed.</summary>
 public enum ConnectionState
 {
     Security,

@@ -3,8 +3,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Transport;
 
-/// <summary>One stream of a <see cref="Connection"/>: first the negotiation of its protocol, then bytes to and from
-/// its sink. Not for two threads: the owner of the connection serialises calls.</summary>
+/// <summary>One stream of a <see cref="Connection"/>: negotiates its protocol, then carries bytes for its sink. Not
+/// thread-safe: the connection's owner serialises calls.</summary>
 public sealed class ConnectionStream : IYamuxStreamEvents
 {
     readonly Connection _connection;
@@ -41,9 +41,9 @@ public sealed class ConnectionStream : IYamuxStreamEvents
 
     public bool TryWrite(ReadOnlyMemory<byte> bytes) => TryWrite(default, bytes);
 
-    /// <summary>Queues both, one behind the other; they must not change afterwards. False, with
-    /// <see cref="IStreamSink.OnWritable"/> to come, while <see cref="TransportLimits.StreamSendBufferBytes"/> are
-    /// unsent; false without it when the stream is not open for writing.</summary>
+    /// <summary>Queues both buffers in order; they must not change afterwards. False if the stream is not open for
+    /// writing, or while <see cref="TransportLimits.StreamSendBufferBytes"/> are unsent. Only the latter is followed by
+    /// <see cref="IStreamSink.OnWritable"/>.</summary>
     public bool TryWrite(ReadOnlyMemory<byte> head, ReadOnlyMemory<byte> bytes)
     {
         if (Protocol is null)

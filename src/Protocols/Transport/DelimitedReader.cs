@@ -4,17 +4,17 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Transport;
 
-/// <summary>Cuts a stream into messages of <c>uvarint length || bytes</c>. A length over the bound is a fault before
-/// anything is allocated for it, and memory grows with the bytes that came, not with those announced.</summary>
+/// <summary>Splits a stream into messages of <c>uvarint length || bytes</c>. An excessive length fails before any
+/// allocation, and memory grows with the bytes received, not with those announced.</summary>
 public sealed class DelimitedReader(int bytesMax)
 {
     const int FirstAllocationBytes = 16 * 1024;
 
-    /// <summary>Memory for what is announced, at the most so many times what has come: a block of a file needs one
-    /// allocation when it comes in whole frames.</summary>
+    /// <summary>The buffer is at most this many times the bytes received, so a file block that arrives in full frames
+    /// needs only one allocation.</summary>
     const int Growth = 20;
 
-    /// <summary>So much of a block must have come before memory is lent for it.</summary>
+    /// <summary>The bytes of a block that must arrive before it gets a pooled buffer.</summary>
     const int LentFromBytes = LentBytes.Length / Growth;
 
     readonly byte[] _prefix = new byte[Uvarint.BytesMax];
@@ -39,11 +39,10 @@ public sealed class DelimitedReader(int bytesMax)
         return message is not null;
     }
 
-    /// <summary>The same for messages that hold blocks of files.</summary>
-    /// <param name="input">What came.</param>
+    /// <summary>The same, but uses a pooled buffer for a message of about the size of a file block.</summary>
+    /// <param name="input">The received bytes.</param>
     /// <param name="message">One whole message.</param>
-    /// <param name="lent">The memory that it stands in, to be given back; null for a message with memory of its own.
-    /// </param>
+    /// <param name="lent">The pooled buffer, which the caller returns; null if the message is not pooled.</param>
     public bool TryRead(ref ReadOnlySpan<byte> input, out ReadOnlyMemory<byte> message, out LentBytes? lent)
     {
         (message, lent) = (default, null);
@@ -96,8 +95,8 @@ public sealed class DelimitedReader(int bytesMax)
         }
     }
 
-    /// <summary>Memory for what came and this part. A message is given away only when all of its memory was written, so
-    /// none needs to be cleared.</summary>
+    /// <summary>Grows the buffer for this part. It need not be cleared, since only full messages are
+    /// returned.</summary>
     Span<byte> Room(int part, bool mayLend)
     {
         var needed = _filled + part;

@@ -2,7 +2,7 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Protocols.Transport;
 
-/// <summary>What a <see cref="Connection"/> tells its owner, called while it takes bytes in.</summary>
+/// <summary>Callbacks from a <see cref="Connection"/> to its owner, made while it processes input.</summary>
 public interface IConnectionEvents
 {
     /// <summary>Encrypted, authenticated and multiplexed from now on.</summary>

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Transport;
 
-/// <summary>Reads one stream. The connection calls it while it takes bytes in, one call at a time, and never waits
-/// for it: do little here, and give credit back only for what is used.</summary>
+/// <summary>The reader of one stream. Callbacks run one at a time while the connection processes input, so they must be
+/// quick and must not block. Return flow-control credit only for consumed bytes.</summary>
 public interface IStreamSink
 {
     /// <summary>Our stream was negotiated; called before any other, only for streams we opened.</summary>

@@ -1,13 +1,13 @@
 namespace QuilActors.Protocols.Transport;
 
-/// <summary>What a yamux session tells its owner, called while it takes bytes in.</summary>
+/// <summary>Callbacks from a yamux session to its owner, made while it processes input.</summary>
 interface IYamuxEvents
 {
     /// <summary>The peer opened a stream; give it its <see cref="YamuxStream.Events"/> now.</summary>
     void OnStream(YamuxStream stream);
 }
 
-/// <summary>What one yamux stream tells its owner.</summary>
+/// <summary>Callbacks from one yamux stream to its owner.</summary>
 interface IYamuxStreamEvents
 {
     /// <summary>Bytes came; give their credit back with <see cref="YamuxStream.Consume"/> once they are used.
@@ -20,6 +20,6 @@ interface IYamuxStreamEvents
     /// <summary>Unsent bytes fell below half of the send buffer.</summary>
     void OnDrained();
 
-    /// <summary>Last event: both sides closed (null), or why it was torn.</summary>
+    /// <summary>The last event. The fault is null if both sides closed normally.</summary>
     void OnClosed(string? fault);
 }

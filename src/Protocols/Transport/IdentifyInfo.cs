@@ -31,7 +31,7 @@ public sealed record IdentifyInfo
     /// <summary>Envelope bytes, see <see cref="SignedPeerRecord"/>.</summary>
     public ReadOnlyMemory<byte>? SignedRecord { get; init; }
 
-    /// <summary>False for bytes that are no Identify message, name a key that is none, or pass a limit.</summary>
+    /// <summary>False if the message is malformed, has an invalid key, or exceeds a limit.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out IdentifyInfo? info)
     {
         info = null;
@@ -81,7 +81,7 @@ public sealed record IdentifyInfo
         return message.ToByteArray();
     }
 
-    /// <summary>What is known after a push: what the push leaves out stays.</summary>
+    /// <summary>Merges a push; fields that it omits keep their values.</summary>
     public IdentifyInfo With(IdentifyInfo push) => new()
     {
         Key = push.Key ?? Key,

@@ -2,8 +2,8 @@ using System.Buffers;
 
 namespace QuilActors.Protocols.Transport;
 
-/// <summary>One side of a multistream-select negotiation: bytes in, bytes out. It takes no byte behind its end, since
-/// peers send data at once.</summary>
+/// <summary>One side of a multistream-select negotiation, without I/O. It never reads beyond the negotiation, since
+/// peers send data immediately after it.</summary>
 public sealed class Multistream
 {
     readonly MultistreamLineReader _reader = new();
@@ -21,7 +21,7 @@ public sealed class Multistream
     /// <summary>The protocol both sides agreed on.</summary>
     public string? Protocol { get; private set; }
 
-    /// <summary>Why it cannot end well; null while it can.</summary>
+    /// <summary>Why the negotiation failed; otherwise null.</summary>
     public string? Fault { get; private set; }
 
     public bool IsDone => Protocol is not null || Fault is not null;
@@ -38,7 +38,7 @@ public sealed class Multistream
     /// <summary>The answering side.</summary>
     public static Multistream Answer(Func<string, bool> speaks) => new(null, speaks);
 
-    /// <summary>Writes what is said unasked: the header and, when proposing, the first id.</summary>
+    /// <summary>Writes the opening lines: the header and, when proposing, the first id.</summary>
     public void Start(IBufferWriter<byte> output)
     {
         SendHeader(output);

@@ -21,16 +21,14 @@ static class MultistreamLine
     }
 }
 
-/// <summary>Collects one line from bytes as they come, one by one: bytes behind a line belong to someone else.
-/// </summary>
+/// <summary>Reads a line byte by byte, because the bytes after it may belong to the next protocol.</summary>
 sealed class MultistreamLineReader
 {
     readonly byte[] _line = new byte[TransportLimits.MultistreamLineBytesMax];
     readonly byte[] _prefix = new byte[2];
     int _prefixBytes, _lineBytes, _filled;
 
-    /// <summary>A whole line, null while one is incomplete. <paramref name="malformed"/>: it can never become one.
-    /// </summary>
+    /// <summary>Returns the line once complete, else null. Invalid input sets <paramref name="malformed"/>.</summary>
     internal string? Push(byte value, out bool malformed)
     {
         malformed = false;

@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 namespace QuilActors.Protocols.Transport;
 
 /// <summary>One direction of a Noise channel: ChaCha20-Poly1305 with a counting nonce (4 zero bytes, u64 little
-/// endian). Not for two threads.</summary>
+/// endian). Not thread-safe.</summary>
 public sealed class NoiseCipher : IDisposable
 {
     public const int TagBytes = 16;
@@ -26,8 +26,7 @@ public sealed class NoiseCipher : IDisposable
 
     public bool IsSpent => Nonce > NonceMax;
 
-    /// <summary>Writes ciphertext and tag: plaintext length + 16 bytes. The plaintext may stand where the output
-    /// begins.</summary>
+    /// <summary>Writes ciphertext and tag: plaintext length + 16 bytes. Works in place.</summary>
     public void Encrypt(ReadOnlySpan<byte> plaintext, Span<byte> output, ReadOnlySpan<byte> data = default)
     {
         Span<byte> nonce = stackalloc byte[NonceBytes];
@@ -35,8 +34,8 @@ public sealed class NoiseCipher : IDisposable
         _aead.Encrypt(nonce, plaintext, output[..plaintext.Length], output.Slice(plaintext.Length, TagBytes), data);
     }
 
-    /// <summary>False for a forged or torn message; the nonce is used up anyway, so the channel is dead. The message
-    /// may stand where the output begins.</summary>
+    /// <summary>False for a forged or corrupt message, after which the channel is unusable, because the nonce is
+    /// consumed anyway. Works in place.</summary>
     public bool TryDecrypt(ReadOnlySpan<byte> message, Span<byte> output, ReadOnlySpan<byte> data = default)
     {
         if (message.Length < TagBytes || IsSpent)

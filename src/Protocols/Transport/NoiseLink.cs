@@ -5,7 +5,8 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Protocols.Transport;
 
-/// <summary>Noise on a connection: its three messages, then sealed frames, each <c>u16 length || message</c>.</summary>
+/// <summary>The Noise layer: three handshake messages, then encrypted frames, each <c>u16 length ||
+/// message</c>.</summary>
 sealed class NoiseLink : IDisposable
 {
     const int LengthBytes = 2;
@@ -33,7 +34,7 @@ sealed class NoiseLink : IDisposable
 
     internal bool IsSecured => _send is not null;
 
-    /// <summary>No frame may be sealed any more.</summary>
+    /// <summary>The send nonces are exhausted.</summary>
     internal bool IsSpent => _send is { IsSpent: true };
 
     /// <summary>Takes one whole frame without its length.</summary>
@@ -52,7 +53,7 @@ sealed class NoiseLink : IDisposable
         return true;
     }
 
-    /// <summary>The peer's message of the handshake; with it comes its identity, if it is not the first.</summary>
+    /// <summary>Reads a handshake message. All but the first carry the peer's identity.</summary>
     internal bool TryRead(ReadOnlySpan<byte> message, [NotNullWhen(false)] out string? fault)
     {
         fault = HandshakeFault;
@@ -67,7 +68,7 @@ sealed class NoiseLink : IDisposable
         return true;
     }
 
-    /// <summary>Our message of the handshake if it is our turn; at its end frames can be sealed.</summary>
+    /// <summary>Writes our handshake message if it is our turn, and derives the ciphers after the last one.</summary>
     internal bool TryAnswer(IBufferWriter<byte> output, [NotNullWhen(false)] out string? fault)
     {
         fault = null;
@@ -90,8 +91,8 @@ sealed class NoiseLink : IDisposable
         return true;
     }
 
-    /// <summary>False for a forged or torn frame.</summary>
-    /// <param name="buffer">Takes the plaintext; the frame may stand at its beginning.</param>
+    /// <summary>False for a forged or corrupt frame.</summary>
+    /// <param name="buffer">Receives the plaintext; it may start with the frame itself.</param>
     internal bool TryUnseal(ReadOnlySpan<byte> frame, Span<byte> buffer, out ReadOnlySpan<byte> plain)
     {
         plain = default;
@@ -101,12 +102,12 @@ sealed class NoiseLink : IDisposable
         return true;
     }
 
-    /// <summary>Where the plaintext of a frame stands in the output before it is sealed there.</summary>
+    /// <summary>The part of the output that holds a frame's plaintext before in-place encryption.</summary>
     internal static Span<byte> Plaintext(Span<byte> output)
         => output.Slice(LengthBytes, TransportLimits.NoisePlaintextBytesMax);
 
-    /// <summary>Seals so many bytes of <see cref="Plaintext"/> in their place and returns the frame's length on the
-    /// wire.</summary>
+    /// <summary>Encrypts this many bytes of <see cref="Plaintext"/> in place; returns the frame's wire
+    /// length.</summary>
     internal int Seal(int bytes, Span<byte> output)
     {
         BinaryPrimitives.WriteUInt16BigEndian(output, (ushort)(bytes + NoiseCipher.TagBytes));

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Transport;
 
-/// <summary>How a connection is made secret and its ends known to each other. Noise runs in the core; TLS 1.3 is the
-/// platform's, so the owner of the connection carries it out.</summary>
+/// <summary>The protocol that encrypts and authenticates a connection. Noise runs in the core; TLS 1.3 comes from the
+/// platform, so the connection's owner runs it.</summary>
 public enum SecurityProtocol
 {
     Noise,

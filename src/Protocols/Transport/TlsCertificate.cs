@@ -96,7 +96,7 @@ public static class TlsCertificate
 
     static byte[] Signed(ReadOnlySpan<byte> publicKeyInfo) => [.. Encoding.ASCII.GetBytes(Prefix), .. publicKeyInfo];
 
-    /// <summary>HKDF until the result is a scalar of P-256: it is so at once but for one time in 2^32.</summary>
+    /// <summary>Repeats HKDF until it yields a valid P-256 scalar; a retry has probability 2^-32.</summary>
     static ECDsa DeriveKey(ReadOnlySpan<byte> secret)
     {
         Span<byte> scalar = stackalloc byte[ScalarBytes];

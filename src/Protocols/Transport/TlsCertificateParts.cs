@@ -16,7 +16,7 @@ sealed record TlsCertificateParts(
     static ReadOnlySpan<byte> Ed25519Head => [0x30, 0x2a, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x03, 0x21, 0x00];
     static readonly Asn1Tag ExtensionsTag = new(TagClass.ContextSpecific, 3);
 
-    /// <exception cref="AsnContentException">It is no such certificate.</exception>
+    /// <exception cref="AsnContentException">The certificate is malformed.</exception>
     internal static TlsCertificateParts Read(ReadOnlyMemory<byte> der)
     {
         var whole = new AsnReader(der, AsnEncodingRules.DER);
@@ -63,7 +63,7 @@ sealed record TlsCertificateParts(
     bool VerifyRsa(HashAlgorithmName hash)
         => ForeignSignatures.VerifyRsa(SubjectPublicKeyInfo.Span, Signed.Span, Signature.Span, hash);
 
-    /// <summary>RFC 8410: the key is the last 32 bytes behind a fixed head.</summary>
+    /// <summary>RFC 8410: the key is the 32 bytes after a fixed prefix.</summary>
     bool VerifyEd25519()
         => SubjectPublicKeyInfo.Span.StartsWith(Ed25519Head)
             && SubjectPublicKeyInfo.Length == Ed25519Head.Length + Crypto.Sodium.Ed25519.PublicKeyBytes

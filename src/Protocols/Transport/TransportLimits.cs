@@ -13,31 +13,29 @@ public static class TransportLimits
     public const int NoiseMessageBytesMax = 65535;
     public const int NoisePlaintextBytesMax = NoiseMessageBytesMax - 16;
 
-    /// <summary>One whole frame on the wire: give <see cref="Connection.TakeOutput"/> at least so much room.
-    /// </summary>
+    /// <summary>The largest wire frame, and the minimum buffer size for <see cref="Connection.TakeOutput"/>.</summary>
     public const int WireFrameBytesMax = 2 + NoiseMessageBytesMax;
 
     /// <summary>Credit each stream starts with, either way; the protocol fixes it.</summary>
     public const int YamuxWindowBytes = 256 * 1024;
 
-    /// <summary>What a stream's credit may grow to, and by how much those of one connection may grow together: a
-    /// reader that keeps up is not to wait for a round trip every 256 KiB.</summary>
+    /// <summary>The largest window of a stream and, below, the total growth per connection. Growing saves a fast reader
+    /// a round trip every 256 KiB.</summary>
     public const int YamuxWindowBytesMax = 1024 * 1024;
     public const int YamuxExtraWindowBytesMax = 2 * 1024 * 1024;
 
-    /// <summary>A data frame while other streams wait for their turn; alone, a stream fills the sealed frame.</summary>
+    /// <summary>The data frame size while other streams wait. A lone stream fills the whole encrypted frame.</summary>
     public const int YamuxTurnBytes = 16 * 1024;
     public const int YamuxUnackedStreamsMax = 256;
     public const int YamuxStreamsMax = 1024;
 
-    /// <summary>Frames waiting to answer the peer (pongs, resets): a peer that makes more and reads none is closed.
-    /// </summary>
+    /// <summary>Queued replies (pongs, resets). A peer that causes more without reading is disconnected.</summary>
     public const int YamuxAnswersMax = 1024;
 
     /// <summary>Stream ids skipped by a peer that opens out of order.</summary>
     public const int YamuxSkippedIdsMax = 256;
 
-    /// <summary>A stream takes new bytes while less than this is unsent; one write may pass it once.</summary>
+    /// <summary>A stream accepts writes while less than this is unsent, so one write may exceed it.</summary>
     public const int StreamSendBufferBytes = 256 * 1024;
 
     public const int IdentifyBytesMax = 64 * 1024;

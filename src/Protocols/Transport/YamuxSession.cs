@@ -21,12 +21,12 @@ sealed class YamuxSession(bool dialler, IYamuxEvents events)
     Instant? _pingSent, _nextPing;
     uint _pingOpaque;
 
-    /// <summary>Why it ended; null while it lives. <see cref="TakeOutput"/> still holds the go-away.</summary>
+    /// <summary>Why the session ended; null while open. <see cref="TakeOutput"/> still yields the go-away.</summary>
     internal string? Fault { get; private set; }
 
     internal int StreamCount => _streams.Count;
 
-    /// <summary>Of the last keepalive ping.</summary>
+    /// <summary>The round trip of the last keepalive ping.</summary>
     internal TimeSpan? RoundTrip { get; private set; }
 
     internal bool HasOutput => _answers.Count > 0 || _round.Count > 0;
@@ -120,7 +120,7 @@ sealed class YamuxSession(bool dialler, IYamuxEvents events)
         _nextPing ??= now + TransportLimits.YamuxPingInterval;
     }
 
-    /// <summary>The time a ping came back is only known to the owner: call it after <see cref="Receive"/>.</summary>
+    /// <summary>Call after <see cref="Receive"/> with the current time, to record a ping's round trip.</summary>
     internal void OnReceived(Instant now)
     {
         if (!_pongReceived || _pingSent is not { } sent)
@@ -131,7 +131,7 @@ sealed class YamuxSession(bool dialler, IYamuxEvents events)
         _nextPing = now + TransportLimits.YamuxPingInterval;
     }
 
-    /// <summary>Ends it from our side; every stream is told.</summary>
+    /// <summary>Closes the session and notifies every stream.</summary>
     internal void Close(string reason) => End(YamuxGoAway.Normal, reason);
 
     internal void Wake(YamuxStream stream)
@@ -232,7 +232,7 @@ sealed class YamuxSession(bool dialler, IYamuxEvents events)
             OnFlags(stream);
     }
 
-    /// <summary>A SYN. True goes on with the frame: the new stream, or none when it was refused by a reset.</summary>
+    /// <summary>Handles a SYN. True if the frame should be processed, even if the stream was refused.</summary>
     bool TryAccept()
     {
         var id = _frame.StreamId;

@@ -51,7 +51,7 @@ sealed class YamuxStream
     /// <summary>The peer accepted our SYN, or our ACK of its SYN is on the wire.</summary>
     internal bool Acked { get; set; }
 
-    /// <summary>Whether it stands in the session's round of streams with something to send.</summary>
+    /// <summary>Whether the stream is in the session's round-robin send queue.</summary>
     internal bool InRound { get; set; }
 
     bool CanSendData => UnsentBytes > 0 && SendCredit > 0;
@@ -90,7 +90,7 @@ sealed class YamuxStream
         _session.Wake(this);
     }
 
-    /// <summary>The reader has used these bytes: the peer may send as many anew.</summary>
+    /// <summary>Returns credit to the peer for bytes that the reader has consumed.</summary>
     internal void Consume(int bytes)
     {
         if (IsClosed || ReadClosed)

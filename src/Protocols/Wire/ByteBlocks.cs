@@ -1,19 +1,19 @@
 namespace QuilActors.Protocols.Wire;
 
-/// <summary>Copies of byte strings that live for some seconds, in blocks that are used again. As arrays of their own
-/// they would get old enough to stay until the collector looks through all memory. A block is filled anew once every
-/// string in it was dropped, so what is kept here never leaves but as a copy.</summary>
+/// <summary>An arena of reusable blocks for byte strings that live a few seconds. As separate arrays they would be
+/// promoted and linger until a full garbage collection. A block is reused once all its strings are dropped, so data
+/// must be copied before it is handed out.</summary>
 public sealed class ByteBlocks(int blockBytes = ByteBlocks.BlockBytes)
 {
     public const int BlockBytes = 128 << 10;
 
-    /// <summary>For strings of some ten kilobytes, as proofs of work are.</summary>
+    /// <summary>For strings of tens of kilobytes, such as work proofs.</summary>
     public const int LargeBlockBytes = 512 << 10;
 
     readonly Stack<Block> _spare = new();
     Block? _filling;
 
-    /// <summary>Blocks that hold strings, and those that wait to be filled anew.</summary>
+    /// <summary>The number of blocks in use.</summary>
     public int Used { get; private set; }
 
     public int Spare => _spare.Count;
@@ -21,12 +21,12 @@ public sealed class ByteBlocks(int blockBytes = ByteBlocks.BlockBytes)
     /// <summary>Whether a string is too long for small blocks and worth a copy into large ones.</summary>
     public static bool IsLarge(int bytes) => bytes is > BlockBytes / 8 and <= LargeBlockBytes / 4;
 
-    /// <param name="bytes">No more than a block has.</param>
+    /// <param name="bytes">At most one block in size.</param>
     public KeptBytes Keep(ReadOnlySpan<byte> bytes)
     {
         if (_filling is null || _filling.Filled + bytes.Length > blockBytes)
         {
-            // All in it may have been dropped while it was being filled.
+            // All its strings may have been dropped while it was being filled.
             if (_filling is { Strings: 0 } empty)
                 Release(empty);
             _filling = _spare.TryPop(out var spare) ? spare : new Block(this, blockBytes);
@@ -39,7 +39,7 @@ public sealed class ByteBlocks(int blockBytes = ByteBlocks.BlockBytes)
         return new KeptBytes(place, _filling);
     }
 
-    /// <summary>Once for each that was kept here; does nothing to others.</summary>
+    /// <summary>Call once for each stored string. Strings that belong elsewhere are ignored.</summary>
     public void Drop(KeptBytes kept)
     {
         if (kept.Block is not { } block || block.Owner != this || --block.Strings > 0 || block == _filling)
@@ -74,11 +74,11 @@ public sealed class ByteBlocks(int blockBytes = ByteBlocks.BlockBytes)
 }
 
 /// <summary>A byte string in a block of <see cref="ByteBlocks"/>, or in memory of its own.</summary>
-/// <param name="Memory">Not to be given away while it is a block's.</param>
+/// <param name="Memory">Must not be handed out if it belongs to a block.</param>
 public readonly record struct KeptBytes(ReadOnlyMemory<byte> Memory, ByteBlocks.Block? Block)
 {
     public int Length => Memory.Length;
 
-    /// <summary>For others, who may keep it for any time.</summary>
+    /// <summary>Returns memory that the caller may keep indefinitely.</summary>
     public ReadOnlyMemory<byte> Give() => Block is null ? Memory : Memory.ToArray();
 }

@@ -29,7 +29,7 @@ public readonly struct Bytes32 : IEquatable<Bytes32>, IComparable<Bytes32>
 
     public bool IsZero => (_a | _b | _c | _d) == 0;
 
-    /// <summary>The first 8 bytes as a number: nearly a name, in a quarter of the room.</summary>
+    /// <summary>The first 8 bytes as a number: an almost unique id at a quarter of the size.</summary>
     public ulong Prefix => _a;
 
     /// <summary>Reads 64 hex digits of either case.</summary>
@@ -62,8 +62,7 @@ public readonly struct Bytes32 : IEquatable<Bytes32>, IComparable<Bytes32>
     /// <summary>The value as an unsigned big-endian integer.</summary>
     public BigInteger ToBigInteger() => new(ToArray(), isUnsigned: true, isBigEndian: true);
 
-    /// <summary>The way from one to the other on the circle of 2^256 numbers: min(a-b mod 2^256, b-a mod 2^256).
-    /// </summary>
+    /// <summary>The distance on the ring of 2^256 numbers: min(a-b mod 2^256, b-a mod 2^256).</summary>
     public static Bytes32 Distance(Bytes32 a, Bytes32 b)
     {
         var (forward, backward) = (Difference(a, b), Difference(b, a));

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace QuilActors.Protocols.Wire;
 
-/// <summary>Reads the canonical encoding. It never throws on a stranger's bytes: a read past the end, a length over
+/// <summary>Reads the canonical encoding. It never throws on untrusted input: a read past the end, a length over
 /// its bound or bad UTF-8 sets <see cref="Failed"/>, and every later read gives zero or empty. Check
 /// <see cref="Complete"/> once at the end: nothing failed and no byte is left.</summary>
 public ref struct CanonicalReader(ReadOnlySpan<byte> input)
@@ -116,5 +116,5 @@ public ref struct CanonicalReader(ReadOnlySpan<byte> input)
     }
 }
 
-/// <summary>Reads one thing.</summary>
+/// <summary>Decodes one value.</summary>
 public delegate T CanonicalRead<out T>(ref CanonicalReader reader);

@@ -3,11 +3,11 @@ using System.Numerics;
 
 namespace QuilActors.Protocols.Wire;
 
-/// <summary>Finds what a disk has damaged, not what somebody has forged.</summary>
+/// <summary>A checksum that detects disk corruption, but not forgery.</summary>
 public static class Checksum
 {
-    /// <summary>CRC-32C without the last inversion: bytes that are followed by it, little-endian, come to zero.
-    /// </summary>
+    /// <summary>CRC-32C without the final inversion, so data followed by its little-endian checksum gives
+    /// zero.</summary>
     public static uint Of(ReadOnlySpan<byte> bytes)
     {
         var sum = uint.MaxValue;

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Wire;
 
-/// <summary>A point in time as the cores see it: UTC ticks of 100 ns since 0001-01-01. The only clock value in a core.
-/// Shells convert from the engine's clock in <c>src/Actors/Clock.cs</c> alone.</summary>
+/// <summary>A timestamp in UTC ticks of 100 ns since 0001-01-01; the only time type in the protocol cores. Actors
+/// obtain it only through <c>src/Actors/Clock.cs</c>.</summary>
 public readonly record struct Instant(long Ticks) : IComparable<Instant>
 {
     const long UnixEpochTicks = 621_355_968_000_000_000;

@@ -2,8 +2,8 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace QuilActors.Protocols.Wire;
 
-/// <summary>Our own fault: a condition that must hold, checked in Release too. It stops the actor that broke it; a
-/// stranger's bytes must never be able to reach one.</summary>
+/// <summary>Assertions that are also checked in Release builds. A failure is a bug and stops the actor, so untrusted
+/// input must never be able to trigger one.</summary>
 public static class Invariant
 {
     /// <exception cref="InvariantBrokenException">The condition is false.</exception>

@@ -2,7 +2,7 @@ using QuilActors.Crypto.Sodium;
 
 namespace QuilActors.Protocols.Wire;
 
-/// <summary>For tables whose keys users choose: who does not know the key cannot make two of them meet.</summary>
+/// <summary>SipHash, for tables with user-chosen keys: collisions cannot be crafted without the secret key.</summary>
 public static class KeyedHash
 {
     public const int KeyBytes = SipHash.KeyBytes;

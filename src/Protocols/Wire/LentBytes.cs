@@ -2,17 +2,17 @@ using System.Collections.Concurrent;
 
 namespace QuilActors.Protocols.Wire;
 
-/// <summary>Memory for one block on its way through a node, lent again once nobody reads it. New memory for each block
-/// would keep the collector busy and a node large.</summary>
-/// <remarks>Who takes it reads it, and says so for each further reader before that one begins. Each gives it back once.
-/// Who cannot know whether somebody still reads, as after a deadline, keeps it: then it goes to the collector. What was
-/// given back holds nothing any more.</remarks>
+/// <summary>A pooled, reference-counted buffer for one file block. Allocating each block separately would increase
+/// garbage collection and memory use.</summary>
+/// <remarks><see cref="Take"/> returns one reference. Call <see cref="Share"/> before each further reader starts, and
+/// <see cref="GiveBack"/> once per reference. If a reader may still be active, as after a timeout, do not give it back;
+/// the garbage collector then frees the buffer. A returned buffer is cleared.</remarks>
 public sealed class LentBytes
 {
-    /// <summary>A block of 1 MiB, its tag, and what stands around it in a message.</summary>
+    /// <summary>A block of 1 MiB, its tag, and the rest of its message.</summary>
     public const int Length = (1 << 20) + (8 << 10);
 
-    /// <summary>Idle memory that is kept for the next block.</summary>
+    /// <summary>The most idle buffers in the pool.</summary>
     const int IdleMax = 48;
 
     static readonly Shelf Idle = new();
@@ -25,12 +25,12 @@ public sealed class LentBytes
     /// <summary>Bytes that were lent since the process began.</summary>
     public static long Total => Interlocked.Read(ref Idle.Lent) * Length;
 
-    /// <summary>All of it, with any content.</summary>
+    /// <summary>The whole buffer; its initial content is undefined.</summary>
     public Memory<byte> Memory
     {
         get
         {
-            Invariant.Require(_bytes is not null, "memory that was given back is read by nobody");
+            Invariant.Require(_bytes is not null, "a buffer is not read after it was returned");
             return _bytes;
         }
     }
@@ -41,18 +41,18 @@ public sealed class LentBytes
         return new LentBytes(Idle.Bytes.TryPop(out var bytes) ? bytes : GC.AllocateUninitializedArray<byte>(Length));
     }
 
-    /// <summary>Leaves the memory that is idle to the collector.</summary>
+    /// <summary>Releases the idle buffers to the garbage collector.</summary>
     public static void Forget() => Idle.Bytes.Clear();
 
-    /// <summary>One more will read it, and give it back.</summary>
+    /// <summary>Adds a reference.</summary>
     public void Share()
-        => Invariant.Require(Interlocked.Increment(ref _readers) > 1, "memory that was given back is not shared");
+        => Invariant.Require(Interlocked.Increment(ref _readers) > 1, "a buffer is not shared after it was returned");
 
-    /// <summary>One reader has done with it.</summary>
+    /// <summary>Releases a reference. The last one returns the buffer to the pool.</summary>
     public void GiveBack()
     {
         var left = Interlocked.Decrement(ref _readers);
-        Invariant.Require(left >= 0, "memory is given back once by each who reads it");
+        Invariant.Require(left >= 0, "each reference to a buffer is released once");
         if (left > 0)
             return;
         var bytes = _bytes!;
@@ -62,7 +62,7 @@ public sealed class LentBytes
             Idle.Bytes.Push(bytes);
     }
 
-    /// <summary>Shared by all nodes of a process: what lies here has no content.</summary>
+    /// <summary>The idle buffers. They are cleared, so all nodes of a process can share them.</summary>
     sealed class Shelf
     {
         public readonly ConcurrentStack<byte[]> Bytes = new();

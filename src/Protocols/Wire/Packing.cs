@@ -2,12 +2,12 @@ using System.Buffers.Binary;
 
 namespace QuilActors.Protocols.Wire;
 
-/// <summary>Makes bytes shorter that repeat themselves or what is known before: ids, keys, names. The same bytes become
-/// the same on every machine. Packed form: length of the data u32, then sequences of token u8 (number of literals in
-/// the upper half, length of the match - 4 in the lower one; 15 = what follows in bytes is added, up to one that is not
-/// 255), literals, distance u16, length of the match. The last sequence ends with its literals. A match is copied from
-/// the data so far, before which the known bytes stand.</summary>
-/// <remarks>.NET's own compressors take no known bytes, and an event is too short to gain much without.</remarks>
+/// <summary>Deterministic LZ77 compression in the style of LZ4, with a preset dictionary of ids, keys and names. The
+/// format is the data length (u32), then sequences of: token u8, literals, distance u16, extra match length. The
+/// token's high nibble is the literal count and its low nibble the match length - 4; a nibble of 15 is extended by
+/// adding bytes up to the first that is not 255. The last sequence ends after its literals. Matches refer to the
+/// dictionary followed by the output so far.</summary>
+/// <remarks>.NET's compressors accept no dictionary, and an event is too short to compress well without one.</remarks>
 public static class Packing
 {
     const int MatchMin = 4;
@@ -16,11 +16,11 @@ public static class Packing
     const int HashBits = 12;
     const int Window = 1 << 16;
 
-    /// <param name="data">What is to be packed.</param>
-    /// <param name="known">At most 32 KiB that <see cref="TryUnpack"/> will be given too.</param>
+    /// <param name="data">The data to compress.</param>
+    /// <param name="known">The dictionary, under 32 KiB. <see cref="TryUnpack"/> needs the same one.</param>
     public static byte[] Pack(ReadOnlySpan<byte> data, ReadOnlySpan<byte> known)
     {
-        Invariant.Require(known.Length < Window / 2, "known bytes leave room for others in the window");
+        Invariant.Require(known.Length < Window / 2, "the dictionary is smaller than half of the window");
         byte[] all = [.. known, .. data];
         var places = new Places(all);
         for (var i = 0; i < known.Length; i++)
@@ -51,7 +51,7 @@ public static class Packing
         return [.. output];
     }
 
-    /// <summary>False when the bytes are not what <see cref="Pack"/> makes, or too many.</summary>
+    /// <summary>False if the input is malformed or expands beyond the limit.</summary>
     public static bool TryUnpack(
         ReadOnlySpan<byte> packed, ReadOnlySpan<byte> known, int bytesMax, out byte[] data)
     {
@@ -99,7 +99,7 @@ public static class Packing
         output.Add((byte)number);
     }
 
-    // It grows by a byte at most for each that is read: no overflow.
+    // Each input byte adds at most 255, so this does not overflow.
     static int ReadRest(ref CanonicalReader reader, int half)
     {
         if (half < HalfMax)
@@ -115,7 +115,7 @@ public static class Packing
         return number;
     }
 
-    /// <summary>Where each four bytes were seen before, newest first.</summary>
+    /// <summary>Hash chains of the earlier positions of each four-byte sequence, newest first.</summary>
     readonly ref struct Places(ReadOnlySpan<byte> all)
     {
         readonly ReadOnlySpan<byte> _all = all;
@@ -131,7 +131,7 @@ public static class Packing
             newest = place;
         }
 
-        /// <summary>The longest match of the bytes from a place on.</summary>
+        /// <summary>The longest earlier match for the bytes at this position.</summary>
         public (int From, int Length) Find(int place)
         {
             var best = (From: 0, Length: 0);
@@ -140,7 +140,7 @@ public static class Packing
             var from = _newest[HashOf(place)];
             for (var tries = 0; tries < TriesMax && from >= 0 && place - from < Window; tries++)
             {
-                // Only one that also has the byte behind the best so far can be longer.
+                // A longer match must also match the byte just after the best match so far.
                 if (place + best.Length < _all.Length && _all[from + best.Length] == _all[place + best.Length]
                     && _all[from..].CommonPrefixLength(_all[place..]) is var length && length > best.Length)
                     best = (from, length);

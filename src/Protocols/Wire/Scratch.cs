@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace QuilActors.Protocols.Wire;
 
-/// <summary>A buffer each thread uses again for what is encoded, then hashed or copied, and forgotten.</summary>
+/// <summary>Thread-local reusable buffers for temporary encodings that are then hashed or copied.</summary>
 static class Scratch
 {
     const int FirstBytes = 1_024;
@@ -11,12 +11,12 @@ static class Scratch
     [ThreadStatic]
     static ArrayBufferWriter<byte>? _idle;
 
-    /// <summary>For who writes one thing into another.</summary>
+    /// <summary>For nested encodings.</summary>
     [ThreadStatic]
     static ArrayBufferWriter<byte>? _second;
 
-    /// <summary>An empty buffer, the caller's until <see cref="Return"/>; one that is never returned costs its
-    /// memory.</summary>
+    /// <summary>An empty buffer, owned by the caller until <see cref="Return"/>. Not returning it only costs a new
+    /// allocation.</summary>
     public static ArrayBufferWriter<byte> Rent()
     {
         var buffer = _idle ?? new ArrayBufferWriter<byte>(FirstBytes);
@@ -32,7 +32,7 @@ static class Scratch
         (_idle, _second) = (buffer, _idle);
     }
 
-    /// <summary>What was written, and the buffer returned.</summary>
+    /// <summary>Copies the written bytes and returns the buffer.</summary>
     public static byte[] Finish(ArrayBufferWriter<byte> buffer)
     {
         var bytes = buffer.WrittenSpan.ToArray();

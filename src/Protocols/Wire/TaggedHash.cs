@@ -3,8 +3,8 @@ using System.Text;
 
 namespace QuilActors.Protocols.Wire;
 
-/// <summary>H_t(x) = SHA-256(tag || x): the tag is its ASCII name, padded with zero bytes to 16. One purpose, one
-/// tag, so a hash made for one purpose never serves another.</summary>
+/// <summary>A domain-separated hash, H_t(x) = SHA-256(tag || x). The tag is an ASCII name, zero-padded to 16 bytes.
+/// Each purpose has its own tag.</summary>
 public sealed class TaggedHash
 {
     const int TagBytes = 16;
@@ -15,7 +15,7 @@ public sealed class TaggedHash
     public TaggedHash(string name)
     {
         if (name.Length is 0 or > TagBytes)
-            throw new ArgumentException($"a tag has 1 to {TagBytes} ASCII characters", nameof(name));
+            throw new ArgumentException($"a tag must have 1 to {TagBytes} ASCII characters", nameof(name));
         Name = name;
         Encoding.ASCII.GetBytes(name, _tag);
     }

@@ -37,10 +37,10 @@ public sealed class StreamSinkTests
     public void Bytes_behind_a_request_and_a_torn_request_are_reset()
     {
         new RequestSink(_stream, Entry(1000), _limits, _session).OnData([1, 5, 6]);
-        Assert.Equal("bytes behind the message", _stream.ResetReason);
+        Assert.Equal("trailing bytes after the message", _stream.ResetReason);
         var other = new FakeStream();
         new RequestSink(other, Entry(1000), _limits, _session).OnReadClosed();
-        Assert.Equal("closed before the message was whole", other.ResetReason);
+        Assert.Equal("closed before the message was complete", other.ResetReason);
         Assert.Empty(_session.Told);
     }
 
@@ -78,7 +78,7 @@ public sealed class StreamSinkTests
         var sink = new IdentifySink(_stream, isPush: true, _session);
         sink.OnData([5, 1]);
         sink.OnReadClosed();
-        Assert.Equal("closed before the message was whole", _stream.ResetReason);
+        Assert.Equal("closed before the message was complete", _stream.ResetReason);
         Assert.Empty(_session.Told);
     }
 
@@ -190,7 +190,7 @@ public sealed class StreamSinkTests
         var other = new byte[PingProtocol.PayloadBytes];
         other[^1] = 1;
         sink.OnData(other);
-        Assert.Equal("other bytes than the ping's", _stream.ResetReason);
+        Assert.Equal("the ping reply does not match the ping", _stream.ResetReason);
         Assert.Empty(_session.Told);
     }
 
