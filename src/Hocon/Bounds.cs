@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace QuilActors.Hocon;
 
-/// <summary>Writes bounds the way settings are written.</summary>
+/// <summary>Formats bounds for error messages, in the notation of settings.</summary>
 static class Bounds
 {
     static readonly (long Ticks, string Unit)[] Times =

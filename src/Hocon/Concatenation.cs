@@ -2,11 +2,10 @@ using System.Text;
 
 namespace QuilActors.Hocon;
 
-/// <summary>Joins the parts of a value that stand on one line: scalars to text, arrays to an array, objects merged.
-/// </summary>
+/// <summary>HOCON value concatenation: joins adjacent scalars or arrays, and merges adjacent objects.</summary>
 static class Concatenation
 {
-    /// <summary>At parse time: joins what is known, keeps the rest for the resolver.</summary>
+    /// <summary>Concatenates at parse time, or defers to the resolver if a part is a substitution.</summary>
     public static Node OfParts(List<Node> parts)
     {
         var real = parts.Where(static p => p is not BlankNode).ToList();
@@ -27,7 +26,7 @@ static class Concatenation
     public static ArrayNode Arrays(IEnumerable<Node> parts, Origin origin)
         => new(origin) { Items = [.. parts.SelectMany(static p => ((ArrayNode)p).Items)] };
 
-    /// <summary>Blanks count, what is undefined (null) is empty.</summary>
+    /// <summary>Concatenates scalars. Whitespace is kept; an undefined (null) part is empty.</summary>
     public static string Text(IEnumerable<Node?> parts)
     {
         var text = new StringBuilder();
@@ -36,8 +35,8 @@ static class Concatenation
         return text.ToString();
     }
 
-    /// <param name="real">The parts but for blanks.</param>
-    /// <param name="join">The place to name when the parts come from elsewhere; null for that of the part.</param>
+    /// <param name="real">The parts without whitespace.</param>
+    /// <param name="join">The origin to report for substituted parts; null to report the part's own.</param>
     /// <exception cref="HoconException">Parts of different kinds.</exception>
     public static void CheckKinds(List<Node> real, Origin? join)
     {
@@ -58,7 +57,7 @@ static class Concatenation
     static string Kind(Node part) => part switch
     {
         ArrayNode => "an array",
-        ScalarNode => "a text",
+        ScalarNode => "a string",
         _ => "an object",
     };
 }

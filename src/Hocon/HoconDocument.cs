@@ -8,9 +8,9 @@ public static class HoconDocument
 {
     /// <summary>Parses and resolves a text.</summary>
     /// <param name="text">HOCON or JSON.</param>
-    /// <param name="source">Names the text in messages. When it is an absolute path, relative includes are looked for
-    /// in its folder; else there are none.</param>
-    /// <param name="options">What the text may reach; null for everything.</param>
+    /// <param name="source">Names the text in messages. If it is an absolute path, relative includes resolve against
+    /// its folder; otherwise they are not found.</param>
+    /// <param name="options">What the text may access; null allows everything.</param>
     /// <returns>An object or an array.</returns>
     /// <exception cref="HoconException">The text is wrong or exceeds a limit.</exception>
     public static HoconValue Parse(string text, string source, HoconOptions? options = null)
@@ -22,7 +22,7 @@ public static class HoconDocument
     }
 
     /// <summary>Reads a file and what it includes.</summary>
-    /// <exception cref="HoconException">It is not there, wrong, an array, or exceeds a limit.</exception>
+    /// <exception cref="HoconException">The file is missing, invalid, an array, or exceeds a limit.</exception>
     public static HoconObject Load(string path, HoconOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(path);
@@ -56,7 +56,7 @@ public static class HoconDocument
     /// <summary>Writes a value as text that parses back to an equal tree.</summary>
     /// <param name="value">The tree.</param>
     /// <param name="origins">Adds the origin of each value as a comment.</param>
-    /// <param name="isHidden">Keys whose values are secret: <c>&lt;redacted&gt;</c> stands for them.</param>
+    /// <param name="isHidden">Selects secret keys, whose values are printed as <c>&lt;redacted&gt;</c>.</param>
     public static string Print(HoconValue value, bool origins = false, Predicate<string>? isHidden = null)
     {
         ArgumentNullException.ThrowIfNull(value);

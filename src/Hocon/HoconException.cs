@@ -1,7 +1,7 @@
 namespace QuilActors.Hocon;
 
-/// <summary>The only exception of the reader: where the text is wrong, what is wrong and what was expected. Its message
-/// is one line, <c>source:line:column: what</c>.</summary>
+/// <summary>A HOCON error; the parser throws no other exception. Its one-line message, <c>source:line:column: what</c>,
+/// says what is wrong and what was expected.</summary>
 public sealed class HoconException : Exception
 {
     internal HoconException(Origin origin, string what, Exception? cause = null)
@@ -11,9 +11,9 @@ public sealed class HoconException : Exception
         What = what;
     }
 
-    /// <summary>The place of the fault.</summary>
+    /// <summary>The location of the error.</summary>
     public Origin Origin { get; }
 
-    /// <summary>The message without the place.</summary>
+    /// <summary>The message without the location.</summary>
     public string What { get; }
 }

@@ -27,7 +27,7 @@ public sealed class HoconLayer
 
     internal HoconValue? Value { get; }
 
-    /// <summary>A file that must be there.</summary>
+    /// <summary>A file that must exist.</summary>
     public static HoconLayer OfFile(string path) => new(LayerKind.File, "", path);
 
     /// <summary>A text, e.g. an embedded one.</summary>
@@ -35,10 +35,10 @@ public sealed class HoconLayer
     /// <param name="source">Names it in messages; an absolute path also gives its relative includes a folder.</param>
     public static HoconLayer OfText(string text, string source) => new(LayerKind.Text, text, source);
 
-    /// <summary>A pair <c>path=value</c> of the command line. A value that starts with <c>[ { " $</c> is read as
-    /// HOCON, any other is one scalar as it stands. The n-th of a load has the origin <c>--set[n]</c>.</summary>
+    /// <summary>A <c>path=value</c> pair from the command line. A value that starts with <c>[ { " $</c> is parsed as
+    /// HOCON; any other is a literal scalar. The n-th pair has the origin <c>--set[n]</c>.</summary>
     public static HoconLayer OfSet(string pair) => new(LayerKind.Set, pair, "");
 
-    /// <summary>A resolved value, laid at a path; it keeps its origins.</summary>
+    /// <summary>A resolved value placed at a path. It keeps its origins.</summary>
     public static HoconLayer OfValue(string path, HoconValue value) => new(LayerKind.Value, path, path, value);
 }

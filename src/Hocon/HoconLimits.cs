@@ -1,6 +1,6 @@
 namespace QuilActors.Hocon;
 
-/// <summary>The limits of one load. What exceeds one is a <see cref="HoconException"/>.</summary>
+/// <summary>The limits of one load. Exceeding one throws a <see cref="HoconException"/>.</summary>
 public static class HoconLimits
 {
     /// <summary>UTF-8 bytes of one file or text.</summary>
@@ -12,8 +12,8 @@ public static class HoconLimits
     /// <summary>Files and texts of one load.</summary>
     public const int LoadFilesMax = 256;
 
-    /// <summary>Objects and arrays inside one another, the root and objects made by a path included; also in the
-    /// resolved tree, so that it can be printed and read again.</summary>
+    /// <summary>The nesting depth of objects and arrays, counting the root and objects implied by a path. It also
+    /// applies to the resolved tree, so that the tree can be printed and parsed again.</summary>
     public const int NestingMax = 64;
 
     /// <summary>Files that include one another in a chain, the first one not counted.</summary>

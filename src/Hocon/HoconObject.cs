@@ -20,8 +20,7 @@ public sealed class HoconObject : HoconValue
     /// <summary>The keys in first-seen order.</summary>
     public IReadOnlyList<string> Keys => _keys;
 
-    /// <summary>Whether a substitution anywhere in the settings asked for this key of their root, as for a template.
-    /// </summary>
+    /// <summary>Whether any substitution refers to this root key, for example as a template.</summary>
     public bool IsReferredTo(string key) => Referred.Contains(key);
 
     internal IReadOnlySet<string> Referred { get; init; } = FrozenSet<string>.Empty;

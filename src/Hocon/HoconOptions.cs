@@ -1,6 +1,6 @@
 namespace QuilActors.Hocon;
 
-/// <summary>What a text may reach.</summary>
+/// <summary>Controls what a document may access while it is loaded.</summary>
 public sealed record HoconOptions
 {
     internal static HoconOptions Default { get; } = new();
@@ -12,13 +12,13 @@ public sealed record HoconOptions
     /// <see cref="IOException"/> or <see cref="UnauthorizedAccessException"/> means that it cannot be read.</summary>
     public Func<string, byte[]?> ReadFile { get; init; } = ReadFromDisk;
 
-    /// <summary>False: <c>include</c> is an error (text from a stranger).</summary>
+    /// <summary>If false, <c>include</c> is an error. Turn it off for untrusted input.</summary>
     public bool AllowIncludes { get; init; } = true;
 
-    /// <summary>False: <c>${..}</c> and <c>+=</c> are errors (text from a stranger).</summary>
+    /// <summary>If false, <c>${..}</c> and <c>+=</c> are errors. Turn it off for untrusted input.</summary>
     public bool AllowSubstitutions { get; init; } = true;
 
-    // Never more than one byte over the limit, whatever the file's size: the caller refuses it then.
+    // Reads at most one byte past the limit, which is enough for the caller to reject an oversized file.
     static byte[]? ReadFromDisk(string path)
     {
         if (!File.Exists(path))

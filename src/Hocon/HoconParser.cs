@@ -1,12 +1,12 @@
 namespace QuilActors.Hocon;
 
-/// <summary>Where a text stands in a load.</summary>
+/// <summary>The include context of a text being parsed.</summary>
 /// <param name="Source">Names it in origins.</param>
-/// <param name="Folder">Absolute, where its relative includes are; null when it has none.</param>
+/// <param name="Folder">The absolute base folder for relative includes, or null.</param>
 /// <param name="Prefix">The path of its include point.</param>
 /// <param name="Level">The nesting at its include point.</param>
 /// <param name="Chain">The sources that led here, itself last.</param>
-/// <param name="InList">Included inside a list element, where no path leads to.</param>
+/// <param name="InList">Whether it is included inside a list element, which has no path.</param>
 sealed record TextPlace(string Source, string? Folder, string[] Prefix, int Level, string[] Chain, bool InList);
 
 /// <summary>Recursive descent over one text; included files are parsed by another instance. Recursion is bounded by
@@ -43,7 +43,7 @@ sealed class HoconParser(string text, TextPlace place, LoadSession session)
         return _at.AtEnd ? value : throw _at.Fault($"{_at.Shown} after the end of the value");
     }
 
-    /// <summary>Where a value stands: its path from this text's root and its container's nesting.</summary>
+    /// <summary>A value's path from this text's root, and its container's nesting depth.</summary>
     readonly record struct Context(string[] Path, int Level, bool InList)
     {
         public static Context Root(int level) => new([], level, InList: false);
@@ -98,7 +98,7 @@ sealed class HoconParser(string text, TextPlace place, LoadSession session)
         return false;
     }
 
-    // behindComma: on the same line, so that the comma may have been meant as a part of the value in front of it.
+    // behindComma: the field follows a comma on the same line, which may have been meant as part of the previous value.
     void ParseField(ObjectNode fields, Context context, bool behindComma)
     {
         if (_at.AtWord("include"))
@@ -119,12 +119,12 @@ sealed class HoconParser(string text, TextPlace place, LoadSession session)
                 + (behindComma ? MeantComma : ""));
         }
         if (_at.Here.Line > behindKey.Line && _at.AtField())
-            throw _at.Fault("a section needs braces: a { b = 1 }; blanks in front of a key mean nothing");
+            throw _at.Fault("a section needs braces: a { b = 1 }; indentation has no meaning");
         fields.Put(key, append ? ParseAppended(inner) : ParseValue(inner), keyOrigin);
     }
 
     const string MeantComma = "; the ',' in front of it ended a value: write decimals with a point, large numbers "
-        + "without separators, lists in [..], and quote a text with commas";
+        + "without separators, lists in [..], and quote a string that contains commas";
 
     // True for '+=', null for none.
     bool? Separator()
@@ -157,7 +157,7 @@ sealed class HoconParser(string text, TextPlace place, LoadSession session)
         if (context.InList || place.InList)
         {
             throw _at.Fault(
-                "'+=' is not supported inside a list element, where no path leads to; write the whole list");
+                "'+=' is not supported inside a list element; write the whole list");
         }
         var below = new SubstitutionNode(context.Path, place.Prefix, optional: true, place.InList, origin);
         var added = new ArrayNode(origin) { Items = [ParseValue(context with { InList = true })] };
@@ -227,7 +227,7 @@ sealed class HoconParser(string text, TextPlace place, LoadSession session)
         }
     }
 
-    /// <summary>The type of unquoted text that stands alone.</summary>
+    /// <summary>Infers the type of a single unquoted word.</summary>
     public static ScalarNode Unquoted(string word, Origin origin)
     {
         var kind = word switch

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace QuilActors.Hocon;
 
-/// <summary>Writes a tree, one value a line.</summary>
+/// <summary>Prints a tree as HOCON, one value per line.</summary>
 sealed class HoconPrinter(StringBuilder to, bool origins, Predicate<string>? isHidden)
 {
     const int SpacesPerLevel = 2;

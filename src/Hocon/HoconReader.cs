@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace QuilActors.Hocon;
 
-/// <summary>Reads the values of one object with their types and bounds. A fault is recorded in
-/// <see cref="SettingsProblems"/>, a placeholder is returned and reading goes on. A required key that is absent is a
-/// problem: defaults live in the lowest layer only. The <c>..OrNull</c> forms take an absent key or
-/// <c>null</c> as null.</summary>
+/// <summary>Reads typed, range-checked values from one object. On an error it records a problem in
+/// <see cref="SettingsProblems"/>, returns a placeholder and continues. A missing required key is an error, because
+/// defaults belong in the lowest layer. The <c>..OrNull</c> methods return null for a missing or <c>null</c>
+/// value.</summary>
 public sealed class HoconReader
 {
     readonly HoconObject? _fields;
@@ -17,7 +17,7 @@ public sealed class HoconReader
 
     /// <param name="tree">The resolved settings.</param>
     /// <param name="path">The section to read, e.g. <c>quil</c>.</param>
-    /// <param name="problems">Takes what is wrong.</param>
+    /// <param name="problems">Collects the errors.</param>
     public HoconReader(HoconObject tree, string path, SettingsProblems problems)
     {
         ArgumentNullException.ThrowIfNull(tree);
@@ -29,12 +29,12 @@ public sealed class HoconReader
         Origin = tree.Origin;
         _fields = tree.Find(path) as HoconObject;
         if (_fields is null)
-            problems.Add(tree.Origin, FullPath, null, "is missing or no object");
+            problems.Add(tree.Origin, FullPath, null, "is missing or is not an object");
         else
             Origin = _fields.Origin;
     }
 
-    // Without fields nothing is there, and that is no problem: a fault above was reported already.
+    // With null fields, missing keys are not reported: the parent has already reported the error.
     HoconReader(HoconObject? fields, string path, Origin origin, SettingsProblems problems)
     {
         _fields = fields;
@@ -46,7 +46,7 @@ public sealed class HoconReader
     /// <summary>The full path of this object.</summary>
     public string FullPath { get; }
 
-    /// <summary>The place of this object.</summary>
+    /// <summary>Where this object was written.</summary>
     public Origin Origin { get; }
 
     /// <summary>Whether the key is there and not null.</summary>
@@ -98,14 +98,14 @@ public sealed class HoconReader
     /// <summary>As <see cref="Bool"/>.</summary>
     public bool? BoolOrNull(string key) => BoolOf(Find(key), key);
 
-    /// <summary>A text; numbers and booleans as they are spelled.</summary>
-    public string Text(string key) => ScalarOf(Required(key), key, "a text")?.Text ?? "";
+    /// <summary>A string; numbers and booleans are returned as written.</summary>
+    public string Text(string key) => ScalarOf(Required(key), key, "a string")?.Text ?? "";
 
     /// <summary>As <see cref="Text"/>.</summary>
-    public string? TextOrNull(string key) => ScalarOf(Find(key), key, "a text")?.Text;
+    public string? TextOrNull(string key) => ScalarOf(Find(key), key, "a string")?.Text;
 
-    /// <summary>A member of an enumeration by its hyphenated name, whatever the case: <c>drop-oldest</c> for
-    /// <c>DropOldest</c>. A word may be cut short or go on: <c>warn</c> for <c>Warning</c>.</summary>
+    /// <summary>An enum member by its hyphenated, case-insensitive name: <c>drop-oldest</c> for <c>DropOldest</c>. A
+    /// unique prefix or extension also matches: <c>warn</c> for <c>Warning</c>.</summary>
     public TEnum OneOf<TEnum>(string key)
         where TEnum : struct, Enum
         => EnumOf<TEnum>(Required(key), key) ?? default;
@@ -115,8 +115,8 @@ public sealed class HoconReader
         where TEnum : struct, Enum
         => EnumOf<TEnum>(Find(key), key);
 
-    /// <summary>A path of the file system, absolute; a relative one refers to the folder of the file that wrote it, in
-    /// the environment and on the command line to the working directory, and <c>~/</c> to the user's home.</summary>
+    /// <summary>An absolute file path. A relative value resolves against the folder of its settings file, or against
+    /// the working directory if it came from the environment or command line. <c>~/</c> is the user's home.</summary>
     public string Path(string key) => PathOf(Required(key), key) ?? "";
 
     /// <summary>As <see cref="Path"/>.</summary>
@@ -169,11 +169,11 @@ public sealed class HoconReader
         return [.. (all._fields?.Keys ?? []).Select(name => (name, all.Section(all.Free(name), name)))];
     }
 
-    /// <summary>A value or section whose inside is free; null when it is absent.</summary>
+    /// <summary>A value or section whose contents are not validated; null if absent.</summary>
     public HoconValue? Raw(string key) => Find(key);
 
-    /// <summary>Turns the keys of this object that nobody asked for into problems. For a section of the root also the
-    /// keys beside it that are settings of this section, or its name misspelt.</summary>
+    /// <summary>Reports this object's unread keys as unknown. For a top-level section, also reports root keys that
+    /// belong inside it or misspell its name.</summary>
     public void Done()
     {
         foreach (var key in _root?.Keys ?? [])
@@ -239,7 +239,7 @@ public sealed class HoconReader
         return null;
     }
 
-    // A text or number, as it stands.
+    // Accepts a string or a number, but not a boolean.
     HoconScalar? NumericOf(HoconValue? value, string key, string kind)
     {
         var scalar = ScalarOf(value, key, kind);
@@ -361,7 +361,7 @@ public sealed class HoconReader
                 && !path.Contains("${", StringComparison.Ordinal))
             return System.IO.Path.GetFullPath(path, scalar.Origin.Folder);
         Wrong(scalar, key, path.Contains("${", StringComparison.Ordinal)
-            ? "quotes hide the substitution; close them before it: ${NAME}\"/folder\""
+            ? "substitutions are not expanded inside quotes; write ${NAME}\"/folder\""
             : "must be a path");
         return null;
     }
@@ -383,7 +383,7 @@ public sealed class HoconReader
     {
         if (value is not HoconArray items)
         {
-            return ScalarOf(value, key, "a list of texts")?.Text
+            return ScalarOf(value, key, "a list of strings")?.Text
                 .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).ToList();
         }
         var texts = new List<string>();
@@ -392,7 +392,7 @@ public sealed class HoconReader
             if (item is HoconScalar { Kind: not ScalarKind.Null } text)
                 texts.Add(text.Text.Trim());
             else
-                Wrong(item, key, "every element must be a text");
+                Wrong(item, key, "every element must be a string");
         }
         return texts;
     }

@@ -3,9 +3,8 @@ using System.Text;
 
 namespace QuilActors.Hocon;
 
-/// <summary>Makes the immutable tree of an unresolved one, which it leaves unchanged. Each substitution is evaluated
-/// once, in document order, and its result kept; while a field is evaluated, references back to it see only the values
-/// below on its stack.</summary>
+/// <summary>Resolves substitutions without modifying the parsed tree. Each is evaluated once, in document order, and
+/// cached. While a field is being evaluated, self-references see only its earlier values.</summary>
 sealed class HoconResolver(Node root, Func<string, string?> environment)
 {
     /// <summary>Fields under evaluation, with the index on their stack of the value being evaluated.</summary>
@@ -37,8 +36,8 @@ sealed class HoconResolver(Node root, Func<string, string?> environment)
         return result;
     }
 
-    /// <summary>The final value of a place; null for undefined.</summary>
-    /// <param name="place">The fields that stand for it, the top one first.</param>
+    /// <summary>The final value at a path; null if undefined.</summary>
+    /// <param name="place">The fields that define it, highest precedence first.</param>
     public Node? Evaluate(IEnumerable<Field> place)
     {
         List<ObjectNode>? layers = null;
@@ -74,8 +73,8 @@ sealed class HoconResolver(Node root, Func<string, string?> environment)
         return many.TopFirst;
     }
 
-    // The values that stand for a place, top first, ending at the first that is no object. Lazy: what is hidden by a
-    // scalar or array above is never evaluated.
+    // The values at a path, highest precedence first, up to the first non-object. Values overridden by a scalar or
+    // array are never evaluated.
     IEnumerable<Node> TopFirst(IEnumerable<Field> place)
     {
         foreach (var field in place)
@@ -176,7 +175,7 @@ sealed class HoconResolver(Node root, Func<string, string?> environment)
             ? "; in a file included inside a list element, substitutions are looked up from the root only"
             : "; define it or write ${?..} for an optional value");
 
-    // The paths from the last reference to the same place up to this one.
+    // Describes the reference cycle that ends at this substitution.
     string Ring(SubstitutionNode node)
     {
         var paths = _chain.ConvertAll(static s => s.Name);
@@ -229,12 +228,12 @@ sealed class HoconResolver(Node root, Func<string, string?> environment)
         if (bytes > HoconLimits.JoinedTextBytesMax)
         {
             throw new HoconException(
-                node.Origin, $"a joined text is larger than {HoconLimits.JoinedTextBytesMax} bytes");
+                node.Origin, $"a concatenated string is larger than {HoconLimits.JoinedTextBytesMax} bytes");
         }
         if ((_joinedBytes += bytes) > HoconLimits.JoinedTextsBytesMax)
         {
             throw new HoconException(
-                node.Origin, $"all joined texts are larger than {HoconLimits.JoinedTextsBytesMax} bytes");
+                node.Origin, $"the concatenated strings total more than {HoconLimits.JoinedTextsBytesMax} bytes");
         }
     }
 }

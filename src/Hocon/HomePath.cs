@@ -1,12 +1,12 @@
 namespace QuilActors.Hocon;
 
-/// <summary>The user's home folder in paths that no shell has read.</summary>
+/// <summary>Expands the user's home folder in paths that did not pass through a shell.</summary>
 public static class HomePath
 {
     static readonly string[] _names = ["~", "$HOME", "${HOME}"];
 
-    /// <summary>The path with the home folder for a leading <c>~</c>, <c>$HOME</c> or <c>${HOME}</c>. A file or folder
-    /// that really has such a name, below <paramref name="folder"/>, keeps it.</summary>
+    /// <summary>Expands a leading <c>~</c>, <c>$HOME</c> or <c>${HOME}</c>, unless the literal path exists under
+    /// <paramref name="folder"/>.</summary>
     public static string Expand(string path, string folder)
     {
         ArgumentNullException.ThrowIfNull(path);

@@ -3,7 +3,7 @@ namespace QuilActors.Hocon;
 /// <summary><c>include "f"</c>, <c>include file("f")</c>, either inside <c>required(..)</c>.</summary>
 readonly record struct IncludeStatement(string Name, bool Required)
 {
-    /// <summary>Reads the statement at the word <c>include</c> up to what separates it from the next field.</summary>
+    /// <summary>Parses the statement from the word <c>include</c> to the next field separator.</summary>
     public static IncludeStatement Read(Scanner at)
     {
         var start = at.Here;

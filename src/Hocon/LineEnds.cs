@@ -2,11 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace QuilActors.Hocon;
 
-/// <summary>Lines end with a line feed, with a carriage return before it, or, as on old Macs, with a carriage return
-/// alone.</summary>
+/// <summary>Normalises line endings, so that LF, CRLF and a lone CR all end a line.</summary>
 static partial class LineEnds
 {
-    /// <summary>The text with a line feed for each carriage return that stands alone; all places stay.</summary>
+    /// <summary>Replaces each lone CR with LF; offsets do not change.</summary>
     public static string Of(string text) => Alone().Replace(text, "\n");
 
     [GeneratedRegex("\r(?!\n)")]

@@ -11,13 +11,13 @@ sealed class LoadSession(HoconOptions options)
 
     public HoconOptions Options => options;
 
-    /// <summary>A file that must be there.</summary>
+    /// <summary>Parses a file that must exist.</summary>
     public Node ParseFile(string path)
     {
         var origin = new Origin(path, 1, 1);
         var full = FullPath(path, origin);
         var text = Read(full, path, origin)
-            ?? throw new HoconException(origin, "the file is not there");
+            ?? throw new HoconException(origin, "the file does not exist");
         return Parse(text, path, Path.GetDirectoryName(full));
     }
 
@@ -38,7 +38,7 @@ sealed class LoadSession(HoconOptions options)
             .ParseLoneValue(path);
     }
 
-    /// <summary>The objects an include stands for, lowest first; none when nothing is there.</summary>
+    /// <summary>The objects that an include loads, lowest precedence first; empty if no file is found.</summary>
     public IEnumerable<ObjectNode> Include(
         IncludeStatement statement, Origin origin, TextPlace from, TextPlace inner)
     {
@@ -66,8 +66,8 @@ sealed class LoadSession(HoconOptions options)
         }
         if (statement.Required && !found)
         {
-            var where = from.Folder is null ? "; this text has no folder that it could be in" : $" in {from.Folder}";
-            throw new HoconException(origin, $"the required file {statement.Name} is not there{where}");
+            var where = from.Folder is null ? "; this text has no folder to search" : $" in {from.Folder}";
+            throw new HoconException(origin, $"the required file {statement.Name} was not found{where}");
         }
     }
 
@@ -96,7 +96,7 @@ sealed class LoadSession(HoconOptions options)
     static string FullPath(string path, Origin origin)
     {
         if (path.Length == 0 || path.Contains('\0', StringComparison.Ordinal))
-            throw new HoconException(origin, "the name of the file is empty or holds U+0000");
+            throw new HoconException(origin, "the file name is empty or contains U+0000");
         return Path.GetFullPath(path);
     }
 

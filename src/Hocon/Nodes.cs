@@ -6,7 +6,7 @@ abstract class Node(Origin origin)
 {
     public Origin Origin { get; } = origin;
 
-    /// <summary>A value that is known only when all layers are there.</summary>
+    /// <summary>Whether the value can be computed only after all layers are merged.</summary>
     public bool IsLazy => this is SubstitutionNode or JoinNode;
 }
 
@@ -16,7 +16,7 @@ sealed class ScalarNode(ScalarKind kind, string text, Origin origin) : Node(orig
     public string Text { get; } = text;
 }
 
-/// <summary>Blanks between two parts of a concatenation; they count only between scalars.</summary>
+/// <summary>Whitespace between two parts of a concatenation; significant only between scalars.</summary>
 sealed class BlankNode(string text, Origin origin) : Node(origin)
 {
     public string Text { get; } = text;
@@ -48,7 +48,7 @@ sealed class JoinNode(List<Node> parts, Origin origin) : Node(origin)
     public List<Node> Parts { get; } = parts;
 }
 
-/// <summary>An object seen as layers, top first: the result of merging what only the resolver knows.</summary>
+/// <summary>Objects merged during resolution, kept as layers with the highest precedence first.</summary>
 sealed class LayeredNode(List<ObjectNode> topFirst, Origin origin) : Node(origin)
 {
     public List<ObjectNode> TopFirst { get; } = topFirst;

@@ -3,13 +3,13 @@ using System.Text.RegularExpressions;
 
 namespace QuilActors.Hocon;
 
-/// <summary>Numbers as settings spell them, exact to 28 digits.</summary>
+/// <summary>Parses the numbers in settings, exact to 28 digits.</summary>
 static partial class Numbers
 {
     /// <summary>Whether the whole text is a number of the JSON grammar.</summary>
     public static bool IsJson(ReadOnlySpan<char> text) => Json().IsMatch(text);
 
-    /// <summary>The characters of the number that the text begins with; 0 for none, or one that is too long.</summary>
+    /// <summary>The length of the leading number; 0 if there is none or it is too long.</summary>
     public static int LengthOf(ReadOnlySpan<char> text)
     {
         var length = 0;
@@ -34,7 +34,7 @@ static partial class Numbers
         }
     }
 
-    /// <summary>The number as it is when it is whole.</summary>
+    /// <summary>Parses a number that must be an integer.</summary>
     public static bool TryWhole(ReadOnlySpan<char> number, out long whole)
         => TryScale(number, 1, out whole) && Parse(number) == whole;
 

@@ -2,11 +2,10 @@ using System.Text;
 
 namespace QuilActors.Hocon;
 
-/// <summary>Paths: elements between dots, parts of an element in quotes where needed.</summary>
+/// <summary>Parses and prints dot-separated key paths, with quotes where needed.</summary>
 static class PathText
 {
-    /// <summary>Reads a path up to what cannot belong to it; blanks around it are dropped, blanks between its parts
-    /// belong to their element.</summary>
+    /// <summary>Reads a path. Surrounding whitespace is dropped; inner whitespace belongs to its element.</summary>
     public static string[] Read(Scanner at)
     {
         var elements = new List<string>(4);

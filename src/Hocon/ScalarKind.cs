@@ -6,12 +6,12 @@ public enum ScalarKind
     /// <summary>Quoted, unquoted or joined text.</summary>
     Text,
 
-    /// <summary>A JSON number that stood alone without quotes.</summary>
+    /// <summary>An unquoted JSON number outside a concatenation.</summary>
     Number,
 
-    /// <summary><c>true</c> or <c>false</c> that stood alone without quotes.</summary>
+    /// <summary>An unquoted <c>true</c> or <c>false</c> outside a concatenation.</summary>
     Boolean,
 
-    /// <summary><c>null</c> that stood alone without quotes.</summary>
+    /// <summary>An unquoted <c>null</c> outside a concatenation.</summary>
     Null,
 }

@@ -3,8 +3,7 @@ using System.Text;
 
 namespace QuilActors.Hocon;
 
-/// <summary>A cursor over a text that knows its line and column and reads blanks, comments, quoted and unquoted
-/// text.</summary>
+/// <summary>The HOCON lexer: reads whitespace, comments and strings, and tracks line and column.</summary>
 sealed class Scanner(string text, string source)
 {
     const string Forbidden = "$\"{}[]:=,+#`^?!@*&\\";
@@ -83,7 +82,7 @@ sealed class Scanner(string text, string source)
         return newLine;
     }
 
-    /// <summary>Moves behind a word when it stands here.</summary>
+    /// <summary>Consumes the word if it is at the cursor.</summary>
     public bool Take(string word)
     {
         if (!StartsWith(word))
@@ -105,7 +104,7 @@ sealed class Scanner(string text, string source)
             || (c == '/' && end + 1 < text.Length && text[end + 1] == '/');
     }
 
-    /// <summary>Whether a word with a separator behind it stands here, as a key has it and no value.</summary>
+    /// <summary>Whether the cursor is at a word followed by a separator, which indicates a key.</summary>
     public bool AtField()
     {
         var end = _at;
@@ -133,7 +132,7 @@ sealed class Scanner(string text, string source)
         }
         RefuseGluedComment(start, inPath);
         if (!inPath && _at > start && text[_at - 1] == ';' && EndsLine())
-            throw Fault("a value does not end with ';'; leave it out, or quote the value");
+            throw Fault("a value must not end with ';'; remove it, or quote the value");
         if (plus >= 0 && !Numbers.IsJson(text.AsSpan(start, _at - start)))
             _at = plus;
         if (plus == _at || start == _at)
@@ -145,7 +144,7 @@ sealed class Scanner(string text, string source)
         return text[start.._at];
     }
 
-    // What follows a sign without a blank on either side may be meant as text: node#1, /srv//quil.
+    // A comment marker with no space on either side was probably meant as text: node#1, /srv//quil.
     void RefuseGluedComment(int start, bool inPath)
     {
         if (_at == start || !AtComment)
@@ -155,7 +154,7 @@ sealed class Scanner(string text, string source)
         if (behind < text.Length && text[behind] != '\n' && !IsBlank(text[behind]))
         {
             throw Fault($"'{sign}' begins a comment; quote the {(inPath ? "key" : "value")} that holds it, "
-                + "or put a blank in front of the comment");
+                + "or put a space before the comment");
         }
     }
 
@@ -165,11 +164,11 @@ sealed class Scanner(string text, string source)
         return rest.Length == 0 || rest[0] is '\n' or '}' or '#';
     }
 
-    /// <summary>Refuses a text that begins with quotes of a word processor or with an apostrophe.</summary>
+    /// <summary>Rejects a leading typographic quote or apostrophe.</summary>
     public void RefuseOtherQuotes()
     {
         if (!AtEnd && OtherQuotes.Contains(Current, StringComparison.Ordinal))
-            throw Fault($"{Shown} does not quote here; write '\"' around the text");
+            throw Fault($"{Shown} is not a valid quote character; write '\"' around the text");
     }
 
     /// <summary>A JSON string or raw text between triple quotes.</summary>

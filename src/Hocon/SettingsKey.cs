@@ -37,8 +37,8 @@ static class SettingsKey
         return text.ToString();
     }
 
-    /// <summary>The name that a word means: itself, whatever the case, or the only one of which the word is the
-    /// beginning or that begins the word. -1 for none.</summary>
+    /// <summary>Finds a name, ignoring case: an exact match, or the only name such that one is a prefix of the other.
+    /// Returns -1 if there is none.</summary>
     public static int IndexOf(string[] names, string word)
     {
         var exact = Array.FindIndex(names, n => n.Equals(word, StringComparison.OrdinalIgnoreCase));

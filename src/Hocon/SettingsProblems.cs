@@ -1,6 +1,6 @@
 namespace QuilActors.Hocon;
 
-/// <summary>Collects what is wrong while settings are read, so that one run reports all of it.</summary>
+/// <summary>Collects settings errors, so that one run reports all of them.</summary>
 public sealed class SettingsProblems
 {
     const int PlacesShownMax = 3;
@@ -23,8 +23,8 @@ public sealed class SettingsProblems
             .ThenBy(p => p.Origin.Line)
             .ThenBy(p => p.Origin.Column)];
 
-    /// <summary>Adds a relation that does not hold, e.g. <c>must be at least quil.blossomsub.mesh.low</c>. The place is
-    /// that of the value read at the path.</summary>
+    /// <summary>Reports a violated constraint between settings, e.g. <c>must be at least quil.blossomsub.mesh.low</c>,
+    /// at the origin of the value at the path.</summary>
     public void Add(string path, string message)
     {
         var (origin, value) = _read.GetValueOrDefault(path, (new Origin(path, 1, 1), null));
@@ -41,7 +41,7 @@ public sealed class SettingsProblems
     internal void Add(Origin origin, string path, string? value, string message)
         => _found.Add(new SettingsProblem(origin, path, value, message));
 
-    /// <summary>A key beside a section of the root: free, unless it is meant to be read.</summary>
+    /// <summary>Reports a root key outside the section only if it looks like a misplaced setting.</summary>
     internal void AddBeside(string section, string key, Origin origin)
     {
         string[] below = [.. _known.Where(k => k.Key.Equals(key.Split('.')[^1], StringComparison.OrdinalIgnoreCase))
@@ -51,7 +51,7 @@ public sealed class SettingsProblems
         if (key.StartsWith(section + '.', StringComparison.OrdinalIgnoreCase))
             Add(origin, Join("", key), null, $"is not read: write {key.ToLowerInvariant()} without quotes");
         else if (below.Length > 0)
-            Add(origin, Join("", key), null, $"is not read: it stands below {section}: {string.Join(" or ", below)}");
+            Add(origin, Join("", key), null, $"is not read: it belongs under {section}: {string.Join(" or ", below)}");
         else if (Spelling.Nearest(key, [section]) is not null)
             Add(origin, Join("", key), null, $"is not read; did you mean \"{section}\"?");
     }

@@ -1,6 +1,6 @@
 namespace QuilActors.Hocon;
 
-/// <summary>Finds what was meant by a misspelt key.</summary>
+/// <summary>Suggests corrections for misspelt keys.</summary>
 public static class Spelling
 {
     const int WordCharsMax = 64;
@@ -13,7 +13,7 @@ public static class Spelling
         string? nearest = null;
         foreach (var candidate in known.Order(StringComparer.Ordinal))
         {
-            // A word wholly unlike a short one is no suggestion although it is near: "x" for "os".
+            // Short words are close even with nothing in common, but "x" should not suggest "os".
             if (word.Length > WordCharsMax || candidate.Length > WordCharsMax)
                 continue;
             var distance = Distance(word.ToLowerInvariant(), candidate.ToLowerInvariant());
@@ -25,8 +25,7 @@ public static class Spelling
         return nearest;
     }
 
-    /// <summary>Insertions, deletions, replacements and swaps of neighbours that lead from one word to the other
-    /// (Damerau and Levenshtein, each place edited once).</summary>
+    /// <summary>The restricted Damerau-Levenshtein (optimal string alignment) distance.</summary>
     public static int Distance(string from, string to)
     {
         var d = new int[from.Length + 1, to.Length + 1];

@@ -1,7 +1,7 @@
 namespace QuilActors.Hocon;
 
-/// <summary>Durations in nanoseconds and sizes in bytes: optional blanks around number and unit, units in any case,
-/// exact decimal arithmetic, rounded to the nearest.</summary>
+/// <summary>Parses durations to nanoseconds and sizes to bytes, with exact decimal arithmetic rounded to the nearest
+/// integer. Whitespace is optional and units are case-insensitive.</summary>
 public static class Units
 {
     internal const string DurationNames = "ns, us, ms, s, m, h, d or their long names";
@@ -57,7 +57,7 @@ public static class Units
         return text;
     }
 
-    // 'M' alone is no minute: as a size it is a million.
+    // 'M' is not accepted for minutes, because in a size it means mega.
     static decimal? DurationUnit(string name) => (name == "M" ? name : name.ToLowerInvariant()) switch
     {
         "ns" or "nano" or "nanos" or "nanosecond" or "nanoseconds" => 1,

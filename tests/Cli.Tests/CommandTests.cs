@@ -71,7 +71,7 @@ public sealed class CommandTests
         "the settings are valid\n")]
     [InlineData("", 0, "nothing is set: the defaults apply\n")]
     [InlineData("mine { a = 1 }", 0, "not read: 'mine' in FILE:1:1; settings belong under quil\n")]
-    [InlineData("p2p { peers-max = 64 }", 2, "FILE:1:1  p2p  is not read: it stands below quil: quil.p2p\n")]
+    [InlineData("p2p { peers-max = 64 }", 2, "FILE:1:1  p2p  is not read: it belongs under quil: quil.p2p\n")]
     [InlineData("QUIL { P2P { Peers-Max = 64 } }", 2, "FILE:1:1  QUIL  is not read; did you mean \"quil\"?\n")]
     [InlineData("quil.P2P.Peers-Max = 64", 2, "did you mean \"p2p\"?\n")]
     [InlineData("quil.blossomsub.gossip-factor = 0,25", 2, "FILE:1:37: the end of the text where")]

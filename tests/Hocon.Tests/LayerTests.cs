@@ -78,7 +78,7 @@ public sealed class LayerTests
     public void A_file_that_is_not_there_is_an_error_and_no_layers_are_empty()
     {
         var e = Assert.Throws<HoconException>(() => Load(HoconLayer.OfFile("/nowhere/x.conf")));
-        Assert.Equal("/nowhere/x.conf:1:1: the file is not there", e.Message);
+        Assert.Equal("/nowhere/x.conf:1:1: the file does not exist", e.Message);
         Assert.Equal(0, Load().Count);
     }
 

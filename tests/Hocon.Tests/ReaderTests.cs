@@ -151,8 +151,8 @@ public sealed class ReaderTests
         Assert.Equal(
         [
             "node.conf:2:1 QUIL is not read; did you mean \"quil\"?",
-            "node.conf:3:1 node is not read: it stands below quil: quil.node",
-            "node.conf:4:1 name is not read: it stands below quil: quil.node.name",
+            "node.conf:3:1 node is not read: it belongs under quil: quil.node",
+            "node.conf:4:1 name is not read: it belongs under quil: quil.node.name",
             "node.conf:5:1 \"quil.node.name\" is not read: write quil.node.name without quotes",
         ], Problems);
     }
@@ -177,7 +177,7 @@ public sealed class ReaderTests
         c.OneOf<Full>("e");
         Assert.Equal(
         [
-            "must be a text", "must be a text", "every element must be a text", "every element must be a text",
+            "must be a string", "must be a string", "every element must be a string", "every element must be a string",
             "must be a section in braces", "must be one of drop-oldest, refuse",
         ], _problems.All().Select(static p => p.Message));
     }
@@ -283,7 +283,7 @@ public sealed class ReaderTests
         Assert.Equal(Path.Combine(folder, "~", "data"), Read("quil.data = ~/data", source).Path("data"));
         Assert.False(_problems.Any);
         Read("quil.data = \"${ELSE}/data\"", source).Path("data");
-        Assert.StartsWith("quotes hide the substitution", Assert.Single(_problems.All()).Message,
+        Assert.StartsWith("substitutions are not expanded inside quotes", Assert.Single(_problems.All()).Message,
             StringComparison.Ordinal);
         Directory.Delete(folder, recursive: true);
     }

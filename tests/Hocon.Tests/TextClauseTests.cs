@@ -217,12 +217,12 @@ public sealed class S07_Unquoted_text
             StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("a : \u201cn7\u201d", 1, 5, "does not quote")]
-    [InlineData("a : 'n7'", 1, 5, "does not quote")]
-    [InlineData("a : [\u201en7\u201c]", 1, 6, "does not quote")]
-    [InlineData("\u00aba\u00bb : 1", 1, 1, "does not quote")]
-    [InlineData("a : /srv/quil;\n", 1, 15, "does not end with ';'")]
-    [InlineData("a { b : 1; } # c", 1, 11, "does not end with ';'")]
+    [InlineData("a : \u201cn7\u201d", 1, 5, "is not a valid quote")]
+    [InlineData("a : 'n7'", 1, 5, "is not a valid quote")]
+    [InlineData("a : [\u201en7\u201c]", 1, 6, "is not a valid quote")]
+    [InlineData("\u00aba\u00bb : 1", 1, 1, "is not a valid quote")]
+    [InlineData("a : /srv/quil;\n", 1, 15, "must not end with ';'")]
+    [InlineData("a { b : 1; } # c", 1, 11, "must not end with ';'")]
     public void S7_signs_of_other_languages_are_named(string text, int line, int column, string what)
         => Assert.Contains(what, Trees.Refused(text, line, column), StringComparison.Ordinal);
 
