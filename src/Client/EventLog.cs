@@ -5,12 +5,12 @@ using QuilActors.Protocols.Hypergraph.Schemas;
 
 namespace QuilActors.Client;
 
-/// <param name="Position">From 1.</param>
+/// <param name="Position">1-based.</param>
 /// <param name="Time">By the clock of the node that stored it.</param>
 public sealed record LoggedEvent(long Position, DateTimeOffset Time, string Value);
 
-/// <summary>Texts in one order for all writers and readers. Who reads on behind the last position that it saw misses no
-/// event whose append has succeeded, and sees none twice.</summary>
+/// <summary>A totally ordered, append-only log of strings. A reader that resumes after the last position it saw gets
+/// every successfully appended event exactly once.</summary>
 public sealed class EventLog
 {
     const int PagePositions = 500;
@@ -32,7 +32,7 @@ public sealed class EventLog
     public async Task<long> AppendAsync(string value, CancellationToken cancel = default)
         => (await AppendAsync([value], cancel))[0];
 
-    /// <summary>All are checked first. Many are stored in parts, between which other writers may append.</summary>
+    /// <summary>Validates all values, then appends them in batches. Other writers may append between batches.</summary>
     /// <returns>Their positions.</returns>
     public async Task<List<long>> AppendAsync(IEnumerable<string> values, CancellationToken cancel = default)
     {
@@ -47,7 +47,7 @@ public sealed class EventLog
         return positions;
     }
 
-    /// <summary>Those from a position on that were there when it was called.</summary>
+    /// <summary>Reads from a position to the end of the log as it was when reading began.</summary>
     public async IAsyncEnumerable<LoggedEvent> ReadAsync(
         long from = 1, [EnumeratorCancellation] CancellationToken cancel = default)
     {
@@ -77,14 +77,14 @@ public sealed class EventLog
         var storing = _graph.UpdateAsync(
             $"{_graph.With}INSERT {{\n{events}}} WHERE {{ {_turns.During(turn)} BIND(NOW() AS ?now) }}");
         await ((Task)storing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        // Also after a failure the positions are used up: some of the statements may arrive yet.
+        // The positions are consumed even after a failure, because some of the statements may still arrive.
         var isInTime = await _turns.EndAsync(turn, last + values.Count);
         await storing;
         if (!isInTime)
         {
             throw new GraphException(GraphFault.Unavailable,
-                $"the append to {TermText.Prefixed(_class)} took so long that another writer went on",
-                $"its events may be stored, from position {last + 1}; look, or append them again");
+                $"the append to {TermText.Prefixed(_class)} took so long that another writer took over",
+                $"its events may be stored from position {last + 1}; read the log to check, or append them again");
         }
     }
 }

@@ -6,11 +6,11 @@ using QuilActors.Storage.Sparql;
 
 namespace QuilActors.Client;
 
-/// <summary>One graph of a node or in memory: its records, keys and logs. All is done in SPARQL, so each refusal is a
-/// <see cref="GraphException"/>. It may be used by several tasks at once.</summary>
+/// <summary>The client for one RDF graph, on a node or in memory: records, key-value stores and event logs. Every
+/// operation runs as SPARQL and reports errors as a <see cref="GraphException"/>. Thread-safe.</summary>
 public sealed class Graph : IDisposable
 {
-    /// <summary>Of the statements in one update; well below the budget of a text.</summary>
+    /// <summary>The target size of the statements in one update; well below the request size limit.</summary>
     internal const int PartBytesMax = 128 << 10;
 
     readonly ISparqlEndpoint _endpoint;
@@ -21,20 +21,20 @@ public sealed class Graph : IDisposable
 
     Graph(ISparqlEndpoint endpoint, Term name) => (_endpoint, _name) = (endpoint, name);
 
-    /// <summary>Between SELECT and WHERE.</summary>
+    /// <summary>The FROM clause, placed between SELECT and WHERE.</summary>
     internal string From => _name is null ? "" : $"FROM {_name} ";
 
-    /// <summary>Before an operation of an update.</summary>
+    /// <summary>The WITH clause, placed before each update operation.</summary>
     internal string With => _name is null ? "" : $"WITH {_name} ";
 
-    /// <summary>Empty at first.</summary>
+    /// <summary>Creates an empty in-memory graph.</summary>
     public static Graph InMemory(QueryLimits? limits = null) => new(new MemoryEndpoint(limits ?? new QueryLimits()));
 
     /// <param name="node">Its admin port, like <c>http://127.0.0.1:8601</c>.</param>
     /// <param name="token">The content of its file <c>admin.token</c>.</param>
     public static Graph Connect(Uri node, string token) => new(new HttpEndpoint(node, token));
 
-    /// <summary>Another graph of the same place. It ends with this one.</summary>
+    /// <summary>A named graph on the same endpoint, usable until the default graph is disposed.</summary>
     public Graph Named(string iri) => new(_endpoint, Iris.Named(iri));
 
     /// <summary>The records of that class that have all required fields.</summary>
@@ -48,8 +48,8 @@ public sealed class Graph : IDisposable
 
     public Task StoreAsync(IRecord record, CancellationToken cancel = default) => StoreAsync([record], cancel);
 
-    /// <summary>Each takes the place of what was said of the fields of its type; all else that is said of it stays. All
-    /// are checked before the first is stored.</summary>
+    /// <summary>Upserts records: replaces the fields that each record's type declares and keeps all other statements
+    /// about it. All records are validated before the first is stored.</summary>
     public async Task StoreAsync(IEnumerable<IRecord> records, CancellationToken cancel = default)
     {
         var byClass = records.Reverse().DistinctBy(static record => (record.GetType(), record.Iri))
@@ -68,7 +68,7 @@ public sealed class Graph : IDisposable
 
     public Task RemoveAsync(IRecord record, CancellationToken cancel = default) => RemoveAsync([record.Iri], cancel);
 
-    /// <summary>Deletes all that is said of each. References to them stay.</summary>
+    /// <summary>Deletes all statements about these records. References to them remain.</summary>
     public async Task RemoveAsync(IEnumerable<string> iris, CancellationToken cancel = default)
     {
         foreach (var part in Parts(iris.Select(RecordShape.IriOf).ToList(), static iri => iri.Text))
@@ -77,10 +77,10 @@ public sealed class Graph : IDisposable
 
     public KeyValues KeyValues(string store) => new(this, store);
 
-    /// <param name="time">For waiting while others append.</param>
+    /// <param name="time">The clock used to wait for other writers.</param>
     public EventLog EventLog(string name, TimeProvider? time = null) => new(this, name, time ?? TimeProvider.System);
 
-    /// <summary>SPARQL as it is written: it names its graphs itself.</summary>
+    /// <summary>Runs SPARQL unchanged; the text must name its own graphs.</summary>
     public Task<List<Term?[]>> SelectAsync(string query, CancellationToken cancel = default)
         => _endpoint.SelectAsync(query, cancel);
 
@@ -94,15 +94,15 @@ public sealed class Graph : IDisposable
             _endpoint.Dispose();
     }
 
-    /// <summary>As a template has them.</summary>
-    /// <exception cref="GraphException">No node would store one.</exception>
+    /// <summary>Formats statements for an update template.</summary>
+    /// <exception cref="GraphException">A node would refuse one of them.</exception>
     internal static string TextOf(params IEnumerable<Quad> quads) => string.Concat(quads.Select(static quad =>
     {
         Statements.RequireStorable(quad);
         return $"{quad}\n";
     }));
 
-    /// <summary>As many as go into one update, each time.</summary>
+    /// <summary>Splits items into batches that each fit one update.</summary>
     internal static IEnumerable<List<T>> Parts<T>(IEnumerable<T> items, Func<T, string> text, int most = 10_000)
     {
         var (part, bytes) = (new List<T>(), 0);

@@ -4,8 +4,8 @@ using QuilActors.Protocols.Hypergraph.Schemas;
 
 namespace QuilActors.Client;
 
-/// <summary>Texts by their keys. Each put is an entry of its own, and deletes the entries that it saw. With one
-/// statement for a key, two puts through different nodes could each delete the value of the other.</summary>
+/// <summary>A key-value store of strings. Each put creates a new entry and deletes the entries it observed. With one
+/// statement per key, concurrent puts through different nodes could delete each other's values.</summary>
 public sealed class KeyValues
 {
     static readonly Term Key = DataNames.Word("_key"), Version = DataNames.Word("_version");
@@ -16,11 +16,11 @@ public sealed class KeyValues
 
     internal KeyValues(Graph graph, string name) => (_graph, _name, _class) = (graph, name, ModelWords.ClassOf(name));
 
-    /// <summary>Null where it has none. Of puts that did not see each other all readers take the same.</summary>
+    /// <summary>Returns null for a missing key. After concurrent puts, all readers pick the same value.</summary>
     public async Task<string?> GetAsync(string key, CancellationToken cancel = default)
     {
         var query = $"SELECT ?value {_graph.From}WHERE {{ {Entries(key)} }} ORDER BY DESC(?version) DESC(?e) LIMIT 1";
-        // Shards catch up one by one, so a query beside a put may see its deletes and not yet its inserts.
+        // Shards catch up one by one, so a query concurrent with a put may see its deletes before its inserts.
         return ((await _graph.SelectAsync(query, cancel)).FirstOrDefault()
             ?? (await _graph.SelectAsync(query, cancel)).FirstOrDefault())?[0]!.Text;
     }
@@ -44,13 +44,13 @@ public sealed class KeyValues
         => (await _graph.UpdateAsync(
             $"{_graph.With}DELETE {{ ?e ?p ?o }} WHERE {{ {Entries(key)} ?e ?p ?o }}", cancel)).Deleted > 0;
 
-    /// <summary>In ordinal order.</summary>
+    /// <summary>Lists the keys with this prefix in ordinal order.</summary>
     public async Task<List<string>> KeysAsync(string prefix = "", CancellationToken cancel = default)
         => [.. (await _graph.SelectAsync($"SELECT ?key {_graph.From}WHERE {{ {Entries(null)} "
                 + $"FILTER(STRSTARTS(?key, {FieldValues.Text(prefix)})) }}", cancel))
             .Select(static row => row[0]!.Text).Distinct().Order(StringComparer.Ordinal)];
 
-    /// <summary>Those of which all statements have arrived.</summary>
+    /// <summary>A pattern that matches the entries whose statements have all arrived.</summary>
     string Entries(string? key) => $"?e {Key} {(key is null ? "?key" : FieldValues.Text(key))} ; a {_class} ; "
         + $"{Version} ?version ; {ModelWords.Value} ?value .";
 }

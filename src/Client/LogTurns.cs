@@ -3,29 +3,29 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Client;
 
-/// <summary>Lets one writer at a time append to a log, through whichever node. A writer says that it is its turn, and
-/// then looks: since a query sees all that was acknowledged, of two that both say so at least one sees the other, and
-/// steps back.</summary>
+/// <summary>A distributed lock for appending to an event log through any node. A writer inserts a lock statement (a
+/// "turn") and then reads. Queries see all acknowledged writes, so of two competing writers at least one sees the other
+/// and backs off.</summary>
 /// <param name="log">The subject of these statements.</param>
 sealed class LogTurns(Graph graph, Term log, TimeProvider time)
 {
-    /// <summary>A turn has the positions from the last one to so many behind it.</summary>
+    /// <summary>How many positions after the last one the lock holder may use.</summary>
     public const int EventsMax = 250;
 
     const int PauseMillisecondsMax = 250;
 
-    /// <summary>A writer whose turn changes nothing for so long is taken for dead.</summary>
+    /// <summary>A lock holder that makes no progress for this long is presumed dead.</summary>
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     static readonly Term Turn = DataNames.Word("_turn"), Last = DataNames.Word("_last");
 
-    /// <summary>The position up to which nothing is being appended any more.</summary>
+    /// <summary>The position up to which all appends have finished.</summary>
     public async Task<long> LastAsync(CancellationToken cancel)
-        // Shards catch up one by one, so a query beside an update may see its deletes and not yet its inserts.
+        // Shards catch up one by one, so a concurrent query may see an update's deletes before its inserts.
         => (await LookAsync(cancel)).Last is > 0 and var last ? last : (await LookAsync(cancel)).Last;
 
-    /// <summary>Waits for a turn.</summary>
-    /// <returns>Its name, and the position after which it may write.</returns>
+    /// <summary>Acquires the lock, waiting if necessary.</summary>
+    /// <returns>The lock token, and the position after which its holder may write.</returns>
     public async Task<(Term Turn, long Last)> BeginAsync(CancellationToken cancel)
     {
         var (watched, since) = ("", time.GetTimestamp());
@@ -50,17 +50,17 @@ sealed class LogTurns(Graph graph, Term log, TimeProvider time)
         }
     }
 
-    /// <summary>Matches while the turn lasts.</summary>
+    /// <summary>A pattern that matches while the lock is held.</summary>
     public string During(Term turn) => $"{log} {Turn} {turn} .";
 
-    /// <summary>The new last position is stored before the turn is deleted, as in each update.</summary>
-    /// <returns>False where another writer has ended it.</returns>
+    /// <summary>Releases the lock. Updates insert before they delete, so the new position is stored first.</summary>
+    /// <returns>False if another writer has broken the lock.</returns>
     public async Task<bool> EndAsync(Term turn, long last) => (await graph.UpdateAsync($$"""
         {{graph.With}}DELETE { {{During(turn)}} {{log}} {{Last}} ?before } INSERT { {{log}} {{Last}} {{last}} }
         WHERE { {{During(turn)}} OPTIONAL { {{log}} {{Last}} ?before FILTER(?before < {{last}}) } }
         """)).Inserted > 0;
 
-    // Not cancelled: that would leave a turn behind.
+    // Not cancellable: cancelling could leave the lock held.
     async Task<(Term Turn, long Last)?> TryBeginAsync()
     {
         var turn = Term.Literal(ModelWords.Unique());
@@ -68,7 +68,7 @@ sealed class LogTurns(Graph graph, Term log, TimeProvider time)
             $"{graph.With}INSERT {{ {During(turn)} }} WHERE {{ FILTER NOT EXISTS {{ {log} {Turn} ?any }} }}"))
             .Inserted == 0)
             return null;
-        // Only a query that begins after the turn before is seen to be gone is sure to see its last position.
+        // Read twice: only a query that starts after the previous lock is seen gone is sure to see its last position.
         if ((await LookAsync(CancellationToken.None)).Turns is [var only] && only.Equals(turn))
             return (turn, (await LookAsync(CancellationToken.None)).Last);
         await graph.UpdateAsync($"{graph.With}DELETE {{ {During(turn)} }} WHERE {{}}");

@@ -4,8 +4,8 @@ using QuilActors.Client.Linq;
 
 namespace QuilActors.Client;
 
-/// <summary>A query that has not run yet. It is never changed, and reads captured variables each time that it runs. An
-/// expression that SPARQL cannot say is refused then, by a <see cref="NotSupportedException"/>.</summary>
+/// <summary>An immutable, deferred query. Each execution reads captured variables again, and throws
+/// <see cref="NotSupportedException"/> for an expression that cannot be translated to SPARQL.</summary>
 public class Selection<T>
 {
     internal Selection(Graph graph, Question question) => (Graph, Question) = (graph, question);
@@ -18,7 +18,7 @@ public class Selection<T>
 
     public virtual Selection<T> Take(int count) => new(Graph, Question.Take(count));
 
-    /// <summary>What is sent, as <c>quil hg explain</c> takes it.</summary>
+    /// <summary>The SPARQL text, which can be passed to <c>quil hg explain</c>.</summary>
     public string ToSparql() => Question.Rows(Graph.From).Text;
 
     public async Task<List<T>> ToListAsync(CancellationToken cancel = default)
@@ -35,7 +35,7 @@ public class Selection<T>
             (await Graph.SelectAsync(Question.Count(Graph.From), cancel))[0][0]!.Text, CultureInfo.InvariantCulture));
 }
 
-/// <summary>Records of one class.</summary>
+/// <summary>A LINQ-style query over the records of one class.</summary>
 public sealed class Match<T> : Selection<T> where T : class, IRecord
 {
     internal Match(Graph graph, Question question) : base(graph, question)
@@ -44,7 +44,7 @@ public sealed class Match<T> : Selection<T> where T : class, IRecord
 
     public Match<T> Where(Expression<Func<T, bool>> condition) => new(Graph, Question.Where(condition));
 
-    /// <summary>In place of any order before it.</summary>
+    /// <summary>Sorts by a key, replacing any earlier ordering.</summary>
     public Match<T> OrderBy<TKey>(Expression<Func<T, TKey>> key) => new(Graph, Question.OrderBy(key, false, true));
 
     public Match<T> OrderByDescending<TKey>(Expression<Func<T, TKey>> key)
@@ -59,8 +59,8 @@ public sealed class Match<T> : Selection<T> where T : class, IRecord
 
     public override Match<T> Take(int count) => new(Graph, Question.Take(count));
 
-    /// <summary>Only the fields that it names are fetched. It runs in this process, so it may be any expression.
-    /// </summary>
+    /// <summary>Projects each record, fetching only the fields used. The expression runs locally and need not be
+    /// translatable.</summary>
     public Selection<TResult> Select<TResult>(Expression<Func<T, TResult>> result)
         => new(Graph, Question with { Result = result });
 }

@@ -6,7 +6,7 @@ using QuilActors.Protocols.Hypergraph.Schemas;
 
 namespace QuilActors.Client;
 
-/// <summary>What <see cref="KeyValues"/> and <see cref="EventLog"/> have in common.</summary>
+/// <summary>The RDF terms and helpers shared by <see cref="KeyValues"/> and <see cref="EventLog"/>.</summary>
 static class ModelWords
 {
     public static Term Value { get; } = DataNames.Word("_value");
@@ -15,12 +15,12 @@ static class ModelWords
     /// <exception cref="GraphException">The name is empty or too long.</exception>
     public static Term ClassOf(string name) => !string.IsNullOrWhiteSpace(name) && name.Length <= 255
         ? DataNames.Word(FieldValues.Text(name).Text)
-        : throw new GraphException(GraphFault.Syntax, "the name of a store or a log has 1 to 255 characters");
+        : throw new GraphException(GraphFault.Syntax, "a store or log name must have 1 to 255 characters");
 
-    /// <summary>A word that no other writer has.</summary>
+    /// <summary>A random id, unique across writers.</summary>
     public static string Unique() => RandomNumberGenerator.GetHexString(24, lowercase: true);
 
-    /// <summary>Of something that a query has found to be a number.</summary>
+    /// <summary>Parses an integer from a query result; 0 if it is unbound or invalid.</summary>
     public static long NumberOf(Term? term)
         => long.TryParse(term?.Text, CultureInfo.InvariantCulture, out var number) ? number : 0;
 }

@@ -7,7 +7,7 @@ namespace QuilActors.Client;
 /// </summary>
 public interface IRecord
 {
-    /// <summary>Of one that was stored without a name: <c>_:</c> and a label.</summary>
+    /// <summary>The record's IRI, or <c>_:</c> and a label for a blank node.</summary>
     string Iri { get; }
 }
 
@@ -17,39 +17,39 @@ public sealed class RdfClassAttribute(string iri) : Attribute
     public string Iri => iri;
 }
 
-/// <summary>Each stored record has a property that is <c>required</c>. Any other keeps its initial value where the
-/// record does not have it.</summary>
+/// <summary>Maps a property to an RDF predicate. Every stored record must have the <c>required</c> properties; any
+/// other property keeps its initial value if the record lacks it.</summary>
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class RdfFieldAttribute(string iri) : Attribute
 {
     public string Iri => iri;
 
-    /// <summary>The most bytes of a text, an array or a BigInteger.</summary>
+    /// <summary>The maximum size in bytes of a string, array or BigInteger.</summary>
     public int Size { get; set; } = int.MaxValue;
 
-    /// <summary>Of a BigInteger.</summary>
+    /// <summary>Whether a BigInteger field is unsigned.</summary>
     public bool IsUnsigned { get; set; }
 }
 
-/// <summary>Leads to another record, which need not be there.</summary>
+/// <summary>A reference to another record, which may not exist.</summary>
 public sealed record Ref<T>(string Iri) : IReference where T : class, IRecord
 {
     [return: System.Diagnostics.CodeAnalysis.NotNullIfNotNull(nameof(record))]
     public static implicit operator Ref<T>?(T? record) => record is null ? null : new Ref<T>(record.Iri);
 
-    /// <summary>That record, inside the expressions of a <see cref="Match{T}"/>.</summary>
-    /// <exception cref="InvalidOperationException">Anywhere else.</exception>
+    /// <summary>The referenced record. Valid only inside the expressions of a <see cref="Match{T}"/>.</summary>
+    /// <exception cref="InvalidOperationException">Called outside a query expression.</exception>
     public T Follow() => throw new InvalidOperationException(
-        $"Follow() is for Where, OrderBy and Select; read {Iri} by graph.FindAsync<{typeof(T).Name}>(iri)");
+        $"Follow() works only in Where, OrderBy and Select; read {Iri} with graph.FindAsync<{typeof(T).Name}>(iri)");
 }
 
-/// <summary>For generated code: the defaults that C# has no constants for.</summary>
+/// <summary>Parses default values that generated code cannot express as C# constants.</summary>
 public static class RdfDefault
 {
     /// <param name="datatype">Its name in XML Schema.</param>
     public static T Of<T>(string text, string datatype)
         => (T)(FieldValues.Read(Term.Literal(text, Xsd.Prefix + datatype), typeof(T))
-            ?? throw new FormatException($"'{text}' is no {typeof(T).Name}"));
+            ?? throw new FormatException($"'{text}' is not a valid {typeof(T).Name}"));
 }
 
 interface IReference

@@ -7,8 +7,7 @@ namespace QuilActors.Engine;
 /// <summary>A reference to an actor.</summary>
 public interface IActorRef : Akka.Actor.IActorRef;
 
-/// <summary>A reference of Akka.NET under the old name. Both are equal, and either serves where the other does.
-/// </summary>
+/// <summary>Wraps an Akka.NET reference in the legacy interface. The two are equal and interchangeable.</summary>
 sealed class ActorRef : IActorRef, IInternalActorRef
 {
     readonly IInternalActorRef _inner;

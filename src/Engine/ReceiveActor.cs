@@ -17,11 +17,11 @@ public abstract class ReceiveActor : Akka.Actor.ReceiveActor, Akka.Actor.IWithTi
     /// <summary>The actor itself.</summary>
     protected new IActorRef Self => ActorRef.Of(base.Self);
 
-    /// <summary>Who sent the message that is handled.</summary>
+    /// <summary>The sender of the current message.</summary>
     protected new IActorRef Sender => ActorRef.Of(base.Sender);
 }
 
-/// <summary>An actor with timers of its own; they end with it.</summary>
+/// <summary>An actor with timers, which are cancelled when it stops.</summary>
 public interface IWithTimers
 {
     /// <summary>Set before the actor starts.</summary>
@@ -31,10 +31,10 @@ public interface IWithTimers
 /// <summary>The timers of one actor.</summary>
 public interface ITimerScheduler
 {
-    /// <summary>Sends the actor a message again and again.</summary>
+    /// <summary>Sends the actor a message periodically.</summary>
     void StartPeriodicTimer(object key, object msg, TimeSpan interval);
 
-    /// <summary>The same, the first after another time.</summary>
+    /// <summary>Sends the actor a message periodically, after an initial delay.</summary>
     void StartPeriodicTimer(object key, object msg, TimeSpan initialDelay, TimeSpan interval);
 
     /// <summary>Sends the actor a message once.</summary>
@@ -43,10 +43,10 @@ public interface ITimerScheduler
     /// <summary>Whether that timer runs.</summary>
     bool IsTimerActive(object key);
 
-    /// <summary>Ends that timer.</summary>
+    /// <summary>Cancels a timer.</summary>
     void Cancel(object key);
 
-    /// <summary>Ends all timers.</summary>
+    /// <summary>Cancels all timers.</summary>
     void CancelAll();
 }
 

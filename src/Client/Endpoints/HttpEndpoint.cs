@@ -6,10 +6,11 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Client.Endpoints;
 
-/// <summary>A running node. What it refuses is the same <see cref="GraphException"/> as in memory.</summary>
+/// <summary>The SPARQL endpoint of a running node. It throws the same <see cref="GraphException"/>s as the in-memory
+/// endpoint.</summary>
 sealed class HttpEndpoint : ISparqlEndpoint
 {
-    /// <summary>A node ends a request by its own budget; this is for one that says nothing at all.</summary>
+    /// <summary>The HTTP timeout. A node enforces its own time limit; this covers one that never responds.</summary>
     static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
 
     readonly HttpClient _http;
@@ -18,10 +19,10 @@ sealed class HttpEndpoint : ISparqlEndpoint
     public HttpEndpoint(Uri node, string token)
     {
         if (node is not { IsAbsoluteUri: true, Scheme: "http" or "https" })
-            throw new ArgumentException("name the admin port of a node, like http://127.0.0.1:8601", nameof(node));
+            throw new ArgumentException("expected a node's admin URL, like http://127.0.0.1:8601", nameof(node));
         token = token.Trim();
         if (token == "" || !token.All(static c => c is > ' ' and <= '~'))
-            throw new ArgumentException("give the content of the node's file admin.token", nameof(token));
+            throw new ArgumentException("invalid token: pass the content of the node's admin.token", nameof(token));
         _where = $"{node.Scheme}://{node.Authority}";
         _http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = !node.IsLoopback })
         { BaseAddress = new Uri(_where), Timeout = Patience };
@@ -84,7 +85,7 @@ sealed class HttpEndpoint : ISparqlEndpoint
             || (fault is OperationCanceledException && !cancel.IsCancellationRequested))
         {
             throw new GraphException(GraphFault.Unavailable, $"no answer from {_where}: {fault.Message}",
-                "see `quil status`; an update may be stored all the same");
+                "check `quil status`; an update may have been stored anyway");
         }
         if (answer.IsSuccessStatusCode)
             return answer;
@@ -97,6 +98,6 @@ sealed class HttpEndpoint : ISparqlEndpoint
     }
 
     GraphException NoNode(HttpResponseMessage answer) => new(GraphFault.Unavailable,
-        $"{_where} answered {(int)answer.StatusCode}, and not as an admin port does",
+        $"{_where} answered {(int)answer.StatusCode} and does not look like a node's admin port",
         "`quil env -o json` lists the ports");
 }

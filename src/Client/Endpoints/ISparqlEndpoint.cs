@@ -2,10 +2,10 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Client.Endpoints;
 
-/// <summary>Where SPARQL runs. A query sees all updates that ended before it began.</summary>
+/// <summary>Executes SPARQL. A query sees every update that completed before the query began.</summary>
 public interface ISparqlEndpoint : IDisposable
 {
-    /// <returns>Rows in the order of the columns; null for what is unbound.</returns>
+    /// <returns>The rows, each with its values in column order; null for an unbound variable.</returns>
     Task<List<Term?[]>> SelectAsync(string query, CancellationToken cancel);
 
     /// <returns>How many statements it inserted and deleted.</returns>

@@ -5,7 +5,8 @@ using QuilActors.Storage.Sparql;
 
 namespace QuilActors.Client.Endpoints;
 
-/// <summary>The queries, updates and budgets of a node, on statements in this process, one request at a time.</summary>
+/// <summary>An in-memory SPARQL endpoint with a node's query engine and budgets. It runs one request at a
+/// time.</summary>
 public sealed class MemoryEndpoint(QueryLimits limits) : ISparqlEndpoint
 {
     readonly QuadSet _quads = new();

@@ -3,10 +3,10 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Client.Endpoints;
 
-/// <summary>The rows of an answer in SPARQL's JSON, letter for letter.</summary>
+/// <summary>Parses SPARQL JSON results, preserving the lexical form of every term.</summary>
 public static class SparqlRows
 {
-    /// <exception cref="GraphException">It is something else.</exception>
+    /// <exception cref="GraphException">The stream is not the JSON result of a SELECT.</exception>
     public static async Task<List<Term?[]>> ReadAsync(Stream answer, CancellationToken cancel)
     {
         try
@@ -19,7 +19,8 @@ public static class SparqlRows
         }
         catch (Exception fault) when (fault is JsonException or KeyNotFoundException or InvalidOperationException)
         {
-            throw new GraphException(GraphFault.Format, "the answer has no rows", "send a SELECT to an admin port");
+            throw new GraphException(
+                GraphFault.Format, "the response is not a SELECT result", "send a SELECT query to a node's admin port");
         }
     }
 

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Client.Linq;
 
-/// <summary>Makes the expression of a Select one on a row: each record and field in it is read from columns.</summary>
+/// <summary>Compiles a Select expression into a function that reads records and fields from a result row.</summary>
 sealed class Projection : ExpressionVisitor
 {
     readonly ParameterExpression _row = Expression.Parameter(typeof(Term[]));
@@ -66,7 +66,7 @@ sealed class Projection : ExpressionVisitor
         return row => row[subject] is { } record ? field.Read(record, row[column])
             : mayBeNull ? null
             : throw new GraphException(GraphFault.Format,
-                $"a reference of {row[0]} leads to no record, so there is no {field.Name}",
+                $"cannot read {field.Name}: a reference of {row[0]} points to a missing record",
                 $"cast it to {wanted.Name}? in the Select");
     }
 

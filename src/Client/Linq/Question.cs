@@ -4,7 +4,7 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Client.Linq;
 
-/// <summary>All that was said to a <see cref="Match{T}"/>, and its SPARQL.</summary>
+/// <summary>The clauses of a <see cref="Match{T}"/> query and their translation to SPARQL.</summary>
 sealed record Question(RecordShape Shape)
 {
     /// <summary>Null for the record itself.</summary>
@@ -14,7 +14,7 @@ sealed record Question(RecordShape Shape)
 
     ImmutableList<(LambdaExpression Key, bool IsDescending)> Order { get; init; } = [];
 
-    /// <summary>Null where Skip was not said.</summary>
+    /// <summary>Null if Skip was not called.</summary>
     long? Offset { get; init; }
 
     long? Limit { get; init; }
@@ -34,7 +34,7 @@ sealed record Question(RecordShape Shape)
     public Question Take(int count)
         => this with { Limit = Math.Clamp(count, 0, Limit ?? int.MaxValue) };
 
-    /// <summary>How many of so many are left by Skip and Take.</summary>
+    /// <summary>How many of these rows remain after Skip and Take.</summary>
     public long OfPage(long all) => Math.Clamp(all - (Offset ?? 0), 0, Limit ?? long.MaxValue);
 
     public string Count(string from)
@@ -43,14 +43,14 @@ sealed record Question(RecordShape Shape)
         return $"SELECT (COUNT(*) AS ?n) {from}{Body(matched)}";
     }
 
-    /// <returns>The query, and what makes a result of each of its rows.</returns>
+    /// <returns>The query text and a function that converts a row to a result.</returns>
     public (string Text, Func<Term?[], object?> Read) Rows(string from)
     {
         var matched = new Reached(Shape);
         var projection = new Projection(matched, Result);
         List<string> keys = [.. Order.Select(
             order => $"{(order.IsDescending ? "DESC" : "ASC")}({new Translator(matched, order.Key).Key()})")];
-        // Pages fit together only in one order of all records.
+        // Paging is consistent only under a total order.
         if (keys.Count > 0 || Offset is not null)
             keys.Add(matched.Variable);
         return ($"SELECT {string.Join(' ', projection.Columns)} {from}{Body(matched)}"

@@ -2,8 +2,8 @@ using System.Linq.Expressions;
 
 namespace QuilActors.Client.Linq;
 
-/// <summary>A record in a query: the one that is matched, or one that references lead to from there. It notes what the
-/// expressions use of it, and then writes the patterns for that.</summary>
+/// <summary>A record in a query: the matched one, or one reached from it through references. Tracks which fields the
+/// expressions use and generates their triple patterns.</summary>
 sealed class Reached
 {
     readonly Reached? _from;
@@ -21,10 +21,10 @@ sealed class Reached
 
     public bool IsMatched => _from is null;
 
-    /// <summary>Of the one that is matched: all patterns, those that must match first.</summary>
+    /// <summary>All patterns of this record and those it references, required patterns first.</summary>
     public IEnumerable<string> Patterns() => Needed().Concat(Optional());
 
-    /// <summary>The record that an expression is, where <paramref name="self"/> is this one; else null.</summary>
+    /// <summary>The record that an expression denotes, or null. <paramref name="self"/> denotes this one.</summary>
     public Reached? RecordAt(Expression? expression, ParameterExpression self) => expression switch
     {
         _ when expression == self => this,
@@ -48,7 +48,7 @@ sealed class Reached
         return $"{Variable}_{Shape.Fields.IndexOf(field)}";
     }
 
-    /// <summary>No row is wanted without it, so the plan may begin with it.</summary>
+    /// <summary>Marks the record as required, so that the query plan may start with it.</summary>
     public void Need()
     {
         _isNeeded = true;

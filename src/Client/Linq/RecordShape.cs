@@ -5,7 +5,7 @@ using QuilActors.Protocols.Hypergraph.Schemas;
 
 namespace QuilActors.Client.Linq;
 
-/// <param name="Default">For records that do not have it; null for no value.</param>
+/// <param name="Default">The value for records that lack the field, or null.</param>
 sealed record FieldShape(PropertyInfo Property, RdfFieldAttribute Declared, bool IsRequired, Term? Default)
 {
     public Term Iri { get; } = RecordShape.IriOf(Declared.Iri);
@@ -22,7 +22,7 @@ sealed record FieldShape(PropertyInfo Property, RdfFieldAttribute Declared, bool
             : term.Kind == TermKind.Literal ? null
             : Activator.CreateInstance(Held, RecordShape.NameOf(term)))
         ?? throw new GraphException(GraphFault.Format, $"{record} has {GraphException.Excerpt($"{term}")} as {Iri}, "
-            + $"which {Name} cannot hold", "`quil hg schema FILE --check` lists all that does not fit");
+            + $"which {Name} cannot hold", "`quil hg schema FILE --check` lists all schema violations");
 
     /// <exception cref="GraphException">The schema does not allow it.</exception>
     public Term? Of(IRecord record) => Property.GetValue(record) switch
@@ -32,11 +32,11 @@ sealed record FieldShape(PropertyInfo Property, RdfFieldAttribute Declared, bool
         null => null,
         var value when FieldValues.Fits(value, Declared.Size, Declared.IsUnsigned) => RecordShape.TermOf(value),
         _ => throw new GraphException(GraphFault.TooLarge, $"{Name} of <{record.Iri}> does not fit into "
-            + $"{Declared.Size} bytes{(Declared.IsUnsigned ? " without a sign" : "")}"),
+            + $"{Declared.Size} bytes{(Declared.IsUnsigned ? " (unsigned)" : "")}"),
     };
 }
 
-/// <summary>How the records of one type of C# are statements.</summary>
+/// <summary>The mapping between a C# record type and RDF statements.</summary>
 sealed class RecordShape
 {
     static readonly ConditionalWeakTable<Type, RecordShape> Known = [];
@@ -56,7 +56,7 @@ sealed class RecordShape
                      select new FieldShape(property, declared, isRequired, absent is null ? null : TermOf(absent))];
         if (Fields.Find(static one => !one.Property.CanWrite || !(one.IsReference || FieldValues.Knows(one.Held)))
             is { } odd)
-            throw Refuse($"cannot have {odd.Name}: a field has a setter, and a type that a schema can give it");
+            throw Refuse($"cannot have {odd.Name}: a field needs a setter and a type that schemas support");
 
         NotSupportedException Refuse(string why) => new($"{type.Name} {why}; `quil hg schema --csharp` writes records");
     }
@@ -69,12 +69,12 @@ sealed class RecordShape
 
     public static Type Plain(Type type) => Nullable.GetUnderlyingType(type) ?? type;
 
-    /// <summary>With <see cref="TermOf"/> the only way from a caller's text into SPARQL.</summary>
-    /// <exception cref="GraphException">It is none.</exception>
+    /// <summary>Validates an IRI. Caller text enters SPARQL only here and through <see cref="TermOf"/>.</summary>
+    /// <exception cref="GraphException">The text is not an absolute IRI.</exception>
     public static Term IriOf(string text) => Iris.IsValid(FieldValues.Text(text).Text) ? Term.Iri(text)
-        : throw new GraphException(GraphFault.Syntax, $"'{GraphException.Excerpt(text)}' is no absolute IRI",
-            text.StartsWith("_:", StringComparison.Ordinal) ? "a record without a name is changed by SPARQL only"
-                : "write one like urn:data:books:7; Uri.EscapeDataString makes any key fit");
+        : throw new GraphException(GraphFault.Syntax, $"'{GraphException.Excerpt(text)}' is not an absolute IRI",
+            text.StartsWith("_:", StringComparison.Ordinal) ? "a blank node can only be changed with SPARQL"
+                : "use one like urn:data:books:7, and escape keys with Uri.EscapeDataString");
 
     /// <summary>Null for a value of a type that no field can have.</summary>
     public static Term? TermOf(object value) => value switch

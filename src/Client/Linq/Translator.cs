@@ -5,9 +5,9 @@ using QuilActors.Protocols.Hypergraph.Schemas;
 
 namespace QuilActors.Client.Linq;
 
-/// <summary>An expression of Where or OrderBy in SPARQL. What does not depend on the record is computed here and
-/// written as one term. Null is SPARQL's error, which a filter takes for false; only a negation and a truth that is
-/// used as a value need more.</summary>
+/// <summary>Translates a Where or OrderBy expression to SPARQL. Subexpressions that do not depend on the record become
+/// constants. Null maps to a SPARQL error, which a filter treats as false; only negations and booleans used as values
+/// need extra handling.</summary>
 sealed class Translator(Reached matched, LambdaExpression lambda)
 {
     const string Null = "?null";
@@ -29,7 +29,7 @@ sealed class Translator(Reached matched, LambdaExpression lambda)
         => new($"{why}, in {GraphException.Excerpt($"{what}")}");
 
     static NotSupportedException Unknown(Expression what, string name)
-        => Refuse(what, $"{name} cannot be said in SPARQL; use it in Select, or on the list");
+        => Refuse(what, $"{name} cannot be translated to SPARQL; use it in Select, or on the result list");
 
     static NotSupportedException Unordered(Expression what)
         => Refuse(what, $"a {RecordShape.Plain(what.Type).Name} can only be compared by == and !=");
@@ -38,7 +38,7 @@ sealed class Translator(Reached matched, LambdaExpression lambda)
 
     static string IsNull(string value) => Not($"sameTerm({value}, {value})");
 
-    // The interpreter is quicker for a captured variable, but knows no spans.
+    // The interpreter is faster for a captured variable, but does not support spans.
     static object? Compute(Expression constant) => constant is ConstantExpression plain ? plain.Value
         : Expression.Lambda<Func<object?>>(Expression.Convert(constant, typeof(object)))
             .Compile(preferInterpretation: constant is MemberExpression { Expression: ConstantExpression })();
@@ -46,7 +46,7 @@ sealed class Translator(Reached matched, LambdaExpression lambda)
     static string Written(object? value, Expression where) => value is null ? Null
         : RecordShape.TermOf(value)?.ToString() ?? throw Unknown(where, $"a value of type {value.GetType().Name}");
 
-    /// <summary>It changes no value.</summary>
+    /// <summary>Whether the cast preserves every value.</summary>
     static bool IsHarmless(UnaryExpression cast)
     {
         var (from, to) = (RecordShape.Plain(cast.Operand.Type), RecordShape.Plain(cast.Type));
@@ -68,7 +68,7 @@ sealed class Translator(Reached matched, LambdaExpression lambda)
 
     bool IsConstant(Expression expression) => !new Search(Self).IsIn(expression);
 
-    /// <summary>A field that must be equal to a value is of a record that must be there.</summary>
+    /// <summary>Marks a record as required if one of its fields must equal a non-null constant.</summary>
     void NoteNeeds(Expression condition)
     {
         if (condition is not BinaryExpression { NodeType: ExpressionType.AndAlso or ExpressionType.Equal } both)
@@ -82,10 +82,10 @@ sealed class Translator(Reached matched, LambdaExpression lambda)
         }
     }
 
-    /// <summary>True where C# says so; else false or an error.</summary>
+    /// <summary>A SPARQL expression that is true when the C# one is, and otherwise false or an error.</summary>
     string Test(Expression test) => IsConstant(test) ? Value(test) : test switch
     {
-        // In C# the right side of name == null || .. is not computed, and it might throw.
+        // Short-circuit as C# does: the right side of name == null || .. might throw.
         BinaryExpression { NodeType: ExpressionType.AndAlso or ExpressionType.OrElse } both when IsConstant(both.Left)
             => Compute(both.Left) is true == (both.NodeType == ExpressionType.OrElse)
                 ? both.NodeType == ExpressionType.OrElse ? "true" : "false"
@@ -125,7 +125,7 @@ sealed class Translator(Reached matched, LambdaExpression lambda)
                 + $"({Value(call.Object)}, {part})";
     }
 
-    /// <summary>Of a collection of the caller. For an array C# calls the Contains of a span.</summary>
+    /// <summary>Translates Contains on a captured collection to IN. For an array, C# calls the span overload.</summary>
     string? Among(MethodCallExpression call)
     {
         Expression[] all = [.. call.Arguments.Prepend(call.Object).OfType<Expression>()];
@@ -138,7 +138,7 @@ sealed class Translator(Reached matched, LambdaExpression lambda)
             return null;
         if (items is HashSet<string> { Comparer: var comparer } && comparer != EqualityComparer<string>.Default
             && comparer != StringComparer.Ordinal)
-            throw Unknown(call, "a set with a comparer of its own");
+            throw Unknown(call, "a set with a custom comparer");
         string[] terms = [.. items.Cast<object?>().Select(item => Written(item, call)).Distinct()];
         var value = Value(sought);
         return $"({value} IN ({string.Join(", ", terms.Where(static term => term != Null))})"
@@ -149,7 +149,7 @@ sealed class Translator(Reached matched, LambdaExpression lambda)
     {
         if (IsConstant(left))
             (left, right) = (right, left);
-        // Compared as an IRI it is looked up.
+        // Comparing as an IRI allows an index lookup.
         if (IsConstant(right) && Named(left) is { } record && Compute(right) is string iri && Iris.IsValid(iri))
             return $"({record} = {RecordShape.IriOf(iri)})";
         var (one, other) = (Value(left), Value(right));
@@ -166,7 +166,7 @@ sealed class Translator(Reached matched, LambdaExpression lambda)
         : value.Type == typeof(bool) && matched.FieldAt(value, Self) is null ? $"COALESCE({Test(value)}, false)"
         : Plain(value);
 
-    /// <summary>The record or reference whose Iri it is.</summary>
+    /// <summary>For <c>x.Iri</c>, the SPARQL expression of the record or reference x; otherwise null.</summary>
     string? Named(Expression value) => value is MemberExpression { Member.Name: "Iri", Expression: { } of }
         && (of.Type.IsAssignableTo(typeof(IRecord)) || of.Type.IsAssignableTo(typeof(IReference))) ? Value(of) : null;
 
@@ -214,7 +214,7 @@ sealed class Translator(Reached matched, LambdaExpression lambda)
             ExpressionType.Subtract or ExpressionType.SubtractChecked => "-",
             ExpressionType.Negate or ExpressionType.NegateChecked => "-",
             ExpressionType.Multiply or ExpressionType.MultiplyChecked => "*",
-            // SPARQL keeps the fraction of whole numbers.
+            // SPARQL does not truncate integer division.
             ExpressionType.Divide when !FieldValues.IsWhole(type) => "/",
             _ => null,
         };
