@@ -2,7 +2,7 @@ using System.Threading.Channels;
 
 namespace QuilActors.Storage.Graphs;
 
-/// <summary>Lets in so many at a time, in the order in which they came.</summary>
+/// <summary>An asynchronous FIFO semaphore.</summary>
 sealed class Gate(int places = 1)
 {
     readonly Channel<bool> _taken = Channel.CreateBounded<bool>(places);

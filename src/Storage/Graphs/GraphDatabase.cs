@@ -7,40 +7,41 @@ using QuilActors.Storage.Sparql;
 
 namespace QuilActors.Storage.Graphs;
 
-/// <param name="Limits">Of each request.</param>
-/// <param name="AtOnce">Requests that run; each may take its whole budget of memory.</param>
+/// <summary>The settings of a <see cref="GraphDatabase"/>.</summary>
+/// <param name="Limits">The limits of each request.</param>
+/// <param name="AtOnce">The number of concurrent requests; each may use its whole memory budget.</param>
 public sealed record GraphSettings(QueryLimits Limits, int AtOnce = 4)
 {
-    /// <summary>Of the numbers of terms; no user may know it. Nodes with the same give unordered rows in one order.
-    /// </summary>
+    /// <summary>The salt for hashing terms, which must be secret from users. Nodes with the same salt return unordered
+    /// results in the same order.</summary>
     public byte[]? Salt { get; init; }
 }
 
-/// <summary>How many statements an update wrote, whether or not they were so before.</summary>
+/// <summary>How many statements an update wrote, including writes that changed nothing.</summary>
 public sealed record Stored(long Inserted, long Deleted);
 
-/// <summary>What the user of a request may do now.</summary>
+/// <summary>Looks up the current permissions of a request's user.</summary>
 /// <param name="reads">False: the request reads nothing.</param>
 public delegate Task<GraphRights> FindRights(bool reads);
 
-/// <summary>The graphs of a node: read from the index, written through the shards. Until it is asked it holds no file,
-/// thread or timer. Each refusal is a <see cref="GraphException"/>.</summary>
+/// <summary>A node's RDF store: reads use the index and writes go through the shards. It holds no file, thread or timer
+/// before the first request. Errors are <see cref="GraphException"/>s.</summary>
 public sealed class GraphDatabase : IAsyncDisposable
 {
     public const int WaitingMax = 256;
 
-    /// <summary>Of the ops that go to the shards at once, by <see cref="OpBody.Size"/>: some 1,500 statements. Uploads
-    /// wait behind no more than that.</summary>
+    /// <summary>The size of one write batch (a round) by <see cref="OpBody.Size"/>, about 1,500 statements. This bounds
+    /// how long an update can delay uploads.</summary>
     const int RoundBytesMax = 1 << 20;
 
     readonly IShardAtoms _shards;
     readonly IndexKeeper _index;
     readonly Gate _turns;
 
-    /// <summary>Each update of this node sees all of the one before.</summary>
+    /// <summary>Serializes this node's updates, so each sees all of the previous one.</summary>
     readonly Gate _updating = new();
 
-    /// <summary>No query of this node sees half a round.</summary>
+    /// <summary>Keeps this node's queries from seeing half of a write batch.</summary>
     readonly Gate _writing = new();
 
     int _waiting;
@@ -63,23 +64,24 @@ public sealed class GraphDatabase : IAsyncDisposable
 
     public QueryLimits Limits { get; }
 
-    /// <summary>Half of the places for each user; to be entered first.</summary>
+    /// <summary>Limits each user to half of the request slots. Enter it before the database.</summary>
     public UserShares Shares { get; }
 
     internal TimeProvider Time { get; }
 
     /// <summary>Waits until a request may run.</summary>
-    /// <param name="cancel">Nobody waits for its answer any more.</param>
+    /// <param name="cancel">Cancelled when the caller abandons the request.</param>
     public Task<GraphTurn> EnterAsync(CancellationToken cancel) => EnterAsync(null, cancel);
 
-    /// <param name="rights">Null for who may do all.</param>
+    /// <param name="rights">Null for unrestricted access.</param>
     public async Task<GraphTurn> EnterAsync(FindRights? rights, CancellationToken cancel)
     {
         try
         {
             return Interlocked.Increment(ref _waiting) <= WaitingMax
                 ? new GraphTurn(this, await _turns.EnterAsync(cancel), rights, cancel)
-                : throw new GraphException(GraphFault.Unavailable, $"{WaitingMax} queries wait already", "try again");
+                : throw new GraphException(
+                    GraphFault.Unavailable, $"{WaitingMax} queries are already waiting", "try again");
         }
         finally
         {
@@ -99,7 +101,7 @@ public sealed class GraphDatabase : IAsyncDisposable
         Func<IQuadSource, Task<Changes>> change, bool reads, CancellationToken cancel)
     {
         using var alone = await _updating.EnterAsync(cancel);
-        // Also for one that reads nothing: its stamps must be later than those of all that was acknowledged.
+        // Even a blind write syncs first: its timestamps must be later than those of all acknowledged writes.
         await _shards.SyncAsync();
         return await (reads ? _index.UseAsync(RunAsync, cancel) : RunAsync(new QuadSet(), await ViewAsync()));
 
@@ -112,8 +114,8 @@ public sealed class GraphDatabase : IAsyncDisposable
             return await _shards.ViewAsync();
     }
 
-    // Shards commit each for itself. All inserts are stored before the first delete is sent, so that an update that
-    // breaks off leaves a value twice rather than not at all. A client that leaves does not end it.
+    // Shards commit independently. Inserts are stored before any delete is sent, so an interrupted update leaves two
+    // values rather than none. A client disconnect does not cancel it.
     async Task<Stored> StoreAsync(Changes changes, GraphView view)
     {
         var (inserts, deletes) = (new List<OpBody>(), new List<OpBody>());
@@ -127,10 +129,10 @@ public sealed class GraphDatabase : IAsyncDisposable
         }
         catch (Exception fault) when (fault is GraphException || GraphIndex.IsDamage(fault))
         {
-            // Not as damage, which would have the update run once more.
+            // Do not rethrow as index damage, which would run the update again.
             throw new GraphException((fault as GraphException)?.Fault ?? GraphFault.Unavailable,
-                $"the update broke off: {fault.Message}",
-                "all of it or a part may be stored; look, or send it again when `quil status` shows the other nodes");
+                $"the update was interrupted: {fault.Message}",
+                "all or part of it may be stored; check, or send it again when `quil status` shows the other nodes");
         }
 
         async Task<long> GatherAsync(IEnumerable<OpBody[]> statements, List<OpBody> round)

@@ -5,11 +5,10 @@ using SQLitePCL;
 
 namespace QuilActors.Storage.Graphs;
 
-/// <summary>The statements of all shards, in one SQLite file for each. A file holds nothing that its shard does not: it
-/// may be behind, ahead, of another node, gone, or found damaged when it is opened, and is then mended alone. One
-/// caller at a time, who disposes it after any failure; its snapshots are read beside that, and may outlive it.
-/// </summary>
-/// <param name="folder">Made if it is not there.</param>
+/// <summary>The quad index: one SQLite file per shard, holding only derived data. A file that is stale, ahead, from
+/// another node, missing or damaged is repaired individually when opened. Not thread-safe; dispose it after any
+/// failure. Its snapshots may be read concurrently and may outlive it.</summary>
+/// <param name="folder">Created if missing.</param>
 public sealed class GraphIndex(string folder) : IDisposable
 {
     const int ManyRows = 5_000;
@@ -22,7 +21,7 @@ public sealed class GraphIndex(string folder) : IDisposable
     /// <summary>This process has checked the files before.</summary>
     public bool IsTrusted { get; init; }
 
-    /// <summary>16 bytes, for when no file has one; a secret, wherever users write.</summary>
+    /// <summary>16 bytes, used if no file has a salt yet. Must be secret wherever users can write.</summary>
     public byte[]? Salt { get; init; }
 
     /// <summary>Gets a line for each file that is found damaged when it is opened.</summary>
@@ -32,7 +31,7 @@ public sealed class GraphIndex(string folder) : IDisposable
 
     bool IsRead => Volatile.Read(ref _snapshots) > 0;
 
-    /// <summary>Whether new files would mend it.</summary>
+    /// <summary>Whether rebuilding the index would fix this error.</summary>
     public static bool IsDamage(Exception fault) => fault is InvalidDataException or SqliteException
     {
         SqliteErrorCode: raw.SQLITE_CORRUPT or raw.SQLITE_NOTADB or raw.SQLITE_ERROR or raw.SQLITE_CONSTRAINT
@@ -40,7 +39,7 @@ public sealed class GraphIndex(string folder) : IDisposable
     };
 
     /// <summary>Deletes the files of an index, also the one file of all shards that earlier versions had.</summary>
-    /// <param name="kept">Of these shards they stay.</param>
+    /// <param name="kept">The shards whose files are kept.</param>
     public static void Delete(string folder, ShardPlacement? kept = null)
     {
         var names = kept?.Numbers.Select(NameOf).ToHashSet() ?? [];
@@ -51,7 +50,8 @@ public sealed class GraphIndex(string folder) : IDisposable
             file.Delete();
     }
 
-    /// <summary>Makes it show a view. From the second time on that takes as long as there are changes.</summary>
+    /// <summary>Updates the index to match a view. After the first call, the cost is proportional to the
+    /// changes.</summary>
     /// <returns>How many rows it wrote or removed.</returns>
     public long Follow(GraphView view, CancellationToken cancel = default)
     {
@@ -63,7 +63,7 @@ public sealed class GraphIndex(string folder) : IDisposable
         return changed + Build(view, cancel);
     }
 
-    /// <summary>Of the view that it followed last.</summary>
+    /// <summary>A read snapshot of the view last passed to <see cref="Follow"/>.</summary>
     public IndexSnapshot Snapshot()
     {
         Interlocked.Increment(ref _snapshots);
@@ -72,7 +72,7 @@ public sealed class GraphIndex(string folder) : IDisposable
 
     public void Dispose() => Close(static _ => true);
 
-    /// <summary>So many rows are written sooner with all others into new files than each to its place.</summary>
+    /// <summary>Whether a bulk rebuild is faster than changing this many rows in place.</summary>
     internal static bool AreMany(long rows, long held) => rows >= Math.Max(ManyRows, held / 8);
 
     static string NameOf(uint shard) => $"shard-{shard}.db";
@@ -106,7 +106,7 @@ public sealed class GraphIndex(string folder) : IDisposable
         }
         catch (Exception fault) when (IsDamage(fault))
         {
-            Warn?.Invoke($"the index {path} is built anew from its shard: {fault.Message}");
+            Warn?.Invoke($"rebuilding the index {path} from its shard: {fault.Message}");
         }
         Close(shard);
     }
@@ -139,7 +139,7 @@ public sealed class GraphIndex(string folder) : IDisposable
         return writer.Changed;
     }
 
-    /// <summary>The files that are not open.</summary>
+    /// <summary>Rebuilds every file that is not open.</summary>
     long Build(GraphView view, CancellationToken cancel)
     {
         if (Enumerable.Range(0, _files.Length).Where(shard => _files[shard] is null).ToList() is not [_, ..] shards)

@@ -5,8 +5,8 @@ using QuilActors.Storage.Sparql.Patterns;
 
 namespace QuilActors.Storage.Graphs;
 
-/// <summary>One request while it may run. Its time counts while it computes, not while it waits for other nodes or for
-/// the index. A user's request is given no other graphs than <see cref="UserGraphs"/>.</summary>
+/// <summary>The execution context of one admitted request. Its time budget counts computation, not waiting for other
+/// nodes or the index. A user's request sees only <see cref="UserGraphs"/>.</summary>
 public sealed class GraphTurn : IDisposable
 {
     readonly GraphDatabase _database;
@@ -22,8 +22,8 @@ public sealed class GraphTurn : IDisposable
         => (_database, _place, _rights, _cancel, _end, _left)
             = (database, place, rights, cancel, new(Timeout.InfiniteTimeSpan, database.Time), database.Limits.Time);
 
-    /// <summary>What its text is read and run with.</summary>
-    /// <param name="time">Counts where it is less than the node allows.</param>
+    /// <summary>Creates the context in which the request is parsed and run.</summary>
+    /// <param name="time">A time limit, used if it is below the node's.</param>
     public SparqlRequest Request(string? baseIri = null, Dataset? dataset = null, TimeSpan? time = null)
     {
         _left = time < _left ? time.Value : _left;
@@ -51,8 +51,8 @@ public sealed class GraphTurn : IDisposable
         }
     }
 
-    /// <summary>On graphs that have all that was acknowledged, through any node.</summary>
-    /// <param name="read">May be run twice. Terms that it did not look at cannot be read afterwards.</param>
+    /// <summary>Reads from graphs that include every write acknowledged through any node.</summary>
+    /// <param name="read">May run twice. Terms load lazily and cannot be loaded after it returns.</param>
     public Task<T> ReadAsync<T>(Func<IQuadSource, T> read)
         => _database.ReadAsync(source => RunAsync(read, source, reads: true), _cancel);
 
@@ -74,7 +74,7 @@ public sealed class GraphTurn : IDisposable
         return await ComputeAsync(() => work(source));
     }
 
-    // What is cleared is read while it is stored, and no budget ends that.
+    // Cleared graphs are read again while the update is stored, and the time limit must not interrupt that.
     void CheckTime()
     {
         if (_computes)

@@ -5,13 +5,13 @@ using SQLitePCL;
 
 namespace QuilActors.Storage.Graphs;
 
-/// <summary>Writes new files: their rows are sorted for each order, and laid into pages from beginning to end. The
-/// terms of all are sorted together, so that two with one number are met.</summary>
-/// <param name="folder">Of the index; what is sorted lies there meanwhile.</param>
-/// <param name="shards">Of the index.</param>
+/// <summary>Bulk-loads new index files: sorts the rows for each index order and writes the pages sequentially. The
+/// terms of all files are sorted together to detect hash collisions.</summary>
+/// <param name="folder">The index folder, also used for temporary sort files.</param>
+/// <param name="shards">The number of shards in the index.</param>
 sealed class IndexBuilder(string folder, int shards, TermNumbers numbers, CancellationToken cancel) : IDisposable
 {
-    /// <summary>Of all files, before they are written.</summary>
+    /// <summary>The write buffer in pages: the total for all files, and the minimum for one.</summary>
     const int WaitingPages = 256, WaitingPagesMin = 8;
 
     readonly SortedSpill<TermKey> _terms = new(Path.Combine(folder, "shard-terms"), runBytes: 8 << 20);
@@ -21,11 +21,11 @@ sealed class IndexBuilder(string folder, int shards, TermNumbers numbers, Cancel
     readonly SortedSpill<IndexRow> _byGraph = new(Path.Combine(folder, "shard-g"));
     readonly List<Begun> _files = [];
 
-    /// <summary>Numbers of terms that were met lately, by their lowest bits: most statements share some.</summary>
+    /// <summary>A direct-mapped cache of recent term numbers, since most statements repeat some terms.</summary>
     readonly long[] _met = new long[4096];
     bool _isWritten;
 
-    /// <summary>Files that are not whole go: the disk may be full of them.</summary>
+    /// <summary>Deletes incomplete files, which may have filled the disk.</summary>
     public void Dispose()
     {
         foreach (var one in (IDisposable[])[_terms, _bySubject, _byPredicate, _byObject, _byGraph])
@@ -37,7 +37,7 @@ sealed class IndexBuilder(string folder, int shards, TermNumbers numbers, Cancel
         }
     }
 
-    /// <summary>Begins a file in the place of what is there.</summary>
+    /// <summary>Starts a file, replacing any existing one.</summary>
     public void Add(string path, IEnumerable<ReadOnlyMemory<byte>> statements)
     {
         IndexFile.Create(path);
@@ -77,7 +77,7 @@ sealed class IndexBuilder(string folder, int shards, TermNumbers numbers, Cancel
         }
     }
 
-    /// <summary>Ends and opens the files, in the order in which they were begun.</summary>
+    /// <summary>Finishes and opens the files, in the order in which they were added.</summary>
     public IEnumerable<IndexFile> Complete()
     {
         WriteTerms();

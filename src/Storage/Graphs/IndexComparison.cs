@@ -2,19 +2,19 @@ using System.Runtime.InteropServices;
 
 namespace QuilActors.Storage.Graphs;
 
-/// <summary>Holds a file of which nothing is known against its shard. Both are summed up by ranges of subjects, and
-/// only the rows of ranges with two sums are compared.</summary>
+/// <summary>Reconciles an index file in an unknown state with its shard. Both are checksummed by subject range, and
+/// only ranges whose checksums differ are compared row by row.</summary>
 sealed class IndexComparison(TermNumbers numbers, IndexWriter writer, CancellationToken cancel)
 {
     const int RangeBits = 18;
 
-    /// <summary>Rows that are held for that, some 50 bytes each.</summary>
+    /// <summary>The most rows held in memory for comparison, about 50 bytes each.</summary>
     const int ComparedMax = 400_000;
 
     readonly Dictionary<int, Tally> _ranges = [];
 
-    /// <param name="statements">Of the shard; read once or twice.</param>
-    /// <returns>False, with the file left alone, where a new one is written sooner.</returns>
+    /// <param name="statements">The shard's statements; enumerated once or twice.</param>
+    /// <returns>False, with the file unchanged, if a rebuild would be faster.</returns>
     public bool TryMend(IndexFile file, IEnumerable<ReadOnlyMemory<byte>> statements)
     {
         var wrong = WrongRanges(file, statements);

@@ -3,11 +3,11 @@ using SQLitePCL;
 
 namespace QuilActors.Storage.Graphs;
 
-/// <summary>A connection to the index, for one thread at a time. A join is a lookup for each row, so statements are
-/// kept prepared and stepped without ADO.NET, which would take longer than SQLite does.</summary>
+/// <summary>A raw SQLite connection to an index file; not thread-safe. A join does one lookup per row, so it caches
+/// prepared statements and bypasses ADO.NET, whose overhead exceeds SQLite's own time.</summary>
 sealed class IndexConnection : IDisposable
 {
-    /// <summary>Of one text. A join has as many open as it has patterns.</summary>
+    /// <summary>Prepared statements cached per SQL text. A join has one open per pattern.</summary>
     const int SpareMax = 16;
 
     const int BusyMillisecondsMax = 10_000;
@@ -17,8 +17,8 @@ sealed class IndexConnection : IDisposable
 
     static IndexConnection() => Batteries_V2.Init();
 
-    /// <param name="mode">SQLite's flag for reading, or for writing too.</param>
-    /// <param name="cacheBytes">Of the pages that it keeps.</param>
+    /// <param name="mode">SQLite's read-only or read-write flag.</param>
+    /// <param name="cacheBytes">The size of the page cache.</param>
     public IndexConnection(string path, int mode, int cacheBytes)
     {
         var opened = raw.sqlite3_open_v2(path, out _connection, mode | raw.SQLITE_OPEN_NOMUTEX, null);
@@ -35,15 +35,15 @@ sealed class IndexConnection : IDisposable
         }
     }
 
-    /// <summary>Any number of statements, not kept.</summary>
+    /// <summary>Runs a SQL script without caching it.</summary>
     public void Execute(string sql) => Check(raw.sqlite3_exec(_connection, sql));
 
     public bool TryEndTransaction() => raw.sqlite3_exec(_connection, "ROLLBACK") == raw.SQLITE_OK;
 
-    /// <summary>From any thread: the statement that runs fails.</summary>
+    /// <summary>Aborts the running statement. May be called from any thread.</summary>
     public void Interrupt() => raw.sqlite3_interrupt(_connection);
 
-    /// <param name="sql">A constant: it is found again by reference.</param>
+    /// <param name="sql">Must be a constant, because the cache compares by reference.</param>
     /// <param name="numbers">Its first parameters.</param>
     public Cursor Open(string sql, params ReadOnlySpan<long> numbers)
     {
@@ -56,7 +56,7 @@ sealed class IndexConnection : IDisposable
         return new Cursor(this, statement, spare);
     }
 
-    /// <summary>Runs it to its first row; the first column of that, if there is one.</summary>
+    /// <summary>Returns the first column of the first row, or null.</summary>
     public long? Run(string sql, params ReadOnlySpan<long> numbers) => Open(sql, numbers).Finish();
 
     public void Dispose()
@@ -104,7 +104,7 @@ sealed class IndexConnection : IDisposable
 
         public void Dispose()
         {
-            // It would repeat the fault of the last step.
+            // Ignore the result, which only repeats the last step's error.
             _ = raw.sqlite3_reset(statement);
             if (spare.Count < SpareMax) spare.Push(statement);
             else statement.Dispose();

@@ -2,9 +2,9 @@ using SQLitePCL;
 
 namespace QuilActors.Storage.Graphs;
 
-/// <summary>The open file of one shard: its connections, and what is known of it in memory. One thread writes;
-/// readers are taken and given back by any.</summary>
-/// <param name="shards">Of the index, whose files share its memory.</param>
+/// <summary>One shard's open index file, with its connections and Bloom filter. One thread writes; any thread may
+/// borrow a reader.</summary>
+/// <param name="shards">The number of files that share the memory budget.</param>
 sealed class IndexFile(string path, int shards) : IDisposable
 {
     const int WriterCacheBytes = 32 << 20;
@@ -19,7 +19,7 @@ sealed class IndexFile(string path, int shards) : IDisposable
     /// <summary>Readers that stay open for the next snapshots.</summary>
     const int SpareReaders = 256;
 
-    /// <summary>Less than that is not worth a new file.</summary>
+    /// <summary>Fewer free pages than this do not justify a rebuild.</summary>
     const int FreePagesMax = 32;
 
     readonly Stack<IndexConnection> _readers = [];
@@ -29,10 +29,10 @@ sealed class IndexFile(string path, int shards) : IDisposable
 
     public IndexConnection Writer { get; } = new(path, raw.SQLITE_OPEN_READWRITE, WriterCacheBytes / shards);
 
-    /// <summary>Has all rows, once it was set or <see cref="Scan"/> has run.</summary>
+    /// <summary>Covers all rows once it has been set or <see cref="Scan"/> has run.</summary>
     public TermFilter Filter { get; set; } = NewFilter(0, shards);
 
-    /// <summary>About how many.</summary>
+    /// <summary>The approximate row count.</summary>
     public long Rows { get; set; }
 
     /// <summary>Most of its pages are free.</summary>
@@ -41,7 +41,7 @@ sealed class IndexFile(string path, int shards) : IDisposable
 
     public static TermFilter NewFilter(long rows, int shards) => new(rows, FilterBytes / shards);
 
-    /// <summary>An empty file in the place of what is there, for its owner alone.</summary>
+    /// <summary>Creates an empty file with owner-only permissions, replacing any existing one.</summary>
     public static void Create(string path)
     {
         Directory.CreateDirectory(System.IO.Path.GetDirectoryName(path)!);
@@ -52,8 +52,8 @@ sealed class IndexFile(string path, int shards) : IDisposable
             File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
     }
 
-    /// <summary>Makes a new filter of its rows, for so many as <see cref="Rows"/> says.</summary>
-    /// <param name="take">Sees each.</param>
+    /// <summary>Rebuilds the Bloom filter, sized for <see cref="Rows"/>.</summary>
+    /// <param name="take">Called for each row.</param>
     public void Scan(Action<IndexRow>? take = null)
     {
         var filter = NewFilter(Rows, shards);
@@ -94,7 +94,7 @@ sealed class IndexFile(string path, int shards) : IDisposable
         }
     }
 
-    /// <summary>Readers that are out go on.</summary>
+    /// <summary>Borrowed readers remain usable.</summary>
     public void Dispose()
     {
         lock (_readers)

@@ -5,11 +5,11 @@ using SQLitePCL;
 
 namespace QuilActors.Storage.Graphs;
 
-/// <summary>Opens the index when a request needs it, brings it up to date for each, replaces a damaged one, and closes
-/// it when none has come for a while. Between requests nothing follows the shards.</summary>
-/// <param name="folder">Of its files.</param>
+/// <summary>Manages the index: opens it on demand, updates it before each request, rebuilds it if damaged and closes it
+/// when idle. It is not updated between requests.</summary>
+/// <param name="folder">The index folder.</param>
 /// <param name="view">What the shards hold now.</param>
-/// <param name="time">For the closing.</param>
+/// <param name="time">The clock for the idle timeout.</param>
 /// <param name="warn">Gets a line when a file is replaced.</param>
 /// <param name="salt">See <see cref="GraphSettings.Salt"/>.</param>
 sealed class IndexKeeper(
@@ -23,14 +23,13 @@ sealed class IndexKeeper(
     ITimer? _idle;
     bool _isTrusted;
 
-    /// <summary>Counts how often all was replaced: several requests may meet the same damage.</summary>
+    /// <summary>Counts full rebuilds, so that requests that hit the same damage cause only one.</summary>
     int _edition;
 
-    /// <summary>Runs something on a snapshot; once more on new files, if it meets damage, and once more if a file was
-    /// deleted just then.</summary>
-    /// <param name="use">It must be fit to be repeated.</param>
-    /// <param name="cancel">Ends the waiting. The work on the index goes on: the next request would need it too.
-    /// </param>
+    /// <summary>Runs a function on a snapshot. Retries once after rebuilding a damaged index, and once if a file was
+    /// deleted concurrently.</summary>
+    /// <param name="use">Must be safe to repeat.</param>
+    /// <param name="cancel">Cancels the wait but not the index update, which the next request would need too.</param>
     public async Task<T> UseAsync<T>(Func<IQuadSource, GraphView, Task<T>> use, CancellationToken cancel)
     {
         var wasGone = false;
@@ -52,7 +51,7 @@ sealed class IndexKeeper(
             }
             catch (Exception fault) when (damaged is null && GraphIndex.IsDamage(fault))
             {
-                warn($"the index in {folder} is built anew from the shards: {fault.Message}");
+                warn($"rebuilding the index in {folder} from the shards: {fault.Message}");
                 damaged = edition ?? -1;
             }
             catch (Exception fault) when (!wasGone && fault is FileNotFoundException or DirectoryNotFoundException
@@ -78,12 +77,12 @@ sealed class IndexKeeper(
         => _end.IsCancellationRequested ? Ending()
             : fault is SqliteException { SqliteErrorCode: raw.SQLITE_FULL }
                 || (fault is IOException io && Blobs.DiskFull.Is(io))
-                ? new(GraphFault.DiskFull, "the disk has no room for the index or the answer",
+                ? new(GraphFault.DiskFull, "not enough disk space for the index or the result",
                     "free space on the node's disk, or ask another node")
             : new(GraphFault.Unavailable, $"the index cannot be used: {fault.Message}",
-                $"see that {folder} can be written; it may be deleted");
+                $"check that {folder} is writable; it can safely be deleted");
 
-    static GraphException Ending() => new(GraphFault.Unavailable, "the node is ending", "ask another node");
+    static GraphException Ending() => new(GraphFault.Unavailable, "the node is shutting down", "ask another node");
 
     IndexSnapshot Follow(GraphView shown, bool isReplaced)
     {

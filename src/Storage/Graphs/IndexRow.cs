@@ -2,17 +2,18 @@ using System.Runtime.CompilerServices;
 
 namespace QuilActors.Storage.Graphs;
 
-/// <summary>A statement by the numbers of its terms. Rows sort as the table of quads has them.</summary>
+/// <summary>A quad as four term numbers, ordered like the primary key of table <c>quads</c>.</summary>
 readonly record struct IndexRow(long S, long P, long O, long G) : IComparable<IndexRow>
 {
-    /// <summary>To be added up: two sets of rows have one sum only by a chance that nobody can steer.</summary>
+    /// <summary>A hash to sum into a checksum of a set of rows. The salted term numbers prevent crafted
+    /// collisions.</summary>
     public ulong Sum => Mix(Mix(Mix(Mix((ulong)S) + (ulong)P) + (ulong)O) + (ulong)G);
 
     /// <summary>The columns of a cursor.</summary>
     public static IndexRow At(IndexConnection.Cursor row)
         => new(row.Number(0), row.Number(1), row.Number(2), row.Number(3));
 
-    /// <summary>No two values give the same.</summary>
+    /// <summary>A bijective bit mixer.</summary>
     public static ulong Mix(ulong value)
     {
         value = (value ^ (value >> 32)) * 0x9e3779b97f4a7c15;

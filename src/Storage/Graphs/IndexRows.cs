@@ -1,7 +1,7 @@
 namespace QuilActors.Storage.Graphs;
 
-/// <summary>Inserts into one table, some dozens by one statement: that takes half the time. A row that is there is left
-/// alone, and so are the empty ones at the end, since each table has a column that takes no null.</summary>
+/// <summary>Batches rows into multi-row INSERT OR IGNORE statements, which halves the time. Existing rows are ignored,
+/// and so are the all-null rows that pad the last batch, because each table has a NOT NULL column.</summary>
 sealed class IndexRows(IndexConnection connection, IndexRows.Table table)
 {
     const int AtOnce = 32;
@@ -21,7 +21,7 @@ sealed class IndexRows(IndexConnection connection, IndexRows.Table table)
         return Added();
     }
 
-    /// <summary>Until then no statement sees the newest rows.</summary>
+    /// <summary>Writes the buffered rows, which no query sees before this.</summary>
     public void Flush()
     {
         if (_given == 0)

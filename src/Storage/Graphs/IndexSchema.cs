@@ -4,12 +4,12 @@ using QuilActors.Storage.Graphs.Pages;
 
 namespace QuilActors.Storage.Graphs;
 
-/// <summary>The tables in the file of a shard. <c>quads</c> has its statements by the numbers of their terms, in an
-/// order for every pattern. <c>terms</c> has these terms, and as number 0 the salt of <see cref="TermNumbers"/>.
-/// <see cref="IndexBuilder"/> writes them without SQL, and changes with them.</summary>
+/// <summary>The schema of an index file. <c>quads</c> holds statements as term numbers, with an index for every access
+/// pattern. <c>terms</c> maps numbers to terms; row 0 is the salt of <see cref="TermNumbers"/>.
+/// <see cref="IndexBuilder"/> writes these tables without SQL and must change with them.</summary>
 static class IndexSchema
 {
-    /// <summary>A file of another one is built anew.</summary>
+    /// <summary>A file of any other version is rebuilt.</summary>
     public const int Version = 4;
 
     public const long DefaultGraph = 0;
@@ -29,11 +29,11 @@ static class IndexSchema
 
     const string Unlogged = "PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF;";
 
-    // A commit that a power cut takes back is made again from the shards.
+    // A commit lost in a power failure is redone from the shards.
     const string InUse = "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;";
 
-    /// <summary>The object of a statement as it is packed, if it is a short literal; else nothing. It stands in its row
-    /// too, so that the value of a property is one lookup and not two.</summary>
+    /// <summary>The packed object of a statement if it is a short literal; otherwise empty. It is inlined in the row,
+    /// so reading a property takes one lookup instead of two.</summary>
     public static ReadOnlySpan<byte> LiteralOf(ReadOnlySpan<byte> statement)
     {
         var terms = new CanonicalReader(statement[1..]);
@@ -43,7 +43,7 @@ static class IndexSchema
     }
 
     /// <summary>Begins an empty file. It has no log and no version until <see cref="Complete"/>.</summary>
-    /// <returns>The first pages of its tables and orders, by their names.</returns>
+    /// <returns>The root page of each table and index, by name.</returns>
     public static Dictionary<string, uint> Begin(IndexConnection connection)
     {
         connection.Execute($"PRAGMA page_size = {PageFile.PageBytes}; PRAGMA auto_vacuum = NONE; {Unlogged} {Tables}");
@@ -54,15 +54,15 @@ static class IndexSchema
         return roots;
     }
 
-    // The read opens the log, which only a writer that has it open takes away when it closes.
+    // The SELECT opens the WAL; SQLite removes it on close only if the writer has it open.
     public static void Complete(IndexConnection connection)
         => connection.Execute($"{Unlogged} PRAGMA user_version = {Version}; {InUse} SELECT 1 FROM terms LIMIT 1");
 
-    /// <summary>A longer log is written into the file, and cut to twice that.</summary>
+    /// <summary>Checkpoints the WAL at this size and truncates it to twice this size.</summary>
     public static void LimitLog(IndexConnection connection, int bytes) => connection.Execute(
         $"PRAGMA wal_autocheckpoint = {bytes / PageFile.PageBytes}; PRAGMA journal_size_limit = {2 * bytes}");
 
-    /// <summary>Looks at a file that is there.</summary>
+    /// <summary>Validates an existing file and reads its salt.</summary>
     /// <param name="connection">The one that writes.</param>
     /// <returns>Null for one that was never completed.</returns>
     /// <exception cref="InvalidDataException">It cannot be used.</exception>
@@ -70,31 +70,31 @@ static class IndexSchema
     {
         var version = connection.Run("PRAGMA user_version");
         if (version != Version)
-            return version == 0 ? null : throw new InvalidDataException($"it is of version {version}, not {Version}");
+            return version == 0 ? null : throw new InvalidDataException($"it has version {version}, not {Version}");
         connection.Execute(InUse);
         using var salt = connection.Open(Term, 0);
         return salt.Next() && salt.Bytes(0).Length == TermNumbers.SaltBytes
             ? new TermNumbers(salt.Bytes(0).ToArray()) : throw new InvalidDataException("it has no salt");
     }
 
-    /// <summary>Reads all of a file. Each quad is there thrice and each term has its hash, so one wrong bit shows.
-    /// </summary>
+    /// <summary>Verifies the whole file. Each quad is stored three times and each term under its hash, so a single
+    /// flipped bit is detected.</summary>
     /// <exception cref="InvalidDataException">It is damaged.</exception>
     public static void Check(IndexConnection connection, TermNumbers numbers)
     {
-        // SQLite's full check would look up each row in each order.
+        // SQLite's integrity_check would look up every row in every index.
         var sums = Sums(connection, Rows);
         if (connection.Run("SELECT quick_check = 'ok' FROM pragma_quick_check") != 1
             || sums != Sums(connection, "SELECT s, p, o, g FROM quads INDEXED BY by_predicate")
             || sums != Sums(connection, "SELECT s, p, o, g FROM quads INDEXED BY by_object")
             || sums.Named != Sums(connection, "SELECT s, p, o, g FROM quads INDEXED BY by_graph WHERE g > 0").All)
-            throw new InvalidDataException("its pages contradict each other");
+            throw new InvalidDataException("its pages are inconsistent");
         using var terms = connection.Open(
             "SELECT id, packed FROM terms WHERE id <> 0 UNION ALL SELECT o, literal FROM quads WHERE literal > x''");
         while (terms.Next())
         {
             if (numbers.Of(terms.Bytes(1)) != terms.Number(0))
-                throw new InvalidDataException("a term has another number than its own");
+                throw new InvalidDataException("a term does not match its hash");
         }
     }
 

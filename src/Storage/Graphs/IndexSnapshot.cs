@@ -4,14 +4,14 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Storage.Graphs;
 
-/// <summary>The index as it was when this was made, whatever is written meanwhile. A lookup goes to the files whose
-/// filters let it. For one thread at a time; its terms can be read until it is disposed.</summary>
+/// <summary>A read snapshot of the index. A lookup visits only the files whose Bloom filters may match. Not
+/// thread-safe; its terms can be loaded until it is disposed.</summary>
 public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
 {
-    /// <summary>Terms that were read lately, by the lowest bits of their numbers.</summary>
+    /// <summary>The size of the direct-mapped cache of recently read terms.</summary>
     const int KnownMax = 1 << 12;
 
-    /// <summary>Longer terms are seldom met twice.</summary>
+    /// <summary>Longer terms rarely repeat and are not cached.</summary>
     const int KnownBytesMax = 512;
 
     static readonly string[] Matches = ForEach(static from => $"SELECT s, p, o {from}");
@@ -21,14 +21,14 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
 
     readonly (long Number, Term? Term)[] _terms = new (long, Term?)[KnownMax];
 
-    /// <summary>In the same way: the part in which a number was met.</summary>
+    /// <summary>A direct-mapped hint: the file in which a term number was last seen.</summary>
     readonly ushort[] _metIn = new ushort[KnownMax];
     readonly (Term? Term, long Number)[] _lastAt = new (Term?, long)[4];
     readonly TermNumbers _numbering;
     readonly Action _end;
     List<Part>? _parts;
 
-    /// <param name="end">Called once, also when this cannot be made.</param>
+    /// <param name="end">Called once, on disposal or if the constructor fails.</param>
     internal IndexSnapshot(IReadOnlyList<IndexFile> files, TermNumbers numbering, Action end)
     {
         (_parts, _numbering, _end) = (new(files.Count), numbering, end);
@@ -81,7 +81,7 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
     public IEnumerable<Term> Graphs(Term? subject = null, Term? predicate = null, Term? value = null)
         => (subject ?? predicate ?? value) is null ? AllGraphs() : GraphsWith(subject, predicate, value);
 
-    // The default graph has no order of its own: counting in it alone could mean going through all others.
+    // The default graph has no index of its own, so an exact count could scan all other graphs.
     public long Estimate(Term? subject, Term? predicate, Term? value, Term? graph, int enough)
         => Count(LookupOf(subject, predicate, value, graph is { IsDefaultGraph: false } ? graph : null), enough,
             Parts.Count);
@@ -105,7 +105,8 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
         _end();
     }
 
-    /// <summary>The order is named: without statistics SQLite would take a graph for as telling as a subject.</summary>
+    /// <summary>Builds the SQL for each combination of bound terms. It names the index, because without statistics
+    /// SQLite considers a graph as selective as a subject.</summary>
     static string[] ForEach(Func<string, string> statement) => [.. Enumerable.Range(0, 2 * (int)Given.IsNamed)
         .Select(given => statement("FROM quads " + ((Given)given & ~Given.Graph) switch
         {
@@ -120,7 +121,7 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
 
     ref (long Number, Term? Term) Known(long number) => ref _terms[number & (KnownMax - 1)];
 
-    /// <summary>Each file steps through its own, in one order.</summary>
+    /// <summary>Merges the sorted graph numbers of all files.</summary>
     IEnumerable<Term> AllGraphs()
     {
         const string After = "SELECT g FROM quads INDEXED BY by_graph WHERE g > ? AND g > 0 ORDER BY g";
@@ -134,7 +135,8 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
         }
     }
 
-    /// <summary>A graph comes with the first file that has a match in it: there may be too many to remember.</summary>
+    /// <summary>Yields each graph from the first file that matches in it; a set of seen graphs could be too
+    /// large.</summary>
     IEnumerable<Term> GraphsWith(Term? subject, Term? predicate, Term? value)
     {
         var lookup = LookupOf(subject, predicate, value, null);
@@ -150,7 +152,7 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
         }
     }
 
-    /// <param name="parts">So many of the first.</param>
+    /// <param name="parts">How many files to search, from the first.</param>
     long Count(in Lookup lookup, int enough, int parts)
     {
         var count = 0L;
@@ -180,7 +182,7 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
         return null;
     }
 
-    /// <summary>The first part behind another that may have a match; -1 for none.</summary>
+    /// <summary>The next file that may have a match, or -1.</summary>
     int Next(in Lookup lookup, int after)
     {
         var parts = Parts;
@@ -221,7 +223,7 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
             => term is null ? null : TermFilter.Probe.For(term.Value, place, beside);
     }
 
-    // A pattern of a join names the same terms for each row.
+    // Caches the last term per position, because a join pattern repeats its constants for every row.
     long? NumberOf(Term? term, int place)
     {
         if (term is null || term.Source == this)
@@ -232,7 +234,7 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
         return last.Number;
     }
 
-    /// <param name="Filter">As it was then: a later one lacks rows that were removed since.</param>
+    /// <param name="Filter">The filter at snapshot time; a rebuilt one lacks rows removed since.</param>
     sealed record Part(IndexFile File, IndexConnection Reader, TermFilter Filter);
 
     readonly record struct Lookup(

@@ -1,8 +1,8 @@
 namespace QuilActors.Storage.Graphs;
 
-/// <summary>Changes files that are in use, in transactions of sorted rows. Of one batch the removals come first.
-/// Whatever ends the work, the next <see cref="IndexComparison"/> finds what is left to do.</summary>
-/// <param name="files">By shard; null where one is written anew.</param>
+/// <summary>Updates index files in place, in transactions of sorted rows with removals first. After an interruption,
+/// the next <see cref="IndexComparison"/> finds the remaining work.</summary>
+/// <param name="files">By shard; null for a file that will be rebuilt.</param>
 sealed class IndexWriter(IReadOnlyList<IndexFile?> files, TermNumbers numbers, CancellationToken cancel)
 {
     const int BatchBytesMax = 8 << 20;
@@ -10,7 +10,7 @@ sealed class IndexWriter(IReadOnlyList<IndexFile?> files, TermNumbers numbers, C
     /// <summary>What a row or a term takes in a batch, besides its text.</summary>
     const int EntryBytes = 64;
 
-    /// <summary>Whether they have another term with the number of a new one.</summary>
+    /// <summary>How many other files are checked for a hash collision with a new term.</summary>
     const int FilesAskedMax = 8;
 
     static readonly IndexRows.Table Terms = new("terms", 2), Quads = new("quads", 5);
@@ -62,7 +62,7 @@ sealed class IndexWriter(IReadOnlyList<IndexFile?> files, TermNumbers numbers, C
         return isStored;
     }
 
-    /// <summary>For one more row.</summary>
+    /// <summary>The batch for the next row; commits first if the batches are full.</summary>
     Batch BatchOf(IndexFile file)
     {
         cancel.ThrowIfCancellationRequested();
@@ -103,7 +103,7 @@ sealed class IndexWriter(IReadOnlyList<IndexFile?> files, TermNumbers numbers, C
             cancel.ThrowIfCancellationRequested();
             if (file.Filter.MayHave(number) && Has(file, number, packed))
                 continue;
-            // One file that has this number says what it means in all.
+            // A number means the same term in all files, so the first file that has it settles the check.
             var asked = 0;
             foreach (var other in files)
             {

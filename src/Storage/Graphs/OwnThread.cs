@@ -1,9 +1,9 @@
 namespace QuilActors.Storage.Graphs;
 
-/// <summary>For work of seconds, which would take the threads of the pool from the actors.</summary>
+/// <summary>Runs long work on a dedicated thread, so that it does not starve actors of pool threads.</summary>
 public static class OwnThread
 {
-    /// <summary>Enough for the deepest text that is let into a parser, on any system. Only what is used of it takes
+    /// <summary>Enough for the deepest input that reaches a parser, on any platform. Unused stack costs no
     /// memory.</summary>
     const int StackBytes = 32 << 20;
 

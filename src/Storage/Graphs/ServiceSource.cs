@@ -4,21 +4,22 @@ using QuilActors.Storage.Sparql;
 
 namespace QuilActors.Storage.Graphs;
 
-/// <summary>Gives null where the services never started, or throws <see cref="GraphException"/>.</summary>
+/// <summary>Reads the service table; null if the services never started. May throw
+/// <see cref="GraphException"/>.</summary>
 public delegate Task<TableView?> ReadServices();
 
-/// <summary>Graphs with the services in the default one, for one query. The table is read when the first pattern could
-/// match it, and the query's own thread waits for that.</summary>
+/// <summary>Adds the service table to the default graph for one query. The table is loaded when a pattern could first
+/// match it, blocking the query's thread.</summary>
 public sealed class ServiceSource(IQuadSource stored, ReadServices read, QueryBudget budget) : IQuadSource
 {
-    /// <summary>The table has no order by value. A join that asks for more values than this gets one.</summary>
+    /// <summary>The service table has no index by object; one is built after this many scans.</summary>
     const int ScansMax = 8;
     const int CheckMs = 50;
 
     readonly Dictionary<Term, (int Scans, ILookup<Term, Quad>? Order)> _byValue = [];
     Task<TableView?>? _table;
 
-    /// <summary>Only who is given the whole index sees the services; a source that hides anything gets none.</summary>
+    /// <summary>Adds the services only to an unrestricted source, never to one that hides anything.</summary>
     public static IQuadSource Beside(IQuadSource stored, ReadServices? read, QueryBudget budget)
         => stored is IndexSnapshot && read is not null ? new ServiceSource(stored, read, budget) : stored;
 
@@ -30,7 +31,7 @@ public sealed class ServiceSource(IQuadSource stored, ReadServices read, QueryBu
     public IEnumerable<Term> Graphs(Term? subject = null, Term? predicate = null, Term? value = null)
         => stored.Graphs(subject, predicate, value);
 
-    // A pattern that stored statements match may well get its subjects from another one, and never need the table.
+    // If stored statements match, another pattern may bind the subject and the table may never need loading.
     public long Estimate(Term? subject, Term? predicate, Term? value, Term? graph, int enough)
     {
         var count = stored.Estimate(subject, predicate, value, graph, enough);

@@ -4,10 +4,9 @@ using Microsoft.Win32.SafeHandles;
 
 namespace QuilActors.Storage.Graphs;
 
-/// <summary>Records of any number, given back by their keys in bounded memory: what does not fit is sorted into runs of
-/// a file, and those are merged.</summary>
-/// <param name="path">Of that file, which is gone when this is disposed.</param>
-/// <param name="runBytes">Held in memory; no record has a sixteenth of it.</param>
+/// <summary>An external merge sort: spills sorted runs to a file and merges them in bounded memory.</summary>
+/// <param name="path">The spill file, deleted on disposal.</param>
+/// <param name="runBytes">The buffer size; a record must be smaller than a sixteenth of it.</param>
 sealed class SortedSpill<TKey>(string path, int runBytes = 2 << 20) : IDisposable
     where TKey : unmanaged, IComparable<TKey>
 {
@@ -41,7 +40,7 @@ sealed class SortedSpill<TKey>(string path, int runBytes = 2 << 20) : IDisposabl
         _length += HeadBytes + record.Length;
     }
 
-    /// <summary>Gives all, the smallest key first, and is empty then.</summary>
+    /// <summary>Removes and returns all records in ascending key order.</summary>
     public void Drain(Taker take)
     {
         if (_runs.Count == 0)
@@ -128,7 +127,7 @@ sealed class SortedSpill<TKey>(string path, int runBytes = 2 << 20) : IDisposabl
                 var read = RandomAccess.Read(
                     file, _bytes.AsSpan(_filled, (int)Math.Min(_bytes.Length - _filled, end - next)), next);
                 if (read == 0)
-                    throw new IOException("a file that was just written is cut short");
+                    throw new IOException("the temporary sort file is truncated");
                 (_filled, next) = (_filled + read, next + read);
             }
         }

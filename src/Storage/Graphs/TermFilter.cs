@@ -1,11 +1,11 @@
 namespace QuilActors.Storage.Graphs;
 
-/// <summary>Says in memory that a file has nothing for a pattern. A statement lies in the shard of its hash, so without
-/// this each lookup would be one in every file. It is a Bloom filter in which all bits of a term are in one word: some
-/// for the term, for its place in a statement, and for that place beside a predicate. Bits are only ever set, by one
-/// thread, so it stays true of earlier snapshots. Too many rows make it say "perhaps" more often.</summary>
-/// <param name="rows">That will be added at first.</param>
-/// <param name="bytesMax">Of its memory; it takes 8 for a row until then.</param>
+/// <summary>A blocked Bloom filter over one index file. Statements are sharded by hash, so without it every lookup
+/// would visit every file. All bits of a term lie in one word and cover the term, its position in a statement, and that
+/// position with a predicate. One thread sets bits and none is cleared, so the filter stays valid for older snapshots.
+/// Overfilling raises the false positive rate.</summary>
+/// <param name="rows">The expected row count.</param>
+/// <param name="bytesMax">The size limit; below it the filter takes 8 bytes per row.</param>
 sealed class TermFilter(long rows, int bytesMax)
 {
     const int WordsMin = 256;
@@ -21,7 +21,7 @@ sealed class TermFilter(long rows, int bytesMax)
         Graph,
     }
 
-    /// <summary>A new one would be larger, or rid of many rows that are gone.</summary>
+    /// <summary>Whether to rebuild the filter, to enlarge it or to drop deleted rows.</summary>
     public bool IsWorn => _added > 2 * Math.Max(WordsMin, rows);
 
     public void Add(IndexRow row)
@@ -36,7 +36,7 @@ sealed class TermFilter(long rows, int bytesMax)
 
     public bool MayHave(Probe probe) => (WordOf(probe.Term) & probe.Bits) == probe.Bits;
 
-    /// <summary>In any place.</summary>
+    /// <summary>Whether the term may occur in any position.</summary>
     public bool MayHave(long term) => MayHave(Probe.For(term));
 
     void Set(Probe probe) => WordOf(probe.Term) |= probe.Bits;
@@ -44,7 +44,7 @@ sealed class TermFilter(long rows, int bytesMax)
     ref ulong WordOf(long term)
         => ref _words[(ulong)(uint)(term >> (TermNumbers.Bits - 32)) * (ulong)_words.Length >> 32];
 
-    /// <summary>The same for all files. The default one asks for nothing.</summary>
+    /// <summary>A precomputed lookup, valid for all files. The default value matches everything.</summary>
     public readonly record struct Probe(long Term, ulong Bits)
     {
         public static Probe For(long term) => new(term, Two((ulong)term << 52));

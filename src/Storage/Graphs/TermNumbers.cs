@@ -4,15 +4,15 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Storage.Graphs;
 
-/// <summary>The number of a term is 62 bits of its hash, in all files of the index, so neither writing nor asking looks
-/// it up. Users do not know the salt. Of ten million terms two have one number in one index of 100,000. That is damage,
-/// and the next files have another salt; it can go unseen only between two files that were not written together. A term
-/// that is only asked for is taken for one of ten million stored ones once in 10^11 times.</summary>
+/// <summary>Maps a term to its number, a 62-bit hash with a salt that users do not know, so neither reads nor writes
+/// need a dictionary lookup. With ten million terms, one index in 100,000 has a collision. That counts as damage and
+/// causes a rebuild with a new salt; it can go undetected only between files that were not written together. A queried
+/// term that is not stored collides with one of ten million once in 10^11 times.</summary>
 sealed class TermNumbers(byte[] salt)
 {
     public const int SaltBytes = KeyedHash.KeyBytes;
 
-    /// <summary>The next higher one is set in all but the default graph's.</summary>
+    /// <summary>The hash width. The next higher bit is set in every number except the default graph's.</summary>
     public const int Bits = 62;
 
     public delegate void Taker(long number, ReadOnlySpan<byte> packed);
@@ -23,10 +23,10 @@ sealed class TermNumbers(byte[] salt)
     public static void RequireSame(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other)
     {
         if (!one.SequenceEqual(other))
-            throw new InvalidDataException("two terms have one number");
+            throw new InvalidDataException("two terms have the same hash");
     }
 
-    /// <summary>Stored as bytes, since the texts of SQLite end at U+0000 for some of its functions.</summary>
+    /// <summary>Terms are stored as bytes, because some SQLite text functions stop at U+0000.</summary>
     public long Of(Term term) => Of(Encoding.UTF8.GetBytes(term.Pack()));
 
     public long Of(ReadOnlySpan<byte> packed) => packed is [(byte)'<'] ? IndexSchema.DefaultGraph

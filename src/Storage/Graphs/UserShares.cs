@@ -2,14 +2,14 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Storage.Graphs;
 
-/// <summary>Lets so many requests of each user on at a time. The others wait in a line of that user's own, so nobody
-/// fills the places or the line that all have.</summary>
+/// <summary>A per-user concurrency limit. Excess requests wait in a per-user queue, so that one user cannot fill the
+/// shared slots or the shared queue.</summary>
 public sealed class UserShares(int placesEach)
 {
     readonly Dictionary<string, (Gate Gate, int Requests)> _users = [];
 
     /// <returns>To be disposed once.</returns>
-    /// <exception cref="GraphException">The user's line is full.</exception>
+    /// <exception cref="GraphException">The user's queue is full.</exception>
     public async Task<IDisposable> EnterAsync(string user, CancellationToken cancel)
     {
         var gate = Count(user, 1);
@@ -32,7 +32,7 @@ public sealed class UserShares(int placesEach)
             if ((requests += more) > placesEach + GraphDatabase.WaitingMax)
             {
                 throw new GraphException(GraphFault.Unavailable,
-                    $"{GraphDatabase.WaitingMax} queries of this user wait already", "try again");
+                    $"{GraphDatabase.WaitingMax} queries of this user are already waiting", "try again");
             }
             if (requests == 0) _users.Remove(user);
             else _users[user] = (gate, requests);

@@ -10,14 +10,14 @@ using Quad = QuilActors.Protocols.Hypergraph.Rdf.Quad;
 
 namespace QuilActors.Storage.Rdf;
 
-/// <summary>Writes answers by the writers of dotNetRdf. Those want all of an answer in memory, so they get it in pages,
-/// which are joined. Text that they would change goes through them wrapped (<see cref="Nodes"/>).</summary>
+/// <summary>Serializes query results with dotNetRdf. Its writers buffer a whole result, so they are given pages and
+/// their output is spliced. Text that they would alter is wrapped first (see <see cref="Nodes"/>).</summary>
 public static partial class AnswerWriter
 {
     const int PageBytesMax = 64 << 10;
 
     /// <param name="quads">All in the default graph, unless the format has graphs.</param>
-    /// <exception cref="GraphException">The format cannot say one of them.</exception>
+    /// <exception cref="GraphException">The format cannot represent one of them.</exception>
     public static void Write(IEnumerable<Quad> quads, RdfFormat format, TextWriter output)
     {
         Nodes.KeepNoIris();
@@ -59,7 +59,7 @@ public static partial class AnswerWriter
             yield return page;
     }
 
-    /// <summary>The beginning of the first document, the items of all, the end of the last.</summary>
+    /// <summary>Splices documents: the header of the first, the items of all, and the footer of the last.</summary>
     static void Join(IEnumerable<string> documents, string open, string close, string between, TextWriter output)
     {
         string? end = null;
@@ -75,7 +75,7 @@ public static partial class AnswerWriter
         output.Write(end + "\n");
     }
 
-    // A set learns its variables from its first row.
+    // A result set takes its variables from its first row.
     static SparqlResultSet Results(IReadOnlyList<string> columns, List<Term?[]> rows)
     {
         var results = new SparqlResultSet(rows.Prepend(new Term?[columns.Count]).Select(row => new SparqlResult(
@@ -84,7 +84,7 @@ public static partial class AnswerWriter
         return results;
     }
 
-    // The library writes results as SPARQL 1.0 had them. No user's text has a bare quotation mark in either format.
+    // Converts the library's SPARQL 1.0 output to 1.1. User text cannot match, since both formats escape its quotes.
     static string Saved(SparqlResultSet results, RdfFormat format)
     {
         using var text = new Utf8Text { NewLine = "\n" };
@@ -95,7 +95,7 @@ public static partial class AnswerWriter
             format == RdfFormat.Json ? InJson : InXml);
     }
 
-    // It takes "&lt;" in a text for an escape that it has made already, and XML or JSON in a literal for its own.
+    // The library treats "&lt;" in a literal as already escaped, and embeds XML or JSON literals as markup.
     static INode Guarded(Term term)
     {
         if (term.Kind != TermKind.Literal)
@@ -111,7 +111,7 @@ public static partial class AnswerWriter
 
     static string InXml(string text) => NotXml.Match(text) is { Success: true } found
         ? throw new GraphException(GraphFault.Format,
-            $"the answer has the character U+{(int)found.Value[0]:X4}, which XML cannot have", "ask for JSON or Turtle")
+            $"XML cannot represent the character U+{(int)found.Value[0]:X4} in the result", "ask for JSON or Turtle")
         : SecurityElement.Escape(text).Replace("\r", "&#13;", StringComparison.Ordinal);
 
     static void Separated(
@@ -123,7 +123,7 @@ public static partial class AnswerWriter
             output.Write(string.Join(between, row.Select(term => term is null ? "" : field(term))) + end);
     }
 
-    // A spreadsheet would run what begins like a formula. CSV has lost datatypes anyway; the other formats are exact.
+    // Prevents spreadsheet formula injection. CSV loses datatypes anyway; the other formats stay exact.
     static string CsvField(Term term)
     {
         var text = term.Kind == TermKind.Blank ? term.ToString() : term.Text;
@@ -145,7 +145,7 @@ public static partial class AnswerWriter
         }
     }
 
-    // With rdf:rest wrapped it makes no @list of cells that another page may name.
+    // Wrapping rdf:rest stops the library from folding cells that another page may reference into a @list.
     static string JsonLd(List<Quad> quads)
     {
         using var store = new TripleStore();
@@ -194,7 +194,7 @@ public static partial class AnswerWriter
     [GeneratedRegex(@"[A-Za-z_][A-Za-z0-9_-]*\z", RegexOptions.RightToLeft)]
     static partial Regex ElementName { get; }
 
-    /// <summary>With IRIs and labels as they are stored; it would remember each label that it has written.</summary>
+    /// <summary>Formats IRIs and labels exactly as stored. The base class would retain every label it writes.</summary>
     sealed class Exact : NTriples11Formatter
     {
         public string Format(Term term) => term.Kind == TermKind.Literal ? Format(Nodes.Of(term)) : term.ToString();

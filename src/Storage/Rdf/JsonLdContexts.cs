@@ -4,30 +4,30 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Storage.Rdf;
 
-/// <summary>What a name stands for, wherever it is in a document.</summary>
+/// <summary>How a JSON-LD member name is interpreted throughout a document.</summary>
 enum JsonLdRole
 {
     /// <summary>Each item of its array is a value.</summary>
     Property,
 
-    /// <summary>Nodes side by side, as in <c>@graph</c>.</summary>
+    /// <summary>A collection of nodes, as in <c>@graph</c>.</summary>
     Nodes,
 
-    /// <summary>What it has is taken at once, like a list.</summary>
+    /// <summary>Its value is processed as one unit, like a list.</summary>
     Whole,
 
-    /// <summary>A map, a set, the reverse of a property, or one thing here and another there.</summary>
+    /// <summary>A map, a set, a reverse property, or a name whose meaning varies.</summary>
     Other,
 }
 
-/// <summary>The contexts of a JSON-LD document, looked at before the library follows them: a few lines of them can
-/// make each value cost megabytes.</summary>
+/// <summary>Analyses a document's JSON-LD contexts before expansion, because a small context can make each value cost
+/// megabytes.</summary>
 sealed class JsonLdContexts
 {
-    /// <summary>Terms that are defined by one another are followed by calls, each inside the last.</summary>
+    /// <summary>The longest chain of term definitions; the library resolves them recursively.</summary>
     const int DefinitionsMax = 16;
 
-    /// <summary>Of a term, in each copy that the library makes of a context.</summary>
+    /// <summary>The cost of a term in each copy that the library makes of a context.</summary>
     const int TermBytes = 256;
 
     readonly List<JProperty> _terms;
@@ -35,7 +35,7 @@ sealed class JsonLdContexts
     readonly Dictionary<string, JsonLdRole> _roles = [];
     readonly int _nameChars;
 
-    /// <summary>Contexts inside of one. Each is applied again wherever its term stands.</summary>
+    /// <summary>The number of scoped contexts. Each is applied again wherever its term occurs.</summary>
     readonly int _scoped;
 
     /// <summary>A context may make an IRI longer each time that it is applied.</summary>
@@ -47,7 +47,7 @@ sealed class JsonLdContexts
         List<JProperty> given = [.. Members(document).Where(IsContext)];
         var all = given.SelectMany(static one => one.Value.Children().Prepend(one.Value)).OfType<JObject>().ToList();
         if (!all.TrueForAll(static context => IsShallow(UsesIn([.. context.Properties()]))))
-            throw new JsonReaderException("a context defines terms by each other too deep, or without an end");
+            throw new JsonReaderException("a context has term definitions that are cyclic or nested too deep");
         _terms = [.. all.SelectMany(static context => context.Properties())];
         _uses = UsesIn(_terms);
         _nameChars = Members(document).Select(static member => member.Name.Length).Append(0).Max();
@@ -65,15 +65,15 @@ sealed class JsonLdContexts
         }
     }
 
-    /// <summary>Whether a value is read the same inside of one more object.</summary>
+    /// <summary>Whether wrapping a value in another object preserves its meaning.</summary>
     public bool IsSameInLists { get; }
 
     public static IEnumerable<JProperty> Members(JContainer json) => json.Descendants().OfType<JProperty>();
 
     public JsonLdRole RoleOf(string name) => name is ['@', ..] ? RoleOfKeyword(name) : _roles.GetValueOrDefault(name);
 
-    /// <summary>At the most what they add to a document of so many names and values when it is expanded.</summary>
-    /// <param name="depth">Of its brackets.</param>
+    /// <summary>An upper bound on the memory that the contexts add when a document is expanded.</summary>
+    /// <param name="depth">The document's nesting depth.</param>
     public long Bytes(long tokens, int depth, string? baseIri)
     {
         var chars = _terms.ToLookup(static term => term.Name, CharsOf);
@@ -113,7 +113,7 @@ sealed class JsonLdContexts
         => term.Name.Length + (term.Value is JObject map ? map.PropertyValues() : (IEnumerable<JToken>)[term.Value])
             .Sum(static part => (long)(TextOf(part)?.Length ?? 0));
 
-    /// <summary>For each term those by which it is defined.</summary>
+    /// <summary>Maps each term to the terms that its definition uses.</summary>
     static ILookup<string, string> UsesIn(List<JProperty> terms)
     {
         var names = terms.Select(static term => term.Name).ToHashSet();
@@ -130,7 +130,7 @@ sealed class JsonLdContexts
         return names.Count == 0;
     }
 
-    /// <summary>What may be another term in a definition: its words, and their prefixes.</summary>
+    /// <summary>The strings in a definition that may name another term, including their prefixes.</summary>
     static IEnumerable<string> WordsOf(JProperty term)
     {
         JToken?[] parts = term.Value is JObject map ? [map["@id"], map["@type"], map["@reverse"]] : [term.Value];

@@ -3,24 +3,24 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Storage.Rdf;
 
-/// <summary>A JSON-LD document as the library gets it. The library has no way to be stopped, but it asks each part for
-/// its type: these parts look at the clock then. It does not ask while it adds the values of a property, and for each
-/// copies all before it: so they go as one marked list where that means the same, and are counted where not.</summary>
+/// <summary>Instruments a JSON-LD document so that its expansion can be cancelled: tokens check the deadline whenever
+/// the library reads their type. Adding a property's values takes quadratic time without such reads, so the values are
+/// passed as one marked list where that is equivalent, and otherwise their cost is bounded.</summary>
 sealed class JsonLdInput(JsonLdContexts contexts, Spend spend)
 {
-    /// <summary>The index of a list that stands for its items.</summary>
+    /// <summary>The <c>@index</c> that marks a list as a wrapper for a property's values.</summary>
     public const string ValuesMark = Nodes.Wrapper + "values";
 
     /// <summary>A second or two of copying.</summary>
     const long CopiesMax = 2_000_000;
 
-    /// <param name="isBounded">False: who waits for it can end it.</param>
-    /// <exception cref="GraphException">The library would work for too long without a look at the clock.</exception>
+    /// <param name="isBounded">False if the caller has another way to stop the work.</param>
+    /// <exception cref="GraphException">The library would run too long between deadline checks.</exception>
     public JContainer Of(JContainer document, bool isBounded)
     {
         var input = Watched(document, contexts.IsSameInLists);
         return !isBounded || input.Copies <= CopiesMax ? (JContainer)input.Json : throw GraphException.Over("copies",
-            $"{CopiesMax}: a property has too many values, or much is nested deep",
+            $"{CopiesMax}: a property has too many values, or too much data is deeply nested",
             "describe the nodes side by side in @graph, or use `quil hg load`");
     }
 
@@ -54,8 +54,8 @@ sealed class JsonLdInput(JsonLdContexts contexts, Spend spend)
         return (part with { Json = new JProperty(member.Name, part.Json) }, values);
     }
 
-    /// <summary>No fewer than the values that it becomes.</summary>
-    /// <param name="isMap">An object here may stand for what is in it.</param>
+    /// <summary>An upper bound on the number of values that a token expands to.</summary>
+    /// <param name="isMap">Whether an object here may be a map of values.</param>
     long Count(JToken json, bool isMap) => json switch
     {
         JArray items => items.Sum(item => Count(item, isMap)),
@@ -65,8 +65,8 @@ sealed class JsonLdInput(JsonLdContexts contexts, Spend spend)
         _ => 1,
     };
 
-    /// <param name="Size">Its objects, arrays and values.</param>
-    /// <param name="Copies">Of those, at the most, between two looks at the clock.</param>
+    /// <param name="Size">The number of objects, arrays and values.</param>
+    /// <param name="Copies">The most tokens copied between two deadline checks.</param>
     readonly record struct Part(JToken Json, long Size, long Copies);
 
     sealed class WatchedObject(IEnumerable<JToken> members, Spend spend) : JObject(members)

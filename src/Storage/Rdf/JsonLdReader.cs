@@ -5,12 +5,12 @@ using VDS.RDF.JsonLd;
 
 namespace QuilActors.Storage.Rdf;
 
-/// <summary>JSON-LD 1.1, expanded by the library. No context is fetched for it.</summary>
+/// <summary>Reads JSON-LD 1.1 using dotNetRdf's expansion. Remote contexts are never fetched.</summary>
 static class JsonLdReader
 {
     const int DepthMax = 64;
 
-    /// <summary>Of a name or a value, as it was read and as it is expanded.</summary>
+    /// <summary>The memory for one name or value, parsed and expanded.</summary>
     const int TokenBytes = 320;
 
     public static void Read(string text, string? baseIri, BlankNodes blanks, Action<Quad> take, Spend spend)
@@ -29,7 +29,7 @@ static class JsonLdReader
         return expanded.Count > 0 || JsonLdContexts.Members(document).All(static member
             => member.AncestorsAndSelf().OfType<JProperty>().Any(static one => one.Name.StartsWith('@')))
             ? expanded
-            : throw new GraphException(GraphFault.Syntax, "no name in this JSON stands for an IRI",
+            : throw new GraphException(GraphFault.Syntax, "no key in this JSON maps to an IRI",
                 """add a context like "@context": {"@vocab": "http://example.org/"}""");
     }
 
@@ -39,7 +39,7 @@ static class JsonLdReader
         using var json = new CountingReader(text, spend)
         { DateParseHandling = DateParseHandling.None, MaxDepth = DepthMax };
         if (JToken.Load(json) is not JContainer document || json.Read())
-            throw new JsonReaderException("one object or one array is needed");
+            throw new JsonReaderException("expected one object or one array");
         var contexts = new JsonLdContexts(document);
         spend(contexts.Bytes(json.Tokens, json.Deepest, baseIri));
         return new JsonLdInput(contexts, spend).Of(document, isBounded: spend != RdfDocuments.Freely);

@@ -5,8 +5,8 @@ using VDS.RDF.Parsing;
 
 namespace QuilActors.Storage.Rdf;
 
-/// <summary>The statements of expanded JSON-LD, each as it is met. The library would first compare each value of a
-/// property with all before it, and pass over a wrong IRI in silence.</summary>
+/// <summary>Streams the statements of expanded JSON-LD. The library's own conversion is quadratic in a property's
+/// values and silently skips invalid IRIs.</summary>
 sealed class JsonLdStatements(BlankNodes blanks, Action<Quad> take, Spend spend)
 {
     readonly Func<string, Term> _blank = RdfDocuments.Relabelled(blanks);
@@ -29,7 +29,7 @@ sealed class JsonLdStatements(BlankNodes blanks, Action<Quad> take, Spend spend)
         };
     }
 
-    /// <summary>The library knows how numbers and JSON are written.</summary>
+    /// <summary>Uses the library for the canonical form of numbers and JSON literals.</summary>
     static Term Canonical(JObject value, string? type)
     {
         if (type is not (null or "@json"))
@@ -38,7 +38,7 @@ sealed class JsonLdStatements(BlankNodes blanks, Action<Quad> take, Spend spend)
         new JsonLdParser().Load(
             new RdfDocuments.Taker(Term.Blank, quad => literal = quad.Object),
             new StringReader($$"""{"@id":"urn:s","urn:p":{{value.ToString(Formatting.None)}}}"""));
-        return literal ?? throw new JsonReaderException("a value is none of RDF");
+        return literal ?? throw new JsonReaderException("a value is not a valid RDF literal");
     }
 
     void ReadAll(JToken nodes, Term graph)
@@ -97,7 +97,7 @@ sealed class JsonLdStatements(BlankNodes blanks, Action<Quad> take, Spend spend)
 
     Term Named(string name) => name is ['_', ':', .. var label] ? _blank(label) : Iris.Named(name);
 
-    // A property that is a blank node is JSON-LD, but says nothing in RDF.
+    // JSON-LD allows a blank node as a property, but RDF does not.
     void Say(Term subject, Term predicate, Term value, Term graph)
     {
         spend(0);

@@ -34,7 +34,7 @@ readonly record struct Token(TokenKind Kind, string Text, long Line, long Column
 
     public bool IsString => Kind is TokenKind.PlainString or TokenKind.OtherString;
 
-    /// <summary>A sign, or a word in any case.</summary>
+    /// <summary>Matches punctuation or a keyword, ignoring case.</summary>
     public bool Is(string text)
         => Kind is TokenKind.Sign or TokenKind.Word && Text.Equals(text, StringComparison.OrdinalIgnoreCase);
 
@@ -45,8 +45,8 @@ readonly record struct Token(TokenKind Kind, string Text, long Line, long Column
         => new(GraphFault.Syntax, $"line {Line}, column {Column}: {what}", hint);
 }
 
-/// <summary>Cuts SPARQL and the Turtle family into tokens for <see cref="PreparedText"/>. It holds one at a time, so
-/// that a file may have any length.</summary>
+/// <summary>A streaming lexer for SPARQL and the Turtle family, used by <see cref="PreparedText"/>. It holds one token
+/// at a time, so input may have any length.</summary>
 sealed class Lexer(TextReader input)
 {
     const int TokenCharsMax = 1 << 20;
@@ -94,7 +94,7 @@ sealed class Lexer(TextReader input)
 
     static bool IsInLocal(int c) => IsInName(c) || c is ':' or '%' or '\\';
 
-    // Text from web pages has spaces that do not break, and files that were joined have marks of byte order.
+    // Also skips non-breaking spaces (text pasted from web pages) and byte order marks (concatenated files).
     void SkipSpace()
     {
         for (var isComment = false; Peek() is var c and not End; Skip())
@@ -133,7 +133,7 @@ sealed class Lexer(TextReader input)
         while (Peek() is var c && (c != quote || (isLong && (Peek(1) != quote || Peek(2) != quote))))
         {
             if (c == End || (!isLong && c is '\n' or '\r'))
-                throw _start.Fault("this string does not end", "close it; several lines go between \"\"\" and \"\"\"");
+                throw _start.Fault("unterminated string", "close it; use \"\"\" around a multi-line string");
             if (c == '\\') Escape();
             else Keep();
         }
@@ -158,9 +158,9 @@ sealed class Lexer(TextReader input)
         var digits = Peek(1) switch { 'u' => 4, 'U' => 8, _ => 0 };
         if (Peek(digits + 1) == End || !uint.TryParse(_buffer.AsSpan(_at + 2, digits), NumberStyles.AllowHexSpecifier,
             CultureInfo.InvariantCulture, out var code))
-            throw FaultHere("this is no escape", @"write a backslash as \\, a character as \u00E9 or \U0001F600");
+            throw FaultHere("invalid escape", @"write a backslash as \\, a character as \u00E9 or \U0001F600");
         if (!Rune.TryCreate(code, out var rune))
-            throw FaultHere($"U+{code:X4} is no character", @"write one beyond U+FFFF whole, like \U0001F600");
+            throw FaultHere($"U+{code:X4} is not a valid character", @"above U+FFFF use one escape, like \U0001F600");
         foreach (var c in rune.ToString())
             Append(c);
         Skip(digits + 2);
@@ -263,7 +263,7 @@ sealed class Lexer(TextReader input)
         => (_start with { Line = _line, Column = _column }).Fault(what, hint);
 
     GraphException TooLong() => new(GraphFault.TooLarge,
-        $"line {_start.Line}, column {_start.Column}: this has more than {TokenCharsMax} characters");
+        $"line {_start.Line}, column {_start.Column}: this token has more than {TokenCharsMax} characters");
 
     void Append(char c)
     {

@@ -8,9 +8,9 @@ using VDS.RDF.Nodes;
 
 namespace QuilActors.Storage.Rdf;
 
-/// <summary>Terms as nodes of dotNetRdf, and back. Its IRIs are <see cref="Uri"/>s, for which
-/// <c>http://A.org:80/%7e</c> is <c>http://a.org/~</c>. So any text that it might change goes through it wrapped, as an
-/// IRI of hexadecimal digits.</summary>
+/// <summary>Converts between terms and dotNetRdf nodes. The library uses <see cref="Uri"/>, which normalises
+/// <c>http://A.org:80/%7e</c> to <c>http://a.org/~</c>, so any text that it might alter is wrapped in a hex-encoded
+/// IRI.</summary>
 static partial class Nodes
 {
     public const string Wrapper = "urn:x-quil:";
@@ -20,17 +20,17 @@ static partial class Nodes
         .ToDictionary(static type => type, static type => new Uri(type))
         .AsReadOnly();
 
-    /// <summary>Before the library reads anything: it would keep each IRI until the process ends.</summary>
+    /// <summary>Call before parsing. By default the library interns every IRI for the life of the process.</summary>
     public static void KeepNoIris() => UriFactory.Root = DatatypesOnly.Instance;
 
     public static string Wrapped(string text) => $"{Wrapper}{Convert.ToHexString(Encoding.UTF8.GetBytes(text))}/";
 
     public static bool LooksWrapped(string text) => text.Contains(Wrapper, StringComparison.Ordinal);
 
-    /// <summary>Itself where the library leaves it alone.</summary>
+    /// <summary>Wraps the IRI unless the library is sure to preserve it.</summary>
     public static string Safe(string iri) => Plain.IsMatch(iri) && !LooksWrapped(iri) ? iri : Wrapped(iri);
 
-    /// <param name="escape">For the format of the text around it.</param>
+    /// <param name="escape">Escapes unwrapped text for the surrounding format.</param>
     public static string Unwrapped(string text, Func<string, string>? escape = null) => !LooksWrapped(text) ? text
         : Wrapping.Replace(text, match => Encoding.UTF8.GetString(Convert.FromHexString(match.Groups[1].ValueSpan))
             is var inner && escape is null ? inner : escape(inner));
@@ -45,8 +45,7 @@ static partial class Nodes
         _ => new LiteralNode(term.Text, UriOf(term.Datatype), normalize: false),
     };
 
-    /// <summary>The library knows infinity only by the name that .NET has for it, and no integer from 2^63 on.
-    /// </summary>
+    /// <summary>A term's typed value. The library cannot parse <c>INF</c> or integers of 2^63 and above.</summary>
     public static IValuedNode ValueOf(Term term) => (term.Datatype, term.Text) switch
     {
         (Xsd.String, var text) => new StringNode(text, Datatypes[Xsd.String]),
@@ -77,7 +76,7 @@ static partial class Nodes
     [GeneratedRegex(Wrapper + "((?:[0-9A-F]{2})*)/")]
     static partial Regex Wrapping { get; }
 
-    /// <summary>The library asks for the datatype of each value that it makes.</summary>
+    /// <summary>Caches only common datatype IRIs, which the library requests for every value it creates.</summary>
     sealed class DatatypesOnly : IUriFactory
     {
         public static readonly DatatypesOnly Instance = new();

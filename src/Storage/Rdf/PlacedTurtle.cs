@@ -5,8 +5,8 @@ using VDS.RDF.Parsing;
 
 namespace QuilActors.Storage.Rdf;
 
-/// <summary>Turtle with the line and column of each IRI. The parser tells no places, so it gets each IRI as the number
-/// of its token.</summary>
+/// <summary>Parses Turtle with the line and column of each IRI. The parser reports no positions, so each IRI is
+/// replaced by its token number and mapped back.</summary>
 public static class PlacedTurtle
 {
     const string Mark = "urn:token:";
@@ -14,7 +14,7 @@ public static class PlacedTurtle
     /// <exception cref="GraphException">It is not Turtle.</exception>
     public static List<PlacedQuad> Read(byte[] bytes, string? baseIri)
     {
-        // First as it is, for complaints in the user's words.
+        // Parse the original first, so that errors quote the user's text.
         RdfDocuments.Read(new MemoryStream(bytes), RdfFormat.Turtle, baseIri, new BlankNodes(""), static _ => { });
         using var saved = SavedText.Open(new MemoryStream(bytes));
         using var text = new Numbered(saved, baseIri);
@@ -37,7 +37,7 @@ public static class PlacedTurtle
     {
         readonly List<(Term, TextPlace?)> _iris = [];
 
-        /// <summary>Literals, blank nodes and what the parser adds have no place.</summary>
+        /// <summary>Literals, blank nodes and terms that the parser adds have no position.</summary>
         public (Term Term, TextPlace? At) this[Term read]
             => read.Kind == TermKind.Iri && read.Text.StartsWith(Mark, StringComparison.Ordinal)
                 ? _iris[int.Parse(read.Text.AsSpan(Mark.Length), CultureInfo.InvariantCulture)]

@@ -3,14 +3,13 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Storage.Rdf;
 
-/// <summary>Turtle or SPARQL on its way into a parser of dotNetRdf, token by token and without any grammar. Each IRI
-/// is written out and made <see cref="Nodes.Safe"/>. Brackets are counted, since a stack that overflows ends the
-/// process. Each token gets a line of its own, which tells <c>?a&lt;3</c> from an IRI, and by which a complaint is led
-/// back to the place in the user's text.</summary>
+/// <summary>A token-level preprocessor for dotNetRdf's Turtle and SPARQL parsers. It expands each IRI and makes it
+/// <see cref="Nodes.Safe"/>, and limits nesting because a stack overflow kills the process. It emits one token per
+/// line, which distinguishes <c>?a&lt;3</c> from an IRI and maps parser errors back to the original position.</summary>
 /// <param name="isLines">N-Triples or N-Quads, which have no short forms.</param>
 partial class PreparedText(TextReader input, string? baseIri, bool isLines = false) : TextReader
 {
-    /// <summary>Is put before each label of a blank node.</summary>
+    /// <summary>The prefix of blank node labels that come from the input.</summary>
     public const char UsersLabel = 'u';
 
     const int NestingMax = 256;
@@ -24,19 +23,19 @@ partial class PreparedText(TextReader input, string? baseIri, bool isLines = fal
     string _piece = "";
     int _at;
 
-    /// <summary>The last one that was declared.</summary>
+    /// <summary>The most recently declared base IRI.</summary>
     public string? Base { get; private set; } = baseIri;
 
-    /// <summary>Before the one that is being written.</summary>
+    /// <summary>The previous token.</summary>
     protected Token Last { get; private set; } = new(TokenKind.Sign, "", 1, 1);
 
     protected int Depth { get; private set; }
 
-    /// <summary>So far back a parser may complain.</summary>
+    /// <summary>How many recent token positions are kept for error messages.</summary>
     protected virtual int LinesKept => 8192;
 
     public static GraphException TooDeep()
-        => GraphException.Over("nesting", $"{NestingMax} levels", "write it with fewer brackets inside each other");
+        => GraphException.Over("nesting", $"{NestingMax} levels", "use fewer nested brackets");
 
     public override int Peek()
     {
@@ -47,7 +46,7 @@ partial class PreparedText(TextReader input, string? baseIri, bool isLines = fal
 
     public override int Read() => Peek() < 0 ? -1 : _piece[_at++];
 
-    /// <summary>Runs a parser on this text. It answers what it does not expect with exceptions of any type.</summary>
+    /// <summary>Runs a parser on this text. The parsers throw arbitrary exception types on bad input.</summary>
     /// <exception cref="GraphException">With line and column, where the parser knows them.</exception>
     public T Parse<T>(Func<TextReader, T> parse)
     {
@@ -60,7 +59,7 @@ partial class PreparedText(TextReader input, string? baseIri, bool isLines = fal
         {
             if (fault.GetBaseException() is GraphException own)
                 throw own;
-            var what = fault is not VDS.RDF.RdfException ? "something is missing, or ends too early"
+            var what = fault is not VDS.RDF.RdfException ? "the text is incomplete or malformed"
                 : string.Concat(Nodes.Unwrapped(Jargon.Replace(fault.Message, "$1")).ReplaceLineEndings(" ").Take(240))
                     .Trim();
             if (fault is not VDS.RDF.Parsing.RdfParseException { StartLine: > 0 and var line })
@@ -74,7 +73,7 @@ partial class PreparedText(TextReader input, string? baseIri, bool isLines = fal
     {
         _prefixes[prefix] = iri;
         if (_prefixes.Count > PrefixesMax)
-            throw GraphException.Over("prefixes", $"{PrefixesMax}", "declare those that are used");
+            throw GraphException.Over("prefixes", $"{PrefixesMax}", "declare only the prefixes that are used");
     }
 
     /// <summary>What the parser gets for a token, on one line.</summary>
@@ -86,8 +85,8 @@ partial class PreparedText(TextReader input, string? baseIri, bool isLines = fal
         TokenKind.Blank => $"_:{UsersLabel}" + Unusual.Replace(token.Text, static c => $"x{(int)c.ValueSpan[0]:x4}"),
         TokenKind.Variable => "?" + token.Text,
         TokenKind.PlainString or TokenKind.OtherString => TermText.Quoted(token.Text),
-        TokenKind.Tag => LanguageTag.IsValid(token.Text) ? "@" + token.Text : throw token.Fault("this is no language"),
-        _ when token.Is("<") => throw token.Fault("this is no IRI", "one ends with > and has %20 for a space"),
+        TokenKind.Tag => LanguageTag.IsValid(token.Text) ? "@" + token.Text : throw token.Fault("invalid language tag"),
+        _ when token.Is("<") => throw token.Fault("invalid IRI", "end it with > and write a space as %20"),
         _ => token.Text,
     };
 
@@ -99,7 +98,7 @@ partial class PreparedText(TextReader input, string? baseIri, bool isLines = fal
         var token = _lexer.Next();
         Depth += token.IsAny("(", "[", "{") ? 1 : token.IsAny(")", "]", "}") ? -1 : 0;
         if (Depth is < 0 or > NestingMax)
-            throw Depth < 0 ? token.Fault("this bracket closes none") : TooDeep();
+            throw Depth < 0 ? token.Fault("unmatched closing bracket") : TooDeep();
         if (Depth > 0 && token.Kind == TokenKind.End)
             throw token.Fault("the text ends, and a bracket is still open");
         var gap = _lines.Count == 0 || token.Is("^^") || Last.Is("^^") || (token.Kind == TokenKind.Tag && Last.IsString)
@@ -120,7 +119,7 @@ partial class PreparedText(TextReader input, string? baseIri, bool isLines = fal
             ?? throw token.Fault($"<{GraphException.Excerpt(token.Text)}> is relative, and there is no base",
                 "write the whole IRI, or declare a BASE");
         if (!Iris.IsValid(iri))
-            throw token.Fault($"this IRI has a character that none may have, or more than {Iris.CharsMax}");
+            throw token.Fault($"this IRI has a forbidden character or more than {Iris.CharsMax} characters");
         if (Declares(Last, "base") && !_beforeLast.IsString)
             Base = iri;
         else if (Declares(_beforeLast, "prefix") && Last.Kind == TokenKind.Name)
@@ -137,7 +136,7 @@ partial class PreparedText(TextReader input, string? baseIri, bool isLines = fal
     [GeneratedRegex("[^A-Za-wyz0-9_]")]
     static partial Regex Unusual { get; }
 
-    /// <summary>Its own positions, and the names of its classes.</summary>
+    /// <summary>Matches the parser's own positions and class names, to remove them from messages.</summary>
     [GeneratedRegex(
         @"\[[^\]]*Line \d+ Column[^\]]*\]|VDS\.RDF\.Parsing\.Tokens\.(\w+?)Token|- The following excess(?s:.*)")]
     static partial Regex Jargon { get; }

@@ -6,17 +6,17 @@ using Quad = QuilActors.Protocols.Hypergraph.Rdf.Quad;
 
 namespace QuilActors.Storage.Rdf;
 
-/// <summary>Told of so many more bytes that are held, often of none; ends the reading by a
-/// <see cref="GraphException"/> when they are too many, or the time is over.</summary>
+/// <summary>Charges bytes to a budget (0 only checks the deadline). Throws a <see cref="GraphException"/> when memory
+/// or time runs out.</summary>
 public delegate void Spend(long bytes);
 
-/// <summary>Reads statements in any format, by the parsers of dotNetRdf, and hands over each as it comes.</summary>
+/// <summary>Streams statements from any supported RDF format, using dotNetRdf's parsers.</summary>
 public static class RdfDocuments
 {
-    /// <summary>Where there is no budget.</summary>
+    /// <summary>An unlimited budget.</summary>
     internal static readonly Spend Freely = static _ => { };
 
-    /// <param name="spend">For the formats that are held whole before their first statement comes.</param>
+    /// <param name="spend">The budget for formats that must be loaded whole.</param>
     /// <exception cref="GraphException">It is not of that format.</exception>
     public static void Read(
         Stream bytes, RdfFormat format, string? baseIri, BlankNodes blanks, Action<Quad> take, Spend? spend = null)
@@ -28,14 +28,14 @@ public static class RdfDocuments
         else ReadTurtleFamily(bytes, format, baseIri, blanks, take);
     }
 
-    /// <summary>For formats whose labels may have any characters.</summary>
+    /// <summary>Maps labels to fresh blank nodes, for formats that allow any characters in a label.</summary>
     internal static Func<string, Term> Relabelled(BlankNodes blanks)
     {
         var known = new Dictionary<string, Term>();
         return label => known.TryGetValue(label, out var node) ? node : known[label] = blanks.Fresh();
     }
 
-    /// <summary>The library answers what it does not expect with exceptions of any type.</summary>
+    /// <summary>Translates the arbitrary exceptions that the library throws on bad input.</summary>
     internal static void Parse(string format, Action parse)
     {
         try
@@ -51,7 +51,7 @@ public static class RdfDocuments
 
     static void ReadTurtleFamily(Stream bytes, RdfFormat format, string? baseIri, BlankNodes blanks, Action<Quad> take)
     {
-        // The library numbers the nodes without a label through all documents of a process.
+        // The library numbers unlabelled nodes with a process-wide counter.
         var unlabelled = Relabelled(blanks);
         var taker = new Taker(
             label => label[0] == PreparedText.UsersLabel ? blanks.Labelled(label[1..]) : unlabelled(label), take);

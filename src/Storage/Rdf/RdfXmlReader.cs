@@ -6,17 +6,16 @@ using Quad = QuilActors.Protocols.Hypergraph.Rdf.Quad;
 
 namespace QuilActors.Storage.Rdf;
 
-/// <summary>RDF/XML, by the library. No other document is opened for it.</summary>
+/// <summary>Reads RDF/XML with dotNetRdf. External entities are never resolved.</summary>
 static class RdfXmlReader
 {
     const int DepthMax = 128;
     const int EntityCharsMax = 16 << 20;
 
-    /// <summary>Of all elements that are open. What is done for an element takes time for each of them.</summary>
+    /// <summary>The total for all open elements; the cost of each element grows with it.</summary>
     const int AttributesMax = 4096;
 
-    /// <summary>What the library holds of an element, an attribute or a text; and of a character, with our copies.
-    /// </summary>
+    /// <summary>The memory per element, attribute or text node, and per character including our copies.</summary>
     const int NodeBytes = 200, CharBytes = 8;
 
     public static void Read(Stream bytes, string? baseIri, BlankNodes blanks, Action<Quad> take, Spend spend)
@@ -31,13 +30,13 @@ static class RdfXmlReader
             }
             catch (RdfParseException)
             {
-                // It tells of a budget that has ended it as of a fault in the document.
+                // The library reports an exhausted budget as a parse error, so check the budget again.
                 spend(1);
                 throw;
             }
         });
 
-    /// <summary>With its entities written out, and not so deep that the library runs out of stack.</summary>
+    /// <summary>Expands entities and rejects nesting that would overflow the library's stack.</summary>
     static string Checked(Stream bytes, Spend spend)
     {
         using var reader = XmlReader.Create(bytes, new XmlReaderSettings
@@ -60,8 +59,8 @@ static class RdfXmlReader
         return text;
     }
 
-    /// <summary>The attributes that a DTD adds to each element are no entities, and have no limit of their own.
-    /// </summary>
+    /// <summary>Charges output to the budget, because DTD default attributes are not covered by the entity
+    /// limit.</summary>
     sealed class CountingWriter(Spend spend) : StringWriter(System.Globalization.CultureInfo.InvariantCulture)
     {
         public override void Write(char[] buffer, int index, int count)
@@ -71,8 +70,8 @@ static class RdfXmlReader
         }
     }
 
-    /// <summary>The parser takes its base from a graph only. This one keeps nothing, and counts the nodes that wait for
-    /// their statement.</summary>
+    /// <summary>A pass-through graph, needed because the parser takes its base IRI only from a graph. It stores nothing
+    /// and charges pending nodes to the budget.</summary>
     sealed class Passage(RdfDocuments.Taker taker, Spend spend) : Graph
     {
         long _waitingBytes;

@@ -4,27 +4,28 @@ using QuilActors.Protocols.Os.Access;
 
 namespace QuilActors.Storage.Sparql;
 
-/// <summary>Graphs as an update has made them so far. Nothing is stored before all of it has succeeded. Over
-/// <see cref="UserGraphs"/> each change needs that user's right, whatever is stored.</summary>
+/// <summary>An update's write set, overlaid on the stored graphs. Nothing is stored until the whole update has
+/// succeeded. Over <see cref="UserGraphs"/>, every change needs permission, even if it has no effect.</summary>
 public sealed class Changes(IQuadSource before, QueryBudget budget) : IQuadSource
 {
     readonly QuadSet _inserted = new();
     readonly HashSet<Quad> _deleted = [];
     readonly HashSet<(Term Subject, Term Graph)> _forgotten = [];
 
-    // Their statements are not held here: a graph of any size can be dropped.
+    // Only the names are kept, so a graph of any size can be dropped.
     readonly HashSet<Term> _cleared = [];
 
-    /// <summary>Null for who may do all.</summary>
+    /// <summary>Null for unrestricted access.</summary>
     public GraphRights? Rights { get; } = (before as UserGraphs)?.Rights;
 
-    /// <summary>Also those that were there: the write that brought them may never have reached a majority.</summary>
+    /// <summary>Includes statements that already existed, since their original write may not have reached a
+    /// majority.</summary>
     public IEnumerable<Quad> Inserted => AsStored(_inserted.Quads);
 
     public IEnumerable<Quad> Deleted => AsStored(_deleted.Where(quad => !_cleared.Contains(quad.Graph))
         .Concat(_cleared.SelectMany(before.All).Where(Statements.IsUsers)).Where(quad => !_inserted.Contains(quad)));
 
-    /// <exception cref="GraphException">It cannot be stored, or is one too many.</exception>
+    /// <exception cref="GraphException">It cannot be stored, or exceeds the budget.</exception>
     public void Insert(Quad quad)
     {
         quad = quad with { Graph = Writable(quad.Graph, deletes: false) };
@@ -33,7 +34,7 @@ public sealed class Changes(IQuadSource before, QueryBudget budget) : IQuadSourc
         _inserted.Add(quad);
     }
 
-    /// <summary>What the node says of files stays, so that deleting everything deletes all that can be.</summary>
+    /// <summary>Skips system statements about files instead of failing, so that a delete-all succeeds.</summary>
     public void Delete(Quad quad)
     {
         quad = quad with { Graph = Writable(quad.Graph, deletes: true) };
@@ -43,7 +44,7 @@ public sealed class Changes(IQuadSource before, QueryBudget budget) : IQuadSourc
             _deleted.Add(quad);
     }
 
-    /// <summary>Deletes what was said of a subject before this update, and of its parts if it is a document.</summary>
+    /// <summary>Deletes the pre-existing statements about a subject, and about its parts if it is a document.</summary>
     public void Forget(Term subject, Term graph)
     {
         graph = Writable(graph, deletes: true);
@@ -85,8 +86,8 @@ public sealed class Changes(IQuadSource before, QueryBudget budget) : IQuadSourc
         => before.Estimate(subject, predicate, value, graph, enough)
             + _inserted.Estimate(subject, predicate, value, graph is null ? null : Named(graph), enough);
 
-    /// <summary>The one name under which changes of a graph are held here.</summary>
-    /// <exception cref="GraphException">It may not be changed so.</exception>
+    /// <summary>Checks write permission and returns the graph's canonical name.</summary>
+    /// <exception cref="GraphException">The change is not permitted.</exception>
     public Term Writable(Term graph, bool deletes)
     {
         Rights?.RequireWrite(Named(graph), deletes);

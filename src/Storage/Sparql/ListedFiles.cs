@@ -3,14 +3,14 @@ using QuilActors.Protocols.Os;
 
 namespace QuilActors.Storage.Sparql;
 
-/// <summary>Of what the node says of files, that which a listing of certain buckets tells too: no media types, and no
-/// blocks, which files of several buckets may have in common.</summary>
+/// <summary>Exposes only the file statements that a listing of the given buckets would reveal. That excludes media
+/// types, and blocks, which may be shared across buckets.</summary>
 sealed class ListedFiles(IQuadSource all, IReadOnlySet<string> buckets, Action checkTime)
 {
     static readonly Term InBucket = Term.Iri(Vocabulary.OsxPrefix + "inBucket");
     static readonly Term BucketName = Term.Iri(Vocabulary.OsxPrefix + "bucketName");
 
-    /// <summary>For files and for buckets: the property that names the bucket, and all that are shown.</summary>
+    /// <summary>For files and for buckets: the property that names the bucket, and the visible properties.</summary>
     static readonly (Term Link, Term[] Shown)[] Kinds =
     [
         (InBucket, [RdfNames.Type, InBucket, Term.Iri(Vocabulary.OsPrefix + "FileName"),

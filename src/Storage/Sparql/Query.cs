@@ -15,7 +15,7 @@ public enum QueryForm
     Describe,
 }
 
-/// <summary>A query of SPARQL 1.1. Its answer is computed while it is read, and any step of that may end with a
+/// <summary>A parsed SPARQL 1.1 query. Results are computed lazily, so enumerating them may throw a
 /// <see cref="GraphException"/>.</summary>
 public sealed class Query
 {
@@ -29,7 +29,7 @@ public sealed class Query
     readonly List<QuadTemplate>? _template;
     readonly List<Place> _described;
 
-    /// <exception cref="GraphException">With line and column.</exception>
+    /// <exception cref="GraphException">A syntax error, with line and column.</exception>
     public Query(string text, SparqlRequest request)
     {
         using var prepared = new SparqlText(text, request, isUpdate: false);
@@ -54,7 +54,7 @@ public sealed class Query
     /// <summary>Names of the variables of its rows, without the <c>?</c>.</summary>
     public IReadOnlyList<string> Columns => [.. _select.Columns.Select(variable => _names[variable][1..])];
 
-    /// <summary>In which its answer can be written.</summary>
+    /// <summary>The formats in which its result can be written.</summary>
     public IReadOnlyList<RdfFormat> Formats
         => Form is QueryForm.Select or QueryForm.Ask ? RdfFormat.OfRows : RdfFormat.OfTriples;
 
@@ -63,7 +63,7 @@ public sealed class Query
 
     public bool Ask(IQuadSource source) => Solutions(RunOn(source)).Any();
 
-    /// <summary>Of CONSTRUCT and DESCRIBE, each once.</summary>
+    /// <summary>The distinct triples of a CONSTRUCT or DESCRIBE.</summary>
     public IEnumerable<Quad> Triples(IQuadSource source)
         => _request.Budget.Results(_template is null ? Described(RunOn(source)) : Constructed(RunOn(source)));
 
@@ -76,7 +76,7 @@ public sealed class Query
     }
 
     /// <summary>The plan, a line for each step.</summary>
-    /// <param name="analyze">Run it too, and say what each step made: also when a budget ends it.</param>
+    /// <param name="analyze">Also run it and report each step's row counts, even if a budget stops it.</param>
     public void Explain(IQuadSource source, bool analyze, TextWriter output)
     {
         var run = RunOn(source);
@@ -115,7 +115,7 @@ public sealed class Query
         }
     }
 
-    // All that is said of each resource, and of the blank nodes that this leads to.
+    // All statements about each resource and, recursively, about the blank nodes they reference.
     IEnumerable<Quad> Described(QueryRun run)
     {
         var variables = _described.Count == 0

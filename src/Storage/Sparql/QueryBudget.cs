@@ -2,34 +2,35 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Storage.Sparql;
 
-/// <summary>What one query or update may take; <c>quil.hg.query</c> in the settings.</summary>
+/// <summary>The resource limits of one query or update; <c>quil.hg.query</c> in the settings.</summary>
 public sealed record QueryLimits
 {
     public TimeSpan Time { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Rows that all its steps make together.</summary>
+    /// <summary>The total of intermediate rows over all steps.</summary>
     public long Rows { get; init; } = 10_000_000;
 
     public long ResultRows { get; init; } = 1_000_000;
 
-    /// <summary>What it holds to sort, group, join and change.</summary>
+    /// <summary>Memory for sorting, grouping, joins and pending changes.</summary>
     public long MemoryBytes { get; init; } = 256 << 20;
 
     public int TextBytes { get; init; } = 1 << 20;
 
-    /// <summary>Of one match. A busy machine may stand still for a tenth of a second.</summary>
+    /// <summary>The timeout of one regex match. It allows for a busy machine stalling for a tenth of a
+    /// second.</summary>
     public TimeSpan RegexTime { get; init; } = TimeSpan.FromSeconds(1);
 
     public GraphException TextTooLong() => GraphException.Over("text", $"{TextBytes} bytes",
-        "store much data with `quil hg load`, or raise quil.hg.query.text", GraphFault.TooLarge);
+        "load large data with `quil hg load`, or raise quil.hg.query.text", GraphFault.TooLarge);
 }
 
-/// <summary>Counts what a request takes, and ends it at the first limit.</summary>
+/// <summary>Tracks a request's resource use and aborts it when a limit is exceeded.</summary>
 /// <param name="limits">Its limits.</param>
-/// <param name="end">Cancelled by who has a clock when its time is over, or nobody waits for it any more.</param>
+/// <param name="end">Cancelled by the caller on timeout, or when the request is abandoned.</param>
 public sealed class QueryBudget(QueryLimits limits, CancellationToken end)
 {
-    /// <summary>Of a string that a query computes.</summary>
+    /// <summary>The maximum length of a computed string.</summary>
     const int StringCharsMax = 1 << 20;
 
     long _heldBytes;
@@ -49,7 +50,7 @@ public sealed class QueryBudget(QueryLimits limits, CancellationToken end)
         }
     }
 
-    /// <summary>For a parser: so many more bytes are held.</summary>
+    /// <summary>Checks the deadline and charges memory; for parsers.</summary>
     public void Spend(long bytes)
     {
         CheckTime();
@@ -67,7 +68,7 @@ public sealed class QueryBudget(QueryLimits limits, CancellationToken end)
         CheckTime();
         if (++Rows > limits.Rows)
         {
-            throw GraphException.Over("rows", $"{limits.Rows} rows on the way to the answer",
+            throw GraphException.Over("rows", $"{limits.Rows} intermediate rows",
                 "patterns without a common variable multiply: see `quil hg explain`, or raise quil.hg.query.rows");
         }
     }
@@ -79,7 +80,7 @@ public sealed class QueryBudget(QueryLimits limits, CancellationToken end)
             $"{limits.ResultRows} rows", "ask in pages with LIMIT and OFFSET, or raise quil.hg.query.result-rows");
     });
 
-    /// <param name="bytes">Below zero for what is given back.</param>
+    /// <param name="bytes">Negative to release memory.</param>
     internal void Hold(long bytes)
     {
         _heldBytes += bytes;
@@ -92,7 +93,7 @@ public sealed class QueryBudget(QueryLimits limits, CancellationToken end)
     }
 }
 
-/// <summary>Memory of one step, given back when the step ends.</summary>
+/// <summary>One step's memory reservation, released on disposal.</summary>
 sealed class Holding(QueryBudget budget) : IDisposable
 {
     long _bytes;

@@ -5,7 +5,7 @@ using QuilActors.Storage.Sparql.Values;
 
 namespace QuilActors.Storage.Sparql;
 
-/// <summary>One WHERE clause on its way through some graphs: what all its steps share.</summary>
+/// <summary>The state shared by all steps during one evaluation of a WHERE clause.</summary>
 sealed class QueryRun(
     IQuadSource source, SparqlRequest request, IReadOnlyList<string> names, Dataset? own, string? baseIri)
 {
@@ -55,7 +55,8 @@ sealed class QueryRun(
         return _blanks[label] = request.Blanks.Fresh();
     }
 
-    /// <summary>The statements of a template for a solution, without those that have a gap or are not RDF.</summary>
+    /// <summary>Instantiates a template for a solution, skipping statements that are incomplete or invalid
+    /// RDF.</summary>
     public IEnumerable<Quad> Fill(IReadOnlyList<QuadTemplate> template, Term?[] row)
     {
         Term?[] solution = [.. row];

@@ -2,8 +2,8 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Storage.Sparql;
 
-/// <summary>A solution is an array with a place for each variable of its query, null where that is unbound. One that
-/// was handed on is never changed.</summary>
+/// <summary>Operations on solution rows: arrays with one slot per variable, null if unbound. A row is never modified
+/// after it is passed on.</summary>
 static class Rows
 {
     const int OverheadBytes = 64;
@@ -20,7 +20,7 @@ static class Rows
         return bytes;
     }
 
-    /// <summary>False when the variable has another value. Below zero there is no variable.</summary>
+    /// <summary>Returns false if the variable is bound to another value. A negative index is ignored.</summary>
     public static bool TryBind(Term?[] row, int variable, Term? value)
         => variable < 0 || value is null || ((row[variable] ??= value) is var held
             && (ReferenceEquals(held, value) || held.Equals(value)));
@@ -45,8 +45,8 @@ static class Rows
         return values;
     }
 
-    /// <summary>Nested loops of any depth, without the stack: each step goes on from each result of the one before.
-    /// </summary>
+    /// <summary>Runs nested loops of any depth without recursion: each step extends each result of the previous
+    /// one.</summary>
     public static IEnumerable<T> Nest<T>(T start, int steps, Func<int, T, IEnumerable<T>> step)
     {
         if (steps == 0)

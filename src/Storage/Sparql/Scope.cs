@@ -6,9 +6,9 @@ using QuilActors.Storage.Sparql.Values;
 
 namespace QuilActors.Storage.Sparql;
 
-/// <summary>Where in a query a step runs.</summary>
-/// <param name="Graphs">Triples are looked for in the merge of these.</param>
-/// <param name="Fixed">Inside of EXISTS the row that is tested: its values are as good as constants.</param>
+/// <summary>The evaluation context of a step.</summary>
+/// <param name="Graphs">The active graph is the merge of these.</param>
+/// <param name="Fixed">Inside EXISTS, the outer row, whose values act as constants.</param>
 sealed record Scope(QueryRun Run, IReadOnlyList<Term> Graphs, Term?[] Fixed)
 {
     public IEnumerable<Quad> Match(Term? subject, Term? predicate, Term? value)
@@ -32,7 +32,8 @@ sealed record Scope(QueryRun Run, IReadOnlyList<Term> Graphs, Term?[] Fixed)
 
     public bool Holds(Expression condition, Term?[] row) => Functions.Truth(Value(condition, row)) == true;
 
-    /// <summary>A value that stays for a while: a thousand long strings in one row would be gigabytes.</summary>
+    /// <summary>Evaluates and charges a retained value; a thousand long strings in one row would take
+    /// gigabytes.</summary>
     public Term? Value(Expression expression, Term?[] row, Holding memory)
     {
         var value = Value(expression, row);

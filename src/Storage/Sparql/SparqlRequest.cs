@@ -4,18 +4,18 @@ using QuilActors.Storage.Sparql.Patterns;
 
 namespace QuilActors.Storage.Sparql;
 
-/// <summary>What a query or an update is given beside its text.</summary>
-/// <param name="budget">Covers the reading of the text too.</param>
-/// <param name="now">What NOW() says.</param>
+/// <summary>The inputs of a query or update other than its text.</summary>
+/// <param name="budget">Also covers parsing.</param>
+/// <param name="now">The value of NOW().</param>
 /// <param name="random">For RAND() and the labels of new blank nodes.</param>
 public sealed class SparqlRequest(QueryBudget budget, Instant now, Random random)
 {
     public QueryBudget Budget => budget;
 
-    /// <summary>Of relative IRIs, until the text says BASE.</summary>
+    /// <summary>The base for relative IRIs, unless the text declares one.</summary>
     public string? Base { get; init; }
 
-    /// <summary>In place of the graphs that the text names.</summary>
+    /// <summary>Overrides the dataset that the text names.</summary>
     public Dataset? Dataset { get; init; }
 
     public BlankNodes Blanks { get; } = new(random.GetHexString(20, lowercase: true));

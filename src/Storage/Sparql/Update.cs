@@ -8,7 +8,8 @@ using Parsed = VDS.RDF.Query.Patterns.GraphPattern;
 
 namespace QuilActors.Storage.Sparql;
 
-/// <summary>An update of SPARQL 1.1: operations of which each sees what those before it did.</summary>
+/// <summary>A parsed SPARQL 1.1 update: a sequence of operations, each of which sees the effects of earlier
+/// ones.</summary>
 public sealed class Update
 {
     readonly SparqlRequest _request;
@@ -16,7 +17,7 @@ public sealed class Update
     readonly string? _base;
     readonly List<Action<Changes>> _operations;
 
-    /// <exception cref="GraphException">With line and column.</exception>
+    /// <exception cref="GraphException">A syntax error, with line and column.</exception>
     public Update(string text, SparqlRequest request)
     {
         using var prepared = new SparqlText(text, request, isUpdate: true);
@@ -26,7 +27,7 @@ public sealed class Update
         Reads = !commands.TrueForAll(static command => command is InsertDataCommand or DeleteDataCommand);
     }
 
-    /// <summary>False when what it does is the same whatever is stored.</summary>
+    /// <summary>Whether its effect depends on the stored data.</summary>
     public bool Reads { get; }
 
     /// <exception cref="GraphException">An operation failed.</exception>
@@ -43,7 +44,7 @@ public sealed class Update
 
     static Term GraphOf(VDS.RDF.IRefNode? name) => name is null ? Term.DefaultGraph : Nodes.TermOf(name);
 
-    // DROP is the same where no graph is empty.
+    // DROP equals CLEAR, because empty graphs are not stored.
     static Action<Changes> Clear(ClearMode mode, Term graph) => changes => changes.Clear(mode switch
     {
         ClearMode.All => changes.Graphs().Append(Term.DefaultGraph),
@@ -54,7 +55,7 @@ public sealed class Update
     static void Create(Term graph, Changes changes)
     {
         if (changes.Has(changes.Writable(graph, deletes: false)))
-            throw new GraphException(GraphFault.GraphExists, $"the graph {graph} is there already");
+            throw new GraphException(GraphFault.GraphExists, $"the graph {graph} already exists");
     }
 
     Action<Changes> OperationOf(SparqlUpdateCommand command) => command switch
@@ -69,7 +70,7 @@ public sealed class Update
         BaseTransferCommand transfer => changes => Transfer(transfer, changes),
         CreateCommand { Silent: false } create => changes => Create(GraphOf(create.TargetGraphName), changes),
         LoadCommand { Silent: false } => _ => throw new GraphException(GraphFault.Denied,
-            "LOAD is refused: a node fetches nothing for a request", "download the file, and use `quil hg load`"),
+            "LOAD is refused: a node does not fetch URLs", "download the file, and use `quil hg load`"),
         _ => (static _ => { }),
     };
 
@@ -81,12 +82,12 @@ public sealed class Update
                 ?? (with.IsDefaultGraph ? null : new Dataset([with], null));
         if (dataset is not null && _request.Dataset is not null)
         {
-            throw new GraphException(GraphFault.Syntax, "graphs are named both in the update and beside it",
-                "leave out USING and WITH, or using-graph-uri");
+            throw new GraphException(GraphFault.Syntax, "graphs are named both in the update and in its parameters",
+                "use either USING and WITH, or using-graph-uri");
         }
         var (deleted, inserted) = (Template(delete), Template(insert));
         if (where is null && inserted.Exists(static quad => quad.Triple.Subject.Term?.Kind == TermKind.Literal))
-            throw new GraphException(GraphFault.Syntax, "a literal is no subject");
+            throw new GraphException(GraphFault.Syntax, "a literal cannot be a subject");
         foreach (var (triple, _) in deleted)
             Statements.RequireUsers(triple.Predicate.Term, triple.Object.Term);
         var pattern = where is null ? new GroupPattern([], []) : _binder.Group(where);
@@ -116,7 +117,7 @@ public sealed class Update
             changes.Insert(quad with { Graph = to });
     }
 
-    // All is found before anything is changed. The changes then count the same terms again.
+    // Materialises all matches before anything changes. Their memory is released, as the write set charges it again.
     List<T> Gathered<T>(IEnumerable<T> found, Func<T, long> bytes)
     {
         using var memory = new Holding(_request.Budget);

@@ -3,19 +3,19 @@ using QuilActors.Protocols.Os.Access;
 
 namespace QuilActors.Storage.Sparql;
 
-/// <summary>The graphs as one user has them. The user's own is the default graph too, there with the files that the
-/// user may list. A graph that may not be read is in no answer and no count.</summary>
-/// <param name="checkTime">Called where much may be passed over before something is found.</param>
+/// <summary>One user's access-controlled view of the graphs. The default graph is the user's own graph plus the files
+/// that the user may list. Unreadable graphs affect no result or count.</summary>
+/// <param name="checkTime">Called in loops that may skip many statements.</param>
 public sealed class UserGraphs(IQuadSource all, GraphRights rights, Action checkTime) : IQuadSource
 {
     readonly ListedFiles _files = new(all, rights.Buckets, checkTime);
 
     public GraphRights Rights => rights;
 
-    /// <summary>The name that a graph has in the shards, for the name that a user has for it.</summary>
+    /// <summary>Maps a user-visible graph name to its stored name.</summary>
     public static Term Stored(Term graph) => graph.Equals(GraphRights.Common) ? Term.DefaultGraph : graph;
 
-    /// <summary>The named graphs but for the one that is the default graph too.</summary>
+    /// <summary>The named graphs, except the one that also serves as the default graph.</summary>
     public static IEnumerable<Term> Others(IQuadSource source, GraphRights? rights)
         => source.Graphs().Where(graph => !graph.Equals(rights?.Own));
 
@@ -42,7 +42,7 @@ public sealed class UserGraphs(IQuadSource all, GraphRights rights, Action check
         IEnumerable<Term> IfItHas(Term graph) => Match(subject, predicate, value, graph).Take(1).Select(_ => graph);
     }
 
-    // The index counts exactly in a named graph only: for the default graph it counts in all.
+    // The index counts exactly only in a named graph; its estimate for the default graph covers all graphs.
     public long Estimate(Term? subject, Term? predicate, Term? value, Term? graph, int enough)
     {
         if (graph is null)

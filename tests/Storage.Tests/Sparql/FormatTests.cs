@@ -89,8 +89,8 @@ public sealed class FormatTests
     [InlineData("ttl", "<urn:a> <urn:b> 1 .\n<urn:a> <urn:b> 'x', 2.5 .\n  <urn:a> <urn:b> .", "line 3, column 19")]
     [InlineData("nq", "<urn:a> <urn:b> _:c .\n<urn:a> \"b\" <urn:c> .", "line 2, column 9")]
     [InlineData("jsonld", """{"@context": "urn:t:context", "name": "x"}""", "is not fetched")]
-    [InlineData("jsonld", """{"name": "x"}""", "stands for an IRI")]
-    [InlineData("jsonld", """{"@context": {"a": "b:x", "b": "a:x"}}""", "without an end")]
+    [InlineData("jsonld", """{"name": "x"}""", "maps to an IRI")]
+    [InlineData("jsonld", """{"@context": {"a": "b:x", "b": "a:x"}}""", "cyclic or nested too deep")]
     [InlineData("rdf", "<a><b></a>", "not RDF/XML")]
     public void A_wrong_document_is_refused(string name, string text, string words) => Assert.Contains(words,
         Assert.Throws<GraphException>(

@@ -65,7 +65,7 @@ public sealed class QueryTests
     [InlineData("SELECT * {\n ?s ?p ?o .\n  ?s ?p }", "line 3, column 9")]
     [InlineData("SELECT * {\n ?s no:p ?o }", "line 2, column 5: the prefix 'no:'")]
     [InlineData("SELECT * {\n ?s ?p ?o }\n\n  LIMT 3", "line 4, column 3")]
-    [InlineData("SELECT * { ?s ?p '\\uD800' }", "no character")]
+    [InlineData("SELECT * { ?s ?p '\\uD800' }", "not a valid character")]
     [InlineData("SELECT * { ?s ?p <urn:a b> }", "line 1")]
     [InlineData("SELECT * { ?s ?p ?o", "still open")]
     [InlineData("INSERT DATA { :a :b :c }", "an update")]

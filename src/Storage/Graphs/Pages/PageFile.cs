@@ -3,8 +3,8 @@ using Microsoft.Win32.SafeHandles;
 
 namespace QuilActors.Storage.Graphs.Pages;
 
-/// <summary>Adds pages to a file of SQLite that no connection has open and that has neither a log nor automatic vacuum.
-/// The format is that of https://sqlite.org/fileformat2.html. Pages are numbered from 1.</summary>
+/// <summary>Appends raw pages to a closed SQLite file without a log or auto-vacuum (see
+/// https://sqlite.org/fileformat2.html). Pages are numbered from 1.</summary>
 sealed class PageFile : IDisposable
 {
     public const int PageBytes = 4096;
@@ -19,7 +19,7 @@ sealed class PageFile : IDisposable
     int _waitingBytes;
     uint _written;
 
-    /// <param name="pagesAtOnce">Of one write.</param>
+    /// <param name="pagesAtOnce">The write buffer size in pages.</param>
     public PageFile(string path, int pagesAtOnce)
     {
         _file = File.OpenHandle(path, FileMode.Open, FileAccess.Write);
@@ -46,11 +46,11 @@ sealed class PageFile : IDisposable
         return Count;
     }
 
-    /// <summary>One that the file had before.</summary>
+    /// <summary>Overwrites a page that the file had when it was opened.</summary>
     public void Replace(uint number, ReadOnlySpan<byte> page)
         => RandomAccess.Write(_file, page, (number - 1L) * PageBytes);
 
-    /// <summary>Until then SQLite would not know of the new pages.</summary>
+    /// <summary>Flushes and updates the header's page count, which makes the new pages visible to SQLite.</summary>
     public void Complete()
     {
         Flush();

@@ -2,21 +2,21 @@ using System.Buffers.Binary;
 
 namespace QuilActors.Storage.Graphs.Pages;
 
-/// <summary>Fills an empty B-tree of a <see cref="PageFile"/> with rows that come in its order, from the leaves up. No
-/// row is searched for and no page written twice, which SQLite's own inserts cannot be told.</summary>
-/// <param name="root">Its page, as <c>sqlite_schema</c> has it.</param>
-/// <param name="hasRowids">Else it is an index, or a table WITHOUT ROWID.</param>
+/// <summary>Bulk-loads an empty SQLite B-tree bottom-up from sorted rows. Unlike INSERT, it never searches for a row or
+/// writes a page twice.</summary>
+/// <param name="root">The root page from <c>sqlite_schema</c>.</param>
+/// <param name="hasRowids">False for an index or a WITHOUT ROWID table.</param>
 sealed class PageTree(PageFile file, uint root, bool hasRowids)
 {
-    /// <summary>With it a row of an index has its lengths in one byte each.</summary>
+    /// <summary>Up to this size, every length in an index row fits one byte.</summary>
     public const int KeyBlobBytesMax = 56;
 
     const int PageBytes = PageFile.PageBytes, LinkBytes = sizeof(uint), VarintBytesMax = 9;
 
-    /// <summary>Of a row's record in its leaf; the rest is in a chain of pages.</summary>
+    /// <summary>How much of a record is stored in its leaf; the rest goes to overflow pages.</summary>
     const int LocalBytesMax = PageBytes - 35, LocalBytesMin = (PageBytes - 12) * 32 / 255 - 23;
 
-    /// <summary>Types of values in a record's head.</summary>
+    /// <summary>Serial types in a record header.</summary>
     const byte Null = 0, EightBytes = 6, Zero = 8, EmptyBlob = 12;
 
     /// <summary>The page that is being filled on each level, the leaf first.</summary>
@@ -24,9 +24,9 @@ sealed class PageTree(PageFile file, uint root, bool hasRowids)
     byte[] _cell = new byte[256];
     long _lastRowid;
 
-    /// <summary>To an index.</summary>
+    /// <summary>Appends a row to an index.</summary>
     /// <param name="numbers">At most 7.</param>
-    /// <param name="blob">One more column; it is left out, and so is NULL, where this is empty.</param>
+    /// <param name="blob">An extra column; omitted, and therefore NULL, if empty.</param>
     public void Add(ReadOnlySpan<long> numbers, ReadOnlySpan<byte> blob)
     {
         var (cell, end) = (_cell, 2 + numbers.Length);
@@ -44,14 +44,14 @@ sealed class PageTree(PageFile file, uint root, bool hasRowids)
         var leaf = _levels[0];
         if (!leaf.HasRoom(end))
         {
-            // An index has each row once, in a leaf or between two.
+            // An index stores each row once, in either a leaf or an interior page.
             var last = leaf.TakeLast();
             AddAbove(1, file.Add(leaf.Finish(0)), last);
         }
         leaf.Add(cell.AsSpan(0, end));
     }
 
-    /// <summary>To a table whose columns are its rowid and a blob.</summary>
+    /// <summary>Appends a row to a table of rowid and blob.</summary>
     public void Add(long rowid, ReadOnlySpan<byte> blob)
     {
         Span<byte> type = stackalloc byte[VarintBytesMax];
@@ -96,8 +96,8 @@ sealed class PageTree(PageFile file, uint root, bool hasRowids)
         return length;
     }
 
-    /// <summary>Stores the end of a long record, and puts a link in its place.</summary>
-    /// <returns>How many of its bytes are for the leaf.</returns>
+    /// <summary>Moves the tail of a long record to overflow pages and links to them.</summary>
+    /// <returns>How many bytes stay in the leaf.</returns>
     int Overflow(Span<byte> record)
     {
         const int Each = PageBytes - LinkBytes;
@@ -132,7 +132,7 @@ sealed class PageTree(PageFile file, uint root, bool hasRowids)
         page.Add(cell);
     }
 
-    /// <summary>A head, then where each cell begins; the cells lie at the end, the first one last.</summary>
+    /// <summary>A B-tree page: header, cell pointer array, and cells growing down from the end.</summary>
     sealed class Page(bool hasRowids, bool isLeaf)
     {
         const int CountAt = 3, ContentAt = 5, LastChildAt = 8;
@@ -156,8 +156,8 @@ sealed class PageTree(PageFile file, uint root, bool hasRowids)
             return _bytes.AsSpan((_content += _lastBytes) - _lastBytes, _lastBytes);
         }
 
-        /// <summary>The same; the page is empty afterwards.</summary>
-        /// <param name="lastChild">Nothing to a leaf.</param>
+        /// <summary>Returns the page, valid until the next <see cref="Add"/>, and resets it.</summary>
+        /// <param name="lastChild">The rightmost child; ignored for a leaf.</param>
         public ReadOnlySpan<byte> Finish(uint lastChild)
         {
             _bytes[0] = (byte)((hasRowids ? 5 : 2) + (isLeaf ? 8 : 0));

@@ -14,9 +14,9 @@ using Paths = VDS.RDF.Query.Paths;
 
 namespace QuilActors.Storage.Sparql.Patterns;
 
-/// <summary>Gives the trees of dotNetRdf what a plan needs: a place in the row for each variable, terms for nodes, and
-/// for each part which variables it binds. It begins before the library's ToAlgebra, which takes the FILTER of a GRAPH
-/// out of it.</summary>
+/// <summary>Converts dotNetRdf's syntax tree to patterns for the planner: assigns each variable a row slot, converts
+/// nodes to terms and computes what each part binds. It avoids the library's ToAlgebra, which moves a FILTER out of its
+/// GRAPH.</summary>
 sealed class Binder(QueryBudget budget)
 {
     const int PatternsMax = 4096;
@@ -25,7 +25,7 @@ sealed class Binder(QueryBudget budget)
     readonly Dictionary<string, int> _places = [];
     int _patterns;
 
-    /// <summary>Of the variables, by their places. Those that a query can name begin with <c>?</c>.</summary>
+    /// <summary>Variable names by slot. Those visible to the query begin with <c>?</c>.</summary>
     public List<string> Names { get; } = [];
 
     public SelectPattern Select(SparqlQuery query)
@@ -77,18 +77,18 @@ sealed class Binder(QueryBudget budget)
             known |= part.InScope;
             parts.Add(part);
         }
-        // In a subquery of an update the library has put filters among the triples, whatever it is told.
+        // In an update's subquery the library places filters among the triples, even with optimisation off.
         var placed = group.TriplePatterns.OfType<Parsed.FilterPattern>().Select(static one => one.Filter);
         return new GroupPattern(
             parts, [.. group.UnplacedFilters.Concat(placed).Select(filter => Of(filter.Expression))]);
     }
 
-    /// <summary>Of CONSTRUCT, INSERT or DELETE.</summary>
+    /// <summary>Binds a CONSTRUCT, INSERT or DELETE template.</summary>
     public List<QuadTemplate> Template(Parsed.GraphPattern group, Place graph)
     {
         if (group.IsFiltered || group.HasInlineData || group.UnplacedAssignments.Any()
             || !group.TriplePatterns.TrueForAll(static one => one is Parsed.TriplePattern))
-            throw new GraphException(GraphFault.Syntax, "a template has only triples");
+            throw new GraphException(GraphFault.Syntax, "a template may contain only triples");
         graph = group.IsGraph ? Of(group.GraphSpecifier) : graph;
         return [.. group.TriplePatterns.Cast<Parsed.TriplePattern>().Where(static triple => MarkOf(triple) is null)
                 .Select(triple
@@ -121,7 +121,7 @@ sealed class Binder(QueryBudget budget)
         Paths.NegatedSet set when !set.InverseProperties.Any() => Other(set.Properties),
         Paths.NegatedSet set when !set.Properties.Any() => new InversePath(Other(set.InverseProperties)),
         Paths.NegatedSet set => new ChoicePath([Other(set.Properties), new InversePath(Other(set.InverseProperties))]),
-        _ => throw Foreign("such a path"),
+        _ => throw Foreign("this kind of property path"),
     };
 
     static OtherLinkPath Other(IEnumerable<Paths.Property> links)
@@ -155,7 +155,7 @@ sealed class Binder(QueryBudget budget)
         Count();
         return !branch.HasModifier && IsUsers(branch)
             ? Group(branch)
-            : throw new GraphException(GraphFault.Syntax, "UNION stands between two groups", "put each side in { }");
+            : throw new GraphException(GraphFault.Syntax, "UNION must be between two groups", "put each side in { }");
     }
 
     Pattern Of(Parsed.ITriplePattern pattern) => pattern switch
@@ -170,7 +170,7 @@ sealed class Binder(QueryBudget budget)
     Place Predicate(Parsed.TriplePattern triple)
         => triple.Predicate is Parsed.VariablePattern or Parsed.NodeMatchPattern { Node: IUriNode }
             ? Of(triple.Predicate)
-            : throw new GraphException(GraphFault.Syntax, "a predicate is an IRI or a variable");
+            : throw new GraphException(GraphFault.Syntax, "a predicate must be an IRI or a variable");
 
     Place Of(Parsed.PatternItem item) => item switch
     {
@@ -185,7 +185,7 @@ sealed class Binder(QueryBudget budget)
         : new ValuesPattern([.. values.Variables.Select(Variable)], [.. values.Tuples.Select(
             row => values.Variables.Select(name => row[name] is { } node ? Nodes.TermOf(node) : null).ToArray())]);
 
-    /// <param name="aggregates">Gets those that are in it; null where none may be.</param>
+    /// <param name="aggregates">Collects the expression's aggregates; null where none are allowed.</param>
     Expression Of(ISparqlExpression? expression, List<Aggregate>? aggregates = null) => expression switch
     {
         _ when !System.Runtime.CompilerServices.RuntimeHelpers.TryEnsureSufficientExecutionStack()

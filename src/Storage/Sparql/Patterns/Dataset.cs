@@ -2,7 +2,7 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Storage.Sparql.Patterns;
 
-/// <summary>The graphs that a request is about: FROM and FROM NAMED, USING, or the same said beside its text.</summary>
+/// <summary>A request's RDF dataset, from FROM, FROM NAMED, USING or the protocol parameters.</summary>
 /// <param name="Default">Merged into its default graph.</param>
 /// <param name="Named">What GRAPH may name; null for all.</param>
 public sealed record Dataset(IReadOnlyList<Term> Default, IReadOnlyList<Term>? Named)

@@ -3,7 +3,7 @@ using QuilActors.Storage.Sparql.Values;
 
 namespace QuilActors.Storage.Sparql.Patterns;
 
-/// <param name="Mentioned">The variables that it looks at.</param>
+/// <param name="Mentioned">The variables that it reads.</param>
 abstract record Expression(Variables Mentioned);
 
 sealed record Constant(Term Term) : Expression(default(Variables));
@@ -16,7 +16,7 @@ sealed record Exists(GroupPattern Group, bool MustExist) : Expression(Group.Ment
 sealed record Call(Function Function, IReadOnlyList<Expression> Arguments)
     : Expression(Variables.Of(Arguments, static argument => argument.Mentioned));
 
-/// <summary>COUNT, SUM and the like. Where one is written, its variable is used.</summary>
+/// <summary>An aggregate such as COUNT or SUM. Expressions refer to its result through its variable.</summary>
 /// <param name="Name">In capitals.</param>
 /// <param name="Value">Null for <c>*</c>.</param>
 sealed record Aggregate(string Name, Expression? Value, bool IsDistinct, string Separator, int Variable);

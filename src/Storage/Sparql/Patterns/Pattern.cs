@@ -2,7 +2,7 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Storage.Sparql.Patterns;
 
-/// <summary>A term, or where that is null a variable.</summary>
+/// <summary>One position in a pattern: a term, or a variable if the term is null.</summary>
 readonly record struct Place(Term? Term, int Variable = -1)
 {
     public Variables Variables => Term is null ? Variables.Of(Variable) : default;
@@ -12,8 +12,8 @@ readonly record struct Place(Term? Term, int Variable = -1)
 
 /// <summary>A part of a WHERE clause.</summary>
 /// <param name="Certain">Bound in each of its solutions.</param>
-/// <param name="InScope">Bound in some.</param>
-/// <param name="Mentioned">Bound or looked at.</param>
+/// <param name="InScope">Possibly bound.</param>
+/// <param name="Mentioned">Bound or read.</param>
 abstract record Pattern(Variables Certain, Variables InScope, Variables Mentioned)
 {
     protected Pattern(Variables all) : this(all, all, all)
@@ -54,7 +54,7 @@ sealed record ValuesPattern(int[] Columns, IReadOnlyList<Term?[]> Rows) : Patter
     Variables.Of(Columns.Where((_, column) => Rows.All(row => row[column] is not null))),
     Variables.Of(Columns), Variables.Of(Columns));
 
-/// <summary>A WHERE clause with all that is done to its solutions, in the order of these properties.</summary>
+/// <summary>A WHERE clause with its solution modifiers, which apply in the order of these properties.</summary>
 sealed record SelectPattern(GroupPattern Where, int[] Columns, Variables Certain)
     : Pattern(Certain, Variables.Of(Columns), Variables.Of(Columns))
 {
@@ -82,12 +82,12 @@ sealed record SelectPattern(GroupPattern Where, int[] Columns, Variables Certain
 /// <summary>A statement with variables. Its blank nodes are new ones for each solution.</summary>
 sealed record QuadTemplate(TriplePattern Triple, Place Graph);
 
-/// <summary>A way from node to node.</summary>
+/// <summary>A SPARQL property path.</summary>
 abstract record PropertyPath;
 
 sealed record LinkPath(Term Predicate) : PropertyPath;
 
-/// <summary>One link by any predicate but these.</summary>
+/// <summary>A negated property set: one step along any other predicate.</summary>
 sealed record OtherLinkPath(HashSet<Term> Predicates) : PropertyPath;
 
 sealed record InversePath(PropertyPath Path) : PropertyPath;

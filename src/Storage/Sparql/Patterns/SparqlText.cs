@@ -5,21 +5,21 @@ using QuilActors.Storage.Rdf;
 
 namespace QuilActors.Storage.Sparql.Patterns;
 
-/// <summary>A query or an update on its way into the parser, which no clock reaches: its size is bounded here. The
-/// parser moves a BIND out of its place, and its tree does not tell a user's braces from those that it adds. So each
-/// group begins with a triple that marks it, and each BIND is put into a group with another mark.</summary>
+/// <summary>Preprocesses a query or update. The parser cannot be cancelled, so input complexity is limited here. It
+/// also moves BINDs and adds groups that look like the user's, so each user group gets a marker triple and each BIND
+/// its own marked group.</summary>
 sealed class SparqlText : PreparedText
 {
     public const string GroupMark = Nodes.Wrapper + "group", BindMark = Nodes.Wrapper + "bind";
     public const int VariablesMax = 1024;
 
-    /// <summary>A chain of them is as deep as it is long.</summary>
+    /// <summary>Limited because a chain of operators parses to a tree of that depth.</summary>
     const int OperatorsMax = 2048;
 
-    /// <summary>Of GROUP BY and ORDER BY; the parser checks them in cubic time.</summary>
+    /// <summary>The limit on GROUP BY and ORDER BY keys, which the parser checks in cubic time.</summary>
     const int KeysMax = 256;
 
-    /// <summary>What the parser holds of a token, and again for each bracket around it.</summary>
+    /// <summary>The parser's memory per token, and the extra per enclosing bracket.</summary>
     const int TokenBytes = 400, CopyBytes = 16;
 
     readonly HashSet<string> _variables = [];
@@ -45,7 +45,7 @@ sealed class SparqlText : PreparedText
     protected override int LinesKept => int.MaxValue;
 
     public static GraphException TooManyVariables()
-        => GraphException.Over("variables", $"{VariablesMax}", "ask in several queries");
+        => GraphException.Over("variables", $"{VariablesMax}", "split it into several queries");
 
     protected override string Write(Token token)
     {
@@ -74,7 +74,9 @@ sealed class SparqlText : PreparedText
         if (token.Is("BIND"))
         {
             _bindDepths.Push(Depth);
-            return _bindDepths.Count <= Depth ? Marked(BindMark) + "BIND" : throw token.Fault("BIND cannot stand here");
+            return _bindDepths.Count <= Depth
+                ? Marked(BindMark) + "BIND"
+                : throw token.Fault("BIND is not allowed here");
         }
         if (token.Is(")") && _bindDepths.TryPeek(out var depth) && depth == Depth)
         {
@@ -83,17 +85,17 @@ sealed class SparqlText : PreparedText
         }
         return token switch
         {
-            // An update may be empty, which the parser does not know; this one does nothing.
+            // An empty update is legal but the parser rejects it, so substitute a no-op.
             { Kind: TokenKind.End } when !_hasVerb
                 => _isUpdate ? $"LOAD SILENT <{GroupMark}> " : throw token.Fault("the text has no query"),
-            _ when token.Is("SELECT") && Depth > 0 && !Last.Is("{") => throw token.Fault("a subquery stands in { }"),
+            _ when token.Is("SELECT") && Depth > 0 && !Last.Is("{") => throw token.Fault("a subquery must be in { }"),
             _ when token.Is("{") && !_isValues => Marked(GroupMark),
             _ when token.IsAny("<", "true", "false") => token.Text.ToLowerInvariant(),
             _ when token.Is(";") && Last.Is(";") && Depth > 0 => "",
             { Kind: TokenKind.Integer } when Last.IsAny("LIMIT", "OFFSET") => token.Text[0] == '-'
-                ? throw token.Fault("a number of rows is not below 0")
+                ? throw token.Fault("LIMIT and OFFSET must not be negative")
                 : $"{Math.Min(double.Parse(token.Text, CultureInfo.InvariantCulture), int.MaxValue)}",
-            // The parser would fail at it; as a term it is as good as any.
+            // The parser fails on integers beyond 64 bits, but accepts them as typed literals.
             { Kind: TokenKind.Integer } when !long.TryParse(token.Text, CultureInfo.InvariantCulture, out _)
                 => $"\"{token.Text}\"^^<{Xsd.Integer}>",
             _ => null,
@@ -105,15 +107,15 @@ sealed class SparqlText : PreparedText
         _budget.CheckTime();
         if (token.Kind == TokenKind.Variable && _variables.Add(token.Text) && _variables.Count > VariablesMax)
             throw TooManyVariables();
-        // Among data a sign is no operator.
+        // In a data block a sign is not an operator.
         _dataDepth = token.Is("{") && (_isValues || Last.Is("DATA")) ? Depth : Depth < _dataDepth ? null : _dataDepth;
         if (_dataDepth is not null && token.IsAny("FILTER", "BIND", "SELECT"))
-            throw token.Fault($"{token.Text} cannot stand among data");
+            throw token.Fault($"{token.Text} is not allowed in a data block");
         _keysDepth = token.Is("BY") ? Math.Min(Depth, _keysDepth ?? Depth) : Depth < _keysDepth ? null : _keysDepth;
         if (_keysDepth is not null && _dataDepth is null && (token.Kind == TokenKind.Variable || token.Is("("))
             && ++_keys > KeysMax)
-            throw GraphException.Over("keys", $"{KeysMax} variables and brackets behind BY", "compute them by BIND");
-        // The parser takes two bare literals in a row for a sum.
+            throw GraphException.Over("keys", $"{KeysMax} variables and brackets after BY", "compute them with BIND");
+        // The parser treats two adjacent bare literals as a sum.
         var isOperator = token.IsAny("||", "&&", "+", "-", "*", "/", "|", "^", "!", "?", "SELECT", "FILTER", "BIND")
             || (_dataDepth is null && IsBare(token) && IsBare(Last));
         if (isOperator && ++_operators > OperatorsMax)

@@ -2,7 +2,7 @@ using System.Numerics;
 
 namespace QuilActors.Storage.Sparql.Patterns;
 
-/// <summary>A set of variables. Each is known by its place in a row.</summary>
+/// <summary>A bit set of variables, indexed by row slot.</summary>
 readonly record struct Variables(BigInteger Bits)
 {
     public bool IsEmpty => Bits.IsZero;

@@ -3,12 +3,12 @@ using QuilActors.Storage.Sparql.Patterns;
 
 namespace QuilActors.Storage.Sparql.Plans;
 
-/// <summary>In which order the parts of a group run: always that one next which makes the fewest rows of each row so
-/// far. What constants match is counted in the index; what a variable will match is guessed.</summary>
-/// <param name="graph">In which is counted; null for all.</param>
+/// <summary>Greedy join ordering: the part with the smallest estimated fan-out runs next. Matches of constants are
+/// counted in the index; those of bound variables are estimated.</summary>
+/// <param name="graph">The graph to count in; null for all.</param>
 sealed class JoinOrder(QueryRun run, Term? graph)
 {
-    /// <summary>Counting further would take longer than many a query.</summary>
+    /// <summary>The cap on counts; counting further would cost more than many queries do.</summary>
     public const int Many = 2000;
 
     // Rows for one subject and predicate, for one subject, for one object, and for a path from one node.
@@ -33,7 +33,7 @@ sealed class JoinOrder(QueryRun run, Term? graph)
         }
     }
 
-    // A product comes last, unless it is with one row.
+    // A cross product comes last, unless it is with a single row.
     (bool IsProduct, double Rows) Rank(Pattern part, Variables bound)
     {
         var rows = RowsOf(part, bound);

@@ -4,7 +4,8 @@ using QuilActors.Storage.Sparql.Values;
 
 namespace QuilActors.Storage.Sparql.Plans;
 
-/// <summary>What SELECT does to all solutions together. These hold rows, and count them against the budget.</summary>
+/// <summary>Solution modifiers: grouping, ordering and DISTINCT. Buffered rows count against the memory
+/// budget.</summary>
 static class Modifiers
 {
     public static IEnumerable<Term?[]?> Grouped(IEnumerable<Term?[]> rows, SelectPattern select, Scope scope)
@@ -32,7 +33,7 @@ static class Modifiers
         }
     }
 
-    /// <param name="wanted">So many of the first are needed, and no more are held.</param>
+    /// <param name="wanted">Only this many top rows are kept.</param>
     public static IEnumerable<Term?[]> Ordered(
         IEnumerable<Term?[]> rows, SelectPattern select, long wanted, Scope scope)
     {
@@ -103,6 +104,6 @@ static class Modifiers
         return one.Arrival - other.Arrival;
     }
 
-    /// <param name="Arrival">Decides between equals, so that pages of one order fit together.</param>
+    /// <param name="Arrival">Breaks ties, so that paging is stable.</param>
     readonly record struct Ranked(SortKey[] Keys, int Arrival);
 }

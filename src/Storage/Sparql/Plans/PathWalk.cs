@@ -3,13 +3,13 @@ using QuilActors.Storage.Sparql.Patterns;
 
 namespace QuilActors.Storage.Sparql.Plans;
 
-/// <summary>Follows a path from the end that is known. A repetition comes to each node once, so a cycle ends it.
-/// </summary>
+/// <summary>Evaluates a property path from its bound end. Repetition visits each node once, so cycles
+/// terminate.</summary>
 sealed class PathWalk(Scope scope)
 {
     QueryBudget Budget => scope.Run.Budget;
 
-    /// <summary>These nodes and all that they lead to, each once, the nearest first.</summary>
+    /// <summary>A breadth-first search from these nodes.</summary>
     public static IEnumerable<Term> Reach(
         QueryBudget budget, IEnumerable<Term> first, Func<Term, IEnumerable<Term>>? next = null)
     {
@@ -31,7 +31,7 @@ sealed class PathWalk(Scope scope)
     {
         var isBackward = pattern.Subject.In(row) is null && pattern.Object.In(row) is not null;
         var (near, far) = isBackward ? (pattern.Object, pattern.Subject) : (pattern.Subject, pattern.Object);
-        // An empty path leads from any constant to itself, but between two variables only at nodes of the graph.
+        // A zero-length path matches any constant, but between two variables only nodes of the graph.
         var starts = near.In(row) is not { } known ? Reach(Budget, Starts(pattern.Path))
             : (near.In(scope.Fixed) ?? far.In(scope.Fixed)) is not null || IsNode(known) ? [known]
             : [];
@@ -46,7 +46,7 @@ sealed class PathWalk(Scope scope)
 
     bool IsNode(Term term) => scope.Match(term, null, null).Any() || scope.Match(null, null, term).Any();
 
-    /// <summary>At least the nodes at which the path can begin.</summary>
+    /// <summary>A superset of the nodes at which the path can start.</summary>
     IEnumerable<Term> Starts(PropertyPath path) => path switch
     {
         LinkPath link => Links(null, link.Predicate, false).Select(static quad => quad.Subject),

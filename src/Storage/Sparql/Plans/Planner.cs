@@ -3,16 +3,16 @@ using QuilActors.Storage.Sparql.Patterns;
 
 namespace QuilActors.Storage.Sparql.Plans;
 
-/// <summary>Makes steps of patterns. A step is given a row and answers with the join of that row and its pattern, so
-/// that what is known narrows each lookup, and a LIMIT stops all of them. What is said to be <c>bound</c> only guides
-/// the order: no answer depends on it.</summary>
-/// <param name="graph">The one that the steps will run in; null when that is not known.</param>
+/// <summary>Compiles patterns to a pipeline of index nested-loop joins. Each step extends an input row, so bound values
+/// narrow each lookup and a LIMIT stops the whole pipeline. The <c>bound</c> sets only guide the join order and never
+/// affect results.</summary>
+/// <param name="graph">The graph that the steps will run in; null if unknown.</param>
 sealed class Planner(QueryRun run, Term? graph)
 {
     readonly JoinOrder _order = new(run, graph);
     readonly PlanText _text = new(run.Names);
 
-    /// <summary>Its rows still have the variables that are no columns.</summary>
+    /// <summary>Plans a SELECT without the final projection.</summary>
     public Step Select(SelectPattern select)
     {
         var plan = Group(select is { IsGrouped: false, Values: { } early }
@@ -77,8 +77,8 @@ sealed class Planner(QueryRun run, Term? graph)
         return Joined(steps, own.ToArray());
     }
 
-    /// <summary>Those that a FILTER, OPTIONAL, MINUS or BIND looks at before the group is sure to have bound them. A
-    /// value from outside would change what these do, so it is compared only afterwards.</summary>
+    /// <summary>The variables that a FILTER, OPTIONAL, MINUS or BIND reads before the group is certain to bind them.
+    /// Pushing an outer value in would change the result, so it is joined afterwards.</summary>
     static Variables OwnVariables(GroupPattern group)
     {
         var (own, certain) = (default(Variables), default(Variables));
@@ -96,7 +96,7 @@ sealed class Planner(QueryRun run, Term? graph)
     static bool IsRandom(Expression expression)
         => expression is Call call && (call.Function.IsRandom || call.Arguments.Any(IsRandom));
 
-    /// <summary>IRIs and strings are equal only to themselves; 1 is equal to 1.0.</summary>
+    /// <summary>Turns an equality filter into a lookup. Valid only for IRIs and strings, since 1 equals 1.0.</summary>
     static ValuesPattern? Sought(Expression filter)
         => filter is Call { Function.Name: "=" or "SAMETERM", Arguments: var sides }
             && sides.OfType<VariableUse>().FirstOrDefault() is { } use
@@ -150,8 +150,8 @@ sealed class Planner(QueryRun run, Term? graph)
             ValuesPattern values => Values(values),
             SelectPattern select => Subquery(select),
             ServicePattern { IsSilent: true } => new Step(() => "service, not called", (row, _) => [row]),
-            _ => throw new GraphException(GraphFault.Denied, "SERVICE is refused: a node asks no other host",
-                "store what the other endpoint answers with `quil hg load`"),
+            _ => throw new GraphException(GraphFault.Denied, "SERVICE is refused: a node does not query other hosts",
+                "import the other endpoint's results with `quil hg load`"),
         };
     }
 
@@ -183,7 +183,7 @@ sealed class Planner(QueryRun run, Term? graph)
         return new Step(() => "graph " + _text.Of(pattern.Name), (row, scope) => Candidates(row).SelectMany(name
             => inner.Run(Rows.With(row, [pattern.Name.Variable], [name])!, scope with { Graphs = [name] })), inner);
 
-        // Of thousands of graphs few say anything of a given node.
+        // Narrows the graphs to visit: there may be thousands, and few mention a given node.
         IEnumerable<Term> Candidates(Term?[] row)
             => pattern.Name.In(row) is { } name
                 ? run.Named?.Contains(name) ?? (triples.Count > 0 || run.Source.Has(name)) ? [name] : []
@@ -209,7 +209,7 @@ sealed class Planner(QueryRun run, Term? graph)
         { MakesRows = true };
     }
 
-    // As the first step it runs once, and nothing need be held.
+    // As the first step it runs once, so it is streamed rather than materialised.
     Step Subquery(SelectPattern select)
     {
         var inner = Select(select);

@@ -4,7 +4,7 @@ using QuilActors.Storage.Rdf;
 
 namespace QuilActors.Storage.Sparql.Plans;
 
-/// <summary>The solutions that go on from a row; null for one that turned out to be none.</summary>
+/// <summary>Yields the solutions that extend a row, and null for each rejected candidate.</summary>
 delegate IEnumerable<Term?[]?> Extend(Term?[] row, Scope scope);
 
 /// <summary>A node of a plan. Every row of a query goes through here, so no step can escape the budget.</summary>
@@ -16,7 +16,7 @@ sealed class Step(Func<string> title, Extend extend, params IReadOnlyList<Step> 
     long _runs;
     long _rows;
 
-    /// <summary>Its rows are new ones, not those of other steps handed on.</summary>
+    /// <summary>Whether it produces rows, rather than passing on those of other steps.</summary>
     public bool MakesRows { get; init; }
 
     public IEnumerable<Term?[]> Run(Term?[] row, Scope scope)

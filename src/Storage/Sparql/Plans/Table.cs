@@ -2,7 +2,7 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Storage.Sparql.Plans;
 
-/// <summary>Rows that do not depend on those they are joined with, held by the values of a column.</summary>
+/// <summary>The build side of a hash join: materialised rows, indexed by column on demand.</summary>
 sealed class Table
 {
     const int IndexEntryBytes = 64;
@@ -14,7 +14,7 @@ sealed class Table
 
     /// <param name="columns">Variables.</param>
     /// <param name="rows">Their values.</param>
-    /// <param name="budget">They are held until the query ends.</param>
+    /// <param name="budget">Charged for the rows until the query ends.</param>
     public Table(int[] columns, IEnumerable<Term?[]> rows, QueryBudget budget)
     {
         (_columns, _budget, _byColumn) = (columns, budget, new ILookup<Term?, Term?[]>?[columns.Length]);
@@ -38,7 +38,7 @@ sealed class Table
     public IEnumerable<Term?[]?> Join(Term?[] row)
         => (Candidates(row) ?? _rows).Select(values => Rows.With(row, _columns, values));
 
-    /// <summary>MINUS: one of its rows agrees with this one, and in at least one variable.</summary>
+    /// <summary>MINUS: whether some row is compatible with this one and shares a bound variable.</summary>
     public bool Removes(Term?[] row) => (Candidates(row) ?? []).Any(values =>
     {
         _budget.CheckTime();
@@ -46,7 +46,7 @@ sealed class Table
             && _columns.Where((variable, column) => row[variable] is not null && values[column] is not null).Any();
     });
 
-    /// <summary>By the column that leaves the fewest; null when the row has none of them.</summary>
+    /// <summary>Probes the most selective column; null if the row binds none of the columns.</summary>
     IEnumerable<Term?[]>? Candidates(Term?[] row) => Enumerable.Range(0, _columns.Length)
         .Where(column => row[_columns[column]] is not null)
         .Select(column => By(column)[row[_columns[column]]].Concat(By(column)[null]))

@@ -12,7 +12,7 @@ using VDS.RDF.Query.Expressions.Primary;
 
 namespace QuilActors.Storage.Sparql.Values;
 
-/// <summary>The arguments of a call for one row. Each is computed when it is asked for; null is an error.</summary>
+/// <summary>The lazily evaluated arguments of a call for one row; null is an error.</summary>
 readonly record struct Arguments(IReadOnlyList<Expression> All, Term?[] Row, Scope Scope)
 {
     public int Count => All.Count;
@@ -31,7 +31,8 @@ sealed record Function(string Name, Func<Arguments, Term?> Apply)
     public bool IsRandom => Name is "RAND" or "BNODE" or "UUID" or "STRUUID";
 }
 
-/// <summary>Functions and operators are dotNetRdf's, but for those that are listed here with the reason.</summary>
+/// <summary>SPARQL functions and operators. They come from dotNetRdf, except those replaced here for a stated
+/// reason.</summary>
 static class Functions
 {
     static readonly VariableTerm Any = new("?any");
@@ -51,7 +52,7 @@ static class Functions
 
     static Dictionary<string, Func<Arguments, Term?>> MakeReplaced() => new()
     {
-        // They choose which arguments are computed, or get over an error in one.
+        // These evaluate arguments lazily or tolerate errors in them.
         ["||"] = given => Of(Until(true, given, 0, Truth)),
         ["&&"] = given => Of(Until(false, given, 0, Truth)),
         ["IN"] = given => Of(Among(given)),
@@ -60,7 +61,7 @@ static class Functions
         ["IF"] = given => Truth(given[0]) is { } truth ? given[truth ? 1 : 2] : null,
         ["COALESCE"] = given => Enumerable.Range(0, given.Count).Select(i => given[i]).OfType<Term>().FirstOrDefault(),
 
-        // They belong to the request.
+        // These depend on the request.
         ["NOW"] = given => given.Run.Request.NowTerm,
         ["RAND"] = given => Nodes.TermOf(new DoubleNode(given.Run.Request.Random.NextDouble())),
         ["BNODE"] = given => given.Count == 0 ? given.Run.Request.Blanks.Fresh()
@@ -68,12 +69,12 @@ static class Functions
         ["IRI"] = ToIri,
         ["URI"] = ToIri,
 
-        // They need terms letter for letter.
+        // These need the exact lexical form.
         ["STR"] = ToText,
         [Xsd.String] = ToText,
         ["SAMETERM"] = given => given[0] is { } left && given[1] is { } right ? Of(left.Equals(right)) : null,
 
-        // They could take any time or memory.
+        // These could use unbounded time or memory.
         ["CONCAT"] = Texts.Concat,
         ["REGEX"] = Texts.Matches,
         ["REPLACE"] = Texts.Replace,
@@ -82,15 +83,15 @@ static class Functions
         [Xsd.DateTime] = given => ToTime(given[0], Xsd.DateTime),
         [Xsd.Date] = given => ToTime(given[0], Xsd.Date),
 
-        // The library counts halves of characters, or puts its answer where the language belongs.
+        // The library counts UTF-16 code units, or returns its result in the language tag.
         ["SUBSTR"] = Texts.Substring,
         ["STRLEN"] = given => given[0] is { IsText: true } text ? Term.Of(text.Text.EnumerateRunes().Count()) : null,
         ["ENCODE_FOR_URI"] = given => given[0] is { IsText: true } text ? Texts.EncodeForUri(text) : null,
         ["TZ"] = given => given[0] is { Datatype: Xsd.DateTime or Xsd.Date } time ? Term.Literal(ZoneOf(time)) : null,
     };
 
-    /// <summary>One that SPARQL 1.1 does not have is an error for each row, as the standard wants it: the library's
-    /// extensions know no budget.</summary>
+    /// <summary>Resolves a function. One outside SPARQL 1.1 evaluates to an error for each row, as the standard
+    /// requires; the library's extensions are not used because they ignore budgets.</summary>
     public static Function Of(ISparqlExpression call)
     {
         var isNamed = call.Functor.Contains(':', StringComparison.Ordinal);
@@ -109,7 +110,8 @@ static class Functions
     public static double? NumberOf(Term? term)
         => term is not null && Nodes.ValueOf(term) is NumericNode number ? number.AsDouble() : null;
 
-    /// <summary>The library's integers wrap round at 2^63 unseen, and its whole quotients are no decimals.</summary>
+    /// <summary>Arithmetic. The library silently overflows at 2^63 and does not return whole quotients as
+    /// decimals.</summary>
     public static Term? Compute(Term? left, string sign, Term? right)
     {
         if (left is null || right is null)
@@ -140,14 +142,14 @@ static class Functions
             // The library reads "1,5" as 15.
             Xsd.Decimal or Xsd.Float or Xsd.Double when terms[0].Text.AsSpan().ContainsAny(",(¤") => null,
             Xsd.Integer => call.Apply([Truncated(terms[0])]),
-            // A half goes up, also below zero.
+            // Halves round towards positive infinity.
             "ROUND" when NumberOf(terms[0]) % 1 == -0.5 => Compute(call.Apply(terms), "+", Term.Of(1)),
             _ => call.Apply(terms),
         };
     };
 
-    /// <summary>For the library NaN is the least number and equal to itself, and a time without a zone is neither
-    /// before nor after one with a zone. Here it is in UTC.</summary>
+    /// <summary>Corrects two library behaviours: it treats NaN as the smallest number and equal to itself, and cannot
+    /// order a time without a zone against one with a zone. Here a missing zone means UTC.</summary>
     static Term? Compare(string sign, LibraryCall call, Term[] terms)
         => Array.Exists(terms, static term => term is { Text: "NaN", Datatype: Xsd.Double or Xsd.Float })
             ? Of(sign == "!=")
@@ -179,7 +181,8 @@ static class Functions
 
     static Term? Of(bool? truth) => truth is null ? null : Term.Of(truth.Value);
 
-    /// <summary>One argument that is so decides, whatever errors the others have.</summary>
+    /// <summary>Three-valued short circuit: one argument with the given value decides, despite errors in the
+    /// others.</summary>
     static bool? Until(bool so, Arguments given, int first, Func<Term?, bool?> test)
     {
         var hasError = false;

@@ -9,8 +9,8 @@ using VDS.RDF.Query.Expressions.Primary;
 
 namespace QuilActors.Storage.Sparql.Values;
 
-/// <summary>One function or operator of dotNetRdf, applied to values. It never gets a whole expression: in there no
-/// budget would be looked at, and its <c>catch</c> would take the end of a query for an error of one row.</summary>
+/// <summary>Applies one dotNetRdf function or operator to evaluated arguments. The library never gets a whole
+/// expression, because it checks no budget and would treat an aborted query as an error in one row.</summary>
 sealed class LibraryCall(ISparqlExpression call)
 {
     static readonly ISparqlExpressionProcessor<IValuedNode, SparqlEvaluationContext?, int> Evaluator = Probe.Catch();
@@ -29,7 +29,8 @@ sealed class LibraryCall(ISparqlExpression call)
         }
     }
 
-    /// <summary>It drops the language of the first argument, and says that there is one.</summary>
+    /// <summary>Also restores the first argument's language tag, which the library drops from langString
+    /// results.</summary>
     public Term? Apply(Term[] terms) => Apply(Array.ConvertAll(terms, Nodes.ValueOf)) switch
     {
         null or ILiteralNode { Value: null } => null,
@@ -40,18 +41,18 @@ sealed class LibraryCall(ISparqlExpression call)
         var value => Nodes.TermOf(value),
     };
 
-    /// <summary>Puts the values in the places of the arguments.</summary>
+    /// <summary>Replaces the arguments with constants.</summary>
     sealed class Constants(IValuedNode[] values) : IExpressionTransformer
     {
         int _taken;
 
         public ISparqlExpression Transform(ISparqlExpression expr)
             => new ConstantTerm(
-                _taken < values.Length ? values[_taken++] : throw new RdfQueryException("one is missing"));
+                _taken < values.Length ? values[_taken++] : throw new RdfQueryException("an argument is missing"));
     }
 
-    /// <summary>The library's evaluator of expressions has no public constructor, but each expression is handed it.
-    /// </summary>
+    /// <summary>Captures the library's expression evaluator, which has no public constructor but is passed to each
+    /// expression.</summary>
     sealed class Probe() : ConstantTerm(new BooleanNode(true)), ISparqlExpression
     {
         object? _evaluator;

@@ -5,7 +5,7 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Storage.Sparql.Values;
 
-/// <summary>The regular expressions of one query, with the flags of XPath.</summary>
+/// <summary>A per-query cache of regular expressions with XPath flags.</summary>
 sealed partial class Regexes(TimeSpan matchTime)
 {
     const int KeptMax = 64;
@@ -17,9 +17,9 @@ sealed partial class Regexes(TimeSpan matchTime)
     readonly Dictionary<(string Pattern, string Flags), Regex?> _kept = [];
 
     public static GraphException Over(string limit)
-        => GraphException.Over("regex", limit, "a repetition inside another, like (a+)+, takes very long");
+        => GraphException.Over("regex", limit, "avoid nested repetition, like (a+)+, which is very slow");
 
-    /// <summary>Null where it is none.</summary>
+    /// <summary>Returns null if the pattern or flags are invalid.</summary>
     public Regex? Find(string pattern, string flags)
     {
         if (_kept.TryGetValue((pattern, flags), out var kept))
@@ -31,7 +31,7 @@ sealed partial class Regexes(TimeSpan matchTime)
         return _kept[(pattern, flags)] = flags.All("smixq".Contains) ? Make(pattern, flags.Contains) : null;
     }
 
-    // In .NET a dot takes a carriage return, $ matches before a last line feed, and with x a # begins a comment.
+    // Unlike in XPath, in .NET a dot matches CR, $ matches before a final LF, and with x a # starts a comment.
     static string Translate(string pattern, Func<char, bool> has)
     {
         var (translated, classes) = (new StringBuilder(), 0);

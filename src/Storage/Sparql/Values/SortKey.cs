@@ -5,9 +5,9 @@ using VDS.RDF.Query.Expressions;
 
 namespace QuilActors.Storage.Sparql.Values;
 
-/// <summary>A term's place in ORDER BY: unbound, blank nodes, IRIs, numbers, times, truth values, all other literals.
-/// Its value is read once, not at each comparison.</summary>
-/// <param name="Exact">Tells apart what a double does not.</param>
+/// <summary>A term's ORDER BY key, parsed once. The order is: unbound, blank nodes, IRIs, numbers, times, booleans,
+/// other literals.</summary>
+/// <param name="Exact">Distinguishes values that are equal as doubles.</param>
 readonly record struct SortKey(Term? Term, int Rank, double Near = 0, decimal Exact = 0)
 {
     const int Numbers = 2, Times = 3, Truths = 4, Others = 5;

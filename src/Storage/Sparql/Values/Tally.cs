@@ -4,7 +4,7 @@ using QuilActors.Storage.Sparql.Patterns;
 
 namespace QuilActors.Storage.Sparql.Values;
 
-/// <summary>One aggregate of one group, while its rows come.</summary>
+/// <summary>The accumulator of one aggregate in one group.</summary>
 sealed class Tally(Aggregate aggregate, Holding memory)
 {
     public const int Bytes = 160;
@@ -31,7 +31,7 @@ sealed class Tally(Aggregate aggregate, Holding memory)
         var value = aggregate.Value is null ? Term.True : scope.Value(aggregate.Value, row);
         if (value is null)
         {
-            // What an OPTIONAL left unbound is passed over; a computation that failed spoils the result.
+            // An unbound variable is skipped, but a failed expression makes the result an error.
             _hasError |= aggregate.Value is not VariableUse;
             return;
         }

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Storage.Sparql.Values;
 
-/// <summary>Functions on strings. Those that can make a longer one look at its length while it grows.</summary>
+/// <summary>SPARQL string functions. Those that can lengthen a string enforce the length limit as it grows.</summary>
 static class Texts
 {
     public static Term EncodeForUri(Term text)
@@ -61,7 +61,7 @@ static class Texts
             done = match.Index + match.Length;
         }
         Append(whole, text.Text.AsSpan(done));
-        // A match may have ended between the halves of a character.
+        // A match may have split a surrogate pair.
         return Term.Tagged(Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(whole.ToString())), text.Language);
     });
 
