@@ -7,7 +7,7 @@ namespace QuilActors.Storage.Backup;
 /// Whatever the store, the image is saved as two SQLite files.</summary>
 abstract class JournalImage : IAsyncDisposable
 {
-    /// <summary>About how much room the copy needs.</summary>
+    /// <summary>The approximate size of the copy.</summary>
     public long Bytes { get; protected set; }
 
     protected List<(string Id, byte[] Slot)> Slots { get; set; } = [];

@@ -5,10 +5,10 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Blobs;
 
-/// <summary>A file per blob at <c>ab/cd/&lt;64 hex digits&gt;</c>. A blob is written to a temporary file, synced,
-/// renamed to its place and synced again. The second sync is what makes the new name durable: .NET opens no folder to
-/// sync it, and on journalling file systems (ext4, xfs, btrfs) syncing a renamed file commits the rename with it. What
-/// a crash leaves behind is a temporary file, removed at the next start.</summary>
+/// <summary>Stores one file per blob at <c>ab/cd/&lt;64 hex digits&gt;</c>: write a temporary file, fsync, rename,
+/// fsync again. The second fsync makes the name durable: .NET cannot sync a folder, and on journalling file systems
+/// (ext4, xfs, btrfs) syncing a renamed file commits the rename. Temporary files left by a crash are removed at the
+/// next start.</summary>
 sealed class BlobFiles : IDisposable
 {
     const int WritersMax = 4;
@@ -24,9 +24,9 @@ sealed class BlobFiles : IDisposable
     readonly SemaphoreSlim _writers = new(WritersMax);
     long _temporaries;
 
-    /// <param name="root">Its folder; made when missing.</param>
-    /// <param name="lackOfRoom">Why the disk does not take so many bytes; null when it does.</param>
-    /// <param name="forget">Told of each file whose bytes are not read soon.</param>
+    /// <param name="root">The folder; created if missing.</param>
+    /// <param name="lackOfRoom">Returns an error if the disk lacks space for that many bytes, otherwise null.</param>
+    /// <param name="forget">Evicts a file that will not be read soon from the page cache.</param>
     public BlobFiles(string root, Func<long, Exception?> lackOfRoom, Action<SafeFileHandle> forget)
     {
         (_root, _lackOfRoom, _forget) = (root, lackOfRoom, forget);
@@ -36,17 +36,17 @@ sealed class BlobFiles : IDisposable
             File.Delete(left);
     }
 
-    /// <summary>Stores a blob, or notes that one was given again.</summary>
+    /// <summary>Stores a blob, or refreshes its timestamp if it exists.</summary>
     /// <param name="hash">Its name.</param>
     /// <param name="data">Its bytes.</param>
-    /// <param name="isReadSoon">Whether the machine should keep them in memory.</param>
+    /// <param name="isReadSoon">Whether to keep the bytes in the page cache.</param>
     public async Task PutAsync(Bytes32 hash, ReadOnlyMemory<byte> data, bool isReadSoon)
     {
         await _writers.WaitAsync();
         try
         {
-            // On a thread of its own: writers that wait for the disk would hold all of a small machine's pool, and the
-            // next blocks could not be received meanwhile.
+            // Use a dedicated thread: blocked writers would exhaust a small machine's thread pool and stall the receipt
+            // of further blocks.
             await Task.Factory.StartNew(() => Write(hash, data, isReadSoon), CancellationToken.None,
                 TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
                 TaskScheduler.Default);
@@ -76,7 +76,7 @@ sealed class BlobFiles : IDisposable
         }
     }
 
-    /// <summary>Bytes from an offset on; how many, or -1 when the blob is not here.</summary>
+    /// <summary>Reads from an offset. Returns the byte count, or -1 if the blob is missing.</summary>
     public async ValueTask<int> ReadAsync(Bytes32 hash, long offset, Memory<byte> destination)
     {
         try
@@ -108,7 +108,7 @@ sealed class BlobFiles : IDisposable
         }
         catch (DirectoryNotFoundException)
         {
-            // Nor is it there.
+            // The blob is already gone.
         }
     }
 
@@ -134,7 +134,7 @@ sealed class BlobFiles : IDisposable
 
     public void Dispose() => _writers.Dispose();
 
-    // Up to 65,536 folders that hold nothing would take as much room as many small blobs.
+    // Up to 65,536 empty folders would take as much space as many small blobs.
     void DeleteEmpty(string folder)
     {
         try
@@ -145,7 +145,7 @@ sealed class BlobFiles : IDisposable
         }
         catch (IOException)
         {
-            // Another blob has come into it, or another deletion was faster.
+            // A blob was added concurrently, or the folder is already deleted.
         }
     }
 
@@ -186,13 +186,13 @@ sealed class BlobFiles : IDisposable
             }
             catch (IOException) when (tries < NameTriesMax)
             {
-                // The last blob of the folder was deleted just then, and the folder with it. Where that was between
-                // making it and looking at it, .NET says that a file is in the way.
+                // The folder was deleted concurrently with its last blob. If that happens inside CreateDirectory, .NET
+                // reports that a file with the name exists.
             }
         }
     }
 
-    // A blob of the right length is kept unless its bytes went bad; writing it again then mends it.
+    // Keeps an existing intact blob. A corrupt one is repaired by writing it again.
     static bool TryKeep(Bytes32 hash, string place, int length)
     {
         try
@@ -205,7 +205,7 @@ sealed class BlobFiles : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // It was deleted just then, or cannot be read: a new file takes its place.
+            // The file was just deleted or is unreadable, so write a new one.
             return false;
         }
     }

@@ -4,20 +4,19 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Blobs;
 
-/// <summary>A blob store in a folder. Small blobs are appended to packs (<c>packs/&lt;number&gt;.pack</c>), larger ones
-/// have a file each. A small one that has a file is used where it is.</summary>
+/// <summary>A blob store in a folder. Small blobs are appended to packs (<c>packs/&lt;number&gt;.pack</c>); larger ones
+/// get a file each. A small blob that already has its own file stays there.</summary>
 public sealed class BlobFolder : IBlobStore, IDisposable
 {
-    /// <summary>Room left for the journal, at most a quarter of the disk: a blob that would take it is refused as
-    /// DiskFull. Deleting on a full disk writes events, and the write-ahead log grows to 16 MiB, under load to 64,
-    /// before it is folded into the journal, which must have room for it at the same time.</summary>
+    /// <summary>Disk space reserved for the journal, capped at a quarter of the disk; a blob that needs it fails with
+    /// DiskFull. Even deleting writes events, and the write-ahead log grows to 16 MiB (64 under load) before a
+    /// checkpoint copies it into the journal, which needs that space again.</summary>
     public const long ReserveBytes = 128 << 20;
 
-    /// <summary>The largest blob that goes into a pack. A file of its own takes a multiple of 4 KiB and more of the
-    /// disk's time.</summary>
+    /// <summary>The largest blob stored in a pack. A separate file costs a multiple of 4 KiB and more I/O.</summary>
     public const int SmallBytesMax = 32 << 10;
 
-    /// <summary>Counting takes at most this part of the time.</summary>
+    /// <summary>The pause between blob counts, as a multiple of the time that a count takes.</summary>
     const int CountingShare = 20;
 
     static readonly TimeSpan CountEvery = TimeSpan.FromSeconds(5);
@@ -32,10 +31,10 @@ public sealed class BlobFolder : IBlobStore, IDisposable
     long? _countedAt;
     TimeSpan _countAfter;
 
-    /// <param name="root">Its folder; made when missing.</param>
-    /// <param name="reserveBytes">Room on the disk that blobs leave free; null for <see cref="ReserveBytes"/>.</param>
-    /// <param name="forget">Told of files that are on the disk and not read soon; null to do nothing.</param>
-    /// <exception cref="IOException">Another process has it, or it cannot be read.</exception>
+    /// <param name="root">The folder; created if missing.</param>
+    /// <param name="reserveBytes">Disk space to leave free; null for <see cref="ReserveBytes"/>.</param>
+    /// <param name="forget">Optionally evicts a synced file that will not be read soon from the page cache.</param>
+    /// <exception cref="IOException">The folder is in use by another process or cannot be read.</exception>
     public BlobFolder(string root, long? reserveBytes = null, Action<SafeFileHandle>? forget = null)
     {
         _root = Path.GetFullPath(root);
@@ -48,7 +47,7 @@ public sealed class BlobFolder : IBlobStore, IDisposable
     public ValueTask PutAsync(Bytes32 hash, ReadOnlyMemory<byte> data)
         => BlobPack.HasHash(hash, data.Span)
             ? PutAsync(hash, data, isReadSoon: false)
-            : throw new BlobStoreException(BlobFault.Integrity, $"the bytes given as blob {hash} have another hash");
+            : throw new BlobStoreException(BlobFault.Integrity, $"the data of blob {hash} does not match its hash");
 
     public ValueTask PutOwnAsync(Bytes32 hash, ReadOnlyMemory<byte> data) => PutAsync(hash, data, isReadSoon: true);
 

@@ -3,10 +3,10 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Storage.Blobs;
 
-/// <summary>What was computed of blobs, a file for each name: SHA-256 of the note, then the note. Nobody waits until
-/// one is durable: what a crash leaves half written has another hash.</summary>
-/// <param name="folder">Made with the first note.</param>
-/// <param name="lackOfRoom">Why the disk does not take so many bytes; null when it does.</param>
+/// <summary>A cache of data derived from blobs ("notes"), one file per name: the note's SHA-256, then the note. Writes
+/// are not synced; the hash detects a torn write.</summary>
+/// <param name="folder">Created with the first note.</param>
+/// <param name="lackOfRoom">Returns an error if the disk lacks space for that many bytes, otherwise null.</param>
 sealed class BlobNotes(string folder, Func<long, Exception?> lackOfRoom)
 {
     public async Task KeepAsync(string name, ReadOnlyMemory<byte> note)

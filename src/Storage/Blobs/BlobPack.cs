@@ -6,18 +6,18 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Storage.Blobs;
 
-/// <summary>A blob in a pack.</summary>
-/// <param name="Pack">Which.</param>
-/// <param name="Offset">Of its record.</param>
-/// <param name="Length">Of the blob.</param>
+/// <summary>The location of a blob in a pack.</summary>
+/// <param name="Pack">The pack.</param>
+/// <param name="Offset">The record's offset.</param>
+/// <param name="Length">The blob's length.</param>
 readonly record struct BlobPlace(BlobPack Pack, long Offset, int Length)
 {
     public long RecordBytes => BlobPack.RecordBytes(Length);
 }
 
-/// <summary>A file of many small blobs, one behind the other. A record is check u32 (CRC-32C of length and hash),
-/// length u32, when the blob was given u64 (milliseconds since 1970; 0 = deleted), hash 32, the blob, zeros up to a
-/// multiple of 8; little endian. Only the time is ever changed in place: 8 bytes of one sector.</summary>
+/// <summary>An append-only file of small blobs. A record (little endian) is: checksum u32 (CRC-32C of length and hash),
+/// length u32, timestamp u64 (Unix milliseconds; 0 = deleted), hash 32, the blob, zero padding to a multiple of 8. Only
+/// the timestamp is ever overwritten, and it lies within one sector.</summary>
 sealed class BlobPack : IDisposable
 {
     const int HeaderBytes = 48;
@@ -25,7 +25,7 @@ sealed class BlobPack : IDisposable
     const int Alignment = 8;
     const int SectorBytes = 512;
 
-    /// <summary>Stands where a blob was deleted for when it was given.</summary>
+    /// <summary>The timestamp that marks a record as deleted.</summary>
     static readonly byte[] Never = new byte[sizeof(long)];
 
     readonly string _path;
@@ -40,23 +40,24 @@ sealed class BlobPack : IDisposable
     /// <summary>Where the next record goes.</summary>
     public long End { get; private set; }
 
-    /// <summary>Of records that are not deleted. The owner keeps it.</summary>
+    /// <summary>The size of the live records, maintained by the owner.</summary>
     public long LiveBytes { get; set; }
 
-    /// <summary>Nothing is added to it any more.</summary>
+    /// <summary>Whether the pack is being compacted and accepts no more records.</summary>
     public bool IsGivenUp { get; set; }
 
-    /// <summary>Opens a pack that only this process may write; makes it when missing.</summary>
-    /// <exception cref="IOException">Another process has it.</exception>
+    /// <summary>Opens or creates a pack for exclusive writing.</summary>
+    /// <exception cref="IOException">Another process has it open.</exception>
     public static BlobPack Open(string path) => new(path, File.OpenHandle(path, FileMode.OpenOrCreate,
         FileAccess.ReadWrite, OperatingSystem.IsWindows() ? FileShare.Read : FileShare.None));
 
-    /// <summary>For backups, which read beside the owner: on Unix its lock is advisory. Takes the handle.</summary>
+    /// <summary>Wraps and owns a handle for a backup, which reads while the node runs (Unix locks are
+    /// advisory).</summary>
     public static BlobPack ForReading(string path, SafeFileHandle file, ReadAt? read = null) => new(path, file, read);
 
     public static long RecordBytes(int length) => (HeaderBytes + (long)length + Alignment - 1) / Alignment * Alignment;
 
-    /// <summary>The record of a blob as pieces of a file.</summary>
+    /// <summary>Encodes a record as buffers for a gather write.</summary>
     public static IEnumerable<ReadOnlyMemory<byte>> Record(Bytes32 hash, ReadOnlyMemory<byte> data, long givenMs)
     {
         var header = new byte[HeaderBytes];
@@ -69,12 +70,12 @@ sealed class BlobPack : IDisposable
         yield return new byte[RecordBytes(data.Length) - HeaderBytes - data.Length];
     }
 
-    /// <summary>Finds the records from the start of the file on, and its end. What is no record is stepped over: bytes
-    /// that went bad cost no other blob.</summary>
-    /// <param name="isTail">Writes to this pack may have been under way at a crash: each blob is read and checked, and
-    /// what stands behind the last good one is cut off.</param>
-    /// <param name="onUnreadable">Is told of each sector that cannot be read, which is then skipped. If it is null, the
-    /// error is thrown.</param>
+    /// <summary>Enumerates the records and finds the end of the pack. Invalid bytes are skipped, so corruption does not
+    /// affect other blobs.</summary>
+    /// <param name="isTail">The pack may have a torn write: verify each blob and truncate after the last good
+    /// one.</param>
+    /// <param name="onUnreadable">Called for each unreadable sector, which is skipped. If null, the error is
+    /// thrown.</param>
     public IEnumerable<(Bytes32 Hash, BlobPlace Place, long GivenMs)> Scan(bool isTail, Action? onUnreadable = null)
     {
         var length = RandomAccess.GetLength(_file);
@@ -108,7 +109,7 @@ sealed class BlobPack : IDisposable
         else End = length;
     }
 
-    /// <summary>Adds records and makes them durable. When that fails, nothing of them stays.</summary>
+    /// <summary>Appends and syncs records; truncates them on failure.</summary>
     public void Append(IReadOnlyList<ReadOnlyMemory<byte>> records)
     {
         try
@@ -124,8 +125,8 @@ sealed class BlobPack : IDisposable
         End += records.Sum(static piece => (long)piece.Length);
     }
 
-    /// <summary>Notes that a blob is deleted. Nobody waits until that is durable: at worst it is there again after a
-    /// crash, and deleted again.</summary>
+    /// <summary>Marks a blob as deleted without syncing. At worst it reappears after a crash and is deleted
+    /// again.</summary>
     public void MarkDeleted(BlobPlace place)
     {
         try
@@ -134,11 +135,11 @@ sealed class BlobPack : IDisposable
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException)
         {
-            // The pack is gone, or its disk ill.
+            // The pack is gone, or the disk is failing.
         }
     }
 
-    /// <summary>Bytes of a blob from a place in it on.</summary>
+    /// <summary>Reads part of a blob, starting at an offset.</summary>
     public ValueTask<int> ReadAsync(BlobPlace place, long from, Memory<byte> destination)
     {
         var count = (int)Math.Clamp(place.Length - from, 0, destination.Length);
@@ -154,8 +155,8 @@ sealed class BlobPack : IDisposable
 
     public void Dispose() => _file.Dispose();
 
-    /// <summary>Removes the file. Where that fails, all in it is marked as deleted, and the next start tries again.
-    /// </summary>
+    /// <summary>Deletes the file. On failure the next start retries, since all its records are marked
+    /// deleted.</summary>
     public void Delete()
     {
         Dispose();
@@ -165,7 +166,7 @@ sealed class BlobPack : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // Only its room is missed.
+            // This only wastes disk space.
         }
     }
 

@@ -4,18 +4,18 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Blobs;
 
-/// <summary>Small blobs in a few files. All that wait to be stored are appended to the newest pack and made durable
-/// together. Which blob is where is kept in memory, and read from the packs at the start. A deleted one is marked; a
-/// pack of which a quarter is deleted is given up soon after: what is left of it moves to the newest.</summary>
+/// <summary>A log-structured store for small blobs. Pending writes are appended to the newest pack in a group commit.
+/// The index is in memory and is rebuilt at startup. Deletion marks a record; once a quarter of a pack is deleted,
+/// compaction moves its live blobs to the newest pack.</summary>
 sealed class BlobPacks : IDisposable
 {
-    /// <summary>From here on a new pack is begun.</summary>
+    /// <summary>The size at which a new pack is started.</summary>
     public const long PackBytesMax = 32 << 20;
 
-    /// <summary>Deletions come in crowds: packs are looked at when one is over.</summary>
+    /// <summary>The delay before compaction, because deletions come in bursts.</summary>
     public static readonly TimeSpan TidyAfter = TimeSpan.FromSeconds(10);
 
-    /// <summary>Less than this is not worth the work, unless it is all of a pack.</summary>
+    /// <summary>Less garbage than this is not worth compacting, unless it is the whole pack.</summary>
     const long DeletedBytesMin = 256 << 10;
     const int MovedAtOnce = 64;
 
@@ -33,9 +33,9 @@ sealed class BlobPacks : IDisposable
     bool _isTidySoon;
     bool _isClosed;
 
-    /// <param name="folder">Made when missing.</param>
-    /// <param name="lackOfRoom">Why the disk does not take so many bytes; null when it does.</param>
-    /// <param name="time">Says when blobs are given.</param>
+    /// <param name="folder">Created if missing.</param>
+    /// <param name="lackOfRoom">Returns an error if the disk lacks space for that many bytes, otherwise null.</param>
+    /// <param name="time">The clock for blob timestamps.</param>
     public BlobPacks(string folder, Func<long, Exception?> lackOfRoom, TimeProvider time)
     {
         (_folder, _lackOfRoom, _time) = (folder, lackOfRoom, time);
@@ -57,8 +57,8 @@ sealed class BlobPacks : IDisposable
             return BlobsLike(hash).TryGetValue(hash, out var blob) ? blob.Place : null;
     }
 
-    /// <summary>Stores a blob, or notes that one was given again.</summary>
-    /// <returns>What went wrong; null when it is durable.</returns>
+    /// <summary>Stores a blob, or refreshes its timestamp if it exists.</summary>
+    /// <returns>The error, or null once the blob is durable.</returns>
     public async Task<Exception?> PutAsync(Bytes32 hash, ReadOnlyMemory<byte> data)
     {
         var isWhole = false;
@@ -82,7 +82,7 @@ sealed class BlobPacks : IDisposable
         return await ReadAsync(hash, 0, data) < 0 ? null : data;
     }
 
-    /// <summary>Bytes from an offset on; how many, or -1 when the blob is not here.</summary>
+    /// <summary>Reads from an offset. Returns the byte count, or -1 if the blob is missing.</summary>
     public async ValueTask<int> ReadAsync(Bytes32 hash, long offset, Memory<byte> destination)
     {
         while (Find(hash) is { } place)
@@ -93,7 +93,7 @@ sealed class BlobPacks : IDisposable
             }
             catch (ObjectDisposedException) when (Find(hash) != place)
             {
-                // It moved to another pack just then.
+                // Compaction just moved it to another pack.
             }
         }
         return -1;
@@ -126,8 +126,7 @@ sealed class BlobPacks : IDisposable
         }
     }
 
-    /// <summary>Gives up the packs that are not worth their room. When there is none for what is left of one, it is
-    /// tried again later.</summary>
+    /// <summary>Compacts packs with too much garbage. Retries later if their live blobs cannot be moved.</summary>
     public async Task TidyAsync()
     {
         while (await GiveUpOneAsync() is { } pack)
@@ -163,7 +162,7 @@ sealed class BlobPacks : IDisposable
         return _blobs[bytes[0]];
     }
 
-    // False when it was deleted just then.
+    // Returns false if the blob was deleted concurrently.
     bool Touch(Bytes32 hash)
     {
         lock (_gate)
@@ -187,7 +186,7 @@ sealed class BlobPacks : IDisposable
         }
     }
 
-    // Where a blob is from now on; the record before is worth nothing any more.
+    // Indexes the blob's new location and returns the obsolete one.
     BlobPlace? Place(Bytes32 hash, Entry blob)
     {
         var blobs = BlobsLike(hash);
@@ -206,7 +205,7 @@ sealed class BlobPacks : IDisposable
         await _writing.WaitAsync();
         try
         {
-            // Whoever comes first writes for all who wait.
+            // Group commit: the first writer stores all pending blobs.
             if (!arrival.IsOver)
                 await Task.Run(StoreWaiting);
         }
@@ -225,7 +224,7 @@ sealed class BlobPacks : IDisposable
             arrivals = [.. _waiting];
             _waiting.Clear();
         }
-        // What moves gives back more room than it takes.
+        // Compaction is exempt from the space check, because it frees more than it writes.
         if (_lackOfRoom(arrivals.Sum(static arrival => arrival.From is null ? arrival.Data.Length : 0L)) is { } lack)
         {
             foreach (var refused in arrivals.Where(static arrival => arrival.From is null))
@@ -257,7 +256,7 @@ sealed class BlobPacks : IDisposable
             {
                 var place = new BlobPlace(pack, offset, arrival.Data.Length);
                 offset += place.RecordBytes;
-                // It was deleted, or stored anew, while it moved.
+                // The blob was deleted or stored again while compaction was moving it.
                 if (arrival.From is { } from && Find(arrival.Hash) != from)
                     deleted.Add(place);
                 else if (Place(arrival.Hash, new Entry(place, arrival.GivenMs)) is { } before)
@@ -295,7 +294,7 @@ sealed class BlobPacks : IDisposable
         return deleted > 0 && (pack.LiveBytes == 0 || (deleted >= DeletedBytesMin && deleted >= pack.End / 4));
     }
 
-    // While nobody writes: from then on nothing is added to it. The emptiest comes first, since its room helps others.
+    // Holds the write lock, so nothing is appended afterwards. The emptiest pack goes first to free space for the rest.
     async Task<BlobPack?> GiveUpOneAsync()
     {
         await _writing.WaitAsync();
@@ -334,7 +333,7 @@ sealed class BlobPacks : IDisposable
         }
         if (BlobPack.HasHash(hash, data))
             return await StoreAsync(new Arrival(hash, data, blob.GivenMs, blob.Place));
-        // Its bytes went bad. Whoever needs it gets it from another replica.
+        // The blob is corrupt. Readers will fetch it from another replica.
         if (Find(hash) == blob.Place)
             Delete(hash);
         return null;
@@ -344,7 +343,7 @@ sealed class BlobPacks : IDisposable
     {
         lock (_gate)
         {
-            Invariant.Require(pack.LiveBytes == 0, "a pack is deleted when no blob is left in it");
+            Invariant.Require(pack.LiveBytes == 0, "only an empty pack may be deleted");
             _packs.Remove(pack);
         }
         pack.Delete();
@@ -352,11 +351,11 @@ sealed class BlobPacks : IDisposable
 
     readonly record struct Entry(BlobPlace Place, long GivenMs);
 
-    /// <summary>A blob on its way into a pack.</summary>
+    /// <summary>A pending write to a pack.</summary>
     /// <param name="Hash">Its name.</param>
     /// <param name="Data">Its bytes.</param>
-    /// <param name="GivenMs">When it was given.</param>
-    /// <param name="From">Where it is until then, if it moves.</param>
+    /// <param name="GivenMs">When it was put, in Unix milliseconds.</param>
+    /// <param name="From">Its current location, if compaction is moving it.</param>
     sealed record Arrival(Bytes32 Hash, ReadOnlyMemory<byte> Data, long GivenMs, BlobPlace? From)
     {
         public bool IsOver { get; private set; }

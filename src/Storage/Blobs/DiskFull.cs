@@ -1,6 +1,6 @@
 namespace QuilActors.Storage.Blobs;
 
-/// <summary>What the system says when there is no room left.</summary>
+/// <summary>Recognises the operating system's out-of-space errors.</summary>
 public static class DiskFull
 {
     const int Enospc = 28;

@@ -4,8 +4,8 @@ using Akka.Persistence.Sql.Config;
 
 namespace QuilActors.Storage.Events;
 
-/// <summary>Which plugins of Akka.Persistence a system uses: Akka.Persistence.Sql over a database, else ours over the
-/// ports.</summary>
+/// <summary>Selects the Akka.Persistence plugins: Akka.Persistence.Sql for a database, otherwise adapters over
+/// <see cref="IJournal"/> and <see cref="ISnapshots"/>.</summary>
 public static class EventPlugins
 {
     static readonly Config Common = ConfigurationFactory.ParseString("""
@@ -26,7 +26,7 @@ public static class EventPlugins
         }
         """).WithFallback(Common);
 
-    // Breakers and timeouts are for a database that does not answer, not for a busy machine.
+    // Timeouts are long so that an unresponsive database trips the circuit breakers but a busy machine does not.
     static readonly Config Sql = ConfigurationFactory.ParseString($$"""
         akka.actor {
           serializers {
@@ -68,7 +68,7 @@ public static class EventPlugins
             : Ports;
     }
 
-    /// <summary>What the plugins find in the system's setup.</summary>
+    /// <summary>The actor system setups that the plugins need.</summary>
     public static IReadOnlyList<Setup> SetupsOf(EventStoresSetup stores)
     {
         ArgumentNullException.ThrowIfNull(stores);

@@ -3,9 +3,9 @@ using Akka.Serialization;
 
 namespace QuilActors.Storage.Events;
 
-/// <summary>Lets Akka.NET write and read events by the codecs of their system: a stored name is a manifest, never that
-/// of a type.</summary>
-/// <param name="system">Whose codecs.</param>
+/// <summary>An Akka.NET serializer backed by the system's event codecs. It stores manifests, never type
+/// names.</summary>
+/// <param name="system">The system whose codecs are used.</param>
 /// <param name="identifier">The codecs' number, stored with each event.</param>
 public abstract class EventSerializer(ExtendedActorSystem system, int identifier)
     : SerializerWithStringManifest(system)
@@ -38,9 +38,9 @@ public abstract class EventSerializer(ExtendedActorSystem system, int identifier
     public override object FromBinary(byte[] bytes, string manifest) => Codecs.Decode(identifier, manifest, bytes);
 }
 
-/// <summary>Events and snapshots in the canonical encoding.</summary>
+/// <summary>Serializes events and snapshots in the canonical encoding.</summary>
 public sealed class CanonicalEventSerializer(ExtendedActorSystem system) : EventSerializer(system, 1001);
 
-/// <summary>Texts and whole numbers.</summary>
+/// <summary>Serializes strings and integers.</summary>
 public sealed class BasicEventSerializer(ExtendedActorSystem system)
     : EventSerializer(system, BasicCodecs.BasicIdentifier);

@@ -4,11 +4,12 @@ using Akka.Persistence;
 
 namespace QuilActors.Storage.Events;
 
-/// <summary>A persistent actor of a node: with a word on its writes and on what its snapshots are of.</summary>
+/// <summary>The base class of a node's persistent actors. Adds write fencing, replay checks and snapshots of an earlier
+/// state.</summary>
 public abstract class EventSourcedActor : ReceivePersistentActor
 {
-    /// <summary>The number a snapshot taken now has. An actor whose snapshots are of an earlier state says here behind
-    /// which event it was.</summary>
+    /// <summary>The sequence number of a snapshot taken now. An actor that snapshots an earlier state overrides this
+    /// with the last event in that state.</summary>
     public new virtual long SnapshotSequenceNr => LastSequenceNr;
 
     /// <summary>The shard whose lease guards the writes; null for the node's own lease.</summary>
@@ -17,15 +18,15 @@ public abstract class EventSourcedActor : ReceivePersistentActor
     /// <summary>The epoch under which <see cref="Shard"/> is held.</summary>
     protected virtual long Epoch => 0;
 
-    /// <summary>Events of a writer that was replaced fail the recovery instead of being left out: evidence of a fork
-    /// must not vanish.</summary>
+    /// <summary>Whether events from a superseded writer fail recovery instead of being skipped, so that a fork is not
+    /// hidden.</summary>
     protected virtual bool IsStrict => false;
 
-    /// <summary>An actor that deletes all events of what is over, without a snapshot: those that are left tell all.
-    /// For others a stream that lacks its first events is a fault.</summary>
+    /// <summary>Whether the actor deletes obsolete events without a snapshot. If false, a stream that lacks its first
+    /// events fails recovery.</summary>
     protected virtual bool BeginsAnywhere => false;
 
-    /// <summary>Its events take longer to handle than to read, and may be more than fit into memory.</summary>
+    /// <summary>Whether replay needs backpressure: events are handled slowly and may not all fit in memory.</summary>
     protected virtual bool IsPaced => false;
 
     /// <inheritdoc />
@@ -42,8 +43,8 @@ public abstract class EventSourcedActor : ReceivePersistentActor
         base.AroundPostRestart(reason, message);
     }
 
-    /// <summary>Stores all events or none, then calls the handler for each; commands go on meanwhile. No events are
-    /// none to store.</summary>
+    /// <summary>Stores the events atomically, then calls the handler for each. Commands are processed meanwhile. An
+    /// empty sequence does nothing.</summary>
     public new void PersistAllAsync<T>(IEnumerable<T> events, Action<T> handler)
     {
         T[] all = [.. events];
@@ -69,7 +70,7 @@ public abstract class EventSourcedActor : ReceivePersistentActor
     /// <inheritdoc />
     protected override void OnReplaySuccess() => Context.System.Events().Recovered?.Invoke(this);
 
-    /// <summary>A deletion that nobody waits for is no dead letter.</summary>
+    /// <summary>Ignores deletion acknowledgements, which would otherwise become dead letters.</summary>
     protected override void Unhandled(object message)
     {
         if (message is not (DeleteMessagesSuccess or DeleteSnapshotsSuccess))
@@ -81,15 +82,15 @@ public abstract class EventSourcedActor : ReceivePersistentActor
             PersistenceId, new WriteGuard(Shard, Epoch, IsStrict, BeginsAnywhere, IsPaced ? Self : null));
 }
 
-/// <summary>Behind some events of a recovery: the journal waits until the actor has come to it.</summary>
+/// <summary>A backpressure marker during replay: the journal waits until the actor has processed it.</summary>
 sealed record ReplayPause(TaskCompletionSource Reached) : IDeadLetterSuppression;
 
-/// <summary>A persistent actor whose state can be stored from outside at any time. It takes the same object back by a
+/// <summary>A persistent actor that can be snapshotted from outside at any time. It recovers from the same object in a
 /// <see cref="SnapshotOffer"/>.</summary>
 public interface ISnapshotting
 {
-    /// <summary>The state behind event <see cref="EventSourcedActor.SnapshotSequenceNr"/>; a registered codec writes
-    /// it. Runs in the actor's own turn: quick, without effects, and nothing in it changes later.</summary>
+    /// <summary>The state after event <see cref="EventSourcedActor.SnapshotSequenceNr"/>, for a registered codec to
+    /// encode. Runs inside the actor, so it must be fast, have no side effects and return an immutable value.</summary>
     /// <exception cref="NotSupportedException">There is none yet.</exception>
     object TakeSnapshot();
 }

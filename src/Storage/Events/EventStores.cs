@@ -5,23 +5,23 @@ using QuilActors.Storage.Journal;
 
 namespace QuilActors.Storage.Events;
 
-/// <summary>Where an actor system keeps events and snapshots; given when it is created.</summary>
+/// <summary>The setup that gives an actor system its journal and snapshot store.</summary>
 /// <param name="journal">Null: no persistent actor can start.</param>
 /// <param name="snapshots">Null: none are kept.</param>
-/// <param name="codecs">Of another system, to be used by this one too.</param>
+/// <param name="codecs">Another system's codecs to share.</param>
 public sealed class EventStoresSetup(IJournal? journal, ISnapshots? snapshots, EventStores? codecs = null) : Setup
 {
-    /// <summary>Persistent actors keep events and snapshots there by Akka.Persistence.Sql.</summary>
+    /// <summary>Stores events and snapshots in a database through Akka.Persistence.Sql.</summary>
     public EventStoresSetup(JournalDatabase database)
         : this(database.Journal, database.Snapshots)
         => Database = database;
 
     internal EventStores? Codecs => codecs;
 
-    /// <summary>Null: persistent actors use the two stores themselves.</summary>
+    /// <summary>Null if persistent actors use the journal and snapshot store directly.</summary>
     public JournalDatabase? Database { get; }
 
-    /// <summary>Told of each persistent actor that has got all its events and nothing else yet.</summary>
+    /// <summary>Called when a persistent actor has replayed its events, before it handles any command.</summary>
     public Action<EventSourcedActor>? Recovered { get; init; }
 
     public IJournal? Journal => journal;
@@ -57,17 +57,17 @@ public sealed class EventStores : IExtension
     /// <summary>The store of snapshots; null if the system has none.</summary>
     public ISnapshots? Snapshots { get; }
 
-    /// <summary>Its actors are made a second time, to be looked at: they get their events at once.</summary>
+    /// <summary>Whether this system replays copies of actors for inspection, bypassing the replay filter.</summary>
     public bool IsCopy { get; }
 
-    /// <summary>Adds a codec behind those registered so far and before the basic ones.</summary>
+    /// <summary>Adds a codec after those already registered and before the basic ones.</summary>
     /// <exception cref="ArgumentException">The manifest is taken.</exception>
     public void Register(IEventCodec codec)
     {
         lock (_gate)
         {
             if (_codecs.Exists(c => c.Manifest == codec.Manifest))
-                throw new ArgumentException($"manifest '{codec.Manifest}' is registered already", nameof(codec));
+                throw new ArgumentException($"manifest '{codec.Manifest}' is already registered", nameof(codec));
             _codecs.Insert(_registered++, codec);
         }
     }
@@ -85,7 +85,7 @@ public sealed class EventStores : IExtension
     /// <exception cref="NotSupportedException">Nobody registered its manifest.</exception>
     public object Decode(int identifier, string manifest, byte[] payload)
     {
-        // The first release let event adapters add a hint behind the manifest.
+        // The first release let event adapters append a hint to the manifest.
         if (manifest.IndexOf('|', StringComparison.Ordinal) is >= 0 and var mark)
             manifest = manifest[..mark];
         IEventCodec? codec;
@@ -101,29 +101,28 @@ public sealed class EventStores : IExtension
 
     internal WriteGuard GuardOf(string persistenceId) => _guards.GetValueOrDefault(persistenceId, WriteGuard.None);
 
-    /// <summary>How the events of one id are written and read from now on.</summary>
+    /// <summary>Sets the write and replay options of a persistence id.</summary>
     internal void Guard(string persistenceId, WriteGuard guard)
     {
-        // Who looks at a fork wants to see it.
+        // Inspection must be able to replay a forked stream.
         guard = guard with { IsStrict = guard.IsStrict && !IsCopy };
         if (guard != WriteGuard.None)
             _guards[persistenceId] = guard;
     }
 }
 
-/// <summary>What an actor asks of the journal for its own events.</summary>
-/// <param name="Shard">Whose lease guards the writes; null for the node's own.</param>
-/// <param name="Epoch">Under which it is held.</param>
-/// <param name="IsStrict">Events of a writer that was replaced fail the recovery instead of being left out: evidence of
-/// a fork must not vanish.</param>
+/// <summary>An actor's fencing and replay options.</summary>
+/// <param name="Shard">The shard whose lease fences the writes; null for the node's lease.</param>
+/// <param name="Epoch">The lease epoch.</param>
+/// <param name="IsStrict">Events from a superseded writer fail recovery, so that a fork is not hidden.</param>
 /// <param name="BeginsAnywhere">Its first events may be gone without a snapshot.</param>
-/// <param name="Paced">The actor, if it is given only a few events more than it has handled.</param>
+/// <param name="Paced">The actor, if its replay needs backpressure.</param>
 readonly record struct WriteGuard(int? Shard, long Epoch, bool IsStrict, bool BeginsAnywhere, IActorRef? Paced = null)
 {
     public static WriteGuard None => default;
 }
 
-/// <summary>The way to <see cref="EventStores"/>.</summary>
+/// <summary>Gives access to an actor system's <see cref="EventStores"/>.</summary>
 public static class EventStoresOfSystem
 {
     /// <summary>The stores and codecs of this system.</summary>

@@ -1,7 +1,7 @@
 namespace QuilActors.Storage.Events;
 
-/// <summary>Writes and reads the payloads of one manifest. Registered per system by
-/// <c>system.Persistence().Register(codec)</c>; a type is never loaded by its name.</summary>
+/// <summary>Encodes and decodes the payloads of one manifest. Register it with <c>system.Events().Register(codec)</c>;
+/// types are never loaded by name.</summary>
 public interface IEventCodec
 {
     /// <summary>The codec family's number, column <c>identifier</c>.</summary>

@@ -1,12 +1,12 @@
 namespace QuilActors.Storage.Events;
 
-/// <summary>The store of events. Called only behind <c>IIo</c>, never from a handler. Any number of calls may be
-/// outstanding at once; writes of one persistence id are applied in the order of their calls. A world's fault throws
-/// (the engine turns it into a failed write or recovery).</summary>
+/// <summary>The event store. Actors reach it through the persistence plugin or <c>IIo</c>, never directly from a
+/// handler. Calls may overlap; writes of one persistence id are applied in call order. An I/O fault throws, which fails
+/// the write or recovery.</summary>
 public interface IJournal
 {
-    /// <summary>Commits each <see cref="StoredWrite"/> whole or not at all and answers once all are decided. Returns
-    /// promptly and waits elsewhere: it is called on the thread of an actor.</summary>
+    /// <summary>Commits each <see cref="StoredWrite"/> atomically and completes when all are decided. Must not block,
+    /// because it is called on an actor's thread.</summary>
     /// <returns>One result per write, in the order of <paramref name="batch"/>.</returns>
     ValueTask<WriteResult[]> Write(IReadOnlyList<StoredWrite> batch);
 

@@ -1,31 +1,29 @@
 namespace QuilActors.Storage.Events;
 
-/// <summary>What a journal tells of itself to whoever looks after it. A store that can implements it beside
-/// <see cref="IJournal"/>. A world's fault throws.</summary>
+/// <summary>An optional interface of an <see cref="IJournal"/> for inspection. I/O faults throw.</summary>
 public interface IJournalCatalog
 {
-    /// <summary>Events that wait for the disk, read racily.</summary>
+    /// <summary>The number of events waiting to be written, read without synchronisation.</summary>
     int WaitingEvents { get; }
 
     /// <summary>Payload bytes of <see cref="WaitingEvents"/>.</summary>
     long WaitingBytes { get; }
 
-    /// <summary>The streams whose ids come behind <paramref name="after"/>, in the order of the ids' bytes, at most
-    /// <paramref name="max"/>.</summary>
+    /// <summary>Up to <paramref name="max"/> streams with ids after <paramref name="after"/>, in byte order.</summary>
     ValueTask<IReadOnlyList<StreamSummary>> Streams(string after, int max);
 
-    /// <summary>Reads the whole medium and names what is wrong with it, a line each; empty if it is sound.</summary>
+    /// <summary>Checks the integrity of the whole store and returns one line per problem.</summary>
     ValueTask<IReadOnlyList<string>> Check();
 }
 
-/// <summary>What a snapshot store tells of itself, beside <see cref="ISnapshots"/>. A world's fault throws.</summary>
+/// <summary>An optional interface of an <see cref="ISnapshots"/> for inspection. I/O faults throw.</summary>
 public interface ISnapshotCatalog
 {
     /// <summary>The snapshots of one id, oldest first.</summary>
     ValueTask<IReadOnlyList<SnapshotSummary>> List(string id);
 }
 
-/// <summary>One event stream as a whole.</summary>
+/// <summary>Statistics of one event stream.</summary>
 /// <param name="Id">The persistence id.</param>
 /// <param name="Events">Events that can be replayed.</param>
 /// <param name="First">The lowest number of them; 0 without events.</param>

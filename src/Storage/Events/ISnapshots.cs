@@ -2,7 +2,8 @@ using Akka.Persistence;
 
 namespace QuilActors.Storage.Events;
 
-/// <summary>The store of snapshots. Called only behind <c>IIo</c>. A world's fault throws.</summary>
+/// <summary>The snapshot store. Actors reach it through the persistence plugin or <c>IIo</c>. I/O faults
+/// throw.</summary>
 public interface ISnapshots
 {
     /// <summary>Stores a snapshot; one of the same id and sequence number is replaced.</summary>
@@ -15,10 +16,10 @@ public interface ISnapshots
     ValueTask Delete(string id, SnapshotSelectionCriteria criteria);
 }
 
-/// <summary>Which snapshots are meant.</summary>
+/// <summary>Evaluates snapshot selection criteria.</summary>
 public static class SnapshotSelection
 {
-    /// <summary>Whether a snapshot of this number and time (UTC ticks) is.</summary>
+    /// <summary>Whether a snapshot with this sequence number and time (UTC ticks) matches.</summary>
     public static bool Fits(this SnapshotSelectionCriteria criteria, long sequenceNr, long createdTicks)
         => sequenceNr >= criteria.MinSequenceNr && sequenceNr <= criteria.MaxSequenceNr
             && createdTicks <= criteria.MaxTimeStamp.Ticks

@@ -1,6 +1,6 @@
 namespace QuilActors.Storage.Events;
 
-/// <summary>One stored event: the columns of table <c>journal</c> but for its id and ordering.</summary>
+/// <summary>One stored event: a row of table <c>journal</c> without its id and ordering.</summary>
 /// <param name="SequenceNumber">1, 2, 3 .. per persistence id.</param>
 /// <param name="Created">UTC, 100 ns ticks since 0001-01-01.</param>
 /// <param name="Message">The payload as its codec wrote it.</param>

@@ -1,6 +1,6 @@
 namespace QuilActors.Storage.Events;
 
-/// <summary>A journal that lives as long as its object. Also the model the stores on disk are compared with.</summary>
+/// <summary>An in-memory journal. Tests also use it as the reference model for the disk stores.</summary>
 public sealed class MemoryJournal : IJournal, IJournalCatalog
 {
     /// <summary>Payloads above it are rejected.</summary>
@@ -16,7 +16,7 @@ public sealed class MemoryJournal : IJournal, IJournalCatalog
     /// <inheritdoc />
     public long WaitingBytes => 0;
 
-    /// <summary>Gives a shard to an epoch; writes of other epochs are fenced from now on.</summary>
+    /// <summary>Sets a shard's lease epoch; writes with any other epoch are fenced from now on.</summary>
     public void SetLease(int shard, long epoch)
     {
         lock (_gate)
@@ -103,7 +103,7 @@ public sealed class MemoryJournal : IJournal, IJournalCatalog
         foreach (var row in write.AtomicRows)
         {
             if (row.SequenceNumber <= stream.Highest)
-                return WriteResult.Fenced($"number {row.SequenceNumber} of {write.Id} is taken");
+                return WriteResult.Fenced($"sequence number {row.SequenceNumber} of {write.Id} is taken");
         }
         _streams[write.Id] = stream;
         foreach (var row in write.AtomicRows)

@@ -2,7 +2,7 @@ using Akka.Persistence;
 
 namespace QuilActors.Storage.Events;
 
-/// <summary>A snapshot store that lives as long as its object.</summary>
+/// <summary>An in-memory snapshot store.</summary>
 public sealed class MemorySnapshots : ISnapshots, ISnapshotCatalog
 {
     readonly Lock _gate = new();

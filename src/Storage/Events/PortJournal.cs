@@ -5,8 +5,8 @@ using Akka.Persistence.Journal;
 
 namespace QuilActors.Storage.Events;
 
-/// <summary>Speaks the protocol of persistent actors with an <see cref="IJournal"/>. Answers come when the port has
-/// answered, on whatever thread that is; one actor has one write open at a time.</summary>
+/// <summary>An Akka.Persistence journal plugin over an <see cref="IJournal"/>. It replies on whichever thread the store
+/// completes. Each actor has at most one write in flight.</summary>
 sealed class PortJournal : ReceiveActor
 {
     const int FilterWindow = 100;
@@ -164,5 +164,5 @@ sealed class PortJournal : ReceiveActor
     sealed record Ended(string Id);
 }
 
-/// <summary>A journal did not do what an actor asked of it.</summary>
+/// <summary>A journal write or replay failed.</summary>
 public sealed class JournalFailedException(string message) : Exception(message);

@@ -5,8 +5,8 @@ using Akka.Persistence;
 
 namespace QuilActors.Storage.Events;
 
-/// <summary>Speaks the protocol of snapshot stores with an <see cref="ISnapshots"/>. A snapshot that cannot be read is
-/// passed over for the one before, and that is told.</summary>
+/// <summary>An Akka.Persistence snapshot plugin over an <see cref="ISnapshots"/>. If a snapshot cannot be decoded, it
+/// logs a warning and tries the previous one.</summary>
 sealed class PortSnapshots : ReceiveActor
 {
     readonly EventStores _stores = Context.System.Events();

@@ -1,9 +1,9 @@
 namespace QuilActors.Storage.Events;
 
-/// <summary>Whether the events that an actor is given are all it needs.</summary>
-/// <param name="id">Its persistence id.</param>
-/// <param name="from">The number behind its snapshot.</param>
-/// <param name="guard">What it asks of the journal.</param>
+/// <summary>Detects missing leading events and forks during a replay.</summary>
+/// <param name="id">The persistence id.</param>
+/// <param name="from">The first sequence number after the snapshot.</param>
+/// <param name="guard">The actor's replay options.</param>
 sealed class ReplayCheck(string id, long from, WriteGuard guard)
 {
     readonly HashSet<string> _writers = new(StringComparer.Ordinal);
@@ -22,7 +22,7 @@ sealed class ReplayCheck(string id, long from, WriteGuard guard)
         if (!_writers.Add(writer) && guard.IsStrict)
         {
             throw new JournalFailedException(
-                $"event {number} of {id} is of writer {writer}, after {_writer} had taken over");
+                $"event {number} of {id} was written by {writer} after {_writer} had taken over");
         }
         _writer = writer;
     }

@@ -4,11 +4,11 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Events;
 
-/// <summary>Key slots as snapshots, for a node whose machines share nothing but their database. What was overwritten
-/// stays in that database's own log and backups for as long as its operator keeps them.</summary>
+/// <summary>Stores key slots as snapshots, for a node whose machines share only a database. Overwritten keys remain in
+/// the database's log and backups for as long as its operator keeps those.</summary>
 public sealed class SnapshotKeySlots(ISnapshots snapshots) : IKeySlots
 {
-    /// <summary>Before the name of a slot in the name of its snapshot.</summary>
+    /// <summary>The prefix that turns a slot name into a snapshot id.</summary>
     public const string Prefix = "keyslot/";
 
     internal const int CanonicalBinary = 1001;

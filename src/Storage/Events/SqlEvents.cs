@@ -7,13 +7,13 @@ using QuilActors.Storage.Journal;
 
 namespace QuilActors.Storage.Events;
 
-/// <summary>Akka.Persistence.Sql's journal with what a node asks beyond it: recoveries that would miss events fail, and
-/// faults say what mends them.</summary>
+/// <summary>Akka.Persistence.Sql's journal, extended so that a recovery with missing events fails and errors name a
+/// remedy.</summary>
 sealed class SqlEvents : SqlWriteJournal
 {
     const int PacedEvents = 64;
 
-    /// <summary>An actor that takes longer has ended.</summary>
+    /// <summary>An actor that takes longer to reach a replay pause is presumed stopped.</summary>
     static readonly TimeSpan PauseMax = TimeSpan.FromMinutes(10);
 
     readonly EventStores _stores = Context.System.Events();
@@ -30,7 +30,7 @@ sealed class SqlEvents : SqlWriteJournal
     {
         var guard = _stores.GuardOf(persistenceId);
         var check = new ReplayCheck(persistenceId, fromSequenceNr, guard);
-        // Akka.Persistence leaves out the events of a writer that comes back, so it is shown only one.
+        // Akka's replay filter drops the events of a returning writer, so present all writers as one.
         var isOneWriter = Writers.TakeTurns(persistenceId);
         var step = guard.Paced is null || max < long.MaxValue ? long.MaxValue : PacedEvents;
         for (var from = fromSequenceNr; ; from += step)

@@ -6,8 +6,8 @@ using QuilActors.Storage.Journal;
 
 namespace QuilActors.Storage.Events;
 
-/// <summary>Akka.Persistence.Sql's snapshots. One that cannot be read is passed over for the one before, and that is
-/// told.</summary>
+/// <summary>Akka.Persistence.Sql's snapshot store, extended to log an unreadable snapshot and fall back to the previous
+/// one.</summary>
 sealed class SqlStates : SqlSnapshotStore
 {
     readonly ILoggingAdapter _log = Context.GetLogger();

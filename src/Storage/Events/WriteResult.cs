@@ -1,20 +1,19 @@
 namespace QuilActors.Storage.Events;
 
-/// <summary>What became of one <see cref="StoredWrite"/>.</summary>
+/// <summary>The outcome of one <see cref="StoredWrite"/>.</summary>
 public enum WriteOutcome
 {
-    /// <summary>Committed with the asked durability.</summary>
+    /// <summary>Committed with the requested durability.</summary>
     Stored,
 
-    /// <summary>Refused before the commit (too large, not serializable): certainly not stored; the writer goes on.
-    /// </summary>
+    /// <summary>Refused before the commit (too large or not serializable). Not stored; the writer continues.</summary>
     Rejected,
 
-    /// <summary>The commit failed; stored or not is unknown; the writer stops.</summary>
+    /// <summary>The commit failed and may or may not be stored. The writer stops.</summary>
     Failed,
 
-    /// <summary>The lease (shard, epoch) is not there any more, or the sequence number is taken: not the owner.
-    /// Certainly not stored; the writer stops.</summary>
+    /// <summary>The writer is not the owner: its lease epoch is stale or the sequence number is taken. Not stored; the
+    /// writer stops.</summary>
     Fenced,
 }
 
@@ -24,7 +23,7 @@ public enum WriteOutcome
 /// persistence id.</param>
 public readonly record struct WriteResult(WriteOutcome Outcome, string? Error = null)
 {
-    /// <summary>The good answer.</summary>
+    /// <summary>A successful result.</summary>
     public static WriteResult Stored => new(WriteOutcome.Stored);
 
     /// <summary>A <see cref="WriteOutcome.Rejected"/> with its reason.</summary>

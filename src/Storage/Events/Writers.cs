@@ -1,12 +1,12 @@
 namespace QuilActors.Storage.Events;
 
-/// <summary>What the writer of an event tells. Akka.Persistence.Sql stores one name for all that an actor system
-/// writes, not one for each life of an actor.</summary>
+/// <summary>Rules for the writer ids of events. Akka.Persistence.Sql stores one id per actor system, not one per actor
+/// incarnation.</summary>
 public static class Writers
 {
-    /// <summary>Whether a writer that comes back is as it should be. A shard returns to machines that ran it before;
-    /// its lease and the numbers of its events keep the turns apart. All other actors move with their node, which is a
-    /// new system in each place, so there it is a fork.</summary>
+    /// <summary>Whether an earlier writer may legitimately reappear in a stream. A shard can return to a machine that
+    /// ran it before; its lease and sequence numbers keep the writers apart. Other actors move with their node, which
+    /// gets a new actor system each time, so for them a returning writer means a fork.</summary>
     /// <param name="id">A persistence id.</param>
     public static bool TakeTurns(string id)
     {

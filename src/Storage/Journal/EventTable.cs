@@ -3,8 +3,8 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Storage.Journal;
 
-/// <summary>The events in a database for all but their actors: whoever reads old ones, looks after the journal, or
-/// imports another one.</summary>
+/// <summary>Direct access to the event table for history reads, administration and imports. Persistent actors use the
+/// plugin instead.</summary>
 sealed class EventTable(JournalDatabase database) : IJournal, IJournalCatalog
 {
     const string NumberTaken = "23505";
@@ -69,7 +69,8 @@ sealed class EventTable(JournalDatabase database) : IJournal, IJournalCatalog
     public async ValueTask DeleteTo(string id, long n)
         => await database.Use(connection => Delete(connection, [(id, n)]));
 
-    /// <summary>Of each stream the highest row stays, marked: it keeps the highest number.</summary>
+    /// <summary>Deletes events, keeping each stream's last row as a tombstone for its highest sequence
+    /// number.</summary>
     public static async Task<bool> Delete(DbConnection connection, IEnumerable<(string Id, long To)> streams)
     {
         await using var transaction = await connection.BeginTransactionAsync();
@@ -100,7 +101,7 @@ sealed class EventTable(JournalDatabase database) : IJournal, IJournalCatalog
 
     public async ValueTask<IReadOnlyList<string>> Check() => await database.Use(database.Check);
 
-    // In the order of the calls.
+    // Chains writes so that they apply in call order.
     async Task<WriteResult[]> WriteAfter(Task before, IReadOnlyList<StoredWrite> batch)
     {
         await before.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -113,7 +114,7 @@ sealed class EventTable(JournalDatabase database) : IJournal, IJournalCatalog
             catch (JournalFaultException e) when (!isRepeated
                 && e.InnerException is DbException { SqlState: NumberTaken })
             {
-                // Another process was faster: now its event is seen.
+                // Another process won the race; the retry will see its event.
             }
             catch (JournalFaultException e)
             {
@@ -151,7 +152,7 @@ sealed class EventTable(JournalDatabase database) : IJournal, IJournalCatalog
         if (write.AtomicRows[0].SequenceNumber <= highest)
         {
             return WriteResult.Fenced(
-                $"{write.Id}: number {write.AtomicRows[0].SequenceNumber} is taken, {highest} is the highest");
+                $"{write.Id}: sequence number {write.AtomicRows[0].SequenceNumber} is taken, {highest} is the highest");
         }
         foreach (var row in write.AtomicRows)
         {

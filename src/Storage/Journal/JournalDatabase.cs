@@ -4,8 +4,8 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Storage.Journal;
 
-/// <summary>A database with the tables of Akka.Persistence.Sql. Persistent actors use them by its plugins, all others
-/// by <see cref="EventTable"/> and <see cref="SnapshotTable"/>.</summary>
+/// <summary>A database with Akka.Persistence.Sql's tables. Persistent actors use its plugins; other code uses
+/// <see cref="EventTable"/> and <see cref="SnapshotTable"/>.</summary>
 public abstract class JournalDatabase
 {
     int _waitingEvents;
@@ -13,16 +13,16 @@ public abstract class JournalDatabase
 
     protected JournalDatabase() => (Journal, Snapshots) = (new EventTable(this), new SnapshotTable(this));
 
-    /// <summary>The events, for all but persistent actors.</summary>
+    /// <summary>Direct access to events, bypassing the plugin.</summary>
     public IJournal Journal { get; }
 
-    /// <summary>The snapshots, for all but persistent actors.</summary>
+    /// <summary>Direct access to snapshots, bypassing the plugin.</summary>
     public ISnapshots Snapshots { get; }
 
     /// <summary>Names it in messages.</summary>
     public abstract string Name { get; }
 
-    /// <summary>Events that wait for the disk, read racily.</summary>
+    /// <summary>The number of events waiting to be written, read without synchronisation.</summary>
     public int WaitingEvents => _waitingEvents;
 
     /// <summary>Payload bytes of <see cref="WaitingEvents"/>.</summary>
@@ -31,8 +31,8 @@ public abstract class JournalDatabase
     /// <summary>The last fault of a write by an actor; null when events were stored since.</summary>
     public JournalFaultException? Fault { get; private set; }
 
-    /// <summary>Events and snapshots are written under this epoch of the node's lease from now on: where other machines
-    /// can take it, the database refuses them as soon as there is a newer one.</summary>
+    /// <summary>Fences later writes with this epoch of the node's lease. A shared database refuses them once there is a
+    /// newer epoch.</summary>
     public virtual void WriteUnder(long epoch)
     {
     }
@@ -46,24 +46,24 @@ public abstract class JournalDatabase
     /// <summary>What the plugins need to know of this kind of database, in HOCON.</summary>
     internal abstract string PluginSettings { get; }
 
-    /// <summary>Makes an expression sort by its bytes.</summary>
+    /// <summary>The SQL clause for byte-order collation.</summary>
     internal virtual string ByBytes => "";
 
-    /// <summary>Keeps others from taking the lease that was read until the transaction ends.</summary>
+    /// <summary>The SQL clause that locks a lease row against takeover until the transaction ends.</summary>
     internal virtual string Shared => "";
 
-    /// <summary>What happened, and for what an operator can mend, how.</summary>
+    /// <summary>Translates a database error, adding a remedy if one is known.</summary>
     internal abstract JournalFaultException Typed(DbException e);
 
-    /// <summary>What is wrong with the medium, a line each.</summary>
+    /// <summary>Runs an integrity check and returns one line per problem.</summary>
     internal virtual Task<IReadOnlyList<string>> Check(DbConnection connection)
         => Task.FromResult<IReadOnlyList<string>>([]);
 
-    /// <summary>Deletes an actor's events up to a number, and sees to it that the disk gets their room back.</summary>
+    /// <summary>Deletes an actor's events up to a sequence number and reclaims their disk space.</summary>
     internal virtual Task Delete(string id, long to, Func<Task> byPlugin) => byPlugin();
 
-    /// <summary>Runs it on a connection, not on the caller's thread.</summary>
-    /// <exception cref="JournalFaultException">Any fault of the database or the way to it, or it is closed.</exception>
+    /// <summary>Runs a function with a connection, off the caller's thread.</summary>
+    /// <exception cref="JournalFaultException">The database failed, is unreachable or is closed.</exception>
     internal async Task<T> Use<T>(Func<DbConnection, Task<T>> run)
     {
         // SQLite has no asynchronous calls.
@@ -71,8 +71,8 @@ public abstract class JournalDatabase
         return await UseOne(Connect, run);
     }
 
-    /// <summary>Runs it on a connection that is closed then.</summary>
-    /// <exception cref="JournalFaultException">Any fault of the database or the way to it, or it is closed.</exception>
+    /// <summary>Opens a connection, runs a function and closes the connection.</summary>
+    /// <exception cref="JournalFaultException">The database failed, is unreachable or is closed.</exception>
     private protected async Task<T> UseOne<TConnection, T>(
         Func<Task<TConnection>> connect, Func<TConnection, Task<T>> run)
         where TConnection : DbConnection
@@ -116,8 +116,8 @@ public abstract class JournalDatabase
 
     protected abstract Task<DbConnection> Connect();
 
-    /// <summary>The fault of the database or the way to it; null for any other. Where the transaction could not be
-    /// rolled back either, what happened first comes last.</summary>
+    /// <summary>The underlying database error, or null. If the rollback failed too, the original error is the last
+    /// inner exception.</summary>
     internal static DbException? CauseOf(Exception e)
         => e as DbException ?? (e is AggregateException { InnerExceptions: [.., var first] } ? CauseOf(first) : null);
 }

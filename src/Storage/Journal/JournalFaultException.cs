@@ -1,20 +1,20 @@
 namespace QuilActors.Storage.Journal;
 
-/// <summary>A fault of the world in the journal. The message is one line: the journal, the cause, the mend.</summary>
+/// <summary>A journal storage error. Its one-line message names the journal, the cause and the remedy.</summary>
 /// <param name="journal">Its file or server.</param>
 /// <param name="cause">What is wrong.</param>
-/// <param name="mend">What its operator can do; null where nothing is known.</param>
-/// <param name="inner">What the database said.</param>
+/// <param name="mend">The remedy for the operator, if one is known.</param>
+/// <param name="inner">The database's error.</param>
 public class JournalFaultException(string journal, string cause, string? mend = null, Exception? inner = null)
     : Exception(mend is null ? $"{journal}: {cause}" : $"{journal}: {cause}; {mend}", inner)
 {
     /// <summary>The journal's file or server, and what is wrong.</summary>
     public string Cause { get; } = $"{journal}: {cause}";
 
-    /// <summary>What its operator can do; null where nothing is known.</summary>
+    /// <summary>The remedy for the operator, if one is known.</summary>
     public string? Mend { get; } = mend;
 
-    /// <summary>Whether a server is away for now: stopped, starting, or not to be reached.</summary>
+    /// <summary>Whether the server is temporarily unavailable: stopped, starting or unreachable.</summary>
     public bool IsAway { get; init; }
 }
 
@@ -22,12 +22,12 @@ public class JournalFaultException(string journal, string cause, string? mend = 
 public sealed class JournalFullException(string file, Exception? inner = null)
     : JournalFaultException(file, "the disk is full", "free some space on it, then restart the node", inner);
 
-/// <summary>Another process has the journal.</summary>
+/// <summary>Another process has the journal open.</summary>
 public sealed class JournalInUseException(string file, Exception? inner = null)
     : JournalFaultException(file, "the data directory is in use by another process",
-        "stop that one or give this node a directory of its own", inner);
+        "stop that process or give this node its own directory", inner);
 
-/// <summary>The file is no journal or damaged.</summary>
+/// <summary>The file is damaged or is not a journal.</summary>
 public sealed class JournalCorruptException(string file, string detail, Exception? inner = null)
     : JournalFaultException(file, $"the journal is damaged ({detail})", Remedy, inner)
 {

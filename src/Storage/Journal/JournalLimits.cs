@@ -27,6 +27,6 @@ public static class JournalLimits
     /// <summary>Characters of a tag.</summary>
     public const int TagCharsMax = 64;
 
-    /// <summary>Seconds a statement waits for another one that has the file.</summary>
+    /// <summary>SQLite's busy timeout in seconds.</summary>
     public const int BusySecondsMax = 30;
 }

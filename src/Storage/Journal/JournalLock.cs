@@ -1,7 +1,7 @@
 namespace QuilActors.Storage.Journal;
 
-/// <summary>Keeps other processes off a journal: an exclusive lock on a file beside it, which the kernel drops with the
-/// process, however it ends. SQLite's own locks would let a second writer in between two commits.</summary>
+/// <summary>An exclusive lock file next to the journal, which the kernel releases however the process ends. SQLite's
+/// own locks would admit a second writer between commits.</summary>
 sealed class JournalLock : IDisposable
 {
     readonly FileStream _file;
@@ -18,7 +18,7 @@ sealed class JournalLock : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new JournalFaultException(journal, $"its folder cannot be made ({e.Message})", "check the path", e);
+            throw new JournalFaultException(journal, $"cannot create its folder ({e.Message})", "check the path", e);
         }
         try
         {
@@ -27,7 +27,7 @@ sealed class JournalLock : IDisposable
         }
         catch (UnauthorizedAccessException e)
         {
-            throw new JournalFaultException(journal, "its folder cannot be written", "check owner and rights", e);
+            throw new JournalFaultException(journal, "its folder cannot be written", "check owner and permissions", e);
         }
         catch (IOException e)
         {

@@ -4,8 +4,8 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Journal;
 
-/// <summary>Key slots in a SQLite file of their own. It zeroes what it frees and has no write-ahead log, so a slot that
-/// was overwritten is in no file any more. What comes during one transaction shares the next.</summary>
+/// <summary>Stores key slots in a separate SQLite file with secure delete and no write-ahead log, so an overwritten
+/// slot remains in no file. Concurrent calls share a group commit.</summary>
 public sealed class KeySlotFile : IKeySlots, IAsyncDisposable
 {
     /// <summary>In a node's data folder.</summary>
@@ -15,7 +15,7 @@ public sealed class KeySlotFile : IKeySlots, IAsyncDisposable
 
     const int WaitingMax = 1_024;
 
-    /// <summary>Where many write: a transaction takes five syncs, which hold up those of the journal.</summary>
+    /// <summary>The batching delay under load. A transaction takes five syncs, which delay the journal's.</summary>
     static readonly TimeSpan GatherFor = TimeSpan.FromMilliseconds(100);
 
     readonly SqliteConnection _connection;
@@ -24,7 +24,7 @@ public sealed class KeySlotFile : IKeySlots, IAsyncDisposable
 
     readonly Task _serving;
 
-    /// <param name="path">Made when it is not there.</param>
+    /// <param name="path">Created if missing.</param>
     /// <exception cref="JournalFaultException">It is damaged or cannot be written.</exception>
     public KeySlotFile(string path)
     {
@@ -51,7 +51,7 @@ public sealed class KeySlotFile : IKeySlots, IAsyncDisposable
     /// <inheritdoc />
     public Task Write(string id, byte[] slot) => AskAsync(new Call(id, slot));
 
-    /// <summary>Ends what was begun. Later calls fail.</summary>
+    /// <summary>Finishes pending calls. Later calls fail.</summary>
     public async ValueTask DisposeAsync()
     {
         _calls.Writer.TryComplete();

@@ -3,7 +3,7 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Storage.Journal;
 
-/// <summary>The snapshots beside the events of a database, for all but their actors.</summary>
+/// <summary>Direct access to the snapshot table. Persistent actors use the plugin instead.</summary>
 sealed class SnapshotTable(JournalDatabase database) : ISnapshots, ISnapshotCatalog
 {
     const string Fitting = """
@@ -15,7 +15,8 @@ sealed class SnapshotTable(JournalDatabase database) : ISnapshots, ISnapshotCata
         if (row.Snapshot.Length > JournalLimits.SnapshotBytesMax || row.Id.Length is 0 or > JournalLimits.IdCharsMax)
         {
             throw new JournalFaultException(database.Name,
-                $"the snapshot of {row.Id} is refused: over {JournalLimits.SnapshotBytesMax} bytes or its id is bad");
+                $"the snapshot of {row.Id} is refused: it must have at most {JournalLimits.SnapshotBytesMax} bytes "
+                + $"and an id of 1 to {JournalLimits.IdCharsMax} characters");
         }
         await Execute("""
             INSERT INTO snapshot(persistence_id, sequence_number, created, snapshot, manifest, serializer_id)

@@ -2,7 +2,7 @@ using Microsoft.Data.Sqlite;
 
 namespace QuilActors.Storage.Journal;
 
-/// <summary>What SQLite's result codes mean for whoever runs the node.</summary>
+/// <summary>Translates SQLite result codes into errors that an operator can act on.</summary>
 static class SqliteFaults
 {
     const int Busy = 5;
@@ -27,9 +27,9 @@ static class SqliteFaults
             Busy or Locked => new JournalInUseException(file, e),
             Corrupt or NotADatabase => new JournalCorruptException(file, OneLine(e.Message), e),
             ReadOnly or CannotOpen => new JournalFaultException(
-                file, "the file cannot be opened for writing", "check owner and rights of it and of its folder", e),
+                file, "the file cannot be opened for writing", "check owner and permissions of it and its folder", e),
             IoError => new JournalFaultException(
-                file, $"the disk refuses ({OneLine(e.Message)})", "check the disk", e),
+                file, $"a disk operation failed ({OneLine(e.Message)})", "check the disk", e),
             _ => new JournalFaultException(file, OneLine(e.Message), inner: e),
         };
     }

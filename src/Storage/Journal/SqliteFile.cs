@@ -7,25 +7,25 @@ using Microsoft.Data.Sqlite;
 
 namespace QuilActors.Storage.Journal;
 
-/// <summary>A journal in one file: opens connections to it, keeps its schema and its size.</summary>
+/// <summary>A SQLite journal file: opens connections, migrates the schema and reclaims free space.</summary>
 sealed class SqliteFile : JournalDatabase, IDisposable
 {
-    /// <summary>Pages given back to the disk in one go, so that others write in between.</summary>
+    /// <summary>Pages freed per vacuum step, so that writers can run between steps.</summary>
     const int ShrinkPages = 2_048;
 
     /// <summary>Streams that one transaction deletes from.</summary>
     const int DeletionsMax = 128;
 
-    /// <summary>Unused pages that any file may keep for what comes next.</summary>
+    /// <summary>Free pages that any file may keep for reuse.</summary>
     const int SparePages = 64;
 
-    /// <summary>How long writers may be held up to cut the write-ahead log.</summary>
+    /// <summary>How long truncating the write-ahead log may block writers.</summary>
     const int TruncateMillisecondsMax = 100;
 
-    /// <summary>Unused bytes from which on a file that cannot shrink bit by bit is written anew.</summary>
+    /// <summary>The free space at which a file without incremental vacuum gets a full VACUUM.</summary>
     const long RewriteBytesMin = 64 << 20;
 
-    /// <summary>A busy journal needs its room again at once: it is given back no more often.</summary>
+    /// <summary>The minimum interval between vacuums, since a busy journal reuses free pages at once.</summary>
     static readonly TimeSpan ShrinkEvery = TimeSpan.FromSeconds(10);
 
     readonly SemaphoreSlim _turn = new(1, 1), _deleting = new(1, 1);
@@ -37,8 +37,8 @@ sealed class SqliteFile : JournalDatabase, IDisposable
     bool _isClosed;
     long? _shrunk;
 
-    /// <param name="path">The file; made when it is not there.</param>
-    /// <param name="pagesMax">Where the disk counts as full; 0 for its own end.</param>
+    /// <param name="path">The file; created if missing.</param>
+    /// <param name="pagesMax">A page limit that simulates a full disk; 0 for none.</param>
     /// <exception cref="JournalFaultException">In use, damaged, of a newer version, not writable.</exception>
     public SqliteFile(string path, int pagesMax)
     {
@@ -74,8 +74,8 @@ sealed class SqliteFile : JournalDatabase, IDisposable
 
     internal override DataOptions Options { get; }
 
-    // One writer, since others would only wait for its lock; and reads that do not take that lock. Few rows a
-    // statement: each parameter is looked for among all names, by the provider and again by SQLite.
+    // Use one writer, since others would only wait for its lock, and reads that do not take that lock. Keep batches
+    // small: both the provider and SQLite search all parameter names for each parameter.
     internal override string PluginSettings
         => "parallelism = 1, read-isolation-level = read-uncommitted, db-round-trip-max-batch-size = 8";
 
@@ -84,7 +84,7 @@ sealed class SqliteFile : JournalDatabase, IDisposable
     internal override Task<IReadOnlyList<string>> Check(DbConnection connection)
         => Task.FromResult<IReadOnlyList<string>>(SqliteSchema.Faults(connection));
 
-    // All that wait are one transaction: events of many actors share a page, which is then written once or not at all.
+    // Pending deletions share a transaction, so a page with events of many actors is written at most once.
     internal override async Task Delete(string id, long to, Func<Task> byPlugin)
     {
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -135,7 +135,7 @@ sealed class SqliteFile : JournalDatabase, IDisposable
         }
         catch (JournalFaultException)
         {
-            // Closed meanwhile; or the next write meets the fault too, and tells it.
+            // The journal was closed, or the next write will report the same error.
         }
         finally
         {
@@ -148,7 +148,7 @@ sealed class SqliteFile : JournalDatabase, IDisposable
         var isShorter = false;
         while (await Use(ShrinkOnce))
             isShorter = true;
-        // The file is cut when the log is copied into it, and the log, which has grown meanwhile, when nobody reads.
+        // A checkpoint shrinks the file, and truncates the grown log if there are no readers.
         if (isShorter)
         {
             _shrunk = Stopwatch.GetTimestamp();
@@ -163,8 +163,7 @@ sealed class SqliteFile : JournalDatabase, IDisposable
         }
     }
 
-    // An eighth of the file, but no more than is given back at once, may be unused: what is deleted bit by bit makes
-    // room for what comes.
+    // Leaves up to an eighth of the file (at most one vacuum step) free, for new events to reuse.
     static async Task<bool> ShrinkOnce(DbConnection connection)
     {
         var unused = await connection.Scalar("PRAGMA freelist_count") as long? ?? 0;
@@ -178,7 +177,7 @@ sealed class SqliteFile : JournalDatabase, IDisposable
         return await connection.Scalar("PRAGMA freelist_count") is long left && left < unused;
     }
 
-    /// <summary>Folds the write-ahead log into the file and closes it. Later calls fail.</summary>
+    /// <summary>Checkpoints the write-ahead log and closes the file. Later calls fail.</summary>
     public void Dispose()
     {
         _isClosed = true;
@@ -204,7 +203,7 @@ sealed class SqliteFile : JournalDatabase, IDisposable
         }
     }
 
-    // Files of the first releases keep the room of deleted events. Once written anew they give it back.
+    // Files from the first releases lack auto-vacuum. One full VACUUM turns it on.
     void Rewrite()
     {
         long Ask(string pragma) => Convert.ToInt64(
@@ -218,7 +217,7 @@ sealed class SqliteFile : JournalDatabase, IDisposable
         }
         catch (SqliteException)
         {
-            // No room for the copy: the file stays as it is.
+            // Not enough space for the copy; the file is unchanged.
         }
     }
 

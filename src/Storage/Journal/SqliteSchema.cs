@@ -4,8 +4,8 @@ using Microsoft.Data.Sqlite;
 
 namespace QuilActors.Storage.Journal;
 
-/// <summary>The tables of a journal in a file: those of Akka.Persistence.Sql's default mapping with a tag table, and
-/// ours beside them.</summary>
+/// <summary>The SQLite journal schema: Akka.Persistence.Sql's default mapping with a tag table, plus this project's
+/// tables.</summary>
 static class SqliteSchema
 {
     const int Version = 2;
@@ -56,8 +56,7 @@ static class SqliteSchema
           PRIMARY KEY(shard_id, producer));
         """;
 
-    // The first release kept events of the last second in a table of their own. Programs that read a journal know the
-    // view of both.
+    // The first release kept the last second of events in a separate table. External readers use the view over both.
     const string Tail = $"""
         CREATE TABLE journal_tail(
           ordering INTEGER PRIMARY KEY NOT NULL,
@@ -73,16 +72,15 @@ static class SqliteSchema
         DELETE FROM journal_tail;
         """;
 
-    // The default mapping has them, but nothing reads by them, and each cost a page for every event that is deleted.
+    // No query uses these indexes of the default mapping, and each costs a page write per deleted event.
     const string DropIndexes
         = "DROP INDEX IF EXISTS journal_sequence_number_idx; DROP INDEX IF EXISTS journal_created_idx";
 
-    /// <summary>Makes the tables or brings them to this version, after a check if the file was not closed properly.
-    /// </summary>
+    /// <summary>Creates or migrates the schema, after an integrity check if the file was not closed cleanly.</summary>
     /// <exception cref="JournalFaultException">Damaged, or of a newer version.</exception>
     public static void Bring(SqliteConnection connection, string path, bool isClosedProperly)
     {
-        // Takes effect before there is a table only.
+        // auto_vacuum takes effect only before the first table exists.
         Execute(connection, "PRAGMA auto_vacuum=INCREMENTAL; PRAGMA journal_mode=WAL");
         if (!isClosedProperly && Scalar(connection, "PRAGMA quick_check(1)") is var found and not "ok")
         {
@@ -93,7 +91,7 @@ static class SqliteSchema
         if (version > Version)
         {
             throw new JournalFaultException(path, string.Create(CultureInfo.InvariantCulture,
-                $"its schema has version {version}, this program knows {Version}"), "use a newer program");
+                $"its schema has version {version}, but this program supports {Version}"), "use a newer program");
         }
         if (version < Version)
         {
@@ -106,7 +104,7 @@ static class SqliteSchema
         Execute(connection, DropIndexes);
     }
 
-    /// <summary>What is wrong with the file, a line each: pages, indexes and the columns' rules.</summary>
+    /// <summary>Checks pages, indexes and column constraints, and returns one line per problem.</summary>
     public static IReadOnlyList<string> Faults(DbConnection connection)
     {
         using var command = connection.Statement("PRAGMA integrity_check(100)");

@@ -3,7 +3,7 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Storage.Journal;
 
-/// <summary>Journal and snapshots of a node in one SQLite file, which one process has. Faults of the file are
+/// <summary>A node's journal and snapshots in one SQLite file, locked by one process. File errors are
 /// <see cref="JournalFaultException"/>s.</summary>
 public sealed class SqliteStore : IAsyncDisposable
 {
@@ -12,20 +12,20 @@ public sealed class SqliteStore : IAsyncDisposable
 
     SqliteStore(SqliteFile file, JournalLock fileLock) => (_file, _lock) = (file, fileLock);
 
-    /// <summary>What persistent actors use.</summary>
+    /// <summary>The database for the persistence plugins.</summary>
     public JournalDatabase Database => _file;
 
-    /// <summary>The events, for all others.</summary>
+    /// <summary>Direct access to events.</summary>
     public IJournal Journal => _file.Journal;
 
-    /// <summary>The snapshots, for all others.</summary>
+    /// <summary>Direct access to snapshots.</summary>
     public ISnapshots Snapshots => _file.Snapshots;
 
-    /// <summary>Opens the file, makes it when it is not there, checks it when it was not closed properly.</summary>
-    /// <param name="path">The file; its folder is made when missing.</param>
-    /// <exception cref="JournalInUseException">Another process (or this one) has it.</exception>
-    /// <exception cref="JournalCorruptException">It is damaged or no journal.</exception>
-    /// <exception cref="JournalFullException">There is no room to make it.</exception>
+    /// <summary>Opens or creates the file, and checks it if it was not closed cleanly.</summary>
+    /// <param name="path">The file; its folder is created if missing.</param>
+    /// <exception cref="JournalInUseException">It is already open, in this or another process.</exception>
+    /// <exception cref="JournalCorruptException">It is damaged or is not a journal.</exception>
+    /// <exception cref="JournalFullException">The disk is too full to create it.</exception>
     /// <exception cref="JournalFaultException">It cannot be opened for another reason.</exception>
     public static SqliteStore Open(string path) => Open(path, pagesMax: 0);
 
@@ -44,7 +44,7 @@ public sealed class SqliteStore : IAsyncDisposable
         }
     }
 
-    /// <summary>Gives a shard to the next epoch. Durable when it returns.</summary>
+    /// <summary>Takes a shard's lease with the next epoch. Durable when it returns.</summary>
     /// <returns>The epoch, from 1.</returns>
     /// <exception cref="JournalFaultException">It could not be stored.</exception>
     internal async Task<long> TakeLease(int shard, string owner) => Convert.ToInt64(await _file.Use(
@@ -54,8 +54,8 @@ public sealed class SqliteStore : IAsyncDisposable
             RETURNING epoch
             """, ("shard", shard), ("owner", owner), ("expires", long.MaxValue))), CultureInfo.InvariantCulture);
 
-    /// <summary>Folds the write-ahead log into the file and closes it. Later calls fail. The actor systems that use it
-    /// must have ended.</summary>
+    /// <summary>Checkpoints the write-ahead log and closes the file. Stop the actor systems that use it first; later
+    /// calls fail.</summary>
     public ValueTask DisposeAsync()
     {
         _file.Dispose();

@@ -2,7 +2,7 @@ using System.Data.Common;
 
 namespace QuilActors.Storage.Journal;
 
-/// <summary>Statements with named parameters, as both databases understand them.</summary>
+/// <summary>Helpers for SQL with named parameters, for both SQLite and PostgreSQL.</summary>
 static class Statements
 {
     /// <summary>A statement with the values of its parameters.</summary>

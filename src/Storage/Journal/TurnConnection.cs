@@ -6,17 +6,17 @@ using SQLitePCL;
 
 namespace QuilActors.Storage.Journal;
 
-/// <summary>A connection that writes when it is its turn, and has the turn until it is closed. SQLite's own lock knows
-/// no order: who finds it taken sleeps for ever longer times, on a thread of the pool.</summary>
-/// <param name="turn">Shared by all connections to the file.</param>
-/// <param name="pagesMax">Where the disk counts as full; 0 for its own end.</param>
+/// <summary>A SQLite connection that queues for an in-process write lock and holds it until closed. SQLite's own lock
+/// is unfair: waiters sleep with growing backoff and block pool threads.</summary>
+/// <param name="turn">The write lock shared by all connections to the file.</param>
+/// <param name="pagesMax">A page limit that simulates a full disk; 0 for none.</param>
 sealed class TurnConnection(string address, SemaphoreSlim turn, int pagesMax) : SqliteConnection(address)
 {
     static readonly ConditionalWeakTable<sqlite3, object> Configured = [];
 
     bool _hasTurn;
 
-    /// <summary>For statements that write outside a transaction.</summary>
+    /// <summary>Takes the write lock, for statements that write outside a transaction.</summary>
     public async Task TakeTurnAsync(CancellationToken cancellation = default)
     {
         if (_hasTurn)
@@ -25,13 +25,13 @@ sealed class TurnConnection(string address, SemaphoreSlim turn, int pagesMax) : 
         _hasTurn = true;
     }
 
-    /// <summary>How long a statement waits for one that has the file without a turn.</summary>
+    /// <summary>Sets the busy timeout, for conflicts with connections that do not hold the write lock.</summary>
     public void WaitAtMost(int milliseconds) => _ = raw.sqlite3_busy_timeout(Handle, milliseconds);
 
     public override void Open()
     {
         base.Open();
-        // Else the provider looks again only after 150 ms.
+        // Without a busy timeout the provider retries only every 150 ms.
         WaitAtMost(1000 * JournalLimits.BusySecondsMax);
         DefaultTimeout = JournalLimits.BusySecondsMax;
         // On macOS a plain fsync leaves commits and checkpoints in the drive's cache. The setting is per connection,
@@ -42,7 +42,7 @@ sealed class TurnConnection(string address, SemaphoreSlim turn, int pagesMax) : 
             SqliteSchema.Execute(this, FormattableString.Invariant($"PRAGMA max_page_count={pagesMax}"));
     }
 
-    // SQLite has no asynchronous calls: a write would hold the very stream that gathers the next ones.
+    // SQLite calls are synchronous, so yield first; otherwise a write blocks the stream that batches the next ones.
     public override async Task OpenAsync(CancellationToken cancellationToken)
     {
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
@@ -53,7 +53,7 @@ sealed class TurnConnection(string address, SemaphoreSlim turn, int pagesMax) : 
     {
         try
         {
-            // A start reads by a dozen connections at once, and the pool would keep the pages of each.
+            // Recovery reads on a dozen connections at once, and the pool would keep each one's page cache.
             if (!_hasTurn && State == ConnectionState.Open)
                 _ = raw.sqlite3_exec(Handle, "PRAGMA shrink_memory");
             base.Close();

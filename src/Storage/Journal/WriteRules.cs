@@ -2,7 +2,7 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Storage.Journal;
 
-/// <summary>What the schema cannot hold is refused.</summary>
+/// <summary>Validates a write against the limits of the schema.</summary>
 static class WriteRules
 {
     /// <summary>Why the write is rejected; null when it may be stored.</summary>
@@ -16,7 +16,7 @@ static class WriteRules
         foreach (var row in write.AtomicRows)
         {
             if (row.SequenceNumber <= last)
-                return "its numbers do not ascend from 1";
+                return "its sequence numbers must be positive and ascending";
             last = row.SequenceNumber;
             if (Refusal(row) is { } why)
                 return why;

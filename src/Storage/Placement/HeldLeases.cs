@@ -2,15 +2,15 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Placement;
 
-/// <summary>The leases of one holder, and until when it may count on them. Times are those of the holder's monotonic
-/// clock. Thread-safe; whoever waits for a loss is told outside of the lock.</summary>
+/// <summary>Tracks one holder's leases and their expiry on its monotonic clock. Thread-safe; loss callbacks run outside
+/// the lock.</summary>
 public sealed class HeldLeases
 {
     readonly Lock _gate = new();
     readonly SortedDictionary<int, Held> _held = [];
     TimeSpan _renewed;
 
-    /// <summary>Those that are not lost, by shard.</summary>
+    /// <summary>The leases still held, in shard order.</summary>
     public IReadOnlyList<Lease> All
     {
         get
@@ -30,11 +30,11 @@ public sealed class HeldLeases
         }
     }
 
-    /// <summary>A shard was taken. An older lease of it is lost.</summary>
-    /// <param name="shard">Which.</param>
-    /// <param name="epoch">Under which epoch.</param>
-    /// <param name="owner">By whom.</param>
-    /// <param name="begun">When the store was asked.</param>
+    /// <summary>Records an acquired lease. Any older lease of the shard is lost.</summary>
+    /// <param name="shard">The shard.</param>
+    /// <param name="epoch">The lease epoch.</param>
+    /// <param name="owner">The holder's name.</param>
+    /// <param name="begun">When the request was sent.</param>
     public Lease Add(ShardId shard, long epoch, string owner, TimeSpan begun)
     {
         var lost = new CancellationTokenSource();
@@ -51,10 +51,10 @@ public sealed class HeldLeases
         return lease;
     }
 
-    /// <summary>The store has answered a renewal.</summary>
-    /// <param name="asked">The leases it was asked to prolong.</param>
-    /// <param name="prolonged">Those that it has prolonged; the others are lost.</param>
-    /// <param name="begun">When it was asked.</param>
+    /// <summary>Records the result of a renewal.</summary>
+    /// <param name="asked">The leases in the request.</param>
+    /// <param name="prolonged">The renewed shards; the others are lost.</param>
+    /// <param name="begun">When the request was sent.</param>
     public void Renewed(IReadOnlyList<Lease> asked, IReadOnlySet<ShardId> prolonged, TimeSpan begun)
     {
         foreach (var lease in asked)
@@ -66,7 +66,7 @@ public sealed class HeldLeases
             _renewed = begun > _renewed ? begun : _renewed;
     }
 
-    /// <summary>Loses all when the last good renewal is too long ago.</summary>
+    /// <summary>Drops all leases if the last successful renewal is too old.</summary>
     public void Expire(TimeSpan now)
     {
         if (LostAt <= now)

@@ -3,9 +3,9 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Placement;
 
-/// <summary>Leases of a journal in a file. Only one process can have the file, so each shard is free for it; what is
-/// left of an earlier start, or of an actor that was replaced, writes under an epoch that is over.</summary>
-/// <param name="store">The journal that the leases stand in.</param>
+/// <summary>Leases for a SQLite journal. Only one process can open the file, so acquiring always succeeds; leftovers of
+/// an earlier start or a replaced actor have a stale epoch.</summary>
+/// <param name="store">The journal that stores the leases.</param>
 /// <param name="owner">At most 128 characters.</param>
 public sealed class SingleProcessPlacement(SqliteStore store, string owner) : IShardPlacement
 {

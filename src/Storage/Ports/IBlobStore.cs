@@ -2,49 +2,49 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Storage.Ports;
 
-/// <summary>What a blob store may fail with.</summary>
+/// <summary>The kinds of blob store error.</summary>
 public enum BlobFault
 {
-    /// <summary>No room left. Nothing of the blob is visible.</summary>
+    /// <summary>The disk is full. No part of the blob is visible.</summary>
     DiskFull,
 
-    /// <summary>The stored bytes do not have their hash any more. Another replica may mend them.</summary>
+    /// <summary>The stored bytes no longer match their hash. Another replica may repair them.</summary>
     Integrity,
 
-    /// <summary>The disk refused for another reason.</summary>
+    /// <summary>Any other I/O error.</summary>
     Io,
 }
 
-/// <summary>A fault of the world while a blob was written or read.</summary>
+/// <summary>A blob could not be written or read.</summary>
 public sealed class BlobStoreException(BlobFault fault, string message, Exception? inner = null)
     : Exception(message, inner)
 {
     public BlobFault Fault { get; } = fault;
 }
 
-/// <summary>A blob that is stored.</summary>
-/// <param name="Hash">Its name.</param>
-/// <param name="Length">Its bytes.</param>
-/// <param name="Age">Since it was last given to the store.</param>
+/// <summary>An entry in a listing of blobs.</summary>
+/// <param name="Hash">Its SHA-256.</param>
+/// <param name="Length">Its size in bytes.</param>
+/// <param name="Age">The time since it was last put.</param>
 public readonly record struct StoredBlob(Bytes32 Hash, long Length, TimeSpan Age);
 
-/// <summary>The disk that blobs are on.</summary>
+/// <summary>The disk usage of a blob store.</summary>
 /// <param name="Free">Bytes.</param>
 /// <param name="Total">Bytes.</param>
-/// <param name="Blobs">How many are stored; as it was a short while ago where counting them takes long.</param>
+/// <param name="Blobs">The blob count, which may be slightly stale.</param>
 /// <param name="BlobBytes">Their bytes.</param>
 public readonly record struct DiskSpace(long Free, long Total, long Blobs, long BlobBytes);
 
-/// <summary>Immutable blobs by the SHA-256 of their bytes. A blob is there whole or not at all, also after a crash;
-/// when <see cref="PutAsync"/> has returned it is durable. All calls may run at once.</summary>
+/// <summary>A content-addressed store of immutable blobs, keyed by SHA-256. Writes are atomic, even across a crash, and
+/// durable when <see cref="PutAsync"/> returns. Thread-safe.</summary>
 public interface IBlobStore
 {
     /// <summary>Stores a blob under its hash. A blob that is there already is left alone.</summary>
     /// <exception cref="BlobStoreException">DiskFull, Io; Integrity when the bytes do not have this hash.</exception>
     ValueTask PutAsync(Bytes32 hash, ReadOnlyMemory<byte> data);
 
-    /// <summary>The same for a blob that was made at this node a moment ago: its hash is right, and whoever reads it
-    /// soon reads it here.</summary>
+    /// <summary>Stores a blob that this node just created. Its hash is trusted, and it is likely to be read
+    /// soon.</summary>
     ValueTask PutOwnAsync(Bytes32 hash, ReadOnlyMemory<byte> data) => PutAsync(hash, data);
 
     /// <summary>Whether the blob is there. Its bytes are not checked.</summary>
@@ -55,13 +55,13 @@ public interface IBlobStore
     ValueTask<byte[]?> GetAsync(Bytes32 hash);
 
     /// <summary>The whole blob with its hash checked, into the caller's memory.</summary>
-    /// <param name="hash">Which.</param>
+    /// <param name="hash">The blob's hash.</param>
     /// <param name="destination">Exactly as long as the blob.</param>
     /// <returns>False when it is not there.</returns>
     /// <exception cref="BlobStoreException">Integrity, also when it has another length; Io.</exception>
     ValueTask<bool> GetAsync(Bytes32 hash, Memory<byte> destination);
 
-    /// <summary>Bytes from an offset on, without a check of the hash: who opens a committed chunk has it checked by its
+    /// <summary>Reads from an offset without checking the hash; a chunk read for a storage proof is verified by that
     /// proof.</summary>
     /// <returns>How many bytes were read: fewer than asked at the end of the blob; -1 when it is not there.</returns>
     /// <exception cref="BlobStoreException">Io.</exception>
@@ -75,16 +75,16 @@ public interface IBlobStore
     /// <exception cref="BlobStoreException">Io.</exception>
     ValueTask<IReadOnlyList<StoredBlob>> ListAsync(byte first);
 
-    /// <summary>The room on its disk, and what blobs take of it.</summary>
+    /// <summary>The disk's capacity and how much of it blobs use.</summary>
     ValueTask<DiskSpace> SpaceAsync();
 
-    /// <summary>Keeps what was computed of blobs and would take long to compute again. It may be lost.</summary>
-    /// <param name="name">Of letters, digits and <c>-</c>; what was kept under it before is gone.</param>
+    /// <summary>Caches a note: data derived from blobs that is expensive to recompute. It may be lost.</summary>
+    /// <param name="name">Letters, digits and <c>-</c>. Replaces any note of this name.</param>
     /// <param name="note">Any bytes.</param>
     /// <exception cref="BlobStoreException">DiskFull, Io.</exception>
     ValueTask KeepNoteAsync(string name, ReadOnlyMemory<byte> note);
 
-    /// <summary>What was kept under a name; null when it is not there any more, or not whole.</summary>
+    /// <summary>Reads a note; null if it is missing or damaged.</summary>
     /// <exception cref="BlobStoreException">Io.</exception>
     ValueTask<byte[]?> NoteAsync(string name);
 }

@@ -4,16 +4,17 @@ using QuilActors.Protocols.Os;
 
 namespace QuilActors.Storage.Ports;
 
-/// <summary>The shards of a node, as its queries and updates need them. Each failure is a <see cref="GraphException"/>.
-/// </summary>
+/// <summary>The interface from queries and updates to a node's shards. Errors are
+/// <see cref="GraphException"/>s.</summary>
 public interface IShardAtoms
 {
-    /// <summary>When it ends, all is here that any node had acknowledged before it began.</summary>
+    /// <summary>A read barrier: completes when this node has every write acknowledged anywhere before the
+    /// call.</summary>
     Task SyncAsync();
 
-    /// <summary>What is here now.</summary>
+    /// <summary>The current local state.</summary>
     Task<GraphView> ViewAsync();
 
-    /// <summary>Those of each shard as one batch. It ends when a majority has journalled all.</summary>
+    /// <summary>Writes one batch per shard, and completes when a majority has journalled them all.</summary>
     Task WriteAsync(IReadOnlyList<OpBody> ops);
 }

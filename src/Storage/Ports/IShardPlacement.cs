@@ -1,44 +1,42 @@
 namespace QuilActors.Storage.Ports;
 
-/// <summary>A part of a node that runs at one place at a time: column <c>shard_id</c> of the leases.</summary>
+/// <summary>Identifies a part of a node that runs on one machine at a time: the leases' <c>shard_id</c>.</summary>
 /// <param name="Number">Shards of the hypergraph count from 0; see <see cref="Node"/>.</param>
 public readonly record struct ShardId(int Number)
 {
-    /// <summary>All of a node that is no shard: its chain, its earnings, its files.</summary>
+    /// <summary>The lease for everything outside the shards: chain, earnings and files.</summary>
     public static ShardId Node => new(-1);
 
-    /// <summary>No part of the node: which side goes on when its machines cannot hear each other.</summary>
+    /// <summary>The split-brain lease, which decides the surviving side when the machines are partitioned.</summary>
     public static ShardId Side => new(-2);
 }
 
 /// <summary>The right to run a shard and to write under its epoch.</summary>
-/// <param name="Shard">Which.</param>
-/// <param name="Epoch">Higher than that of every lease of the shard before; from 1.</param>
-/// <param name="Owner">The holder, for people.</param>
-/// <param name="Lost">Cancelled when the holder must not count on it any more. Whoever writes after that is refused by
-/// the journal as soon as another has taken the shard.</param>
+/// <param name="Shard">The shard.</param>
+/// <param name="Epoch">The fencing token: starts at 1 and exceeds that of every earlier lease of the shard.</param>
+/// <param name="Owner">The holder's display name.</param>
+/// <param name="Lost">Cancelled when the holder can no longer rely on the lease. The journal refuses its writes once
+/// another holder has taken the shard.</param>
 public record Lease(ShardId Shard, long Epoch, string Owner, CancellationToken Lost)
 {
-    /// <summary>Cancelled when another place would be better: the holder gives the shard back once nothing is open.
-    /// </summary>
+    /// <summary>Cancelled to request a handoff: the holder releases the shard once nothing is in flight.</summary>
     public CancellationToken Moving { get; init; }
 }
 
-/// <summary>Decides which process runs a shard. One object is one holder; all calls may run at once.</summary>
+/// <summary>Grants the leases that decide which process runs a shard. Each instance is one holder.
+/// Thread-safe.</summary>
 public interface IShardPlacement
 {
-    /// <summary>Waits until the shard is free and takes it under the next epoch. A lease of the same shard that this
-    /// holder has is lost by that.</summary>
+    /// <summary>Waits until the shard is free and takes it with the next epoch. This holder's previous lease of the
+    /// shard is lost.</summary>
     /// <exception cref="OperationCanceledException">It was cancelled; nothing is held.</exception>
     /// <exception cref="Exception">The store of the leases fails; try again later.</exception>
     ValueTask<Lease> Acquire(ShardId shard, CancellationToken cancel);
 
-    /// <summary>Prolongs all leases of this holder. It does so by itself as long as its process runs.</summary>
-    /// <returns>False when one was lost or the store did not answer; leases that stay without a good answer are lost by
-    /// themselves.</returns>
+    /// <summary>Renews all leases of this holder. This also happens automatically while the process runs.</summary>
+    /// <returns>False if a lease was lost or the store did not answer. Unrenewed leases expire.</returns>
     ValueTask<bool> Renew();
 
-    /// <summary>Gives a shard back, so that others need not wait for the end of the lease. One that is lost is left
-    /// alone.</summary>
+    /// <summary>Releases a lease, so that others need not wait for it to expire. Ignores a lost lease.</summary>
     ValueTask Release(Lease lease);
 }

@@ -2,45 +2,46 @@ using QuilActors.Protocols.Hypergraph.Shelves;
 
 namespace QuilActors.Storage.Ports;
 
-/// <summary>Where shards keep the atoms that are too many for memory. Nothing is there that their journals have not.
-/// </summary>
+/// <summary>The LSM store: files for the atoms that a shard does not keep in memory. The journal can rebuild
+/// them.</summary>
 public interface IShelfStore
 {
-    /// <summary>For one life of a shard's actor.</summary>
+    /// <summary>Opens a shard's files for one incarnation of its actor.</summary>
     /// <param name="shard">Its number.</param>
     /// <param name="onDamage">Called once, on any thread, before a reader throws.</param>
     IShelfFiles Open(uint shard, Action onDamage);
 
-    /// <summary>Deletes the files of a shard that is no more.</summary>
+    /// <summary>Deletes the files of a retired shard.</summary>
     void Remove(uint shard);
 
-    /// <summary>The same for all shards with lower numbers.</summary>
+    /// <summary>Deletes the files of all shards with lower numbers.</summary>
     void RemoveBefore(uint shard);
 }
 
-/// <summary>The files of one shard. One that no list names goes when nobody has it any more. Any thread may call.
-/// </summary>
+/// <summary>One shard's LSM files: sorted runs and their manifest. A run that no manifest lists is deleted once it is
+/// unused. Thread-safe.</summary>
 public interface IShelfFiles : IDisposable
 {
     /// <summary>Damage was found, or <see cref="Discard"/> was called.</summary>
     bool IsDiscarded { get; }
 
-    /// <summary>The list that was confirmed last; null when there is none, or none that can be used.</summary>
+    /// <summary>The last confirmed manifest; null if it is missing or unusable.</summary>
     ShelfList? TakeFound();
 
-    /// <exception cref="IOException">From the output too.</exception>
+    /// <summary>Starts a new sorted run.</summary>
+    /// <exception cref="IOException">Also thrown by the returned output.</exception>
     IAtomOutput Create();
 
-    /// <summary>Stores a list, after its files, without making it count.</summary>
-    /// <exception cref="IOException">The one that counts stays.</exception>
+    /// <summary>Writes a manifest, after its files, without committing it.</summary>
+    /// <exception cref="IOException">The committed manifest is unchanged.</exception>
     void Propose(ShelfList list);
 
-    /// <summary>The next start finds the list that was proposed last.</summary>
+    /// <summary>Commits the last proposed manifest, which the next start will load.</summary>
     void Confirm();
 
-    /// <summary>The next start finds none.</summary>
+    /// <summary>Discards the manifest, so that the next start finds none.</summary>
     void Discard();
 
-    /// <summary>For work of seconds.</summary>
+    /// <summary>Runs long work in the background.</summary>
     Task<T> RunAsync<T>(Func<T> work);
 }

@@ -2,12 +2,11 @@ using Npgsql;
 
 namespace QuilActors.Storage.Postgres;
 
-/// <summary>A holder's session that is idle but for two things. Its advisory lock tells others that the holder's
-/// process lives: the server drops it a few milliseconds after the process was killed. And it hears when a lease is
-/// given back.</summary>
+/// <summary>A lease holder's dedicated PostgreSQL session. Its advisory lock shows that the holder is alive; the server
+/// drops it milliseconds after the process dies. It also listens for lease releases.</summary>
 sealed class LeaseSession : IAsyncDisposable
 {
-    /// <summary>Told whenever a lease is given back.</summary>
+    /// <summary>The NOTIFY channel for lease releases.</summary>
     public const string Channel = "quil_lease";
 
     static readonly TimeSpan ReconnectAfter = TimeSpan.FromSeconds(1);
@@ -26,17 +25,17 @@ sealed class LeaseSession : IAsyncDisposable
         _running = Task.Run(() => Listen(first));
     }
 
-    /// <param name="sessions">Of the journal.</param>
+    /// <param name="sessions">The journal's database.</param>
     /// <param name="owner">The holder.</param>
     /// <param name="isShown">Whether <see cref="Machines"/> lists it.</param>
     /// <exception cref="Journal.JournalFaultException">The server cannot be reached or refuses.</exception>
     public static async Task<LeaseSession> Open(PostgresSessions sessions, string owner, bool isShown)
         => new(sessions, owner, isShown, await Connect(sessions, owner, isShown));
 
-    /// <summary>Whether the server ended it or was away since it was opened.</summary>
+    /// <summary>Whether the connection was ever lost.</summary>
     public bool HasBroken => _hasBroken;
 
-    /// <summary>The machines of all holders but one that have a session for this journal.</summary>
+    /// <summary>The machines of the other holders connected to this journal.</summary>
     public static Task<string[]> Machines(PostgresSessions sessions, string except) => sessions.Run(async connection =>
     {
         await using var command = PostgresSessions.Command(connection, """
@@ -47,12 +46,12 @@ sealed class LeaseSession : IAsyncDisposable
         return (string[])(await command.ExecuteScalarAsync())!;
     });
 
-    /// <summary>Until a lease is given back, but no longer than that.</summary>
+    /// <summary>Waits for a lease release or a timeout.</summary>
     /// <exception cref="OperationCanceledException">It was cancelled.</exception>
     public async Task Wait(TimeSpan most, CancellationToken cancel)
         => await await Task.WhenAny(_heard.Task, Task.Delay(most, cancel));
 
-    /// <summary>Drops the lock: others may take what is left of this holder.</summary>
+    /// <summary>Drops the advisory lock, so that others may take this holder's remaining leases.</summary>
     public async ValueTask DisposeAsync()
     {
         await _end.CancelAsync();
@@ -60,7 +59,7 @@ sealed class LeaseSession : IAsyncDisposable
         _end.Dispose();
     }
 
-    // How a session tells others whose it is; the server cuts it after 63 bytes.
+    // The application_name prefix of this journal's holders. The server truncates names to 63 bytes.
     static string Prefix(PostgresSessions sessions) => sessions.Schema + ":";
 
     static async Task<NpgsqlConnection> Connect(PostgresSessions sessions, string owner, bool isShown)
@@ -82,8 +81,8 @@ sealed class LeaseSession : IAsyncDisposable
         }
     }
 
-    // A session that broke is replaced. In between others may take the leases although the holder lives; the epochs in
-    // the journal make that harmless.
+    // Reconnects after a failure. Meanwhile others may take this live holder's leases, which is safe because epochs
+    // fence its writes.
     async Task Listen(NpgsqlConnection? connection)
     {
         while (!_end.IsCancellationRequested)
@@ -101,7 +100,7 @@ sealed class LeaseSession : IAsyncDisposable
             }
             catch (Exception)
             {
-                // Whatever broke it, the next one is a new one.
+                // Reconnect after any error.
                 _hasBroken = true;
                 await Task.WhenAny(Task.Delay(ReconnectAfter, _end.Token));
             }

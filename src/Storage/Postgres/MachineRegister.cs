@@ -3,18 +3,18 @@ using QuilActors.Storage.Journal;
 
 namespace QuilActors.Storage.Postgres;
 
-/// <summary>Where the machines of a node find each other: each signs on in the node's database once a second, and the
-/// server's clock says who is there.</summary>
+/// <summary>Cluster discovery through the node's database. Each machine writes a heartbeat once a second, and the
+/// server's clock decides which are alive.</summary>
 public sealed class MachineRegister(PostgresStore store)
 {
-    /// <summary>Who did not sign for so long is gone.</summary>
+    /// <summary>A machine without a heartbeat for this long counts as gone.</summary>
     const int GoneAfterMilliseconds = 5_000;
 
     const int ForgottenAfterMilliseconds = 3_600_000;
 
     const string Now = "(extract(epoch FROM clock_timestamp()) * 1000)::bigint";
 
-    /// <summary>So long members that the server knew before it restarted have to sign on again.</summary>
+    /// <summary>The grace period for known members to reconnect after a database restart.</summary>
     const int ReturnSeconds = 15;
 
     const string Sign = $"""
@@ -30,7 +30,7 @@ public sealed class MachineRegister(PostgresStore store)
           AND EXISTS(SELECT 1 FROM machine WHERE is_member AND address <> $1)
         """;
 
-    /// <summary>Says that a machine is there.</summary>
+    /// <summary>Records a machine's heartbeat.</summary>
     /// <param name="address">Where others dial it.</param>
     /// <param name="isMember">Whether others can join it.</param>
     /// <returns>Other machines that are there and can be joined.</returns>
@@ -38,10 +38,9 @@ public sealed class MachineRegister(PostgresStore store)
     public Task<string[]> SignOn(string address, bool isMember)
         => store.Sessions.Run(connection => SignOn(connection, address, isMember));
 
-    /// <summary>Whom to join. When there is nobody, the machine that asks is the first member: of several that ask at
-    /// once, one.</summary>
-    /// <returns>Addresses of members; none: begin alone; null: ask again soon, some may only have lost the server.
-    /// </returns>
+    /// <summary>Finds members to join. If there are none, exactly one caller becomes the first member.</summary>
+    /// <returns>The members' addresses; empty to start a new cluster; null to retry soon, because members may still be
+    /// reconnecting.</returns>
     /// <exception cref="JournalFaultException">The server cannot be reached or refuses.</exception>
     public Task<string[]?> FindOrBegin(string address) => store.Sessions.Run(async connection =>
     {
@@ -60,7 +59,7 @@ public sealed class MachineRegister(PostgresStore store)
         return mayReturn ? null : members;
     });
 
-    /// <summary>Says that a machine is gone. Without an answer others find out in a few seconds.</summary>
+    /// <summary>Deregisters a machine. If this fails, its heartbeat expires within seconds.</summary>
     public async Task SignOff(string address)
     {
         try

@@ -2,13 +2,13 @@ using Npgsql;
 
 namespace QuilActors.Storage.Postgres;
 
-/// <summary>How the way to the server is secured.</summary>
+/// <summary>The TLS mode of a PostgreSQL connection.</summary>
 public enum PostgresTls
 {
-    /// <summary>Not at all.</summary>
+    /// <summary>No TLS.</summary>
     Disable,
 
-    /// <summary>Where the server offers it.</summary>
+    /// <summary>TLS if the server offers it.</summary>
     Prefer,
 
     /// <summary>Always; the server's certificate is not checked.</summary>
@@ -18,14 +18,14 @@ public enum PostgresTls
     VerifyFull,
 }
 
-/// <summary>Where a journal is in PostgreSQL. Its text never holds the password.</summary>
+/// <summary>The location and credentials of a PostgreSQL journal. Its string form omits the password.</summary>
 /// <param name="host">A name, an address, or the folder of a unix socket.</param>
 /// <param name="port">1 to 65535.</param>
-/// <param name="database">Must be there.</param>
-/// <param name="user">Must be there; may make schemas, or owns the one below.</param>
-/// <param name="password">Null where the server asks for none.</param>
-/// <param name="tls">How the way is secured.</param>
-/// <param name="schema">Holds the tables of one journal; made when it is not there.</param>
+/// <param name="database">Must exist.</param>
+/// <param name="user">Must exist, and either own the schema or be allowed to create it.</param>
+/// <param name="password">Null if the server requires none.</param>
+/// <param name="tls">The TLS mode.</param>
+/// <param name="schema">Holds the tables of one journal; created if missing.</param>
 public sealed class PostgresAddress(
     string host, int port, string database, string user, string? password, PostgresTls tls, string schema)
 {

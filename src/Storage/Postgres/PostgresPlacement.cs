@@ -7,17 +7,17 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Postgres;
 
-/// <summary>Leases that several machines share, in the database of their journal and by its clock. A shard is free when
-/// its lease ran out, was given back, or when its holder's session is gone. A takeover never meets an open transaction
-/// of the old holder: it comes back for the shard until that has ended.</summary>
+/// <summary>Leases shared by several machines, stored in the journal's database and timed by its clock. A shard is free
+/// when its lease expired or was released, or its holder's session ended. A takeover retries until the old holder has
+/// no open transaction.</summary>
 public sealed class PostgresPlacement : IShardPlacement, IAsyncDisposable
 {
     const int MachineCharsMax = 32;
 
     const string Now = "(extract(epoch FROM clock_timestamp()) * 1000)::bigint";
 
-    // The lock of a holder that is gone is free; it is held for the length of this statement only. A lease that was
-    // left to a machine has an owner without process, "machine/".
+    // A dead holder's advisory lock is free; the probe holds it only for this statement. A lease reserved for a machine
+    // has an owner without a process id: "machine/".
     const string Take = $"""
         WITH free AS (
           SELECT shard_id FROM shard_lease
@@ -34,15 +34,15 @@ public sealed class PostgresPlacement : IShardPlacement, IAsyncDisposable
         ON CONFLICT DO NOTHING RETURNING epoch
         """;
 
-    // Not waited for until it is on the disk, which may be busy for seconds: a server that crashed ends all sessions,
-    // and with them the leases.
+    // Commits asynchronously, since the disk may stall for seconds. That is safe: a server crash ends all sessions, and
+    // the leases with them.
     const string Prolong = $"""
         UPDATE shard_lease AS l SET expires = {Now} + $3
         FROM unnest($1::integer[], $2::bigint[]) AS held(shard_id, epoch), {PostgresSessions.WithoutDisk}
         WHERE l.shard_id = held.shard_id AND l.epoch = held.epoch RETURNING l.shard_id
         """;
 
-    // Only the node is left to a machine: who has that lease says where the shards run.
+    // Only the node's lease is reserved for a successor; its holder decides where the shards run.
     const string GiveBack = $"""
         WITH free AS (
           UPDATE shard_lease SET owner = CASE WHEN shard_id < 0 THEN $3 ELSE $1 END,
@@ -72,9 +72,9 @@ public sealed class PostgresPlacement : IShardPlacement, IAsyncDisposable
 
     static TimeSpan Clock => Stopwatch.GetElapsedTime(0);
 
-    /// <summary>A new holder.</summary>
-    /// <param name="store">The journal that the leases stand in; it must outlive the placement.</param>
-    /// <param name="machine">Names the holder to people; cut after 32 characters.</param>
+    /// <summary>Connects as a new lease holder.</summary>
+    /// <param name="store">The journal that stores the leases; it must outlive the placement.</param>
+    /// <param name="machine">The holder's display name, truncated to 32 characters.</param>
     /// <param name="standsBy">Whether it counts among <see cref="StandingBy"/>.</param>
     /// <exception cref="JournalFaultException">The server cannot be reached or refuses.</exception>
     public static async Task<PostgresPlacement> Open(PostgresStore store, string machine, bool standsBy = true)
@@ -109,7 +109,7 @@ public sealed class PostgresPlacement : IShardPlacement, IAsyncDisposable
     public async ValueTask<bool> Renew()
     {
         var begun = Clock;
-        // A process that was frozen comes by here before its timer.
+        // After the process was frozen, this may run before the expiry timer does.
         _held.Expire(begun);
         var held = _held.All;
         if (held.Count == 0)
@@ -125,7 +125,7 @@ public sealed class PostgresPlacement : IShardPlacement, IAsyncDisposable
         }
         catch (JournalFaultException)
         {
-            // The next renewal may come through; if none does the leases are lost by themselves.
+            // The next renewal may succeed; otherwise the leases expire.
             return false;
         }
     }
@@ -137,10 +137,10 @@ public sealed class PostgresPlacement : IShardPlacement, IAsyncDisposable
             await Return([lease.Shard.Number]);
     }
 
-    /// <summary>Tells this holder from all others; it stands behind the machine's name.</summary>
+    /// <summary>This holder's unique id: the part of the owner after the machine name.</summary>
     internal string Process => _owner[(_owner.IndexOf('/', StringComparison.Ordinal) + 1)..];
 
-    /// <summary>Whether the server restarted or was away since this holder is there.</summary>
+    /// <summary>Whether this holder ever lost its connection to the server.</summary>
     public bool WasCutOff => _session.HasBroken;
 
     /// <summary>The machines whose processes stand by for this journal.</summary>
@@ -148,11 +148,11 @@ public sealed class PostgresPlacement : IShardPlacement, IAsyncDisposable
     public async Task<IReadOnlyList<string>> StandingBy()
         => await LeaseSession.Machines(_sessions, except: _owner);
 
-    /// <summary>What is given back from now on may be taken by that machine at once, by others only when it has not
-    /// done so within the length of a lease.</summary>
+    /// <summary>Names a successor. It may take the released lease at once; others must wait one lease
+    /// duration.</summary>
     public void LeaveTo(string machine) => _heir = machine + "/";
 
-    /// <summary>Gives all leases back.</summary>
+    /// <summary>Releases all leases.</summary>
     public async ValueTask DisposeAsync()
     {
         int[] held = [.. _held.All.Select(static lease => lease.Shard.Number)];
@@ -172,11 +172,11 @@ public sealed class PostgresPlacement : IShardPlacement, IAsyncDisposable
         }
         catch (JournalFaultException)
         {
-            // Without an answer others wait for the end of the lease, as after a crash.
+            // Others must now wait for the lease to expire, as after a crash.
         }
     }
 
-    // A server that restarts is waited for, as a holder is.
+    // An unavailable server is treated like a held lease: the caller retries.
     async Task<long?> TryTake(ShardId shard)
     {
         try
@@ -200,7 +200,7 @@ public sealed class PostgresPlacement : IShardPlacement, IAsyncDisposable
 
     void OnTurn()
     {
-        // A renewal that hangs is not joined by others.
+        // Keep at most one renewal in flight.
         if (_renewal.IsCompleted)
             _renewal = Renew().AsTask();
     }

@@ -2,18 +2,18 @@ using Npgsql;
 
 namespace QuilActors.Storage.Postgres;
 
-/// <summary>The tables of Akka.Persistence.Sql's default mapping with a tag table, and ours beside them.</summary>
+/// <summary>The PostgreSQL journal schema: Akka.Persistence.Sql's default mapping with a tag table, plus this project's
+/// tables and fencing triggers.</summary>
 static class PostgresSchema
 {
-    /// <summary>Serializes those who make the tables at once: "quilschm".</summary>
+    /// <summary>The advisory lock key ("quilschm") that serializes schema creation.</summary>
     const string CreatorsLock = "8175002417293913197";
 
-    /// <summary>Of a session: the epoch of the node's lease under which it writes.</summary>
+    /// <summary>The session setting with the epoch of the node's lease.</summary>
     public const string EpochSetting = "quil.epoch";
 
-    // Whoever writes holds the lease's row until its transaction ends, so that a takeover waits for it; a renewal,
-    // which changes no key, does not. Sessions that tell no epoch are those of the first release, which look it up
-    // themselves.
+    // A writer locks the lease row until its transaction ends. That blocks a takeover but not a renewal, which changes
+    // no key. Sessions without an epoch belong to the first release, which checks the lease itself.
     const string Guard = $"""
         CREATE OR REPLACE FUNCTION journal_guard() RETURNS trigger LANGUAGE plpgsql AS $guard$
         DECLARE
@@ -42,10 +42,10 @@ static class PostgresSchema
         END $make$;
         """;
 
-    /// <summary>Of a session that writes for shards: the process that holds their leases.</summary>
+    /// <summary>The session setting with the id of the process that holds the shard leases.</summary>
     public const string HolderSetting = "quil.holder";
 
-    // The same for shards that run beside the node, each under a lease of its own.
+    // The fencing trigger for shards that run under their own leases.
     const string ShardGuard = $"""
         CREATE OR REPLACE FUNCTION shard_guard() RETURNS trigger LANGUAGE plpgsql AS $guard$
         DECLARE
@@ -124,8 +124,8 @@ static class PostgresSchema
         {ShardGuard}
         """;
 
-    /// <summary>Keeps others who make the same out until the transaction ends, and makes the schema unless it is there:
-    /// who may not make one can use one that was made for them.</summary>
+    /// <summary>Takes the creation lock for this transaction and creates the schema only if it is missing, so a user
+    /// without the CREATE privilege can use an existing one.</summary>
     public static async Task MakeSchema(NpgsqlConnection connection, string? schema)
     {
         await using var alone = PostgresSessions.Command(connection, $"SELECT pg_advisory_xact_lock({CreatorsLock})");

@@ -7,26 +7,26 @@ using QuilActors.Storage.Placement;
 
 namespace QuilActors.Storage.Postgres;
 
-/// <summary>Opens sessions with the limits that a frozen process must not outlive.</summary>
+/// <summary>A PostgreSQL journal database. Its sessions have timeouts, so a frozen process cannot keep locks.</summary>
 sealed class PostgresSessions : JournalDatabase, IAsyncDisposable
 {
-    /// <summary>A transaction left open ends by the time its writer's lease does, so that a frozen writer holds no
-    /// takeover up; no sooner, since a writer on a busy machine stands still for seconds too.</summary>
+    /// <summary>An idle transaction is aborted by the time its lease expires, so a frozen writer cannot delay a
+    /// takeover. It is no shorter because a busy machine can also stall for seconds.</summary>
     static readonly int IdleInTransactionMilliseconds
         = (int)(LeaseTimes.Length - LeaseTimes.RenewEvery).TotalMilliseconds;
 
     const int StatementMilliseconds = 10_000;
 
-    /// <summary>Beside the tables of a statement: its transaction ends before the server's disk has it.</summary>
+    /// <summary>Add this to a FROM clause to make the transaction commit asynchronously.</summary>
     public const string WithoutDisk = "set_config('synchronous_commit', 'off', true)";
 
-    /// <summary>For leases and the schema: those who use events and snapshots cannot keep a lease waiting.</summary>
+    /// <summary>A separate pool for leases and the schema, so journal traffic cannot delay a renewal.</summary>
     readonly NpgsqlDataSource _own;
     readonly NpgsqlConnectionStringBuilder _alone;
     string _guarded;
     bool _isClosed;
 
-    /// <exception cref="JournalFaultException">The text is no connection string.</exception>
+    /// <exception cref="JournalFaultException">The connection string is invalid.</exception>
     public PostgresSessions(string connectionString)
     {
         try
@@ -50,7 +50,7 @@ sealed class PostgresSessions : JournalDatabase, IAsyncDisposable
         }
         catch (ArgumentException e)
         {
-            throw new JournalFaultException("postgres", $"the connection string is not understood ({e.Message})",
+            throw new JournalFaultException("postgres", $"the connection string is invalid ({e.Message})",
                 inner: e);
         }
     }
@@ -82,7 +82,7 @@ sealed class PostgresSessions : JournalDatabase, IAsyncDisposable
         _guarded = builder.ConnectionString;
     }
 
-    /// <summary>A session of its own, which ends with the connection.</summary>
+    /// <summary>Opens an unpooled connection, whose session ends when it is closed.</summary>
     /// <param name="name">Shown in <c>pg_stat_activity</c>.</param>
     /// <exception cref="JournalFaultException">The server cannot be reached or refuses.</exception>
     public async Task<NpgsqlConnection> OpenAlone(string name)
@@ -101,8 +101,8 @@ sealed class PostgresSessions : JournalDatabase, IAsyncDisposable
         }
     }
 
-    /// <summary>Runs it on a session for leases and the schema.</summary>
-    /// <exception cref="JournalFaultException">Any fault of the server or the way to it.</exception>
+    /// <summary>Runs a function on a connection from the pool for leases and the schema.</summary>
+    /// <exception cref="JournalFaultException">The server failed or is unreachable.</exception>
     public Task<T> Run<T>(Func<NpgsqlConnection, Task<T>> run)
         => UseOne(() => _own.OpenConnectionAsync().AsTask(), run);
 
@@ -127,9 +127,9 @@ sealed class PostgresSessions : JournalDatabase, IAsyncDisposable
             SqlState: PostgresErrorCodes.InvalidPassword
             or PostgresErrorCodes.InvalidAuthorizationSpecification
         } => "check user and password-file",
-        PostgresException { SqlState: PostgresErrorCodes.InvalidCatalogName } => "make the database: createdb",
+        PostgresException { SqlState: PostgresErrorCodes.InvalidCatalogName } => "create the database: createdb",
         PostgresException { SqlState: PostgresErrorCodes.InsufficientPrivilege }
-            => "let the user make schemas: GRANT CREATE ON DATABASE",
+            => "let the user create schemas: GRANT CREATE ON DATABASE",
         NpgsqlException { InnerException: System.Net.Sockets.SocketException or TimeoutException }
             => "check that the server runs and that host and port are right",
         _ => null,
@@ -159,7 +159,7 @@ sealed class PostgresSessions : JournalDatabase, IAsyncDisposable
         await _own.DisposeAsync();
     }
 
-    /// <summary>A statement with its values in their order.</summary>
+    /// <summary>Creates a command with positional parameters.</summary>
     public static NpgsqlCommand Command(NpgsqlConnection connection, string sql, params ReadOnlySpan<object> values)
     {
         var command = new NpgsqlCommand(sql, connection);

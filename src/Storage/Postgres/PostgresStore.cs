@@ -3,29 +3,29 @@ using QuilActors.Storage.Journal;
 
 namespace QuilActors.Storage.Postgres;
 
-/// <summary>Journal and snapshots in a PostgreSQL database that several machines share. Who may write is decided by the
-/// node's lease inside each transaction.</summary>
+/// <summary>A journal and snapshots in a PostgreSQL database shared by several machines. Each write transaction is
+/// fenced by the node's lease.</summary>
 public sealed class PostgresStore : IAsyncDisposable
 {
     PostgresStore(PostgresSessions sessions) => Sessions = sessions;
 
-    /// <summary>What persistent actors use.</summary>
+    /// <summary>The database for the persistence plugins.</summary>
     public JournalDatabase Database => Sessions;
 
-    /// <summary>The events, for all others.</summary>
+    /// <summary>Direct access to events.</summary>
     public IJournal Journal => Sessions.Journal;
 
-    /// <summary>The snapshots, for all others.</summary>
+    /// <summary>Direct access to snapshots.</summary>
     public ISnapshots Snapshots => Sessions.Snapshots;
 
     internal PostgresSessions Sessions { get; }
 
-    /// <summary>Connects and makes the schema and the tables that are not there.</summary>
+    /// <summary>Connects, and creates the schema and any missing tables.</summary>
     /// <exception cref="JournalFaultException">The server cannot be reached or refuses.</exception>
     public static Task<PostgresStore> Open(PostgresAddress address) => Open(address.ConnectionString);
 
-    /// <summary>The same for those who have an address in Npgsql's words.</summary>
-    /// <param name="connectionString">In Npgsql's words: <c>Host=..;Username=..;Database=..</c>.</param>
+    /// <summary>Opens the store from an Npgsql connection string.</summary>
+    /// <param name="connectionString">For example <c>Host=..;Username=..;Database=..</c>.</param>
     /// <exception cref="JournalFaultException">The server cannot be reached or refuses.</exception>
     public static async Task<PostgresStore> Open(string connectionString)
     {
@@ -55,8 +55,7 @@ public sealed class PostgresStore : IAsyncDisposable
         return new PostgresStore(sessions);
     }
 
-    /// <summary>Events and snapshots are those of shards from now on, each written only while this holder has the
-    /// shard's lease.</summary>
+    /// <summary>Restricts later writes to the shards whose leases this holder has.</summary>
     public void WriteFor(PostgresPlacement holder) => Sessions.WriteFor(holder.Process);
 
     /// <summary>Closes the sessions. Later calls fail. The actor systems that use it must have ended.</summary>

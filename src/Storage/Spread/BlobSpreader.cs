@@ -3,20 +3,20 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Spread;
 
-/// <summary>What a look through all machines did.</summary>
-/// <param name="Copied">Blobs that a machine got because it should have them.</param>
-/// <param name="Removed">Blobs that a machine had beside those that should have them.</param>
-/// <param name="Left">Blobs that are to be looked at again: too young, or a machine did not answer.</param>
+/// <summary>The result of one rebalancing pass.</summary>
+/// <param name="Copied">Missing copies that were created.</param>
+/// <param name="Removed">Surplus copies that were deleted.</param>
+/// <param name="Left">Blobs deferred because they are too new or a machine did not answer.</param>
 public readonly record struct SpreadResult(long Copied, long Removed, long Left);
 
-/// <summary>Brings each blob to the machines that should have it, after one came, went or was away. One blob at a time,
-/// since nobody waits for it.</summary>
+/// <summary>Rebalances blobs across a node's machines after one joins, leaves or returns. This is background work, so
+/// it moves one blob at a time.</summary>
 public static class BlobSpreader
 {
-    /// <summary>Looks through all blobs of all machines.</summary>
+    /// <summary>Runs one pass over all blobs on all machines.</summary>
     /// <param name="disks">Machines that can be reached now, this one first.</param>
-    /// <param name="copies">Machines that should have each blob.</param>
-    /// <param name="ageMin">Younger ones are left: they may be on their way to a machine.</param>
+    /// <param name="copies">The replication factor.</param>
+    /// <param name="ageMin">Newer blobs are skipped, because their copies may still be in flight.</param>
     /// <param name="cancel">Ends it between two blobs.</param>
     /// <exception cref="OperationCanceledException">It was cancelled.</exception>
     public static async Task<SpreadResult> RunAsync(
@@ -37,7 +37,7 @@ public static class BlobSpreader
                 }
                 catch (BlobStoreException)
                 {
-                    // What it has is not known, so nothing of this part is moved.
+                    // This machine's contents are unknown, so skip the whole hash prefix.
                     result = result with { Left = result.Left + 1 };
                     holders.Clear();
                     break;
@@ -72,7 +72,7 @@ public static class BlobSpreader
         return result;
     }
 
-    // Copies first: a blob is never at fewer machines than before.
+    // Copy before deleting, so that moving a blob never reduces its redundancy.
     static async Task<SpreadResult> MoveAsync(Bytes32 hash, List<MachineDisk> has, List<MachineDisk> wanted)
     {
         var (copied, removed) = (0, 0);

@@ -6,9 +6,9 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Spread;
 
-/// <summary>The disk of one of a node's machines, for blobs.</summary>
+/// <summary>The blob store of one of a node's machines.</summary>
 /// <param name="name">Unique among the node's machines, and the same after a restart.</param>
-/// <param name="store">Its disk, here or by the network.</param>
+/// <param name="store">The store, local or remote.</param>
 public sealed class MachineDisk(string name, IBlobStore store)
 {
     readonly ulong _seed = BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(name)));
@@ -17,8 +17,8 @@ public sealed class MachineDisk(string name, IBlobStore store)
 
     public IBlobStore Store { get; } = store;
 
-    /// <summary>Best disks for a blob first: each disk draws a number for it, and the highest one wins. So disks that
-    /// come or go move only the blobs that they win or had won.</summary>
+    /// <summary>Ranks the disks for a blob by rendezvous hashing, so adding or removing a disk moves only the blobs
+    /// that belong on it.</summary>
     public static MachineDisk[] OrderFor(Bytes32 hash, IReadOnlyList<MachineDisk> disks)
     {
         Span<byte> bytes = stackalloc byte[Bytes32.Length];

@@ -4,11 +4,10 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Spread;
 
-/// <summary>The blobs of a node that has several machines: each is on the disks of some of them, so that one may be
-/// lost without asking other nodes. Who looks for a blob asks this machine, then those that should have it, then all.
-/// </summary>
+/// <summary>A blob store replicated across a node's machines, so that losing one needs no help from other nodes. Reads
+/// try this machine, then the blob's owners, then the rest.</summary>
 /// <param name="disks">Machines that can be reached now, this one first.</param>
-/// <param name="copies">Machines that get each blob, while there are so many.</param>
+/// <param name="copies">The replication factor, capped by the number of machines.</param>
 public sealed class SpreadBlobs(Func<IReadOnlyList<MachineDisk>> disks, int copies) : IBlobStore
 {
     public ValueTask PutAsync(Bytes32 hash, ReadOnlyMemory<byte> data)
@@ -31,7 +30,7 @@ public sealed class SpreadBlobs(Func<IReadOnlyList<MachineDisk>> disks, int copi
         => await FindAsync(hash, async (store, hash) => await store.ReadAsync(hash, offset, destination) + 1,
             static read => read > 0) - 1;
 
-    /// <summary>Machines that cannot be reached keep theirs: whoever looks through the store finds it later.</summary>
+    /// <summary>Unreachable machines keep their copies until a later sweep finds them.</summary>
     public async ValueTask DeleteAsync(Bytes32 hash)
         => await AllAsync(async store =>
         {
@@ -44,7 +43,7 @@ public sealed class SpreadBlobs(Func<IReadOnlyList<MachineDisk>> disks, int copi
             .GroupBy(static blob => blob.Hash)
             .Select(static same => same.MinBy(static blob => blob.Age))];
 
-    /// <summary>What one copy of everything takes, and the room for one copy more.</summary>
+    /// <summary>Logical usage and capacity: the totals divided by the replication factor.</summary>
     public async ValueTask<DiskSpace> SpaceAsync()
     {
         var told = await AllAsync(static store => store.SpaceAsync());
@@ -53,7 +52,7 @@ public sealed class SpreadBlobs(Func<IReadOnlyList<MachineDisk>> disks, int copi
             told.Sum(disk => disk.Blobs) / each, told.Sum(disk => disk.BlobBytes) / each);
     }
 
-    /// <summary>On all machines, as each may be the next one that needs it.</summary>
+    /// <summary>Writes to all machines, since any of them may need the note next.</summary>
     public async ValueTask KeepNoteAsync(string name, ReadOnlyMemory<byte> note)
         => await AllAsync(async store =>
         {
@@ -68,7 +67,7 @@ public sealed class SpreadBlobs(Func<IReadOnlyList<MachineDisk>> disks, int copi
         var order = MachineDisk.OrderFor(hash, disks());
         var next = -1;
         var faults = await Task.WhenAll(Enumerable.Range(0, Math.Min(copies, order.Length)).Select(_ => OneAsync()));
-        // Whoever has no room or no connection leaves its part to the next; with one copy less the blob is there.
+        // A full or unreachable machine is replaced by the next in rank. One stored copy counts as success.
         if (Array.TrueForAll(faults, fault => fault is not null))
             ExceptionDispatchInfo.Throw(faults[0]!);
 
@@ -87,7 +86,7 @@ public sealed class SpreadBlobs(Func<IReadOnlyList<MachineDisk>> disks, int copi
                     fault = e;
                 }
             }
-            return fault ?? new BlobStoreException(BlobFault.Io, "no other machine takes the blob");
+            return fault ?? new BlobStoreException(BlobFault.Io, "no other machine can store the blob");
         }
     }
 
@@ -105,7 +104,7 @@ public sealed class SpreadBlobs(Func<IReadOnlyList<MachineDisk>> disks, int copi
             }
             catch (BlobStoreException e)
             {
-                // A machine that is gone has nothing; a damaged blob is mended by who asks for it.
+                // An unreachable machine counts as a miss. Damage is reported, so that the caller can repair it.
                 damage ??= e.Fault == BlobFault.Integrity ? e : null;
             }
         }
@@ -114,8 +113,8 @@ public sealed class SpreadBlobs(Func<IReadOnlyList<MachineDisk>> disks, int copi
         return default!;
     }
 
-    /// <returns>What those say that answer.</returns>
-    /// <exception cref="BlobStoreException">None does.</exception>
+    /// <returns>The results of the machines that answered.</returns>
+    /// <exception cref="BlobStoreException">All machines failed.</exception>
     async Task<List<T>> AllAsync<T>(Func<IBlobStore, ValueTask<T>> ask)
     {
         var asked = disks().Select(async disk =>

@@ -92,7 +92,7 @@ public abstract class PersistentActorConformance : IAsyncLifetime
         JournalRow[] rows = [Row(1, "old"), Row(2, "new"), Row(3, "old")];
         await _store.Journal.Write([Rows.Write("sum", rows), Rows.Write("strict", rows)]);
         var failure = await Counter.Start(_system, "strict", isStrict: true).Failure.WaitAsync(Counter.Patience);
-        Assert.Contains("event 3 of strict is of writer old", failure, StringComparison.Ordinal);
+        Assert.Contains("event 3 of strict was written by old", failure, StringComparison.Ordinal);
         Assert.Equal(2L, await Ask(Start(), "sum"));
     }
 

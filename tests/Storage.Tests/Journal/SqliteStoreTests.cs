@@ -346,7 +346,7 @@ public sealed class SqliteStoreTests : IDisposable
         await Open().DisposeAsync();
         Query("PRAGMA user_version=3");
         var refused = Assert.Throws<JournalFaultException>(() => Open());
-        Assert.Contains("version 3, this program knows 2", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("version 3, but this program supports 2", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
