@@ -3,8 +3,7 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.TestKit;
 
-/// <summary>Leases of a journal that one process has for itself: each shard is free, each taking is a new epoch.
-/// </summary>
+/// <summary>In-memory leases for a single process: acquiring always succeeds and starts a new epoch.</summary>
 /// <param name="setLease">Tells the journal which epoch of a shard may write from now on.</param>
 /// <param name="owner">Names the holder.</param>
 public sealed class MemoryPlacement(Action<int, long> setLease, string owner = "test") : IShardPlacement

@@ -17,6 +17,6 @@ public sealed class CampaignTests
         var result = new Campaign(scenario, catalog) { Double = 0 }.Run(1, 2);
         Assert.Equal(exit, result.ExitCode);
         Assert.Equal(exit != 0, result.NeverHit.Contains(
-            "fault point net.request-refused, whose place was not reached"));
+            "fault point net.request-refused, which was never reached"));
     }
 }

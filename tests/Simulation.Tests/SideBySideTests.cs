@@ -50,7 +50,7 @@ public sealed class SideBySideTests
         var result = new Campaign(Ticks, catalog) { Jobs = 1, Double = 1 }.Run(1, 1);
         Assert.Equal((int)SimFailureKind.NotDeterministic, result.ExitCode);
         var lines = Assert.Single(result.Runs).Differs!.Split('\n');
-        Assert.Contains("they part between the records 1 and 1000", lines[0], StringComparison.Ordinal);
+        Assert.Contains("they diverge between records 1 and 1000", lines[0], StringComparison.Ordinal);
         Assert.EndsWith("69 00:01:09 n0/0 Check tick", lines[^3], StringComparison.Ordinal);
         Assert.Contains("70 00:01:10 n0/0 Check tick of run ", lines[^2], StringComparison.Ordinal);
         Assert.Contains("70 00:01:10 n0/0 Check tick of run ", lines[^1], StringComparison.Ordinal);

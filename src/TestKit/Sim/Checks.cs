@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>What must hold, and what must happen, in a world.</summary>
+/// <summary>A simulation's invariants ("always") and coverage conditions ("sometimes").</summary>
 sealed class Checks(World world)
 {
     readonly List<(string Name, Func<World, string?> Wrong)> _always = [];
@@ -22,7 +22,7 @@ sealed class Checks(World world)
 
     public void Hit(string name) => _hits.Add(name);
 
-    /// <summary>Looks at everything that must always hold.</summary>
+    /// <summary>Evaluates all invariants and coverage conditions.</summary>
     public void Look()
     {
         if (_isLooking)
@@ -46,16 +46,16 @@ sealed class Checks(World world)
         _isLooking = false;
     }
 
-    /// <summary>Who gets it may act on it at once: its event must be durable by now.</summary>
+    /// <summary>The receiver may act on a promise at once, so its event must already be durable.</summary>
     public void OnPromise(SimNode node, IPromise promise)
     {
         if (!node.HasStored(promise.PersistenceId, promise.SequenceNr))
             world.Break("promise-after-commit",
-                $"{node.Name}: {promise.GetType().Name} is told before event {promise.SequenceNr} of "
-                + $"{promise.PersistenceId} is stored");
+                $"{node.Name}: {promise.GetType().Name} was sent before event {promise.SequenceNr} of "
+                + $"{promise.PersistenceId} was stored");
     }
 
-    /// <summary>A broken invariant of the product is one of the world.</summary>
+    /// <summary>Fails the run if the product logs a broken invariant.</summary>
     public void OnLog(SimNode node, LogEvent line)
     {
         if (world.Options.BuiltIn && line.Cause is InvariantBrokenException broken)

@@ -2,8 +2,8 @@ using Akka.Actor;
 
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>Between a sender and a receiver inside a system nothing overtakes: looked at for an eighth of the actors,
-/// in each run others.</summary>
+/// <summary>Checks FIFO delivery per sender and receiver within an actor system, for an eighth of the actors chosen by
+/// the seed.</summary>
 sealed class DeliveryOrder(World world, SimNode node)
 {
     const ulong Share = 8;
@@ -11,7 +11,7 @@ sealed class DeliveryOrder(World world, SimNode node)
     readonly Dictionary<IActorRef, List<(object Message, IActorRef? Sender)>> _told
         = new(ReferenceEqualityComparer.Instance);
 
-    /// <summary>Lists of receivers for whom nothing waits: most of these are gone.</summary>
+    /// <summary>A pool of empty lists. Idle receivers are not kept, because most have stopped.</summary>
     readonly Stack<List<(object Message, IActorRef? Sender)>> _free = new();
 
     public bool Follows(long uid) => Trace.Mix(world.Seed, (ulong)uid) % Share == 0;

@@ -1,12 +1,12 @@
 namespace QuilActors.TestKit.Sim;
 
 /// <summary>Something that happens at a point of virtual time.</summary>
-/// <param name="process">It belongs to it: with a dead one it does not happen; null for the world's own.</param>
+/// <param name="process">The owner, whose death drops the event; null for the world's own events.</param>
 abstract class SimEvent(SimProcess? process = null)
 {
     public SimProcess? Process { get; } = process;
 
-    /// <summary>Called off: it is thrown away and does not count.</summary>
+    /// <summary>A cancelled event is discarded and not counted.</summary>
     public virtual bool IsCancelled => false;
 
     public abstract void Happen();
@@ -21,7 +21,7 @@ sealed class EventHeap
 
     public long TopTicks => _entries[0].Ticks;
 
-    /// <summary>The event in which it was pushed.</summary>
+    /// <summary>The number of the event that scheduled the top one.</summary>
     public long TopCause => _entries[0].Cause;
 
     public SimEvent Top => _entries[0].Event;
@@ -43,7 +43,7 @@ sealed class EventHeap
         return top;
     }
 
-    /// <summary>Throws called-off events away.</summary>
+    /// <summary>Removes cancelled events.</summary>
     public void Sweep()
     {
         var kept = 0;
@@ -56,7 +56,7 @@ sealed class EventHeap
         Count = kept;
         for (var i = (Count - 2) >> 2; i >= 0 && Count > 1; i--)
         {
-            // A copy: the place it has now is written to while it sinks.
+            // Copy the entry, because sifting down overwrites its slot.
             var entry = _entries[i];
             Sink(i, entry);
         }

@@ -1,7 +1,7 @@
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>Virtual time and what comes next in it: the turns that are ready now in the order of the world's chaos, and
-/// the events of the future by time.</summary>
+/// <summary>The discrete-event loop. It runs ready actor turns in the order that <see cref="Chaos"/> chooses, and
+/// future events in order of virtual time.</summary>
 sealed class EventLoop
 {
     const int SweepMin = 16_384;
@@ -20,13 +20,13 @@ sealed class EventLoop
         _ready = new ReadyTurns(world.Options.Chaos, _order, world.Seed);
     }
 
-    /// <summary>Of 100 ns since the start.</summary>
+    /// <summary>Virtual time since the start, in 100 ns ticks.</summary>
     public long Ticks { get; private set; }
 
     /// <summary>Events so far.</summary>
     public long Events { get; private set; }
 
-    /// <summary>Nothing will happen any more.</summary>
+    /// <summary>Whether no future events remain.</summary>
     public bool IsEmpty => _heap.Count == 0;
 
     public void Push(long ticks, SimEvent happening)
@@ -41,14 +41,14 @@ sealed class EventLoop
 
     public void AddTurn(SimProcess process, IThreadPoolWorkItem turn) => _ready.Add(Events, process, turn);
 
-    /// <summary>Nothing happens until then.</summary>
+    /// <summary>Advances the time without running events.</summary>
     public void SkipTo(long ticks) => Ticks = Math.Max(Ticks, ticks);
 
-    /// <summary>Has the next event happen.</summary>
+    /// <summary>Runs the next event.</summary>
     /// <returns>False if none is left before that time.</returns>
     public bool Step(long end)
     {
-        // Only an event that could be next is looked at.
+        // Check for cancellation only when the event could run next.
         while (_heap.Count > 0 && (_ready.Count == 0 || _heap.TopTicks <= Ticks) && _heap.Top.IsCancelled)
             _heap.Pop();
         var isDue = _heap.Count > 0 && _heap.TopTicks <= Ticks;
@@ -78,7 +78,7 @@ sealed class EventLoop
             Guard(process, turn.Work);
     }
 
-    // A closure of its own: in the methods above it would be made for every event.
+    // A separate method, so that the closure is not allocated for every event.
     void PutOff(SimProcess process, IThreadPoolWorkItem work)
     {
         if (process.IsPaused)

@@ -5,25 +5,25 @@ namespace QuilActors.TestKit.Sim;
 /// <summary>What a fault does.</summary>
 public enum FaultVerb
 {
-    /// <summary>Cuts all links between two groups.</summary>
+    /// <summary>Blocks all links between two groups.</summary>
     Partition,
 
-    /// <summary>Cuts nodes off from all others.</summary>
+    /// <summary>Partitions nodes from all others.</summary>
     Isolate,
 
-    /// <summary>Mends the network.</summary>
+    /// <summary>Ends all network faults.</summary>
     Heal,
 
-    /// <summary>Limits links to so many bytes per second.</summary>
+    /// <summary>Limits the bandwidth of links.</summary>
     Throttle,
 
     /// <summary>Packets vanish; connections stay up until they time out.</summary>
     Blackhole,
 
-    /// <summary>Packets get lost by chance; on connections they come later instead.</summary>
+    /// <summary>Drops packets at random; connections retransmit them.</summary>
     Loss,
 
-    /// <summary>Links are cut and mended again and again.</summary>
+    /// <summary>Links go down and up repeatedly.</summary>
     Flap,
 
     /// <summary>Packets are held, then released.</summary>
@@ -32,13 +32,13 @@ public enum FaultVerb
     /// <summary>Ends connections at once.</summary>
     Disconnect,
 
-    /// <summary>A process vanishes.</summary>
+    /// <summary>Kills a process.</summary>
     Crash,
 
     /// <summary>A node that is down starts.</summary>
     Restart,
 
-    /// <summary>A graceful end.</summary>
+    /// <summary>Shuts a node down gracefully.</summary>
     Stop,
 
     /// <summary>A process freezes and wakes up again.</summary>
@@ -50,13 +50,13 @@ public enum FaultVerb
     /// <summary>Disks fail or are slow for a while.</summary>
     DiskFault,
 
-    /// <summary>Nodes like the first one join.</summary>
+    /// <summary>Adds nodes built like the first one.</summary>
     AddNode,
 
-    /// <summary>Nodes go for good, with all they had.</summary>
+    /// <summary>Removes nodes and their data permanently.</summary>
     RemoveNode,
 
-    /// <summary>All that must always hold is looked at.</summary>
+    /// <summary>Checks all invariants.</summary>
     Check,
 
     /// <summary>A remark in the trace.</summary>
@@ -85,20 +85,20 @@ public enum DiskFaultKind
     /// <summary>Reads fail.</summary>
     ReadError,
 
-    /// <summary>No room.</summary>
+    /// <summary>The disk is full.</summary>
     Full,
 
     /// <summary>Each sync takes 100 times as long.</summary>
     SlowSync,
 }
 
-/// <summary>One fault at one time: what scenarios list, generators draw and shrinking removes.</summary>
+/// <summary>A scheduled fault: the unit that scenarios list, the generator creates and the shrinker removes.</summary>
 public sealed record FaultAction
 {
     /// <summary>From the start of the run.</summary>
     public required TimeSpan At { get; init; }
 
-    /// <summary>The seed draws the time between <see cref="At"/> and this; null: it is that time.</summary>
+    /// <summary>If set, the time is chosen at random between <see cref="At"/> and this.</summary>
     public TimeSpan? AtMax { get; init; }
 
     /// <summary>What it does.</summary>
@@ -110,16 +110,16 @@ public sealed record FaultAction
     /// <summary>The second group of a partition; empty: all others.</summary>
     public IReadOnlyList<int> Others { get; init; } = [];
 
-    /// <summary>Only what goes from the first group to the second is cut.</summary>
+    /// <summary>Blocks only traffic from the first group to the second.</summary>
     public bool OneWay { get; init; }
 
-    /// <summary>How long it lasts; null: until it is mended.</summary>
+    /// <summary>The duration; null to last until healed.</summary>
     public TimeSpan? For { get; init; }
 
     /// <summary>What a crash leaves.</summary>
     public CrashMode Mode { get; init; }
 
-    /// <summary>A crashed or stopped node starts again after that; null: not by itself.</summary>
+    /// <summary>The delay before a crashed or stopped node restarts; null for no restart.</summary>
     public TimeSpan? RestartAfter { get; init; }
 
     /// <summary>How a disk misbehaves.</summary>
@@ -131,16 +131,16 @@ public sealed record FaultAction
     /// <summary>Bytes per second of throttled links.</summary>
     public long BytesPerSecond { get; init; }
 
-    /// <summary>The chance that a packet gets lost, 0 to 1.</summary>
+    /// <summary>The probability of packet loss, 0 to 1.</summary>
     public double Chance { get; init; }
 
-    /// <summary>From one cut of a flapping link to the next.</summary>
+    /// <summary>The period of a flapping link.</summary>
     public TimeSpan Every { get; init; }
 
     /// <summary>The text of a note.</summary>
     public string Text { get; init; } = "";
 
-    /// <summary>As a scenario file has it.</summary>
+    /// <summary>The fault in the syntax of scenario files.</summary>
     public override string ToString()
     {
         var groups = Others.Count > 0 ? $"[{Names(Nodes)}, {Names(Others)}]" : Names(Nodes);
@@ -185,7 +185,7 @@ public sealed record FaultAction
 
     static string Names(IReadOnlyList<int> nodes) => $"[{string.Join(", ", nodes.Select(n => $"n{n + 1}"))}]";
 
-    /// <summary>In the shortest unit without a rest.</summary>
+    /// <summary>Formats a duration exactly, in s, ms or ns.</summary>
     internal static string Span(TimeSpan span) => span.Ticks switch
     {
         var t when t % TimeSpan.TicksPerSecond == 0 => $"{Whole(t / TimeSpan.TicksPerSecond)} s",

@@ -1,6 +1,6 @@
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>Says what happens at a time.</summary>
+/// <summary>Schedules faults for one point in virtual time.</summary>
 public sealed class FaultBuilder
 {
     readonly World _world;
@@ -8,7 +8,7 @@ public sealed class FaultBuilder
 
     internal FaultBuilder(World world, TimeSpan at) => (_world, _at) = (world, at);
 
-    /// <summary>Cuts two groups off from each other.</summary>
+    /// <summary>Partitions two groups from each other.</summary>
     public ScheduledFault Partition(IEnumerable<SimNode> a, IEnumerable<SimNode> b, bool oneWay = false)
         => Add(new FaultAction
         {
@@ -19,10 +19,10 @@ public sealed class FaultBuilder
             OneWay = oneWay,
         });
 
-    /// <summary>Cuts a node off from all others.</summary>
+    /// <summary>Partitions these nodes from all others.</summary>
     public ScheduledFault Isolate(params SimNode[] nodes) => Add(FaultVerb.Isolate, nodes);
 
-    /// <summary>Mends the network.</summary>
+    /// <summary>Ends all network faults.</summary>
     public ScheduledFault Heal() => Add(FaultVerb.Heal);
 
     /// <summary>Limits all links of these nodes.</summary>
@@ -37,7 +37,7 @@ public sealed class FaultBuilder
     /// <summary>Packets of these nodes vanish.</summary>
     public ScheduledFault Blackhole(params SimNode[] nodes) => Add(FaultVerb.Blackhole, nodes);
 
-    /// <summary>Packets to and from these nodes get lost by chance.</summary>
+    /// <summary>Drops packets to and from these nodes with the given probability.</summary>
     public ScheduledFault Loss(double chance, params SimNode[] nodes) => Add(new FaultAction
     {
         At = _at,
@@ -46,7 +46,7 @@ public sealed class FaultBuilder
         Chance = chance,
     });
 
-    /// <summary>All links of these nodes are cut and mended in turn, each for half of the interval.</summary>
+    /// <summary>Takes these nodes' links down and up, each for half of the interval.</summary>
     public ScheduledFault Flap(TimeSpan every, params SimNode[] nodes) => Add(new FaultAction
     {
         At = _at,
@@ -61,14 +61,14 @@ public sealed class FaultBuilder
     /// <summary>Connections of these nodes end at once.</summary>
     public ScheduledFault Disconnect(params SimNode[] nodes) => Add(FaultVerb.Disconnect, nodes);
 
-    /// <summary>A process vanishes.</summary>
+    /// <summary>Kills a node's process.</summary>
     public ScheduledFault Crash(SimNode node, CrashMode mode = CrashMode.KeepJournal)
         => Add(new FaultAction { At = _at, Verb = FaultVerb.Crash, Nodes = Of([node]), Mode = mode });
 
     /// <summary>A node that is down starts.</summary>
     public ScheduledFault Restart(SimNode node) => Add(FaultVerb.Restart, node);
 
-    /// <summary>Nodes like the first one join.</summary>
+    /// <summary>Adds nodes built like the first one.</summary>
     public ScheduledFault AddNodes(int count) => Add(new FaultAction
     {
         At = _at,
@@ -76,10 +76,10 @@ public sealed class FaultBuilder
         Nodes = [.. Enumerable.Range(_world.Nodes.Count, count)],
     });
 
-    /// <summary>Nodes go for good, with all they had.</summary>
+    /// <summary>Removes nodes and their data permanently.</summary>
     public ScheduledFault RemoveNodes(params SimNode[] nodes) => Add(FaultVerb.RemoveNode, nodes);
 
-    /// <summary>A graceful end.</summary>
+    /// <summary>Shuts a node down gracefully.</summary>
     public ScheduledFault Stop(SimNode node) => Add(FaultVerb.Stop, node);
 
     /// <summary>A process freezes.</summary>
@@ -101,21 +101,21 @@ public sealed class FaultBuilder
     static int[] Of(IEnumerable<SimNode> nodes) => [.. nodes.Select(node => node.Index)];
 }
 
-/// <summary>A fault that will happen; how long it lasts can still be said.</summary>
+/// <summary>A scheduled fault whose duration can still be set.</summary>
 public sealed class ScheduledFault
 {
     internal ScheduledFault(FaultAction action) => Action = action;
 
     internal FaultAction Action { get; private set; }
 
-    /// <summary>It ends after that.</summary>
+    /// <summary>Ends the fault after this duration.</summary>
     public ScheduledFault For(TimeSpan length)
     {
         Action = Action with { For = length };
         return this;
     }
 
-    /// <summary>The node starts again after that.</summary>
+    /// <summary>Restarts the node after this delay.</summary>
     public ScheduledFault RestartAfter(TimeSpan span)
     {
         Action = Action with { RestartAfter = span };

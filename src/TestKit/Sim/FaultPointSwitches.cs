@@ -2,8 +2,8 @@ using QuilActors.Actors.Systems;
 
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>Fault points of a run: each is on or off for the whole run, by its own stream; one that is on fires with
-/// the probability its place in the product asks for.</summary>
+/// <summary>Controls the fault injection points in product code. Each is randomly on or off for a whole run; one that
+/// is on fires with the probability given at its call site.</summary>
 public sealed class FaultPointSwitches : IFaultPoints
 {
     readonly World _world;
@@ -14,7 +14,7 @@ public sealed class FaultPointSwitches : IFaultPoints
     /// <summary>False: none fires.</summary>
     public bool Enabled { get; set; } = true;
 
-    /// <summary>Points that were asked for, with how often they fired.</summary>
+    /// <summary>The points that were reached, and how often each fired.</summary>
     public IReadOnlyDictionary<string, int> Fired
         => new SortedDictionary<string, int>(_points.ToDictionary(p => p.Key, p => p.Value.Count),
             StringComparer.Ordinal);

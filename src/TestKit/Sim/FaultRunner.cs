@@ -1,6 +1,6 @@
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>Makes faults happen and ends them.</summary>
+/// <summary>Injects scheduled faults and ends them.</summary>
 sealed class FaultRunner(World world)
 {
     readonly List<Action> _ends = [];
@@ -18,7 +18,7 @@ sealed class FaultRunner(World world)
         return scheduled;
     }
 
-    /// <summary>Ends what is under way for these nodes; what is still to come does not happen.</summary>
+    /// <summary>Ends the active faults of these nodes and cancels all scheduled faults.</summary>
     public void Heal(IReadOnlyList<SimNode> nodes)
     {
         _generation++;
@@ -50,7 +50,7 @@ sealed class FaultRunner(World world)
             case FaultVerb.Throttle: Lasting(action, world.Net.Throttle(action.Nodes, action.BytesPerSecond)); break;
             case FaultVerb.Loss: Lasting(action, world.Net.Lose(action.Nodes, action.Chance)); break;
             case FaultVerb.Flap:
-                // Each node by itself: links between two of them flap too.
+                // Isolate each node separately, so that links between two of them flap too.
                 foreach (var node in action.Nodes)
                     Lasting(action, world.Net.Cut([node], [], action.OneWay, action.Every));
                 break;

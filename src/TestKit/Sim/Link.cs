@@ -1,18 +1,18 @@
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>How long a packet takes: exponential from a least value, uniform, or fixed.</summary>
-/// <param name="Min">The least.</param>
-/// <param name="Mean">The mean of an exponential one; the most of a uniform one.</param>
+/// <summary>A packet latency distribution: shifted exponential, uniform or fixed.</summary>
+/// <param name="Min">The minimum.</param>
+/// <param name="Mean">The mean if exponential; the maximum if uniform.</param>
 /// <param name="IsUniform">Uniform in [Min, Mean] rather than exponential.</param>
 public readonly record struct Latency(TimeSpan Min, TimeSpan Mean, bool IsUniform = false)
 {
     /// <summary>Always the same.</summary>
     public static Latency Fixed(TimeSpan span) => new(span, span);
 
-    /// <summary>Any value between, all alike.</summary>
+    /// <summary>Uniform between two values.</summary>
     public static Latency Uniform(TimeSpan from, TimeSpan to) => new(from, to, IsUniform: true);
 
-    /// <summary>Exponential above a least value.</summary>
+    /// <summary>Exponential above a minimum.</summary>
     public static Latency Exp(TimeSpan min, TimeSpan mean) => new(min, mean);
 
     internal long Draw(SimRandom random)
@@ -23,8 +23,8 @@ public readonly record struct Latency(TimeSpan Min, TimeSpan Mean, bool IsUnifor
     }
 }
 
-/// <summary>Regions over which the nodes are spread in turn, with the least one-way time between any two.</summary>
-/// <param name="Milliseconds">A square: from a region to a region.</param>
+/// <summary>Geographic regions, assigned to nodes round-robin.</summary>
+/// <param name="Milliseconds">The matrix of minimum one-way latencies between regions.</param>
 public sealed record Regions(int[][] Milliseconds)
 {
     /// <summary>Europe, North America, South America, Asia, Oceania: half of usual round trips between data centres.
@@ -38,7 +38,7 @@ public sealed record Regions(int[][] Milliseconds)
         [130, 75, 140, 50, 10],
     ]);
 
-    /// <summary>From one node to another, by their indexes: exponential, the mean a quarter above the least.</summary>
+    /// <summary>The latency between two node indexes: exponential, with a mean 25% above the minimum.</summary>
     internal Latency Between(int from, int to)
     {
         var least = TimeSpan.FromMilliseconds(Milliseconds[from % Milliseconds.Length][to % Milliseconds.Length]);
@@ -46,31 +46,31 @@ public sealed record Regions(int[][] Milliseconds)
     }
 }
 
-/// <summary>What a directed link does to packets.</summary>
+/// <summary>The latency, loss and bandwidth of a directed link.</summary>
 public sealed record Link
 {
-    /// <summary>Time on the way.</summary>
+    /// <summary>The one-way latency.</summary>
     public Latency Latency { get; init; }
 
-    /// <summary>In place of <see cref="Latency"/>; null for none.</summary>
+    /// <summary>If set, overrides <see cref="Latency"/>.</summary>
     public Regions? Regions { get; init; }
 
-    /// <summary>Chance that a packet is lost; on a stream it comes later instead.</summary>
+    /// <summary>The probability of packet loss; streams retransmit.</summary>
     public double Loss { get; init; }
 
-    /// <summary>Chance that a datagram comes twice.</summary>
+    /// <summary>The probability that a datagram is duplicated.</summary>
     public double Duplicate { get; init; }
 
-    /// <summary>Chance that a datagram is delayed behind others.</summary>
+    /// <summary>The probability that a datagram is delayed and overtaken.</summary>
     public double Reorder { get; init; }
 
-    /// <summary>Chance that an old datagram comes again, up to 60 s later.</summary>
+    /// <summary>The probability that a datagram is replayed, up to 60 s later.</summary>
     public double Replay { get; init; }
 
     /// <summary>Bytes per second; 0: without limit.</summary>
     public long BytesPerSecond { get; init; }
 
-    /// <summary>Datagrams on the way; more are dropped.</summary>
+    /// <summary>The most datagrams in flight; more are dropped.</summary>
     public int Capacity { get; init; } = 4_096;
 
     /// <summary>A good local network.</summary>

@@ -1,6 +1,6 @@
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>One directed link: its own chance, what is on the way, and what holds it up.</summary>
+/// <summary>The state of one directed link: its random stream, packets in flight and active faults.</summary>
 sealed class LinkState(SimNetwork net, int from, int to)
 {
     SimRandom? _random;
@@ -23,15 +23,15 @@ sealed class LinkState(SimNetwork net, int from, int to)
 
     public int OnTheWay { get; set; }
 
-    /// <summary>Where datagrams are noted as they arrive.</summary>
+    /// <summary>Records arriving datagrams, if set.</summary>
     public PacketLog? Log { get; set; }
 
     public long ClogUntil { get; set; }
 
-    /// <summary>A limit of a fault, in bytes per second; 0: none.</summary>
+    /// <summary>The injected bandwidth limit in bytes per second; 0 for none.</summary>
     public long Throttle { get; set; }
 
-    /// <summary>The chance of a fault that a packet gets lost; 0: none.</summary>
+    /// <summary>The injected probability of packet loss.</summary>
     public double Loss { get; set; }
 
     public Func<ReadOnlyMemory<byte>, bool>? Filter { get; set; }

@@ -2,7 +2,7 @@ using QuilActors.Actors.Inspection;
 
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>What a world knows of a type of message.</summary>
+/// <summary>The cached trace name, traits and watchers of one message type.</summary>
 sealed class MessageType(Type type)
 {
     Action<SimNode, object>? _watchers;

@@ -2,7 +2,7 @@ using System.Runtime.ExceptionServices;
 
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>How a task ended that is awaited from outside of its world.</summary>
+/// <summary>Captures the result or exception of a task awaited from outside the simulation.</summary>
 sealed class Outcome<T>
 {
     T _value = default!;

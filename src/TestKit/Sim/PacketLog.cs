@@ -11,7 +11,7 @@ public sealed class PacketLog
     internal void Add(TimeSpan at, ReadOnlyMemory<byte> bytes) => _packets.Add(new RecordedPacket(at, bytes));
 }
 
-/// <summary>One of them.</summary>
+/// <summary>A datagram in a <see cref="PacketLog"/>.</summary>
 /// <param name="At">When it arrived, from the start of its world on.</param>
 /// <param name="Bytes">What it carried.</param>
 public readonly record struct RecordedPacket(TimeSpan At, ReadOnlyMemory<byte> Bytes);

@@ -3,9 +3,9 @@ using QuilActors.Actors.Inspection;
 
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>Turns that wait to run at the present time, and the choice among them. A turn's place follows from its
-/// actor and from the event that asked for it, never from who was first within that event: Akka.NET walks children and
-/// subscribers in the order of hash codes, which differ from run to run.</summary>
+/// <summary>The run queue of actor turns (mailbox runs). Order depends on the actor and the scheduling event, never on
+/// the order within that event, because Akka.NET iterates children and subscribers by hash codes that differ between
+/// runs.</summary>
 sealed class ReadyTurns(Chaos chaos, SimRandom sched, ulong seed)
 {
     /// <summary>Turns among which the change points of a priority schedule are spread.</summary>
@@ -19,12 +19,12 @@ sealed class ReadyTurns(Chaos chaos, SimRandom sched, ulong seed)
 
     public int Count => _turns.Count;
 
-    /// <summary>The event that asked for the next one.</summary>
+    /// <summary>The event that scheduled the next turn.</summary>
     public long FirstCause => _turns.Peek().Cause;
 
     public bool IsInOrder => chaos.Mode != ChaosMode.Random;
 
-    /// <param name="cause">Number of the event in which it is asked for.</param>
+    /// <param name="cause">The number of the scheduling event.</param>
     /// <param name="process">Whose turn it is.</param>
     /// <param name="work">The turn.</param>
     public void Add(long cause, SimProcess process, IThreadPoolWorkItem work)
@@ -49,11 +49,11 @@ sealed class ReadyTurns(Chaos chaos, SimRandom sched, ulong seed)
         return turn;
     }
 
-    /// <summary>0 for what is no actor's turn.</summary>
+    /// <summary>The actor's number; 0 for work other than a mailbox run.</summary>
     static long ActorOf(IThreadPoolWorkItem work)
         => work is Mailbox { MessageQueue: InspectedQueue queue } ? queue.Number : 0;
 
-    /// <summary>A priority only falls after a turn, when the actor waits for none.</summary>
+    /// <summary>Priorities drop only when a turn is dequeued, so no queued turn has a stale one.</summary>
     ulong Priority(SimProcess process, long actor)
         => _lowered.Count > 0
             && _lowered.TryGetValue((process.Node.Index, process.Number, actor), out var lowered)

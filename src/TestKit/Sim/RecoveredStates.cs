@@ -4,8 +4,8 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>A recovered actor is what its events make of it. If the one before it, of a process that crashed or before
-/// a restart, ended behind the same event and was something else, then its state was not from events alone.</summary>
+/// <summary>Checks that an actor's state derives only from its events: after recovery it must equal the previous
+/// incarnation's state at the same sequence number.</summary>
 sealed class RecoveredStates(World world, SimNode node)
 {
     readonly Dictionary<string, EventSourcedActor> _newest = new(StringComparer.Ordinal);
@@ -25,12 +25,12 @@ sealed class RecoveredStates(World world, SimNode node)
             Compared.Add(id);
             if (HashOf(before) != HashOf(recovered))
                 world.Break("state-is-from-events",
-                    $"{node.Name}: behind event {actor.LastSequenceNr} {id} was not what it is after its recovery");
+                    $"{node.Name}: the state of {id} after event {actor.LastSequenceNr} differs after recovery");
         }
         _newest[id] = actor;
     }
 
-    /// <summary>The disk was wiped: numbers begin anew.</summary>
+    /// <summary>Called when the disk is wiped, because sequence numbers restart.</summary>
     public void Forget() => _newest.Clear();
 
     ulong HashOf(IStateHash actor)

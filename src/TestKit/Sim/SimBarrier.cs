@@ -1,7 +1,7 @@
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>Where the workloads of several nodes meet. Who crashes while it waits has not come, and must come again
-/// after its restart. Once open it stays open: who comes later goes on at once.</summary>
+/// <summary>A one-shot barrier for the workloads of several nodes. A node that crashes while waiting must arrive again
+/// after its restart. Once open, it stays open.</summary>
 public sealed class SimBarrier
 {
     readonly World _world;
@@ -13,24 +13,24 @@ public sealed class SimBarrier
     /// <summary>Its name in reports.</summary>
     public string Name { get; }
 
-    /// <summary>Who meets here.</summary>
+    /// <summary>The participants.</summary>
     public IReadOnlyList<SimNode> Nodes { get; }
 
-    /// <summary>All have come.</summary>
+    /// <summary>Whether all participants have arrived.</summary>
     public bool IsOpen { get; private set; }
 
-    /// <summary>Who has not come yet; empty once it is open.</summary>
+    /// <summary>The participants that have not arrived; empty once it is open.</summary>
     public IEnumerable<SimNode> Missing
         => Nodes.Where(node => !IsOpen && !_waiting.Exists(one => ReferenceEquals(one.Process, node.Process)));
 
-    /// <summary>The workload of a node has come.</summary>
-    /// <returns>Ends when all have; never, if the node's process ends before.</returns>
+    /// <summary>Signals a node's arrival.</summary>
+    /// <returns>Completes when all have arrived; never, if the node's process dies first.</returns>
     public Task Come(SimNode node)
     {
         var passed = new TaskCompletionSource();
         if (node.Process is { } process)
             _waiting.Add((process, passed));
-        // Who waits goes on in an event of its own, not in the turn of the one who came last.
+        // Resume the waiters in a separate event, not inside the last arrival's turn.
         _world.After(TimeSpan.Zero, Look);
         return passed.Task;
     }

@@ -4,7 +4,7 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>A node's blobs as files of its <see cref="SimDisk"/>: written beside, synced, then named.</summary>
+/// <summary>A blob store on a <see cref="SimDisk"/>. A blob becomes visible after it is written and synced.</summary>
 public sealed class SimBlobStore : IBlobStore
 {
     const long DiskBytes = 1L << 40;
@@ -33,7 +33,7 @@ public sealed class SimBlobStore : IBlobStore
         if (WriteDelay > TimeSpan.Zero)
             await _disk.DelayAsync(WriteDelay);
         if (!SHA256.HashData(data.Span).AsSpan().SequenceEqual(hash.ToArray()))
-            throw new BlobStoreException(BlobFault.Integrity, $"the bytes do not have the hash {hash}");
+            throw new BlobStoreException(BlobFault.Integrity, $"the data of blob {hash} does not match its hash");
         var file = $"blobs/{hash}";
         try
         {
@@ -72,7 +72,7 @@ public sealed class SimBlobStore : IBlobStore
         if (!_named.TryGetValue(hash, out var file) || _disk.LengthOf(file) is not { } length)
             return false;
         if (length != destination.Length)
-            throw new BlobStoreException(BlobFault.Integrity, $"blob {hash} has another length");
+            throw new BlobStoreException(BlobFault.Integrity, $"blob {hash} has an unexpected length");
         await ReadAsync(file, 0, destination);
         Verify(hash, destination.Span);
         return true;
@@ -172,6 +172,6 @@ public sealed class SimBlobStore : IBlobStore
     static void Verify(Bytes32 hash, ReadOnlySpan<byte> bytes)
     {
         if (!SHA256.HashData(bytes).AsSpan().SequenceEqual(hash.ToArray()))
-            throw new BlobStoreException(BlobFault.Integrity, $"blob {hash} does not have its hash any more");
+            throw new BlobStoreException(BlobFault.Integrity, $"blob {hash} no longer matches its hash");
     }
 }

@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>One end of a connection: streams by number, and the pipe to the other end.</summary>
+/// <summary>One end of a simulated connection, which multiplexes numbered streams.</summary>
 sealed class SimConnection : IPeerConnection
 {
     const int StreamsMax = 1_024;
@@ -67,7 +67,7 @@ sealed class SimConnection : IPeerConnection
         return true;
     }
 
-    /// <summary>Tells the other end and ends.</summary>
+    /// <summary>Closes the connection and notifies the peer.</summary>
     public void Close(string reason)
     {
         if (_ended is not null)
@@ -96,7 +96,7 @@ sealed class SimConnection : IPeerConnection
 
     public void Forget(SimStream stream) => _streams.Remove(stream.Number);
 
-    /// <summary>This end is over; the other one is not told.</summary>
+    /// <summary>Closes this end without notifying the peer.</summary>
     public void End(string reason)
     {
         if (_ended is not null)
@@ -138,7 +138,7 @@ sealed class SimConnection : IPeerConnection
     }
 }
 
-/// <summary>What a <see cref="Segment"/> says.</summary>
+/// <summary>The type of a <see cref="Segment"/>.</summary>
 enum SegmentKind : byte
 {
     Open,

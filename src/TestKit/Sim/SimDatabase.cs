@@ -3,9 +3,8 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>A database server that several nodes share, as PostgreSQL is: their journal, their snapshots and the leases
-/// of their shards, a short way off. It is never down, and what a node sent before it froze or died still arrives.
-/// </summary>
+/// <summary>A simulated PostgreSQL server with a shared journal, snapshots and shard leases. It has low latency and
+/// never fails, and requests sent before a node froze or died still arrive.</summary>
 public sealed class SimDatabase
 {
     const int ServerIndex = -2;
@@ -25,10 +24,10 @@ public sealed class SimDatabase
         _random = world.Stream("database");
     }
 
-    /// <summary>What it holds, for those who check.</summary>
+    /// <summary>The stored events, for assertions.</summary>
     public SimJournal Journal => _server.Journal;
 
-    /// <summary>Writes it refused, most of them of holders that were replaced.</summary>
+    /// <summary>The number of fenced writes, mostly from superseded lease holders.</summary>
     public int WritesFenced { get; private set; }
 
     internal World World { get; }
@@ -37,11 +36,10 @@ public sealed class SimDatabase
 
     internal IJournal JournalFor() => new Session(this);
 
-    /// <summary>One way over the network.</summary>
+    /// <summary>Waits for one network hop.</summary>
     internal Task Way() => _server.Disk.DelayAsync(_random.Exp(WayMin, WayMean));
 
-    /// <summary>The next epoch, if the shard is free: never taken, given back, run out, or its holder is
-    /// gone.</summary>
+    /// <summary>Takes the lease and returns its epoch if it is new, released, expired or its holder is dead.</summary>
     internal long? TryTake(ShardId shard, SimProcess holder, TimeSpan length)
     {
         _leases.TryGetValue(shard.Number, out var row);
@@ -53,7 +51,7 @@ public sealed class SimDatabase
         return epoch;
     }
 
-    /// <summary>False when another has it.</summary>
+    /// <summary>Renews a lease; false if it was superseded.</summary>
     internal bool TryProlong(Lease lease, TimeSpan length)
     {
         if (_leases[lease.Shard.Number] is not { } row || row.Epoch != lease.Epoch)
@@ -71,12 +69,12 @@ public sealed class SimDatabase
         _waiting.Clear();
     }
 
-    /// <summary>Called once, when the next lease is given back.</summary>
+    /// <summary>Registers a callback for the next lease release.</summary>
     internal void OnGivenBack(Action hear) => _waiting.Add(hear);
 
     sealed record Row(long Epoch, SimProcess Holder, TimeSpan Until);
 
-    /// <summary>A node's way to the journal.</summary>
+    /// <summary>A node's connection to the journal.</summary>
     sealed class Session(SimDatabase database) : IJournal
     {
         public async ValueTask<WriteResult[]> Write(IReadOnlyList<StoredWrite> batch)

@@ -1,7 +1,7 @@
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>A disk of files made of 4,096-byte pages. A write is seen by all reads at once and survives a power loss
-/// only after a sync of its file; what is not synced may be there in part afterwards.</summary>
+/// <summary>A simulated disk with 4,096-byte pages. Writes are visible at once but durable only after a sync; a power
+/// loss may keep part of the unsynced data.</summary>
 public sealed class SimDisk
 {
     /// <summary>The unit of a misdirected write.</summary>
@@ -34,7 +34,7 @@ public sealed class SimDisk
     internal SimRandom Random => _random ??= _world.Stream($"disk:{_node.Index}");
 
     /// <summary>Writes at an offset; the file grows as needed.</summary>
-    /// <exception cref="IOException">The disk refuses.</exception>
+    /// <exception cref="IOException">A disk fault is active.</exception>
     public async Task WriteAsync(string file, long offset, ReadOnlyMemory<byte> bytes)
     {
         Record(WriteName, Trace.HashOf(bytes.Span));
@@ -52,7 +52,7 @@ public sealed class SimDisk
     }
 
     /// <summary>Makes all writes of the file durable.</summary>
-    /// <exception cref="IOException">The disk refuses.</exception>
+    /// <exception cref="IOException">A disk fault is active.</exception>
     public async Task SyncAsync(string file)
     {
         await DelayAsync(SyncLatency());
@@ -61,8 +61,8 @@ public sealed class SimDisk
             known.Sync();
     }
 
-    /// <summary>Reads from an offset on; how many bytes there were, -1 without such a file.</summary>
-    /// <exception cref="IOException">The disk refuses.</exception>
+    /// <summary>Reads from an offset. Returns the byte count, or -1 if the file is missing.</summary>
+    /// <exception cref="IOException">A disk fault is active.</exception>
     public async Task<int> ReadAsync(string file, long offset, Memory<byte> into)
     {
         await DelayAsync(Latency());
@@ -76,10 +76,10 @@ public sealed class SimDisk
     /// <summary>Removes a file, durably.</summary>
     public void Delete(string file) => _files.Remove(file);
 
-    /// <summary>Turns one bit of a file over.</summary>
+    /// <summary>Flips one bit of a file.</summary>
     public void Rot(string file, long offset) => _files[file].Flip(offset);
 
-    /// <summary>The next write lands one page behind where it should.</summary>
+    /// <summary>Makes the next write land one page after its target.</summary>
     public void MisdirectNextWrite() => _misdirectNext = true;
 
     /// <summary>Misbehaves until the returned action is called.</summary>
@@ -98,7 +98,7 @@ public sealed class SimDisk
     /// <summary>Called when the disk is wiped.</summary>
     internal Action? OnWipe { get; set; }
 
-    /// <summary>Ends after a while; never, when the node crashes before.</summary>
+    /// <summary>Completes after a delay; never, if the node crashes first.</summary>
     internal Task DelayAsync(TimeSpan span)
     {
         var done = new TaskCompletionSource();
@@ -111,7 +111,7 @@ public sealed class SimDisk
         return done.Task;
     }
 
-    /// <summary>Notes in the trace what is on its way to the disk, whatever becomes of it there.</summary>
+    /// <summary>Traces a write when it is issued, regardless of its outcome.</summary>
     internal void Record(TraceName name, ulong hash) => _world.Record(_node.Index, TraceKind.Disk, name, hash);
 
     /// <summary>A copy of a file's content, without latency or faults.</summary>

@@ -2,19 +2,19 @@ using System.Text;
 
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>Why a run ended badly; the numbers are the exit codes of <c>quil sim</c>.</summary>
+/// <summary>Why a run failed; the values are the exit codes of <c>quil sim</c>.</summary>
 public enum SimFailureKind
 {
-    /// <summary>Something that must always hold did not.</summary>
+    /// <summary>A safety invariant was violated.</summary>
     AlwaysBroken = 20,
 
-    /// <summary>Something that must hold in the end did not.</summary>
+    /// <summary>A liveness condition was not met in time.</summary>
     EventuallyMissed = 21,
 
     /// <summary>Something waits and no event is left.</summary>
     Deadlock = 22,
 
-    /// <summary>The same seed gave another run.</summary>
+    /// <summary>The same seed produced different traces.</summary>
     NotDeterministic = 23,
 
     /// <summary>Something that must happen in a campaign never did.</summary>
@@ -23,11 +23,11 @@ public enum SimFailureKind
     /// <summary>An exception outside of a supervised actor.</summary>
     ProductException = 25,
 
-    /// <summary>Too many events, or too much of something else.</summary>
+    /// <summary>The run exceeded its event limit or another bound.</summary>
     LimitReached = 26,
 }
 
-/// <summary>A run that ended badly, with all that is needed to see it again.</summary>
+/// <summary>A failed simulation run, with what is needed to reproduce it.</summary>
 public sealed class SimFailureException : Exception
 {
     internal SimFailureException(
@@ -52,7 +52,7 @@ public sealed class SimFailureException : Exception
     /// <summary>The seed of the run.</summary>
     public ulong Seed { get; }
 
-    /// <summary>The number of the event after which it showed.</summary>
+    /// <summary>The number of the event at which it was detected.</summary>
     public long Event { get; }
 
     /// <summary>When, in virtual time.</summary>
@@ -61,7 +61,7 @@ public sealed class SimFailureException : Exception
     /// <summary>The faults up to then.</summary>
     public IReadOnlyList<FaultAction> Actions { get; }
 
-    /// <summary>All of it, for people.</summary>
+    /// <summary>The full human-readable report.</summary>
     public string Report { get; }
 
     string Describe(World world)

@@ -2,8 +2,8 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>A node's journal: transactions in their order. A write is answered after a sync of the disk, in groups.
-/// </summary>
+/// <summary>A simulated journal with ordered transactions and group commit. A write is acknowledged after a
+/// sync.</summary>
 public sealed class SimJournal : IJournal
 {
     const int EventBytesMax = 8 * 1024 * 1024;
@@ -27,7 +27,7 @@ public sealed class SimJournal : IJournal
 
     SimDisk Disk => _node.Disk;
 
-    /// <summary>Gives a shard to an epoch, as its placement would.</summary>
+    /// <summary>Sets a shard's lease epoch, as its placement would.</summary>
     public void SetLease(int shard, long epoch)
     {
         if (_leases.TryGetValue(shard, out var held) && epoch < held)
@@ -42,7 +42,7 @@ public sealed class SimJournal : IJournal
         if (Disk.Has(DiskFaultKind.WriteError) || Disk.Has(DiskFaultKind.Full))
         {
             await Disk.DelayAsync(Disk.Latency());
-            throw new IOException($"{_node.Name}: the journal's disk refuses to write");
+            throw new IOException($"{_node.Name}: cannot write to the journal's disk");
         }
         var life = _life;
         var results = new WriteResult[batch.Count];
@@ -87,10 +87,10 @@ public sealed class SimJournal : IJournal
     /// <summary>The highest number of an id without touching the disk.</summary>
     public long HighestNow(string id) => _streams.TryGetValue(id, out var stream) ? stream.Highest : 0;
 
-    /// <summary>The highest number of an id that was answered as synced.</summary>
+    /// <summary>The highest acknowledged sequence number of an id.</summary>
     public long AcknowledgedNow(string id) => _streams.TryGetValue(id, out var stream) ? stream.Acknowledged : 0;
 
-    /// <summary>All rows of an id without touching the disk, for those who check.</summary>
+    /// <summary>All rows of an id, without simulated I/O; for assertions.</summary>
     public IReadOnlyList<JournalRow> RowsNow(string id)
         => _streams.TryGetValue(id, out var stream) ? [.. stream.Rows.Values] : [];
 
@@ -137,7 +137,7 @@ public sealed class SimJournal : IJournal
     void ThrowIfUnreadable()
     {
         if (Disk.Has(DiskFaultKind.ReadError))
-            throw new IOException($"{_node.Name}: the journal's disk refuses to read");
+            throw new IOException($"{_node.Name}: cannot read from the journal's disk");
     }
 
     WriteResult Store(StoredWrite write)
@@ -156,11 +156,11 @@ public sealed class SimJournal : IJournal
         foreach (var row in write.AtomicRows)
         {
             if (row.SequenceNumber <= stream.Highest)
-                return WriteResult.Fenced($"number {row.SequenceNumber} of {write.Id} is taken");
+                return WriteResult.Fenced($"sequence number {row.SequenceNumber} of {write.Id} is taken");
         }
         if (write.AtomicRows[0].SequenceNumber > stream.Highest + 1 + stream.Rejected && _world.Options.BuiltIn)
             _world.Break("numbers-without-gaps",
-                $"{_node.Name}: {write.Id} goes on at {write.AtomicRows[0].SequenceNumber} behind {stream.Highest}");
+                $"{_node.Name}: {write.Id} continues at {write.AtomicRows[0].SequenceNumber} after {stream.Highest}");
         stream.Rejected = 0;
         _unsynced.Add(new Transaction(++_written, stream, stream.Highest, write));
         foreach (var row in write.AtomicRows)
@@ -179,7 +179,7 @@ public sealed class SimJournal : IJournal
         return done.Task;
     }
 
-    /// <summary>One sync at a time; writes meanwhile are a group of their own.</summary>
+    /// <summary>Runs one sync at a time; writes that arrive meanwhile form the next group.</summary>
     void BeginSync()
     {
         if (_isSyncing)
@@ -269,7 +269,7 @@ public sealed class SimJournal : IJournal
             return low;
         }
 
-        /// <summary>Numbers behind the highest that were refused: the next write leaves them out.</summary>
+        /// <summary>How many numbers after the highest were rejected; the next write may skip them.</summary>
         public int Rejected { get; set; }
     }
 

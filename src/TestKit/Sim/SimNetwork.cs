@@ -3,8 +3,8 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>The network of a world: a directed link between any two nodes, with datagrams and, by
-/// <see cref="SimTransport"/>, connections of ordered streams.</summary>
+/// <summary>The simulated network: a directed link between every two nodes, carrying datagrams and the connections of
+/// <see cref="SimTransport"/>.</summary>
 public sealed class SimNetwork
 {
     /// <summary>The longest delay of a replayed datagram.</summary>
@@ -21,7 +21,7 @@ public sealed class SimNetwork
 
     internal SimNetwork(World world) => _world = world;
 
-    /// <summary>What links do that have no settings of their own.</summary>
+    /// <summary>The default link settings.</summary>
     public Link Default { get; set; } = Link.Lan;
 
     /// <summary>Datagrams sent, delivered and lost for whatever reason.</summary>
@@ -38,21 +38,20 @@ public sealed class SimNetwork
     public void Filter(SimNode from, SimNode to, Func<ReadOnlyMemory<byte>, bool> predicate)
         => LinkOf(from.Index, to.Index).Filter = predicate;
 
-    /// <summary>Cuts two groups off from each other until the returned action is called or the network is healed.
-    /// </summary>
+    /// <summary>Partitions two groups until the returned action is called or the network is healed.</summary>
     public Action Partition(IEnumerable<SimNode> a, IEnumerable<SimNode> b, bool oneWay = false)
         => Cut([.. a.Select(n => n.Index)], [.. b.Select(n => n.Index)], oneWay);
 
-    /// <summary>Cuts a node off from all others.</summary>
+    /// <summary>Partitions a node from all others.</summary>
     public Action Isolate(SimNode node) => Cut([node.Index], [], false);
 
-    /// <summary>Whether a packet gets through now.</summary>
+    /// <summary>Whether a partition currently blocks this link.</summary>
     public bool IsBlocked(SimNode from, SimNode to) => IsBlocked(from.Index, to.Index);
 
-    /// <summary>Ends all cuts, throttles and clogs.</summary>
+    /// <summary>Ends all partitions, throttles, clogs and injected loss.</summary>
     public void Heal() => Heal(_world.Nodes);
 
-    /// <summary>Ends cuts, throttles and clogs between these nodes.</summary>
+    /// <summary>Ends the network faults between these nodes.</summary>
     public void Heal(IReadOnlyCollection<SimNode> nodes)
     {
         var among = nodes.Select(node => node.Index).ToHashSet();
@@ -61,11 +60,11 @@ public sealed class SimNetwork
             (link.Throttle, link.ClogUntil, link.Loss) = (0, 0, 0);
     }
 
-    /// <summary>Notes all datagrams that arrive on a link from now on.</summary>
+    /// <summary>Records all datagrams that arrive on a link from now on.</summary>
     public PacketLog Record(SimNode from, SimNode to) => LinkOf(from.Index, to.Index).Log = new PacketLog();
 
-    /// <summary>Delivers noted datagrams, of this or another world, at the times at which they arrived there. Neither
-    /// loss nor a cut holds them up.</summary>
+    /// <summary>Delivers datagrams recorded in any world at their original times, ignoring loss and
+    /// partitions.</summary>
     public void Replay(PacketLog log, SimNode from, SimNode to)
     {
         foreach (var packet in log.Packets)
@@ -118,9 +117,8 @@ public sealed class SimNetwork
 
     /// <param name="a">The first group.</param>
     /// <param name="b">The second one; empty: all others.</param>
-    /// <param name="oneWay">Only what goes from the first to the second is cut.</param>
-    /// <param name="every">Cut for half of that, then whole for the other half, again and again; 0: all the time.
-    /// </param>
+    /// <param name="oneWay">Blocks only traffic from the first group to the second.</param>
+    /// <param name="every">The flapping period (half down, half up); 0 for always down.</param>
     internal Action Cut(IReadOnlyList<int> a, IReadOnlyList<int> b, bool oneWay, TimeSpan every = default)
     {
         var cut = new CutLine(a, b, oneWay, _world, every.Ticks / 2);
@@ -140,7 +138,7 @@ public sealed class SimNetwork
         };
     }
 
-    /// <summary>Each packet of a connection counts by itself there: what is long takes longer.</summary>
+    /// <summary>Injects per-packet loss, so longer messages on a connection are delayed more.</summary>
     internal Action Lose(IReadOnlyList<int> nodes, double chance)
     {
         var links = LinksOf(nodes).ToArray();
@@ -171,7 +169,7 @@ public sealed class SimNetwork
         transport.Process.OnGone(() => _transports.Remove(transport));
     }
 
-    /// <summary>Who listens at an address; null when nobody does.</summary>
+    /// <summary>The node's listening transport, or null.</summary>
     internal SimTransport? Find(int index)
         => _world.Nodes[index].Process is { } process
             ? _transports.Find(t => ReferenceEquals(t.Process, process) && t.IsListening)
@@ -242,7 +240,7 @@ public sealed class SimNetwork
         }
     }
 
-    /// <summary>Two groups that do not hear each other.</summary>
+    /// <summary>An active partition between two groups.</summary>
     sealed class CutLine
     {
         readonly byte[] _sides;
@@ -281,7 +279,7 @@ public sealed class SimNetwork
     }
 }
 
-/// <summary>What became of datagrams.</summary>
+/// <summary>Datagram counters.</summary>
 public sealed class NetCounts
 {
     /// <summary>Handed to the network.</summary>

@@ -7,7 +7,7 @@ using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>What a node is doing.</summary>
+/// <summary>The lifecycle state of a simulated node.</summary>
 public enum SimNodeState
 {
     /// <summary>Its process runs.</summary>
@@ -29,7 +29,8 @@ public enum SimNodeState
 /// <summary>A copy of a node's disk. It can be restored any number of times.</summary>
 sealed record DiskBackup(TimeSpan TakenAt, Action Restore);
 
-/// <summary>One node: a disk, a clock and an address that stay, and a process that comes and goes.</summary>
+/// <summary>A simulated node: a disk, clock and address that persist, and a process that can crash and
+/// restart.</summary>
 public sealed class SimNode
 {
     const int KeyBytes = 32;
@@ -75,7 +76,7 @@ public sealed class SimNode
     /// <summary>32 secret bytes of its own.</summary>
     public ReadOnlyMemory<byte> Key { get; }
 
-    /// <summary>What its build left for those who look at it from outside; gone with the process.</summary>
+    /// <summary>A handle that the build callback exposes to tests; cleared when the process ends.</summary>
     public object? View { get; set; }
 
     /// <summary>Its raw disk.</summary>
@@ -90,7 +91,7 @@ public sealed class SimNode
     /// <summary>Its blobs.</summary>
     public SimBlobStore Blobs { get; }
 
-    /// <summary>It has gone for good.</summary>
+    /// <summary>Whether it was removed permanently.</summary>
     public bool IsRemoved { get; private set; }
 
     /// <summary>How often its disk was wiped or restored from a backup.</summary>
@@ -115,7 +116,7 @@ public sealed class SimNode
     /// <inheritdoc />
     public override string ToString() => Name;
 
-    /// <summary>The key of a node, there or still to come.</summary>
+    /// <summary>The key of a node, which need not exist yet.</summary>
     internal static byte[] KeyOf(World world, int index)
         => new SimRandom(world.Seed, $"node:{index}/key").Bytes(KeyBytes);
 
@@ -142,11 +143,12 @@ public sealed class SimNode
         VirtualSystems.Within(process, () => Build(new SimNodeContext(_world, this, process)));
     }
 
-    /// <summary>Whether an event was acknowledged as durable; of a shared database that is not known.</summary>
+    /// <summary>Whether an event was acknowledged as durable. Not tracked, so always true, with a shared
+    /// database.</summary>
     internal bool HasStored(string id, long number)
         => _database is not null || Journal.AcknowledgedNow(id) >= number;
 
-    /// <summary>Who may run which shard, for one life of the node.</summary>
+    /// <summary>Creates the shard placement for one process.</summary>
     internal IShardPlacement LeasesFor(SimProcess process)
         => process.Leases = new WatchedLeases(_database is null ? _leases : new SimPlacement(_database, process));
 
@@ -231,7 +233,7 @@ public sealed class SimNode
             End(SimNodeState.Down);
     }
 
-    /// <summary>They are in the file of the journal: a new one begins with epoch 1.</summary>
+    /// <summary>Leases live in the journal file, so a new journal restarts at epoch 1.</summary>
     MemoryPlacement NewLeases() => new(Journal.SetLease, Name);
 
     void End(SimNodeState state)

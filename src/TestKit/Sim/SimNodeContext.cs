@@ -4,7 +4,7 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>What a node is built from, made anew for each of its lives.</summary>
+/// <summary>The environment passed to a node's build callback at every start.</summary>
 public sealed class SimNodeContext
 {
     readonly SimProcess _process;
@@ -20,19 +20,19 @@ public sealed class SimNodeContext
     /// <summary>The node.</summary>
     public SimNode Node { get; }
 
-    /// <summary>The actor system of this life; its journal and snapshots are those of the node.</summary>
+    /// <summary>This process's actor system, which uses the node's journal and snapshots.</summary>
     public ActorSystem System => _process.System!;
 
-    /// <summary>Who may run which shard: this node alone, or those that share its database.</summary>
+    /// <summary>The shard leases: local, or shared through the node's database.</summary>
     public IShardPlacement Leases => _leases ??= Node.LeasesFor(_process);
 
     /// <summary>Bytes for keys, from the node's own stream.</summary>
     public Func<int, byte[]> RandomBytes => count => World.Stream($"node:{Node.Index}/entropy").Bytes(count);
 
-    /// <summary>The node's way to others by connections and streams; one per life.</summary>
+    /// <summary>This process's transport, created on first use.</summary>
     public ITransport Transport(Protocols.Peers.PeerId self) => _transport ??= new SimTransport(_process, self);
 
-    /// <summary>Takes the datagrams that reach this life. Runs outside of any actor: tell one.</summary>
+    /// <summary>Sets this process's datagram handler. It runs outside any actor, so it should forward to one.</summary>
     public void OnDatagram(Action<SimNode, ReadOnlyMemory<byte>> handler) => _process.OnDatagram = handler;
 
     /// <summary>Sends a datagram to another node.</summary>

@@ -1,11 +1,10 @@
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>One direction of a connection: segments arrive in order or not at all. A lost one comes later, a cut link
-/// or a frozen peer holds all of them, and what cannot get through for long ends the connection at its sender.
-/// </summary>
+/// <summary>One direction of a TCP-like connection: segments arrive in order or not at all. Lost ones are
+/// retransmitted, a partition or frozen peer holds them all, and a long stall closes the sender's end.</summary>
 sealed class SimPipe(SimNetwork net, SimConnection from, SimConnection to)
 {
-    /// <summary>Of TCP's payload on an Ethernet.</summary>
+    /// <summary>TCP's maximum segment size on Ethernet.</summary>
     const int PacketBytes = 1_460;
 
     static readonly TraceName SegmentName = new(nameof(Segment));
@@ -18,7 +17,7 @@ sealed class SimPipe(SimNetwork net, SimConnection from, SimConnection to)
     readonly Queue<Segment> _repeated = new();
     int _bytesThrough;
 
-    /// <summary>What the last packet that got through had left.</summary>
+    /// <summary>The unused space in the last packet that got through.</summary>
     (long At, int Bytes) _room;
     long _repeatAfter = RetryMinTicks;
     long _lastArrival;
@@ -53,8 +52,8 @@ sealed class SimPipe(SimNetwork net, SimConnection from, SimConnection to)
         net.World.Push(_lastArrival, segment);
     }
 
-    /// <summary>A link that loses much: each packet is repeated until it got through, and all behind it waits. As in
-    /// TCP, what is written at one moment or has waited shares packets. With the fault the waiting ends.</summary>
+    /// <summary>Models heavy loss: retransmits each packet with head-of-line blocking until the fault ends. As in TCP,
+    /// simultaneous or queued writes share packets.</summary>
     void Repeat()
     {
         var now = net.World.Ticks;
@@ -91,7 +90,7 @@ sealed class SimPipe(SimNetwork net, SimConnection from, SimConnection to)
         }
     }
 
-    /// <summary>A link that loses all is as good as cut.</summary>
+    /// <summary>Total loss counts as a partition.</summary>
     bool CanPass() => _link.Settings.Loss < 1 && _link.Loss < 1 && !net.IsBlocked(_link.From, _link.To)
         && net.World.Nodes[_link.To].Process is not null;
 
@@ -128,7 +127,7 @@ sealed class SimPipe(SimNetwork net, SimConnection from, SimConnection to)
         var process = to.Process;
         if (process.IsDead || to.IsOver)
         {
-            // Another process of that node, or the same one, knows no such connection: it answers with a reset.
+            // The receiving process, restarted or not, does not know this connection and answers with a reset.
             if (segment.Kind != SegmentKind.Close)
                 Answer();
             return;
@@ -153,7 +152,7 @@ sealed class SimPipe(SimNetwork net, SimConnection from, SimConnection to)
     }
 }
 
-/// <summary>What goes over a pipe, and its arrival.</summary>
+/// <summary>A unit of transfer on a <see cref="SimPipe"/>, which is also its own arrival event.</summary>
 sealed class Segment(SegmentKind kind, int stream) : SimEvent
 {
     const int HeaderBytes = 12;
@@ -166,7 +165,7 @@ sealed class Segment(SegmentKind kind, int stream) : SimEvent
 
     public IReadOnlyList<string>? Protocols { get; init; }
 
-    /// <summary>Why, or which protocol.</summary>
+    /// <summary>The reason for a close or reset, or the negotiated protocol.</summary>
     public string? Reason { get; init; }
 
     public int Credit { get; init; }

@@ -3,8 +3,8 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>Leases in a <see cref="SimDatabase"/> by the rules of those in PostgreSQL. A holder whose process died is
-/// replaced at once, a frozen one when its lease ran out: it wakes up, and does not know.</summary>
+/// <summary>Leases in a <see cref="SimDatabase"/>, with the same rules as in PostgreSQL. A dead holder is replaced at
+/// once; a frozen one is replaced after expiry and wakes up unaware.</summary>
 sealed class SimPlacement : IShardPlacement
 {
     readonly SimDatabase _database;
@@ -85,7 +85,7 @@ sealed class SimPlacement : IShardPlacement
 
     SimAlarm After(TimeSpan span, Action ring) => _process.Arm((Clock + span).Ticks, ring);
 
-    /// <summary>An answer on its way: a frozen process hears it when it wakes, a dead one never.</summary>
+    /// <summary>Waits for a reply. A frozen process gets it on waking; a dead one never does.</summary>
     async Task Back()
     {
         await _database.Way();

@@ -6,8 +6,8 @@ using QuilActors.TestKit.VirtualTime;
 
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>One life of a node: it leads the node's actor system until the node stops or crashes. Nothing of a dead one
-/// happens any more: its turns, timers and pending I/O are thrown away.</summary>
+/// <summary>One incarnation of a node, which drives its actor system until it stops or crashes. A dead process's turns,
+/// timers and pending I/O are discarded.</summary>
 sealed class SimProcess : IVirtualHost, IMessageObserver
 {
     readonly World _world;
@@ -27,10 +27,10 @@ sealed class SimProcess : IVirtualHost, IMessageObserver
 
     public SimNode Node { get; }
 
-    /// <summary>0 for the first life of the node.</summary>
+    /// <summary>0 for the node's first process.</summary>
     public int Number { get; }
 
-    /// <summary>What peers know this life by.</summary>
+    /// <summary>The process id that peers see.</summary>
     public Bytes32 Mark => JoinedHash.Of(BitConverter.GetBytes(Node.Index), BitConverter.GetBytes(Number));
 
     public bool IsDead { get; private set; }
@@ -39,7 +39,7 @@ sealed class SimProcess : IVirtualHost, IMessageObserver
 
     public ActorSystem? System { get; set; }
 
-    /// <summary>Null while nobody asked for any.</summary>
+    /// <summary>Null until first used.</summary>
     public WatchedLeases? Leases { get; set; }
 
     /// <summary>Called when all actors have ended by themselves.</summary>
@@ -56,7 +56,7 @@ sealed class SimProcess : IVirtualHost, IMessageObserver
 
     public long MonoTicks => Node.ClockState.Mono(_world.Ticks);
 
-    /// <summary>The order in which this process will get to work again; 0 while it is free.</summary>
+    /// <summary>The tick until which the simulated CPU is busy.</summary>
     public long BusyUntil => _busyUntil;
 
     public void Enqueue(IThreadPoolWorkItem turn)
@@ -67,7 +67,7 @@ sealed class SimProcess : IVirtualHost, IMessageObserver
 
     void IVirtualHost.Arm(long dueMono, VirtualTimer timer) => Push(dueMono, new SimTimer(this, timer));
 
-    /// <summary>Has an action happen at a time of the node's monotonic clock, unless it is cancelled before.</summary>
+    /// <summary>Schedules a cancellable action on the node's monotonic clock.</summary>
     public SimAlarm Arm(long dueMono, Action ring)
     {
         var alarm = new SimAlarm(this, ring);
@@ -89,7 +89,7 @@ sealed class SimProcess : IVirtualHost, IMessageObserver
     public void OnAsk(IActorRef receiver, object question, Task answer)
         => _asks.Enqueue((_world.Ticks, receiver, question, answer));
 
-    /// <summary>An ask that was open for longer than that; null for none.</summary>
+    /// <summary>Describes an ask that has been pending for too long; null if there is none.</summary>
     public string? OldAsk(TimeSpan max)
     {
         while (_asks.TryPeek(out var oldest) && (oldest.Answer.IsCompleted || _world.Ticks - oldest.At > max.Ticks))
@@ -114,10 +114,10 @@ sealed class SimProcess : IVirtualHost, IMessageObserver
             look(Node, queue);
     }
 
-    /// <summary>The processor is taken that long by the running turn.</summary>
+    /// <summary>Charges CPU time for the current turn.</summary>
     public void Burn(long ticks) => _busyUntil = Math.Max(_busyUntil, _world.Ticks) + ticks;
 
-    /// <summary>Something happens as soon as the process is not frozen: at once, or in order on resume.</summary>
+    /// <summary>Runs an action now or, if the process is frozen, in order when it resumes.</summary>
     public void WhenAwake(Action action)
     {
         if (IsPaused)
@@ -170,7 +170,7 @@ sealed class SimTimer(SimProcess process, VirtualTimer timer) : SimEvent(process
     public override void Happen() => timer.Fire();
 }
 
-/// <summary>An action of a process at a time.</summary>
+/// <summary>A cancellable scheduled action of a process.</summary>
 sealed class SimAlarm(SimProcess process, Action ring) : SimEvent(process)
 {
     bool _isCancelled;
@@ -182,7 +182,7 @@ sealed class SimAlarm(SimProcess process, Action ring) : SimEvent(process)
     public override void Happen() => ring();
 }
 
-/// <summary>Something the world itself does.</summary>
+/// <summary>An event that runs a callback.</summary>
 sealed class WorldAction(Action action, SimProcess? process = null) : SimEvent(process)
 {
     public override void Happen() => action();

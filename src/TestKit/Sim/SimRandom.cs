@@ -5,8 +5,8 @@ using QuilActors.Actors.Systems;
 
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>One stream of chance in a world: xoshiro256** whose state is SHA-256("quil-sim/1" || root || label).
-/// Streams of different labels do not disturb each other: a new draw in one place shifts no other.</summary>
+/// <summary>A deterministic random stream: xoshiro256** seeded with SHA-256("quil-sim/1" || root || label). Streams are
+/// independent, so an extra draw from one does not shift another.</summary>
 public sealed class SimRandom : IRandomSource
 {
     readonly ulong _root;
@@ -72,8 +72,8 @@ public sealed class SimRandom : IRandomSource
         return probability >= 1 || (probability > 0 && draw < (ulong)(probability * 18_446_744_073_709_551_616.0));
     }
 
-    /// <summary>An exponential number of mean 1 as 32.32 fixed point, by comparisons only (von Neumann): no last bit
-    /// depends on the platform.</summary>
+    /// <summary>An exponential variate with mean 1, in 32.32 fixed point. Von Neumann's method uses only comparisons,
+    /// so the result is identical on every platform.</summary>
     public ulong Exp()
     {
         for (ulong k = 0; ; k++)
@@ -99,7 +99,7 @@ public sealed class SimRandom : IRandomSource
     public TimeSpan Uniform(TimeSpan from, TimeSpan to)
         => new(from.Ticks + (long)Below((ulong)(to.Ticks - from.Ticks) + 1));
 
-    /// <summary>So many bytes.</summary>
+    /// <summary>Random bytes.</summary>
     public byte[] Bytes(int count)
     {
         var bytes = new byte[count];

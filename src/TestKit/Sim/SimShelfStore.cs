@@ -134,7 +134,7 @@ sealed class SimShelfStore(World world, SimDisk disk) : IShelfStore
         void RequireWritable()
         {
             if (_isClosed || disk.Has(DiskFaultKind.WriteError) || disk.Has(DiskFaultKind.Full))
-                throw new IOException(_isClosed ? "the shard has stopped" : "the disk refuses to write");
+                throw new IOException(_isClosed ? "the shard has stopped" : "cannot write to the disk");
         }
     }
 

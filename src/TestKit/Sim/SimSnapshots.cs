@@ -3,8 +3,8 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>A node's snapshots, in the file of its journal: one that is saved is durable when it is answered, and so
-/// are all events before it.</summary>
+/// <summary>A simulated snapshot store that shares the journal's file: when a save completes, the snapshot and all
+/// earlier events are durable.</summary>
 public sealed class SimSnapshots : ISnapshots
 {
     static readonly TraceName SaveName = new("snapshot-save");
@@ -32,7 +32,7 @@ public sealed class SimSnapshots : ISnapshots
         _disk.Record(SaveName, Trace.HashOf(row.Snapshot));
         await _journal.SyncAsync();
         if (_disk.Has(DiskFaultKind.WriteError) || _disk.Has(DiskFaultKind.Full))
-            throw new IOException("the disk refuses to write");
+            throw new IOException("cannot write to the disk");
         await _stored.Save(row);
     }
 
@@ -41,7 +41,7 @@ public sealed class SimSnapshots : ISnapshots
     {
         await _disk.DelayAsync(_disk.Latency());
         if (_disk.Has(DiskFaultKind.ReadError))
-            throw new IOException("the disk refuses to read");
+            throw new IOException("cannot read from the disk");
         return await _stored.Load(id, criteria);
     }
 

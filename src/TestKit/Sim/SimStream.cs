@@ -3,7 +3,7 @@ using QuilActors.Protocols.Transport;
 
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>One end of a stream with credit: what the peer has not consumed bounds what is written.</summary>
+/// <summary>One end of a simulated stream with credit-based flow control.</summary>
 sealed class SimStream(SimConnection connection, int number) : IPeerStream
 {
     const int WindowBytes = TransportLimits.YamuxWindowBytes;
@@ -106,7 +106,7 @@ sealed class SimStream(SimConnection connection, int number) : IPeerStream
         }
     }
 
-    /// <summary>Gone; the sink is told once.</summary>
+    /// <summary>Closes the stream and notifies the sink once.</summary>
     public void End(string? fault)
     {
         if (_isOver)

@@ -3,9 +3,8 @@ using QuilActors.Protocols.Peers;
 
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>The transport port of one process in a world: connections of ordered streams over simulated links. A cut
-/// link is silence; a connection that gets nothing through for 30 s ends; a process that is gone is silent until
-/// another one answers in its place with a reset.</summary>
+/// <summary>A process's simulated transport: connections of ordered streams. A partition blocks traffic silently, and a
+/// connection stalled for 30 s closes. A dead process is silent until its successor answers with a reset.</summary>
 public sealed class SimTransport : ITransport
 {
     static readonly TimeSpan DialDeadline = TimeSpan.FromSeconds(10);
@@ -69,7 +68,7 @@ public sealed class SimTransport : ITransport
 
     internal void Forget(SimConnection connection) => _connections.Remove(connection);
 
-    /// <summary>One try to reach a node: there, and back with the answer.</summary>
+    /// <summary>One connection attempt, which takes a round trip.</summary>
     void Knock(int index, PeerId? expected, long attempt, long deadline)
     {
         var (own, world) = (Process.Node.Index, Process.World);

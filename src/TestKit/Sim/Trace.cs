@@ -39,13 +39,13 @@ public enum TraceKind
 public readonly record struct TraceRecord(
     long Index, long Ticks, int Node, long Actor, TraceKind Kind, string Type, ulong Payload)
 {
-    /// <summary>One line for people; the world and what it shares are n0.</summary>
+    /// <summary>A human-readable line; the world and its shared resources appear as n0.</summary>
     public override string ToString()
         => $"{Index} {new TimeSpan(Ticks)} n{Math.Max(Node + 1, 0)}/{Actor} {Kind} {Type}"
             + (Payload == 0 ? "" : $" {Payload:x16}");
 }
 
-/// <summary>The running hash over all records, and the newest of them.</summary>
+/// <summary>The event trace of a run: a running hash of all records and a ring buffer of the newest.</summary>
 public sealed class Trace
 {
     const ulong Start = 0x5175696C53696D31;
@@ -61,7 +61,7 @@ public sealed class Trace
     readonly List<ulong> _hashes = [];
     readonly ArrayBufferWriter<byte> _payload = new();
 
-    // A ring of pages: one array would be a large object of each world, and those are collected last.
+    // Paged, because one array would go on the large object heap, which is rarely collected.
     readonly Slot[]?[] _pages;
     Slot[] _page;
     int _pageIndex;
@@ -110,8 +110,8 @@ public sealed class Trace
     /// <summary>FNV-1a of the text's UTF-8.</summary>
     public static ulong Fnv(string text) => Fnv(Encoding.UTF8.GetBytes(text));
 
-    /// <summary>Of all bytes that leave an actor for the network or a disk, eight at a time: any difference of two runs
-    /// shows in it, at an eighth of the time of <see cref="Fnv(ReadOnlySpan{byte})"/>.</summary>
+    /// <summary>Hashes network and disk payloads eight bytes at a time, in an eighth of the time of
+    /// <see cref="Fnv(ReadOnlySpan{byte})"/>, to expose any difference between runs.</summary>
     internal static ulong HashOf(ReadOnlySpan<byte> bytes)
     {
         var hash = FnvStart ^ (ulong)bytes.Length;
@@ -181,7 +181,7 @@ public sealed class Trace
     }
 }
 
-/// <summary>What a record is of: the full name of a message's type, or what happened.</summary>
+/// <summary>A message type name or event label, with its precomputed hash.</summary>
 sealed class TraceName(string text)
 {
     public string Text => text;

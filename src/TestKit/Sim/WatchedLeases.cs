@@ -2,13 +2,13 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>The leases of one life of a node: a node that ends gracefully has given all of them back, else others wait
-/// until they run out.</summary>
+/// <summary>Tracks a process's leases to check that a graceful shutdown releases them; otherwise others must wait for
+/// expiry.</summary>
 sealed class WatchedLeases(IShardPlacement placement) : IShardPlacement
 {
     readonly SortedDictionary<int, Lease> _held = [];
 
-    /// <summary>Taken, neither given back nor lost.</summary>
+    /// <summary>The leases that are neither released nor lost.</summary>
     public IEnumerable<Lease> Held => _held.Values.Where(lease => !lease.Lost.IsCancellationRequested);
 
     public async ValueTask<Lease> Acquire(ShardId shard, CancellationToken cancel)

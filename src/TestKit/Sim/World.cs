@@ -5,8 +5,8 @@ using QuilActors.Actors.Systems;
 
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>A world of nodes on one thread and in virtual time: the same seed gives the same run, bit for bit. It holds
-/// no static state: any number of worlds live side by side in one process.</summary>
+/// <summary>The deterministic simulator: nodes, disks and a network on one thread in virtual time. The same seed gives
+/// the same run, bit for bit. It has no static state, so many worlds can share a process.</summary>
 public sealed class World : IDisposable
 {
     const int LogLinesMax = 20;
@@ -38,10 +38,10 @@ public sealed class World : IDisposable
         Faults = new FaultRunner(this);
     }
 
-    /// <summary>The root of all chance.</summary>
+    /// <summary>The seed of all randomness.</summary>
     public ulong Seed { get; }
 
-    /// <summary>What it is set to.</summary>
+    /// <summary>The world's options.</summary>
     public WorldOptions Options { get; }
 
     /// <summary>The network between the nodes.</summary>
@@ -50,8 +50,7 @@ public sealed class World : IDisposable
     /// <summary>All nodes ever added, by index.</summary>
     public IReadOnlyList<SimNode> Nodes => _nodes;
 
-    /// <summary>The nodes of which something is expected in the end: all that have not gone for good, or those healed.
-    /// </summary>
+    /// <summary>The nodes that liveness checks cover: those healed, or by default all that were not removed.</summary>
     public IReadOnlyList<SimNode> Core => _core ??= [.. _nodes.Where(node => !node.IsRemoved)];
 
     /// <summary>Virtual time since the start.</summary>
@@ -60,13 +59,13 @@ public sealed class World : IDisposable
     /// <summary>Events so far.</summary>
     public long Events => _loop.Events;
 
-    /// <summary>What happened.</summary>
+    /// <summary>The event trace.</summary>
     public Trace Trace { get; }
 
-    /// <summary>Faults on purpose by name.</summary>
+    /// <summary>The named fault injection points.</summary>
     public FaultPointSwitches FaultPoints { get; }
 
-    /// <summary>The command that shows this run again, for reports.</summary>
+    /// <summary>The command that reproduces this run, for reports.</summary>
     public string? ReplayCommand { get; set; }
 
     /// <summary>Faults that happened.</summary>
@@ -75,10 +74,10 @@ public sealed class World : IDisposable
     /// <summary>The newest warnings and errors of the nodes.</summary>
     public IEnumerable<string> LogLines => _log;
 
-    /// <summary>The newest lines of the nodes' logs, whatever their level but those for finding bugs.</summary>
+    /// <summary>The nodes' newest log lines above debug level.</summary>
     internal IEnumerable<string> ToldLines => _told.Select(told => Format(told.Node, told.At, told.Line));
 
-    /// <summary>What reports say of a node; null for nothing.</summary>
+    /// <summary>Optionally describes a node in failure reports.</summary>
     internal Func<SimNode, string?>? Describe { get; set; }
 
     /// <summary>Additional lines for failure reports.</summary>
@@ -90,13 +89,13 @@ public sealed class World : IDisposable
     /// <summary>Receives every warning and error of the nodes.</summary>
     internal Action<string>? OnWarning { get; set; }
 
-    /// <summary>Called before each event with its number, when someone looks for one.</summary>
+    /// <summary>An optional hook called before each event.</summary>
     public Action<World>? BeforeEvent { get; set; }
 
     /// <summary>Sees every message just before its actor does, with the actor's path.</summary>
     public Action<SimNode, string, object>? BeforeMessage { get; set; }
 
-    /// <summary>Where each record of the trace goes as it is made.</summary>
+    /// <summary>Subscribes to trace records as they are created.</summary>
     public void OnRecord(Action<TraceRecord> taken) => Trace.Output += taken;
 
     /// <summary>Called after each turn of an actor, with its mailbox.</summary>
@@ -133,7 +132,7 @@ public sealed class World : IDisposable
     /// <summary>A database for nodes that share one; once per world.</summary>
     public SimDatabase AddDatabase() => new(this);
 
-    /// <summary>The stream of chance of that label.</summary>
+    /// <summary>The random stream with this label.</summary>
     public SimRandom Stream(string label)
     {
         if (!_streams.TryGetValue(label, out var stream))
@@ -141,27 +140,28 @@ public sealed class World : IDisposable
         return stream;
     }
 
-    /// <summary>The meeting point of that name, made when first asked for.</summary>
-    /// <exception cref="ArgumentException">It is one of other nodes.</exception>
+    /// <summary>Gets or creates the barrier with this name.</summary>
+    /// <exception cref="ArgumentException">It exists with different participants.</exception>
     public SimBarrier Barrier(string name, IReadOnlyList<SimNode> nodes)
     {
         if (!_barriers.TryGetValue(name, out var barrier))
             _barriers.Add(name, barrier = new SimBarrier(this, name, nodes));
         return barrier.Nodes.SequenceEqual(nodes)
             ? barrier
-            : throw new ArgumentException($"at '{name}' meet {string.Join(", ", barrier.Nodes)}", nameof(nodes));
+            : throw new ArgumentException(
+                $"the barrier '{name}' already exists for {string.Join(", ", barrier.Nodes)}", nameof(nodes));
     }
 
-    /// <summary>What is to happen at a time from the start on.</summary>
+    /// <summary>Schedules faults at a time measured from the start.</summary>
     public FaultBuilder At(TimeSpan time) => new(this, time);
 
-    /// <summary>Runs an action of the world at a time from the start on.</summary>
+    /// <summary>Runs an action at a time measured from the start.</summary>
     public void At(TimeSpan time, Action action) => Push(Math.Max(Ticks, time.Ticks), new WorldAction(action));
 
-    /// <summary>Runs an action of the world after a while.</summary>
+    /// <summary>Runs an action after a delay.</summary>
     public void After(TimeSpan span, Action action) => Push(Ticks + span.Ticks, new WorldAction(action));
 
-    /// <summary>Runs an action again and again.</summary>
+    /// <summary>Runs an action periodically.</summary>
     public void Every(TimeSpan interval, Action action)
     {
         void Again()
@@ -173,13 +173,12 @@ public sealed class World : IDisposable
         After(interval, Again);
     }
 
-    /// <summary>Must hold at all times: checked every 10,000 events and whenever the world is driven to an end.
-    /// </summary>
+    /// <summary>Adds an invariant, checked every 10,000 events and whenever a run call returns.</summary>
     /// <param name="name">Names it in reports.</param>
-    /// <param name="wrong">Null, or what is wrong.</param>
+    /// <param name="wrong">Describes the violation, or returns null.</param>
     public void Always(string name, Func<World, string?> wrong) => Checks.Always(name, wrong);
 
-    /// <summary>Must hold whenever an actor is about to get such a message.</summary>
+    /// <summary>Adds an invariant checked before each delivery of this message type.</summary>
     public void AlwaysOn<TEvent>(string name, Func<SimNode, TEvent, string?> wrong)
         where TEvent : class
         => TypeOf(typeof(TEvent)).Watch((node, message) =>
@@ -193,7 +192,7 @@ public sealed class World : IDisposable
         where TEvent : class
         => TypeOf(typeof(TEvent)).Watch((node, message) => seen(node, (TEvent)message));
 
-    /// <summary>Must hold within a time after the faults ended.</summary>
+    /// <summary>Runs until a liveness condition holds, and fails if that takes too long.</summary>
     public World Eventually(string name, Func<World, bool> condition, TimeSpan within)
     {
         if (!RunUntil(() => condition(this), within))
@@ -201,10 +200,10 @@ public sealed class World : IDisposable
         return this;
     }
 
-    /// <summary>Must be true at least once in a campaign; looked at every 10,000 events.</summary>
+    /// <summary>Adds a coverage condition that must hold once in a campaign; checked every 10,000 events.</summary>
     public void Sometimes(string name, Func<World, bool>? condition = null) => Checks.Sometimes(name, condition);
 
-    /// <summary>Something of <see cref="Sometimes"/> happened.</summary>
+    /// <summary>Marks a <see cref="Sometimes"/> condition as reached.</summary>
     public void Hit(string name) => Checks.Hit(name);
 
     /// <summary>What happened at least once.</summary>
@@ -235,8 +234,8 @@ public sealed class World : IDisposable
         return end.Value;
     }
 
-    /// <summary>Ends all faults: the network is whole, frozen nodes wake, nodes that are down start.</summary>
-    /// <param name="core">Only for these nodes; the others stay as broken as they are. Null for all.</param>
+    /// <summary>Ends all faults: heals the network, resumes frozen nodes and starts those that are down.</summary>
+    /// <param name="core">The nodes to heal; null for all.</param>
     public World Heal(IReadOnlyList<SimNode>? core = null)
     {
         _core = core;
@@ -246,7 +245,7 @@ public sealed class World : IDisposable
         return this;
     }
 
-    /// <summary>Called when the faults end, before anything is mended.</summary>
+    /// <summary>Registers a callback that runs just before healing.</summary>
     internal void OnHeal(Action action) => _onHeal.Add(action);
 
     /// <summary>Runs one event.</summary>
@@ -256,7 +255,7 @@ public sealed class World : IDisposable
     /// <summary>Writes a remark into the trace.</summary>
     public void Note(string text) => Record(-1, TraceKind.Check, new TraceName(text), 0);
 
-    /// <summary>All values of the nodes that are up are there and equal.</summary>
+    /// <summary>Whether all running nodes have the same non-null value.</summary>
     public bool AllEqual<T>(Func<SimNode, T?> value)
     {
         var values = _nodes.Where(node => node.IsUp).Select(value).ToList();
@@ -338,7 +337,7 @@ public sealed class World : IDisposable
             new TraceName(FaultAction.Word(action.Verb)), (ulong)action.Nodes.Count);
     }
 
-    /// <summary>Something that must always hold does not: the run ends after the present event.</summary>
+    /// <summary>Records an invariant violation; the run fails after the current event.</summary>
     internal void Break(string invariant, string what)
         => _failure ??= new SimFailureException(this, SimFailureKind.AlwaysBroken, invariant, what);
 
@@ -362,11 +361,11 @@ public sealed class World : IDisposable
         return condition is null || condition();
     });
 
-    /// <summary>No continuation of what is begun here may leave the thread by the caller's context.</summary>
+    /// <summary>Clears the synchronization context, so that continuations stay on this thread.</summary>
     T Inside<T>(Func<T> body)
     {
         if (Environment.CurrentManagedThreadId != _thread)
-            throw new InvalidOperationException("a world is driven by the thread that made it");
+            throw new InvalidOperationException("a world must be run by the thread that created it");
         var outer = SynchronizationContext.Current;
         SynchronizationContext.SetSynchronizationContext(null);
         try
@@ -404,12 +403,13 @@ public sealed class World : IDisposable
         return known;
     }
 
-    /// <summary>Not thrown: whoever calls from a foreign thread may be the platform, which an exception ends.</summary>
+    /// <summary>Records a cross-thread call instead of throwing, which could crash the process on a runtime
+    /// thread.</summary>
     bool IsInside(object towards)
     {
         if (Environment.CurrentManagedThreadId == _thread)
             return true;
-        Break("no-foreign-thread", $"towards {towards}: {Environment.StackTrace}");
+        Break("no-foreign-thread", $"another thread called into {towards}: {Environment.StackTrace}");
         return false;
     }
 }

@@ -1,9 +1,9 @@
 namespace QuilActors.TestKit.Sim;
 
-/// <summary>What a world is set to.</summary>
+/// <summary>The options of a <see cref="World"/>.</summary>
 public sealed record WorldOptions
 {
-    /// <summary>Who runs first among events of equal time.</summary>
+    /// <summary>The scheduling strategy for simultaneous events.</summary>
     public Chaos Chaos { get; init; } = Chaos.Fifo;
 
     /// <summary>Whether the trace and its hash are kept.</summary>
@@ -15,10 +15,10 @@ public sealed record WorldOptions
     /// <summary>Records of the trace that are kept.</summary>
     public int TraceRecordsMax { get; init; } = 10_000;
 
-    /// <summary>Events before the run counts as out of bounds.</summary>
+    /// <summary>The run fails after this many events.</summary>
     public long EventsMax { get; init; } = 40_000_000;
 
-    /// <summary>Messages waiting in one mailbox before the run counts as out of bounds.</summary>
+    /// <summary>The run fails if a mailbox holds more messages than this.</summary>
     public int MailboxMax { get; init; } = 10_000;
 
     /// <summary>How long an ask may be open.</summary>
@@ -30,13 +30,13 @@ public sealed record WorldOptions
     /// <summary>A node's UTC is off by at most this, either way.</summary>
     public TimeSpan ClockOffsetMax { get; init; } = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>A node's clocks run too fast or slow by at most this, in millionths.</summary>
+    /// <summary>The maximum clock drift, in parts per million.</summary>
     public int ClockDriftMax { get; init; } = 50;
 
     /// <summary>CPU time of a handler by message type; null: none.</summary>
     public Func<Type, TimeSpan>? Cost { get; init; }
 
-    /// <summary>Chance that a fault point is switched on in a run; 0: none ever fires.</summary>
+    /// <summary>The probability that a fault point is enabled in a run; 0 disables all.</summary>
     public double FaultPointChance { get; init; }
 
     internal int TurnMessages => Chaos.Mode == ChaosMode.Fifo && Cost is null ? Throughput : 1;

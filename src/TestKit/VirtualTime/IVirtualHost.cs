@@ -1,25 +1,25 @@
 namespace QuilActors.TestKit.VirtualTime;
 
-/// <summary>Whoever decides what happens next in an actor system that has no threads and no clock of its own.</summary>
+/// <summary>Supplies the clock and runs the turns and timers of an actor system in virtual time.</summary>
 interface IVirtualHost
 {
     /// <summary>UTC since 0001-01-01, 100 ns ticks.</summary>
     long UtcTicks { get; }
 
-    /// <summary>Never falls; its zero means nothing. 100 ns ticks.</summary>
+    /// <summary>Monotonic time with an arbitrary origin, in 100 ns ticks.</summary>
     long MonoTicks { get; }
 
-    /// <summary>Has a turn run once, later.</summary>
+    /// <summary>Queues a turn.</summary>
     void Enqueue(IThreadPoolWorkItem turn);
 
-    /// <summary>Has a timer fire at a time of the monotonic clock.</summary>
+    /// <summary>Schedules a timer on the monotonic clock.</summary>
     void Arm(long dueMono, VirtualTimer timer);
 }
 
-/// <summary>What happens at a time.</summary>
+/// <summary>A timer in virtual time.</summary>
 abstract class VirtualTimer
 {
-    /// <summary>It is not to happen any more.</summary>
+    /// <summary>Whether the timer was cancelled.</summary>
     public abstract bool IsCancelled { get; }
 
     public abstract void Fire();

@@ -5,9 +5,8 @@ using QuilActors.TestKit.Sim;
 
 namespace QuilActors.TestKit.VirtualTime;
 
-/// <summary>Any number of actor systems on one thread and in virtual time, for tests of a few actors: nothing happens
-/// unless it is driven, and turns come in the order they were asked for. A <see cref="World"/> has nodes, disks and
-/// a network besides.</summary>
+/// <summary>Runs actor systems on one thread in virtual time, for tests of a few actors. Nothing runs until the test
+/// advances it, and turns run in FIFO order. <see cref="World"/> adds nodes, disks and a network.</summary>
 public sealed class VirtualClock : IVirtualHost
 {
     static readonly long StartTicks = new DateTime(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc).Ticks;
@@ -24,10 +23,10 @@ public sealed class VirtualClock : IVirtualHost
     /// <summary>Since the start, 100 ns ticks.</summary>
     public long MonoTicks { get; private set; }
 
-    /// <summary>Starts a system that lives in this time.</summary>
+    /// <summary>Starts an actor system on this clock.</summary>
     /// <param name="name">Its name.</param>
     /// <param name="stores">Null: in memory.</param>
-    /// <param name="seed">Of its chance.</param>
+    /// <param name="seed">Its random seed.</param>
     public ActorSystem Start(string name = "test", EventStoresSetup? stores = null, ulong seed = 0)
         => VirtualSystems.Start(this, name, stores ?? new EventStoresSetup(new MemoryJournal(), new MemorySnapshots()),
             new NodeSystemSetup { Random = new SimRandom(seed, name), MeasuresTimes = false }, throughput: 100);
@@ -38,7 +37,7 @@ public sealed class VirtualClock : IVirtualHost
     public bool RunUntil(Func<bool> condition, TimeSpan max)
     {
         var outer = SynchronizationContext.Current;
-        // With one set, an await of an actor would go on there and not in its actor.
+        // With a synchronization context, an actor's await would resume there instead of in the actor.
         SynchronizationContext.SetSynchronizationContext(null);
         try
         {
@@ -56,7 +55,7 @@ public sealed class VirtualClock : IVirtualHost
         }
     }
 
-    /// <summary>Starts a task and runs until it ended; what it awaits goes on in this time too.</summary>
+    /// <summary>Starts a task and advances virtual time until it completes.</summary>
     /// <exception cref="TimeoutException">It takes longer than that.</exception>
     public T Await<T>(Func<Task<T>> start, TimeSpan max)
     {
@@ -113,11 +112,11 @@ public sealed class VirtualClock : IVirtualHost
         return false;
     }
 
-    /// <summary>Told at the next step: whoever calls from elsewhere may be the platform, which an exception ends.
-    /// </summary>
+    /// <summary>Defers the error to the next step, since throwing on a runtime thread could crash the
+    /// process.</summary>
     void RequireOwnThread()
     {
         if (Environment.CurrentManagedThreadId != _thread)
-            _failure ??= $"a foreign thread reached into virtual time: {Environment.StackTrace}";
+            _failure ??= $"a foreign thread called into the virtual clock: {Environment.StackTrace}";
     }
 }

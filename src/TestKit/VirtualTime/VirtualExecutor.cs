@@ -4,7 +4,7 @@ using Akka.Dispatch;
 
 namespace QuilActors.TestKit.VirtualTime;
 
-/// <summary>Named in the settings of the dispatchers; makes their executor.</summary>
+/// <summary>Creates a <see cref="VirtualExecutor"/>; the dispatcher settings refer to it by name.</summary>
 sealed class VirtualExecutorConfigurator(Config config, IDispatcherPrerequisites prerequisites)
     : ExecutorServiceConfigurator(config, prerequisites)
 {
@@ -23,8 +23,8 @@ sealed class VirtualExecutor(string id, IVirtualHost host) : ExecutorService(id)
     }
 }
 
-/// <summary>In force while an actor system is made: what the system does at its end is tied to it, and would go to the
-/// thread pool otherwise.</summary>
+/// <summary>The task scheduler under which an actor system is created. Termination continuations capture it, and would
+/// otherwise run on the thread pool.</summary>
 sealed class VirtualTaskScheduler(IVirtualHost host) : TaskScheduler
 {
     public T Run<T>(Func<T> action)
@@ -39,7 +39,7 @@ sealed class VirtualTaskScheduler(IVirtualHost host) : TaskScheduler
 
     protected override void QueueTask(Task task) => host.Enqueue(new TaskTurn(this, task));
 
-    // Only the making itself runs inline: it alone was never queued.
+    // Only the creation task runs inline; all others are queued first.
     protected override bool TryExecuteTaskInline(Task task, bool taskWasPreviouslyQueued)
         => !taskWasPreviouslyQueued && TryExecuteTask(task);
 

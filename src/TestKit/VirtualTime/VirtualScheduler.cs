@@ -5,7 +5,7 @@ using Akka.Event;
 
 namespace QuilActors.TestKit.VirtualTime;
 
-/// <summary>Puts every timer of an actor system into the hands of its host.</summary>
+/// <summary>An Akka.NET scheduler that delegates all timers to an <see cref="IVirtualHost"/>.</summary>
 sealed class VirtualScheduler(Config config, ILoggingAdapter log)
     : SchedulerBase(config, log), IDateTimeOffsetNowTimeProvider
 {

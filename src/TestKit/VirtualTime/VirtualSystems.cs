@@ -7,24 +7,24 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.TestKit.VirtualTime;
 
-/// <summary>Starts actor systems that a host leads.</summary>
+/// <summary>Starts actor systems that an <see cref="IVirtualHost"/> drives.</summary>
 static class VirtualSystems
 {
     static readonly ConcurrentDictionary<int, Config> Settings = [];
 
-    /// <summary>Akka.NET makes the scheduler from the name of its class alone.</summary>
+    /// <summary>Passes the host to the scheduler, which Akka.NET constructs from a class name alone.</summary>
     [ThreadStatic]
     static IVirtualHost? _starting;
 
     public static IVirtualHost Starting => _starting
-        ?? throw new InvalidOperationException("a system in virtual time is started by its host");
+        ?? throw new InvalidOperationException("a system in virtual time must be started by its host");
 
-    /// <param name="host">Who leads it.</param>
+    /// <param name="host">The host that drives it.</param>
     /// <param name="name">Its name.</param>
     /// <param name="stores">Where its events go.</param>
-    /// <param name="setup">What else it gets.</param>
+    /// <param name="setup">Its remaining setup.</param>
     /// <param name="throughput">User messages per turn.</param>
-    /// <param name="ended">Called when all actors have ended. Who registers later is called on the thread pool.</param>
+    /// <param name="ended">Called on termination. Callbacks registered later run on the thread pool.</param>
     public static ActorSystem Start(
         IVirtualHost host, string name, EventStoresSetup stores, NodeSystemSetup setup, int throughput,
         Action? ended = null)
@@ -47,7 +47,7 @@ static class VirtualSystems
         }
     }
 
-    /// <summary>Does something as part of a system: what it ties to the system's end happens in its time.</summary>
+    /// <summary>Runs an action so that the termination callbacks it registers run in virtual time.</summary>
     public static void Within(IVirtualHost host, Action action) => new VirtualTaskScheduler(host).Run(() =>
     {
         action();
@@ -58,7 +58,7 @@ static class VirtualSystems
     {
         var dispatcher = $"type = Dispatcher, executor = \"{NameOf<VirtualExecutorConfigurator>()}\", "
             + $"throughput = {throughput.ToString(CultureInfo.InvariantCulture)}"
-            // With a deadline Akka.NET ends a turn behind its first message; a throughput of 1 lets it take two.
+            // Akka.NET handles two messages at a throughput of 1; a deadline ends the turn after the first.
             + (throughput == 1 ? ", throughput-deadline-time = 1ms" : "");
         return ConfigurationFactory.ParseString($$"""
             akka {

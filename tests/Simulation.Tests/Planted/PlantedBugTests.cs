@@ -89,7 +89,7 @@ public sealed class PlantedBugTests
         Assert.Equal((int)SimFailureKind.NotDeterministic, result.ExitCode);
         // Now and then both runs have the same order by chance.
         var found = result.Runs.First(
-            run => run.Differs?.Contains("they part between", StringComparison.Ordinal) == true);
+            run => run.Differs?.Contains("they diverge between", StringComparison.Ordinal) == true);
         var (small, _) = Shrinker.Shrink(PlantedCatalog.Scenario("unsorted"), found, catalog);
         Assert.InRange(small.At.Count, 0, ActionsMax);
         Assert.True(small.Nodes < PlantedCatalog.Scenario("unsorted").Nodes);

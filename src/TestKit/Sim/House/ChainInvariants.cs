@@ -5,8 +5,8 @@ using QuilActors.Actors.Ledger;
 
 namespace QuilActors.TestKit.Sim.House;
 
-/// <summary>The invariants of docs/INVARIANTS.md that one event can break, in every world of whole nodes. After an
-/// event only the actor that had its turn is looked at, and a message when it is given to one.</summary>
+/// <summary>Checks the per-event invariants of docs/INVARIANTS.md in every full-node simulation. It inspects only the
+/// actor that just ran, and messages as they are delivered.</summary>
 sealed class ChainInvariants
 {
     public const string PoolsAreBounded = "pools-are-bounded";

@@ -6,7 +6,7 @@ using QuilActors.TestKit.Sim.Scenarios;
 
 namespace QuilActors.TestKit.Sim.House;
 
-/// <summary>Nodes that claim what they earned and pay each other.</summary>
+/// <summary>The <c>coins</c> workload: nodes claim their earnings and pay each other.</summary>
 public sealed class CoinPayments
 {
     static readonly TimeSpan AskMax = TimeSpan.FromSeconds(5);
@@ -16,12 +16,12 @@ public sealed class CoinPayments
 
     internal CoinPayments(World world, HouseNetwork network) => (_world, _network) = (world, network);
 
-    /// <summary>Gives orders to random nodes at random times until the given one.</summary>
+    /// <summary>Sends wallet orders to random nodes at random times, until the given time.</summary>
     internal void Add(WorkloadSettings settings, TimeSpan until)
         => Arm(settings, until, _world.Stream("workload:coins"));
 
-    /// <summary>Whether all nodes say the same of everybody's coins, and there are as many as were claimed: none came
-    /// from nowhere, none is lost, whoever crashed or was cut off meanwhile.</summary>
+    /// <summary>Whether all nodes agree on everyone's coins, and the circulating amount equals the amount
+    /// claimed.</summary>
     internal bool AddUp() => _world.Await(AddUpAsync, TimeSpan.FromMinutes(1));
 
     void Arm(WorkloadSettings settings, TimeSpan until, SimRandom random) => _world.After(

@@ -5,10 +5,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.TestKit.Sim.House;
 
-/// <summary>A member who gives others a second frame on each parent of its own frames, equal but for a stamp.</summary>
+/// <summary>A Byzantine member that publishes a conflicting copy of each of its frames, with another
+/// timestamp.</summary>
 sealed class Equivocator(World world, SimNode node, Func<Frame, Frame> twinOf, string topic, Bytes32 address)
 {
-    /// <summary>Others have the first one then, or are about to get it.</summary>
+    /// <summary>By then the others have the first frame or are about to receive it.</summary>
     static readonly TimeSpan _later = TimeSpan.FromMilliseconds(50);
 
     public void Start() => world.On<HeadChanged>((at, change) =>

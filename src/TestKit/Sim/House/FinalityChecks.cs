@@ -4,13 +4,14 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.TestKit.Sim.House;
 
-/// <summary>What the votes of whole nodes must never bring about: two final frames of which none leads to the other, or
-/// a head that leaves one. Looked at whenever a node learns of a final frame or changes its head.</summary>
+/// <summary>Checks finality safety: final frames never conflict, and no head abandons one. Runs whenever a node learns
+/// of a final frame or changes its head.</summary>
 sealed class FinalityChecks
 {
     public const string Name = "finals-agree";
 
-    /// <summary>A change of the head may be under way to the journal while the node learns what is final.</summary>
+    /// <summary>The grace period for a head change that was being journalled when the node learned of
+    /// finality.</summary>
     static readonly TimeSpan UnderWay = TimeSpan.FromSeconds(5);
 
     readonly World _world;
@@ -30,7 +31,7 @@ sealed class FinalityChecks
     /// <summary>Whether a breach fails the run.</summary>
     public bool IsOn { get; set; }
 
-    /// <summary>Whether all know that a frame is final which was above all heads at that moment.</summary>
+    /// <summary>Whether every core node knows a final frame above this number.</summary>
     public bool GoesOn(ulong above) => _world.Core.All(node => LineOf(node).Final > above);
 
     void OnFinal(SimNode node, FinalityState state)
@@ -40,7 +41,7 @@ sealed class FinalityChecks
             return;
         (line.Final, line.Since) = (final.Number, _world.Now);
         Agree(node, final.Number, final.Selector);
-        // Of a node that catches up the frame itself may be missing.
+        // A node that is catching up may not have the frame yet.
         if (line.Frames.GetValueOrDefault(final.Number) != final.Selector)
             return;
         for (var number = final.Number - _step; number > 0 && line.Frames.TryGetValue(number, out var before)
@@ -54,7 +55,7 @@ sealed class FinalityChecks
         foreach (var applied in head.Applied.Where(applied => applied.Header.Number % _step == 0))
         {
             var number = applied.Header.Number;
-            // Who knows it by the votes alone stays where it is until the frame comes.
+            // A node that knows of finality only from votes stays on its branch until the frame arrives.
             var had = line.Frames.GetValueOrDefault(number);
             line.Frames[number] = applied.Selector;
             if (number <= line.Final && _world.Now - line.Since > UnderWay

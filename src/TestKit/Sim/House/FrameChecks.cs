@@ -5,8 +5,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.TestKit.Sim.House;
 
-/// <summary>I5 to I9 and I11, for the frames of all branches. The first node at which a frame joins has it compared
-/// with its parent; at every other one, and after every recovery, it must have come to the same.</summary>
+/// <summary>Checks invariants I5 to I9 and I11 on all branches. A frame is checked against its parent when the first
+/// node accepts it; every other node, and every recovery, must compute the same result.</summary>
 sealed class FrameChecks
 {
     public const string PaidOnce = "paid-once", SupplyAddsUp = "supply-adds-up", RootsAgree = "roots-agree",
@@ -30,7 +30,7 @@ sealed class FrameChecks
         });
     }
 
-    /// <summary>What a frame and all its ancestors emitted; null for one that joined nowhere.</summary>
+    /// <summary>The total emission of a frame and its ancestors; null if no node accepted it.</summary>
     public UInt128? EmittedUpTo(Bytes32 selector) => _known.TryGetValue(selector, out var known) ? known.Emitted : null;
 
     void OnFrame(SimNode node, FrameNode frame)
@@ -41,24 +41,24 @@ sealed class FrameChecks
         if (_known.TryGetValue(frame.Selector, out var known))
         {
             if (known.Outcome != outcome)
-                Break(RootsAgree, node, frame, "comes to something else than it did before");
+                Break(RootsAgree, node, frame, "produces a different result than before");
             return;
         }
         if (_reels.Find(node, header.ParentSelector) is not { } parent
             || EmittedUpTo(parent.Selector) is not { } before)
         {
-            Break(RootsAgree, node, frame, "is behind one that never joined");
+            Break(RootsAgree, node, frame, "has a parent that was never accepted");
             return;
         }
         _known.Add(frame.Selector, (outcome, before + frame.Reward.EmissionUnits));
         if (!_network.IsProved(header))
-            Break(DelayIsProved, node, frame, "has no delay proof of its header");
+            Break(DelayIsProved, node, frame, "has no valid VDF proof for its header");
         CheckProofs(node, frame, parent);
         CheckClaims(node, frame, parent);
         CheckSupply(node, frame, parent, before + frame.Reward.EmissionUnits, CheckOrder(node, frame, parent));
     }
 
-    /// <summary>A frame pays for answers to its parent only, so no other one of its branch can pay for them.</summary>
+    /// <summary>A frame pays only for proofs that answer its parent, so a branch cannot pay for one twice.</summary>
     void CheckProofs(SimNode node, FrameNode frame, FrameNode parent)
     {
         var work = frame.Frame.Body.Work;
@@ -80,7 +80,7 @@ sealed class FrameChecks
             var final = parent;
             while (final is not null && final.Number > entry.ClaimedUpTo)
                 final = _reels.Find(node, final.Header.ParentSelector);
-            // A chain that began anew has no frames from before.
+            // A node that started its chain from a later frame lacks the earlier ones.
             if (_reels.FinalAt(entry.ClaimedUpTo) is not { } selector || (final is not null
                 && (final.Selector != selector || entry.Confirmed > final.Earned().GetValueOrDefault(entry.Prover))))
                 Break(OnlyFinalIsSpent, node, frame, $"pays {entry.Prover.ToShortString()} what is not final");
@@ -104,7 +104,7 @@ sealed class FrameChecks
             {
                 var (hash, executed) = (request.RequestHash(), frame.Executed.ElementAtOrDefault(at++));
                 if (executed?.Hash != hash)
-                    Break(OrderIsByPulse, node, frame, $"executes frame {due.Number} in another order");
+                    Break(OrderIsByPulse, node, frame, $"executes frame {due.Number} in the wrong order");
                 else if (executed.Result != RequestResult.FeeTooLow && !seen.Contains((request.Expires, hash)))
                     fees += request.Fee;
                 seen = seen.Add((request.Expires, hash));
@@ -123,7 +123,7 @@ sealed class FrameChecks
         // Coins are counted only where they changed.
         var (coins, coinsBefore) = now.Coins.Root == before.Coins.Root ? (0, 0) : (CoinsOf(now), CoinsOf(before));
         if (coins + burned + ClaimedOf(before) != coinsBefore + ClaimedOf(now))
-            Break(SupplyAddsUp, node, frame, "makes or loses coins beside claims and fees");
+            Break(SupplyAddsUp, node, frame, "creates or destroys coins other than by claims and fees");
     }
 
     static UInt128 CoinsOf(ChainState state) => Sum(state.Coins.Select(static coin => coin.Amount));

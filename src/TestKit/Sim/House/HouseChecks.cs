@@ -6,19 +6,19 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.TestKit.Sim.House;
 
-/// <summary>What must hold in a network of whole nodes, looked at from outside: by the facts the nodes publish and by
-/// their answers.</summary>
+/// <summary>Black-box safety and liveness checks for a <see cref="HouseNetwork"/>, based on the nodes' events and
+/// replies.</summary>
 public sealed class HouseChecks
 {
-    /// <summary>Frames above a frame that a quorum holds before it counts as final here.</summary>
+    /// <summary>These checks treat a frame as final once a quorum has this many frames on top of it.</summary>
     const int FinalDepth = 4;
 
-    /// <summary>Frames behind the end of the faults by which a chain shows that it goes on.</summary>
+    /// <summary>How many new frames after healing prove that the chain is live.</summary>
     const int NewFrames = 5;
 
     static readonly TimeSpan AskMax = TimeSpan.FromSeconds(5);
 
-    /// <summary>So long after a start all must agree on new frames.</summary>
+    /// <summary>The time after a start within which all nodes must agree on new frames.</summary>
     static readonly TimeSpan StartMax = TimeSpan.FromSeconds(30);
 
     readonly World _world;
@@ -113,8 +113,7 @@ public sealed class HouseChecks
             OnDeep(branch, deep);
     }
 
-    /// <summary>A synced write was acknowledged before the head was told: no crash but a wiped disk may take it back.
-    /// </summary>
+    /// <summary>A head is announced only after it is synced, so only a wiped disk may roll it back.</summary>
     void OnRecovered(SimNode node, ChainRecovered recovered)
     {
         var branch = BranchOf(node);
@@ -129,10 +128,10 @@ public sealed class HouseChecks
         else if (_checksDurable && recovered.Head.Number < branch.Head && branch.Frames.Count > 0
             && !branch.Frames.ContainsValue(recovered.HeadSelector))
             _world.Break("durable-head-survives",
-                $"{node.Name} told head {branch.Head} and recovered another branch at {recovered.Head.Number}");
+                $"{node.Name} announced head {branch.Head} and recovered another branch at {recovered.Head.Number}");
         else if (_checksDurable && recovered.Head.Number < branch.Head)
             _world.Break("durable-head-survives",
-                $"{node.Name} told head {branch.Head} and recovered {recovered.Head.Number}");
+                $"{node.Name} announced head {branch.Head} and recovered {recovered.Head.Number}");
     }
 
     /// <summary>A frame can only become final by the branch that has just grown.</summary>
@@ -152,8 +151,8 @@ public sealed class HouseChecks
             _final.Add(number, candidate);
     }
 
-    /// <summary>Of each frame that is kept, of those that a reorg can undo and of those between snapshots no stream has
-    /// more than three events.</summary>
+    /// <summary>Checks compaction: a stream has at most three events per frame that is retained, within reorg range or
+    /// since the last snapshot.</summary>
     void CheckPast(SimNode node, HeadChanged head)
     {
         const int Between = 1_000;
@@ -167,8 +166,8 @@ public sealed class HouseChecks
         }
     }
 
-    /// <summary>All agree on a frame that is newer than any there was when the faults ended, and not by those alone
-    /// that were proved before.</summary>
+    /// <summary>Whether all agree on a head well past the one at healing; frames already proved then are not
+    /// enough.</summary>
     bool GoesOn() => AgreeOn(_healedAt + NewFrames);
 
     bool AgreeOn(ulong head) => BranchOf(_world.Core[0]).Head >= head && HeadsAreEqual();
@@ -205,7 +204,7 @@ public sealed class HouseChecks
         return earned == earnings.TotalEmittedUnits;
     }
 
-    /// <summary>What a node told of its head's branch.</summary>
+    /// <summary>A node's current branch, as it announced it.</summary>
     sealed class Branch
     {
         public SortedDictionary<ulong, Bytes32> Frames { get; } = [];

@@ -19,7 +19,8 @@ using QuilActors.TestKit.Sim.Scenarios;
 
 namespace QuilActors.TestKit.Sim.House;
 
-/// <summary>Nodes with the production tree of actors over a world's ports: genesis, keys, and what to start.</summary>
+/// <summary>A simulated network of full nodes (<c>system = house</c> in scenarios). Each runs the production actor tree
+/// on the <see cref="World"/>'s simulated disk, clock and network.</summary>
 public sealed class HouseNetwork
 {
     const int KeyBytes = 32;
@@ -50,14 +51,14 @@ public sealed class HouseNetwork
         Invariants = new ChainInvariants(world, this);
     }
 
-    /// <summary>What all nodes start from.</summary>
+    /// <summary>The genesis shared by all nodes.</summary>
     public Genesis Genesis { get; }
 
     internal KeepRule Keep => _settings.Keep;
 
     internal ChainInvariants Invariants { get; }
 
-    /// <summary>Who the nodes are, by index.</summary>
+    /// <summary>The nodes' identities, by index.</summary>
     public IReadOnlyList<NodeIdentity> Identities => _identities;
 
     /// <summary>Adds nodes to an empty world, all of them members of one chain.</summary>
@@ -68,7 +69,7 @@ public sealed class HouseNetwork
         return network;
     }
 
-    /// <summary>From now on this member makes two frames where it may make one.</summary>
+    /// <summary>Makes this member publish two conflicting frames whenever it leads.</summary>
     internal void Equivocate(SimNode node)
     {
         var identity = _identities[node.Index];
@@ -86,7 +87,7 @@ public sealed class HouseNetwork
         }
     }
 
-    /// <summary>Whether a header has the delay proof of its own input, by no node's verifier.</summary>
+    /// <summary>Verifies a header's VDF proof independently of the nodes' verifiers.</summary>
     internal bool IsProved(FrameHeader header)
     {
         var (input, profile) = (header.VdfInput().ToArray(), VdfLink.Profile(Genesis.Profile));
@@ -110,7 +111,7 @@ public sealed class HouseNetwork
         _signatures.Register(identity.PublicKey, seed);
     }
 
-    /// <summary>Who joins later is no member of the chain: it follows, and dials the nodes before it.</summary>
+    /// <summary>A node added later starts as a follower and dials the nodes added before it.</summary>
     int[] DialsOf(int index)
         => index < _dials.Length ? _dials[index]
             : [.. Enumerable.Range(1, Math.Min(index, _settings.Dials)).Select(i => index - i)];
@@ -194,8 +195,7 @@ public sealed class HouseNetwork
     }
 }
 
-/// <summary>What keeps a node running on a real machine: a process whose chain stopped for good is ended and started
-/// anew.</summary>
+/// <summary>Stands in for a service manager: restarts a node whose chain has stopped permanently.</summary>
 sealed class Keeper : ReceiveActor
 {
     static readonly TimeSpan RestartAfter = TimeSpan.FromSeconds(5);
@@ -217,8 +217,8 @@ sealed class Keeper : ReceiveActor
     protected override void PreStart() => Context.System.EventStream.Subscribe(Self, typeof(ChainStopped));
 }
 
-/// <summary>The doors of a node's tree, for those who look from outside.</summary>
-/// <param name="Actors">Of the present life.</param>
+/// <summary>A test's handle on the top-level actors of a simulated full node.</summary>
+/// <param name="Actors">The actors of the node's current process.</param>
 public sealed record HouseView(NodeActors Actors)
 {
     internal AdminFeed? Feed { get; init; }

@@ -6,11 +6,10 @@ using QuilActors.TestKit.Sim.Scenarios;
 
 namespace QuilActors.TestKit.Sim.House;
 
-/// <summary>A network of whole nodes in a world.</summary>
+/// <summary>The settings of a simulated network of full nodes (<see cref="HouseNetwork"/>).</summary>
 public sealed record HouseSettings
 {
-    /// <summary>Pace and sizes of the chain: slots of 30 s, three times the mainnet's, delay proofs that a simulated
-    /// prover makes.</summary>
+    /// <summary>The default profile: 30 s slots (three times the mainnet's) and simulated VDF proofs.</summary>
     public static ConsensusProfile Profile { get; } = ConsensusProfile.Devnet with
     {
         Name = "sim",
@@ -24,7 +23,7 @@ public sealed record HouseSettings
         IndexSteps = 4,
     };
 
-    /// <summary>The same with delay proofs that are computed: as small as tests can bear.</summary>
+    /// <summary>The same profile with real VDF proofs, at a difficulty low enough for tests.</summary>
     public static ConsensusProfile RealProfile { get; } = Profile with
     {
         Name = "sim-real",
@@ -32,8 +31,7 @@ public sealed record HouseSettings
         DataDifficulty = 32,
     };
 
-    /// <summary>A local network as <c>quil up</c> starts it: slots of a second, frames proved in a fifth of one.
-    /// </summary>
+    /// <summary>The settings of <c>quil up</c>: one-second slots, and frames proved in a fifth of a second.</summary>
     public static HouseSettings Devnet { get; } = new()
     {
         Chain = ConsensusProfile.Devnet with { IndexSteps = 4 },
@@ -45,23 +43,22 @@ public sealed record HouseSettings
     /// <summary>Constants of the chain.</summary>
     public ConsensusProfile Chain { get; init; } = Profile;
 
-    /// <summary>Whether signatures and delay proofs are computed.</summary>
+    /// <summary>Whether signatures and VDF proofs are real or simulated.</summary>
     public CryptoMode Crypto { get; init; }
 
-    /// <summary>Virtual time per squaring of a delay proof.</summary>
+    /// <summary>Virtual time per VDF squaring.</summary>
     public TimeSpan SquaringTime { get; init; } = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>A check of a delay proof takes as long as so many squarings.</summary>
+    /// <summary>The time to verify a VDF proof, in squarings.</summary>
     public int CheckSquarings { get; init; }
 
     /// <summary>Peers each node dials; it has about twice as many.</summary>
     public int Dials { get; init; } = 2;
 
-    /// <summary>Degrees of the gossip mesh: all the few peers there are, without a search for more at every heartbeat.
-    /// </summary>
+    /// <summary>Gossip mesh degrees that include all of the few peers, so heartbeats do not search for more.</summary>
     internal RouterSettings Mesh { get; init; } = new() { D = 4, Dlo = 2, Dhi = 12, Dout = 0, Dscore = 2 };
 
-    /// <summary>Nodes that are no members at first: the last ones.</summary>
+    /// <summary>How many of the last nodes start as non-members.</summary>
     public int Newcomers { get; init; }
 
     /// <summary>Whether nodes have identities, sessions, groups and a chat.</summary>
@@ -76,15 +73,15 @@ public sealed record HouseSettings
     /// <summary>2^bits shards.</summary>
     public int ShardBits { get; init; }
 
-    /// <summary>How much of the chain's past nodes keep.</summary>
+    /// <summary>How much chain history nodes retain.</summary>
     public KeepRule Keep { get; init; } = KeepRule.All;
 
     /// <summary>Null for nodes without a mix. With one, each node dials all others.</summary>
     public MixSettings? Mix { get; init; }
 
-    /// <summary>Between two heartbeats of the gossip router.</summary>
+    /// <summary>The gossip router's heartbeat interval.</summary>
     public TimeSpan Heartbeat { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Between two looks of the actors that feed the admin API, which nobody reads here.</summary>
+    /// <summary>The sampling interval for the admin API; long, because simulations do not read it.</summary>
     public TimeSpan AdminTurn { get; init; } = TimeSpan.FromMinutes(10);
 }

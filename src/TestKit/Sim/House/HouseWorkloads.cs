@@ -5,12 +5,12 @@ using QuilActors.TestKit.Sim.Scenarios;
 
 namespace QuilActors.TestKit.Sim.House;
 
-/// <summary>Clients of a network of whole nodes.</summary>
+/// <summary>The <c>files</c> workload: clients that store objects in a <see cref="HouseNetwork"/>.</summary>
 public sealed class HouseWorkloads
 {
     const string Bucket = "sim";
 
-    /// <summary>Objects looked for at once.</summary>
+    /// <summary>The number of concurrent lookups.</summary>
     const int AsksMax = 64;
 
     static readonly TimeSpan AskMax = TimeSpan.FromSeconds(30);
@@ -25,8 +25,8 @@ public sealed class HouseWorkloads
     /// <summary>Objects whose storing was acknowledged, with their ETags.</summary>
     public IReadOnlyDictionary<string, string> Stored => _stored;
 
-    /// <summary>Stores objects by random nodes at random times; each call is one more client with a chance of its own.
-    /// </summary>
+    /// <summary>Adds a client with its own random stream, which stores objects through random nodes at random
+    /// times.</summary>
     internal void AddFiles(WorkloadSettings settings)
         => Arm(settings, _world.Stream(++_clients == 1 ? "workload:files" : $"workload:files/{_clients}"));
 
@@ -60,7 +60,7 @@ public sealed class HouseWorkloads
         }
     }
 
-    /// <summary>Of those acknowledged when it begins: storing goes on meanwhile.</summary>
+    /// <summary>Checks only the objects acknowledged so far, since writes continue meanwhile.</summary>
     async Task<bool> AllAreFoundAsync()
     {
         var view = (HouseView)_world.Core.First(node => node.IsUp).View!;

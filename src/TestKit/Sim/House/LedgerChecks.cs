@@ -2,11 +2,11 @@ using QuilActors.Actors.Ledger;
 
 namespace QuilActors.TestKit.Sim.House;
 
-/// <summary>I5, I6 and I8 for what a node tells its user: through reorgs and restarts its ledger has each frame of one
-/// branch once, and calls minted what the final ones emitted.</summary>
+/// <summary>Checks invariants I5, I6 and I8 on a node's reward ledger. Across reorgs and restarts it must count each
+/// frame of one branch once, and report exactly the emission of final frames as minted.</summary>
 sealed class LedgerChecks(World world, FrameChecks frames, ReelChecks reels)
 {
-    /// <summary>The ledger had a turn.</summary>
+    /// <summary>Called after each turn of the ledger actor.</summary>
     public void Look(SimNode node, RewardLedger ledger)
     {
         var (last, emitted, earned, final, minted) = ledger.Totals();

@@ -7,8 +7,8 @@ using QuilActors.TestKit.Sim.Scenarios;
 
 namespace QuilActors.TestKit.Sim.House;
 
-/// <summary>Nodes that join, pause and leave again and again, the last one without having been a member before.
-/// </summary>
+/// <summary>Membership churn, the <c>members</c> workload: nodes repeatedly join, pause and leave. The last node starts
+/// as a non-member.</summary>
 public sealed class MemberTides
 {
     static readonly TimeSpan AskMax = TimeSpan.FromSeconds(5);
@@ -18,8 +18,7 @@ public sealed class MemberTides
 
     internal MemberTides(World world) => _world = world;
 
-    /// <summary>Has random nodes want something else at random times; from the given time on all want to be members.
-    /// </summary>
+    /// <summary>Makes random membership requests until the given time, when all nodes ask to be members.</summary>
     internal void Add(WorkloadSettings settings, TimeSpan until)
     {
         Arm(settings, until, _world.Stream("workload:members"));
@@ -30,7 +29,7 @@ public sealed class MemberTides
         });
     }
 
-    /// <summary>Whether all nodes are members, as all of them say, and some were not meanwhile.</summary>
+    /// <summary>Whether membership changed during the run and all nodes now see everyone as active.</summary>
     internal bool AllAreBack() => _world.Await(AllAreBackAsync, TimeSpan.FromMinutes(1));
 
     void Arm(WorkloadSettings settings, TimeSpan until, SimRandom random) => _world.After(
@@ -44,7 +43,7 @@ public sealed class MemberTides
 
     void Want(int node, MemberAim aim)
     {
-        // One that is down is told again when all are.
+        // A node that is down is skipped; it gets the final request later.
         if (_world.Nodes[node] is not { IsUp: true, View: HouseView view })
             return;
         view.Actors.Consensus.Tell(new SetAim(aim), ActorRefs.NoSender);
@@ -52,7 +51,7 @@ public sealed class MemberTides
 
     async Task<bool> AllAreBackAsync()
     {
-        // Some may have been down when all were told.
+        // Repeat the request, because some nodes may have been down for it.
         var said = await Task.WhenAll(_world.Core.Where(node => node.IsUp).Select(node
             => ((HouseView)node.View!).Actors.Consensus.Ask<MemberStanding>(new SetAim(MemberAim.Member), AskMax)));
         _changes = Math.Max(_changes, said.Max(one => one.Members.Count(member => member.Since > 0)));

@@ -6,18 +6,17 @@ using QuilActors.TestKit.Sim.Scenarios;
 
 namespace QuilActors.TestKit.Sim.House;
 
-/// <summary>Clients that store, overwrite and delete the same few objects by all nodes, and give up some uploads
-/// half-way. It knows what each name may mean: the last acknowledged change, or any of those that ran beside it or
-/// whose answer was lost.</summary>
+/// <summary>The <c>churn</c> workload: clients put, overwrite and delete a few keys through all nodes, and abandon some
+/// uploads. It models each key's allowed values: the last acknowledged write, or any concurrent or unacknowledged
+/// one.</summary>
 public sealed class ObjectChurn
 {
     const string Bucket = "churn";
 
-    /// <summary>Objects at once. One whose change was not acknowledged is left alone, and another name takes its place.
-    /// </summary>
+    /// <summary>The number of active keys. A key with an unacknowledged write is retired and replaced.</summary>
     const int NamesMax = 12;
 
-    /// <summary>An object that is not there.</summary>
+    /// <summary>The value of an absent object.</summary>
     const string Nothing = "";
 
     static readonly TimeSpan AskMax = TimeSpan.FromSeconds(30);
@@ -36,7 +35,7 @@ public sealed class ObjectChurn
         Arm(settings, until, _world.Stream("workload:churn"));
     }
 
-    /// <summary>Whether every name means what it may, and reads back whole.</summary>
+    /// <summary>Whether every key has an allowed value and reads back intact.</summary>
     internal bool AllAreWhole() => _world.Await(AllAreWholeAsync, TimeSpan.FromMinutes(10));
 
     /// <summary>Whether each node stores the blocks of the objects that are there, and no others.</summary>
@@ -81,7 +80,7 @@ public sealed class ObjectChurn
     async Task<bool> AllAreWholeAsync()
     {
         var files = ((HouseView)_world.Core.First(node => node.IsUp).View!).Actors.Files;
-        // A change that was begun before the horizon may still end, and put another name in its place.
+        // Copy the list: a write that began before the horizon may still finish and replace a key.
         foreach (var name in _names.SelectMany(name => name.AndBefore()).ToList())
         {
             try
@@ -131,7 +130,7 @@ public sealed class ObjectChurn
         }
     }
 
-    /// <summary>What a name may mean.</summary>
+    /// <summary>A key and its allowed values.</summary>
     sealed class Name(string key, Name? before = null)
     {
         readonly SortedSet<string> _possible = new([Nothing], StringComparer.Ordinal);
@@ -151,7 +150,7 @@ public sealed class ObjectChurn
 
         public bool May(string etag) => _possible.Contains(etag);
 
-        /// <returns>Its number; 0 when another change runs.</returns>
+        /// <returns>The write's number; 0 if another write is in progress.</returns>
         public int Begin(string etag)
         {
             _possible.Add(etag);

@@ -5,8 +5,9 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.TestKit.Sim.House;
 
-/// <summary>I3 and I4: a node's head is the best of its frames behind the justified one, whatever came first, and never
-/// leaves a final frame. A frame that joins is compared with the head; all are only after a reorg.</summary>
+/// <summary>Checks fork choice (I3 and I4): the head is the best descendant of the justified frame regardless of
+/// arrival order, and never abandons a final frame. Each new frame is compared with the head; all frames are compared
+/// only after a reorg.</summary>
 sealed class ReelChecks
 {
     public const string HeadIsBest = "head-is-best", FinalStays = "final-stays";
@@ -32,7 +33,7 @@ sealed class ReelChecks
     /// <summary>The checkpoint of this number, if some node's votes made it the newest final one.</summary>
     public Bytes32? FinalAt(ulong number) => _final.TryGetValue(number, out var selector) ? selector : null;
 
-    /// <summary>The reel's actor had a turn.</summary>
+    /// <summary>Called after each turn of the reel actor.</summary>
     public void Look(SimNode node, TimeReel reel, HoldHead held)
     {
         if (!_lines.TryGetValue(node, out var line) || line.Reel != reel)
@@ -49,7 +50,7 @@ sealed class ReelChecks
         if (!line.IsAnchored)
             return;
         if (held.Justified.Number >= reel.Oldest && !line.Has(held.Justified))
-            _world.Break(HeadIsBest, $"{node.Name}: the head is not behind frame {held.Justified}, which is justified");
+            _world.Break(HeadIsBest, $"{node.Name}: the head does not descend from justified frame {held.Justified}");
         foreach (var frame in hasGrown ? [] : reel.Frames)
             Compare(node, line, frame);
     }

@@ -6,7 +6,8 @@ using QuilActors.TestKit.Sim.Scenarios;
 
 namespace QuilActors.TestKit.Sim.House;
 
-/// <summary>Operators who have the shards split and merged again and again, whatever else goes on.</summary>
+/// <summary>Resharding churn, the <c>shards</c> workload: repeatedly splits and merges the shards, even during
+/// faults.</summary>
 public sealed class ShardTides
 {
     /// <summary>More would only cost time.</summary>
@@ -20,12 +21,11 @@ public sealed class ShardTides
 
     internal ShardTides(World world) => _world = world;
 
-    /// <summary>Has random nodes ask at random times until the given one.</summary>
+    /// <summary>Requests resharding through random nodes at random times, until the given time.</summary>
     internal void Add(WorkloadSettings settings, TimeSpan until)
         => Arm(settings, until, _world.Stream("workload:shards"));
 
-    /// <summary>Whether all nodes serve the same shards, which are not those of the genesis, with the same files.
-    /// </summary>
+    /// <summary>Whether resharding happened and all nodes now serve the same shards with the same files.</summary>
     internal bool AllAreSteady() => _world.Await(AllAreSteadyAsync, TimeSpan.FromMinutes(1));
 
     void Arm(WorkloadSettings settings, TimeSpan until, SimRandom random) => _world.After(
@@ -48,7 +48,7 @@ public sealed class ShardTides
         }
         catch (AskTimeoutException)
         {
-            // Its operator asks again one day.
+            // A later request will follow.
         }
     }
 
@@ -61,9 +61,9 @@ public sealed class ShardTides
             var said = await Task.WhenAll(regions.Select(one => one.Ask<ShardChange>(new GetShardChange(), AskMax)));
             if (!said.All(one => one is { Step: ShardChangeStep.Steady, Now.Generation: > 0 } && one == said[0]))
                 return false;
-            // Other atoms may be gone and forgotten by some only.
+            // Compare only files: other atoms may be deleted and already purged on some nodes.
             var files = new ListAtoms(null, Vocabulary.File, FilesMax);
-            // Nor does one get any that was thrown out.
+            // Skip nodes that cannot sync, such as an expelled member.
             var synced = await Task.WhenAll(regions.Select(one => one.Ask<object>(new SyncShards(), Deadlines.Shards)));
             var held = await Task.WhenAll(regions.Where((_, i) => synced[i] is ShardsSynced)
                 .Select(one => one.Ask<AtomList>(files, AskMax)));

@@ -6,8 +6,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.TestKit.Sim.House;
 
-/// <summary>I13: of all that a member publishes, in all its lives, no two frames have one parent and no two votes
-/// contradict each other. One that lost its disk does not know what it signed before.</summary>
+/// <summary>Checks for equivocation (I13): across restarts, a member never publishes two frames on one parent or two
+/// conflicting votes. Its record is reset when its disk is wiped.</summary>
 sealed class SignedChecks
 {
     public const string OneFramePerParent = "one-frame-per-parent", VotesAgree = "votes-agree";
@@ -25,7 +25,7 @@ sealed class SignedChecks
                 return;
             if (!_signed.TryGetValue((node, node.Wipes), out var signed))
                 _signed.Add((node, node.Wipes), signed = new Signed());
-            // It goes through several actors.
+            // The same message passes through several actors.
             if (ReferenceEquals(signed.Last, publish))
                 return;
             signed.Last = publish;
@@ -39,7 +39,7 @@ sealed class SignedChecks
     /// <summary>Whether a breach fails the run.</summary>
     public bool IsOn { get; set; }
 
-    /// <summary>Those who make two frames on purpose.</summary>
+    /// <summary>The nodes that equivocate on purpose.</summary>
     public HashSet<SimNode> Liars { get; } = [];
 
     void OnFrame(SimNode node, Dictionary<Bytes32, Bytes32> made, FrameHeader header)
@@ -49,8 +49,7 @@ sealed class SignedChecks
             _world.Break(OneFramePerParent, $"{node.Name} made two frames on {parent.ToShortString()}");
     }
 
-    /// <summary>Votes are kept by rising target: those that end before the new one begins cannot contradict it.
-    /// </summary>
+    /// <summary>Votes are sorted by target; those with a target at or before the new source cannot conflict.</summary>
     void OnVote(SimNode node, List<Vote> votes, Vote vote)
     {
         for (var i = votes.Count - 1; i >= 0 && votes[i].Target.Number > vote.Source.Number; i--)

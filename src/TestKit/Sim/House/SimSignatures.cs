@@ -4,8 +4,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.TestKit.Sim.House;
 
-/// <summary>Signatures that cost one hash: SHA-256(seed || message), twice to fill 64 bytes. Who may sign is in a
-/// registry of the world; a forged one never verifies.</summary>
+/// <summary>Fake signatures that cost one hash: SHA-256(seed || message), repeated to fill 64 bytes. Verification looks
+/// up the signer's seed in a registry, so a forgery never verifies.</summary>
 sealed class SimSignatures : SignatureScheme
 {
     const int HashBytes = 32;

@@ -5,15 +5,15 @@ using QuilActors.Actors.Os;
 
 namespace QuilActors.TestKit.Sim.House;
 
-/// <summary>An object stored as a gateway does it, block by block.</summary>
+/// <summary>Uploads an object block by block, as the S3 gateway does.</summary>
 static class SimUpload
 {
-    /// <param name="files">Of the node that takes it.</param>
-    /// <param name="bucket">Where.</param>
+    /// <param name="files">The receiving node's files actor.</param>
+    /// <param name="bucket">The bucket.</param>
     /// <param name="key">Its name.</param>
     /// <param name="data">Its content.</param>
     /// <param name="within">How long each answer may take.</param>
-    /// <param name="isGivenUp">The client goes away before the end.</param>
+    /// <param name="isGivenUp">Abandon the upload before completing it.</param>
     /// <returns>Null when it was not acknowledged.</returns>
     public static async Task<ObjectStored?> StoreAsync(
         IActorRef files, string bucket, string key, byte[] data, TimeSpan within, bool isGivenUp = false)

@@ -7,8 +7,8 @@ using QuilActors.Protocols.Vdf;
 
 namespace QuilActors.TestKit.Sim.House;
 
-/// <summary>A delay function that only costs virtual time: the proof is a token bound to challenge and difficulty under
-/// a secret of the world. No node knows the secret but through a prover that waited.</summary>
+/// <summary>A fake VDF that costs only virtual time. The proof is a keyed hash of challenge and difficulty; a node can
+/// obtain it only from a prover that has waited.</summary>
 static class SimVdf
 {
     public static byte[] Token(ReadOnlySpan<byte> secret, ReadOnlySpan<byte> challenge, uint difficulty, int bytes)
@@ -28,7 +28,7 @@ static class SimVdf
     }
 }
 
-/// <summary>Speaks as <see cref="VdfProverActor"/> does and waits T x step of virtual time.</summary>
+/// <summary>A fake <see cref="VdfProverActor"/> that waits T x step of virtual time.</summary>
 sealed class SimVdfProver : ReceiveActor, IWithTimers
 {
     readonly byte[] _secret;
@@ -122,8 +122,7 @@ sealed class SimVdfProver : ReceiveActor, IWithTimers
     sealed record Due;
 }
 
-/// <summary>Speaks as <see cref="VdfVerifierPool"/> does; a token that is not the one is invalid. Proofs are checked
-/// one after the other.</summary>
+/// <summary>A fake <see cref="VdfVerifierPool"/> that checks simulated proofs one at a time.</summary>
 sealed class SimVdfVerifiers : ReceiveActor
 {
     readonly TimeSpan _checkTime;

@@ -6,14 +6,14 @@ namespace QuilActors.TestKit.Sim.Scenarios;
 /// <summary>Reads one action of a scenario, such as <c>{ t = 60 s, crash = n4, mode = lose-unsynced }</c>.</summary>
 sealed class ActionReader(SettingsProblems problems)
 {
-    /// <summary>A shorter one is no link that comes and goes.</summary>
+    /// <summary>The shortest meaningful period of a flapping link.</summary>
     static readonly TimeSpan EveryMin = TimeSpan.FromMilliseconds(10);
 
     static readonly FaultVerb[] Verbs = Enum.GetValues<FaultVerb>();
 
     public int Nodes { get; set; }
 
-    /// <summary>Null, with a problem noted, when it is none.</summary>
+    /// <summary>Records a problem and returns null unless there is exactly one fault verb.</summary>
     public FaultAction? Read(HoconReader c)
     {
         var (at, atMax) = Time(c, "t");
@@ -59,7 +59,7 @@ sealed class ActionReader(SettingsProblems problems)
         Nodes += c.Raw(key) is HoconArray many ? many.Count : 1;
         var joining = NodesOf(c, key, c.Raw(key));
         if (!joining.SequenceEqual(Enumerable.Range(before, Nodes - before)))
-            problems.Add($"{c.FullPath}.{key}", $"must name the next nodes, from n{before + 1} on");
+            problems.Add($"{c.FullPath}.{key}", $"must name the next nodes, starting with n{before + 1}");
         return action with { Nodes = joining };
     }
 
@@ -67,7 +67,7 @@ sealed class ActionReader(SettingsProblems problems)
     {
         if (c.Raw(key) is HoconArray { Count: 2 } groups)
             return action with { Nodes = NodesOf(c, key, groups[0]), Others = NodesOf(c, key, groups[1]) };
-        problems.Add($"{c.FullPath}.{key}", "must be two groups as [[n1, n2], [n3]]");
+        problems.Add($"{c.FullPath}.{key}", "must be two groups, such as [[n1, n2], [n3]]");
         return action;
     }
 
@@ -90,11 +90,11 @@ sealed class ActionReader(SettingsProblems problems)
             && int.TryParse(name.AsSpan(1), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             && number >= 1 && number <= Nodes)
             return number - 1;
-        problems.Add($"{c.FullPath}.{key}", $"'{name}' is not there: the nodes are n1 to n{Nodes}");
+        problems.Add($"{c.FullPath}.{key}", $"'{name}' does not exist: the nodes are n1 to n{Nodes}");
         return null;
     }
 
-    /// <summary>A time, or two between which the seed draws one: <c>uniform(30 s, 60 s)</c>.</summary>
+    /// <summary>Reads a fixed time or a random one, such as <c>uniform(30 s, 60 s)</c>.</summary>
     (TimeSpan At, TimeSpan? Most) Time(HoconReader c, string key)
     {
         if (c.TextOrNull(key) is not { } text || !text.StartsWith("uniform(", StringComparison.Ordinal))
@@ -120,7 +120,7 @@ sealed class ActionReader(SettingsProblems problems)
         }
         var words = Enum.GetValues<T>().Select(value => FaultAction.Word(value)).ToArray();
         var near = Spelling.Nearest(text, words);
-        problems.Add($"{c.FullPath}.{key}", $"'{text}' is none of {string.Join(", ", words)}"
+        problems.Add($"{c.FullPath}.{key}", $"'{text}' is not one of {string.Join(", ", words)}"
             + (near is null ? "" : $"; did you mean {near}?"));
         return default;
     }
@@ -136,7 +136,7 @@ sealed class ActionReader(SettingsProblems problems)
         return default;
     }
 
-    /// <summary>Which way a cut link is cut.</summary>
+    /// <summary>Which directions a partition blocks.</summary>
     enum Direction
     {
         Both,

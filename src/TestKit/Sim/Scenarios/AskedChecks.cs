@@ -1,7 +1,7 @@
 namespace QuilActors.TestKit.Sim.Scenarios;
 
-/// <summary>What must hold in the end and is found out by asking nodes. Each question is events of its own, so it is
-/// not asked again behind every event, but once in a virtual second.</summary>
+/// <summary>Polls liveness checks that query nodes. Queries create events themselves, so they run once per virtual
+/// second rather than after every event.</summary>
 sealed class AskedChecks(World world)
 {
     static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);

@@ -1,21 +1,20 @@
 namespace QuilActors.TestKit.Sim.Scenarios;
 
-/// <summary>Many seeds of one scenario. Each world lives on one thread and shares nothing with the others; a sample of
-/// the seeds is run a second time and must give the same trace hash; where it does not, two more runs show where they
-/// part.</summary>
+/// <summary>Runs a scenario with many seeds, each in an isolated single-threaded world. A sample is run twice to check
+/// determinism; if the trace hashes differ, two more runs locate the divergence.</summary>
 public sealed class Campaign(Scenario scenario, ISimCatalog catalog)
 {
     internal const int StackBytes = 16 << 20;
 
     readonly Lock _gate = new();
 
-    /// <summary>Seeds at a time.</summary>
+    /// <summary>How many seeds run in parallel.</summary>
     public int Jobs { get; init; } = Environment.ProcessorCount;
 
     /// <summary>Share of the seeds that are run twice, 0 to 1. Above 0 the first one always is.</summary>
     public double Double { get; init; } = 0.05;
 
-    /// <summary>Real time behind which no further seed is begun; null for none.</summary>
+    /// <summary>The wall-clock time after which no new seed starts; null for no limit.</summary>
     public TimeSpan? Within { get; init; }
 
     /// <summary>Called after each seed, by one thread at a time.</summary>
@@ -36,7 +35,7 @@ public sealed class Campaign(Scenario scenario, ISimCatalog catalog)
         if (fault is var (failed, cause))
         {
             throw new InvalidOperationException(
-                $"the run of seed {failed} ended by a fault of the simulation: {cause.Message}", cause);
+                $"the run of seed {failed} failed with an internal error: {cause.Message}", cause);
         }
         cancel.ThrowIfCancellationRequested();
         return new CampaignResult([.. results.Values], doubled, NeverHit(results.Values));
@@ -75,7 +74,7 @@ public sealed class Campaign(Scenario scenario, ISimCatalog catalog)
                 result = Compare(result, ScenarioRun.Execute(seeded, catalog));
             if (result.Differs is { } differs)
             {
-                var parting = SideBySide.Run(seeded, catalog)?.ToString() ?? "two more runs are equal: it is rare";
+                var parting = SideBySide.Run(seeded, catalog)?.ToString() ?? "two more runs did not reproduce it";
                 result = result with { Differs = $"{differs}\n{parting}" };
             }
             lock (_gate)
@@ -87,7 +86,7 @@ public sealed class Campaign(Scenario scenario, ISimCatalog catalog)
         }
     }
 
-    /// <summary>The first run; a failure of its own when the second one differs.</summary>
+    /// <summary>Returns the first result, marked as non-deterministic if the second differs.</summary>
     public static RunResult Compare(RunResult first, RunResult second)
     {
         if (first.Hash == second.Hash && first.Records == second.Records)
@@ -97,13 +96,13 @@ public sealed class Campaign(Scenario scenario, ISimCatalog catalog)
             part++;
         return first with
         {
-            Differs = $"two runs give {first.Hash:x16} and {second.Hash:x16}; they part between the records "
+            Differs = $"two runs give {first.Hash:x16} and {second.Hash:x16}; they diverge between records "
                 + $"{part * (long)Trace.HashInterval + 1} and {(part + 1) * (long)Trace.HashInterval}",
         };
     }
 
-    /// <summary>Of the fault points those that the runs came by and those that the system has; none when the scenario
-    /// has them off.</summary>
+    /// <summary>The coverage conditions that no run hit and, if fault points are enabled, the declared or reached ones
+    /// that never fired.</summary>
     List<string> NeverHit(IEnumerable<RunResult> results)
     {
         var hits = results.SelectMany(result => result.Hits).ToHashSet(StringComparer.Ordinal);
@@ -114,7 +113,7 @@ public sealed class Campaign(Scenario scenario, ISimCatalog catalog)
             .ToLookup(point => point.Key, point => point.Value, StringComparer.Ordinal);
         missing.AddRange(catalog.FaultPointsOf(scenario.System).Union(fired.Select(point => point.Key))
             .Where(point => fired[point].Sum() == 0).Order(StringComparer.Ordinal)
-            .Select(point => $"fault point {point}{(fired.Contains(point) ? "" : ", whose place was not reached")}"));
+            .Select(point => $"fault point {point}{(fired.Contains(point) ? "" : ", which was never reached")}"));
         return missing;
     }
 }
@@ -125,7 +124,7 @@ public sealed class Campaign(Scenario scenario, ISimCatalog catalog)
 /// <param name="NeverHit">What should have happened at least once and did not.</param>
 public sealed record CampaignResult(IReadOnlyList<RunResult> Runs, int Doubled, IReadOnlyList<string> NeverHit)
 {
-    /// <summary>0, or the exit code of the worst run.</summary>
+    /// <summary>The exit code of the first failed run, or that of missed coverage, or 0.</summary>
     public int ExitCode => Runs.Select(run => run.ExitCode).FirstOrDefault(code => code != 0)
         is var code && code != 0 ? code
         : NeverHit.Count > 0 ? (int)SimFailureKind.NeverHit : 0;

@@ -1,7 +1,7 @@
 namespace QuilActors.TestKit.Sim.Scenarios;
 
-/// <summary>Draws the faults of a run by the stream <c>faults</c> before it begins: an explicit list, so that shrinking
-/// can take single ones away.</summary>
+/// <summary>Generates a run's random faults up front from the stream <c>faults</c>, so that the shrinker can remove
+/// them individually.</summary>
 static class FaultGenerator
 {
     const double KeepChance = 0.45;
@@ -58,8 +58,7 @@ static class FaultGenerator
         }
     }
 
-    /// <summary>Those that the scenario gives, each at one time; who is drawn later has no part in the draws before.
-    /// </summary>
+    /// <summary>Fixes the times of the scenario's explicit faults. Later faults do not affect earlier draws.</summary>
     public static IEnumerable<FaultAction> Timed(Scenario scenario)
     {
         var random = new SimRandom(scenario.Seed, "faults/at");
@@ -84,7 +83,8 @@ static class FaultGenerator
         };
     }
 
-    /// <summary>One after the other, each and the healed time behind it at least five seconds.</summary>
+    /// <summary>Generates non-overlapping partitions; each partition and each gap lasts at least five
+    /// seconds.</summary>
     static void Partitions(
         SimRandom random, double perSecond, int nodes, TimeSpan horizon, List<FaultAction> actions)
     {
@@ -109,7 +109,7 @@ static class FaultGenerator
         }
     }
 
-    /// <summary>A single node, a group of any size, or each node on either side by a coin.</summary>
+    /// <summary>Picks a single node, a group of random size, or each node with probability one half.</summary>
     static List<int> Group(SimRandom random, int nodes)
     {
         var all = Enumerable.Range(0, nodes).ToList();
@@ -131,8 +131,8 @@ static class FaultGenerator
         return group;
     }
 
-    /// <summary>Without those that would have too many nodes down at once, or wipe more disks than a quorum bears.
-    /// </summary>
+    /// <summary>Drops faults that would take too many nodes down at once or exceed the
+    /// <see cref="WipeBudget"/>.</summary>
     static List<FaultAction> Bounded(List<FaultAction> actions, int downMax, int wipesLeft)
     {
         var kept = new List<FaultAction>();

@@ -1,9 +1,9 @@
 namespace QuilActors.TestKit.Sim.Scenarios;
 
-/// <summary>The names a scenario may use, and what they stand for.</summary>
+/// <summary>The registry of systems, workloads and checks that a scenario can name.</summary>
 public interface ISimCatalog
 {
-    /// <summary>What nodes are made of.</summary>
+    /// <summary>The builders of the systems under test.</summary>
     IReadOnlyDictionary<string, Action<ScenarioRun>> Systems { get; }
 
     /// <summary>Names of the fault points in a system's code: a campaign must hit each. Empty for one without.
@@ -11,19 +11,19 @@ public interface ISimCatalog
     /// <param name="system">A name of <see cref="Systems"/>.</param>
     IReadOnlyList<string> FaultPointsOf(string system);
 
-    /// <summary>What clients do.</summary>
+    /// <summary>The client workloads.</summary>
     IReadOnlyDictionary<string, Action<ScenarioRun, WorkloadSettings>> Workloads { get; }
 
-    /// <summary>What must always hold.</summary>
+    /// <summary>Safety invariants, which must always hold.</summary>
     IReadOnlyDictionary<string, Action<ScenarioRun>> Always { get; }
 
-    /// <summary>What must hold in the end.</summary>
+    /// <summary>Liveness conditions, which must hold after healing.</summary>
     IReadOnlyDictionary<string, Func<ScenarioRun, bool>> Eventually { get; }
 
-    /// <summary>The workload whose doing a condition looks at: a scenario needs it. Null for none.</summary>
+    /// <summary>The workload that a liveness condition requires, or null.</summary>
     /// <param name="eventually">A name of <see cref="Eventually"/>.</param>
     string? WorkloadOf(string eventually);
 
-    /// <summary>What must happen at least once in a campaign.</summary>
+    /// <summary>Coverage conditions, which must occur at least once in a campaign.</summary>
     IReadOnlyDictionary<string, Action<ScenarioRun>> Sometimes { get; }
 }

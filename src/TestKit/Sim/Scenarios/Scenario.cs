@@ -3,47 +3,46 @@ namespace QuilActors.TestKit.Sim.Scenarios;
 /// <summary>A run as a scenario file describes it: what is simulated, what goes wrong, and what must hold.</summary>
 public sealed record Scenario
 {
-    /// <summary>The root of all chance.</summary>
+    /// <summary>The seed of all randomness.</summary>
     public ulong Seed { get; init; } = 1;
 
     /// <summary>Nodes at the start.</summary>
     public int Nodes { get; init; } = 32;
 
-    /// <summary>Nodes that are healed for the end, drawn by the seed; the others stay as broken as they are. Null:
-    /// all.</summary>
+    /// <summary>How many randomly chosen nodes are healed for the liveness phase; null for all.</summary>
     public int? Core { get; init; }
 
     /// <summary>How long faults go on, in virtual time.</summary>
     public TimeSpan Horizon { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>What the nodes are; a name of the catalogue.</summary>
+    /// <summary>The catalogue name of the system under test; <c>house</c> is the full node.</summary>
     public string System { get; init; } = "house";
 
-    /// <summary>Whether signatures and delay proofs are computed.</summary>
+    /// <summary>Whether signatures and VDF proofs are real or simulated.</summary>
     public CryptoMode Crypto { get; init; }
 
     /// <summary>How quickly the chain makes frames.</summary>
     public Pace Pace { get; init; }
 
-    /// <summary>Virtual time per squaring of a simulated delay proof; null: as the pace has it.</summary>
+    /// <summary>Virtual time per simulated VDF squaring; null for the pace's default.</summary>
     public TimeSpan? Squaring { get; init; }
 
     /// <summary>Old frames that nodes keep; null: all.</summary>
     public int? Keep { get; init; }
 
-    /// <summary>Who runs first; null: the seed chooses.</summary>
+    /// <summary>The scheduling strategy; null to choose by seed.</summary>
     public Chaos? Chaos { get; init; }
 
-    /// <summary>Links without settings of their own.</summary>
+    /// <summary>The default link settings.</summary>
     public Link Link { get; init; } = Link.Wan;
 
-    /// <summary>Links with settings of their own.</summary>
+    /// <summary>Overrides for individual links.</summary>
     public IReadOnlyList<(int From, int To, Link Link)> Links { get; init; } = [];
 
     /// <summary>What clients do.</summary>
     public IReadOnlyList<WorkloadSettings> Workload { get; init; } = [];
 
-    /// <summary>Faults drawn by chance.</summary>
+    /// <summary>The rates of random faults.</summary>
     public FaultRates Random { get; init; } = new();
 
     /// <summary>Faults at given times.</summary>
@@ -52,10 +51,10 @@ public sealed record Scenario
     /// <summary>Those of <see cref="At"/> that come after the horizon: they do not happen.</summary>
     public IEnumerable<FaultAction> TooLate => At.Where(action => action.At > Horizon);
 
-    /// <summary>The others.</summary>
+    /// <summary>The faults of <see cref="At"/> within the horizon.</summary>
     internal IEnumerable<FaultAction> InTime => At.Where(action => action.At <= Horizon);
 
-    /// <summary>Chance that a fault point is on.</summary>
+    /// <summary>The probability that a fault point is enabled.</summary>
     public double FaultPoints { get; init; } = 0.25;
 
     /// <summary>Names of what must always hold.</summary>
@@ -71,31 +70,31 @@ public sealed record Scenario
 /// <summary>How much of the cryptography is computed.</summary>
 public enum CryptoMode
 {
-    /// <summary>Signatures of one hash, delay proofs that only cost virtual time.</summary>
+    /// <summary>Signatures cost one hash, and VDF proofs only virtual time.</summary>
     Fake,
 
-    /// <summary>Production code with a small delay; at most 16 nodes.</summary>
+    /// <summary>Production code with a low VDF difficulty; at most 16 nodes.</summary>
     Real,
 }
 
 /// <summary>How quickly a chain makes frames.</summary>
 public enum Pace
 {
-    /// <summary>A frame in half a minute: many nodes for long are cheap.</summary>
+    /// <summary>One frame per 30 seconds, which makes large and long runs cheap.</summary>
     Slow,
 
-    /// <summary>A frame in about a second, as a local network has it.</summary>
+    /// <summary>About one frame per second, as in a devnet.</summary>
     Devnet,
 }
 
-/// <summary>One thing that clients do.</summary>
+/// <summary>The settings of one client workload.</summary>
 /// <param name="Kind">A name of the catalogue.</param>
 /// <param name="PerSecond">How often, on average, in the whole world.</param>
 /// <param name="Bytes">How large.</param>
 /// <param name="Count">How many times at most; null: as long as the run goes on.</param>
 public sealed record WorkloadSettings(string Kind, double PerSecond, int Bytes, int? Count = null);
 
-/// <summary>How often faults come by chance, per second in the whole world.</summary>
+/// <summary>Rates of random faults, per second across all nodes.</summary>
 public sealed record FaultRates
 {
     /// <summary>Crashes with a restart.</summary>
@@ -113,6 +112,6 @@ public sealed record FaultRates
     /// <summary>Clocks that jump.</summary>
     public double ClockJump { get; init; }
 
-    /// <summary>Nodes down or frozen at once; null: a third of all but one.</summary>
+    /// <summary>The most nodes down or frozen at once; null for (n - 1) / 3.</summary>
     public int? DownMax { get; init; }
 }

@@ -8,10 +8,10 @@ namespace QuilActors.TestKit.Sim.Scenarios;
 /// suggestion; so is an action on a node that is not there.</summary>
 public sealed partial class ScenarioReader
 {
-    /// <summary>Once in four months: the times between are still times.</summary>
+    /// <summary>Once in four months, which keeps random intervals from overflowing.</summary>
     const double RateMin = 1e-7;
 
-    /// <summary>Ten ticks between two: with none a run would not go on.</summary>
+    /// <summary>One per ten ticks; with zero-length intervals, virtual time would not advance.</summary>
     const double RateMax = 1e6;
 
     readonly HoconObject _tree;
@@ -29,13 +29,13 @@ public sealed partial class ScenarioReader
     public static string DefaultText { get; } = ReadDefault();
 
     /// <summary>Reads a file over the defaults.</summary>
-    /// <exception cref="HoconException">It is no HOCON, or not there.</exception>
+    /// <exception cref="HoconException">The file is missing or is not valid HOCON.</exception>
     /// <exception cref="SettingsException">All that is wrong in it.</exception>
     public static Scenario File(string path, ISimCatalog catalog, params string[] sets)
         => Read([HoconLayer.OfFile(path)], catalog, sets);
 
     /// <summary>Reads a text.</summary>
-    /// <exception cref="HoconException">It is no HOCON.</exception>
+    /// <exception cref="HoconException">The text is not valid HOCON.</exception>
     /// <exception cref="SettingsException">All that is wrong in it.</exception>
     public static Scenario Text(string text, string source, ISimCatalog catalog, params string[] sets)
         => Read([HoconLayer.OfText(text, source)], catalog, sets);
@@ -83,18 +83,18 @@ public sealed partial class ScenarioReader
         if (scenario is { Crypto: CryptoMode.Real, Nodes: > 16 })
             _problems.Add("sim.nodes", "must be at most 16 with crypto = real");
         if (scenario is { Crypto: CryptoMode.Real, Pace: not Pace.Slow })
-            _problems.Add("sim.pace", "goes with crypto = fake: delay proofs are not computed that quickly");
+            _problems.Add("sim.pace", "requires crypto = fake: real VDF proofs are too slow for this pace");
         if (scenario.Keep is null && scenario.Always.Contains("past-is-bounded"))
-            _problems.Add("sim.always", "past-is-bounded needs sim.keep: a node that keeps all grows with the time");
+            _problems.Add("sim.always", "past-is-bounded needs sim.keep: without it, nodes keep all history");
         foreach (var (name, _) in scenario.Eventually)
         {
             if (_catalog.WorkloadOf(name) is { } kind && scenario.Workload.All(workload => workload.Kind != kind))
-                _problems.Add("sim.eventually", $"{name} looks at what a workload did: add "
+                _problems.Add("sim.eventually", $"{name} checks the results of a workload: add "
                     + $"workload = [ {{ kind = {kind}, rate = \"1/s\" }} ]");
         }
         var (wiped, most) = (WipeBudget.Spent(scenario.InTime, nodes), WipeBudget.Of(nodes));
         if (wiped > most)
-            _problems.Add("sim.faults.at", $"takes all they hold from {wiped} of {nodes} nodes: at most {most} may "
+            _problems.Add("sim.faults.at", $"destroys the data of {wiped} of {nodes} nodes: at most {most} may "
                 + "lose it (wipe-disk, remove-node), since a quorum must keep what was stored");
         return scenario;
     }
@@ -129,7 +129,7 @@ public sealed partial class ScenarioReader
     {
         if (c.Raw("link") is not HoconObject section)
             return scenario;
-        // First, wherever it stands: the others begin with what it says.
+        // Read the default first, wherever it is written, because the other links inherit from it.
         var link = section.Keys.Contains("default")
             ? Preset(new HoconReader(_tree, "sim.link", _problems), "default")
             : scenario.Link;
@@ -140,10 +140,10 @@ public sealed partial class ScenarioReader
                 links.Add((Number(match, 1), Number(match, 2), Own(
                     new HoconReader(_tree, $"sim.link.\"{key}\"", _problems), link)));
             else
-                _problems.Add("sim.link", $"'{key}' is neither default nor a link as \"n1>n2\"");
+                _problems.Add("sim.link", $"'{key}' is neither default nor a link such as \"n1>n2\"");
         }
         foreach (var (from, to, _) in links.Where(l => Math.Max(l.Item1, l.Item2) >= scenario.Nodes))
-            _problems.Add("sim.link", $"n{Math.Max(from, to) + 1} is not there: there are {scenario.Nodes} nodes");
+            _problems.Add("sim.link", $"n{Math.Max(from, to) + 1} does not exist: there are {scenario.Nodes} nodes");
         return scenario with { Link = link, Links = links };
     }
 
@@ -153,7 +153,7 @@ public sealed partial class ScenarioReader
         "wan" => Link.Wan,
         "world" => Link.World,
         "hostile" => Link.Hostile,
-        var other => Wrong(c, key, $"'{other}' is none of lan, wan, world, hostile", Link.Wan),
+        var other => Wrong(c, key, $"'{other}' is not one of lan, wan, world, hostile", Link.Wan),
     };
 
     Link Own(HoconReader c, Link basis)
@@ -180,7 +180,7 @@ public sealed partial class ScenarioReader
         if (!match.Success || !Units.TryDuration(match.Groups[2].Value.Trim(), out var first, out _)
             || !Units.TryDuration(
                 (match.Groups[3].Success ? match.Groups[3] : match.Groups[2]).Value.Trim(), out var second, out _))
-            return Wrong(c, "latency", $"'{text}' is none of fixed(a), uniform(a, b), exp(min, mean)",
+            return Wrong(c, "latency", $"'{text}' is not one of fixed(a), uniform(a, b), exp(min, mean)",
                 Latency.Fixed(default));
         var (a, b) = (new TimeSpan(first / 100), new TimeSpan(second / 100));
         return match.Groups[1].Value switch
@@ -197,7 +197,7 @@ public sealed partial class ScenarioReader
             Name(c, "kind", c.Text("kind"), _catalog.Workloads.Keys), Rate(c, "rate"),
             (int)(c.BytesOrNull("size", 1, 16 << 20) ?? 512), c.IntOrNull("count", 1));
         if (c.Text("rate").Length > 0 && workload.PerSecond <= 0)
-            _problems.Add($"{c.FullPath}.rate", "must be more than 0, as 2/m or 0.5/s");
+            _problems.Add($"{c.FullPath}.rate", "must be more than 0, such as 2/m or 0.5/s");
         c.Done();
         return workload;
     }
@@ -210,15 +210,15 @@ public sealed partial class ScenarioReader
         return condition;
     }
 
-    /// <summary>Per second, from <c>2/m</c> or <c>0.5/s</c>; 0 when absent. A wrong one is noted and is not 0.
-    /// </summary>
+    /// <summary>Parses <c>2/m</c> or <c>0.5/s</c> to a rate per second; 0 if absent. An invalid rate is reported and
+    /// yields a non-zero placeholder.</summary>
     double Rate(HoconReader c, string key)
     {
         if (c.TextOrNull(key) is not { } text)
             return 0;
         var match = RateText.Match(text);
         if (!match.Success)
-            return Wrong(c, key, $"'{text}' is no rate as 2/m or 0.5/s", RateMax);
+            return Wrong(c, key, $"'{text}' is not a valid rate: write it like 2/m or 0.5/s", RateMax);
         var number = double.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture);
         var rate = match.Groups[2].Value == "m" ? number / 60 : number;
         return rate is 0 or (>= RateMin and <= RateMax)
@@ -232,7 +232,7 @@ public sealed partial class ScenarioReader
         "fifo" => Chaos.Fifo,
         "random" => Chaos.Random,
         "pct" => Chaos.Pct(),
-        var other => Wrong<Chaos?>(c, "chaos", $"'{other}' is none of fifo, random, pct, mixed", null),
+        var other => Wrong<Chaos?>(c, "chaos", $"'{other}' is not one of fifo, random, pct, mixed", null),
     };
 
     string[]? Names(HoconReader c, string key, IEnumerable<string> known)

@@ -1,7 +1,7 @@
 namespace QuilActors.TestKit.Sim.Scenarios;
 
-/// <summary>One scenario under one seed: a safety phase with faults, then all is healed and what must hold in the end
-/// is waited for.</summary>
+/// <summary>One run of a scenario with one seed: a safety phase with faults, then healing and a liveness
+/// phase.</summary>
 public sealed class ScenarioRun : IDisposable
 {
     readonly ISimCatalog _catalog;
@@ -25,17 +25,17 @@ public sealed class ScenarioRun : IDisposable
     /// <summary>The world it is run in.</summary>
     public World World { get; }
 
-    /// <summary>All faults, drawn and given, by time.</summary>
+    /// <summary>All random and explicit faults, in time order.</summary>
     public IReadOnlyList<FaultAction> Actions { get; private set; } = [];
 
-    /// <summary>The faults a scenario draws, as an explicit list, and those it gives, up to its horizon.</summary>
+    /// <summary>Lists a scenario's random and explicit faults up to its horizon.</summary>
     public static IReadOnlyList<FaultAction> ActionsOf(Scenario scenario)
         => [.. FaultGenerator.Draw(new SimRandom(scenario.Seed, "faults"), scenario)
             .Concat(FaultGenerator.Timed(scenario)).OrderBy(action => action.At)];
 
     /// <summary>Runs to the end.</summary>
-    /// <param name="scenario">What.</param>
-    /// <param name="catalog">What its names stand for.</param>
+    /// <param name="scenario">The scenario.</param>
+    /// <param name="catalog">Resolves its names.</param>
     /// <param name="prepare">Called before the first event.</param>
     public static RunResult Execute(Scenario scenario, ISimCatalog catalog, Action<World>? prepare = null)
     {
@@ -57,7 +57,7 @@ public sealed class ScenarioRun : IDisposable
             run.Actions, world.Hits, world.FaultPoints.Fired);
     }
 
-    /// <summary>The one part of that type, made when first asked for.</summary>
+    /// <summary>Gets or creates this run's single instance of a type.</summary>
     public T Part<T>(Func<World, T> make)
         where T : class
     {
@@ -66,7 +66,7 @@ public sealed class ScenarioRun : IDisposable
         return (T)part;
     }
 
-    /// <summary>The part of that type that was made before.</summary>
+    /// <summary>Gets this run's existing instance of a type.</summary>
     public T Part<T>()
         where T : class
         => (T)_parts[typeof(T)];
@@ -82,12 +82,12 @@ public sealed class ScenarioRun : IDisposable
     /// <inheritdoc />
     public void Dispose() => World.Dispose();
 
-    /// <summary>In millionths. Over a long time somebody sets the clocks: none drifts by more than a tenth of a second.
-    /// </summary>
+    /// <summary>In parts per million. Real clocks get corrected, so total drift is capped at a tenth of a
+    /// second.</summary>
     static int DriftMax(TimeSpan horizon)
         => (int)Math.Min(new WorldOptions().ClockDriftMax, 100_000 / Math.Max(1, horizon.TotalSeconds));
 
-    /// <summary>A third of the seeds each: bugs hide from every single way of scheduling.</summary>
+    /// <summary>Uses each strategy for a third of the seeds, because any single one misses some bugs.</summary>
     static Chaos ChaosOf(ulong seed) => (seed % 3) switch
     {
         0 => Chaos.Fifo,
@@ -131,9 +131,9 @@ public sealed class ScenarioRun : IDisposable
 
 /// <summary>How a run ended.</summary>
 /// <param name="Seed">Its seed.</param>
-/// <param name="Failure">Null for a good one.</param>
-/// <param name="Hash">Over its whole trace.</param>
-/// <param name="Hashes">After each 1,000 records.</param>
+/// <param name="Failure">Null if it passed.</param>
+/// <param name="Hash">The hash of its whole trace.</param>
+/// <param name="Hashes">The running hash after every 1,000 records.</param>
 /// <param name="Events">Events of the loop.</param>
 /// <param name="Records">Records of the trace.</param>
 /// <param name="Time">Virtual time at the end.</param>

@@ -59,7 +59,7 @@ public static class ScenarioWriter
         var numbers = string.Create(CultureInfo.InvariantCulture,
             $"loss = {link.Loss}, duplicate = {link.Duplicate}, reorder = {link.Reorder}, replay = {link.Replay}, "
             + $"bandwidth = {link.BytesPerSecond} B, capacity = {link.Capacity}");
-        // That of regions comes with the default.
+        // Regional latency is inherited from the default link.
         if (link.Regions is not null)
             return numbers;
         var latency = link.Latency;

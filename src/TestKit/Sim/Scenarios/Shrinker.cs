@@ -2,8 +2,8 @@ using System.Diagnostics;
 
 namespace QuilActors.TestKit.Sim.Scenarios;
 
-/// <summary>Makes a failing scenario small: fewer faults (ddmin), nodes, work, time, and the plain order of events. A
-/// candidate counts only if it breaks the same invariant; all streams of chance keep their seeds.</summary>
+/// <summary>Minimises a failing scenario: fewer faults (ddmin) and nodes, less load and time, and FIFO scheduling. A
+/// candidate must break the same invariant; all random streams keep their seeds.</summary>
 public sealed class Shrinker
 {
     readonly ISimCatalog _catalog;
@@ -30,7 +30,7 @@ public sealed class Shrinker
 
     /// <summary>The smallest scenario found that still breaks what this one breaks.</summary>
     /// <param name="scenario">A failing one.</param>
-    /// <param name="result">How it fails: by an invariant, or by another trace each time.</param>
+    /// <param name="result">Its failure: a broken invariant or non-determinism.</param>
     /// <param name="catalog">What its names stand for.</param>
     public static (Scenario Scenario, int Candidates) Shrink(
         Scenario scenario, RunResult result, ISimCatalog catalog)
@@ -77,14 +77,14 @@ public sealed class Shrinker
         {
             var nodes = (_best.Nodes + 1) / 2;
             var fitting = _best.At.Where(a => a.Nodes.Concat(a.Others).All(node => node < nodes)).ToArray();
-            // More wiped disks than a quorum bears would break things of their own.
+            // Exceeding the wipe budget would cause unrelated failures.
             if (nodes == _best.Nodes || fitting.Length != _best.At.Count
                 || WipeBudget.Spent(fitting, nodes) > WipeBudget.Of(nodes) || !Try(OfNodes(_best, nodes)))
                 return;
         }
     }
 
-    /// <summary>With the first nodes alone: nothing else may name those that are gone.</summary>
+    /// <summary>Keeps only the first nodes and drops references to the others.</summary>
     static Scenario OfNodes(Scenario scenario, int nodes) => scenario with
     {
         Nodes = nodes,

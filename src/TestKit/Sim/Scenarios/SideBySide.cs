@@ -3,18 +3,18 @@ using System.Text;
 
 namespace QuilActors.TestKit.Sim.Scenarios;
 
-/// <summary>Compares two runs record by record while they go on. Runs that are not repeatable part at another place
-/// each time, so that the records of two earlier runs could not be made again.</summary>
+/// <summary>Compares two runs in lockstep, record by record. Non-deterministic runs diverge at a different point each
+/// time, so an earlier divergence cannot be replayed.</summary>
 public static class SideBySide
 {
     const int RecordsAhead = 4_096;
     const int RecordsBefore = 8;
 
-    /// <summary>Where two runs of one seed part; null if their traces are equal.</summary>
+    /// <summary>Finds where two runs of one seed diverge; null if their traces are equal.</summary>
     public static Parting? Run(Scenario scenario, ISimCatalog catalog)
         => Run(scenario, catalog, RecordsOf(scenario, catalog));
 
-    /// <summary>Where a run parts from one whose records were kept; null if both traces are equal.</summary>
+    /// <summary>Finds where a run diverges from a recorded trace; null if they are equal.</summary>
     public static Parting? Run(Scenario scenario, ISimCatalog catalog, IEnumerable<TraceRecord> others)
     {
         using var one = RecordsOf(scenario, catalog).GetEnumerator();
@@ -35,7 +35,7 @@ public static class SideBySide
 
     static TraceRecord? Next(IEnumerator<TraceRecord> records) => records.MoveNext() ? records.Current : null;
 
-    /// <summary>Made on a thread of their own while they are read.</summary>
+    /// <summary>Streams the records of a run on a separate thread.</summary>
     static IEnumerable<TraceRecord> RecordsOf(Scenario scenario, ISimCatalog catalog)
     {
         using var records = new BlockingCollection<TraceRecord>(RecordsAhead);
@@ -62,18 +62,18 @@ public static class SideBySide
         }
         finally
         {
-            // A run goes to its end, and waits while nobody takes its records.
+            // A run cannot be cancelled and blocks on a full buffer, so drain it.
             while (records.TryTake(out _, Timeout.Infinite))
             {
             }
             thread.Join();
         }
         if (fault is not null)
-            throw new InvalidOperationException($"a run ended by a fault of the simulation: {fault.Message}", fault);
+            throw new InvalidOperationException($"a run failed with an internal error: {fault.Message}", fault);
     }
 }
 
-/// <summary>Where two runs part.</summary>
+/// <summary>The point at which two traces diverge.</summary>
 /// <param name="Before">The last records that both have, oldest first.</param>
 /// <param name="One">What comes next in one run; null if it ended.</param>
 /// <param name="Other">What comes next in the other; null if it ended.</param>
@@ -82,7 +82,7 @@ public sealed record Parting(IReadOnlyList<TraceRecord> Before, TraceRecord? One
     /// <summary>A line for each record.</summary>
     public override string ToString()
     {
-        var text = new StringBuilder("two runs part here:");
+        var text = new StringBuilder("two runs diverge here:");
         foreach (var record in Before)
             text.Append($"\n  both   {record}");
         text.Append($"\n  one    {Line(One)}");

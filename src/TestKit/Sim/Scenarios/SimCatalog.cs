@@ -4,10 +4,10 @@ using QuilActors.TestKit.Sim.House;
 
 namespace QuilActors.TestKit.Sim.Scenarios;
 
-/// <summary>The names that come with the product; tests add their own.</summary>
+/// <summary>The built-in systems, workloads and checks. Tests derive from it to add their own.</summary>
 public class SimCatalog : ISimCatalog
 {
-    /// <summary>Shards of networks that store something.</summary>
+    /// <summary>The shard bits of networks that have a workload.</summary>
     const int ShardBits = 2;
 
     const string House = "house";
@@ -30,7 +30,7 @@ public class SimCatalog : ISimCatalog
     readonly SortedDictionary<string, Func<ScenarioRun, bool>> _eventually = new(StringComparer.Ordinal);
     readonly SortedDictionary<string, Action<ScenarioRun>> _sometimes = new(StringComparer.Ordinal);
 
-    /// <summary>With the node of the product as <c>house</c>.</summary>
+    /// <summary>Registers the full production node as the system <c>house</c>.</summary>
     public SimCatalog()
     {
         _systems.Add(House, run =>
@@ -103,13 +103,13 @@ public class SimCatalog : ISimCatalog
     /// <inheritdoc />
     public IReadOnlyDictionary<string, Action<ScenarioRun>> Sometimes => _sometimes;
 
-    /// <summary>Adds what nodes are made of.</summary>
+    /// <summary>Adds a system under test.</summary>
     protected void AddSystem(string name, Action<ScenarioRun> build) => _systems.Add(name, build);
 
-    /// <summary>Adds what must always hold.</summary>
+    /// <summary>Adds a safety invariant.</summary>
     protected void AddAlways(string name, Action<ScenarioRun> install) => _always.Add(name, install);
 
-    /// <summary>Adds what must hold in the end.</summary>
+    /// <summary>Adds a liveness condition.</summary>
     protected void AddEventually(string name, Func<ScenarioRun, bool> holds) => _eventually.Add(name, holds);
 
     void AddAsked(string name, Func<ScenarioRun, bool> holds)

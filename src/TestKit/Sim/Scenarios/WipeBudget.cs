@@ -1,13 +1,13 @@
 namespace QuilActors.TestKit.Sim.Scenarios;
 
-/// <summary>How many nodes may lose their disk in a run: of all that was synced a quorum keeps an intact copy, without
-/// which nothing can be expected of a network.</summary>
+/// <summary>Limits how many nodes may lose their disk in a run. The network's guarantees need a quorum to keep its
+/// synced data.</summary>
 static class WipeBudget
 {
-    /// <summary>What is left of so many nodes without a quorum of floor(2n/3) + 1.</summary>
+    /// <summary>The node count minus a quorum of floor(2n/3) + 1.</summary>
     public static int Of(int nodes) => nodes - (2 * nodes / 3 + 1);
 
-    /// <summary>How many of the first nodes lose their disk by these faults; who joins later is no member.</summary>
+    /// <summary>How many initial nodes these faults wipe. Nodes added later are not members and do not count.</summary>
     public static int Spent(IEnumerable<FaultAction> actions, int nodes)
         => actions.Where(IsWipe).SelectMany(action => action.Nodes).Where(node => node < nodes).Distinct().Count();
 
