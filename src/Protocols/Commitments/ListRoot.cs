@@ -8,10 +8,10 @@ public static class ListRoot
 {
     public static Bytes32 LeafHash(uint index, ReadOnlySpan<byte> data) => MerkleHash.ListLeaf(index, data);
 
-    /// <summary>The leaf hashes of data that is cut into chunks, the last of which may be shorter.</summary>
-    /// <param name="first">Number of the first.</param>
-    /// <param name="data">All of them.</param>
-    /// <param name="chunkBytes">Of each.</param>
+    /// <summary>Splits data into chunks and returns their leaf hashes.</summary>
+    /// <param name="first">The index of the first chunk.</param>
+    /// <param name="data">The concatenated chunks.</param>
+    /// <param name="chunkBytes">The chunk size; the last chunk may be shorter.</param>
     public static Bytes32[] LeafHashes(uint first, ReadOnlySpan<byte> data, int chunkBytes)
     {
         var hashes = new Bytes32[(data.Length + chunkBytes - 1) / chunkBytes];
@@ -27,6 +27,6 @@ public static class ListRoot
         return OfLeafHashes(leaves);
     }
 
-    /// <summary>The root over leaf hashes made with their places by <see cref="LeafHash"/>.</summary>
+    /// <summary>The Merkle root of hashes computed by <see cref="LeafHash"/>.</summary>
     public static Bytes32 OfLeafHashes(ReadOnlySpan<Bytes32> leaves) => MerkleCommitment.Fastest.ListRoot(leaves);
 }

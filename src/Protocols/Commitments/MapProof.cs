@@ -2,15 +2,13 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Commitments;
 
-/// <summary>That a map has a value under a key: what stands beside the way from its leaf up to the
-/// <see cref="MapRoot"/>.</summary>
-/// <param name="Steps">From the leaf on: the first bit in which both sides differ, and the root of the other side.
-/// </param>
+/// <summary>A Merkle inclusion proof: the siblings on the path from a leaf to the <see cref="MapRoot"/>.</summary>
+/// <param name="Steps">From the leaf upwards: each branching bit and the sibling's hash.</param>
 public sealed record MapProof(IReadOnlyList<(ushort Bit, Bytes32 Other)> Steps)
 {
     const int Bits = 8 * Bytes32.Length, StepBytes = 4 + Bytes32.Length;
 
-    /// <summary>The root of each map that it is a proof for; null for one that no map has.</summary>
+    /// <summary>The root that the proof yields for this entry; null if the proof is malformed.</summary>
     public Bytes32? RootOf(Bytes32 key, Bytes32 valueHash)
     {
         var (hash, below) = (MerkleHash.MapLeaf(key, valueHash), Bits);

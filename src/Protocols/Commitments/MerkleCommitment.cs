@@ -3,8 +3,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Commitments;
 
-/// <summary>Merkle trees of SHA-256 with several nodes hashed at once: 16 lanes of AVX-512, 8 of AVX2, or one call of
-/// the library after the other.</summary>
+/// <summary>Computes SHA-256 Merkle trees with SIMD: 16 lanes with AVX-512, 8 with AVX2, or otherwise one library call
+/// per node.</summary>
 public sealed class MerkleCommitment
 {
     /// <param name="lanes">1, 8 or 16; at most <see cref="LanesMax"/>.</param>
@@ -12,7 +12,7 @@ public sealed class MerkleCommitment
     public MerkleCommitment(int lanes)
     {
         if (lanes > LanesMax || lanes is not (1 or 8 or 16))
-            throw new ArgumentOutOfRangeException(nameof(lanes), lanes, $"1, 8 or 16, at most {LanesMax}");
+            throw new ArgumentOutOfRangeException(nameof(lanes), lanes, $"must be 1, 8 or 16, and at most {LanesMax}");
         Lanes = lanes;
     }
 
@@ -24,7 +24,7 @@ public sealed class MerkleCommitment
 
     public int Lanes { get; }
 
-    /// <summary>The root over leaf hashes, each made with its place.</summary>
+    /// <summary>The root over leaf hashes that include their indices.</summary>
     public Bytes32 ListRoot(ReadOnlySpan<Bytes32> leafHashes)
     {
         if (leafHashes.IsEmpty)
@@ -61,8 +61,8 @@ public sealed class MerkleCommitment
         return new MultiProof((uint)leafHashes.Length, [.. indices], Siblings(leafHashes, [.. indices]));
     }
 
-    /// <summary>What a verifier cannot compute of the lowest <paramref name="levels"/> levels, upwards and from left to
-    /// right.</summary>
+    /// <summary>The siblings that a verifier needs in the lowest <paramref name="levels"/> levels, bottom-up and left
+    /// to right.</summary>
     internal List<Bytes32> Siblings(ReadOnlySpan<Bytes32> leafHashes, List<uint> known, int levels = 32)
     {
         var siblings = new List<Bytes32>();

@@ -5,14 +5,13 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Commitments;
 
-/// <summary>The hashes of the trees: a leaf begins with 0x00, a node with 0x01, so neither passes for the other.
-/// </summary>
+/// <summary>Domain-separated Merkle hashes: a leaf begins with 0x00, an inner node with 0x01.</summary>
 static class MerkleHash
 {
     const byte LeafMark = 0x00;
     const byte NodeMark = 0x01;
 
-    /// <summary>SHA-256(0x00 || u32be index || data): a list's leaf knows its place.</summary>
+    /// <summary>SHA-256(0x00 || u32be index || data).</summary>
     public static Bytes32 ListLeaf(uint index, ReadOnlySpan<byte> data)
     {
         Span<byte> head = stackalloc byte[5];

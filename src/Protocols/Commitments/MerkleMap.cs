@@ -3,10 +3,10 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Commitments;
 
-/// <summary>A map from 32-byte keys that always knows its <see cref="MapRoot"/>: a change costs as many hashes as the
-/// trie is deep. Immutable, so each frame of each branch has its own, which shares all that did not change. Keys are
-/// hashes, so the trie is never deep.</summary>
-/// <param name="hashOf">Of a value.</param>
+/// <summary>A persistent Merkle trie with 32-byte keys that keeps its <see cref="MapRoot"/> current, at one hash per
+/// level for each change. Every frame of every branch has its own version, sharing the unchanged nodes. Keys are
+/// hashes, so the trie is shallow.</summary>
+/// <param name="hashOf">Hashes a value.</param>
 public sealed class MerkleMap<T>(Func<T, Bytes32> hashOf) : IReadOnlyCollection<T> where T : class
 {
     Node? _top;
@@ -23,7 +23,7 @@ public sealed class MerkleMap<T>(Func<T, Bytes32> hashOf) : IReadOnlyCollection<
         return node is Leaf leaf && leaf.Key == key ? leaf.Value : null;
     }
 
-    /// <summary>That it has the value under this key; null when it has none.</summary>
+    /// <summary>The inclusion proof for a key; null if the key is absent.</summary>
     public MapProof? Prove(Bytes32 key)
     {
         var steps = new Stack<(ushort, Bytes32)>();
@@ -93,8 +93,8 @@ public sealed class MerkleMap<T>(Func<T, Bytes32> hashOf) : IReadOnlyCollection<
         return low is null ? high : high is null ? low : new Branch(branch.Bit, low, high);
     }
 
-    /// <param name="Key">Of any leaf below: they are alike up to the first branch.</param>
-    /// <param name="Hash">As <see cref="MapRoot"/> has it.</param>
+    /// <param name="Key">The key of any leaf below; all share the bits before the first branch.</param>
+    /// <param name="Hash">The subtree's <see cref="MapRoot"/>.</param>
     abstract record Node(Bytes32 Key, Bytes32 Hash, int Count);
 
     sealed record Leaf(Bytes32 Key, T Value, Bytes32 Hash) : Node(Key, Hash, 1);

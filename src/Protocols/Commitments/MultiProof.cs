@@ -20,7 +20,7 @@ public enum MultiProofReject
 /// <summary>One proof for several leaves of a list root: level by level upwards and from left to right, each sibling
 /// that the verifier cannot compute.</summary>
 /// <param name="LeafCount">Leaves of the whole list; the verifier compares it with a committed value.</param>
-/// <param name="Indices">Rising.</param>
+/// <param name="Indices">The proved leaves, in ascending order.</param>
 /// <param name="Siblings">In the order in which the verifier needs them.</param>
 public sealed record MultiProof(uint LeafCount, IReadOnlyList<uint> Indices, IReadOnlyList<Bytes32> Siblings)
 {
@@ -97,7 +97,7 @@ public sealed record MultiProof(uint LeafCount, IReadOnlyList<uint> Indices, IRe
     internal static void RequireValid(IReadOnlyList<uint> indices, uint leafCount)
     {
         if (!AreValid(indices, leafCount))
-            throw new ArgumentException("indices must rise and be below the leaf count", nameof(indices));
+            throw new ArgumentException("indices must be ascending and below the leaf count", nameof(indices));
     }
 
     static bool AreValid(IReadOnlyList<uint> indices, uint leafCount)

@@ -2,14 +2,14 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Commitments;
 
-/// <summary>The tree over a long list without its lowest levels: one hash for each run of 64 leaves, the last run
-/// shorter. A proof has the leaves of the runs that it touches hashed again.</summary>
+/// <summary>A Merkle tree without its lowest levels: it stores one hash per run of 64 leaves (the last run may be
+/// shorter). Building a proof rehashes the leaves of the runs that it touches.</summary>
 public sealed class PrunedTree
 {
     public const int RunLeaves = 1 << RunLevels;
     const int RunLevels = 6;
 
-    // None where a single run is all.
+    // Null if there is only one run.
     readonly Bytes32[]? _runs;
     readonly Bytes32 _root;
 
@@ -42,15 +42,15 @@ public sealed class PrunedTree
     public static int RunsOf(uint leafCount) => (int)((leafCount + (long)RunLeaves - 1) / RunLeaves);
 
     /// <summary>The same proof as <see cref="MultiProof.Create"/> makes from all leaf hashes.</summary>
-    /// <param name="indices">Rising.</param>
+    /// <param name="indices">In ascending order.</param>
     /// <param name="touched">By number of the run: the leaf hashes of every run that has one of the indices.</param>
     /// <exception cref="ArgumentException">Indices empty, unsorted, repeated or out of range.</exception>
     public MultiProof Prove(IReadOnlyList<uint> indices, IReadOnlyDictionary<uint, Bytes32[]> touched)
     {
         MultiProof.RequireValid(indices, LeafCount);
         uint[] runs = [.. indices.Select(static index => index / RunLeaves).Distinct()];
-        // Side by side the touched runs are a list of their own, with the same siblings up to the roots of the runs:
-        // only the very last run may be short, and it is the last here too.
+        // Concatenated, the touched runs form a list with the same siblings up to the run roots, because only the final
+        // run may be short and it comes last here too.
         Bytes32[] leaves = [.. runs.SelectMany(run => touched[run])];
         var places = indices.Select(index
             => (uint)Array.BinarySearch(runs, index / RunLeaves) * RunLeaves + index % RunLeaves);

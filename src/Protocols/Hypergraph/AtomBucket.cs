@@ -2,11 +2,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>Some atoms side by side in one piece of memory, by their keys: objects for each of thousands would take
-/// more room than what they say. Those that are forgotten are entries too, but are not counted.</summary>
+/// <summary>An in-memory leaf of the trie: a few atoms packed into one array and sorted by key, because an object per
+/// atom would be larger than its data. LSM tombstones are entries but do not count as atoms.</summary>
 sealed class AtomBucket(byte[] bytes, int entries, AtomCounts counts) : AtomNode(counts)
 {
-    /// <summary>Entries of a bucket in a trie.</summary>
+    /// <summary>A bucket in a trie is split when it has more entries.</summary>
     public const int Max = 24;
 
     public static AtomBucket Empty { get; } = new([], 0, default);
@@ -15,7 +15,7 @@ sealed class AtomBucket(byte[] bytes, int entries, AtomCounts counts) : AtomNode
 
     public int Bytes => bytes.Length;
 
-    /// <summary>With any number of atoms.</summary>
+    /// <summary>Builds a bucket without applying the size limit.</summary>
     public static AtomBucket Of(IEnumerable<PackedAtom> atoms)
     {
         PackedAtom[] sorted = [.. atoms.OrderBy(static atom => atom.Key)];
@@ -52,14 +52,14 @@ sealed class AtomBucket(byte[] bytes, int entries, AtomCounts counts) : AtomNode
         return bucket.Shape(bit, words);
     }
 
-    /// <summary>The atoms by a bit of their places in the trie.</summary>
+    /// <summary>Splits the atoms by one bit of their trie keys.</summary>
     public AtomBranch Split(int bit, AtomWords words)
     {
         var sides = Atoms(words).ToLookup(atom => AtomMap.PlaceOf(atom.Key).Bit(bit));
         return new AtomBranch(Of(sides[false]), Of(sides[true]), bit);
     }
 
-    /// <summary>The atoms of both.</summary>
+    /// <summary>Merges two buckets.</summary>
     public AtomBucket Join(AtomBucket other, AtomWords words)
         => entries == 0 ? other : other.Entries == 0 ? this : Of(Atoms(words).Concat(other.Atoms(words)));
 
@@ -83,7 +83,7 @@ sealed class AtomBucket(byte[] bytes, int entries, AtomCounts counts) : AtomNode
             Counts - AtomCounts.Of(old?.Traits) + AtomCounts.Of(edit.Atom?.Traits));
     }
 
-    /// <summary>Where an atom is, or would be.</summary>
+    /// <summary>The offset of an atom, or its insertion point.</summary>
     (int At, PackedAtom? Atom) Seek(AtomKey key, AtomWords words)
     {
         for (var at = 0; at < bytes.Length;)

@@ -2,7 +2,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>How an atom's data address came about. The values are on the wire.</summary>
+/// <summary>How an atom's data address was derived. The values are part of the wire format.</summary>
 public enum AddressMode : byte
 {
     /// <summary>The caller chose it.</summary>
@@ -18,10 +18,10 @@ public readonly record struct Member(uint Role, ushort Position, AtomKey Target)
     public const int Length = 4 + 2 + AtomKey.Length;
 }
 
-/// <summary>What a record says, without stamp and signature. Immutable fields of the type are in
+/// <summary>The content of a record, without timestamp and signature. The type's immutable fields are in
 /// <see cref="Body"/>; mutable ones are registers.</summary>
 /// <param name="Kind">Vertex or hyperedge.</param>
-/// <param name="Id">Where it is.</param>
+/// <param name="Id">The atom's address.</param>
 /// <param name="Incarnation">0 the first time; re-add = largest known + 1.</param>
 /// <param name="AddressMode">Whether the data address is chosen or the hash of the content.</param>
 /// <param name="Salt">16 bytes: zero = same content, same atom; random = a new atom.</param>
@@ -92,8 +92,8 @@ public sealed record AtomContent(
         WriteMembers(ref writer);
     }
 
-    /// <summary>Reads the fields in order; whatever breaks the form fails the reader. What depends on meaning
-    /// (address, self-member, sizes per type) is checked by <see cref="StaticChecks"/>.</summary>
+    /// <summary>Decodes a record; malformed input fails the reader. <see cref="StaticChecks"/> checks the semantic
+    /// rules (address, self-membership, sizes per type).</summary>
     internal static AtomContent Read(ref CanonicalReader reader)
     {
         if (reader.U8() != Version)
@@ -107,7 +107,7 @@ public sealed record AtomContent(
         if (mode is not (AddressMode.Chosen or AddressMode.Content))
             reader.Fail();
         var salt = reader.U128();
-        // One text for all atoms of a type that this program knows.
+        // Atoms of a built-in type share one string.
         var type = reader.Text(HypergraphLimits.PropertyNameBytesMax);
         type = string.IsInterned(type) ?? type;
         var schema = reader.B32();

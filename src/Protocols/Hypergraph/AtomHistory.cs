@@ -2,13 +2,13 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>What ops say of one atom, without those that others replace for good. Immutable; any order and repetition
-/// of the same ops gives the same.</summary>
+/// <summary>The CRDT state of one atom: its ops, except those that are permanently superseded. Immutable, and
+/// independent of the order and repetition of ops.</summary>
 public sealed class AtomHistory
 {
     readonly Op[] _ops;
 
-    /// <param name="ops">In their order.</param>
+    /// <param name="ops">Sorted in canonical order.</param>
     internal AtomHistory(Op[] ops)
     {
         _ops = ops;
@@ -29,13 +29,13 @@ public sealed class AtomHistory
     /// <summary>The record of the newest incarnation with the smallest hash; null when none was ever added.</summary>
     public Op? Record { get; }
 
-    /// <summary>What the current record says.</summary>
+    /// <summary>The content of the current record.</summary>
     public AtomContent? Content => (Record?.Body as AddAtom)?.Content;
 
     /// <summary>The newest incarnation was added and not removed.</summary>
     public bool IsAlive { get; }
 
-    /// <summary>Its one record is that of a statement.</summary>
+    /// <summary>Whether the atom has a single record, which is an RDF statement.</summary>
     public bool IsStatement => (Traits & AtomTraits.IsStatement) != 0;
 
     internal AtomTraits Traits
@@ -77,15 +77,15 @@ public sealed class AtomHistory
         return new AtomHistory(ops);
     }
 
-    /// <summary>Removed, never added, or without the value that makes it something.</summary>
+    /// <summary>Whether the atom was removed or never added, or its defining register was cleared.</summary>
     internal bool IsGone(ISchemaRules rules) => !IsAlive || HasNoValue(rules);
 
-    /// <summary>It is gone, and whoever wants it back adds it anew: nothing of it need be known then.</summary>
+    /// <summary>Whether the atom can be purged: it is gone, and a writer that restores it adds it again.</summary>
     internal bool IsForgettable(ISchemaRules rules)
         => HasNoValue(rules) || (!IsAlive && (Content is not { } content || rules.IsUsedOnce(content.TypeIri)));
 
-    /// <summary>H("QA/hg/atom/v1" || key || inc || contents || values): the atom as readers see it. What happened
-    /// before does not count, so that those who have forgotten it come to the same.</summary>
+    /// <summary>H("QA/hg/atom/v1" || key || inc || contents || values): the atom as readers see it. History is
+    /// excluded, so replicas that have purged it compute the same hash.</summary>
     /// <returns>Null when it is gone.</returns>
     internal Bytes32? ViewHash(ISchemaRules rules)
     {

@@ -10,7 +10,7 @@ public enum AtomKind : byte
     Hyperedge = 2,
 }
 
-/// <summary>Where an atom is: application, data address and segment number. 66 bytes: app || data || seg u16.</summary>
+/// <summary>An atom's address. 66 bytes: application || data address || segment u16.</summary>
 public readonly record struct AtomId(Bytes32 App, Bytes32 Data, ushort Segment) : IComparable<AtomId>
 {
     public const int Length = 66;
@@ -38,7 +38,7 @@ public readonly record struct AtomId(Bytes32 App, Bytes32 Data, ushort Segment) 
     public static bool operator >=(AtomId left, AtomId right) => left.CompareTo(right) >= 0;
 }
 
-/// <summary>What names an atom everywhere. 67 bytes: kind || id, in that order.</summary>
+/// <summary>The unique key of an atom. 67 bytes: kind || id.</summary>
 public readonly record struct AtomKey(AtomKind Kind, AtomId Id) : IComparable<AtomKey>
 {
     public const int Length = 1 + AtomId.Length;

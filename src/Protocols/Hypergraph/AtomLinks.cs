@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>The place of an atom among those it has as members and those that have it: what its visibility depends on
-/// besides itself. Atoms without any, nearly all, have none of these.</summary>
+/// <summary>An atom's node in the visibility graph: its members and the edges that contain it. Nearly all atoms have
+/// neither, and need no such object.</summary>
 sealed class AtomLinks(AtomKey key)
 {
     SortedSet<AtomKey>? _edges;

@@ -3,15 +3,15 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>What is known of a shard's atoms, and the commitment to those that are there: a compressed binary Merkle
-/// trie with leaf = H(0x00 || key || valueHash), node = H(0x01 || bitpos u16 || L || R), empty = 0^32; its keys are
-/// H(kind || id), bitpos is the first bit where the sides differ. Immutable: a later map shares all that did not
-/// change, so that an earlier one stays valid and costs little. Where few atoms are left of the trie they are in one
-/// <see cref="AtomBucket"/> in memory, or on an <see cref="AtomShelf"/>. Without shelves the form, and the order of the
-/// atoms, follows from the atoms alone, not from how they came.</summary>
+/// <summary>A shard's atoms in a persistent, compressed binary Merkle trie: leaf = H(0x00 || key || valueHash), node =
+/// H(0x01 || bitpos u16 || L || R), empty = 0^32. The trie key (or place) is H(kind || id), and bitpos is the first bit
+/// in which the children differ. The root commits to the live atoms only.</summary>
+/// <remarks>Versions share unchanged nodes, so old ones stay valid and are cheap. A small subtree is either an
+/// <see cref="AtomBucket"/> in memory or an <see cref="AtomShelf"/> of the LSM tree. Until the first flush, shape and
+/// iteration order depend only on the atoms, not on their insertion order.</remarks>
 public sealed class AtomMap
 {
-    /// <summary>A whole past has millions, which would all be in memory at once.</summary>
+    /// <summary>Ops or edits per chunk. A snapshot may have millions, too many to hold in memory.</summary>
     const int AtOnce = 1024;
 
     internal AtomMap(AtomNode top, AtomWords words) => (Top, Words) = (top, words);
@@ -26,7 +26,7 @@ public sealed class AtomMap
 
     internal IEnumerable<PackedAtom> Atoms => Top.Atoms(Words);
 
-    /// <summary>One without atoms, for one thread at a time to add to.</summary>
+    /// <summary>An empty map. Only one thread at a time may add to it.</summary>
     public static AtomMap Empty() => Empty(new AtomWords());
 
     internal static AtomMap Empty(AtomWords words) => new(AtomBucket.Empty, words);
@@ -39,18 +39,16 @@ public sealed class AtomMap
         return Hashes.Sha256(name);
     }
 
-    /// <summary>The root of the trie. One thread at a time asks for it.</summary>
+    /// <summary>The Merkle root. Only one thread at a time may call this.</summary>
     public Bytes32 Root(ISchemaRules rules) => Top.Root(Words, rules);
 
-    /// <summary>All that is known of an atom; null when nothing was ever said of it. Anybody may ask at any time.
-    /// </summary>
+    /// <summary>The ops of an atom; null if it has none. Thread-safe.</summary>
     public AtomHistory? Find(AtomKey key) => FindPacked(key)?.Read(Words);
 
     public IEnumerable<AtomHistory> All(AtomFilter filter = AtomFilter.All)
         => Top.Atoms(Words, filter).Select(atom => atom.Read(Words));
 
-    /// <summary>The same in parts of at most about so many, and at least one part. Each is read when its turn comes.
-    /// </summary>
+    /// <summary>All atoms, in one or more lazily read parts of up to about <paramref name="max"/>.</summary>
     public IEnumerable<IEnumerable<AtomHistory>> Parts(int max, AtomFilter filter)
         => Top.Parts(max, filter).Select(node => node.Atoms(Words, filter).Select(atom => atom.Read(Words)));
 
@@ -66,9 +64,8 @@ public sealed class AtomMap
         return atoms.With(changed);
     });
 
-    /// <summary>The atoms that are not as in an earlier map, by their places. What both maps share is not looked at.
-    /// </summary>
-    /// <param name="earlier">Null for one without atoms.</param>
+    /// <summary>The differences from an earlier map, in trie key order. Shared subtrees are skipped.</summary>
+    /// <param name="earlier">Null for an empty map.</param>
     internal IEnumerable<AtomChange> Since(AtomMap? earlier)
     {
         var words = earlier?.Words ?? Words;
@@ -89,22 +86,23 @@ public sealed class AtomMap
         }
     }
 
-    /// <summary>These atoms, made of another form of an earlier map.</summary>
+    /// <summary>Applies the changes since <paramref name="earlier"/> to an equivalent map, such as its flushed
+    /// copy.</summary>
     internal AtomMap Onto(AtomMap earlier, AtomMap same)
         => same.With(Since(earlier).Select(static change => KeyValuePair.Create(change.Key, change.Now)));
 
     internal PackedAtom? FindPacked(AtomKey key) => Top.Find(PlaceOf(key), key, Words);
 
-    /// <summary>Atoms whose <see cref="PlaceOf"/> begins so: one, as good as always.</summary>
+    /// <summary>The atoms whose <see cref="PlaceOf"/> has this prefix; almost never more than one.</summary>
     internal IEnumerable<PackedAtom> FindLike(ulong place) => Top.EndOf(place) is AtomShelf shelf
         ? shelf.KeysLike(place, Words).Where(key => PlaceOf(key).Prefix == place).Select(FindPacked)
             .OfType<PackedAtom>()
         : Top.EndOf(place).Atoms(Words).Where(atom => PlaceOf(atom.Key).Prefix == place);
 
-    /// <summary>The map with an atom as it is now; without it where nothing is to be known of it.</summary>
+    /// <summary>A copy with one atom replaced, or purged if the history is null.</summary>
     internal AtomMap With(AtomKey key, AtomHistory? history) => With([EditOf(key, history)]);
 
-    /// <summary>The same for many atoms, each once.</summary>
+    /// <summary>A copy with many distinct atoms replaced or purged.</summary>
     internal AtomMap With(IEnumerable<KeyValuePair<AtomKey, AtomHistory?>> atoms)
         => atoms.Select(atom => EditOf(atom.Key, atom.Value)).Chunk(AtOnce).Aggregate(this, static (map, edits) =>
         {
@@ -121,7 +119,7 @@ public sealed class AtomMap
     AtomMap With(ReadOnlySpan<AtomEdit> edits)
         => Top.With(edits, 0, Words) is var top && ReferenceEquals(top, Top) ? this : new AtomMap(top, Words);
 
-    // Equal bytes say the same only in the same words.
+    // Packed bytes are comparable only if both maps use the same dictionary.
     IEnumerable<AtomChange> Between(AtomNode then, AtomWords words, AtomNode now)
     {
         var (before, after) = (then.Atoms(words), now.Atoms(Words));
@@ -146,7 +144,7 @@ public sealed class AtomMap
     }
 }
 
-/// <summary>An atom in two maps; null in one that does not know it.</summary>
+/// <summary>An atom's versions in two maps; null where it is absent.</summary>
 readonly record struct AtomChange(Bytes32 Place, AtomHistory? Then, AtomHistory? Now)
 {
     public AtomKey Key => (Now ?? Then!).Key;

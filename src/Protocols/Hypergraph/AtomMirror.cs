@@ -1,14 +1,14 @@
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>The atoms of a shard that runs elsewhere, as it told them.</summary>
+/// <summary>A read-only copy of the atoms of a shard that runs on another machine.</summary>
 public sealed class AtomMirror
 {
     public AtomMap Atoms { get; private set; } = AtomMap.Empty();
 
-    /// <summary>Some atoms are other ones now.</summary>
-    /// <param name="gone">Nothing is known of these any more.</param>
-    /// <param name="ops">All that is known of the others, in place of what was.</param>
-    /// <returns>The keys of the others.</returns>
+    /// <summary>Applies an update from the shard.</summary>
+    /// <param name="gone">The purged atoms.</param>
+    /// <param name="ops">All ops of the changed atoms, which replace their previous ops.</param>
+    /// <returns>The keys of the changed atoms.</returns>
     public IReadOnlyList<AtomKey> Take(IReadOnlyList<AtomKey> gone, IEnumerable<Op> ops)
     {
         var known = new Dictionary<AtomKey, AtomHistory?>();
@@ -21,6 +21,6 @@ public sealed class AtomMirror
         return changed;
     }
 
-    /// <summary>What it had earlier is there in another form; what came since is added to that.</summary>
+    /// <summary>Installs the flushed copy of an earlier map and reapplies the changes since.</summary>
     public void Adopt(AtomMap earlier, AtomMap same) => Atoms = Atoms.Onto(earlier, same);
 }

@@ -3,14 +3,13 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>What becomes of an atom.</summary>
+/// <summary>An insertion, replacement or deletion in the trie.</summary>
 /// <param name="Place">Its key in the trie.</param>
-/// <param name="Key">Which.</param>
-/// <param name="Atom">Null when nothing is to be known of it.</param>
+/// <param name="Key">The atom's key.</param>
+/// <param name="Atom">Null to delete it.</param>
 readonly record struct AtomEdit(Bytes32 Place, AtomKey Key, PackedAtom? Atom);
 
-/// <summary>A part of the trie of an <see cref="AtomMap"/>. Immutable. It is hashed once, when its hash is first asked
-/// for.</summary>
+/// <summary>An immutable node of an <see cref="AtomMap"/>. Its hash is computed lazily and cached.</summary>
 abstract class AtomNode(AtomCounts counts)
 {
     Bytes32 _root;
@@ -36,8 +35,8 @@ abstract class AtomNode(AtomCounts counts)
         return _root;
     }
 
-    /// <summary>The end of the way to a place. 64 bits tell more atoms apart than there can be: the trie is never
-    /// deeper.</summary>
+    /// <summary>The terminal node on the path of a trie key prefix. The trie is never deeper than 64 bits, which
+    /// distinguish more atoms than can exist.</summary>
     public AtomNode EndOf(ulong place)
     {
         var node = this;
@@ -46,7 +45,8 @@ abstract class AtomNode(AtomCounts counts)
         return node;
     }
 
-    /// <summary>The highest nodes with at most so many of some atoms, or without sides, from low to high.</summary>
+    /// <summary>The topmost nodes that are terminal or have at most <paramref name="max"/> matching atoms, in key
+    /// order.</summary>
     public IEnumerable<AtomNode> Parts(int max, AtomFilter filter = AtomFilter.All)
     {
         var nodes = new Stack<AtomNode>([this]);
@@ -66,11 +66,11 @@ abstract class AtomNode(AtomCounts counts)
 
     public abstract IEnumerable<PackedAtom> Atoms(AtomWords words, AtomFilter filter = AtomFilter.All);
 
-    /// <param name="edits">By their places, each atom once.</param>
-    /// <param name="bit">The first one in which the places of this node's atoms may differ.</param>
+    /// <param name="edits">Sorted by trie key, at most one per atom.</param>
+    /// <param name="bit">The first bit in which the trie keys below this node may differ.</param>
     public abstract AtomNode With(ReadOnlySpan<AtomEdit> edits, int bit, AtomWords words);
 
-    /// <summary>Of all atoms, by their places.</summary>
+    /// <summary>The Merkle leaves of all atoms, sorted by trie key.</summary>
     public virtual AtomLeaf[] Leaves(AtomWords words, ISchemaRules rules)
         => [.. Atoms(words).Select(atom => atom.Leaf(words, rules)).OrderBy(static leaf => leaf.Place)];
 
@@ -80,7 +80,7 @@ abstract class AtomNode(AtomCounts counts)
     protected virtual Bytes32 Compute(AtomWords words, ISchemaRules rules) => RootOf(Leaves(words, rules));
 }
 
-/// <summary>The atoms of a part of the trie by the next bit of their keys.</summary>
+/// <summary>An inner node of the trie, which splits its atoms by one key bit.</summary>
 sealed class AtomBranch(AtomNode low, AtomNode high, int bit) : AtomNode(low.Counts + high.Counts)
 {
     public AtomNode Low => low;
@@ -108,7 +108,7 @@ sealed class AtomBranch(AtomNode low, AtomNode high, int bit) : AtomNode(low.Cou
             : ReferenceEquals(left, low) && ReferenceEquals(right, high) ? this : new AtomBranch(left, right, bit);
     }
 
-    // Atoms that are gone are no leaves: a side may be empty.
+    // Removed atoms have no Merkle leaf, so a child may be empty.
     protected override Bytes32 Compute(AtomWords words, ISchemaRules rules)
     {
         var (left, right) = (low.Root(words, rules), high.Root(words, rules));

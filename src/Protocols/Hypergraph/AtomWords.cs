@@ -2,11 +2,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>Values that stand in nearly every atom: applications, authors, properties, names of types. Packed atoms
-/// have their numbers. Written by the owner of the atoms; who was given packed atoms may read at any time.</summary>
+/// <summary>Dictionary encoding for values that recur in nearly every atom: applications, authors, properties and type
+/// names. Only the map's owner adds entries; any holder of packed atoms may read concurrently.</summary>
 sealed class AtomWords
 {
-    /// <summary>Of values, and of types. Others are written out.</summary>
+    /// <summary>The capacity for values and for types. Further ones are stored inline.</summary>
     const byte Max = byte.MaxValue;
 
     readonly Dictionary<Bytes32, byte> _numbers = [];
@@ -14,7 +14,7 @@ sealed class AtomWords
     readonly Dictionary<string, byte> _typeNumbers = [];
     readonly string[] _types = new string[Max];
 
-    /// <summary>Those that <see cref="Write(CanonicalWriter)"/> wrote.</summary>
+    /// <summary>Reads the output of <see cref="Write(CanonicalWriter)"/>.</summary>
     public static AtomWords Read(ref CanonicalReader reader)
     {
         var words = new AtomWords();
@@ -25,7 +25,7 @@ sealed class AtomWords
         return words;
     }
 
-    /// <summary>At least all that are in the atoms which the caller was given.</summary>
+    /// <summary>Writes the dictionary, including at least every entry that the caller's atoms use.</summary>
     public void Write(CanonicalWriter writer)
     {
         lock (_values)

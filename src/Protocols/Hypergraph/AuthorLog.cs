@@ -4,10 +4,10 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>An author's batches behind the past.</summary>
+/// <summary>One author's log: the batches after the snapshot.</summary>
 sealed class AuthorLog(ulong start, Bytes32 startHash)
 {
-    /// <summary>Number of the last batch in the past.</summary>
+    /// <summary>The sequence number of the last compacted batch.</summary>
     public ulong Start { get; private set; } = start;
 
     public List<LoggedBatch> Batches { get; } = [];
@@ -16,11 +16,11 @@ sealed class AuthorLog(ulong start, Bytes32 startHash)
 
     public Bytes32 EndHash => HashOf(End);
 
-    /// <summary>Null for those that are past or to come.</summary>
+    /// <summary>Null if the batch is compacted or does not exist yet.</summary>
     public LoggedBatch? this[ulong sequence]
         => sequence > Start && sequence <= End ? Batches[(int)(sequence - Start) - 1] : null;
 
-    /// <summary>The one before it has been sent to the others by now, if they keep up.</summary>
+    /// <summary>Appends a batch and shrinks the previous one, which has normally been replicated by now.</summary>
     public void Add(Batch batch)
     {
         Batches.LastOrDefault()?.Shrink();
@@ -40,7 +40,7 @@ sealed class AuthorLog(ulong start, Bytes32 startHash)
     }
 }
 
-/// <summary>A batch that somebody may still ask for: in memory at first, later in a file.</summary>
+/// <summary>A retained batch that a peer may still request. It is in memory until a flush moves it to a file.</summary>
 sealed class LoggedBatch(Batch batch)
 {
     const int ManyOps = 256;
@@ -52,7 +52,7 @@ sealed class LoggedBatch(Batch batch)
 
     public int Length { get; } = batch.Length;
 
-    /// <summary>Of its first op; null without one.</summary>
+    /// <summary>The timestamp of the first op; null if there is none.</summary>
     public ulong? Hlc { get; } = batch.Ops.Count > 0 ? batch.Ops[0].Hlc : null;
 
     /// <summary>It adds or removes an atom that may name a blob.</summary>
@@ -61,7 +61,7 @@ sealed class LoggedBatch(Batch batch)
 
     public bool IsInMemory => _where is not IAtomFile;
 
-    /// <summary>Its canonical form. Any thread may ask.</summary>
+    /// <summary>The canonical encoding. Thread-safe.</summary>
     public ReadOnlyMemory<byte> Bytes => _where is ReadOnlyMemory<byte> kept ? kept : Read().Bytes;
 
     public Batch Read()
@@ -74,7 +74,7 @@ sealed class LoggedBatch(Batch batch)
         return Parse(bytes) ?? throw file.Damaged();
     }
 
-    /// <summary>One of many ops keeps only its bytes, a third of its objects.</summary>
+    /// <summary>Keeps only the encoding of a large batch, which takes a third of the memory of its objects.</summary>
     public void Shrink()
     {
         if (_where is Batch { Ops.Count: >= ManyOps } whole)

@@ -35,10 +35,10 @@ public sealed class Batch
         Length = length;
     }
 
-    /// <summary>Whether its signature stands for those of its ops.</summary>
+    /// <summary>Whether the batch signature replaces the signatures of the ops.</summary>
     public bool CoversOps => _version != SignedOpsVersion;
 
-    /// <summary>Its ops were stamped for an older shard, by anybody.</summary>
+    /// <summary>Whether resharding migrated its ops from an old shard. They may have any author.</summary>
     public bool Carries => _version == CarryVersion;
 
     /// <summary>Its ops are from the losing branch of a forked log, and may have any author.</summary>
@@ -62,11 +62,10 @@ public sealed class Batch
 
     public Bytes32 Hash { get; }
 
-    /// <summary>Of its canonical form.</summary>
+    /// <summary>The length of the canonical encoding.</summary>
     public int Length { get; }
 
-    /// <summary>Its canonical form, written anew each time: shards keep all their batches in memory, and their bytes
-    /// would double that.</summary>
+    /// <summary>The canonical encoding. It is not cached, which would double the memory of retained batches.</summary>
     public ReadOnlyMemory<byte> Bytes
     {
         get

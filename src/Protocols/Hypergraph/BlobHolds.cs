@@ -3,10 +3,10 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>What a shard says of a blob. Of several shards' answers the largest counts.</summary>
+/// <summary>Whether a shard references a blob. Across shards the largest value wins.</summary>
 public enum BlobStanding : byte
 {
-    /// <summary>No atom ever named it.</summary>
+    /// <summary>No atom is known to have referenced it.</summary>
     Unknown,
 
     /// <summary>Its atom was removed, and no challenge asks for it any more.</summary>
@@ -16,12 +16,12 @@ public enum BlobStanding : byte
     Held,
 }
 
-/// <summary>Which blobs a shard needs. A blob whose atom was removed is still in the entry that the chain committed
-/// last, and provers are challenged to open it: it stays until an entry without it has been committed, and for a few
-/// frames more, because the newest frames may be replaced by others.</summary>
-/// <param name="state">The shard's, which has applied what is told here.</param>
-/// <param name="rules">Which atom names which blob.</param>
-/// <param name="isCommitted">Whether a chain commits entries of the shard; without one nothing is challenged.</param>
+/// <summary>Tracks the blobs that a shard still needs, for garbage collection. The blob of a removed atom is still part
+/// of the last committed entry, and provers may be challenged on it. It is kept until an entry without it is committed,
+/// and for a few more frames in case of a reorganisation.</summary>
+/// <param name="state">The shard's state. Changes are applied to it before they are reported here.</param>
+/// <param name="rules">Maps atoms to their blobs.</param>
+/// <param name="isCommitted">Whether a chain commits the shard's entries; if not, there are no challenges.</param>
 public sealed class BlobHolds(ShardState state, ISchemaRules rules, bool isCommitted)
 {
     const ulong SettledFrames = PastKeeper.SettledFrames;
@@ -37,8 +37,8 @@ public sealed class BlobHolds(ShardState state, ISchemaRules rules, bool isCommi
     bool _leftovers;
     bool _hasEntry;
 
-    /// <summary>Blobs that were removed in an earlier life of the shard are needed no more: some may still be stored.
-    /// Reading it takes it back.</summary>
+    /// <summary>Reads and clears the flag that requests a sweep: blobs removed before the shard restarted are no longer
+    /// needed, and some may still be stored.</summary>
     public bool TakeLeftovers()
     {
         var had = _leftovers;
@@ -59,7 +59,8 @@ public sealed class BlobHolds(ShardState state, ISchemaRules rules, bool isCommi
         }
     }
 
-    /// <summary>The state has forgotten an atom. Whoever deletes its blob may still ask why for some frames.</summary>
+    /// <summary>Records that an atom was purged. Its blob is still reported as Gone for some frames, for the
+    /// sweeper.</summary>
     public void Forget(AtomContent content, ulong frame)
     {
         if (rules.BlobOf(content) is not { } blob)
@@ -69,8 +70,8 @@ public sealed class BlobHolds(ShardState state, ISchemaRules rules, bool isCommi
         _gone.Add(blob.Hash);
     }
 
-    /// <summary>The state has read its journal. What was removed until now was told then, as far as the shard got: it
-    /// is told no more one by one, but as <see cref="TakeLeftovers"/>.</summary>
+    /// <summary>Called after recovery. Earlier removals were mostly reported before the restart, so they are signalled
+    /// by <see cref="TakeLeftovers"/> instead of one by one.</summary>
     public void OnRecovered(VersionVector versions)
     {
         foreach (var removed in _names.AddAll())
@@ -82,8 +83,8 @@ public sealed class BlobHolds(ShardState state, ISchemaRules rules, bool isCommi
             _groups.Add(new Group(versions, [.. _leaving], IsOld: true));
     }
 
-    /// <summary>The chain's newest entry is about this cut; an empty one when its branch has none. Each entry of a
-    /// branch covers those before it.</summary>
+    /// <summary>Sets the cut of the chain's newest entry; empty if the branch has none. Each entry of a branch covers
+    /// the earlier ones.</summary>
     public void OnCommitted(VersionVector cut)
     {
         _hasEntry = !cut.IsEmpty;
@@ -94,7 +95,7 @@ public sealed class BlobHolds(ShardState state, ISchemaRules rules, bool isCommi
             _committed.Add((null, cut));
     }
 
-    /// <summary>The head changed, after what it committed was told.</summary>
+    /// <summary>Called for a new head, after its entries have been reported.</summary>
     public void OnHead(ulong frame)
     {
         while (_forgotten.TryPeek(out var next) && next.Frame <= frame)
@@ -114,7 +115,7 @@ public sealed class BlobHolds(ShardState state, ISchemaRules rules, bool isCommi
             : _gone.Contains(hash) ? BlobStanding.Gone
             : BlobStanding.Unknown;
 
-    /// <summary>The next blob that this shard needs no more.</summary>
+    /// <summary>The next blob that this shard no longer needs.</summary>
     public bool TryTakeReleased(out Bytes32 hash) => _released.TryDequeue(out hash);
 
     void Leave(Bytes32 hash, VersionVector versions)

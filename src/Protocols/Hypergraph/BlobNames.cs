@@ -2,13 +2,13 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>Which atoms of a shard name a blob: the way back from what the atoms say. There may be millions, so only
-/// the beginning of a blob's hash and of the atom's place are kept, and the atom is asked.</summary>
+/// <summary>A reverse index from blobs to the atoms that reference them. There may be millions, so it stores only
+/// 64-bit prefixes of the blob hash and the trie key, and confirms a match by reading the atom.</summary>
 sealed class BlobNames(ShardState state, ISchemaRules rules)
 {
     readonly Dictionary<ulong, ulong> _atoms = [];
 
-    // Where several atoms name a blob.
+    // Overflow for blobs that several atoms reference.
     readonly Dictionary<ulong, List<ulong>> _others = [];
 
     public void Add(Bytes32 hash, AtomKey atom)
@@ -22,7 +22,7 @@ sealed class BlobNames(ShardState state, ISchemaRules rules)
             others.Add(place);
     }
 
-    /// <summary>Adds what all atoms of the state name.</summary>
+    /// <summary>Indexes all atoms of the state.</summary>
     /// <returns>Blobs of atoms that were removed.</returns>
     public IEnumerable<Bytes32> AddAll()
     {
@@ -44,7 +44,7 @@ sealed class BlobNames(ShardState state, ISchemaRules rules)
         }
     }
 
-    /// <summary>The state has forgotten the atom.</summary>
+    /// <summary>Removes the reference of a purged atom.</summary>
     public void Remove(Bytes32 hash, AtomKey atom)
     {
         var place = AtomMap.PlaceOf(atom).Prefix;

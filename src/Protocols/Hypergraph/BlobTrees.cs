@@ -4,29 +4,29 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>The hashes over the chunks of a shard's blobs, 32 bytes per 64 KiB. They do not depend on a blob's place,
-/// so each is read and hashed once.</summary>
+/// <summary>A cache of the Merkle trees of a shard's blobs, 32 bytes per 64 KiB. A tree does not depend on the blob's
+/// position, so each blob is read and hashed once.</summary>
 public sealed class BlobTrees
 {
-    /// <summary>Blobs that may be known without a row: a later cut may have them.</summary>
+    /// <summary>How many trees outside the layout are kept for a later cut.</summary>
     const int SpareMax = 4096;
 
     const byte Version = 1;
 
-    // Those that no layout has asked for yet.
+    // Trees that no layout uses yet.
     readonly Dictionary<BlobRef, PrunedTree> _others = [];
     PagedRows<NamedBlob>? _rows;
     PagedRows<HashedBlob> _hashed = new();
     ChunkTree? _last;
 
-    /// <summary>The blobs of a content that are not known yet; each may be added when it is named.</summary>
+    /// <summary>The blobs of a layout that are not hashed yet. They may be added during the enumeration.</summary>
     public IEnumerable<BlobRef> Lacking(ChunkLayout layout)
     {
         Follow(layout);
         return Unhashed(layout).Select(row => layout.Rows[row].Blob).Where(blob => !_others.ContainsKey(blob));
     }
 
-    /// <param name="blob">Which.</param>
+    /// <param name="blob">The hashed blob.</param>
     /// <param name="tree">From <see cref="Hash"/>.</param>
     public void Add(BlobRef blob, PrunedTree tree)
     {
@@ -44,7 +44,7 @@ public sealed class BlobTrees
         return new PrunedTree(chunks, runs);
     }
 
-    /// <summary>The hashes over a content, all blobs of which are known.</summary>
+    /// <summary>Builds the chunk tree of a layout whose blobs are all hashed.</summary>
     public ChunkTree Build(ChunkLayout layout)
     {
         Follow(layout);
@@ -63,8 +63,8 @@ public sealed class BlobTrees
         return _last = new ChunkTree(layout, _hashed);
     }
 
-    /// <summary>The hashes over the last content, so that its blobs need not be read again: version u8, then of each
-    /// blob its hash, u32 size, and the hashes of its runs.</summary>
+    /// <summary>Encodes the trees of the last layout, so that a restart need not read the blobs: version u8, then each
+    /// blob's hash, size u32 and run hashes.</summary>
     public byte[] ToArray()
     {
         var count = _last?.Layout.BlobCount ?? 0;
@@ -83,7 +83,7 @@ public sealed class BlobTrees
         return output.WrittenSpan.ToArray();
     }
 
-    /// <summary>What <see cref="ToArray"/> wrote; nothing of other bytes.</summary>
+    /// <summary>Decodes the output of <see cref="ToArray"/>; empty for invalid input.</summary>
     public static IReadOnlyList<(BlobRef Blob, PrunedTree Tree)> Read(ReadOnlySpan<byte> bytes)
     {
         var reader = new CanonicalReader(bytes);
@@ -93,7 +93,7 @@ public sealed class BlobTrees
         {
             var blob = new BlobRef(r.B32(), r.U32());
             var chunks = ChunkLayout.ChunksOf(blob.Size);
-            // More than there are bytes: the reader has failed, or will.
+            // The remaining input bounds the allocation.
             var runs = new Bytes32[Math.Min(PrunedTree.RunsOf(chunks), r.Remaining / Bytes32.Length)];
             if (runs.Length < PrunedTree.RunsOf(chunks))
             {
@@ -110,7 +110,7 @@ public sealed class BlobTrees
     IEnumerable<int> Unhashed(ChunkLayout layout)
         => layout.Order.Where(row => _hashed[row].Root.IsZero && layout.Rows[row].Blob.Size > 0);
 
-    // The rows have other numbers after the shard has made its list anew.
+    // Rows are renumbered when the shard rebuilds its blob list.
     void Follow(ChunkLayout layout)
     {
         if (layout.Rows == _rows)

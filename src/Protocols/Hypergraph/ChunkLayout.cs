@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>Up to 64 chunks of a blob that lie side by side.</summary>
+/// <summary>Up to 64 consecutive chunks of a blob.</summary>
 /// <param name="Blob">Index of the blob.</param>
 /// <param name="Run">Which of its runs.</param>
 public readonly record struct ChunkRun(int Blob, uint Run);
@@ -17,7 +17,7 @@ public sealed class ChunkLayout
     /// <summary>Bytes of a whole run.</summary>
     public const int RunBytes = PrunedTree.RunLeaves * ChunkBytes;
 
-    /// <summary>Of one in so many blobs the number of the first chunk is kept.</summary>
+    /// <summary>The sparse index stores the first chunk number of every 16th blob.</summary>
     const int Stride = 16;
 
     readonly long[] _firstLeaf;
@@ -66,7 +66,7 @@ public sealed class ChunkLayout
         return (uint)first;
     }
 
-    /// <summary>Index of the blob with this chunk; the number of blobs behind the last chunk.</summary>
+    /// <summary>The index of the blob that contains a chunk; the blob count if the chunk is out of range.</summary>
     public int BlobOf(uint leaf)
     {
         if (leaf >= LeafCount)
@@ -98,7 +98,7 @@ public sealed class ChunkLayout
     public static Bytes32[] LeafHashes(uint run, ReadOnlySpan<byte> bytes)
         => ListRoot.LeafHashes(run * PrunedTree.RunLeaves, bytes, ChunkBytes);
 
-    /// <summary>The leaf hash of a chunk, which knows its place in the blob.</summary>
+    /// <summary>The leaf hash of a chunk, which includes its index in the blob.</summary>
     public static Bytes32 LeafHash(uint run, int place, ReadOnlySpan<byte> chunk)
         => ListRoot.LeafHash(run * PrunedTree.RunLeaves + (uint)place, chunk);
 

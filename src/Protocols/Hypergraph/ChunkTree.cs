@@ -5,12 +5,11 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Hypergraph;
 
 /// <summary>The root over the chunks of a blob; zero while it is not known, and for an empty one.</summary>
-/// <param name="Large">Null for a single run, as nearly all of many blobs are: its root is all there is to keep.
-/// </param>
+/// <param name="Large">Null if the blob is a single run, as most are; the root is then the whole tree.</param>
 readonly record struct HashedBlob(Bytes32 Root, PrunedTree? Large);
 
-/// <summary>The hashes over a shard's content at a cut: over each blob's chunks, and over the list of blobs. Their root
-/// is the ShardEntry's chunkRoot.</summary>
+/// <summary>The two-level Merkle tree of a shard's content at a cut: a tree over each blob's chunks, and one over the
+/// blob list. Its root is the ShardEntry's chunkRoot.</summary>
 public sealed class ChunkTree
 {
     readonly PagedRows<HashedBlob> _blobs;
@@ -39,7 +38,7 @@ public sealed class ChunkTree
     /// <summary>Whether these are the leaf hashes of a run of a blob's chunks.</summary>
     public bool Holds(ChunkRun run, ReadOnlySpan<Bytes32> leafHashes) => TreeOf(run.Blob).Holds(run.Run, leafHashes);
 
-    /// <param name="chunks">Rising numbers.</param>
+    /// <param name="chunks">Chunk numbers in ascending order.</param>
     /// <param name="touched">The leaf hashes of every run that has one of them.</param>
     public ChunkProof Prove(IReadOnlyList<uint> chunks, IReadOnlyDictionary<ChunkRun, Bytes32[]> touched)
     {

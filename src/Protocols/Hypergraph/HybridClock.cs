@@ -2,8 +2,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>Hybrid logical clock: 48-bit milliseconds since 1970 || 16-bit counter. It never goes back and is ahead of
-/// every stamp it has seen.</summary>
+/// <summary>A hybrid logical clock: 48-bit milliseconds since 1970 || 16-bit counter. It is monotonic and stays ahead
+/// of every timestamp that it has observed.</summary>
 public sealed class HybridClock
 {
     public ulong Last { get; private set; }
@@ -15,6 +15,6 @@ public sealed class HybridClock
     /// <summary>What <see cref="Next"/> would return.</summary>
     internal ulong Peek(Instant now) => Math.Max(Last + 1, (ulong)Math.Max(0, now.UnixMilliseconds) << 16);
 
-    /// <summary>The milliseconds of a stamp.</summary>
+    /// <summary>The physical time of a timestamp.</summary>
     public static Instant TimeOf(ulong hlc) => Instant.FromUnixMilliseconds((long)(hlc >> 16));
 }

@@ -2,7 +2,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>The node's key as far as ops need it.</summary>
+/// <summary>Signs ops and batches with the node's key.</summary>
 public interface IOpSigner
 {
     /// <summary>Ed25519 public key: the author of its ops.</summary>

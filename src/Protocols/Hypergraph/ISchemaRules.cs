@@ -2,28 +2,29 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>Bytes that an atom names and that every replica of its shard stores beside it.</summary>
+/// <summary>An atom's reference to a blob, which every replica of the shard stores.</summary>
 /// <param name="Hash">SHA-256 of the bytes; their address.</param>
 /// <param name="Size">Their length.</param>
 public readonly record struct BlobRef(Bytes32 Hash, uint Size);
 
-/// <summary>What the types of an application add to the data model. Pure, and the same at every replica: a rule that
-/// looked at state would make views differ.</summary>
+/// <summary>The rules that an application's types add to the data model. They must be pure and identical on all
+/// replicas; a rule that read state would make them diverge.</summary>
 public interface ISchemaRules
 {
     /// <summary>Whether the body of a built-in type has that type's form. Types it does not know are well formed.
     /// </summary>
     bool IsWellFormed(AtomContent content);
 
-    /// <summary>The blob an atom names, if any. Asked of all atoms of a shard whenever its content is hashed.</summary>
+    /// <summary>The blob that an atom references, if any. Called for every atom when a shard's content is
+    /// hashed.</summary>
     BlobRef? BlobOf(AtomKind kind, string typeIri, ReadOnlySpan<byte> body);
 
-    /// <summary>The register without whose value an atom of this type is as good as removed: who gives it a value again
-    /// adds the atom too. Null for types without one.</summary>
+    /// <summary>The defining register of a type, or null. Clearing it counts as removing the atom, and a writer that
+    /// sets it again must also add the atom again.</summary>
     Bytes32? RegisterOf(string typeIri);
 
-    /// <summary>Whether no atom of this type ever comes back to the address of a removed one. Of other types the
-    /// removed incarnations are remembered.</summary>
+    /// <summary>Whether this type never reuses the address of a removed atom. Other types keep their
+    /// tombstones.</summary>
     bool IsUsedOnce(string typeIri);
 }
 

@@ -5,15 +5,15 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>Shows that a prover has the index of a shard: the trie of its <see cref="AtomMap"/>, which the content root
-/// of its entry commits to. A challenge names ways, each of which leads by its own bits to one leaf. The proof is the
-/// shard's name and the trie from the top, low side first: a part that no way enters as its root, a fork as u16 bit and
-/// both sides, a leaf as u16 256, key and value hash. What ways share is there once.</summary>
+/// <summary>A Merkle multiproof that a prover holds a shard's index: the <see cref="AtomMap"/> trie that the entry's
+/// content root commits to. The challenge selects bit paths, each leading to one leaf. The proof is the shard name and
+/// the trie in pre-order, low child first: an unvisited subtree as its root, a branch as u16 bit and both children, a
+/// leaf as u16 256, key and value hash. Shared nodes appear once.</summary>
 sealed class IndexProof(AtomNode top, AtomWords words, ISchemaRules rules)
 {
     const ushort LeafMark = 8 * Bytes32.Length;
 
-    /// <summary>For the one actor that hashes the map.</summary>
+    /// <summary>Builds the proof. Only the actor that hashes the map may call this.</summary>
     /// <param name="steps">At least one.</param>
     public byte[] Open(ShardName shard, Bytes32 seed, int steps)
     {
@@ -26,7 +26,7 @@ sealed class IndexProof(AtomNode top, AtomWords words, ISchemaRules rules)
         return Scratch.Finish(output);
     }
 
-    /// <param name="baseFrame">At which the entry was made.</param>
+    /// <param name="baseFrame">The frame at which the entry was proposed.</param>
     public static bool Opens(ReadOnlySpan<byte> proof, ShardEntry entry, ulong baseFrame, Bytes32 seed, int steps)
     {
         var reader = new CanonicalReader(proof);
@@ -41,7 +41,7 @@ sealed class IndexProof(AtomNode top, AtomWords words, ISchemaRules rules)
 
     static Bytes32[] Side(Bytes32[] ways, int bit, bool isHigh) => Array.FindAll(ways, way => way.Bit(bit) == isHigh);
 
-    // Bits only rise, so a stranger's proof is 256 deep at most.
+    // Bit positions must increase, which limits the recursion on untrusted input to 256 levels.
     static Bytes32 Fold(ref CanonicalReader reader, Bytes32[] ways, int bitMin)
     {
         if (ways.Length == 0)
@@ -61,7 +61,7 @@ sealed class IndexProof(AtomNode top, AtomWords words, ISchemaRules rules)
             writer.B32(node.Root(words, rules));
         else if (node is not AtomBranch branch)
             Write(writer, LeavesOf(node), ways);
-        // Where all atoms of a side are gone the trie has no fork.
+        // The Merkle trie has no branch where all atoms of one child are removed.
         else if (branch.Low.Root(words, rules).IsZero)
             Write(writer, branch.High, ways);
         else if (branch.High.Root(words, rules).IsZero)

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>Who wrote when: last-writer-wins registers are decided by it, compared field by field.</summary>
+/// <summary>The version of an op. Compared field by field, it orders writes to last-writer-wins registers.</summary>
 /// <param name="Hlc">48-bit milliseconds since 1970 || 16-bit counter.</param>
 /// <param name="Author">Ed25519 key.</param>
 /// <param name="OpHash">Hash of the op.</param>
@@ -25,9 +25,9 @@ public readonly record struct Stamp(ulong Hlc, Bytes32 Author, Bytes32 OpHash) :
     public static bool operator >=(Stamp left, Stamp right) => left.CompareTo(right) >= 0;
 }
 
-/// <summary>A stamped op. For an addition the op is the record and its hash the recordHash H("QA/hg/rec/v1" || all
-/// before sig), for the others H("QA/hg/op/v1" || all before sig). Its signature is Ed25519 over that hash, or it has
-/// none and that of its batch stands for it.</summary>
+/// <summary>A timestamped operation. An addition is the record itself, and its hash is the recordHash H("QA/hg/rec/v1"
+/// || all before sig); other ops use H("QA/hg/op/v1" || all before sig). It is either signed with Ed25519 over that
+/// hash or covered by the signature of its batch.</summary>
 public sealed class Op
 {
     const byte Version = 1;
@@ -36,7 +36,7 @@ public sealed class Op
     /// <summary>Version, op number and the shortest payload.</summary>
     internal const int BytesMin = 2 + AtomKey.Length + 4 + 8 + Bytes32.Length + SignatureBytes;
 
-    /// <summary>The same of one without version, author and signature.</summary>
+    /// <summary>The minimum size without version, author and signature.</summary>
     internal const int CoveredBytesMin = 1 + AtomKey.Length + 4 + 8;
 
     Bytes32 _hash;
@@ -58,12 +58,12 @@ public sealed class Op
     /// <summary>Empty in a batch that covers its ops.</summary>
     public ReadOnlyMemory<byte> Signature { get; }
 
-    /// <summary>Computed when it is first asked for: few ops of a shard's past are.</summary>
+    /// <summary>Computed lazily, because most ops of a snapshot never need it.</summary>
     public Bytes32 Hash
     {
         get
         {
-            // Whoever else computes it at the same time comes to the same.
+            // The race is harmless: all threads compute the same value.
             if (!_isHashed)
             {
                 _hash = HashOf(Body, Hlc, Author);
@@ -77,11 +77,11 @@ public sealed class Op
 
     public uint Incarnation => Body.Incarnation;
 
-    /// <summary>Stamps a body and signs it.</summary>
+    /// <summary>Timestamps and signs an op.</summary>
     public static Op Sign(OpBody body, ulong hlc, IOpSigner signer)
         => new(body, hlc, signer.PublicKey, signer.Sign(HashOf(body, hlc, signer.PublicKey)));
 
-    /// <summary>Stamps a body for a batch that covers it.</summary>
+    /// <summary>Timestamps an op that the signature of its batch will cover.</summary>
     public static Op Cover(OpBody body, ulong hlc, Bytes32 author) => new(body, hlc, author, []);
 
     public byte[] ToArray()

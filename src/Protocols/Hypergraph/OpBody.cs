@@ -2,11 +2,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>What an op does, before it is stamped and signed. The five shapes are closed; all of them are named by an
-/// atom and one of its incarnations.</summary>
+/// <summary>An operation without timestamp and signature. There are exactly five kinds, and each targets one
+/// incarnation of an atom.</summary>
 public abstract record OpBody
 {
-    /// <summary>Of an op, besides what it carries.</summary>
+    /// <summary>The estimated size of an op without its payload.</summary>
     const int OverheadBytes = 256;
 
     private protected OpBody()
@@ -17,7 +17,7 @@ public abstract record OpBody
 
     public abstract uint Incarnation { get; }
 
-    /// <summary>Roughly, of its canonical form.</summary>
+    /// <summary>The approximate size of the canonical encoding.</summary>
     public long Size => OverheadBytes + this switch
     {
         AddAtom { Content: var content } => content.Body.Length + (long)content.Members.Count * Member.Length,

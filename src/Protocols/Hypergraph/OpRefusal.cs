@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>Why an op is refused on its own form, the same at every replica. Never why a merge would fail: applying an
-/// accepted op never fails.</summary>
+/// <summary>Why an op fails stateless validation, which gives the same result on every replica. Applying an accepted op
+/// never fails.</summary>
 public enum OpRefusal
 {
     None,

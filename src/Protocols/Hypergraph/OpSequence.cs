@@ -4,8 +4,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>Ops as bytes, each read when it is its turn: there may be millions, and as objects they would take several
-/// times the room. Immutable.</summary>
+/// <summary>An immutable list of encoded ops that are decoded lazily. There may be millions, and objects would take
+/// several times the memory.</summary>
 public sealed class OpSequence : IReadOnlyCollection<Op>
 {
     readonly ReadOnlyMemory<byte> _bytes;
@@ -32,8 +32,8 @@ public sealed class OpSequence : IReadOnlyCollection<Op>
         return new OpSequence(output.WrittenMemory, count);
     }
 
-    /// <summary>What is left of the bytes; each op is looked at.</summary>
-    /// <returns>Null when they are not so many ops.</returns>
+    /// <summary>Validates every op and wraps the bytes.</summary>
+    /// <returns>Null unless they hold exactly <paramref name="count"/> ops.</returns>
     internal static OpSequence? Read(ReadOnlyMemory<byte> bytes, int count)
     {
         var reader = new CanonicalReader(bytes.Span);

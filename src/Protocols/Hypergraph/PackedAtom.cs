@@ -2,26 +2,26 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>What is known of an atom without reading its ops.</summary>
+/// <summary>Flags that describe an atom without decoding its ops.</summary>
 [Flags]
 enum AtomTraits : byte
 {
     None = 0,
 
-    /// <summary>There are ops by which atoms end.</summary>
+    /// <summary>It has a removal or a cleared register.</summary>
     MayBeGone = 1,
 
     /// <summary>It has one record, the first of its ops, and that was not removed.</summary>
     IsOneRecord = 2,
 
-    /// <summary>That record is of a statement: a vertex without a blob.</summary>
+    /// <summary>That record is an RDF statement: a vertex without a blob.</summary>
     IsStatement = 4,
 
-    /// <summary>It has no ops, and hides what a shelf had of the atom before.</summary>
+    /// <summary>An LSM tombstone: it has no ops and shadows the atom's entries in older runs.</summary>
     IsForgotten = 8,
 }
 
-/// <summary>Which atoms somebody wants. Parts of a shard that have none of them are not looked at.</summary>
+/// <summary>Selects the atoms of a scan. Subtrees without a match are skipped.</summary>
 public enum AtomFilter
 {
     All,
@@ -29,9 +29,9 @@ public enum AtomFilter
     MayBeGone,
 }
 
-/// <summary>An atom as bytes.</summary>
-/// <param name="Key">Which.</param>
-/// <param name="Traits">Of its ops.</param>
+/// <summary>An encoded atom, as stored in buckets and sorted runs.</summary>
+/// <param name="Key">The atom's key.</param>
+/// <param name="Traits">The flags derived from its ops.</param>
 /// <param name="Entry">Its key, its traits, u32 length, the ops.</param>
 /// <param name="OpsBytes">That length.</param>
 readonly record struct PackedAtom(AtomKey Key, AtomTraits Traits, ReadOnlyMemory<byte> Entry, int OpsBytes)
@@ -41,7 +41,7 @@ readonly record struct PackedAtom(AtomKey Key, AtomTraits Traits, ReadOnlyMemory
 
     public bool IsForgotten => Traits == AtomTraits.IsForgotten;
 
-    /// <param name="history">Null for one that <see cref="IsForgotten"/>.</param>
+    /// <param name="history">Null for an LSM tombstone.</param>
     public static PackedAtom Of(AtomKey key, AtomHistory? history, AtomWords words)
     {
         var (output, ops) = (Scratch.Rent(), Scratch.Rent());
@@ -57,7 +57,7 @@ readonly record struct PackedAtom(AtomKey Key, AtomTraits Traits, ReadOnlyMemory
         return new PackedAtom(key, traits, Scratch.Finish(output), length);
     }
 
-    /// <summary>The one that some bytes begin with.</summary>
+    /// <summary>Reads the atom at the start of the bytes.</summary>
     public static PackedAtom At(ReadOnlyMemory<byte> bytes, AtomWords words)
     {
         var reader = new CanonicalReader(bytes.Span);
@@ -69,7 +69,7 @@ readonly record struct PackedAtom(AtomKey Key, AtomTraits Traits, ReadOnlyMemory
 
     public AtomHistory Read(AtomWords words) => new(PackedOps.Read(Ops.Span, Key, words));
 
-    /// <summary>What the commitment has of it.</summary>
+    /// <summary>The atom's Merkle leaf.</summary>
     public AtomLeaf Leaf(AtomWords words, ISchemaRules rules)
         => new(AtomMap.PlaceOf(Key), IsForgotten ? default : Read(words).ViewHash(rules) ?? default);
 }

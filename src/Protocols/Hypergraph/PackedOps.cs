@@ -2,9 +2,9 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>Ops of one atom as few bytes: without its key, signatures, and what can be computed. The form may change
-/// with the version of <see cref="Shelves.ShelfList"/>. An op is its head u8 (number of the op, and what follows), its
-/// time u64, its author, then what it carries.</summary>
+/// <summary>The compact encoding of one atom's ops, without key, signatures and derived values. It is versioned by
+/// <see cref="Shelves.ShelfList"/>. An op is a header u8 (op code and flags), timestamp u64, author and
+/// payload.</summary>
 static class PackedOps
 {
     const byte CodeMask = 0x07;
@@ -93,8 +93,8 @@ static class PackedOps
         return true;
     }
 
-    /// <summary>The body of a plain record behind which the next op gives a register its value, without making objects
-    /// of them; null for all other ops.</summary>
+    /// <summary>The body of a plain record if the next op sets the given register; otherwise null. Allocates
+    /// nothing.</summary>
     public static ReadOnlyMemory<byte>? BodyWith(ReadOnlyMemory<byte> packed, AtomWords words, Bytes32 property)
     {
         var reader = new CanonicalReader(packed.Span);

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>A long list in pages that never move. One thread writes it; others may read the rows that they were told
-/// of, and rows that were never written are the default.</summary>
+/// <summary>A long list stored in pages that never move. One thread writes; others may read the rows that were
+/// published to them. Unwritten rows have the default value.</summary>
 sealed class PagedRows<T>
     where T : struct
 {
@@ -11,7 +11,7 @@ sealed class PagedRows<T>
 
     volatile T[]?[] _pages = [];
 
-    /// <summary>Up to the last one that was written.</summary>
+    /// <summary>The highest written index plus one.</summary>
     public int Count { get; private set; }
 
     public ref readonly T this[int row]

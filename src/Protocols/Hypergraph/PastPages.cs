@@ -2,10 +2,10 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>A shard at a cut, told from beginning to end in pages that are made when their turn comes. It stays as it
-/// was while the shard goes on.</summary>
-/// <param name="past">Without ops.</param>
-/// <param name="atoms">At its cut.</param>
+/// <summary>A snapshot reader: produces the pages of a shard snapshot lazily and in order. Later writes to the shard do
+/// not affect it.</summary>
+/// <param name="past">The snapshot header, without ops.</param>
+/// <param name="atoms">The atoms at its cut.</param>
 public sealed class PastPages(ShardPast past, AtomMap atoms)
 {
     readonly IEnumerator<Op> _ops = atoms.All().SelectMany(static atom => atom.Ops).GetEnumerator();
@@ -18,7 +18,7 @@ public sealed class PastPages(ShardPast past, AtomMap atoms)
 
     public bool HasMore => _hasMore ??= _ops.MoveNext();
 
-    /// <summary>About as many ops as fit, at least one when there is one.</summary>
+    /// <summary>The next page: about as many ops as fit, but at least one if any is left.</summary>
     public ShardPast Next(int bytesMax) => past with { Ops = OpSequence.Of(Take(bytesMax)) };
 
     IEnumerable<Op> Take(long bytesMax)

@@ -11,13 +11,13 @@ readonly record struct NamedBlob(Bytes32 Data, ushort Segment, BlobRef Blob)
         : Segment.CompareTo(id.Segment);
 }
 
-/// <summary>A shard's content at one cut after the other: the blobs of its living vertices, by their addresses. Each
-/// layout is made from the one before and shares its rows, so it takes four bytes a blob, and only atoms that changed
-/// are read.</summary>
+/// <summary>The blobs of a shard's live vertices, sorted by address and updated incrementally from cut to cut. Each
+/// layout shares the rows of the previous one, so it takes four bytes per blob, and only changed atoms are
+/// read.</summary>
 sealed class ShardContent
 {
-    /// <summary>Rows that may be kept beyond twice the blobs, and those that are remembered for a cut that has them
-    /// again.</summary>
+    /// <summary>Bounds both the rows beyond twice the blob count and the removed rows that are kept for
+    /// reuse.</summary>
     const int SpareMax = 4096;
 
     readonly Dictionary<(Bytes32, ushort), int> _left = [];
@@ -38,8 +38,8 @@ sealed class ShardContent
 
     public ChunkLayout Layout { get; private set; }
 
-    /// <param name="cut">Earlier, later or beside the one before.</param>
-    /// <param name="changed">At least the vertices that name another blob there, or none; each once.</param>
+    /// <param name="cut">May be earlier than, later than or concurrent with the current cut.</param>
+    /// <param name="changed">A superset of the vertices whose blob differs there, without duplicates.</param>
     public void MoveTo(VersionVector cut, IEnumerable<(AtomId Id, BlobRef? Blob)> changed)
     {
         var edits = new List<(int Place, bool IsThere, int? Row)>();
@@ -75,7 +75,7 @@ sealed class ShardContent
         return (low, low < _order.Length && _rows[_order[low]].CompareTo(id) == 0);
     }
 
-    // The same row is hashed already.
+    // Reusing a row also reuses its hashes.
     int RowOf(NamedBlob blob) => _left.Remove(blob.Vertex, out var row) && _rows[row] == blob ? row : _rows.Add(blob);
 
     int[] Edited(List<(int Place, bool IsThere, int? Row)> edits)

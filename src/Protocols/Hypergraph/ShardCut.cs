@@ -8,23 +8,23 @@ sealed class ShardCut(VersionVector versions, AtomMap atoms, ISchemaRules rules)
 {
     public VersionVector Versions => versions;
 
-    /// <summary>Commits to all atoms that are there.</summary>
+    /// <summary>The Merkle root of the live atoms.</summary>
     public Bytes32 Root => atoms.Root(rules);
 
     public AtomMap Atoms => atoms;
 
     public IndexProof Index => new(atoms.Top, atoms.Words, rules);
 
-    /// <summary>Atoms that are gone, with all that is known of them, if nothing of it need be known one day.</summary>
+    /// <summary>The removed atoms whose tombstones may eventually be purged.</summary>
     public IReadOnlyList<AtomHistory> Forgettable(int max)
         => [.. atoms.All(AtomFilter.MayBeGone).Where(atom => atom.IsForgettable(rules)).Take(max)];
 
-    /// <summary>Whether nothing was said of the atom since.</summary>
+    /// <summary>Whether the atom has exactly these ops at this cut.</summary>
     public bool IsUnchanged(AtomHistory atom)
         => atoms.Find(atom.Key) is { } now && now.Ops.Select(static op => op.Hash)
             .SequenceEqual(atom.Ops.Select(static op => op.Hash));
 
-    /// <summary>The same without atoms that are gone.</summary>
+    /// <summary>A copy without the given purged atoms.</summary>
     public ShardCut Without(IEnumerable<AtomKey> keys)
         => new(versions, atoms.With(keys.Select(static key => KeyValuePair.Create(key, (AtomHistory?)null))), rules);
 
@@ -41,7 +41,7 @@ sealed class ShardCut(VersionVector versions, AtomMap atoms, ISchemaRules rules)
     /// <summary>Null for a vertex that names none, or is not alive.</summary>
     public BlobRef? BlobOf(AtomKey vertex) => atoms.FindPacked(vertex) is { } atom ? BlobOf(atom) : null;
 
-    // There may be millions. Nearly all are one record, which is looked at where it is.
+    // There may be millions of atoms. Nearly all have a single record, which is read without unpacking it.
     BlobRef? BlobOf(PackedAtom atom)
     {
         if (atom.Traits.HasFlag(AtomTraits.IsOneRecord)

@@ -4,9 +4,9 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Hypergraph;
 
 /// <summary>Where an author's log ends at a cut.</summary>
-/// <param name="Author">Whose.</param>
-/// <param name="Sequence">Number of the last batch.</param>
-/// <param name="Hash">Of the last batch.</param>
+/// <param name="Author">The author's public key.</param>
+/// <param name="Sequence">The sequence number of the last batch.</param>
+/// <param name="Hash">The hash of the last batch.</param>
 public readonly record struct LogEnd(Bytes32 Author, ulong Sequence, Bytes32 Hash)
 {
     internal static void WriteAll(CanonicalWriter writer, IReadOnlyList<LogEnd> ends)
@@ -24,12 +24,12 @@ public readonly record struct LogEnd(Bytes32 Author, ulong Sequence, Bytes32 Has
         HypergraphLimits.AuthorsMax, (2 * Bytes32.Length) + 8, static (ref r) => new LogEnd(r.B32(), r.U64(), r.B32()));
 }
 
-/// <summary>A shard at a cut, without the batches that led there: what a replica keeps of the past, and what one
-/// without any past is given. Immutable.</summary>
-/// <param name="Ends">Of all logs, authors ascending.</param>
-/// <param name="Hlc">The largest stamp of all.</param>
+/// <summary>A shard snapshot, or one page of it: the state at a cut without the batches that produced it. Log
+/// compaction stores one, and a replica that lacks compacted batches receives one. Immutable.</summary>
+/// <param name="Ends">The end of every log, sorted by author.</param>
+/// <param name="Hlc">The largest timestamp.</param>
 /// <param name="Begun">When the shard's first op was written.</param>
-/// <param name="Ops">What they add up to.</param>
+/// <param name="Ops">The ops that have not been superseded.</param>
 public sealed record ShardPast(IReadOnlyList<LogEnd> Ends, ulong Hlc, Instant Begun, OpSequence Ops)
 {
     const byte Version = 1;
@@ -52,8 +52,8 @@ public sealed record ShardPast(IReadOnlyList<LogEnd> Ends, ulong Hlc, Instant Be
         return output.WrittenSpan.ToArray();
     }
 
-    /// <param name="bytes">They are kept, and must stay as they are.</param>
-    /// <param name="past">Null when they are none.</param>
+    /// <param name="bytes">Not copied, so they must not change afterwards.</param>
+    /// <param name="past">Null if the bytes are not a valid snapshot.</param>
     public static bool TryRead(ReadOnlyMemory<byte> bytes, out ShardPast? past)
     {
         var reader = new CanonicalReader(bytes.Span);

@@ -3,14 +3,14 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>Which shard an address belongs to: the first d bits of H("QA/hg/shard/v1" || app || data). The shards of
-/// the genesis have these bits as their numbers. Each split or merge makes a new generation, whose numbers are 10,000 x
-/// generation + 1,000 x d + these bits: a number is never used twice, and says all about its shard.</summary>
+/// <summary>Hash partitioning: an address belongs to the shard given by the first d bits of H("QA/hg/shard/v1" || app
+/// || data). In the genesis these bits are the shard number. Each resharding creates a generation whose numbers are
+/// 10,000 x generation + 1,000 x d + these bits, so a number is never reused and fully describes its shard.</summary>
 public sealed record ShardPlacement
 {
     public const int ShardBitsMax = 16;
 
-    /// <summary>Of a generation that is not the first.</summary>
+    /// <summary>The most shard bits after resharding.</summary>
     public const int LaterBitsMax = 8;
 
     /// <summary>Numbers of shards fit into 31 bits.</summary>
@@ -44,13 +44,14 @@ public sealed record ShardPlacement
 
     public bool Has(uint shard) => shard - First < ShardCount;
 
-    /// <summary>From 0 on, of one that it <see cref="Has"/>.</summary>
+    /// <summary>The zero-based index of a shard of this generation.</summary>
     public int IndexOf(uint shard) => (int)(shard - First);
 
     /// <summary>The same as <see cref="IndexOf"/>, of any generation with at most 1,000 shards.</summary>
     public static uint IndexIn(uint shard) => shard % PerBit;
 
-    /// <summary>The generation that has a shard: this one, or one that is not the first.</summary>
+    /// <summary>The placement that contains a shard. The shard must belong to this one or to a generation above
+    /// 0.</summary>
     public ShardPlacement Around(uint shard)
         => Has(shard) ? this : new(App, (int)(shard % PerGeneration / PerBit), shard / PerGeneration);
 

@@ -4,13 +4,13 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>What a replica thinks of a batch it was given.</summary>
+/// <summary>The result of validating a batch against a replica's logs.</summary>
 public enum BatchStanding
 {
     /// <summary>The author's next one: journal it, then apply it.</summary>
     Next,
 
-    /// <summary>Already here, the same bytes.</summary>
+    /// <summary>A duplicate of a batch that is already applied.</summary>
     Known,
 
     /// <summary>Earlier batches of the author are missing.</summary>
@@ -23,18 +23,18 @@ public enum BatchStanding
     NotAuthorised,
 }
 
-/// <summary>The core of one shard at one node: the state, its past up to a cut, the logs of all authors behind that,
-/// and the state at any cut since. A batch is judged, journalled by the shell, then applied; applying is all that
-/// recovery does.</summary>
+/// <summary>The pure core of a shard replica: a snapshot, each author's log since that snapshot, and the current CRDT
+/// state. It can reconstruct the state at any cut (version vector) in between. A batch is validated, journalled by the
+/// actor, then applied; recovery only applies.</summary>
 public sealed class ShardReplica
 {
-    /// <summary>Cuts kept besides the past: the committed one, proposals under way, and one to spare.</summary>
+    /// <summary>Cuts cached besides the snapshot: the committed one, pending proposals and a spare.</summary>
     const int CutsMax = 4;
 
-    /// <summary>A root is asked for again when its entry has settled, some proposals later.</summary>
+    /// <summary>Roots are cached because compaction needs one again several proposals later.</summary>
     const int RootsMax = 16;
 
-    /// <summary>Atoms that are forgotten together.</summary>
+    /// <summary>The most atoms purged in one pass.</summary>
     const int LeavingMax = 32_768;
 
     readonly SortedDictionary<Bytes32, AuthorLog> _logs = [];
@@ -61,14 +61,14 @@ public sealed class ShardReplica
     /// <summary>Everything applied here.</summary>
     public VersionVector Versions { get; private set; } = VersionVector.Empty;
 
-    /// <summary>Batches up to here are not held one by one any more.</summary>
+    /// <summary>The cut of the snapshot. Batches up to here are no longer kept individually.</summary>
     public VersionVector Past => _past.Versions;
 
     /// <summary>Tombstones up to here may have been dropped. The repair of a fork moves only <see cref="Past"/>.
     /// </summary>
     internal VersionVector Compacted { get; private set; } = VersionVector.Empty;
 
-    /// <summary>Atoms that are known at <see cref="Past"/>.</summary>
+    /// <summary>The number of atoms in the snapshot.</summary>
     public int PastAtoms => _past.Atoms.Count;
 
     /// <summary>When the first op was written; null without any.</summary>
@@ -77,18 +77,18 @@ public sealed class ShardReplica
     /// <summary>Consensus decides who may write; earlier authors' logs are still accepted.</summary>
     public IReadOnlyCollection<Bytes32> Writers { get; set; } = [];
 
-    /// <summary>Begins anew with a past instead of all that was known up to there. Own and others' batches that go on
-    /// from it stay, but for those that carry: who gets a past although it has a base was no member for a while, and
-    /// the members have long had all that these could bring.</summary>
-    /// <param name="past">With all its ops, or with the last of them.</param>
-    /// <param name="atoms">What the others add up to. It is the replica's from now on.</param>
+    /// <summary>Installs a snapshot and reapplies the batches that continue it. Carried batches are dropped if the
+    /// replica already had a base and the snapshot is newer: the node was then not a member for a while, and the
+    /// members have long had those ops.</summary>
+    /// <param name="past">The whole snapshot, or its last page.</param>
+    /// <param name="atoms">The merged earlier pages. The replica takes ownership.</param>
     public void Begin(ShardPast past, AtomMap? atoms = null)
     {
         Begin(past, atoms, isLate: Heritage.HasBase(Versions) && Heritage.IsOutlived(past.Versions));
         Compacted = Past;
     }
 
-    /// <summary>The same for a <see cref="Replication.ForkMerge"/>, which keeps the batches that carry.</summary>
+    /// <summary>Installs the snapshot of a <see cref="Replication.ForkMerge"/>, keeping carried batches.</summary>
     internal void Merge(ShardPast past, AtomMap atoms) => Begin(past, atoms, isLate: false);
 
     void Begin(ShardPast past, AtomMap? atoms, bool isLate)
@@ -116,7 +116,7 @@ public sealed class ShardReplica
         }
     }
 
-    /// <summary>Makes an author's next batch: stamps, signs. It is not applied.</summary>
+    /// <summary>Timestamps and signs an author's next batch, without applying it.</summary>
     public Batch Author(IEnumerable<OpBody> bodies, IEnumerable<BlobRef> blobs, IOpSigner signer, Instant now)
     {
         var log = _logs.GetValueOrDefault(signer.PublicKey);
@@ -124,8 +124,9 @@ public sealed class ShardReplica
         return Batch.Sign(Shard, (log?.End ?? 0) + 1, log?.EndHash ?? Bytes32.Zero, ops, blobs, signer);
     }
 
-    /// <summary>The same with ops of an older shard as they were stamped, but for those that are known here.</summary>
-    /// <returns>Null when all are.</returns>
+    /// <summary>For resharding: signs a batch with the ops of an old shard that this one lacks. They keep their authors
+    /// and timestamps.</summary>
+    /// <returns>Null if no op is new.</returns>
     public Batch? Carry(IEnumerable<Op> ops, IOpSigner signer)
     {
         var log = _logs.GetValueOrDefault(signer.PublicKey);
@@ -134,7 +135,7 @@ public sealed class ShardReplica
             news.Select(op => Heritage.BlobOf(op, _rules)).OfType<BlobRef>(), signer, carries: true);
     }
 
-    /// <summary>Where a batch stands. Its own form must have passed <see cref="StaticChecks"/>.</summary>
+    /// <summary>Validates a batch against its author's log. It must have passed <see cref="StaticChecks"/>.</summary>
     public BatchStanding Judge(Batch batch)
     {
         var log = _logs.GetValueOrDefault(batch.Author);
@@ -170,8 +171,8 @@ public sealed class ShardReplica
         }
     }
 
-    /// <summary>An author's batches from a number on, as many as fit (at least one when there is one). None when the
-    /// first is in the past.</summary>
+    /// <summary>An author's batches from a sequence number on: as many as fit, but at least one if any exists. Empty if
+    /// the first one has been compacted.</summary>
     public IReadOnlyList<Batch> Batches(Bytes32 author, ulong from, int bytesMax)
     {
         var found = new List<Batch>();
@@ -203,8 +204,8 @@ public sealed class ShardReplica
     internal IEnumerable<Op> RetainedOps(Bytes32 author)
         => _logs.GetValueOrDefault(author)?.Batches.SelectMany(static batch => batch.Read().Ops) ?? [];
 
-    /// <summary>Number of the batch that holds an op: an author's stamps rise with its log.</summary>
-    /// <returns>That of a later one for ops of the past; 0 when the op is not here.</returns>
+    /// <summary>Finds the batch that holds an op. An author's timestamps increase along its log.</summary>
+    /// <returns>Its sequence number; an upper bound for a compacted op; 0 if the op is unknown.</returns>
     public ulong SequenceOf(Op op)
     {
         if (!_logs.TryGetValue(op.Author, out var log))
@@ -222,10 +223,10 @@ public sealed class ShardReplica
             : log.Start;
     }
 
-    /// <summary>Whether the state at this cut can be told.</summary>
+    /// <summary>Whether the state at this cut can be reconstructed.</summary>
     public bool Has(VersionVector cut) => Versions.Covers(cut) && cut.Covers(Past);
 
-    /// <summary>Commits to the atoms that are there at a cut.</summary>
+    /// <summary>The Merkle root of the live atoms at a cut.</summary>
     /// <exception cref="InvariantBrokenException">Not <see cref="Has"/>.</exception>
     public Bytes32 RootAt(VersionVector cut)
     {
@@ -237,8 +238,8 @@ public sealed class ShardReplica
         return _roots[^1].Root;
     }
 
-    /// <summary>Opens entries of the index at a cut that is here. That does not count as a use of the cut: the next one
-    /// is still made from the newest.</summary>
+    /// <summary>Builds the index proof at an available cut. It does not refresh the cut in the LRU cache, so the next
+    /// cut is still derived from the newest one.</summary>
     public byte[] ProveIndex(VersionVector cut, Bytes32 seed, int steps) => steps == 0 ? []
         : (_cuts.Find(kept => kept.Versions.Equals(cut)) ?? At(cut)).Index.Open(Shard, seed, steps);
 
@@ -246,7 +247,7 @@ public sealed class ShardReplica
     /// <exception cref="InvariantBrokenException">Not <see cref="Has"/>.</exception>
     public ChunkLayout ContentAt(VersionVector cut)
     {
-        Invariant.Require(Has(cut), "a cut is taken only of what is here");
+        Invariant.Require(Has(cut), "the cut is between the snapshot and the newest batches");
         _content ??= new ShardContent(At(cut));
         var changed = Between(_content.Cut, cut).Concat(Between(cut, _content.Cut))
             .Where(static batch => batch.MayChangeBlobs).SelectMany(static batch => batch.Read().Ops)
@@ -255,11 +256,11 @@ public sealed class ShardReplica
         return _content.Layout;
     }
 
-    /// <summary>The shard at a cut, all in memory.</summary>
+    /// <summary>A snapshot at a cut, entirely in memory.</summary>
     /// <exception cref="InvariantBrokenException">Not <see cref="Has"/>.</exception>
     public ShardPast PastAt(VersionVector cut) => PagesAt(cut).Next(int.MaxValue);
 
-    /// <summary>The shard at a cut, for those that have no past.</summary>
+    /// <summary>A snapshot at a cut in pages, for transfer to another replica.</summary>
     /// <exception cref="InvariantBrokenException">Not <see cref="Has"/>.</exception>
     public PastPages PagesAt(VersionVector cut)
     {
@@ -267,14 +268,14 @@ public sealed class ShardReplica
         return new PastPages(EndsAt(cut), atoms);
     }
 
-    /// <summary>All that is in memory now, to be put into files.</summary>
+    /// <summary>Prepares an LSM flush of everything that is in memory.</summary>
     public Shelving Shelve() => new(EndsAt(Versions), State.Atoms,
         _logs.Values.SelectMany(static log => log.Batches).Where(static batch => batch.IsInMemory), _rules);
 
-    /// <summary>Lets go of the memory of what was written. Earlier cuts keep theirs while they are needed.</summary>
+    /// <summary>Installs the result of a flush and frees its memory. Earlier cuts keep theirs while in use.</summary>
     public void Adopt(Shelving written)
     {
-        // It has begun anew meanwhile.
+        // A snapshot was installed during the flush.
         if (written.Before.Words != State.Atoms.Words)
             return;
         written.MoveBatches();
@@ -284,10 +285,11 @@ public sealed class ShardReplica
             _past = new ShardCut(Versions, State.Atoms, _rules);
     }
 
-    /// <summary>Lets go of the batches up to a cut that all members hold.</summary>
+    /// <summary>Log compaction: moves the snapshot to a cut that all members hold and drops the batches up to
+    /// it.</summary>
     public void Fold(VersionVector cut)
     {
-        // The next content is made from batches that stay.
+        // The content layout is updated from batches, so advance it before they are dropped.
         if (_content?.Cut.Covers(cut) == false)
             ContentAt(cut);
         (_past, Compacted) = (At(cut), cut);
@@ -296,12 +298,12 @@ public sealed class ShardReplica
             _logs[author].Fold(sequence);
     }
 
-    /// <summary>Forgets atoms that are gone for good, in two steps, so that no op that is still on its way can bring
-    /// them back. All members have the past: what they write from now on is stamped later than all of it. What they had
-    /// written before counts up to <paramref name="written"/>; once that is past too, what was gone then and was not
-    /// touched since is forgotten.</summary>
-    /// <param name="written">Of each member its own log, as it stood when it had <see cref="Past"/>.</param>
-    /// <returns>What was forgotten, if there was a record of it.</returns>
+    /// <summary>Garbage-collects tombstones in two phases, so that no op in flight can resurrect an atom. Once all
+    /// members hold the snapshot, their new ops have later timestamps, and their older ops end at
+    /// <paramref name="written"/>. When the snapshot covers those too, the atoms that were removed in the first phase
+    /// and have not changed since are purged.</summary>
+    /// <param name="written">The end of each member's own log when it reported holding <see cref="Past"/>.</param>
+    /// <returns>The records of the purged atoms that had one.</returns>
     public IReadOnlyList<AtomContent> Forget(VersionVector written)
     {
         if (_leaving is null && !(_searched?.TryGetTarget(out var searched) == true && searched == _past))
@@ -329,7 +331,7 @@ public sealed class ShardReplica
 
     ShardCut At(VersionVector cut)
     {
-        Invariant.Require(Has(cut), "a cut is taken only of what is here");
+        Invariant.Require(Has(cut), "the cut is between the snapshot and the newest batches");
         if (cut.Equals(Past))
             return _past;
         var known = _cuts.FindIndex(kept => kept.Versions.Equals(cut));
@@ -347,8 +349,8 @@ public sealed class ShardReplica
         return made;
     }
 
-    /// <summary>The atoms that were written behind a cut, as they were at it. They are few, and all others are the
-    /// state's own, with their memory and their hashes.</summary>
+    /// <summary>The earlier versions of the few atoms that changed after a cut. All other atoms share their memory and
+    /// hashes with the current state.</summary>
     Dictionary<AtomKey, AtomHistory?> AsTheyWere(VersionVector cut)
     {
         var start = _cuts.LastOrDefault(kept => cut.Covers(kept.Versions)) ?? _past;

@@ -2,16 +2,15 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>The replicated state with everything a reader asks: current records, registers and visibility, kept up to
-/// date op by op. visible = least fixpoint of F(X) = {x | alive(x), all members of x's current record in X}, counted
-/// with a work queue: per edge the number of distinct invisible members. Applying never fails.
+/// <summary>The CRDT state of a shard: current records, registers and visibility, updated op by op. The visible set is
+/// the least fixpoint of F(X) = {x | alive(x), all members of x's current record in X}. It is maintained with a work
+/// queue and a count of distinct invisible members per edge. Applying an op never fails.
 ///
-/// Members in another shard are told by <see cref="SetForeign"/>; until then they are invisible.
-/// <see cref="TryTakeWatch"/> names the foreign atoms this shard must hear about.</summary>
+/// Members in another shard are invisible until <see cref="SetForeign"/> reports them. <see cref="TryTakeWatch"/>
+/// returns the foreign atoms that this shard must watch.</summary>
 public sealed class ShardState
 {
-    /// <summary>Room that the lists of changes keep while they are empty. After a start all atoms were in them.
-    /// </summary>
+    /// <summary>The capacity that an empty change queue may keep. After a start it has held all atoms.</summary>
     const int SpareMax = 4096;
 
     readonly Func<AtomKey, bool> _isForeign;
@@ -32,14 +31,14 @@ public sealed class ShardState
 
     public int VisibleCount { get; private set; }
 
-    /// <summary>Whether changes are noted for <see cref="TryTakeTouched"/>. While a journal is read nobody listens, and
-    /// all there is would be noted.</summary>
+    /// <summary>Whether changes are queued for <see cref="TryTakeTouched"/>. Off during recovery, when there is no
+    /// subscriber and every atom would be queued.</summary>
     public bool IsHeard { get; set; } = true;
 
-    /// <summary>Whether that goes for statements too when all atoms are replaced: there may be millions.</summary>
+    /// <summary>Whether installing a snapshot also queues statements, of which there may be millions.</summary>
     public bool AreStatementsHeard { get; set; }
 
-    /// <summary>All that is known, without visibility. It stays as it is while the state goes on.</summary>
+    /// <summary>An immutable map of all atoms, without visibility.</summary>
     public AtomMap Atoms { get; private set; }
 
     /// <summary>merge(S, {op}).</summary>
@@ -54,7 +53,7 @@ public sealed class ShardState
         Touch(op.Key);
     }
 
-    /// <summary>Takes over all atoms at once, instead of what is known.</summary>
+    /// <summary>Replaces all atoms.</summary>
     internal void Begin(AtomMap atoms)
     {
         var filter = AreStatementsHeard ? AtomFilter.All : AtomFilter.NoStatements;
@@ -66,7 +65,7 @@ public sealed class ShardState
         var edges = new List<AtomHistory>();
         foreach (var packed in atoms.Top.Atoms(atoms.Words, filter))
         {
-            // Not alive until it is looked at below.
+            // An edge counts as not alive until it is refreshed below.
             if (packed.Key.Kind == AtomKind.Hyperedge)
             {
                 edges.Add(packed.Read(atoms.Words));
@@ -80,13 +79,12 @@ public sealed class ShardState
             Refresh(edge.Key, null, edge);
     }
 
-    /// <summary>Takes the same atoms in another form.</summary>
-    /// <param name="earlier">What the atoms were a while ago.</param>
-    /// <param name="same">Those in the other form.</param>
+    /// <summary>Rebases the state on the result of an LSM flush.</summary>
+    /// <param name="earlier">The map that was flushed.</param>
+    /// <param name="same">Its file-backed equivalent.</param>
     internal void Adopt(AtomMap earlier, AtomMap same) => Atoms = Atoms.Onto(earlier, same);
 
-    /// <summary>Drops all that is known of an atom, which is then as one that never was. Edges that have it as a member
-    /// stay.</summary>
+    /// <summary>Purges an atom as if it had never existed. Edges that have it as a member remain.</summary>
     public void Forget(AtomKey key)
     {
         if (Find(key) is not { } atom)
@@ -120,7 +118,7 @@ public sealed class ShardState
         Touch(key);
     }
 
-    /// <summary>What the shard of a foreign member says about it. Repeating it changes nothing.</summary>
+    /// <summary>Sets the visibility of a member that is in another shard. Idempotent.</summary>
     public void SetForeign(AtomKey key, bool visible)
     {
         if (!_isForeign(key) || !_links.TryGetValue(key, out var links) || links.Visible == visible)
@@ -129,7 +127,7 @@ public sealed class ShardState
         else Lower(links);
     }
 
-    /// <summary>Everything known of an atom here; null when nothing was ever said of it.</summary>
+    /// <summary>The ops of an atom; null if it has none.</summary>
     public AtomHistory? Find(AtomKey key) => Atoms.Find(key);
 
     public bool IsVisible(AtomKey key) => _links.TryGetValue(key, out var links) ? links.Visible : IsAlive(key);
@@ -163,7 +161,7 @@ public sealed class ShardState
         => _links.Values.Where(links => links.Edges.Count > 0 && _isForeign(links.Key))
             .Select(static links => links.Key).Order();
 
-    /// <summary>The next foreign atom to hear about, each once.</summary>
+    /// <summary>The next foreign atom to watch; each is returned once.</summary>
     public bool TryTakeWatch(out AtomKey key) => TryTake(_watches, out key);
 
     /// <summary>The next atom whose record, registers or visibility changed. An atom may come more than once.</summary>
@@ -190,8 +188,8 @@ public sealed class ShardState
         VisibleCount += visible;
     }
 
-    // A change of the current record: lower the atom and all above it, count the new members, then raise. Doing it in
-    // one step would let a cycle hold itself up.
+    // When the current record changes, hide the atom and its dependants, count the new members, then show it again. In
+    // a single step a cycle could keep itself visible.
     void Refresh(AtomKey key, AtomHistory? before, AtomHistory after)
     {
         var wasAlive = before?.IsAlive == true;

@@ -14,7 +14,7 @@ public static class StaticChecks
             : IsSigned(op.Hash, op.Author, op.Signature.Span) ? OpRefusal.None
             : OpRefusal.BadSignature;
 
-    /// <summary>The same before it is stamped and signed.</summary>
+    /// <summary>Checks an op that has no timestamp or signature yet.</summary>
     public static OpRefusal Check(OpBody op, ShardPlacement placement, uint shard, ISchemaRules rules)
         => op.Key.Id.App != placement.App || placement.ShardOf(op.Key.Id.Data) != shard ? OpRefusal.WrongShard
             : op is AddAtom add ? CheckRecord(add.Content, rules)

@@ -42,7 +42,7 @@ public sealed class Value : IEquatable<Value>
 
     public ValueTag Tag { get; }
 
-    /// <summary>Canonical bytes behind the tag.</summary>
+    /// <summary>The canonical bytes after the tag.</summary>
     public ReadOnlyMemory<byte> Body => _body;
 
     public static Value OfBool(bool value) => new(ValueTag.Bool, [value ? (byte)1 : (byte)0]);
@@ -161,7 +161,7 @@ public sealed class Value : IEquatable<Value>
 
     public override int GetHashCode() => HashCode.Combine(Tag, _body.Length, _body.Length > 0 ? _body[^1] : 0);
 
-    /// <summary>A form for people: text as it is, numbers in decimal, bytes and keys in hex.</summary>
+    /// <summary>The display form: text unchanged, numbers in decimal, bytes and keys in hex.</summary>
     public override string ToString() => Tag switch
     {
         ValueTag.Bool => _body[0] == 1 ? "true" : "false",

@@ -3,8 +3,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>How many batches of each author are meant: a cut through a shard's history. Immutable; authors ascend, no
-/// author with 0. Canonical form: list of (author 32, sequence u64).</summary>
+/// <summary>A version vector: the number of batches of each author, which defines a cut through a shard's logs.
+/// Immutable, sorted by author, without zero entries. Canonical form: list of (author 32, sequence u64).</summary>
 public sealed class VersionVector : IEquatable<VersionVector>
 {
     readonly (Bytes32 Author, ulong Sequence)[] _entries;
@@ -17,7 +17,7 @@ public sealed class VersionVector : IEquatable<VersionVector>
 
     public bool IsEmpty => _entries.Length == 0;
 
-    /// <summary>Of any number of pairs, in any order; of an author's the largest counts.</summary>
+    /// <summary>Builds a vector from unordered pairs, keeping each author's largest number.</summary>
     public static VersionVector Of(IEnumerable<(Bytes32 Author, ulong Sequence)> entries)
     {
         var sorted = new SortedDictionary<Bytes32, ulong>();

@@ -3,15 +3,16 @@ using QuilActors.Protocols.Hypergraph.Shelves;
 
 namespace QuilActors.Storage.Shelves;
 
-/// <summary>One file of shelves or batches. Maps of atoms are values that any actor or query may keep for as long as it
-/// likes, so only the collector of garbage knows when the last reader is gone: then the file is deleted.</summary>
+/// <summary>An LSM file that holds sorted runs or batches. Any actor or query may keep an atom map indefinitely, so
+/// only the garbage collector knows when the last reader is gone. The finalizer deletes the file.</summary>
 sealed class ShelfFile : IAtomFile
 {
     readonly ShelfFiles _folder;
     readonly SafeFileHandle _handle;
     readonly string _path;
 
-    /// <summary>This object's to delete. One that was found is so only after the start has kept it.</summary>
+    /// <summary>Whether the finalizer deletes the file. An existing file is owned only once its manifest has
+    /// loaded.</summary>
     volatile bool _isOwned;
 
     public ShelfFile(ShelfFiles folder, long number, string path, FileMode mode)
@@ -60,7 +61,7 @@ sealed class ShelfFile : IAtomFile
         }
         catch (IOException)
         {
-            // On a full disk the journal needs the room at once.
+            // If the disk is full, the journal needs the space immediately.
             ShelfFiles.Try(() => RandomAccess.SetLength(_handle, 0));
             throw;
         }
@@ -69,7 +70,7 @@ sealed class ShelfFile : IAtomFile
     public void Sync() => RandomAccess.FlushToDisk(_handle);
 }
 
-/// <summary>Gathers small pieces into large writes.</summary>
+/// <summary>The buffered writer of an LSM file.</summary>
 sealed class ShelfOutput(ShelfFile file) : IAtomOutput
 {
     readonly byte[] _buffer = new byte[64 << 10];

@@ -5,7 +5,7 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Shelves;
 
-/// <summary>The folder of one shard.</summary>
+/// <summary>The LSM directory of one shard: its numbered files and its manifest.</summary>
 sealed class ShelfFiles : IShelfFiles
 {
     const string Ending = ".atoms";
@@ -15,7 +15,7 @@ sealed class ShelfFiles : IShelfFiles
     readonly string _folder;
     readonly Action _onDamage;
 
-    // Who has a file keeps it on the disk.
+    // These references keep the finalizers from deleting the files that a manifest lists.
     IReadOnlyList<IAtomFile> _confirmed = [];
     IReadOnlyList<IAtomFile>? _proposed;
     ShelfList? _found;
@@ -69,7 +69,7 @@ sealed class ShelfFiles : IShelfFiles
             _proposed = files;
     }
 
-    // A name that a power cut takes back leaves the list before, or none that can be used.
+    // If a power failure undoes the rename, recovery finds the previous manifest or no usable one.
     public void Confirm()
     {
         lock (_gate)
@@ -108,10 +108,10 @@ sealed class ShelfFiles : IShelfFiles
             if (isNews)
                 _onDamage();
         }
-        return new InvalidDataException($"{path} is damaged; its shard is made anew from the journal", cause);
+        return new InvalidDataException($"{path} is damaged; its shard will be rebuilt from the journal", cause);
     }
 
-    /// <summary>What fails here costs the time to read a journal, or some room until the next start.</summary>
+    /// <summary>Ignores I/O errors. They cost only a journal replay, or disk space until the next start.</summary>
     public static void Try(Action work)
     {
         try
@@ -129,7 +129,7 @@ sealed class ShelfFiles : IShelfFiles
         {
             try
             {
-                return _isClosed ? throw new IOException("the shard has ended") : work();
+                return _isClosed ? throw new IOException("the shard has stopped") : work();
             }
             catch (UnauthorizedAccessException fault)
             {

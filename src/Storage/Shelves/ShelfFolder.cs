@@ -3,11 +3,11 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Shelves;
 
-/// <summary>A folder for each shard that has shelves: numbered files, and the list of those that a start goes on from.
-/// All of it may be deleted at any time.</summary>
+/// <summary>The LSM store on disk: one directory per flushed shard, with numbered files and a manifest. All of it is
+/// derived from the journal and may be deleted at any time.</summary>
 public sealed class ShelfFolder(string root) : IShelfStore
 {
-    /// <summary>Of a node, or of one of its machines.</summary>
+    /// <summary>The store in the data folder of a node or machine.</summary>
     public static ShelfFolder In(string data) => new(Path.Combine(data, "index", "shelves"));
 
     public IShelfFiles Open(uint shard, Action onDamage) => new ShelfFiles(PathOf(shard), onDamage);

@@ -68,7 +68,7 @@ public sealed class ClientTests(RunningNetwork network)
             await network.RunAsync("", [.. load, "--ref", "keper=pet"]));
         Assert.Equal(ExitCode.NotFound, (await network.RunAsync("", check)).Exit);
         await network.MustAsync([.. load, "--ref", "Keeper=pet"]);
-        Assert.StartsWith("data:pet:1 in <urn:pets>: data:keeper leads to data:pet:2",
+        Assert.StartsWith("data:pet:1 in <urn:pets>: data:keeper refers to data:pet:2",
             (await network.RunAsync("", check)).Output, StringComparison.Ordinal);
     }
 

@@ -57,19 +57,21 @@ public sealed class SchemaTests : IDisposable
     [Theory]
     [InlineData(":b qcl:order 1 .", "3, column 1: data:b has no rdfs:domain", "3, column 1: data:b has no rdfs:range")]
     [InlineData(":D a rdfs:Class . :a rdfs:domain :D ;\nrdfs:range qcl:Int .",
-        "3, column 34: data:a may have one rdfs:domain", "4, column 12: data:a may have one rdfs:range")]
+        "3, column 34: data:a may have only one rdfs:domain", "4, column 12: data:a may have only one rdfs:range")]
     [InlineData(":b rdfs:domain :D ; rdfs:range qcl:Text .", "3, column 1: data:b has no qcl:order",
         "3, column 16: data:D cannot own data:b", "3, column 32: unknown type qcl:Text")]
     [InlineData(B + "rdfs:range qcl:String ; qcl:sise 4 .",
         "3, column 1: data:b has no qcl:size", "4, column 25: unknown predicate qcl:sise")]
-    [InlineData(B + "rdfs:range qcl:String ; qcl:size 0 .", "4, column 25: qcl:size is a whole number from 1")]
-    [InlineData(B + "rdfs:range qcl:Float ; qcl:size 2 .", "4, column 24: the size of Float is one of 4, 8, not 2")]
+    [InlineData(B + "rdfs:range qcl:String ; qcl:size 0 .", "4, column 25: qcl:size must be a whole number from 1")]
+    [InlineData(B + "rdfs:range qcl:Float ; qcl:size 2 .",
+        "4, column 24: the size of Float must be one of 4, 8, not 2")]
     [InlineData(B + "rdfs:range qcl:String ; qcl:size 65535 .")]
     [InlineData(B + "rdfs:range qcl:String ; qcl:size 65536 .", "1, column 213: the layout of data:C has 65537 bytes")]
-    [InlineData(":b qcl:order 0 ; rdfs:domain :C ; rdfs:range qcl:Bool .", "3, column 4: data:b has the order 0 of")]
+    [InlineData(":b qcl:order 0 ; rdfs:domain :C ; rdfs:range qcl:Bool .",
+        "3, column 4: data:b repeats the order 0 of")]
     [InlineData(":b qcl:order 2 ; rdfs:domain :C ; rdfs:range qcl:Bool .", "3, column 4: data:b has the order 2, but")]
     [InlineData(":a qa:default 256 ; qa:role true .",
-        "3, column 4: the default 256 is no Uint of 1 byte", "3, column 21: a role leads to a record")]
+        "3, column 4: the default 256 is not a valid Uint of 1 byte", "3, column 21: a role refers to a record")]
     public async Task All_faults_are_told_at_once_with_their_places(string text, params string[] faults)
     {
         var (exit, _, error) = await RunAsync(Save("s.ttl", Head + A + text));
@@ -102,10 +104,10 @@ public sealed class SchemaTests : IDisposable
             Save("C.json", """[{"id":3,"b":9},{"id":4,"a":256},{"id":5,"a":[1,2]},{"id":6,"a":"1"}]""")]);
         Assert.Equal((ExitCode.Failed, """
             data:C:3: data:a is missing
-            data:C:3: data:b leads to data:C:9, which is no data:C
-            data:C:4: data:a is 256, which is no Uint of 1 byte
+            data:C:3: data:b refers to data:C:9, which is not of class data:C
+            data:C:4: data:a is 256, which is not a valid Uint of 1 byte
             data:C:5: data:a has 2 values
-            data:C:6: data:a is "1", which is no Uint of 1 byte
+            data:C:6: data:a is "1", which is not a valid Uint of 1 byte
             records  6
             misfits  5
 

@@ -61,13 +61,13 @@ public sealed class ModelTests
 
     [Theory]
     [InlineData("", "no header")]
-    [InlineData("id,a\n1,x\n\n1,y\n", "line 4 has the key '1' of line 2")]
+    [InlineData("id,a\n1,x\n\n1,y\n", "line 4 repeats the key '1' of line 2")]
     [InlineData("id,a\n,x\n", "line 2 has no key")]
     [InlineData("a,b\n1,2\n3,4\n5,6,7\n", "line 4 has 3 cells")]
     [InlineData("a,b\n\"1\n2\",2\n3,\"4\n", "line 4 has a double quote that is not closed")]
     [InlineData("a b,a_b\n1,2\n", "two columns data:a_b")]
-    [InlineData("a,n:int\nx,1.5\n", "line 2: '1.5' in column n is no integer")]
-    [InlineData(":START_ID,:END_ID\n1,\n", "line 2 does not name its node")]
+    [InlineData("a,n:int\nx,1.5\n", "line 2: '1.5' in column n is not a valid integer")]
+    [InlineData(":START_ID,:END_ID\n1,\n", "line 2 is missing a node id")]
     public void A_fault_of_a_table_is_named_with_its_line(string csv, string message)
         => Assert.Contains(message, Assert.Throws<GraphException>(() => Table(csv)).Message, StringComparison.Ordinal);
 
@@ -97,8 +97,8 @@ public sealed class ModelTests
 
     [Theory]
     [InlineData("{\"id\":1}\n\n{\"id\":}", "line 3, byte 7")]
-    [InlineData("{\"id\":1}\n{\"id\":\"1\"}", "line 2 has the key '1' of line 1")]
-    [InlineData("[1]", "line 1 is no object")]
+    [InlineData("{\"id\":1}\n{\"id\":\"1\"}", "line 2 repeats the key '1' of line 1")]
+    [InlineData("[1]", "line 1 is not a JSON object")]
     [InlineData("{\"a\":\"\\ud800\"}", "line 1 has half of a surrogate pair")]
     public void A_fault_of_a_document_is_named_with_its_line(string lines, string message) => Assert.Contains(
         message, Assert.Throws<GraphException>(() => Lines(new Documents(new("t"), new("")).ReadLines(Bytes(lines))))

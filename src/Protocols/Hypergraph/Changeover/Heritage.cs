@@ -2,30 +2,31 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph.Changeover;
 
-/// <summary>What a new shard gets of the old ones. Its <i>base</i> is their atoms at their last entries: the same at
-/// all members, so it is a past, and counts as one batch of a log that nobody writes. What came behind those entries
-/// differs from member to member; each <i>carries</i> what it has of that in batches of its own.</summary>
+/// <summary>The data migration rules of resharding. A new shard starts from its <i>base</i>: the atoms of the old
+/// shards at their last entries. The base is identical on all members, so it is a snapshot, and counts as the only
+/// batch of a reserved author. Ops after those entries differ between members, so each member <i>carries</i> the ones
+/// it has: it writes them to the new shard in its own batches.</summary>
 public static class Heritage
 {
-    /// <summary>Of one batch that carries ops.</summary>
+    /// <summary>The size at which a batch of carried ops is closed.</summary>
     const int BytesMax = 512 << 10;
     const int OpsMax = 4096;
 
-    /// <summary>The cut of a base alone.</summary>
+    /// <summary>The version vector of a shard that has only its base.</summary>
     public static VersionVector Base { get; } = VersionVector.Of([(Bytes32.Zero, 1)]);
 
-    /// <summary>Whether a base is among these.</summary>
+    /// <summary>Whether these versions include a base.</summary>
     public static bool HasBase(VersionVector versions) => versions[Bytes32.Zero] > 0;
 
-    /// <summary>Whether a replica with this past may have forgotten what removed the atoms of ops that are carried.
-    /// </summary>
+    /// <summary>Whether a replica has compacted beyond its base. It may then have purged tombstones, and carried ops
+    /// could resurrect removed atoms.</summary>
     public static bool IsOutlived(VersionVector past) => HasBase(past) && !past.Equals(Base);
 
-    /// <summary>Some ops of a shard's base.</summary>
+    /// <summary>Builds one page of a new shard's base.</summary>
     public static ShardPast Page(ShardName heir, ulong hlc, Instant begun, IEnumerable<Op> ops)
         => new([new LogEnd(Bytes32.Zero, 1, heir.Address)], hlc, begun, OpSequence.Of(ops));
 
-    /// <summary>Ops in their order, in parts that fit into a batch.</summary>
+    /// <summary>Splits ops, in order, into parts that each fit a batch.</summary>
     public static IEnumerable<List<Op>> Parts(IEnumerable<Op> ops, ISchemaRules rules, int blobsMax)
     {
         var (part, bytes, blobs) = (new List<Op>(), 0L, 0);

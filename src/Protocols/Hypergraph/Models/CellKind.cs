@@ -4,8 +4,8 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Protocols.Hypergraph.Models;
 
-/// <summary>What the cells of a column are. Nothing is guessed that could be meant otherwise: 007, 1,234 and 01/02/2024
-/// are texts.</summary>
+/// <summary>The inferred or declared type of a CSV column. Ambiguous values such as 007, 1,234 and 01/02/2024 stay
+/// text.</summary>
 /// <param name="Read">Null for a cell that is not of this kind.</param>
 sealed partial record CellKind(string Name, Func<string, Term?> Read)
 {
@@ -28,11 +28,12 @@ sealed partial record CellKind(string Name, Func<string, Term?> Read)
 
     public static CellKind Text { get; } = new("string", static cell => Term.Literal(cell));
 
-    /// <summary>In the order in which they are tried. Commas are decimal signs only where they part no cells.</summary>
+    /// <summary>The types in the order in which they are tried. Decimal commas count only if the separator is not a
+    /// comma.</summary>
     public static List<CellKind> All(char separator)
         => [Integer, Decimal, .. separator == ',' ? [] : (CellKind[])[CommaDecimal], Boolean, Date, Time, Text];
 
-    /// <summary>By the words of SQL, Neo4j and Neptune; null for another.</summary>
+    /// <summary>Maps a type name of SQL, Neo4j or Neptune; null if it is unknown.</summary>
     public static string? NameOf(string word) => word.ToUpperInvariant() switch
     {
         "INTEGER" or "INT" or "LONG" or "SHORT" or "BYTE" => Integer.Name,
@@ -44,13 +45,13 @@ sealed partial record CellKind(string Name, Func<string, Term?> Read)
         _ => null,
     };
 
-    /// <summary>Whether the cell shows that a column is of this kind. A comma before three digits may part thousands,
-    /// and so may a point where cells are parted by semicolons.</summary>
+    /// <summary>Whether the cell is evidence for this type. A comma before three digits may be a thousands separator,
+    /// and so may a point in a semicolon-separated file.</summary>
     public bool IsShownBy(string cell, char separator)
         => !(ReferenceEquals(this, CommaDecimal) || (ReferenceEquals(this, Decimal) && separator == ';'))
             || (cell.AsSpan().IndexOfAny(',', '.') is >= 0 and var sign && cell.Length - sign != 4);
 
-    /// <summary>A number of JSON is one of these too.</summary>
+    /// <summary>Parses a number from a cell or from JSON.</summary>
     public static Term? NumberOf(string text, char point)
     {
         if (point != '.' && text.Contains('.', StringComparison.Ordinal))

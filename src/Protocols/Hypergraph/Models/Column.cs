@@ -14,8 +14,9 @@ enum ColumnRole
     Ignored,
 }
 
-/// <summary>A column by its header: <c>name</c>, <c>name:type</c>, <c>name:type[]</c>, or a role in the words of Neo4j
-/// (<c>:START_ID(space)</c>) or Neptune (<c>~from</c>). It looks at all its cells before it reads one.</summary>
+/// <summary>A CSV column. Its header is <c>name</c>, <c>name:type</c>, <c>name:type[]</c>, or a role in the syntax of
+/// Neo4j (<c>:START_ID(space)</c>) or Neptune (<c>~from</c>). The type is inferred from all cells before any is
+/// converted.</summary>
 sealed partial class Column
 {
     readonly List<CellKind> _kinds;
@@ -52,7 +53,7 @@ sealed partial class Column
 
     public int Place { get; }
 
-    /// <summary>Empty for a role that is no property too.</summary>
+    /// <summary>Empty for a role column that is not also a property.</summary>
     public string Name { get; }
 
     public Term Property { get; }
@@ -62,7 +63,7 @@ sealed partial class Column
     /// <summary>The table of the nodes that it names.</summary>
     public string Space { get; }
 
-    /// <summary>Why it is text, if it looks like numbers or days; else null.</summary>
+    /// <summary>A warning if the column is text although it looks like numbers or dates; otherwise null.</summary>
     public string? Doubt => Role == ColumnRole.Value && _declared is null && _hasFigures && Kind == CellKind.Text
         && _untyped is var (line, cell)
         ? $"column {GraphException.Excerpt(Name)} is text, since line {line} has '{GraphException.Excerpt(cell)}'"
@@ -74,7 +75,7 @@ sealed partial class Column
         ? row[Place].Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
         : row[Place] == "" ? [] : [row[Place]];
 
-    /// <exception cref="GraphException">It is not of the type that the header says.</exception>
+    /// <exception cref="GraphException">A cell does not have the declared type.</exception>
     public void Look(CsvRow row)
     {
         foreach (var cell in Cells(row))
@@ -87,13 +88,13 @@ sealed partial class Column
             if (_kinds.Count == 0)
             {
                 throw new GraphException(GraphFault.Syntax, $"line {row.Line}: '{GraphException.Excerpt(cell)}' in "
-                    + $"column {GraphException.Excerpt(Name)} is no {_declared}",
-                    "write numbers like 1234.5 and days like 2030-01-31, or make the column :string");
+                    + $"column {GraphException.Excerpt(Name)} is not a valid {_declared}",
+                    "write numbers like 1234.5 and dates like 2030-01-31, or make the column :string");
             }
         }
     }
 
-    /// <summary>A cell as the name of a record. Programs write 7 as 7.0 where a column has gaps.</summary>
+    /// <summary>A cell as a record key. Some programs write 7 as 7.0 in columns with missing values.</summary>
     public string KeyOf(string cell)
         => Kind != CellKind.Text && cell.EndsWith(".0", StringComparison.Ordinal) ? cell[..^2] : cell;
 

@@ -3,14 +3,14 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Protocols.Hypergraph.Models;
 
-/// <param name="Line">On which it begins, from 1.</param>
+/// <param name="Line">The 1-based line on which the row starts.</param>
 sealed record CsvRow(long Line, string[] Cells)
 {
     public string this[int column] => column < Cells.Length ? Cells[column] : "";
 }
 
-/// <summary>Tables as spreadsheets and programs save them: RFC 4180 with any usual separator and line ending, a line
-/// <c>sep=</c>, titles above the header, empty rows, and spaces around cells.</summary>
+/// <summary>A lenient CSV parser: RFC 4180 with any common separator and line ending, a <c>sep=</c> line, titles above
+/// the header, empty rows, and spaces around cells.</summary>
 sealed class CsvText
 {
     const int SampleChars = 64 << 10, SampleRows = 20;
@@ -34,14 +34,14 @@ sealed class CsvText
         Header = rows.Find(static row => row.Cells.Count(static cell => cell != "") > 1) is { } wide
             && (wide == rows[0] || rows.Count(row => row.Cells.Length > 1) * 2 > rows.Count) ? wide
             : rows.FirstOrDefault() ?? throw new GraphException(
-                GraphFault.Syntax, "the table has no header", "its first row names the columns");
+                GraphFault.Syntax, "the table has no header", "name the columns in the first row");
     }
 
     public char Separator { get; }
 
     public CsvRow Header { get; }
 
-    /// <summary>Those below the header that have a cell.</summary>
+    /// <summary>The non-empty rows below the header.</summary>
     public IEnumerable<CsvRow> Rows()
     {
         using var text = Open();
@@ -69,7 +69,7 @@ sealed class CsvText
     static IEnumerable<CsvRow> Read(TextReader text, char separator, bool isWhole)
     {
         var (cells, cell, line, begun) = (new List<string>(), new StringBuilder(), 1L, 1L);
-        // How much of the cell stood in quotes, and so keeps its spaces.
+        // The length of the cell's quoted part, which is not trimmed.
         var (isQuoted, quoted) = (false, (int?)null);
         for (var read = text.Read(); ; read = text.Read())
         {

@@ -8,13 +8,13 @@ namespace QuilActors.Protocols.Hypergraph.Models;
 /// name.</summary>
 public static class DataNames
 {
-    /// <summary>Between the IRI of a document and the way to one of its parts.</summary>
+    /// <summary>Separates a document's IRI from the path of a nested part.</summary>
     public const char PartMark = '#';
 
-    /// <summary>From 1: of a record without a key in its file, of an object in its array.</summary>
+    /// <summary>The 1-based position of a keyless record in its file, or of an object in its array.</summary>
     public static Term Position { get; } = Word("_position");
 
-    /// <summary>What an array inside an array has.</summary>
+    /// <summary>The property for the items of a nested array.</summary>
     public const string Item = "_item";
 
     /// <summary>A table, column, field, label or kind of relationship. Spaces become <c>_</c>.</summary>
@@ -24,12 +24,13 @@ public static class DataNames
     public static Term Record(string table, params IEnumerable<string> key)
         => Term.Iri($"{Word(table).Text}:{string.Join(':', key.Select(Escaped))}");
 
-    /// <summary>Whether it is a part of the record that the other is, or is a part of.</summary>
+    /// <summary>Whether the term is a nested part of the record that <paramref name="other"/> is or belongs
+    /// to.</summary>
     public static bool IsPart(Term term, Term other) => term.Kind == TermKind.Iri && other.Kind == TermKind.Iri
         && other.Text.StartsWith(RdfNames.DataPrefix, StringComparison.Ordinal)
         && term.Text.StartsWith(other.Text.Split(PartMark)[0] + PartMark, StringComparison.Ordinal);
 
-    /// <summary>Different texts stay different.</summary>
+    /// <summary>Percent-encodes a name; distinct inputs give distinct outputs.</summary>
     internal static string Escaped(string text)
     {
         var escaped = new StringBuilder(text.Length);

@@ -3,11 +3,11 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Protocols.Hypergraph.Models;
 
-/// <summary>JSON as statements: a field is a property, an array its values, an object inside a resource of its own.
-/// </summary>
+/// <summary>Converts JSON to statements: a field becomes a property, an array its values, and a nested object a
+/// separate resource.</summary>
 public sealed class Documents(DataShape shape, BlankNodes blanks)
 {
-    /// <summary>Of a file that is one value, which is held whole.</summary>
+    /// <summary>The size limit of a .json file, which is parsed in memory.</summary>
     public const int WholeBytesMax = 256 << 20;
 
     static readonly JsonDocumentOptions Lenient
@@ -16,21 +16,21 @@ public sealed class Documents(DataShape shape, BlankNodes blanks)
     readonly Records _records = new(shape, blanks);
 
     /// <summary>One document, or an array of them.</summary>
-    /// <exception cref="GraphException">With the place.</exception>
+    /// <exception cref="GraphException">The input is invalid; the message says where.</exception>
     public IEnumerable<DataRecord> Read(Stream bytes)
     {
         if (bytes.Length > WholeBytesMax)
         {
-            throw new GraphException(GraphFault.TooLarge, $"a file of JSON has at most {WholeBytesMax >> 20} MiB",
-                "write one document a line, in a file that ends with .jsonl");
+            throw new GraphException(GraphFault.TooLarge, $"a JSON file may have at most {WholeBytesMax >> 20} MiB",
+                "write one document per line, in a file that ends with .jsonl");
         }
         using var json = Parse(SavedText.Read(bytes), 1);
         foreach (var (index, one) in Each(json.RootElement).Index())
             yield return Of(one, "document", index + 1);
     }
 
-    /// <summary>One document a line.</summary>
-    /// <exception cref="GraphException">With the place.</exception>
+    /// <summary>Reads JSON Lines.</summary>
+    /// <exception cref="GraphException">The input is invalid; the message says where.</exception>
     public IEnumerable<DataRecord> ReadLines(Stream bytes)
     {
         using var text = SavedText.Open(bytes);
@@ -57,7 +57,7 @@ public sealed class Documents(DataShape shape, BlankNodes blanks)
             throw new GraphException(GraphFault.Syntax,
                 $"line {firstLine + fault.LineNumber}, byte {fault.BytePositionInLine + 1}: "
                 + fault.Message.Split(" LineNumber:")[0],
-                "a .json file is one document or an array of them, a .jsonl file has one a line");
+                "a .json file holds one document or an array of them; a .jsonl file holds one per line");
         }
     }
 
@@ -73,7 +73,7 @@ public sealed class Documents(DataShape shape, BlankNodes blanks)
     DataRecord Of(JsonElement document, string unit, long number)
     {
         if (document.ValueKind != JsonValueKind.Object)
-            throw new GraphException(GraphFault.Syntax, $"{unit} {number} is no object", "write it in { }");
+            throw new GraphException(GraphFault.Syntax, $"{unit} {number} is not a JSON object", "enclose it in { }");
         try
         {
             var fields = document.EnumerateObject().ToList();
@@ -85,7 +85,7 @@ public sealed class Documents(DataShape shape, BlankNodes blanks)
         catch (InvalidOperationException)
         {
             throw new GraphException(
-                GraphFault.Syntax, $"{unit} {number} has half of a surrogate pair", "mend its \\u escapes");
+                GraphFault.Syntax, $"{unit} {number} has half of a surrogate pair", "fix its \\u escapes");
         }
     }
 

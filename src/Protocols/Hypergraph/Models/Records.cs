@@ -4,21 +4,20 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 namespace QuilActors.Protocols.Hypergraph.Models;
 
 /// <summary>The statements of one row, document, node or relationship.</summary>
-/// <param name="Replaces">They take the place of all that was said of their subjects.</param>
+/// <param name="Replaces">Whether they replace all existing statements about their subjects.</param>
 public sealed record DataRecord(IReadOnlyList<Quad> Quads, bool Replaces);
 
-/// <summary>What the user says of a file beside its content.</summary>
-/// <param name="Table">The class of its records, and the beginning of their names.</param>
+/// <summary>The import options for a file.</summary>
+/// <param name="Table">The class of its records and the prefix of their IRIs.</param>
 public sealed record DataShape(string Table)
 {
-    /// <summary>Columns or fields that name a record together; null: <c>id</c> or <c>_id</c>, if it is there.
-    /// </summary>
+    /// <summary>The columns or fields of the primary key; null for <c>id</c> or <c>_id</c>, if present.</summary>
     public IReadOnlyList<string>? Key { get; init; }
 
-    /// <summary>Columns or fields that hold the key of a record, and that one's table.</summary>
+    /// <summary>The foreign keys: a column or field, and the table that it refers to.</summary>
     public IReadOnlyList<(string Column, string Table)> References { get; init; } = [];
 
-    /// <summary>Is told of each column or field that <see cref="References"/> could name.</summary>
+    /// <summary>Called for each column or field that <see cref="References"/> could name.</summary>
     public Action<string>? Meet { get; init; }
 
     public static bool IsSame(string one, string other)
@@ -30,7 +29,7 @@ public sealed record DataShape(string Table)
         return References.FirstOrDefault(one => IsSame(one.Column, column)).Table;
     }
 
-    /// <summary>The places of the key among these names; none for records without one.</summary>
+    /// <summary>The indices of the key columns; empty if there is no key.</summary>
     internal int[] KeyIn(IReadOnlyList<string> names, string where)
     {
         if (Key is not null)
@@ -46,8 +45,8 @@ public sealed record DataShape(string Table)
                 $"it has {GraphException.Excerpt(string.Join(", ", names))}");
 }
 
-/// <summary>Names the records of one file. One with a key is stored in place of the last with that key; those without
-/// are added, as the events of a log are.</summary>
+/// <summary>Assigns subjects to the records of one file. A record with a key replaces the stored one with that key;
+/// records without a key are appended like log events.</summary>
 sealed class Records(DataShape shape, BlankNodes blanks)
 {
     readonly Term _class = DataNames.Word(shape.Table);
@@ -68,7 +67,7 @@ sealed class Records(DataShape shape, BlankNodes blanks)
         if (key.Contains(""))
         {
             throw new GraphException(
-                GraphFault.Syntax, $"{unit} {number} has no key", "fill it in, or name another by --key");
+                GraphFault.Syntax, $"{unit} {number} has no key", "fill it in, or choose another key with --key");
         }
         var subject = DataNames.Record(shape.Table, key);
         var hash = Hashes.Sha256(Encoding.UTF8.GetBytes(subject.Text)).Prefix;
@@ -76,8 +75,8 @@ sealed class Records(DataShape shape, BlankNodes blanks)
         {
             var text = GraphException.Excerpt(string.Join(", ", key));
             throw new GraphException(GraphFault.Syntax,
-                $"{unit} {number} has the key '{text}' of {unit} {_keys[hash]}",
-                "--key names the columns that tell records apart; --key none stores each as it is");
+                $"{unit} {number} repeats the key '{text}' of {unit} {_keys[hash]}",
+                "use --key to name the columns that identify a record, or --key none to store every record");
         }
         return [new(subject, RdfNames.Type, _class)];
     }

@@ -2,16 +2,16 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Protocols.Hypergraph.Models;
 
-/// <summary>CSV as statements: the rows of a table, or by its header the nodes or relationships of a property graph.
-/// </summary>
+/// <summary>Converts CSV to statements. The header decides whether rows are table records, or nodes or relationships of
+/// a property graph.</summary>
 public static class Tables
 {
     static readonly Term Subject = Term.Iri(RdfNames.Prefix + "subject"), Object = Term.Iri(RdfNames.Prefix + "object"),
         Predicate = Term.Iri(RdfNames.Prefix + "predicate");
 
     /// <param name="bytes">Is read several times.</param>
-    /// <param name="doubt">Is told of columns that are text though they look like numbers or days.</param>
-    /// <exception cref="GraphException">With the line.</exception>
+    /// <param name="doubt">Receives warnings about text columns that look like numbers or dates.</param>
+    /// <exception cref="GraphException">The input is invalid; the message names the line.</exception>
     public static IEnumerable<DataRecord> Read(Stream bytes, DataShape shape, BlankNodes blanks, Action<string> doubt)
     {
         var text = new CsvText(bytes);
@@ -51,7 +51,7 @@ public static class Tables
         }
     }
 
-    // Other files say more of the same nodes, so these replace nothing.
+    // Other files may describe the same nodes, so these records replace nothing.
     static IEnumerable<DataRecord> Nodes(CsvText text, ILookup<ColumnRole, Column> roles, List<Column> values)
         => text.Rows().Select(row =>
         {
@@ -60,7 +60,7 @@ public static class Tables
                 .. values.SelectMany(column => column.Of(node, row))], Replaces: false);
         });
 
-    // One statement to walk along; and where it has an id or properties, a resource that has them.
+    // A relationship is one statement. If it has an id or properties, it is also reified to hold them.
     static IEnumerable<DataRecord> Relationships(
         CsvText text, ILookup<ColumnRole, Column> roles, List<Column> values, DataShape shape)
         => text.Rows().Select(row =>
@@ -71,7 +71,7 @@ public static class Tables
             List<Quad> quads = [new(from, kind, to)];
             if (id is null && !values.Exists(column => column.Cells(row).Any()))
                 return new DataRecord(quads, Replaces: false);
-            // Two between the same nodes differ in their properties.
+            // Parallel relationships are distinguished by their properties.
             var it = DataNames.Record("relationship", id ?? Hashes.Sha256(System.Text.Encoding.UTF8.GetBytes(
                 string.Join('\n', values.SelectMany(column => column.Of(from, row)).Concat(quads)))).ToString()[..32]);
             quads.AddRange([new(it, Subject, from), new(it, Predicate, kind), new(it, Object, to),
@@ -85,6 +85,6 @@ public static class Tables
     static Term NodeOf(ILookup<ColumnRole, Column> roles, ColumnRole role, CsvRow row)
         => roles[role].FirstOrDefault() is { } column && row[column.Place] is not "" and var id
             ? DataNames.Record(column.Space, id)
-            : throw new GraphException(GraphFault.Syntax, $"line {row.Line} does not name its node",
-                "a node has an :ID or ~id, a relationship :START_ID and :END_ID, or ~from and ~to");
+            : throw new GraphException(GraphFault.Syntax, $"line {row.Line} is missing a node id",
+                "a node needs :ID or ~id; a relationship needs :START_ID and :END_ID, or ~from and ~to");
 }

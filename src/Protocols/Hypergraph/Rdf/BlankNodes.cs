@@ -1,6 +1,6 @@
 namespace QuilActors.Protocols.Hypergraph.Rdf;
 
-/// <summary>The blank nodes of one document or request: <c>_:a</c> of another is another node.</summary>
+/// <summary>Creates blank nodes whose labels are scoped to one document or request.</summary>
 /// <param name="scope">Letters and digits that no other document has.</param>
 public sealed class BlankNodes(string scope)
 {

@@ -3,7 +3,7 @@ namespace QuilActors.Protocols.Hypergraph.Rdf;
 /// <summary>Why data, a query or an update is refused.</summary>
 public enum GraphFault
 {
-    /// <summary>It is not in its grammar.</summary>
+    /// <summary>The input has a syntax error.</summary>
     Syntax,
 
     /// <summary>A text, a term or a statement is too long.</summary>
@@ -12,13 +12,13 @@ public enum GraphFault
     /// <summary>It ran for too long.</summary>
     Time,
 
-    /// <summary>It is over another of its budgets.</summary>
+    /// <summary>A budget other than time is exceeded.</summary>
     Budget,
 
-    /// <summary>It would reach another host, or say what only the node may say.</summary>
+    /// <summary>It would contact another host, or write statements reserved for the node.</summary>
     Denied,
 
-    /// <summary>The format that was asked for cannot say the answer.</summary>
+    /// <summary>The requested format cannot represent the result.</summary>
     Format,
     NoGraph,
     GraphExists,
@@ -26,7 +26,7 @@ public enum GraphFault
     DiskFull,
 }
 
-/// <summary>Ends the reading of a text or the run of a query, from any depth.</summary>
+/// <summary>Aborts parsing or query evaluation.</summary>
 public sealed class GraphException(GraphFault fault, string message, string hint = "") : Exception(message)
 {
     public GraphFault Fault { get; } = fault;
@@ -40,7 +40,7 @@ public sealed class GraphException(GraphFault fault, string message, string hint
     public static GraphException Over(string budget, string limit, string hint, GraphFault fault = GraphFault.Budget)
         => new(fault, $"over the budget '{budget}' of {limit}", hint) { Budget = budget };
 
-    /// <summary>So much of a user's text as a message should have.</summary>
+    /// <summary>Truncates user input for use in a message.</summary>
     public static string Excerpt(string text) => Excerpt(text, 80);
 
     public static string Excerpt(string text, int chars)

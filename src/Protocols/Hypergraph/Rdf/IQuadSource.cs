@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Hypergraph.Rdf;
 
-/// <summary>Graphs that do not change while a query reads them. A term that is null stands for any. A named graph is
-/// there while it has a statement.</summary>
+/// <summary>An RDF dataset that does not change during a query. A null term is a wildcard. A named graph exists while
+/// it has a statement.</summary>
 public interface IQuadSource
 {
     IEnumerable<Quad> Match(Term? subject, Term? predicate, Term? value, Term graph);

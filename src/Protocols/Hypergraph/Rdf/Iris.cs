@@ -2,7 +2,8 @@ using System.Buffers;
 
 namespace QuilActors.Protocols.Hypergraph.Rdf;
 
-/// <summary>IRIs are compared letter by letter, so none goes through <see cref="Uri"/>, which rewrites them.</summary>
+/// <summary>Validates and resolves IRIs. They are compared character by character, so <see cref="Uri"/>, which
+/// normalises them, is not used.</summary>
 public static class Iris
 {
     public const int CharsMax = 16 << 10;
@@ -14,12 +15,12 @@ public static class Iris
     public static bool IsValid(string iri)
         => iri.Length <= CharsMax && SchemeLength(iri) > 0 && !iri.AsSpan().ContainsAny(Forbidden);
 
-    /// <summary>An IRI that somebody gave beside a text: of a graph, or as its base.</summary>
-    /// <exception cref="GraphException">It is none.</exception>
+    /// <summary>Parses an IRI that was given as an option, such as a graph name or a base.</summary>
+    /// <exception cref="GraphException">It is not an absolute IRI.</exception>
     public static Term Named(string text)
         => (text.Trim() is ['<', .. var inner, '>'] ? inner : text.Trim()) is var iri && IsValid(iri)
             ? Term.Iri(iri)
-            : throw new GraphException(GraphFault.Syntax, $"'{GraphException.Excerpt(text)}' is no absolute IRI",
+            : throw new GraphException(GraphFault.Syntax, $"'{GraphException.Excerpt(text)}' is not an absolute IRI",
                 "write one like http://example.org/books or urn:books, without spaces");
 
     /// <summary>By RFC 3986, 5.2; an absolute one stays as it is. Null for a relative one without a base.</summary>

@@ -1,6 +1,6 @@
 namespace QuilActors.Protocols.Hypergraph.Rdf;
 
-/// <summary>Tags like <c>en-US</c>, whose case means nothing.</summary>
+/// <summary>Validates language tags such as <c>en-US</c>, which are case-insensitive.</summary>
 public static class LanguageTag
 {
     public static bool IsValid(string tag) => tag.Split('-') is var parts && parts[0].All(char.IsAsciiLetter)

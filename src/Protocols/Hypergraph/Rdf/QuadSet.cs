@@ -1,6 +1,6 @@
 namespace QuilActors.Protocols.Hypergraph.Rdf;
 
-/// <summary>Statements in memory: files that are asked without a node, and what an update has added so far.</summary>
+/// <summary>An in-memory dataset, for querying files without a node and for an update's pending inserts.</summary>
 public sealed class QuadSet : IQuadSource
 {
     readonly HashSet<Quad> _quads = [];

@@ -1,6 +1,6 @@
 namespace QuilActors.Protocols.Hypergraph.Rdf;
 
-/// <summary>A way to write statements, or the rows of an answer.</summary>
+/// <summary>A serialisation format for RDF statements or SPARQL results.</summary>
 public sealed class RdfFormat
 {
     RdfFormat(string[] names, params string[] mediaTypes) => (Names, MediaTypes) = (names, mediaTypes);
@@ -29,14 +29,14 @@ public sealed class RdfFormat
 
     public static RdfFormat Tsv { get; } = new(["tsv"], "text/tab-separated-values");
 
-    /// <summary>In each of these lists the first is for those who have no wish.</summary>
+    /// <summary>The first format in each of these lists is the default.</summary>
     public static IReadOnlyList<RdfFormat> OfTriples { get; } = [Turtle, NTriples, TriG, NQuads, JsonLd, RdfXml];
 
     public static IReadOnlyList<RdfFormat> OfQuads { get; } = [NQuads, TriG, JsonLd];
 
     public static IReadOnlyList<RdfFormat> OfRows { get; } = [Json, Xml, Csv, Tsv];
 
-    /// <summary>Endings of files and words of users; the usual one first.</summary>
+    /// <summary>File extensions and format names, the most common first.</summary>
     public IReadOnlyList<string> Names { get; }
 
     /// <summary>The registered one first.</summary>

@@ -1,12 +1,12 @@
 namespace QuilActors.Protocols.Hypergraph.Rdf;
 
-/// <summary>The words of RDF itself.</summary>
+/// <summary>The RDF vocabulary and the well-known prefixes.</summary>
 public static class RdfNames
 {
     public const string Prefix = "http://www.w3.org/1999/02/22-rdf-syntax-ns#";
     public const string SchemaPrefix = "http://www.w3.org/2000/01/rdf-schema#";
 
-    /// <summary>Of what came as rows, documents or a property graph.</summary>
+    /// <summary>The prefix of imported rows, documents and property graphs.</summary>
     public const string DataPrefix = "urn:data:";
     public const string LangString = Prefix + "langString";
 

@@ -2,12 +2,12 @@ using System.Text;
 
 namespace QuilActors.Protocols.Hypergraph.Rdf;
 
-/// <summary>Text as people save it: UTF-8, or UTF-16 with its mark. Other bytes are refused, not replaced.</summary>
+/// <summary>Decodes text files: UTF-8, or UTF-16 with a byte order mark. Invalid bytes are rejected.</summary>
 public static class SavedText
 {
     public static Encoding Utf8 { get; } = new UTF8Encoding(false, throwOnInvalidBytes: true);
 
-    /// <summary>The mark of UTF-8 is declared, or the reader would change to a decoder that takes any bytes.</summary>
+    /// <summary>The encoding declares the UTF-8 BOM; otherwise the reader would switch to a lenient decoder.</summary>
     public static TextReader Open(Stream bytes)
         => new StreamReader(bytes, new UTF8Encoding(true, throwOnInvalidBytes: true), true, leaveOpen: true);
 

@@ -2,22 +2,23 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph.Rdf;
 
-/// <summary>A statement in the hypergraph: one vertex at the hash of its body, which is version u8=1 and subject,
-/// predicate, object and graph as lp of <see cref="Term.Pack"/>. It is true while its register <see cref="Stated"/> has
-/// a value. So who says it twice says it once, the later of an insert and a delete wins at all replicas, and a deleted
-/// one is forgotten like the name of a deleted object.</summary>
+/// <summary>Stores RDF statements as atoms. A statement is a content-addressed vertex whose body is version u8=1, then
+/// subject, predicate, object and graph, each a length-prefixed <see cref="Term.Pack"/>. It is asserted while its
+/// register <see cref="Stated"/> has a value. So inserts are idempotent, the later of an insert and a delete wins on
+/// all replicas, and a deleted statement is purged like a deleted object's name.</summary>
 public static class Statements
 {
     public const string Type = Names.Prefix + "Statement";
 
-    /// <summary>Of the classes and properties in which a node tells of files.</summary>
+    /// <summary>The prefix of the classes and properties with which the node describes files.</summary>
     public const string SystemPrefix = "urn:quilactors:os";
 
     const byte Version = 1;
 
     public static Bytes32 Stated { get; } = Names.PropertyId(Names.Prefix + "stated");
 
-    /// <summary>Only the node says so: no user can make up a file, or another size for one.</summary>
+    /// <summary>Whether a statement is reserved for the node, so that users cannot forge files or their
+    /// sizes.</summary>
     public static bool IsSystem(Term? predicate, Term? value)
         => (RdfNames.Type.Equals(predicate) ? value : predicate) is { Kind: TermKind.Iri } word
             && word.Text.StartsWith(SystemPrefix, StringComparison.Ordinal);
@@ -29,7 +30,7 @@ public static class Statements
     {
         if (IsSystem(predicate, value))
         {
-            throw new GraphException(GraphFault.Denied, "statements with os: and osx: are the node's own",
+            throw new GraphException(GraphFault.Denied, "statements with os: and osx: are reserved for the node",
                 "change files through S3; describe them with properties and classes of your own");
         }
     }
@@ -43,7 +44,7 @@ public static class Statements
         {
             throw new GraphException(GraphFault.TooLarge,
                 $"a statement about {GraphException.Excerpt(quad.Subject.ToString())} has {bytes} bytes; "
-                + $"{HypergraphLimits.BodyBytesMax} are the most", "store long texts as files, through S3");
+                + $"the limit is {HypergraphLimits.BodyBytesMax}", "store long texts as files, through S3");
         }
         RequireValid(quad);
     }
@@ -58,18 +59,18 @@ public static class Statements
     public static AtomContent ContentOf(Bytes32 app, Quad quad)
         => AtomContent.Addressed(AtomKind.Vertex, app, Type, BodyOf(quad), [], 0);
 
-    /// <summary>The record goes with each insert: another replica may have forgotten it.</summary>
+    /// <summary>Every insert includes the record, because another replica may have purged it.</summary>
     public static OpBody[] Insert(AtomContent statement)
         => [new AddAtom(statement), new SetValue(statement.Key, 0, Stated, Value.OfBool(true))];
 
     public static OpBody Delete(AtomKey statement) => new SetValue(statement, 0, Stated, null);
 
-    /// <summary>Null unless it is the one record that a statement of a user has.</summary>
+    /// <summary>Decodes a user statement; null unless the record is its canonical form.</summary>
     public static Quad? Read(AtomContent content)
         => content is { Kind: AtomKind.Vertex, AddressMode: AddressMode.Content, Id.Segment: 0, Incarnation: 0 }
             && content.Salt == 0 ? Read(content.Body.Span) : null;
 
-    /// <summary>The same of its body alone.</summary>
+    /// <summary>Decodes a user statement from a record's body.</summary>
     public static Quad? Read(ReadOnlySpan<byte> body)
     {
         var reader = new CanonicalReader(body);

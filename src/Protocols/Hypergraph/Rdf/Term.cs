@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace QuilActors.Protocols.Hypergraph.Rdf;
 
-/// <summary>In the order in which SPARQL sorts them.</summary>
+/// <summary>The kinds of RDF terms, in SPARQL's sort order.</summary>
 public enum TermKind : byte
 {
     Blank,
@@ -10,14 +10,14 @@ public enum TermKind : byte
     Literal,
 }
 
-/// <summary>An index that knows terms by number.</summary>
+/// <summary>A term dictionary, which resolves numeric ids.</summary>
 public interface ITermSource
 {
     Term Read(long number);
 }
 
-/// <summary>An IRI, a blank node or a literal, letter for letter as it was given. One that comes from an index is read
-/// only when somebody looks at it: joins and counts get along with its number.</summary>
+/// <summary>An RDF term (IRI, blank node or literal), without normalisation. A term from an index is loaded lazily,
+/// because joins and counts need only its id.</summary>
 public sealed class Term : IEquatable<Term>
 {
     const int OverheadBytes = 96;
@@ -36,7 +36,7 @@ public sealed class Term : IEquatable<Term>
 
     public static Term False { get; } = Literal("false", Xsd.Boolean);
 
-    /// <summary>Stands where a graph is named, and nowhere else. No IRI is empty.</summary>
+    /// <summary>The default graph, valid only in the graph position. No real IRI is empty.</summary>
     public static Term DefaultGraph { get; } = Iri("");
 
     public ITermSource? Source { get; }
@@ -59,7 +59,7 @@ public sealed class Term : IEquatable<Term>
     /// <summary>A string, with or without a language.</summary>
     public bool IsText => Datatype == Xsd.String || _language.Length > 0;
 
-    /// <summary>Roughly what it takes of memory.</summary>
+    /// <summary>The approximate size in memory.</summary>
     public long Bytes => OverheadBytes + 2L * (Text.Length + _language.Length + (IsText ? 0 : _datatype.Length));
 
     Term Whole
@@ -108,7 +108,8 @@ public sealed class Term : IEquatable<Term>
         _ => null,
     };
 
-    /// <summary>Its one stored form: a sign for the kind, language or datatype and a space, the text.</summary>
+    /// <summary>The canonical stored form: a kind character, any language or datatype and a space, then the
+    /// text.</summary>
     public string Pack() => Kind switch
     {
         TermKind.Iri => "<" + _text,
@@ -143,7 +144,7 @@ public readonly record struct Quad(Term Subject, Term Predicate, Term Object, Te
     public bool IsLegal
         => Subject.Kind != TermKind.Literal && Predicate.Kind == TermKind.Iri && Graph.Kind != TermKind.Literal;
 
-    /// <summary>Roughly what it takes of memory.</summary>
+    /// <summary>The approximate size in memory.</summary>
     public long Bytes => Subject.Bytes + Predicate.Bytes + Object.Bytes + Graph.Bytes;
 
     /// <summary>A line of N-Quads.</summary>

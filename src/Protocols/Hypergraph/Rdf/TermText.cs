@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Hypergraph.Rdf;
 /// <summary>Terms in messages, plans and listings.</summary>
 public static class TermText
 {
-    // Also what would steer a terminal: both Turtle and JSON read the escapes back.
+    // Includes terminal control characters. Both Turtle and JSON accept the escapes.
     static readonly SearchValues<char> Escaped = SearchValues.Create(
         [.. Enumerable.Range(0, 0xA0).Select(static code => (char)code).Where(char.IsControl), .. "\"\\\u2028\u2029"]);
 
@@ -21,7 +21,7 @@ public static class TermText
         _ => $"{Quoted(term.Text)}^^<{term.Datatype}>",
     };
 
-    /// <summary>For people: with the prefixes that every query knows.</summary>
+    /// <summary>The display form, abbreviated with the predefined prefixes.</summary>
     public static string Prefixed(Term term)
     {
         foreach (var (name, iri) in term.Kind == TermKind.Iri ? RdfNames.Known : [])
@@ -32,7 +32,7 @@ public static class TermText
         return term.Datatype is Xsd.Integer or Xsd.Decimal or Xsd.Boolean ? term.Text : Whole(term);
     }
 
-    /// <summary>A string of Turtle, which is one of JSON too.</summary>
+    /// <summary>A quoted string that is valid in both Turtle and JSON.</summary>
     public static string Quoted(string text)
     {
         if (!text.AsSpan().ContainsAny(Escaped))

@@ -5,12 +5,12 @@ namespace QuilActors.Protocols.Hypergraph.Replication;
 /// <summary>Batches <see cref="From"/> to <see cref="To"/> of the own log are to be sent to a peer.</summary>
 public readonly record struct SendAppend(Bytes32 Peer, ulong From, ulong To);
 
-/// <summary>A write that waited for a majority: reached, or out of time.</summary>
+/// <summary>The result of a quorum write: a majority was reached, or it timed out.</summary>
 public readonly record struct MajorityOutcome(long Ticket, bool Reached);
 
-/// <summary>Pushes a node's own log of one shard to the other replicas and tells when a majority has journalled a
-/// write. One Append is open per peer; it may carry many batches. A failed peer is tried again later, at the latest
-/// when it connects; what it missed is sent from where it stands.</summary>
+/// <summary>Log replication progress: pushes this node's log of one shard to the other replicas and reports when a
+/// majority has journalled a write. Each peer has at most one Append in flight, with any number of batches. A failed
+/// peer is retried with backoff, or when it reconnects, from its last known position.</summary>
 public sealed class AppendLinks
 {
     public static readonly TimeSpan RetryMin = TimeSpan.FromMilliseconds(200);
@@ -54,7 +54,7 @@ public sealed class AppendLinks
         Settle();
     }
 
-    /// <summary>The own log ends here now, maybe before its end so far. Writes behind that have failed.</summary>
+    /// <summary>Resets the end of this node's log, possibly backwards. Pending writes after it fail.</summary>
     public void OnBegunAnew(ulong sequence)
     {
         foreach (var lost in _waiters.Where(waiter => waiter.Sequence > sequence).ToList())
@@ -85,15 +85,14 @@ public sealed class AppendLinks
         Settle();
     }
 
-    /// <summary>The open Append was answered: the peer stands at <paramref name="sequence"/>.</summary>
+    /// <summary>The Append was acknowledged: the peer holds the log up to <paramref name="sequence"/>.</summary>
     public void OnAppended(Bytes32 peer, ulong sequence, Instant now)
     {
         if (!_links.TryGetValue(peer, out var link))
             return;
         if (sequence < link.From)
         {
-            // It took none of what was sent: it lost its disk, or it never gets on. Go back to where it stands, but not
-            // in a hurry.
+            // The peer accepted nothing: it lost its disk or is stuck. Resend from its position, with backoff.
             OnFailed(peer, now);
             link.Held = Math.Min(sequence, Journalled);
         }
@@ -101,13 +100,13 @@ public sealed class AppendLinks
         {
             link.Open = false;
             link.Retry = RetryMin;
-            // Its versions, asked for meanwhile, may have told the same or more.
+            // A version vector received meanwhile may have reported more.
             link.Held = Math.Max(link.Held, Math.Min(sequence, Journalled));
         }
         Settle();
     }
 
-    /// <summary>What the peer lacked for the open Append was handed over: send it again at once.</summary>
+    /// <summary>The peer now has the blobs that it lacked, so the Append can be resent immediately.</summary>
     public void OnReady(Bytes32 peer)
     {
         if (_links.TryGetValue(peer, out var link))

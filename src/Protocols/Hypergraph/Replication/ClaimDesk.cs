@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Hypergraph.Replication;
 /// keep fenced writes from aborting each other.</summary>
 public sealed class ClaimDesk
 {
-    /// <summary>A claim that nobody gives back ends after so long. A write under it takes seconds at most.</summary>
+    /// <summary>The expiry of a lock that is never released. A write holds one for seconds at most.</summary>
     public static readonly TimeSpan HeldMax = TimeSpan.FromSeconds(60);
 
     /// <summary>Claims at once; more are refused.</summary>
@@ -16,10 +16,10 @@ public sealed class ClaimDesk
 
     public int Count => _claims.Count;
 
-    /// <summary>Whether the writer has the atom now. Asking again changes nothing.</summary>
+    /// <summary>Tries to lock the atom for a writer. Idempotent.</summary>
     /// <param name="atom">Data address of the atom.</param>
     /// <param name="writer">Key of the member that wants to write.</param>
-    /// <param name="ticket">Which of its writes.</param>
+    /// <param name="ticket">Identifies the write.</param>
     /// <param name="now">Local time.</param>
     public bool TryClaim(Bytes32 atom, Bytes32 writer, ulong ticket, Instant now)
     {
@@ -42,7 +42,7 @@ public sealed class ClaimDesk
         return true;
     }
 
-    /// <summary>Gives a claim back.</summary>
+    /// <summary>Releases a lock.</summary>
     /// <returns>Whether it was held until now.</returns>
     public bool Release(Bytes32 atom, Bytes32 writer, ulong ticket, Instant now)
     {

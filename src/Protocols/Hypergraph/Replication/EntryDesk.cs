@@ -11,11 +11,11 @@ namespace QuilActors.Protocols.Hypergraph.Replication;
 /// <param name="BaseFrame">The head when it was made.</param>
 public sealed record EntryProposal(ShardEntry Entry, VersionVector Cut, ulong BaseFrame);
 
-/// <summary>When to propose a shard's entry to the chain, and when enough provers have signed it. Members take turns:
-/// for head n and shard s it is member (n + s) mod count by address. Because an entry is about a cut, writes that come
-/// meanwhile block nothing; they are in the next one.</summary>
-/// <param name="isHeir">The shard took the place of others. Its first entry must have its base, and all that each
-/// signer had when it began to serve: then it has all that was acknowledged in those others.</param>
+/// <summary>The entry proposer: decides when to propose a shard entry to the chain, and collects the provers'
+/// signatures. The role rotates: for head n and shard s it is member (n + s) mod count, ordered by address. An entry
+/// covers a fixed cut, so concurrent writes block nothing and go into the next one.</summary>
+/// <param name="isHeir">The shard was created by resharding. Its first entry must cover its base and everything that
+/// each signer held when it began serving, and so every write that the old shards acknowledged.</param>
 public sealed class EntryDesk(ShardName shard, Bytes32 self, bool isHeir = false)
 {
     /// <summary>Frames until a cut that was proposed, by whomever, is proposed again.</summary>
@@ -24,11 +24,11 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self, bool isHeir = false
     /// <summary>Frames between proposals of a shard that is being written.</summary>
     public const ulong BusyFrames = 2;
 
-    /// <summary>Blobs for which proposals are one more frame apart, written or not: every replica hashes the list of
-    /// blobs anew, and a few hundred new atoms change the hashes of most shelves.</summary>
+    /// <summary>This many blobs add one frame between proposals, even without writes: every replica rehashes the blob
+    /// list, and a few hundred new atoms change the hashes of most LSM key ranges.</summary>
     public const int BlobsPerFrame = 8 * 1024;
 
-    /// <summary>The same for statements, which are in no list and come by thousands.</summary>
+    /// <summary>The same for statements, which are not in the blob list and arrive in thousands.</summary>
     public const int StatementsPerFrame = 64 * 1024;
 
     /// <summary>The most that a large shard adds to the time between proposals.</summary>
@@ -54,7 +54,7 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self, bool isHeir = false
 
     public ulong Head { get; private set; }
 
-    /// <summary>The own proposal that still lacks signatures.</summary>
+    /// <summary>This node's proposal that is still collecting signatures.</summary>
     public EntryProposal? Open { get; private set; }
 
     /// <summary>Ed25519 keys of the shard's provers.</summary>
@@ -71,17 +71,17 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self, bool isHeir = false
             Open = null;
     }
 
-    /// <summary>The content of the newest entry was hashed here. An entry in the first form, where all chunks were one
-    /// list, is proposed anew, since nobody makes proofs for it any more.</summary>
+    /// <summary>Compares the newest entry with the local chunk tree. An entry in the original format, with all chunks
+    /// in one list, is proposed again because it can no longer be proved.</summary>
     public void OnHashed(ShardEntry entry, ChunkTree? tree)
         => _isOutdated |= tree is not null && entry == Committed && tree.Root != entry.ChunkRoot;
 
     /// <summary>The head changed. True when this node shall propose <paramref name="own"/> now.</summary>
     /// <param name="frame">Number of the head.</param>
-    /// <param name="own">What is here.</param>
-    /// <param name="blobs">Of the shard, roughly.</param>
+    /// <param name="own">This replica's versions.</param>
+    /// <param name="blobs">The approximate number of blobs in the shard.</param>
     /// <param name="isClosing">The chain waits for the shard's last entry.</param>
-    /// <param name="statements">Of the shard.</param>
+    /// <param name="statements">The number of statements in the shard.</param>
     public bool OnHead(ulong frame, VersionVector own, int blobs = 0, bool isClosing = false, int statements = 0)
     {
         if (isClosing && !_isClosing)
@@ -94,7 +94,7 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self, bool isHeir = false
         if (Open is not null || (CommittedCut.Covers(own) && !_isOutdated && !isClosing) || !IsMyTurn(frame)
             || Committed is { IsLast: true } || (isHeir && !Heritage.HasBase(own)))
             return false;
-        // The same again, or less than another member has proposed: only when that came to nothing.
+        // A cut that does not extend the last proposal is proposed only after that one has timed out.
         if (!own.Covers(_seen) || _seen.Equals(own))
             return frame >= _seenFrame + RepeatFrames;
         var large = Math.Min((ulong)(blobs / BlobsPerFrame + statements / StatementsPerFrame), LargeFramesMax);
@@ -110,13 +110,13 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self, bool isHeir = false
     public static bool IsOf(EntryProposal entry, ShardName shard, Bytes32 atoms)
         => ContentRoot(shard, atoms, entry.BaseFrame) == entry.Entry.ContentRoot;
 
-    /// <summary>Whether a proposal may be looked at: it is about this shard and takes nothing back.</summary>
+    /// <summary>Whether a proposal is worth verifying: it is for this shard and covers the committed cut.</summary>
     public bool IsAcceptable(ShardEntry entry, VersionVector cut)
         => entry.ShardId == shard.Address && cut.Covers(CommittedCut) && entry.IsLast == _isClosing
             && (!isHeir || Committed is not null
                 || (Heritage.HasBase(cut) && _atFirstHead is { } inherited && cut.Covers(inherited)));
 
-    /// <summary>Somebody proposed this cut: others need not for a while.</summary>
+    /// <summary>Records a proposal by any member, which delays the next one.</summary>
     public void OnSeen(VersionVector cut, ulong baseFrame)
     {
         if (baseFrame < _seenFrame)
@@ -124,7 +124,7 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self, bool isHeir = false
         (_seen, _seenFrame) = (cut, baseFrame);
     }
 
-    /// <summary>Opens the own proposal, with the own signature.</summary>
+    /// <summary>Opens this node's proposal and signs it.</summary>
     public void Propose(EntryProposal proposal, IOpSigner signer)
     {
         Open = proposal;
@@ -159,7 +159,7 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self, bool isHeir = false
     public static Bytes32 SignedHash(EntryProposal proposal)
         => ShardUpdate.SignedHash(proposal.Entry, proposal.BaseFrame, CutOf(proposal.Cut));
 
-    /// <summary>A vector in the chain's words.</summary>
+    /// <summary>Converts a version vector to the chain's representation.</summary>
     public static IReadOnlyList<AuthorCut> CutOf(VersionVector versions)
         => [.. versions.Entries.Select(entry => new AuthorCut(entry.Author, entry.Sequence))];
 

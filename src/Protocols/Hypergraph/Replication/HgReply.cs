@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph.Replication;
 
-/// <summary>What a replica answers: number u8, then the fields in order, canonical.</summary>
+/// <summary>A reply of the replication protocol. Canonical form: type u8, then the fields in order.</summary>
 public abstract record HgReply
 {
     private protected HgReply()
@@ -13,7 +13,7 @@ public abstract record HgReply
 
     public byte[] ToArray() => Encode().ToArray();
 
-    /// <summary>Its bytes, without a copy: a message that carries a blob is as large as the blob.</summary>
+    /// <summary>Encodes the reply without a final copy, since it may contain a blob.</summary>
     public ReadOnlyMemory<byte> Encode()
     {
         var output = new ArrayBufferWriter<byte>(BytesEstimate);
@@ -62,8 +62,7 @@ public abstract record HgReply
         => reader.List(HypergraphLimits.BlobsPerBatchMax, Bytes32.Length, static (ref r) => r.B32());
 }
 
-/// <summary>Journalled here: the author's newest batch. Also the answer to a gap: the sender goes on from there.
-/// </summary>
+/// <summary>The author's newest journalled batch. Also sent after a gap, so that the sender resumes there.</summary>
 public sealed record Appended(ulong Sequence) : HgReply
 {
     internal override void Write(ref CanonicalWriter writer)
@@ -73,7 +72,7 @@ public sealed record Appended(ulong Sequence) : HgReply
     }
 }
 
-/// <summary>Blobs that must be handed over before the batches that name them are taken.</summary>
+/// <summary>The blobs that the replica needs before it accepts the batches that reference them.</summary>
 public sealed record MissingBlobs(IReadOnlyList<Bytes32> Hashes) : HgReply
 {
     internal override void Write(ref CanonicalWriter writer)
@@ -158,7 +157,7 @@ public sealed record EntryBehind(VersionVector Versions) : HgReply
     }
 }
 
-/// <summary>Whether the asker has, or had, the atom.</summary>
+/// <summary>Whether the lock was granted or, for a release, was still held.</summary>
 public sealed record ClaimReply(bool IsHeld) : HgReply
 {
     internal override void Write(ref CanonicalWriter writer)
@@ -168,9 +167,9 @@ public sealed record ClaimReply(bool IsHeld) : HgReply
     }
 }
 
-/// <summary>A part of a <see cref="ShardPast"/>.</summary>
-/// <param name="Total">More than the ops told so far, until this page is the last.</param>
-/// <param name="Page">Canonical ShardPast with some of them.</param>
+/// <summary>One page of a shard snapshot.</summary>
+/// <param name="Total">The number of ops sent so far on the last page; a larger number before.</param>
+/// <param name="Page">An encoded <see cref="ShardPast"/> with this page's ops.</param>
 public sealed record PastReply(uint Total, ReadOnlyMemory<byte> Page) : HgReply
 {
     internal override void Write(ref CanonicalWriter writer)
@@ -181,8 +180,9 @@ public sealed record PastReply(uint Total, ReadOnlyMemory<byte> Page) : HgReply
     }
 }
 
-/// <param name="Stage">Of the member that answers.</param>
-/// <param name="HasYours">One of its new shards has a batch of the asker.</param>
+/// <summary>A member's resharding progress.</summary>
+/// <param name="Stage">Its stage.</param>
+/// <param name="HasYours">Whether its new shards hold a batch that the requester wrote.</param>
 public sealed record StageReply(ChangeoverStage Stage, bool HasYours) : HgReply
 {
     internal override void Write(ref CanonicalWriter writer)
@@ -204,17 +204,17 @@ public enum HgRefusal : byte
     BadBlob = 6,
     DiskFull = 7,
 
-    /// <summary>The entry recomputed here is another one.</summary>
+    /// <summary>The replica computed a different entry.</summary>
     Mismatch = 8,
     NoSuchShard = 9,
 
     /// <summary>Starting, stopping or overloaded.</summary>
     Unavailable = 10,
 
-    /// <summary>A blob whose atom was removed: who copies the log needs it no more.</summary>
+    /// <summary>The blob's atom was removed, so a replica that copies the log does not need it.</summary>
     Removed = 11,
 
-    /// <summary>These batches are not held one by one any more: ask with <see cref="GetPast"/>.</summary>
+    /// <summary>The batches were compacted: request a snapshot with <see cref="GetPast"/>.</summary>
     Past = 12,
 }
 

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph.Replication;
 
-/// <summary>What one replica asks of another: number u8, then the fields in order, canonical.</summary>
+/// <summary>A request of the replication protocol. Canonical form: type u8, then the fields in order.</summary>
 public abstract record HgRequest
 {
     private protected HgRequest()
@@ -12,7 +12,7 @@ public abstract record HgRequest
 
     public byte[] ToArray() => Encode().ToArray();
 
-    /// <summary>Its bytes, without a copy: a message that carries a blob is as large as the blob.</summary>
+    /// <summary>Encodes the request without a final copy, since it may contain a blob.</summary>
     public ReadOnlyMemory<byte> Encode()
     {
         var output = new ArrayBufferWriter<byte>(BytesEstimate);
@@ -73,7 +73,7 @@ public sealed record AppendBatches(uint Shard, IReadOnlyList<ReadOnlyMemory<byte
 }
 
 /// <summary>Asks for the versions of all shards. Answer: <see cref="VersionsReply"/>.</summary>
-/// <param name="Generation">Of the shards that the asker serves. Who serves others refuses.</param>
+/// <param name="Generation">The requester's shard generation. A replica that serves another one refuses.</param>
 public sealed record GetVersions(uint Generation = 0) : HgRequest
 {
     internal override void Write(ref CanonicalWriter writer)
@@ -84,7 +84,7 @@ public sealed record GetVersions(uint Generation = 0) : HgRequest
     }
 }
 
-/// <summary>Asks how far a member is with a generation of shards. Answer: <see cref="StageReply"/>.</summary>
+/// <summary>Asks for a member's resharding stage. Answer: <see cref="StageReply"/>.</summary>
 public sealed record GetStage(uint Generation) : HgRequest
 {
     internal override void Write(ref CanonicalWriter writer)
@@ -162,10 +162,10 @@ public sealed record ProposeEntry(uint Shard, ReadOnlyMemory<byte> Entry, Versio
     }
 }
 
-/// <summary>The asker wants to change an atom under a condition; see <see cref="ClaimDesk"/>. Answer:
+/// <summary>Locks an atom for a conditional write; see <see cref="ClaimDesk"/>. Answer:
 /// <see cref="ClaimReply"/>.</summary>
 /// <param name="Atom">Its data address.</param>
-/// <param name="Ticket">Which of the asker's writes.</param>
+/// <param name="Ticket">Identifies the requester's write.</param>
 public sealed record ClaimAtom(Bytes32 Atom, ulong Ticket) : HgRequest
 {
     internal override void Write(ref CanonicalWriter writer)
@@ -176,7 +176,7 @@ public sealed record ClaimAtom(Bytes32 Atom, ulong Ticket) : HgRequest
     }
 }
 
-/// <summary>Gives a claim back. Answer: <see cref="ClaimReply"/>, whether it was held until then.</summary>
+/// <summary>Releases a lock. Answer: <see cref="ClaimReply"/>, whether it was still held.</summary>
 public sealed record ReleaseAtom(Bytes32 Atom, ulong Ticket) : HgRequest
 {
     internal override void Write(ref CanonicalWriter writer)
@@ -187,10 +187,10 @@ public sealed record ReleaseAtom(Bytes32 Atom, ulong Ticket) : HgRequest
     }
 }
 
-/// <summary>Asks for a shard at a cut instead of the batches that led there. Answer: <see cref="PastReply"/>.</summary>
+/// <summary>Requests a page of a shard snapshot. Answer: <see cref="PastReply"/>.</summary>
 /// <param name="Shard">Number of the shard.</param>
-/// <param name="Cut">Of an entry that the chain has.</param>
-/// <param name="From">How many ops the asker has already.</param>
+/// <param name="Cut">The snapshot's cut, normally that of a committed entry.</param>
+/// <param name="From">How many ops the requester has received.</param>
 public sealed record GetPast(uint Shard, VersionVector Cut, uint From) : HgRequest
 {
     internal override void Write(ref CanonicalWriter writer)
@@ -202,7 +202,7 @@ public sealed record GetPast(uint Shard, VersionVector Cut, uint From) : HgReque
     }
 }
 
-/// <summary>What messages hold that is long.</summary>
+/// <summary>Encodes the large fields of messages: blobs and lists of batches.</summary>
 static class Pages
 {
     /// <summary>The blob that comes next, as a slice of what the reader reads.</summary>

@@ -2,14 +2,14 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph.Replication;
 
-/// <summary>When a replica lets go of the batches of a shard, and of what was removed. It folds the cut of an entry
-/// that the chain has had for some frames, once all members hold it, and only if the state here is what the members
-/// signed: then nobody asks for what was before. While a member is away nothing is folded, and nothing from
-/// the shard's last entry on: another branch may have an earlier one as the last, which new shards then begin with.
-/// </summary>
+/// <summary>The log compactor: decides when a replica replaces batches with a snapshot and purges removed atoms. It
+/// compacts up to the cut of a shard entry once the entry is several frames deep in the chain, all members hold the
+/// cut, and the local state matches what they signed. No member can need the earlier batches then.</summary>
+/// <remarks>Log compaction pauses while a member is absent. It stops at the last entry before resharding, because
+/// another chain branch may end the shard at an earlier entry, from which the new shards would start.</remarks>
 public sealed class PastKeeper(ShardReplica replica)
 {
-    /// <summary>Frames behind which an entry counts as committed for good.</summary>
+    /// <summary>The depth in frames at which an entry is treated as permanent.</summary>
     public const ulong SettledFrames = 4;
 
     (EntryProposal Entry, ulong Frame)? _next;
@@ -26,11 +26,11 @@ public sealed class PastKeeper(ShardReplica replica)
             _next ??= (entry, frame);
     }
 
-    /// <summary>The head moved.</summary>
-    /// <param name="head">Number of the head.</param>
-    /// <param name="members">What each member holds, as far as it has said, this one included.</param>
-    /// <param name="canForget">Whether all members add an atom anew that they want back.</param>
-    /// <returns>Atoms that are forgotten from now on.</returns>
+    /// <summary>Compacts what a new chain head allows.</summary>
+    /// <param name="head">The head's frame number.</param>
+    /// <param name="members">The versions that each member last reported, including this one.</param>
+    /// <param name="canForget">Whether all members re-add an atom to restore it, which purging requires.</param>
+    /// <returns>The purged atoms.</returns>
     public IReadOnlyList<AtomContent> OnHead(
         ulong head, IReadOnlyList<(Bytes32 Member, VersionVector Versions)> members, bool canForget)
     {

@@ -8,8 +8,8 @@ public readonly record struct Pull(Bytes32 Peer, Bytes32 Author, ulong From);
 /// <summary>A reader that waited for this replica to catch up: done, or no longer possible in time.</summary>
 public readonly record struct CatchUpOutcome(long Ticket, bool CaughtUp);
 
-/// <summary>Anti-entropy of one shard at one node: what the other replicas said they hold, and what to ask of whom.
-/// One pull is open at a time. A peer that failed is left alone for a while.</summary>
+/// <summary>Anti-entropy for one shard: tracks the other replicas' versions and chooses what to pull from which. One
+/// pull is in flight at a time, and a failed peer is skipped for a while.</summary>
 public sealed class PullPlan
 {
     public static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
@@ -25,7 +25,7 @@ public sealed class PullPlan
 
     public bool IsFull => _waiters.Count >= WaitersMax;
 
-    /// <summary>What a peer said it holds; it replaces what it said before.</summary>
+    /// <summary>Replaces the versions that a peer has reported.</summary>
     public void OnVersions(Bytes32 peer, VersionVector versions)
     {
         var source = _sources.GetValueOrDefault(peer) ?? new Source();
@@ -33,10 +33,10 @@ public sealed class PullPlan
         _sources[peer] = source;
     }
 
-    /// <summary>The last said versions of a peer; empty when it never said any.</summary>
+    /// <summary>The versions that a peer last reported; empty if it has not.</summary>
     public VersionVector VersionsOf(Bytes32 peer) => _sources.GetValueOrDefault(peer)?.Versions ?? VersionVector.Empty;
 
-    /// <summary>Forgets peers that are no replicas any more.</summary>
+    /// <summary>Drops the peers that are no longer replicas.</summary>
     public void Keep(IReadOnlyCollection<Bytes32> peers)
     {
         foreach (var gone in _sources.Keys.Where(peer => !peers.Contains(peer)).ToList())
@@ -68,7 +68,7 @@ public sealed class PullPlan
 
     public void OnPulled() => IsOpen = false;
 
-    /// <summary>The pull failed: the peer is gone, lags behind its word or sent what is no good.</summary>
+    /// <summary>The pull failed: the peer is unreachable, has less than it reported, or sent invalid data.</summary>
     public void OnPullFailed(Bytes32 peer, Instant now)
     {
         IsOpen = false;
@@ -116,7 +116,7 @@ public sealed class PullPlan
 
     public bool TryTakeOutcome(out CatchUpOutcome outcome) => _outcomes.TryDequeue(out outcome);
 
-    /// <summary>The earliest end of a wait or of a peer's rest.</summary>
+    /// <summary>The earliest reader deadline or retry time.</summary>
     public Instant? DeadlineAfter(Instant now)
     {
         Instant? earliest = null;

@@ -6,13 +6,13 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Protocols.Hypergraph.Schemas;
 
-/// <summary>Values of C# as literals, and back.</summary>
+/// <summary>Converts between C# values and RDF literals.</summary>
 public static class FieldValues
 {
     const string Base64Binary = Xsd.Prefix + "base64Binary", HexBinary = Xsd.Prefix + "hexBinary";
     const string Day = "yyyy-MM-dd", Moment = "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK";
 
-    /// <summary>More than 32 bytes have.</summary>
+    /// <summary>More digits than any 32-byte integer has.</summary>
     const int DigitsMax = 100;
 
     static CultureInfo Culture => CultureInfo.InvariantCulture;
@@ -46,10 +46,11 @@ public static class FieldValues
         _ => null,
     };
 
-    /// <exception cref="GraphException">It is not Unicode, and would be stored as another.</exception>
+    /// <exception cref="GraphException">The string is not valid Unicode, so storing would alter it.</exception>
     public static Term Text(string text) => Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text)) == text
         ? Term.Literal(text)
-        : throw new GraphException(GraphFault.Syntax, "a text has half of a surrogate pair", "cut between characters");
+        : throw new GraphException(
+            GraphFault.Syntax, "a string has half of a surrogate pair", "split strings only between whole characters");
 
     /// <summary>Null where the type cannot hold it.</summary>
     public static object? Read(Term term, Type type)

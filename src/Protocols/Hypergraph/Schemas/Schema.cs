@@ -3,7 +3,7 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Protocols.Hypergraph.Schemas;
 
-/// <summary>In a text, from 1.</summary>
+/// <summary>A 1-based position in a source text.</summary>
 public readonly record struct TextPlace(long Line, long Column)
 {
     public override string ToString() => $"line {Line}, column {Column}";
@@ -32,11 +32,11 @@ public enum FieldKind
     Reference,
 }
 
-/// <param name="Size">In bytes; of a text or of bytes the most.</param>
-/// <param name="Target">The class that a reference leads to.</param>
+/// <param name="Size">The size in bytes; for strings and byte arrays, the maximum.</param>
+/// <param name="Target">The referenced class.</param>
 public sealed record FieldType(FieldKind Kind, int Size, Term? Target = null)
 {
-    /// <summary>What C# holds a value in.</summary>
+    /// <summary>The C# type of the field's values.</summary>
     public Type Held => (Kind, Size) switch
     {
         (FieldKind.Uint, 1) => typeof(byte),
@@ -60,7 +60,7 @@ public sealed record FieldType(FieldKind Kind, int Size, Term? Target = null)
         _ => typeof(string),
     };
 
-    /// <summary>Null for what is no literal of this type and size.</summary>
+    /// <summary>Null if the term is not a literal of this type and size.</summary>
     public object? Read(Term term) => Target is null && FieldValues.Read(term, Held) is { } value
         && FieldValues.Fits(value, Size, Kind == FieldKind.Uint) ? value : null;
 
@@ -78,7 +78,7 @@ public sealed record FieldType(FieldKind Kind, int Size, Term? Target = null)
 public sealed record SchemaField(
     Term Iri, FieldType Type, int Order, Term? Default, bool IsRole, bool IsIndexed, string Comment, TextPlace At)
 {
-    /// <summary>In the layout. Members stand beside the body.</summary>
+    /// <summary>The size in the body layout. Roles are stored outside the body.</summary>
     public int Bytes => IsRole ? 0 : Type.Size;
 
     public bool MayBeNull => RdfNames.Nil.Equals(Default);

@@ -3,11 +3,11 @@ using static QuilActors.Protocols.Hypergraph.Schemas.SchemaWords;
 
 namespace QuilActors.Protocols.Hypergraph.Schemas;
 
-/// <summary>A field of a record that is not as the schema wants it.</summary>
+/// <summary>A schema violation in one field of a record.</summary>
 public sealed record Misfit(Term Graph, Term Record, Term Field, string Message);
 
-/// <summary>Whether data fits a schema, each graph for itself. A record is what has one of the classes as its type; it
-/// may have other properties too. Of the statements only those are held that the schema speaks of.</summary>
+/// <summary>Validates data against a schema, graph by graph. A record is a subject whose type is a schema class; it may
+/// have extra properties. Only statements that use the schema's terms are kept in memory.</summary>
 public sealed class SchemaCheck(Schema schema)
 {
     readonly Dictionary<Term, SchemaClass> _classes = schema.Classes.ToDictionary(static one => one.Iri);
@@ -42,8 +42,8 @@ public sealed class SchemaCheck(Schema schema)
         [] => field.Default is null ? "is missing" : null,
         [{ Kind: not TermKind.Literal } other] when field.Type.Target is { } target
             => _records.Contains(new Quad(other, RdfNames.Type, target, graph)) ? null
-                : $"leads to {Short(other)}, which is no {Short(target)}",
-        [var value] => field.Type.Read(value) is null ? $"is {Short(value)}, which is no {field.Type}" : null,
+                : $"refers to {Short(other)}, which is not of class {Short(target)}",
+        [var value] => field.Type.Read(value) is null ? $"is {Short(value)}, which is not a valid {field.Type}" : null,
         _ => $"has {values.Length} values",
     };
 }

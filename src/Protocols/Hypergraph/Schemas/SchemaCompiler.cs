@@ -3,8 +3,8 @@ using static QuilActors.Protocols.Hypergraph.Schemas.SchemaWords;
 
 namespace QuilActors.Protocols.Hypergraph.Schemas;
 
-/// <summary>Makes a schema of statements. It goes on behind a fault, so that all are told at once, and leaves out those
-/// that only follow from another.</summary>
+/// <summary>Compiles RDF statements into a schema. It continues after an error to report all at once, and suppresses
+/// follow-on errors.</summary>
 public sealed class SchemaCompiler
 {
     const int RolesMax = 64;
@@ -63,7 +63,7 @@ public sealed class SchemaCompiler
         }
         foreach (var one in said[SchemaWords.Type]
             .Where(one => isClass ? one.Quad.Object.Text != Class : !IsProperty(one.Quad.Object)))
-            Fault(one.Object, $"{said.Name} is either a rdfs:Class or a rdf:Property, not a {Short(one.Quad.Object)}");
+            Fault(one.Object, $"{said.Name} must be an rdfs:Class or an rdf:Property, not {Short(one.Quad.Object)}");
     }
 
     Draft Property(Said said)
@@ -82,7 +82,7 @@ public sealed class SchemaCompiler
         }
         var (type, isIndexed) = (TypeOf(said, named), Flag(said, SchemaWords.Index) is not null);
         if (role is not null && type is { Target: null })
-            Fault(role.Predicate, $"a role leads to a record, so the type of {said.Name} must be a class");
+            Fault(role.Predicate, $"a role refers to a record, so the type of {said.Name} must be a class");
         var absent = DefaultOf(One(said, Default), type);
         return new Draft(said, owner?.Quad.Object, order, ordered?.Predicate ?? said.At, type is null ? null
             : new SchemaField(said.Subject, type, order ?? 0, absent, role is not null, isIndexed, said.Note, said.At));
@@ -96,7 +96,7 @@ public sealed class SchemaCompiler
             return null;
         if ((_classes.Contains(type) ? FieldKind.Reference : KindOf(type)) is not { } kind)
         {
-            Fault(named.Object, $"unknown type {Short(type)}; take a class of this schema or one of "
+            Fault(named.Object, $"unknown type {Short(type)}; use a class of this schema or one of "
                 + Short(Types.Select(static one => one.Iri)));
             return null;
         }
@@ -106,13 +106,13 @@ public sealed class SchemaCompiler
         if (sized is null)
             Fault(said.At, $"{said.Name} has no qcl:size, its number of bytes");
         else if (size is { } wrong && sizes.Length > 0 && !sizes.Contains(wrong))
-            Fault(sized.Predicate, $"the size of {kind} is one of {string.Join(", ", sizes)}, not {wrong}");
+            Fault(sized.Predicate, $"the size of {kind} must be one of {string.Join(", ", sizes)}, not {wrong}");
         else if (size is { } bytes)
             return new FieldType(kind, bytes, target);
         return null;
     }
 
-    /// <summary>In one spelling, so that the hash does not depend on how it was written.</summary>
+    /// <summary>Normalises a default value, so that the hash does not depend on its spelling.</summary>
     Term? DefaultOf(PlacedQuad? given, FieldType? type)
     {
         if (given is null || type is null || given.Quad.Object.Equals(RdfNames.Nil))
@@ -120,12 +120,12 @@ public sealed class SchemaCompiler
         if (type.Read(given.Quad.Object) is { } value)
             return FieldValues.TermOf(value);
         Fault(given.Predicate, type.Target is null
-            ? $"the default {Short(given.Quad.Object)} is no {type}"
+            ? $"the default {Short(given.Quad.Object)} is not a valid {type}"
             : "the only default of a reference is rdf:nil");
         return null;
     }
 
-    /// <param name="hasAll">No property is without an owner, and so might be the one that seems missing.</param>
+    /// <param name="hasAll">Every property has an owner, so a gap in the order is not a follow-on error.</param>
     SchemaClass ClassOf(Said said, List<Draft> drafts, bool hasAll)
     {
         Draft? before = null;
@@ -135,9 +135,9 @@ public sealed class SchemaCompiler
         {
             var next = before?.Order + 1 ?? 0;
             if (draft.Order == before?.Order)
-                Fault(draft.OrderAt, $"{draft.Said.Name} has the order {draft.Order} of {before!.Said.Name}");
+                Fault(draft.OrderAt, $"{draft.Said.Name} repeats the order {draft.Order} of {before!.Said.Name}");
             else if (draft.Order != next && isWhole)
-                Fault(draft.OrderAt, $"{draft.Said.Name} has the order {draft.Order}, but {said.Name} has no {next}");
+                Fault(draft.OrderAt, $"{draft.Said.Name} has the order {draft.Order}, but {said.Name} skips {next}");
             before = draft;
         }
         var made = new SchemaClass(said.Subject, [.. drafts.Select(static draft => draft.Field).OfType<SchemaField>()
@@ -145,21 +145,21 @@ public sealed class SchemaCompiler
         if (made.Bytes > HypergraphLimits.BodyBytesMax)
         {
             Fault(said.At,
-                $"the layout of {said.Name} has {made.Bytes} bytes; {HypergraphLimits.BodyBytesMax} are the most");
+                $"the layout of {said.Name} has {made.Bytes} bytes; the limit is {HypergraphLimits.BodyBytesMax}");
         }
         if (made.Fields.Count(static field => field.IsRole) is > RolesMax and var roles)
-            Fault(said.At, $"{said.Name} has {roles} roles; {RolesMax} are the most");
+            Fault(said.At, $"{said.Name} has {roles} roles; the limit is {RolesMax}");
         return made;
     }
 
-    /// <param name="needed">What it says, if it must be there.</param>
+    /// <param name="needed">Describes a required predicate for the error message; null if it is optional.</param>
     PlacedQuad? One(Said said, string predicate, string? needed = null)
     {
         var all = said[predicate].ToList();
         if (all.Count == 0 && needed is not null)
             Fault(said.At, $"{said.Name} has no {Short(predicate)}, {needed}");
         foreach (var more in all.Skip(1))
-            Fault(more.Object, $"{said.Name} may have one {Short(predicate)}, and has one in {all[0].Object}");
+            Fault(more.Object, $"{said.Name} may have only one {Short(predicate)}; the first is in {all[0].Object}");
         return all.FirstOrDefault();
     }
 
@@ -169,7 +169,7 @@ public sealed class SchemaCompiler
             return null;
         if (FieldValues.Read(given.Quad.Object, typeof(int)) is int number && number >= least)
             return number;
-        Fault(given.Predicate, $"{Short(given.Quad.Predicate)} is a whole number from {least} to "
+        Fault(given.Predicate, $"{Short(given.Quad.Predicate)} must be a whole number from {least} to "
             + $"{HypergraphLimits.BodyBytesMax}, without quotes, not {Short(given.Quad.Object)}");
         return null;
     }
@@ -180,13 +180,13 @@ public sealed class SchemaCompiler
         var given = One(said, predicate);
         var truth = given is null ? false : FieldValues.Read(given.Quad.Object, typeof(bool));
         if (truth is null)
-            Fault(given!.Predicate, $"{Short(predicate)} is true or false, not {Short(given.Quad.Object)}");
+            Fault(given!.Predicate, $"{Short(predicate)} must be true or false, not {Short(given.Quad.Object)}");
         return truth is true ? given : null;
     }
 
     void Fault(TextPlace at, string message) => _faults.Add(new SchemaFault(at, message));
 
-    /// <summary>A property, as far as it is right.</summary>
+    /// <summary>The valid parts of a property's declaration.</summary>
     sealed record Draft(Said Said, Term? Owner, int? Order, TextPlace OrderAt, SchemaField? Field);
 
     /// <summary>The statements about one subject.</summary>

@@ -3,11 +3,10 @@ using static QuilActors.Protocols.Hypergraph.Schemas.SchemaWords;
 
 namespace QuilActors.Protocols.Hypergraph.Schemas;
 
-/// <summary>Whether the records of an older schema mean the same under a newer: that may add classes, and fields with
-/// defaults.</summary>
+/// <summary>Checks backward compatibility: a newer schema may only add classes, and fields with defaults.</summary>
 public static class SchemaEvolution
 {
-    /// <returns>What is gone has its place in the older text, all else in the newer.</returns>
+    /// <returns>Removals have positions in the older text, all other faults in the newer one.</returns>
     public static IEnumerable<(SchemaFault Fault, bool IsInOlder)> Faults(Schema older, Schema newer)
     {
         var classes = newer.Classes.ToDictionary(static one => one.Iri);
@@ -42,7 +41,7 @@ public static class SchemaEvolution
         if (was.Order != now.Order)
             yield return $"had the order {was.Order} and has {now.Order}; new fields come last";
         if (was.IsRole != now.IsRole)
-            yield return was.IsRole ? "was a role" : "was no role";
+            yield return was.IsRole ? "is no longer a role" : "has become a role";
         if (!Equals(was.Default, now.Default))
             yield return $"had {Named(was.Default)} and has {Named(now.Default)}";
 

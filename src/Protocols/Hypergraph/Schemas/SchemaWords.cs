@@ -37,7 +37,7 @@ static class SchemaWords
     public static FieldKind? KindOf(Term type) => Types.Where(one => type.Equals(Term.Iri(one.Iri)))
         .Select(static one => (FieldKind?)one.Kind).FirstOrDefault();
 
-    /// <summary>None where it may have any.</summary>
+    /// <summary>The allowed sizes; empty if any size is allowed.</summary>
     public static int[] SizesOf(FieldKind kind) => kind switch
     {
         FieldKind.Uint or FieldKind.Int => [1, 2, 4, 8, 16, 32],

@@ -2,18 +2,18 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph.Shelves;
 
-/// <summary>A part of the trie, of some hundred atoms, that is in files: a layer in each of a few, and in memory what
-/// has changed since. Of each atom the newest word counts.</summary>
-/// <param name="layers">The oldest first.</param>
-/// <param name="recent">Without shelves; it may have atoms that are forgotten.</param>
-/// <param name="counts">Of all together.</param>
+/// <summary>One key range of a shard's LSM tree: a subtree of the Merkle trie with a few hundred atoms. It consists of
+/// sorted runs, at most one per file, and a memtable. The newest entry for an atom wins.</summary>
+/// <param name="layers">The sorted runs, oldest first.</param>
+/// <param name="recent">The memtable: changes since the last flush, including tombstones.</param>
+/// <param name="counts">The atom counts of the merged view.</param>
 sealed class AtomShelf(ShelfLayer[] layers, AtomNode recent, AtomCounts counts) : AtomNode(counts)
 {
     public ShelfLayer[] Layers => layers;
 
     public AtomNode Recent => recent;
 
-    /// <summary>Two lists by places as one; where both have a place, the newer one counts.</summary>
+    /// <summary>Merges two lists that are sorted by trie key. For equal keys the newer item wins.</summary>
     public static T[] Merge<T>(T[] older, T[] newer, Func<T, Bytes32> placeOf)
     {
         if (older.Length == 0 || newer.Length == 0)
@@ -39,7 +39,7 @@ sealed class AtomShelf(ShelfLayer[] layers, AtomNode recent, AtomCounts counts) 
             ? atom
             : null;
 
-    /// <summary>At least the keys of all atoms whose places begin so.</summary>
+    /// <summary>A superset of the keys of the atoms whose trie key has this prefix.</summary>
     public IEnumerable<AtomKey> KeysLike(ulong place, AtomWords words) => recent.EndOf(place).Atoms(words)
         .Concat(layers.SelectMany(layer => layer.Find(ShelfTag.TopOf(place), words)))
         .Select(static atom => atom.Key).Distinct();
@@ -48,7 +48,7 @@ sealed class AtomShelf(ShelfLayer[] layers, AtomNode recent, AtomCounts counts) 
     {
         if (Counts[filter] == 0)
             yield break;
-        // Only where the first bits of a place are those of a newer entry is there a need to look closer.
+        // An entry can be shadowed only if a newer run has its key prefix, so only then is it looked up.
         var newer = new HashSet<uint>();
         var said = new HashSet<AtomKey>();
         foreach (var atom in recent.Atoms(words))

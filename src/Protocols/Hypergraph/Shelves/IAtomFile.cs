@@ -1,29 +1,29 @@
 namespace QuilActors.Protocols.Hypergraph.Shelves;
 
-/// <summary>Bytes that never change, somewhere outside memory. They are there while anybody has this object, and any
-/// thread may read them.</summary>
+/// <summary>An immutable file of the LSM tree. It exists as long as this object is referenced, and any thread may read
+/// it.</summary>
 public interface IAtomFile
 {
-    /// <summary>Higher for one that was begun later.</summary>
+    /// <summary>The file's sequence number; newer files have higher ones.</summary>
     long Number { get; }
 
     long Length { get; }
 
-    /// <exception cref="InvalidDataException">They cannot be read.</exception>
+    /// <exception cref="InvalidDataException">The bytes cannot be read.</exception>
     void Read(long offset, Span<byte> bytes);
 
-    /// <summary>Its bytes are not those that were written.</summary>
-    /// <returns>What the reader throws.</returns>
+    /// <summary>Reports that the file is corrupt.</summary>
+    /// <returns>The exception for the caller to throw.</returns>
     InvalidDataException Damaged();
 }
 
-/// <summary>A file while it is written.</summary>
+/// <summary>The append-only writer of an LSM file.</summary>
 public interface IAtomOutput
 {
     /// <summary>It can be read once the output is complete.</summary>
     IAtomFile File { get; }
 
-    /// <returns>Where they begin.</returns>
+    /// <returns>The offset of the appended bytes.</returns>
     long Append(ReadOnlySpan<byte> bytes);
 
     void Complete();

@@ -5,7 +5,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph.Shelves;
 
-/// <summary>An atom on its way into a layer.</summary>
+/// <summary>One row of a sorted run: an atom's Merkle leaf, index tag and packed entry.</summary>
 readonly record struct ShelfRow(AtomLeaf Leaf, ShelfTag Tag, ReadOnlyMemory<byte> Entry)
 {
     public static ShelfRow Of(PackedAtom atom, AtomWords words, ISchemaRules rules)
@@ -17,17 +17,16 @@ readonly record struct ShelfRow(AtomLeaf Leaf, ShelfTag Tag, ReadOnlyMemory<byte
     }
 }
 
-/// <summary>What is looked at to find an entry: the first bits of its place, its length, its checksum, its traits.
-/// </summary>
+/// <summary>The index record of an entry in a sorted run: trie key prefix, length, checksum and traits.</summary>
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 readonly record struct ShelfTag(uint Top, int Bytes, uint Sum, AtomTraits Traits)
 {
     public static uint TopOf(ulong place) => (uint)(place >> 32);
 }
 
-/// <summary>Atoms of a shelf in one stretch of a file, by their places: all tags, all leaves, all entries. A lookup
-/// reads the tags and one entry, a hash only the leaves. Whatever is read is checked, by sums that are not beside it.
-/// </summary>
+/// <summary>A sorted run of the LSM tree: the atoms of one key range in a contiguous part of a file, ordered by trie
+/// key. The layout is all tags, all Merkle leaves, all entries, so a lookup reads the tags and one entry, and hashing
+/// reads only the leaves. Every read is verified against a checksum stored apart from the data.</summary>
 readonly record struct ShelfLayer(IAtomFile File, long Offset, int Rows, int EntryBytes, uint TagsSum, uint LeavesSum)
 {
     static int TagBytes => Unsafe.SizeOf<ShelfTag>();
@@ -58,7 +57,7 @@ readonly record struct ShelfLayer(IAtomFile File, long Offset, int Rows, int Ent
 
     public AtomLeaf[] Leaves() => Read<AtomLeaf>(Offset + (long)Rows * TagBytes, Rows, LeavesSum);
 
-    /// <summary>The entries whose places begin so: one or none, as good as always.</summary>
+    /// <summary>The entries with this trie key prefix; almost always one or none.</summary>
     public PackedAtom[] Find(uint top, AtomWords words)
     {
         var rented = ArrayPool<ShelfTag>.Shared.Rent(Rows);
@@ -75,10 +74,10 @@ readonly record struct ShelfLayer(IAtomFile File, long Offset, int Rows, int Ent
         return found;
     }
 
-    /// <summary>Some entries, with their numbers among the tags.</summary>
+    /// <summary>The wanted entries with their row numbers.</summary>
     public IEnumerable<(int Row, ReadOnlyMemory<byte> Entry)> Entries(ShelfTag[] tags, Func<ShelfTag, bool> isWanted)
     {
-        // To read one takes as long as to copy a dozen.
+        // One separate read costs about as much as copying a dozen entries.
         byte[]? all = null;
         if (tags.Count(isWanted) > Rows / 12)
             File.Read(EntriesAt, all = GC.AllocateUninitializedArray<byte>(EntryBytes));

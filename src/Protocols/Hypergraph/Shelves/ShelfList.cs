@@ -4,22 +4,22 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph.Shelves;
 
-/// <summary>The last event of a journal that some atoms follow from.</summary>
-/// <param name="Number">Its number.</param>
-/// <param name="Hash">Tells it from the event of that number in another journal.</param>
-/// <param name="Stale">Ops up to there that are in no snapshot.</param>
-/// <param name="SavedAtoms">Atoms in the newest snapshot.</param>
+/// <summary>The last journal event that an LSM manifest includes.</summary>
+/// <param name="Number">The event's sequence number.</param>
+/// <param name="Hash">Distinguishes it from the event with that number in a different journal.</param>
+/// <param name="Stale">The number of ops up to this event that no snapshot covers.</param>
+/// <param name="SavedAtoms">The number of atoms in the newest snapshot.</param>
 public readonly record struct JournalMark(long Number, Bytes32 Hash, long Stale, int SavedAtoms);
 
-/// <summary>A shard whose atoms are all on shelves, as far as it is needed to go on from there after a start. It says
-/// nothing that the journal does not.</summary>
-/// <param name="Mark">How far the journal was.</param>
-/// <param name="Past">Without ops.</param>
-/// <param name="Atoms">As <see cref="ShelfWriter"/> made them.</param>
+/// <summary>An LSM manifest: the key ranges and sorted runs of a fully flushed shard, from which recovery can start.
+/// Everything in it can be rebuilt from the journal.</summary>
+/// <param name="Mark">The journal position at the time of the flush.</param>
+/// <param name="Past">The snapshot header: the log ends, without ops.</param>
+/// <param name="Atoms">The map that <see cref="ShelfWriter"/> returned.</param>
 public sealed record ShelfList(JournalMark Mark, ShardPast Past, AtomMap Atoms)
 {
-    /// <summary>Another one whenever packed atoms, layers or this list are written otherwise: a list of another one is
-    /// not read, and the shard is made from its journal.</summary>
+    /// <summary>Increase this when the format of packed atoms, sorted runs or the manifest changes. A manifest of
+    /// another version is ignored, and the shard is rebuilt from its journal.</summary>
     const int Version = 1;
 
     const byte Nothing = 0, Branch = 1, Shelf = 2;
@@ -27,13 +27,13 @@ public sealed record ShelfList(JournalMark Mark, ShardPast Past, AtomMap Atoms)
     public IReadOnlyList<IAtomFile> Files => [.. Atoms.Top.Parts(-1).OfType<AtomShelf>()
         .SelectMany(static shelf => shelf.Layers).Select(static layer => layer.File).Distinct()];
 
-    /// <param name="bytes">Of <see cref="ToArray"/>, or anything that a disk has made of them.</param>
-    /// <param name="open">A file by its number and length; null when there is no such one.</param>
-    /// <returns>Null when it cannot be used.</returns>
+    /// <param name="bytes">The output of <see cref="ToArray"/>, possibly corrupt.</param>
+    /// <param name="open">Opens a file by number and length; returns null if no file matches.</param>
+    /// <returns>Null if the manifest is unusable.</returns>
     public static ShelfList? Read(ReadOnlySpan<byte> bytes, Func<long, long, IAtomFile?> open)
     {
         var reader = new CanonicalReader(bytes);
-        // Layers have the byte order of the machine.
+        // Sorted runs use the machine's byte order, so the version does too.
         if (Checksum.Of(bytes) != 0 || !reader.Raw(sizeof(int)).SequenceEqual(BitConverter.GetBytes(Version)))
             return null;
         var mark = new JournalMark(reader.I64(), reader.B32(), reader.I64(), (int)reader.U32());
@@ -77,7 +77,7 @@ public sealed record ShelfList(JournalMark Mark, ShardPast Past, AtomMap Atoms)
             Write(writer, branch.High, files);
             return;
         }
-        Invariant.Require(((node as AtomShelf)?.Recent ?? node) is AtomBucket { Entries: 0 }, "all atoms are shelved");
+        Invariant.Require(((node as AtomShelf)?.Recent ?? node) is AtomBucket { Entries: 0 }, "all atoms are flushed");
         if (node is not AtomShelf shelf)
             return;
         foreach (var count in (ReadOnlySpan<int>)[shelf.Count, shelf.Counts.Statements, shelf.Counts.MayBeGone])

@@ -1,14 +1,14 @@
 namespace QuilActors.Protocols.Hypergraph.Shelves;
 
-/// <summary>When atoms go from memory to the shelves, and how writes are slowed meanwhile. Large files take many
-/// seconds to merge, and all that comes in that time stays in memory.</summary>
-/// <param name="looseMax">So many bytes of ops go at once.</param>
+/// <summary>The LSM flush policy: decides when the memtable is flushed and how long writes stall meanwhile. Compacting
+/// large files takes many seconds, and everything written in that time stays in memory.</summary>
+/// <param name="looseMax">The flush threshold, in bytes of ops.</param>
 public sealed class ShelfPace(long looseMax)
 {
-    /// <summary>So much more than goes at once may wait.</summary>
+    /// <summary>How far the memtable may exceed the threshold during a flush.</summary>
     public const long OverrunBytes = 32 << 20;
 
-    /// <summary>For as many bytes as go to the shelves at once, when as many wait already.</summary>
+    /// <summary>The total stall per threshold's worth of bytes when the memtable is exactly full.</summary>
     static readonly TimeSpan Brake = TimeSpan.FromSeconds(8);
 
     static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(1);
@@ -18,22 +18,22 @@ public sealed class ShelfPace(long looseMax)
 
     public bool IsWriting => _work is not null;
 
-    /// <summary>Enough waits for the next files.</summary>
+    /// <summary>Whether the memtable has reached the flush threshold.</summary>
     public bool IsFull => _loose >= looseMax;
 
     public bool IsDue => IsFull && !IsWriting;
 
-    /// <summary>The disk is so far behind that pauses did not help.</summary>
+    /// <summary>Whether the disk is so slow that write stalls did not help.</summary>
     public bool IsOverrun => IsWriting && _loose >= looseMax + OverrunBytes;
 
-    /// <summary>So many bytes of ops were applied or forgotten.</summary>
+    /// <summary>Counts the bytes of ops that were applied or purged.</summary>
     public void Add(long bytes) => _loose += bytes;
 
-    /// <summary>All that waits is being written.</summary>
-    /// <param name="work">By which its end is known.</param>
+    /// <summary>Records the start of a flush.</summary>
+    /// <param name="work">Identifies the flush in <see cref="TryEnd"/>.</param>
     public void Begin(object work) => (_loose, _work) = (0, work);
 
-    /// <returns>False for other work than that which was begun, as of an earlier life of the owner.</returns>
+    /// <returns>False if this is not the running flush, for example one from before an actor restart.</returns>
     public bool TryEnd(object work)
     {
         if (!ReferenceEquals(work, _work))
@@ -42,7 +42,7 @@ public sealed class ShelfPace(long looseMax)
         return true;
     }
 
-    /// <summary>How long the next write waits after one of so many bytes.</summary>
+    /// <summary>The write stall: how long the next write waits after one of this size.</summary>
     public TimeSpan PauseAfter(long bytes) => !IsWriting || !IsFull ? TimeSpan.Zero
         : PauseMax * Math.Min(1, Brake / PauseMax * Math.Pow((double)_loose / looseMax, 2) * bytes / looseMax);
 }

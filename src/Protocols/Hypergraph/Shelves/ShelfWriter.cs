@@ -2,25 +2,26 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph.Shelves;
 
-/// <summary>Puts all that a map has in memory into one new file, and with it the newest files, as far as they are not
-/// much larger. So there are a few files, an atom is written once for each doubling of the shard at most, and always
-/// from the beginning of a file to its end. Any thread may do it while the map's owner goes on.</summary>
+/// <summary>LSM flush and size-tiered compaction: writes a map's memtables to one new file, merged with the newest
+/// files that are not much larger. This keeps the files few, rewrites an atom at most once per doubling of the shard,
+/// and writes only sequentially. It may run on any thread while the map's owner continues.</summary>
 public sealed class ShelfWriter
 {
-    /// <summary>Atoms of a shelf. It takes some 300 bytes of memory, and a hash of it reads 64 bytes of each.</summary>
+    /// <summary>The most atoms in a key range. A range takes about 300 bytes of memory, and hashing it reads 64 bytes
+    /// per atom.</summary>
     const int AtomsMax = 512;
 
     readonly AtomWords _words;
     readonly ISchemaRules _rules;
     readonly IAtomOutput _output;
 
-    /// <summary>Layers in files from this number on are written again.</summary>
+    /// <summary>Runs in files with this number or a higher one are compacted into the new file.</summary>
     readonly long _first;
 
     ShelfWriter(AtomMap atoms, ISchemaRules rules, IAtomOutput output)
         => (_words, _rules, _output, _first) = (atoms.Words, rules, output, FirstToMerge(atoms));
 
-    /// <returns>The same atoms, none of them in memory.</returns>
+    /// <returns>An equal map whose atoms are all in files.</returns>
     public static AtomMap Write(AtomMap atoms, ISchemaRules rules, IAtomOutput output)
     {
         var top = new ShelfWriter(atoms, rules, output).Write(atoms.Top, 0);
@@ -40,7 +41,7 @@ public sealed class ShelfWriter
             }
             loose += BytesOf((end as AtomShelf)?.Recent ?? end);
         }
-        // A third of what is in the files is out of date.
+        // A third of the stored rows are obsolete: do a full compaction.
         if (rows > 1.5 * atoms.Count)
             return long.MinValue;
         var (first, isNext) = (long.MaxValue, true);

@@ -1,7 +1,7 @@
 namespace QuilActors.Protocols.Hypergraph.Shelves;
 
-/// <summary>What a replica had in memory at one moment, on its way into files. The replica goes on meanwhile, and takes
-/// the result by <see cref="ShardReplica.Adopt"/>.</summary>
+/// <summary>An LSM flush: writes the atoms and batches that a replica had in memory at one moment to files. The replica
+/// keeps running, and installs the result with <see cref="ShardReplica.Adopt"/>.</summary>
 public sealed class Shelving
 {
     readonly ISchemaRules _rules;
@@ -14,21 +14,21 @@ public sealed class Shelving
         _batches = [.. batches.Select(static logged => (logged, 0L))];
     }
 
-    /// <summary>Where the logs ended, without ops.</summary>
+    /// <summary>The snapshot header at the start of the flush: the log ends, without ops.</summary>
     public ShardPast Past { get; }
 
-    /// <summary>The atoms, once they are written.</summary>
+    /// <summary>The file-backed map; null until it is written.</summary>
     public AtomMap? After { get; private set; }
 
     internal AtomMap Before { get; }
 
-    /// <summary>On any thread.</summary>
-    /// <param name="create">Begins a file.</param>
+    /// <summary>Writes the files. May run on any thread.</summary>
+    /// <param name="create">Creates a file.</param>
     public void Write(Func<IAtomOutput> create)
     {
         if (_batches.Length > 0)
         {
-            // A file of their own: they are needed for a shorter time.
+            // Batches get a separate file because they become obsolete sooner than atoms.
             var output = create();
             foreach (ref var batch in _batches.AsSpan())
                 batch.Offset = output.Append(batch.Logged.Bytes.Span);
