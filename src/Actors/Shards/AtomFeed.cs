@@ -4,8 +4,8 @@ using QuilActors.Protocols.Os;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>Tells of a shard's atoms: all that changed to whoever subscribed, and the visibility of members to the
-/// shards whose edges hold them.</summary>
+/// <summary>The change feed of a shard: sends changed atoms to subscribers, and visibility changes to the shards whose
+/// edges contain those atoms.</summary>
 sealed class AtomFeed(uint shard, ShardState state, ShardPlacement placement, ISchemaRules rules)
 {
     /// <summary>Facts in one message.</summary>
@@ -14,8 +14,8 @@ sealed class AtomFeed(uint shard, ShardState state, ShardPlacement placement, IS
     readonly List<SubscribeAtoms> _subscribers = [];
     readonly SortedDictionary<AtomKey, SortedSet<uint>> _watchers = [];
 
-    /// <summary>Tells a subscriber everything. It reads each fact when it comes to it: all at once in its mailbox would
-    /// take several times the memory of the shard.</summary>
+    /// <summary>Sends a subscriber all atoms. The facts are decoded lazily; materialised in its mailbox they would take
+    /// several times the shard's memory.</summary>
     public static void TellAll(SubscribeAtoms to, uint shard, AtomMap atoms, ISchemaRules rules)
     {
         var parts = atoms.Parts(FactsMax, to.WithStatements ? AtomFilter.All : AtomFilter.NoStatements).ToList();
@@ -36,7 +36,8 @@ sealed class AtomFeed(uint shard, ShardState state, ShardPlacement placement, IS
 
     public void Forget(IActorRef subscriber) => _subscribers.RemoveAll(known => known.Subscriber.Equals(subscriber));
 
-    /// <summary>The same atoms are in another form: who keeps the old one keeps its memory and its files.</summary>
+    /// <summary>Publishes the map after an LSM flush, so that subscribers release the old one's memory and
+    /// files.</summary>
     public void TellAnew() => Tell([]);
 
     /// <summary>Another shard wants to know whether an atom of this one is visible.</summary>
@@ -55,8 +56,8 @@ sealed class AtomFeed(uint shard, ShardState state, ShardPlacement placement, IS
             region.Tell(new WatchAtom(key, shard));
     }
 
-    /// <summary>Tells what changed since the last time: facts to subscribers; visibility of watched atoms and wishes to
-    /// watch to the region.</summary>
+    /// <summary>Publishes pending changes: facts to subscribers; visibility changes and new watches to the
+    /// region.</summary>
     public void Flush(IActorRef region)
     {
         var changed = new HashSet<AtomKey>();
@@ -77,7 +78,8 @@ sealed class AtomFeed(uint shard, ShardState state, ShardPlacement placement, IS
             Tell(touched);
     }
 
-    /// <summary>Tells of atoms that were known before and are not any more, before the rest is told.</summary>
+    /// <summary>Reports the atoms that an installed snapshot no longer has. Call it before
+    /// <see cref="Flush"/>.</summary>
     public void TellGone(AtomMap before)
     {
         var records = before.All(state.AreStatementsHeard ? AtomFilter.All : AtomFilter.NoStatements)

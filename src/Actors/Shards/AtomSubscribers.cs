@@ -2,8 +2,7 @@ using Akka.Actor;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>Who wants to hear of atoms from all shards, and which shards have yet to tell them what they hold.
-/// </summary>
+/// <summary>Tracks the subscribers to all shards, and which shards still owe them their initial atoms.</summary>
 sealed class AtomSubscribers(ShardGeneration shards)
 {
     readonly List<SubscribeAtoms> _subscribers = [];
@@ -24,10 +23,10 @@ sealed class AtomSubscribers(ShardGeneration shards)
 
     public void OnTold(AtomsTold told) => _untold.Remove((told.Shard, told.Subscriber));
 
-    /// <summary>It will tell nobody until it is back.</summary>
+    /// <summary>A stopped shard is not waited for until it restarts.</summary>
     public void OnStopped(uint shard) => _untold.RemoveWhere(one => one.Shard == shard);
 
-    /// <summary>A new life of the shard knows of no subscriber.</summary>
+    /// <summary>Resubscribes, because a restarted shard has lost its subscribers.</summary>
     public void OnRestarted(uint shard)
     {
         foreach (var subscriber in _subscribers)

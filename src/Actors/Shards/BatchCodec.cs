@@ -6,7 +6,7 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>A shard's journal holds batches in their canonical form, signature and all, packed.</summary>
+/// <summary>The journal codec for batches: the compressed canonical encoding, including the signature.</summary>
 sealed class BatchCodec : IEventCodec
 {
     public int Identifier => 1001;
@@ -20,10 +20,11 @@ sealed class BatchCodec : IEventCodec
     public object Decode(ReadOnlySpan<byte> bytes)
         => Packing.TryUnpack(bytes, BatchWords.All, HypergraphLimits.BatchBytesMax, out var batch)
             ? PlainBatchCodec.Read(batch)
-            : throw new InvalidDataException("these bytes are no packed batch");
+            : throw new InvalidDataException($"cannot decompress a batch of {bytes.Length} bytes");
 }
 
-/// <summary>The past of a shard, packed: as a snapshot, or as an event where it came from another replica.</summary>
+/// <summary>The codec for compressed shard snapshots. One received from another replica is stored as an
+/// event.</summary>
 sealed class ShardPastCodec : IEventCodec
 {
     public int Identifier => 1001;
@@ -37,11 +38,11 @@ sealed class ShardPastCodec : IEventCodec
     public object Decode(ReadOnlySpan<byte> bytes)
         => Packing.TryUnpack(bytes, BatchWords.All, int.MaxValue, out var data) && ShardPast.TryRead(data, out var past)
             ? past!
-            : throw new InvalidDataException("these bytes are no past of a shard");
+            : throw new InvalidDataException($"cannot decode a shard snapshot of {bytes.Length} bytes");
 }
 
-/// <summary>Some ops of a past that is too large for one event. They count with the <see cref="ShardPast"/> of the same
-/// cut that follows them.</summary>
+/// <summary>A page of a snapshot that is too large for one event. It takes effect with the following
+/// <see cref="ShardPast"/> of the same cut.</summary>
 sealed record PastPart(ShardPast Page);
 
 sealed class PastPartCodec : IEventCodec
@@ -77,7 +78,7 @@ sealed class MergedPastCodec : IEventCodec
     public object Decode(ReadOnlySpan<byte> bytes) => new MergedPast((ShardPast)_page.Decode(bytes));
 }
 
-/// <summary>Batches that are not packed: journals of the first release.</summary>
+/// <summary>Reads the uncompressed batches in journals of the first release.</summary>
 sealed class PlainBatchCodec : IEventCodec
 {
     public int Identifier => 1001;
@@ -87,18 +88,18 @@ sealed class PlainBatchCodec : IEventCodec
     public bool Handles(object payload) => false;
 
     public byte[] Encode(object payload)
-        => throw new NotSupportedException($"'{Manifest}' is not written any more");
+        => throw new NotSupportedException($"the format '{Manifest}' is read-only");
 
     public object Decode(ReadOnlySpan<byte> bytes) => Read(bytes);
 
     public static Batch Read(ReadOnlySpan<byte> bytes)
         => Batch.TryRead(bytes, out var batch, out var refusal)
             ? batch!
-            : throw new InvalidDataException($"these bytes are no batch: {refusal}");
+            : throw new InvalidDataException($"cannot decode a batch of {bytes.Length} bytes: {refusal}");
 }
 
-/// <summary>What stands in many batches, word for word. Journals are read with it: other words need another manifest.
-/// </summary>
+/// <summary>The compression dictionary for batches. Stored journals depend on it, so any change needs a new event
+/// manifest.</summary>
 static class BatchWords
 {
     public static byte[] All { get; } = Write();
@@ -124,7 +125,7 @@ static class BatchWords
         return output.WrittenSpan.ToArray();
     }
 
-    // A record from behind its data address to its body.
+    // The fields of a record between its data address and its body.
     static void WriteType(CanonicalWriter writer, string type, AddressMode mode)
     {
         writer.U16(0);
@@ -135,7 +136,7 @@ static class BatchWords
         writer.B32(Bytes32.Zero);
     }
 
-    // Setting a register, from behind the data address.
+    // The fields of a register update after the data address.
     static void WriteRegister(CanonicalWriter writer, Bytes32 property, ValueTag value)
     {
         writer.U16(0);

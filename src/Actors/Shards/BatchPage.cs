@@ -2,10 +2,10 @@ using QuilActors.Protocols.Hypergraph;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>Batches of one author as they came from another replica, checked by themselves.</summary>
+/// <summary>Validates and selects from a page of one author's batches, received from another replica.</summary>
 static class BatchPage
 {
-    /// <summary>Decodes and checks; the first refusal ends it.</summary>
+    /// <summary>Decodes the batches and runs the stateless checks, stopping at the first failure.</summary>
     public static bool TryRead(
         IReadOnlyList<ReadOnlyMemory<byte>> page, ShardName shard, ShardPlacement placement, ISchemaRules rules,
         out List<Batch> batches, out string refusal)
@@ -52,7 +52,7 @@ static class BatchPage
     /// <summary>Those that can be journalled now: the author's next one and its successors.</summary>
     /// <param name="replica">Where they are to go.</param>
     /// <param name="batches">Of one author, in order.</param>
-    /// <param name="standing">Of the first that cannot: Known when all is well, Gap, Fork or NotAuthorised.</param>
+    /// <param name="standing">Known if none was rejected; otherwise Gap, Fork or NotAuthorised.</param>
     public static List<Batch> SelectNext(
         ShardReplica replica, IReadOnlyList<Batch> batches, out BatchStanding standing)
     {

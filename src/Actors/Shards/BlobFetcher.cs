@@ -17,7 +17,7 @@ enum SearchOutcome
     NotFound,
 }
 
-/// <summary>The search for one blob at other nodes. One task fills it in, and then hands it to the keeper.</summary>
+/// <summary>The search for one blob at other nodes. One task fills it in, then passes it to the blob manager.</summary>
 /// <param name="damage">None for a blob that this node never had.</param>
 sealed class BlobSearch(Bytes32 hash, BlobDamage damage)
 {

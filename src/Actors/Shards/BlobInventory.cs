@@ -5,15 +5,15 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>To the keeper: every referenced block that is not on the disk has been reported.</summary>
+/// <summary>To the blob manager: every referenced block that is not on the disk has been reported.</summary>
 sealed record InventoryTaken;
 
-/// <summary>To the keeper: before the start, no active member had these blocks.</summary>
+/// <summary>To the blob manager: before the start, no active member had these blocks.</summary>
 sealed record UnheldRead(Bytes32[] Hashes);
 
-/// <summary>Rebuilds the keeper's list of missing blocks after a start, then stops. Absent blocks follow from the
-/// shards, so no crash can hide one. Corrupt blocks still have files, so they are read from a note. Another note has
-/// the blocks that no member had, which cannot be found out again while a member is down.</summary>
+/// <summary>Rebuilds the list of missing blocks after a start, then stops. Absent blocks are derived from the shards,
+/// so no crash can hide one. Corrupt blocks still have files, so they are read from a note. Another note lists the
+/// blocks that no member had, which cannot be determined again while a member is down.</summary>
 sealed class BlobInventory : ReceiveActor, IWithTimers
 {
     public const int NotedMax = 16_384;

@@ -11,9 +11,8 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>The ciphertexts of this node and their copies at the others. Each request is one task over the blob store
-/// and the network. Blocks that cannot be had are remembered and searched for again, so that they hold up nothing else.
-/// </summary>
+/// <summary>/user/shards/blobs, the blob manager: stores, replicates and repairs encrypted blocks, with one task per
+/// request. Unavailable blocks are listed and retried in the background, so that they block nothing else.</summary>
 sealed class BlobKeeper : ReceiveActor, IWithTimers
 {
     /// <summary>Requests under way at once; more are refused as Busy.</summary>
@@ -79,7 +78,7 @@ sealed class BlobKeeper : ReceiveActor, IWithTimers
 
     public static Props Props(ShardSettings settings) => NodeProps.Of(() => new BlobKeeper(settings));
 
-    static object Busy => new ShardFailed(ShardFault.Busy, $"{RequestsMax} blob requests are under way");
+    static object Busy => new ShardFailed(ShardFault.Busy, $"{RequestsMax} blob requests are already in progress");
 
     static object Unavailable
         => new SendResponse(new HgRefused(HgRefusal.Unavailable, "busy").Encode());
@@ -240,7 +239,7 @@ sealed class BlobKeeper : ReceiveActor, IWithTimers
         }
         finally
         {
-            // Who lacks it then is handed it with the batch that names it.
+            // A replica that still lacks the blob receives it with the batch that references it.
             demand.Meet();
         }
         return isKept
@@ -260,7 +259,7 @@ sealed class BlobKeeper : ReceiveActor, IWithTimers
         return search.Outcome is SearchOutcome.Stored or SearchOutcome.NotStored
             ? new BlobBytes(hash, search.Data)
             : new ShardFailed(ShardFault.Integrity,
-                $"block {hash.ToShortString()} is at no replica that answers; see `quil fs check`");
+                $"no reachable replica has block {hash.ToShortString()}; see `quil fs check`");
     }
 
     async Task<RepairReport> CheckAsync(IReadOnlyList<Bytes32> hashes, IReadOnlyList<Bytes32> sources)

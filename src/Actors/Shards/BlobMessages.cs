@@ -7,17 +7,17 @@ namespace QuilActors.Actors.Shards;
 /// <see cref="BlobKept"/> once a majority holds it durably, or <see cref="ShardFailed"/>.</summary>
 sealed record StoreBlob(Bytes32 Hash, ReadOnlyMemory<byte> Data)
 {
-    /// <summary>The memory that Data stands in: replicas that get their copy later than the answer share it.</summary>
+    /// <summary>The pooled buffer of Data, shared with transfers that continue after the answer.</summary>
     public LentBytes? Lent { get; init; }
 }
 
 sealed record BlobKept(Bytes32 Hash);
 
-/// <summary>Read a blob, from another replica when it is missing or damaged here, which mends it. Answer:
+/// <summary>Reads a blob, with read repair from another replica if it is missing or damaged. Answer:
 /// <see cref="BlobBytes"/> or <see cref="ShardFailed"/>.</summary>
 sealed record ReadBlob(Bytes32 Hash)
 {
-    /// <summary>Where its bytes may go, exactly as long as the blob; null for memory of their own.</summary>
+    /// <summary>A destination of exactly the blob's length; null to allocate one.</summary>
     public Memory<byte>? Into { get; init; }
 }
 
@@ -49,7 +49,7 @@ sealed record FindStandings(IReadOnlyList<Bytes32> Hashes);
 /// <param name="Begun">When the first op that is known here was written; null without any.</param>
 sealed record BlobStandings(IReadOnlyList<BlobStanding> Items, Instant? Begun);
 
-/// <summary>From a shard by way of its region to the sweeper: it needs these no more.</summary>
+/// <summary>From a shard through the region to the sweeper: it no longer needs these blobs.</summary>
 sealed record BlobsReleased(IReadOnlyList<Bytes32> Hashes);
 
 /// <summary>To /user/shards/sweeper (also by way of /user/shards): look through all stored blobs soon.</summary>
@@ -58,8 +58,8 @@ sealed class SweepSoon
     public static readonly SweepSoon Instance = new();
 }
 
-/// <summary>To /user/shards/blobs (also by way of /user/shards): the room on the disk. Answer: a
-/// <see cref="Storage.Ports.DiskSpace"/>, or <see cref="ShardFailed"/>.</summary>
+/// <summary>To /user/shards/blobs, or through /user/shards: asks for the disk space. Answer:
+/// <see cref="Storage.Ports.DiskSpace"/> or <see cref="ShardFailed"/>.</summary>
 sealed record GetDiskSpace;
 
 /// <summary>A question to /user/shards/blobs that /user/shards forwards.</summary>
@@ -94,8 +94,8 @@ sealed record LocateBlobs(IReadOnlyList<Bytes32> Hashes) : BlobQuery;
 /// <param name="Holders">Consensus addresses, by the blob's hash.</param>
 sealed record BlobsLocated(ILookup<Bytes32, Bytes32> Holders);
 
-/// <summary>From the keeper through the region to every shard: all blocks that no active member has.</summary>
+/// <summary>From the blob manager through the region to every shard: all blocks that no active member has.</summary>
 sealed record BlobsUnheld(IReadOnlyList<Bytes32> Hashes);
 
-/// <summary>To the keeper: referenced blocks that seem to be missing or damaged here.</summary>
+/// <summary>To the blob manager: referenced blocks that seem to be missing or damaged here.</summary>
 sealed record BlobsSuspected(IReadOnlyList<Bytes32> Hashes);

@@ -6,7 +6,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>What one of the keeper's tasks found out.</summary>
+/// <summary>The findings of one verification or repair task.</summary>
 sealed record RepairReport(IReadOnlyList<BlobSearch> Searches)
 {
     /// <summary>Local copies that were verified.</summary>
@@ -16,7 +16,7 @@ sealed record RepairReport(IReadOnlyList<BlobSearch> Searches)
     public IReadOnlyList<(Bytes32 Hash, BlobStanding Standing)> Standings { get; init; } = [];
 }
 
-/// <summary>Records, logs and counts repairs and losses. Used in the keeper's turns only.</summary>
+/// <summary>Records, logs and counts repairs and losses. Only the blob manager's message handlers use it.</summary>
 sealed class BlobRepairs(ILoggingAdapter log)
 {
     public MissingBlocks Missing { get; } = new();

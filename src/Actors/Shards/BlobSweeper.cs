@@ -7,13 +7,12 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>/user/shards/sweeper: deletes the blobs that no shard of this node needs. What a shard releases goes at
-/// once; what was left by a crash, or stored for a block that never came to be, is found by looking through the store.
-/// </summary>
+/// <summary>/user/shards/sweeper, the blob garbage collector. Blobs that the shards release are deleted immediately; a
+/// periodic scan finds the orphans of crashes and abandoned uploads.</summary>
 sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
 {
-    /// <summary>An upload names a blob within a minute after it was stored. This also leaves the checkpoints of a delay
-    /// proof alone, which are no blocks: the prover replaces them every few seconds.</summary>
+    /// <summary>The grace period for unreferenced blobs. An upload references its blob within a minute. This also
+    /// protects VDF checkpoints, which no atom references and which the prover replaces every few seconds.</summary>
     public static readonly TimeSpan UnnamedMax = TimeSpan.FromMinutes(10);
 
     static readonly TimeSpan SweepEvery = TimeSpan.FromMinutes(10);
@@ -73,7 +72,7 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
                 var (now, steady) = (time.Wall < time.Now ? time.Wall : time.Now, time.Steady);
                 foreach (var page in stored.Chunk(PageMax))
                 {
-                    // What is older than all that is known here may belong to a journal that was moved away.
+                    // A blob that is older than every known op may belong to a journal that was moved away.
                     bool IsOrphan(int i, Instant? begun) => now - page[i].Age > begun
                         && _orphans.Observe(page[i].Hash, page[i].Age, steady) && page[i].Age >= UnnamedMax;
                     if (!await DeleteAsync([.. page.Select(blob => blob.Hash)], IsOrphan))
@@ -91,7 +90,7 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
         _orphans.EndSweep();
     }
 
-    /// <param name="hashes">Blobs that may go.</param>
+    /// <param name="hashes">The candidates for deletion.</param>
     /// <param name="isOrphan">Whether the blob at an index goes although no atom ever named it, given the time of the
     /// oldest op in the shards.</param>
     /// <returns>False if not all shards answered, as while one is starting: nothing was deleted.</returns>

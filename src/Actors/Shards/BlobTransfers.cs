@@ -4,10 +4,10 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>To the keeper of blobs: a blob has come to a replica, or never will by this transfer.</summary>
+/// <summary>To the blob manager: a transfer to a replica has succeeded or finally failed.</summary>
 sealed record TransferEnded(Bytes32 Member, Bytes32 Hash, bool IsStored);
 
-/// <summary>Whether those who want a blob stored still wait for it.</summary>
+/// <summary>Signals that the writer no longer waits for a blob's transfers.</summary>
 sealed class BlobDemand
 {
     volatile bool _isMet;
@@ -17,8 +17,8 @@ sealed class BlobDemand
     public void Meet() => _isMet = true;
 }
 
-/// <summary>New blobs on their way to the other replicas. One that is busy, or not connected, is asked again while the
-/// deadline allows. Used in the turns of the keeper only.</summary>
+/// <summary>Sends new blobs to the other replicas, retrying a busy or disconnected one until the deadline. Only the
+/// blob manager's message handlers use it.</summary>
 sealed class BlobTransfers(HgClient client, ActorSystem system, IActorRef keeper)
 {
     public static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(200);
@@ -31,13 +31,13 @@ sealed class BlobTransfers(HgClient client, ActorSystem system, IActorRef keeper
     readonly HashSet<(Bytes32 Member, Bytes32 Hash)> _ended = [];
     readonly Queue<(Bytes32 Member, Bytes32 Hash)> _endedInOrder = new();
 
-    /// <summary>True once the replica has stored the blob; false when it refuses it for good, or it is too late.
-    /// </summary>
+    /// <summary>Starts a transfer. The result is true once the blob is stored, false on a permanent refusal or
+    /// timeout.</summary>
     /// <param name="member">The replica.</param>
-    /// <param name="blob">Which.</param>
+    /// <param name="blob">The request to send.</param>
     /// <param name="within">The deadline.</param>
-    /// <param name="demand">Once it is met, no new try is begun.</param>
-    /// <param name="lent">The memory that the blob stands in, which is shared until the transfer ends.</param>
+    /// <param name="demand">Stops the retries once it is met.</param>
+    /// <param name="lent">The blob's pooled buffer, retained until the transfer ends.</param>
     public Task<bool> Begin(
         Bytes32 member, PutBlob blob, TimeSpan within, BlobDemand demand, LentBytes? lent)
     {
@@ -69,15 +69,15 @@ sealed class BlobTransfers(HgClient client, ActorSystem system, IActorRef keeper
             _ended.Remove(_endedInOrder.Dequeue());
     }
 
-    /// <summary>A replica said that it lacks this blob. True if its word and the blob passed each other; the second
-    /// time it is false, since the replica has lost it.</summary>
+    /// <summary>Called when a replica reports a blob as missing. True if the report crossed a successful transfer;
+    /// false for a second report, which means that the replica has lost the blob.</summary>
     public Task<bool> HasArrived(Bytes32 member, Bytes32 hash)
         => _open.TryGetValue((member, hash), out var waiting)
             ? Wait(waiting)
             : Task.FromResult(_ended.Remove((member, hash)));
 
-    /// <summary>Each has a task of its own: of several that await one, the platform lets all but the first go on on its
-    /// own threads, which virtual time has not.</summary>
+    /// <summary>Each waiter gets its own task. With a shared one .NET would resume all but the first on the thread
+    /// pool, outside virtual time.</summary>
     static Task<bool> Wait(List<TaskCompletionSource<bool>> waiting)
     {
         waiting.Add(new TaskCompletionSource<bool>());

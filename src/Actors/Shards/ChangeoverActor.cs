@@ -12,15 +12,15 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>/user/shards/changeover: says which generation of shards serves at this node, takes the node to the one
-/// that the chain has decided on, and erases the old one. Journal: <see cref="ShardsKept"/>. A node that ends before
-/// the new shards serve begins again with the old ones.</summary>
+/// <summary>/user/shards/changeover, the resharding coordinator: records which generation of shards serves, migrates
+/// the node to the generation that the chain has decided on, and erases the old one. Journal: <see cref="ShardsKept"/>.
+/// A node that stops before the cutover restarts with the old shards.</summary>
 sealed class ChangeoverActor : NumberedJournal, IWithTimers, IInspectable
 {
-    /// <summary>Ops of a round of carrying that leave little for the last one, while writes wait.</summary>
+    /// <summary>A catch-up round with fewer ops leaves little for the final round, during which writes wait.</summary>
     const int FewOps = 8_192;
 
-    /// <summary>Under a load that never lets it come to that.</summary>
+    /// <summary>Bounds the catch-up rounds when the load never falls below <see cref="FewOps"/>.</summary>
     const int RoundsMax = 16;
 
     static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(250);
@@ -43,8 +43,8 @@ sealed class ChangeoverActor : NumberedJournal, IWithTimers, IInspectable
     bool _isAtWork;
     bool _isClosed;
 
-    /// <summary>Members have batches of this node in the new shards, and it has none: it has lost its disk, and would
-    /// number them from 1 again. Null until a majority was heard.</summary>
+    /// <summary>Whether this node lost its disk: members hold its batches in the new shards and it holds none, so it
+    /// would reuse sequence numbers. Null until a majority has answered.</summary>
     bool? _isRobbed;
 
     ChangeoverActor(ShardSettings settings, SetMembers members)
@@ -107,7 +107,7 @@ sealed class ChangeoverActor : NumberedJournal, IWithTimers, IInspectable
             Run(PollAsync(work, _ring.Others, _stage == ChangeoverStage.Quiet));
         else if (_plan is { IsDecided: true, Placement: var next } plan && next.Generation > Serving.Generation)
             Keep(_kept with { Others = [.. _kept.Others.Union([next.First])] }, () => Begin(plan));
-        // Later ones are those of a changeover that a restart has broken off.
+        // Only older generations: a newer one belongs to a resharding that a restart interrupted.
         else if (_kept.Others.Where(first => first < _kept.Serving).ToArray() is [var old, ..])
             Run(ShardEraser.EraseAsync(Context, _settings, _first.Around(old)));
     }
@@ -144,11 +144,11 @@ sealed class ChangeoverActor : NumberedJournal, IWithTimers, IInspectable
         ChangeoverStage[] others = [.. polled.Others.Select(static reply => reply.Stage)];
         if (others.Length >= needed)
             _isRobbed ??= !polled.HasOwn && polled.Others.Any(static reply => reply.HasYours);
-        // The chain's word is as good as a member's, and the only one that a stranger gets.
+        // The chain counts like a member's answer, and is the only source that a non-member has.
         if (_plan!.HasSettled(work.To.Generation))
             others = [.. others, ChangeoverStage.Settled];
         var isSettled = others.Contains(ChangeoverStage.Settled);
-        // Behind their first entries the members may have forgotten what removed the atoms of these ops.
+        // Once the new shards have entries, members may purge tombstones, so carried ops could resurrect atoms.
         var carries = !isSettled && _isRobbed == false && _ring.Members.Contains(Own);
         var next = _stage == ChangeoverStage.Copying ? _stage
             : _isClosed ? ChangeoverStage.Serving
@@ -198,7 +198,7 @@ sealed class ChangeoverActor : NumberedJournal, IWithTimers, IInspectable
         Pause(_stage == ChangeoverStage.Quiet ? HurryEvery : LookEvery);
     }
 
-    // Others hear of Quiet once no write is open.
+    // Quiet is announced only when no write is in flight.
     void Reach(ChangeoverStage stage)
     {
         (_stage, _since) = (stage, Now);
@@ -236,9 +236,9 @@ sealed class ChangeoverActor : NumberedJournal, IWithTimers, IInspectable
     sealed record Carried(long Ops);
 }
 
-/// <summary>Journal of the changeover: the generations of shards that a node has, each by its first number.</summary>
-/// <param name="Serving">It has served no later one.</param>
-/// <param name="Others">Those that are being filled, or are to be erased.</param>
+/// <summary>The resharding journal event: the stored shard generations, each identified by its first number.</summary>
+/// <param name="Serving">The newest generation that the node has served.</param>
+/// <param name="Others">The generations that are being filled or await deletion.</param>
 sealed record ShardsKept(uint Serving, IReadOnlyList<uint> Others) : ICanonical<ShardsKept>
 {
     public const string Manifest = "hg.kept";

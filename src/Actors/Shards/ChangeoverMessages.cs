@@ -4,24 +4,25 @@ using QuilActors.Protocols.Hypergraph.Changeover;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>Asks /user/shards whether they are being split or merged. Answer: <see cref="ShardChange"/>.</summary>
+/// <summary>Asks /user/shards for the resharding status. Answer: <see cref="ShardChange"/>.</summary>
 public sealed record GetShardChange;
 
-/// <summary>To /user/shards: ask the chain for twice, or half, as many. Answer: <see cref="ShardChange"/> once the wish
-/// is on its way, or <see cref="ShardsStay"/>.</summary>
+/// <summary>To /user/shards: request resharding to twice or half as many shards. Answer: <see cref="ShardChange"/> once
+/// the request is submitted to the chain, or <see cref="ShardsStay"/>.</summary>
 public sealed record ChangeShards(bool IsSplit);
 
-/// <param name="Reason">Why.</param>
+/// <summary>The reshard request was refused.</summary>
+/// <param name="Reason">Why it was refused.</param>
 /// <param name="Hint">What to do.</param>
 public sealed record ShardsStay(string Reason, string Hint);
 
-/// <summary>The steps of a split or a merge, as a node sees them.</summary>
+/// <summary>The steps of resharding (a split or a merge), as one node sees them.</summary>
 public enum ShardChangeStep
 {
     /// <summary>None is under way.</summary>
     Steady,
 
-    /// <summary>This node has asked for it, or a frame has the wish that is not final yet.</summary>
+    /// <summary>The request is submitted, or is in a frame that is not final yet.</summary>
     Asked,
 
     /// <summary>The old shards make their last entries, which must be final.</summary>
@@ -30,34 +31,34 @@ public enum ShardChangeStep
     /// <summary>The new shards are filled from the old ones, which still serve.</summary>
     Copying,
 
-    /// <summary>They are; the node waits for the other members, and changes over with them.</summary>
+    /// <summary>The new shards are filled; the node waits to cut over together with the other members.</summary>
     Switching,
 
-    /// <summary>They serve, and make their first entries.</summary>
+    /// <summary>The new shards serve and are committing their first entries.</summary>
     Settling,
 }
 
-/// <param name="Now">The shards that serve at this node.</param>
-/// <param name="Goal">Those that will; the same ones where nothing is under way.</param>
-/// <param name="Step">How far it is.</param>
+/// <summary>The resharding status of a node.</summary>
+/// <param name="Now">The serving shards.</param>
+/// <param name="Goal">The target shards; equal to the serving ones if no resharding is in progress.</param>
+/// <param name="Step">The current step.</param>
 public sealed record ShardChange(ShardPlacement Now, ShardPlacement Goal, ShardChangeStep Step);
 
-// From the actor of the changeover to the region. Each may come again.
+// From the resharding actor to the region. All are idempotent.
 
 /// <summary>These shards serve from now on, and all others end.</summary>
 sealed record ServeShards(ShardPlacement Placement);
 
-/// <summary>Run these beside those that serve. They take in batches, and nobody reads them.</summary>
+/// <summary>Starts the new shards alongside the serving ones. They accept batches but serve no reads.</summary>
 sealed record PrepareShards(ShardPlacement Placement);
 
 /// <summary>Whether new writes wait.</summary>
 sealed record HoldWrites(bool IsHeld);
 
-/// <summary>What other members are told of this one.</summary>
+/// <summary>Sets the stage that is reported to other members.</summary>
 sealed record StageReached(ChangeoverStage Stage);
 
-/// <summary>The shards that serve take in nothing any more, and no read is answered from them. It is passed on to
-/// each.</summary>
+/// <summary>Closes the serving shards to writes and reads before the cutover. Forwarded to each shard.</summary>
 sealed record CloseShards;
 
 /// <summary>A question for a shard of either generation.</summary>
@@ -68,21 +69,21 @@ sealed record ToShard(uint Shard, object Question);
 /// <summary>Answer: <see cref="ShardStanding"/>.</summary>
 sealed record GetStanding;
 
-/// <param name="Versions">All that it holds.</param>
-/// <param name="Past">What it does not hold batch by batch.</param>
-/// <param name="OpenWrites">Of this node, without an answer yet.</param>
+/// <param name="Versions">The applied batches.</param>
+/// <param name="Past">The cut of its snapshot.</param>
+/// <param name="OpenWrites">This node's writes in flight.</param>
 sealed record ShardStanding(VersionVector Versions, VersionVector Past, int OpenWrites);
 
-/// <summary>A page of its base; see <see cref="Heritage"/>. Answer: <see cref="Inherited"/>, for the last one after the
-/// journal's commit; or <see cref="ShardFailed"/> when it is not the next one.</summary>
-/// <param name="Number">From 0, which begins anew.</param>
+/// <summary>A page of a new shard's base; see <see cref="Heritage"/>. Answer: <see cref="Inherited"/>, for the last
+/// page after the journal commit; or <see cref="ShardFailed"/> if it is out of sequence.</summary>
+/// <param name="Number">The page number; 0 restarts the transfer.</param>
 sealed record TakeBase(uint Number, ShardPast Page, bool IsLast);
 
-/// <summary>Ops that an old shard has behind its last entry. Answer: <see cref="Inherited"/> after the journal's
+/// <summary>Ops that an old shard received after its last entry. Answer: <see cref="Inherited"/> after the journal
 /// commit.</summary>
 sealed record CarryOps(ShardPast Page);
 
 sealed record Inherited;
 
-/// <summary>A page of a base was added up.</summary>
+/// <summary>A base page has been merged in the background.</summary>
 sealed record BaseGathered(TakeBase Taken, PastGatherer Gatherer, IActorRef ReplyTo);

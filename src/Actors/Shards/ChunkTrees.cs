@@ -3,9 +3,9 @@ using QuilActors.Protocols.Hypergraph;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>Hashes over a shard's content at a few cuts: the committed one, which every challenge needs, and later ones
-/// that were proposed: a proposal is committed some frames after it was hashed, and is challenged in that very frame.
-/// What is not here is ordered from the hasher, each cut once.</summary>
+/// <summary>Caches a shard's chunk trees for the committed cut, which every challenge needs, and for proposed cuts,
+/// which are challenged in the very frame that commits them. A miss is requested from the hasher once per
+/// cut.</summary>
 sealed class ChunkTrees(IActorRef hasher)
 {
     /// <summary>Cuts kept beside the committed one: proposals on their way to the chain, two frames apart or more.
@@ -16,7 +16,7 @@ sealed class ChunkTrees(IActorRef hasher)
     /// size.</summary>
     const int BlobsMax = 1 << 21;
 
-    /// <summary>Callers that wait for hashes; more get none.</summary>
+    /// <summary>The most callers that may wait for a tree; further ones get null.</summary>
     const int WaitersMax = 256;
 
     readonly List<(VersionVector Cut, ChunkTree Tree)> _kept = [];
@@ -34,7 +34,7 @@ sealed class ChunkTrees(IActorRef hasher)
         return _waiting.Count == 0;
     }
 
-    /// <summary>The committed cut is not dropped; what it covers is of no use any more.</summary>
+    /// <summary>Pins the committed cut and evicts the cuts that it covers.</summary>
     public void Pin(VersionVector cut)
     {
         _pinned = cut;

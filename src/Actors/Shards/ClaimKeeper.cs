@@ -50,7 +50,7 @@ sealed class ClaimKeeper : ReceiveActor, IInspectable
         _client = new HgClient(settings.Net, settings.RequestDeadline);
         _own = settings.Signer.PublicKey;
         _members = settings.CurrentMembers.PublicKeys;
-        // Tickets of a node that was started again are other ones.
+        // Seeded from the clock so that tickets differ after a restart.
         _tickets = (ulong)Clock.Now(_system).Ticks;
         Receive<SetMembers>(message => _members = message.PublicKeys);
         Receive<RemoteRequest>(message => Sender.Tell(new SendResponse(Answer(message).Encode())));
@@ -105,7 +105,7 @@ sealed class ClaimKeeper : ReceiveActor, IInspectable
             attempt.Sender.Tell(new ShardFailed(ShardFault.NoQuorum,
                 $"no majority of the {_members.Count} replicas answered; see `quil node peers`"));
         else if (waited > Deadlines.Claim)
-            attempt.Sender.Tell(new ShardFailed(ShardFault.Busy, "others change the object"));
+            attempt.Sender.Tell(new ShardFailed(ShardFault.Busy, "other requests are changing the object"));
         else
             // The jitter separates writers that disagree about the order of the members.
             _system.Scheduler.ScheduleTellOnce(

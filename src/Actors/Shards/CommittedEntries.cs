@@ -17,13 +17,13 @@ sealed class CommittedEntries
             _numbers.Add(shards.Placement.ShardAddress(shard), shard);
     }
 
-    /// <summary>False until all were told once, and after a shard came back without them.</summary>
+    /// <summary>False until the shards have received their entries, and again after one restarts.</summary>
     public bool AreTold { get; set; }
 
-    /// <summary>The shard of an address on the chain; null for one of others.</summary>
+    /// <summary>The shard with this chain address; null if it is not in this generation.</summary>
     public ShardHost? Find(Bytes32 address) => _numbers.TryGetValue(address, out var shard) ? _shards[shard] : null;
 
-    /// <summary>These are all that count now.</summary>
+    /// <summary>Replaces the committed entries of all shards.</summary>
     public void Replace(IEnumerable<ShardEntryCommitted> entries)
     {
         AreTold = true;

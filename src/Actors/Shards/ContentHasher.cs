@@ -12,16 +12,16 @@ namespace QuilActors.Actors.Shards;
 /// <param name="Layout">Its blobs.</param>
 sealed record HashContent(VersionVector Cut, ChunkLayout Layout);
 
-/// <summary>Tree is null when a blob could not be had.</summary>
+/// <summary>Tree is null if a blob was unavailable.</summary>
 sealed record ContentHashed(VersionVector Cut, ChunkTree? Tree, string Reason);
 
-/// <summary>Reads and hashes a shard's blobs, each once, so that the shard itself stays quick. A blob that is missing
-/// or damaged is mended from another replica first. The hashes are noted beside the blobs: a start reads only those
-/// that came since.</summary>
+/// <summary>Reads and hashes each blob of a shard once, outside the shard actor. A missing or damaged blob is first
+/// repaired from another replica. The hashes are saved in a blob store note, so a restart reads only newer
+/// blobs.</summary>
 sealed class ContentHasher : ReceiveActor
 {
-    /// <summary>Work since the last note that makes the next one worth while: reads of a blob or of 64 KiB more, and
-    /// the part that they are of all.</summary>
+    /// <summary>The note is saved after this many new reads (one per blob plus one per 64 KiB), provided that they are
+    /// at least 1/NewShare of a full pass.</summary>
     const long NewMin = 1024;
     const long NewShare = 8;
 
@@ -47,7 +47,7 @@ sealed class ContentHasher : ReceiveActor
     public static Props Props(ShardSettings settings, uint shard, IActorRef blobs)
         => NodeProps.Of(() => new ContentHasher(settings, shard, blobs));
 
-    /// <summary>Empties the note of a shard that is no more.</summary>
+    /// <summary>Clears the saved hashes of a retired shard.</summary>
     public static async Task ForgetAsync(ShardSettings settings, uint shard)
     {
         if (await settings.Blobs.NoteAsync(NoteOf(settings, shard)) is { Length: > 0 })
@@ -72,7 +72,7 @@ sealed class ContentHasher : ReceiveActor
     async Task<ContentHashed> HashAsync(HashContent message)
     {
         await RecallAsync();
-        // One blob at a time; a new array for each would be a shard's whole content in garbage.
+        // One reused buffer; an array per blob would allocate as much as the whole shard.
         byte[]? buffer = null;
         foreach (var blob in _trees.Lacking(message.Layout))
         {
@@ -103,14 +103,14 @@ sealed class ContentHasher : ReceiveActor
         {
             foreach (var (blob, tree) in BlobTrees.Read(await _store.NoteAsync(_note)))
             {
-                // One that was lost is read, and mended by that.
+                // A missing blob is left out, so that reading it triggers a repair.
                 if (await _store.ContainsAsync(blob.Hash))
                     _trees.Add(blob, tree);
             }
         }
         catch (BlobStoreException)
         {
-            // All blobs are read.
+            // Without the note every blob is hashed again.
         }
     }
 
@@ -138,7 +138,7 @@ sealed class ContentHasher : ReceiveActor
         }
         catch (BlobStoreException)
         {
-            // Mended below.
+            // Repaired below.
         }
         if (await _blobs.Ask<object>(new ReadBlob(hash), TimeSpan.FromMinutes(1)) is not BlobBytes bytes
             || bytes.Data.Length != destination.Length)

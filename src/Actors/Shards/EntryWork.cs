@@ -10,8 +10,8 @@ namespace QuilActors.Actors.Shards;
 /// <summary>A replica answered, or not, to the open proposal.</summary>
 sealed record EntryAnswered(ulong BaseFrame, Bytes32 Member, HgReply? Reply);
 
-/// <summary>A shard's dealings with the chain: it proposes entries, signs those of others after computing them itself,
-/// and hands challenges to the prover. Part of the shard's actor; hashing is the hasher's.</summary>
+/// <summary>The part of the shard actor that works with the chain: proposes entries, recomputes and signs other
+/// members' entries, and passes challenges to the prover. Hashing is delegated to the hasher.</summary>
 sealed class EntryWork(
     ShardSettings settings, ShardReplica replica, HgClient client, IActorRef self, IActorRef hasher, IActorRef prover)
 {
@@ -21,8 +21,8 @@ sealed class EntryWork(
     HashSet<Bytes32> _unheld = [];
     HashSet<Bytes32>? _nextUnheld;
 
-    /// <summary>All members have come to the same entries as this one since it started, so they go by the same rules.
-    /// </summary>
+    /// <summary>Whether every member has agreed on an entry with this replica since it started, which shows that all
+    /// apply the same rules.</summary>
     public bool IsAgreed => _members.All(member => member == settings.Signer.PublicKey || _agreeing.Contains(member));
 
     public EntryDesk Desk { get; } = new(replica.Shard, settings.Signer.PublicKey, isHeir: settings.Generation > 0);
@@ -42,7 +42,7 @@ sealed class EntryWork(
         Desk.OnSeen(own, frame);
         WithTree(own, tree =>
         {
-            // A later cut may have become the past while this one was hashed.
+            // The log may have been compacted beyond this cut while it was hashed.
             if (tree is not null && replica.Has(own))
                 Propose(new EntryProposal(Desk.EntryOf(replica.RootAt(own), tree, frame), own, frame));
         });
@@ -82,17 +82,17 @@ sealed class EntryWork(
         Submit();
     }
 
-    /// <summary>Why a proposal is not looked at; null when it is.</summary>
+    /// <summary>The refusal of an unacceptable proposal; null if it should be verified.</summary>
     public HgReply? Refuse(ProposeEntry propose)
     {
         if (!Canonical.TryRead<ShardEntry>(propose.Entry.Span, out var entry)
             || !Desk.IsAcceptable(entry, propose.Cut))
-            return new HgRefused(HgRefusal.Mismatch, "the proposal is not about what comes next");
+            return new HgRefused(HgRefusal.Mismatch, "the proposal is not a valid next entry for this shard");
         Desk.OnSeen(propose.Cut, propose.BaseFrame);
         return null;
     }
 
-    /// <summary>Computes the entry at a cut that is here; signs it when it is the proposed one.</summary>
+    /// <summary>Recomputes the proposed entry and signs it if it matches.</summary>
     public void Sign(Bytes32 proposer, ProposeEntry propose, Action<HgReply> then) => WithTree(propose.Cut, tree =>
     {
         if (tree is null || !replica.Has(propose.Cut))
@@ -107,7 +107,7 @@ sealed class EntryWork(
         then(isSame
             ? new EntrySigned(settings.Signer.Sign(
                 EntryDesk.SignedHash(new EntryProposal(entry, propose.Cut, propose.BaseFrame))))
-            : new HgRefused(HgRefusal.Mismatch, "the entry computed here is another one"));
+            : new HgRefused(HgRefusal.Mismatch, "this replica computed a different entry"));
     });
 
     public void Prove(ProveStorage challenge, IActorRef replyTo)
@@ -122,7 +122,7 @@ sealed class EntryWork(
         WithTree(cut, tree =>
         {
             if (tree is null) Missing("blocks are missing");
-            else if (tree.Root != challenge.Entry.ChunkRoot) Missing("the content here has another root");
+            else if (tree.Root != challenge.Entry.ChunkRoot) Missing("the local content has a different root");
             else prover.Tell(new ProveChunks(challenge, tree, replyTo, index));
         });
 

@@ -10,21 +10,21 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>The lease of a shard that another machine has for this node.</summary>
-/// <param name="Shard">Which.</param>
-/// <param name="Epoch">Of the machine's lease.</param>
+/// <summary>A remote shard lease, which another machine holds for this node.</summary>
+/// <param name="Shard">The leased shard.</param>
+/// <param name="Epoch">The lease's fencing epoch.</param>
 /// <param name="Owner">The machine.</param>
-/// <param name="Lost">Cancelled when the line ends.</param>
+/// <param name="Lost">Cancelled when the channel closes.</param>
 public sealed record FarLease(ShardId Shard, long Epoch, string Owner, CancellationToken Lost)
     : Lease(Shard, Epoch, Owner, Lost)
 {
-    /// <summary>This end of the line to the machine.</summary>
+    /// <summary>The local end of the channel to that machine.</summary>
     public required IActorRef Line { get; init; }
 }
 
-/// <summary>Stands in the place of a shard whose actor runs on another machine: what is told to it goes there, and what
-/// the shard wants of this node is done here. It knows the shard's atoms, so that queries and who subscribed to them
-/// have them on this machine.</summary>
+/// <summary>The proxy for a shard that runs on another machine. It forwards messages to the shard and executes the
+/// shard's requests to the node. It also mirrors the atoms, so that queries and subscribers read them
+/// locally.</summary>
 sealed class FarShard : ReceiveActor, IInspectable
 {
     readonly AtomMirror _mirror = new();
@@ -43,7 +43,7 @@ sealed class FarShard : ReceiveActor, IInspectable
         (_settings, _lease, _blobs, _shard) = (settings, lease, blobs, (uint)lease.Shard.Number);
         _talk = new LineTalk(lease.Line);
         var self = Self;
-        // Who finds a file damaged ends the line, and the shard tells all again.
+        // A damaged file closes the channel, and the shard then sends all atoms again.
         if (settings.Shelves is { } store)
             _shelves = new MirrorShelves(store, settings, _shard, _mirror, () => self.Tell(new LineEnded()));
         Receive<MirrorShelved>(OnShelved);
@@ -64,9 +64,9 @@ sealed class FarShard : ReceiveActor, IInspectable
         Receive<GetAtomMap>(_ => Sender.Tell(_isWhole
             ? _mirror.Atoms
             : new ShardFailed(ShardFault.Busy, $"shard {_shard} is moving to {_lease.Owner}")));
-        // The shard slows writes for its own disk, and knows nothing of this one.
+        // The shard's write stalls protect only its own disk, not this machine's.
         Receive<WriteOps>(_ => _shelves?.Pace.IsOverrun == true, _ => Sender.Tell(
-            new ShardFailed(ShardFault.Busy, $"the disk of the leading machine is behind with shard {_shard}")));
+            new ShardFailed(ShardFault.Busy, $"the leading machine's disk cannot keep up with shard {_shard}")));
         Receive<WriteOps>(write => _talk.Say(
             write with { Expires = write.Expires - Context.System.Scheduler.HighResMonotonicClock }, Sender));
         ReceiveAny(message =>
@@ -94,7 +94,7 @@ sealed class FarShard : ReceiveActor, IInspectable
         _shelves?.Close();
     }
 
-    // A line that was misunderstood ends, and with it this actor.
+    // A protocol error closes the channel, which stops this actor.
     protected override void PreRestart(Exception reason, object message)
     {
         _lease.Line.Tell(new CloseLine());
@@ -121,7 +121,7 @@ sealed class FarShard : ReceiveActor, IInspectable
                 LineTalk.Ask(_blobs, message, ticket, Self);
                 break;
             case MendBlob mend:
-                // Who reads a blob here mends it; its bytes are on the machines' disks then.
+                // Reading the blob repairs it on the machines' disks.
                 _ = _blobs.Ask<object>(new ReadBlob(mend.Hash), Deadlines.Write).PipeTo(Self,
                     success: answer => new LineAnswer(ticket, new BlobsFetched(answer is BlobBytes)),
                     failure: _ => new LineAnswer(ticket, null));
@@ -139,7 +139,7 @@ sealed class FarShard : ReceiveActor, IInspectable
         _shelves?.OnChanged(seen.Atoms.Ops.Length + (long)seen.Gone.Count * AtomKey.Length, Self);
         if (_isWhole)
         {
-            // Of those that are gone the last word is that they are not alive.
+            // A purged atom that was alive is reported one last time, as not alive.
             foreach (var to in _subscribers)
             {
                 Tell(to.Subscriber, seen.Gone.Select(key => Fact(before.Find(key), to) is { Alive: true } fact
@@ -167,7 +167,7 @@ sealed class FarShard : ReceiveActor, IInspectable
         if (done.Fault is { } fault)
             ShardLog.NotShelved(Context, new ShardName(_settings.App, _shard), fault);
         AskForMore();
-        // Who keeps the old form keeps its memory and its files.
+        // Subscribers must drop the old map to release its memory and files.
         foreach (var subscriber in _isWhole ? _subscribers : [])
             Tell(subscriber.Subscriber, []);
     }

@@ -4,11 +4,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>The hashes over blobs that were stored lately, made while their bytes were in memory. The shard that names
-/// a blob takes them; else it would be read from the disk again.</summary>
+/// <summary>Caches the Merkle trees of newly stored blobs, computed while the bytes were in memory, so that the shard
+/// that references a blob need not read it from disk.</summary>
 sealed class FreshTrees
 {
-    /// <summary>Blobs that wait to be named; 600 bytes for one of 1 MiB. The oldest is forgotten.</summary>
+    /// <summary>The capacity; the oldest tree is evicted. The tree of a 1 MiB blob takes 600 bytes.</summary>
     const int Max = 8192;
 
     readonly Lock _gate = new();

@@ -6,16 +6,16 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>Requests to other replicas over /user/net. A peer's silence, refusal of the stream or bad bytes are one and
-/// the same: null.</summary>
+/// <summary>The replication RPC client, over /user/net. A timeout, a refused stream and a malformed reply all return
+/// null.</summary>
 sealed class HgClient(IActorRef net, TimeSpan deadline)
 {
     public Task<HgReply?> AskAsync(Bytes32 member, HgRequest request) => AskAsync(member, request, deadline);
 
-    /// <param name="member">Whom.</param>
-    /// <param name="request">What.</param>
+    /// <param name="member">The replica's public key.</param>
+    /// <param name="request">The request to send.</param>
     /// <param name="within">The deadline.</param>
-    /// <param name="lent">Memory that a blob of the request stands in: the network shares it.</param>
+    /// <param name="lent">The pooled buffer of the request's blob, retained during the call.</param>
     public async Task<HgReply?> AskAsync(
         Bytes32 member, HgRequest request, TimeSpan within, LentBytes? lent = null)
     {

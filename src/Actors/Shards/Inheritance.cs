@@ -7,13 +7,13 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>A shard did not do its part in a changeover; the step is tried again.</summary>
+/// <summary>A resharding step failed and will be retried.</summary>
 sealed class ChangeoverException(string message) : Exception(message);
 
-/// <summary>Fills a node's new shards from its old ones, page by page; see <see cref="Heritage"/>. All of it may be
-/// done twice. One call at a time.</summary>
-/// <param name="lastCuts">Of the old shards' last entries; null where the chain does not have them any more. Then there
-/// is nothing to do: the new shards get their past from other members, as those of a new member do.</param>
+/// <summary>The data migration of resharding: fills a node's new shards from its old ones, page by page; see
+/// <see cref="Heritage"/>. Every step is idempotent. Calls must not overlap.</summary>
+/// <param name="lastCuts">The cuts of the old shards' last entries; null if the chain no longer has them. Nothing is
+/// migrated then: the new shards fetch snapshots from other members, as on a new member.</param>
 sealed class Inheritance(
     IActorRef region, ISchemaRules rules, ShardPlacement from, ShardPlacement to,
     IReadOnlyDictionary<uint, VersionVector>? lastCuts)
@@ -26,7 +26,7 @@ sealed class Inheritance(
 
     public Task<ShardStanding> StandingAsync(uint shard) => AskAsync<ShardStanding>(shard, new GetStanding());
 
-    /// <summary>Gives each new shard its base, unless the old ones are behind their last entries.</summary>
+    /// <summary>Installs each new shard's base, if the old shards can reconstruct their last entries.</summary>
     public async Task CopyAsync(Instant now)
     {
         foreach (var (parents, heirs) in lastCuts is null ? [] : from.Families(to))
@@ -48,8 +48,8 @@ sealed class Inheritance(
         }
     }
 
-    /// <summary>Gives them what the old ones have got since the last time.</summary>
-    /// <returns>How many ops that were.</returns>
+    /// <summary>Migrates the ops that the old shards have received since the previous call.</summary>
+    /// <returns>The number of ops.</returns>
     public async Task<long> CarryAsync()
     {
         var ops = 0L;
@@ -91,7 +91,7 @@ sealed class Inheritance(
         var reply = await ReadAsync<BatchesReply>(
             parent, new GetBatches(parent, author, done + 1, ReplicationLimits.PageBytesMax));
         if (reply.Batches.Count == 0)
-            throw new ChangeoverException($"shard {parent} has begun anew");
+            throw new ChangeoverException($"shard {parent} no longer has batch {done + 1}");
         var ops = reply.Batches.SelectMany(static bytes => PlainBatchCodec.Read(bytes.Span).Ops).ToList();
         await CarryAsync(ops);
         _carried[parent] = _carried[parent].With(author, done + (ulong)reply.Batches.Count);
@@ -132,7 +132,7 @@ sealed class Inheritance(
         }
     }
 
-    // As another member would ask.
+    // Reads the local shard through the replication protocol.
     async Task<T> ReadAsync<T>(uint shard, HgRequest request)
         where T : HgReply
     {

@@ -15,7 +15,7 @@ enum BlobDamage
     Unreadable,
 }
 
-/// <summary>This node's copies of blobs, for the keeper's tasks.</summary>
+/// <summary>Access to this node's copies of blobs, for the blob manager's tasks.</summary>
 sealed class LocalBlobs(ShardSettings settings, IActorRef region, IActorRef keeper)
 {
     const int VerifiedBytesMax = 16 << 20;
@@ -67,7 +67,7 @@ sealed class LocalBlobs(ShardSettings settings, IActorRef region, IActorRef keep
         }
     }
 
-    /// <summary>Answers a replica, and reports any damage that this finds to the keeper.</summary>
+    /// <summary>Answers a replica, and reports any damage that this finds to the blob manager.</summary>
     /// <param name="knownBad">Blobs that may have a file, but are known to be damaged.</param>
     public async Task<BlobsReply> AnswerAsync(GetBlobs get, IReadOnlySet<Bytes32> knownBad)
     {

@@ -5,11 +5,11 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>The atoms that a mirror had are in files, or could not be written.</summary>
+/// <summary>The result of flushing a mirror.</summary>
 sealed record MirrorShelved(AtomMap Before, AtomMap? After, Exception? Fault);
 
-/// <summary>Puts the atoms of a shard that runs elsewhere into files, where its shelves would be. No list names them:
-/// they last as long as the line. Part of the <see cref="FarShard"/>.</summary>
+/// <summary>Flushes the mirror of a <see cref="FarShard"/> to the shard's local LSM directory. There is no manifest, so
+/// the files last only as long as the channel.</summary>
 sealed class MirrorShelves
 {
     readonly IShelfStore _store;
@@ -34,7 +34,7 @@ sealed class MirrorShelves
         _store.Remove(_shard);
     }
 
-    /// <summary>So many bytes of ops came. Answer, if it is time: <see cref="MirrorShelved"/>.</summary>
+    /// <summary>Counts received bytes and starts a flush if one is due. Answer: <see cref="MirrorShelved"/>.</summary>
     public void OnChanged(long bytes, IActorRef owner)
     {
         Pace.Add(bytes);

@@ -4,10 +4,10 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>Adds up the pages of a past, from another replica or from the journal, in bounded memory. One thread at a
-/// time.</summary>
-/// <param name="versions">Of the past.</param>
-/// <param name="files">Null: all stays in memory.</param>
+/// <summary>Assembles a snapshot from pages, sent by a replica or read from the journal. It spills to LSM files to
+/// bound its memory. Not thread-safe.</summary>
+/// <param name="versions">The snapshot's cut.</param>
+/// <param name="files">Null to keep everything in memory.</param>
 sealed class PastGatherer(VersionVector versions, IShelfFiles? files, ShardSettings settings)
 {
     long _loose;
@@ -16,7 +16,7 @@ sealed class PastGatherer(VersionVector versions, IShelfFiles? files, ShardSetti
 
     public AtomMap Atoms { get; private set; } = AtomMap.Empty();
 
-    /// <summary>Of all pages.</summary>
+    /// <summary>The total size of the pages so far.</summary>
     public long Bytes { get; private set; }
 
     public void Add(ShardPast page)
@@ -32,10 +32,10 @@ sealed class PastGatherer(VersionVector versions, IShelfFiles? files, ShardSetti
         }
         catch (IOException)
         {
-            // The shard tries again, and tells why it fails, once it has begun with them.
+            // The shard retries the flush after installing the snapshot, and logs any failure then.
         }
     }
 
-    /// <summary>Work on the atoms, beside the actors where there are files.</summary>
+    /// <summary>Runs work on a background thread if it may touch files, otherwise inline.</summary>
     public Task<T> RunAsync<T>(Func<T> work) => files?.RunAsync(work) ?? Task.FromResult(work());
 }

@@ -4,11 +4,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>Gives the shard at a cut to members that have no past, page by page. What one has begun to ask for stays
-/// while it goes on asking, however far the shard has come meanwhile.</summary>
+/// <summary>Sends snapshots to other members page by page. A snapshot stays available while its receiver keeps
+/// requesting pages, however far the shard advances.</summary>
 sealed class PastTeller(ShardReplica replica)
 {
-    /// <summary>Between two pages it fetches their blobs.</summary>
+    /// <summary>The idle timeout, which is long because the receiver fetches blobs between pages.</summary>
     const int SilentFramesMax = 600;
 
     readonly SortedDictionary<Bytes32, (PastPages Pages, int Silent)> _told = [];
@@ -18,7 +18,7 @@ sealed class PastTeller(ShardReplica replica)
         _told.Remove(member, out var told);
         var pages = get.From == 0 && replica.Has(get.Cut) ? replica.PagesAt(get.Cut) : told.Pages;
         if (pages is null || pages.Told != get.From || !pages.Versions.Equals(get.Cut))
-            return new HgRefused(HgRefusal.Unavailable, "this cut cannot be told here");
+            return new HgRefused(HgRefusal.Unavailable, "this replica cannot serve that snapshot page");
         var page = pages.Next(ReplicationLimits.PageBytesMax);
         if (pages.HasMore)
             _told.Add(member, (pages, 0));

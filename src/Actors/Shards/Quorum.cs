@@ -1,6 +1,6 @@
 namespace QuilActors.Actors.Shards;
 
-/// <summary>Whether enough of several things succeed. Known as soon as it is decided.</summary>
+/// <summary>Waits for a quorum of tasks, and completes as soon as success or failure is certain.</summary>
 sealed class Quorum
 {
     readonly TaskCompletionSource<bool> _reached = new();

@@ -6,11 +6,11 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>To /user/shards: a shard's atoms as they are now. Answer: <see cref="AtomMap"/>, which costs it nothing.
-/// </summary>
+/// <summary>To /user/shards: asks for a shard's current atoms. Answer: its immutable <see cref="AtomMap"/>, without a
+/// copy.</summary>
 sealed record GetAtomMap(uint Shard);
 
-/// <summary>Asks /user/shards for queries and updates.</summary>
+/// <summary>Gives graph queries and updates access to /user/shards.</summary>
 public sealed class RegionAtoms(IActorRef region, ShardPlacement placement) : IShardAtoms
 {
     readonly ShardRoutes _routes = new(placement);

@@ -3,12 +3,12 @@ using QuilActors.Protocols.Hypergraph;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>Answers in which all shards of a region have a part.</summary>
+/// <summary>Scatter-gather queries over all shards of a region.</summary>
 static class RegionQueries
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
-    /// <param name="placement">Which they are.</param>
+    /// <param name="placement">The generation to query.</param>
     /// <param name="shards">By number; null for one that does not run here.</param>
     public static async Task<ShardList> InfosAsync(ShardPlacement placement, IReadOnlyList<IActorRef?> shards)
         => new(await Task.WhenAll(shards.Select((shard, number)
@@ -16,13 +16,13 @@ static class RegionQueries
                 ?? Task.FromResult(
                     ShardViews.NotHere(new ShardName(placement.App, placement.First + (uint)number))))));
 
-    /// <summary>Of all shards' answers about a blob the largest counts.</summary>
+    /// <summary>Combines the shards' answers for each blob; the largest value wins.</summary>
     /// <param name="shards">By number; null for one that does not run here.</param>
     /// <param name="question">Which blobs.</param>
     public static async Task<object> StandingsAsync(IReadOnlyList<IActorRef?> shards, FindStandings question)
     {
         if (shards.Contains(null))
-            return new ShardFailed(ShardFault.Busy, "not all shards run");
+            return new ShardFailed(ShardFault.Busy, "some shards are not running");
         try
         {
             var answers = await Task.WhenAll(shards.Select(shard => shard!.Ask<BlobStandings>(question, Patience)));

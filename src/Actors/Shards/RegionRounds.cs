@@ -7,17 +7,17 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>Runs one <see cref="SyncRound"/> after the other for those who wait, and lets writes through to their
-/// shards. Part of the region's actor.</summary>
+/// <summary>Runs quorum reads (<see cref="SyncRound"/>) one at a time for the waiting callers, and admits writes to
+/// their shards. Part of the region's actor.</summary>
 /// <param name="state">The shards that serve, and who else holds them.</param>
-/// <param name="retryIn">Has <see cref="Begin"/> called again.</param>
+/// <param name="retryIn">Schedules another call of <see cref="Begin"/>.</param>
 sealed class RegionRounds(
     ShardSettings settings, IActorContext context, Func<(ShardGeneration Shards, ReplicaRing Ring)> state,
     Action<TimeSpan> retryIn)
 {
-    /// <summary>The members would refuse what it stores, one after the other.</summary>
+    /// <summary>Fails fast on a non-member, whose requests every member would refuse.</summary>
     public static readonly ShardFailed Stranger = new(ShardFault.NoQuorum,
-        "this node is no member of its network, which would not take it; `quil shard join` makes it one");
+        "this node is not a member of its network, so the members would refuse the request; run `quil shard join`");
 
     /// <summary>Callers that wait; more are refused.</summary>
     const int AskersMax = 4096;
@@ -46,7 +46,7 @@ sealed class RegionRounds(
     /// <summary>The number of the round that runs.</summary>
     public long? Open => _round?.Number;
 
-    /// <summary>The shards serve nobody any more, and others do not yet.</summary>
+    /// <summary>True during a resharding cutover, when neither generation serves.</summary>
     public bool IsClosed { get; private set; }
 
     public bool IsTrusted => _rollback.Verdict.IsTrusted(StateParts.Shards);
@@ -81,18 +81,18 @@ sealed class RegionRounds(
         else if (_isSynced && IsTrusted && !_holdsWrites && Shards.IsUp(write.Shard))
             Shards[write.Shard].Tell(write, sender);
         else
-            // For a shard that is started again; and a node whose disk was lost must not number its batches from 1
-            // again: hear from the others first.
+            // Do a quorum read first: the shard may be restarting, and a node that lost its disk must not reuse
+            // sequence numbers.
             Ask(write, sender);
     }
 
-    /// <param name="write">Null for who only waits for a round.</param>
+    /// <param name="write">Null for a read.</param>
     public void Ask(WriteOps? write, IActorRef sender)
     {
         if (Ring.IsStranger)
             sender.Tell(Stranger);
         else if (Waiting >= AskersMax)
-            sender.Tell(new ShardFailed(ShardFault.Busy, $"{AskersMax} requests wait for a majority"));
+            sender.Tell(new ShardFailed(ShardFault.Busy, $"{AskersMax} requests are already waiting for a quorum"));
         else
         {
             (write is not null && _holdsWrites ? _held : _askers)
@@ -125,15 +125,15 @@ sealed class RegionRounds(
         Begin();
     }
 
-    /// <summary>All wait for <see cref="BeginAnew"/>.</summary>
+    /// <summary>Holds all callers until <see cref="BeginAnew"/>.</summary>
     public void Close()
     {
         _askers.AddRange(_round?.Askers ?? []);
         (_round, IsClosed, _holdsWrites) = (null, true, true);
     }
 
-    /// <summary>Other shards serve. The other members change over at about the same time, so all get the time for that.
-    /// </summary>
+    /// <summary>Resumes with the new shards. Callers get fresh deadlines, because the other members cut over at about
+    /// the same time.</summary>
     public void BeginAnew()
     {
         Asker[] all = [.. _askers, .. _held];
@@ -230,7 +230,7 @@ sealed class RegionRounds(
         else if (_round.IsDone) End(true);
     }
 
-    /// <summary>It will not say any more that it has caught up.</summary>
+    /// <summary>Fails the round if it is waiting for the stopped shard.</summary>
     public void OnStopped(uint shard)
     {
         if (_round?.CatchingUp.Remove(shard) == true)
@@ -254,7 +254,7 @@ sealed class RegionRounds(
         foreach (var asker in _round.Askers)
         {
             if (!reached && now < asker.Deadline) _askers.Add(asker);
-            // Who asked for a write was told long ago that it failed: it must not come to be now.
+            // The writer timed out long ago, so the write must not take effect now.
             else if (!reached || (asker.Write is not null && now >= asker.Deadline + LateWriteMax))
                 asker.Sender.Tell(failed);
             else if (asker.Write is not null && _holdsWrites) _held.Add(asker);

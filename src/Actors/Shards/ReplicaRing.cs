@@ -6,7 +6,7 @@ namespace QuilActors.Actors.Shards;
 
 /// <summary>The members that hold a replica of every shard.</summary>
 /// <param name="own">The key of this node.</param>
-/// <param name="known">The members, this node among them or not, and who else may ask.</param>
+/// <param name="known">The members, which need not include this node, and the guests.</param>
 sealed class ReplicaRing(Bytes32 own, SetMembers known)
 {
     readonly Dictionary<PeerId, Bytes32> _others = known.PublicKeys.Concat(known.Guests)
@@ -23,10 +23,10 @@ sealed class ReplicaRing(Bytes32 own, SetMembers known)
 
     public ulong View { get; } = QuorumView.Of(known.PublicKeys);
 
-    /// <summary>This node has no part in them.</summary>
+    /// <summary>Whether this node is neither a member nor a guest.</summary>
     public bool IsStranger { get; } = !known.PublicKeys.Contains(own) && !known.Guests.Contains(own);
 
-    /// <summary>The key of a peer that may ask; null when it is nobody known.</summary>
+    /// <summary>The key of another member or guest; null for any other peer.</summary>
     public Bytes32? MemberOf(PeerId peer)
         => _others.TryGetValue(peer, out var member) ? member : null;
 }

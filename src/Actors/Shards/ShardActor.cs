@@ -13,9 +13,9 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>One shard: the single writer of its journal here. Its own batches are pushed to the other replicas, theirs
-/// are taken in by the same protocol; each is one event. Whatever it tells, it tells after the journal's commit. A
-/// replica that lost its journal gets the past from another, and the batches since.</summary>
+/// <summary>The actor of one shard replica, and the only writer of its journal. It pushes its own batches to the other
+/// replicas and accepts theirs, one event per batch. Nothing is acknowledged or published before the journal commits. A
+/// replica that lost its journal fetches a snapshot and the later batches from another one.</summary>
 sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
 {
     const string Wake = "wake";
@@ -151,7 +151,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     void Write(WriteOps write)
     {
         if (_writes.Count + _askers.Writers >= AppendLinks.WaitersMax)
-            Sender.Tell(new ShardFailed(ShardFault.Busy, $"{AppendLinks.WaitersMax} writes wait in the shard"));
+            Sender.Tell(new ShardFailed(ShardFault.Busy, $"the shard has {AppendLinks.WaitersMax} pending writes"));
         else
             _writes.Add(write, Sender, Now);
         Pump();
@@ -195,7 +195,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         _plan.OnOwn(_replica.Versions);
     }
 
-    // Blobs that neither an atom nor a challenge asks for any more.
+    // Reports the blobs that no atom or challenge needs any more.
     void TellReleased()
     {
         var released = new List<Bytes32>();
@@ -235,7 +235,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
                     Append(message.From, append);
                     break;
                 case GetBatches get when get.From <= _replica.Past[get.Author]:
-                    Answer(Sender, new HgRefused(HgRefusal.Past, "these batches are not kept any more"));
+                    Answer(Sender, new HgRefused(HgRefusal.Past, "these batches have been compacted"));
                     break;
                 case GetLogRange:
                     Answer(Sender, new LogRange(_replica.Compacted, _replica.Versions));
@@ -265,7 +265,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
                 Answer(message.ReplyTo, new MissingBlobs([.. message.Missing.Take(BatchPage.BlobsMax)]));
             else
                 Take(message.Batches, standing => Answer(message.ReplyTo, standing == BatchStanding.Fork
-                    ? new HgRefused(HgRefusal.Fork, "another batch of this number is here")
+                    ? new HgRefused(HgRefusal.Fork, "the batch conflicts with this replica's log")
                     : new Appended(_replica.Versions[message.Batches[0].Author])));
         });
     }
@@ -284,9 +284,9 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         {
             Answer(Sender, standing switch
             {
-                BatchStanding.Fork => new HgRefused(HgRefusal.Fork, "another batch of this number is here"),
+                BatchStanding.Fork => new HgRefused(HgRefusal.Fork, "the batch conflicts with this replica's log"),
                 BatchStanding.NotAuthorised => new HgRefused(HgRefusal.NotAuthorised, "not a writer of the shard"),
-                // Who has let go of what it would send sends nothing, and hears how much is here.
+                // A sender that has compacted the needed batches sends none, and learns this replica's position.
                 _ => new Appended(_replica.Versions[batches.Count == 0 ? from : batches[0].Author]),
             });
             return;
@@ -294,12 +294,13 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         _errands.Find(next, Sender);
     }
 
-    // Nothing is forgotten before all that the members carry is here. Who is none may bring back what was.
+    // Tombstones are purged only after all ops that members carry have arrived. Ops that a non-member carries later
+    // could resurrect removed atoms.
     bool AreOutlived(List<Batch> batches, Bytes32 from)
         => batches.Exists(static batch => batch.Carries) && !_members.Contains(from)
             && Heritage.IsOutlived(_replica.Past);
 
-    // Journals what is still next of these, applies it, then goes on.
+    // Journals and applies the batches that still continue the log, then calls back.
     void Take(IReadOnlyList<Batch> batches, Action<BatchStanding> then)
     {
         var next = BatchPage.SelectNext(_replica, batches, out var standing);
@@ -319,7 +320,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         });
     }
 
-    // What others hold more.
+    // Anti-entropy: pulling from replicas that are ahead.
     void CatchingUp()
     {
         Command<PeerVersions>(OnVersions);
@@ -437,7 +438,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         _errands.Fetch(message.Pull, BatchPage.Head(batches));
     }
 
-    // Taken only if it is what the members signed for the chain.
+    // A snapshot is installed only if it matches the entry that the members signed.
     void OnCopied(PastCopied message)
     {
         if (message.Past is null)
@@ -498,7 +499,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         _entries.SetMembers(members);
     }
 
-    // Carries out what the cores want, and stands the timer at the next deadline.
+    // Executes the pending effects of the state machines and sets the timer to the next deadline.
     void Pump()
     {
         var now = Now;
@@ -515,7 +516,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         if (!_isCommitting && _pausedUntil <= now
             && _writes.Deadline is { } due && (_askers.Writers == 0 || due <= now))
         {
-            // Behind the writes that have come already.
+            // Queued after the writes already in the mailbox, so that they join the group commit.
             _isCommitting = true;
             Self.Tell(CommitWrites.Instance);
         }
@@ -530,7 +531,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         var write = _writes.Deadline is not null && _pausedUntil > now ? _pausedUntil : _writes.Deadline;
         foreach (var deadline in (Instant?[])[_links.Deadline, _plan.DeadlineAfter(now), write])
             next = deadline is { } other && (next is null || other < next) ? other : next;
-        // Most deadlines are met: a timer that rings for nothing costs less than a new one at each step.
+        // Most deadlines are met, and a spurious wake-up costs less than resetting the timer at every step.
         if (next is not { } due || _wake <= due)
             return;
         _wake = due;
@@ -551,7 +552,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         });
         Command<EntryCommitted>(message =>
         {
-            // New shards begin with the blobs of a last entry, which may be an earlier one in another branch.
+            // Keep the blobs at a last entry: on another chain branch the new shards may start from an earlier one.
             if (message.Entry is not { Entry.IsLast: true })
                 _holds.OnCommitted(message.Cut);
             _past.OnCommitted(message.Entry, message.Frame);
@@ -565,7 +566,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         Command<ProveStorage>(message => _entries.Prove(message, Sender));
     }
 
-    // Batches that all members hold, and atoms that were removed long ago.
+    // Log compaction: drops the batches that all members hold and purges old tombstones.
     void LetGo(ulong head)
     {
         var forgotten = _past.OnHead(head, [.. _members.Select(member
@@ -594,7 +595,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         });
     }
 
-    // Split and merge: as one of the old shards, and as one of the new ones.
+    // Resharding, both as a source and as a target.
     void Inheriting()
     {
         Command<GetStanding>(_
@@ -630,7 +631,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     {
         if (taken.Number > 0 && taken.Number != _base?.Next)
         {
-            Sender.Tell(new ShardFailed(ShardFault.Busy, "it has begun anew"));
+            Sender.Tell(new ShardFailed(ShardFault.Busy, $"base page {taken.Number} is out of sequence"));
             return;
         }
         var (gatherer, replyTo) = (taken.Number == 0 ? Gatherer(taken.Page.Versions) : _base!.Value.Gatherer, Sender);
@@ -658,7 +659,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             _replica.State.SetForeign(message.Key, message.Visible);
             _feed.Flush(Context.Parent);
         });
-        // Any blob may be one of the base that is still to come.
+        // Until the base arrives, any blob may belong to it.
         Command<FindStandings>(message => Sender.Tell(new BlobStandings(
             [.. message.Hashes.Select(hash => LacksBase ? BlobStanding.Held : _holds.StandingOf(hash))],
             _replica.Begun)));

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Hypergraph.Replication;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>Who waits at a shard, by ticket: writers for a majority, readers until it has caught up.</summary>
+/// <summary>A shard's pending callers by ticket: writers wait for a majority, readers for catch-up.</summary>
 sealed class ShardAskers(uint shard)
 {
     readonly SortedDictionary<long, (IActorRef Sender, ulong Sequence)> _writers = [];
@@ -14,14 +14,14 @@ sealed class ShardAskers(uint shard)
 
     public int Readers => _readers.Count;
 
-    /// <summary>The ticket of who wrote the batch of this number.</summary>
+    /// <summary>Registers the writer of a batch and returns its ticket.</summary>
     public long Add(IActorRef writer, ulong sequence)
     {
         _writers.Add(++_tickets, (writer, sequence));
         return _tickets;
     }
 
-    /// <summary>The ticket of what is to be done then; it is told whether the shard has caught up.</summary>
+    /// <summary>Registers a reader and returns its ticket. The callback receives whether the shard caught up.</summary>
     public long Add(Action<bool> reader)
     {
         _readers.Add(++_tickets, reader);

@@ -7,11 +7,11 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>Nothing is left of the generation of shards with this first number.</summary>
+/// <summary>The generation with this first shard number has been erased.</summary>
 sealed record Erased(uint First);
 
-/// <summary>Deletes all that is stored of one shard that was split or merged, a part for each question, and reads none
-/// of it.</summary>
+/// <summary>Deletes the stored data of a shard that resharding has retired, in steps and without recovering
+/// it.</summary>
 sealed class ShardEraser : EventSourcedActor
 {
     /// <summary>Events deleted at once, so that others are journalled in between.</summary>
@@ -39,8 +39,9 @@ sealed class ShardEraser : EventSourcedActor
 
     protected override bool BeginsAnywhere => true;
 
-    /// <summary>Only once the shards that serve have all that a majority has.</summary>
-    /// <param name="context">Of a child of the region.</param>
+    /// <summary>Erases a generation, after a quorum read has confirmed that the serving shards are up to
+    /// date.</summary>
+    /// <param name="context">The context of a child of the region.</param>
     public static async Task<Erased> EraseAsync(IActorContext context, ShardSettings settings, ShardPlacement old)
     {
         var (system, region, owner) = (context.System, context.Parent, context.Self);
@@ -66,6 +67,6 @@ sealed class ShardEraser : EventSourcedActor
         return new Erased(old.First);
     }
 
-    /// <param name="Number">Of an event; null for the snapshots.</param>
+    /// <param name="Number">The last event to delete; null to delete the snapshots.</param>
     sealed record DeleteUpTo(long? Number);
 }

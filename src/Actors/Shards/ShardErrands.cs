@@ -5,32 +5,32 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>A replica answered to own batches, or not.</summary>
+/// <summary>The result of an append; Reply is null if none came.</summary>
 /// <param name="Sent">The last batch that it was given. What it holds beyond may be another branch.</param>
 sealed record AppendAnswered(Bytes32 Peer, HgReply? Reply, ulong Sent);
 
-/// <summary>Another replica's batches may be taken in.</summary>
+/// <summary>The blob check for received batches has finished.</summary>
 /// <param name="Missing">Their blobs that are not here; null when that is not known.</param>
 sealed record AppendReady(IReadOnlyList<Batch> Batches, IReadOnlyList<Bytes32>? Missing, IActorRef ReplyTo);
 
-/// <summary>A replica answered to a pull, or not.</summary>
+/// <summary>The result of a pull; Reply is null if none came.</summary>
 sealed record Pulled(Pull Pull, HgReply? Reply);
 
 /// <summary>Pulled batches may be taken in, if their blobs are here now.</summary>
 sealed record PullReady(Pull Pull, IReadOnlyList<Batch> Batches, bool HasBlobs);
 
-/// <summary>A replica gave its past, or not.</summary>
-/// <param name="Pull">What failed for lack of it.</param>
-/// <param name="Past">Where its logs end, without ops; null when it could not be had.</param>
-/// <param name="Gathered">Its atoms, whose blobs are here too; null when they are not those of the entry.</param>
+/// <summary>The result of a snapshot transfer.</summary>
+/// <param name="Pull">The pull that made it necessary.</param>
+/// <param name="Past">The snapshot header, without ops; null if the transfer failed.</param>
+/// <param name="Gathered">The atoms, whose blobs were fetched too; null if they do not match the entry.</param>
 sealed record PastCopied(Pull Pull, ShardPast? Past, PastGatherer? Gathered);
 
-/// <summary>A replica gave its newest state, or not.</summary>
+/// <summary>The result of copying a replica's newest state.</summary>
 /// <param name="IsFork">It is on the winning branch of a forked log. Otherwise this replica only lags behind.</param>
 sealed record BranchCopied(PastCopied Copy, VersionVector Compacted, bool IsFork = false);
 
-/// <summary>What a shard asks of other replicas and of the keeper of blobs. Each answer comes to the shard's actor as a
-/// message.</summary>
+/// <summary>A shard's asynchronous calls to other replicas and to the blob manager. Each result is piped to the shard
+/// actor.</summary>
 sealed class ShardErrands(
     ShardSettings settings, ShardReplica replica, HgClient client, IActorRef blobs, IActorRef shard)
 {
@@ -67,15 +67,15 @@ sealed class ShardErrands(
                 failure: _ => new AppendReady(batches, null, replyTo));
     }
 
-    /// <summary>Asks for batches that a replica holds more; answer: <see cref="Pulled"/>.</summary>
+    /// <summary>Pulls missing batches from a replica; answer: <see cref="Pulled"/>.</summary>
     public void Ask(Pull pull)
         => _ = client.AskAsync(pull.Peer,
                 new GetBatches(replica.Shard.Number, pull.Author, pull.From, ReplicationLimits.PageBytesMax))
             .PipeTo(shard, success: reply => new Pulled(pull, reply));
 
-    /// <summary>Gets the shard as the chain's newest entry has it, with its blobs; answer: <see cref="PastCopied"/>.
-    /// </summary>
-    /// <param name="entry">Null for the base of a shard that has none yet: the peer is believed.</param>
+    /// <summary>Fetches the snapshot at the chain's newest entry, with its blobs; answer:
+    /// <see cref="PastCopied"/>.</summary>
+    /// <param name="entry">Null for the base of a shard without an entry, which cannot be verified.</param>
     public void CopyPast(Pull pull, EntryProposal? entry, PastGatherer gatherer)
         => _ = CopyAsync(pull, entry, gatherer).PipeTo(shard, failure: _ => new PastCopied(pull, null, null));
 

@@ -93,7 +93,8 @@ sealed class ShardGeneration : IDisposable
 
     public bool IsThere(uint shard) => !_context.Child($"{shard}").IsNobody();
 
-    /// <summary>A shard that is gone is known as a child no more before the news of it is read here.</summary>
+    /// <summary>Checks the child too, because a stopped actor disappears before its termination message
+    /// arrives.</summary>
     public bool IsUp(uint shard)
     {
         if (!IsThere(shard))
@@ -104,14 +105,15 @@ sealed class ShardGeneration : IDisposable
     public void OnLease(LeaseNotice notice)
     {
         var shard = (uint)notice.Shard.Number;
-        // What is new waits for the next place from now on, and what is open ends at this one.
+        // New requests wait for the shard's next machine; those in flight finish on the current one.
         if (notice is LeaseMoves && IsThere(shard) && _moving.Add(shard))
             this[shard].Tell(new LeaveShard());
         if (this[shard].On(notice) is { } started)
             _context.WatchWith(started, new ShardStopped(shard));
     }
 
-    /// <summary>A shard that restarted knows only its journal: it is told what it was told before.</summary>
+    /// <summary>A restarted shard knows only its journal, so members, subscriptions and watches are sent
+    /// again.</summary>
     public void OnRecovered(ShardRecovered message, SetMembers members)
     {
         OnHeld(message.Shard, message.Tips);
@@ -125,14 +127,14 @@ sealed class ShardGeneration : IDisposable
         _wasUp[Placement.IndexOf(message.Shard)] = true;
     }
 
-    /// <summary>It stops by itself when the journal refused a write. The third time within a minute it stays stopped. A
-    /// lost lease is no failure of the shard: it waits for the next one.</summary>
-    /// <param name="isFilled">It does not serve yet, and all wait for it: it is never given up.</param>
-    /// <returns>When it is to be started again; null for not.</returns>
+    /// <summary>The restart policy. A shard stops itself when a journal write fails, and stays stopped after the third
+    /// time in a minute. Losing the lease does not count as a failure; the shard waits for the next lease.</summary>
+    /// <param name="isFilled">The shard is a resharding target, so it is always restarted.</param>
+    /// <returns>The restart delay; null if no restart is to be scheduled.</returns>
     public TimeSpan? OnStopped(uint shard, Instant now, bool isFilled)
     {
         OnHeld(shard, null);
-        // What it was told before it had read its journal is gone with it too.
+        // Messages that it received during recovery are lost too.
         _wasUp[Placement.IndexOf(shard)] = true;
         Subscribers.OnStopped(shard);
         _stops.RemoveAll(stop => now - stop.At > FailureWindow);
@@ -150,8 +152,8 @@ sealed class ShardGeneration : IDisposable
         return null;
     }
 
-    /// <summary>Ends all for good. Each lease is given back when its actor has stopped.</summary>
-    /// <returns>The places of those that still run.</returns>
+    /// <summary>Stops all shards permanently. Each lease is released when its actor has stopped.</summary>
+    /// <returns>The hosts whose actors are still stopping.</returns>
     public List<(uint Shard, ShardHost Host)> Retire()
     {
         var running = new List<(uint, ShardHost)>();

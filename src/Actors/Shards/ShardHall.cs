@@ -4,18 +4,19 @@ using QuilActors.Actors.Systems;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>To the hall: run a shard for the node at the other end of this line.</summary>
+/// <summary>To <see cref="ShardHall"/>: run a shard for the leader at the other end of this channel.</summary>
 public sealed record TakeSeat(uint Shard, IActorRef Line);
 
-/// <summary>To the hall: another machine is the node now, so the lines of the one before are of no use.</summary>
+/// <summary>To <see cref="ShardHall"/>: the leader has changed, so stop the previous leader's shards.</summary>
 public sealed record ClearHall;
 
-/// <summary>To the hall: this machine ends, and its shards go first. Answer: <see cref="HallLeft"/>.</summary>
+/// <summary>To <see cref="ShardHall"/>: hand off all shards before shutdown. Answer: <see cref="HallLeft"/>.</summary>
 public sealed record LeaveHall;
 
 public sealed record HallLeft;
 
-/// <summary>The shards that run on this machine for a node that runs on another one: a seat for each.</summary>
+/// <summary>The remote shard supervisor: has one <see cref="ShardSeat"/> for each shard that this machine runs for the
+/// leading machine.</summary>
 public sealed class ShardHall : ReceiveActor
 {
     readonly SortedDictionary<uint, (IActorRef Seat, IActorRef Line)> _seats = [];
@@ -48,10 +49,10 @@ public sealed class ShardHall : ReceiveActor
         });
     }
 
-    /// <summary>Tells versions of this program apart that would not understand each other on a line.</summary>
+    /// <summary>The shard RPC protocol version, which both ends of a channel must share.</summary>
     public static ulong Words => ShardWords.Form;
 
-    /// <param name="settings">Of the shards; what they want of the network and the chain goes over their lines.</param>
+    /// <param name="settings">The shards' settings. Network and chain requests go through their channels.</param>
     public static Props Props(ShardSettings settings) => NodeProps.Of(() => new ShardHall(settings));
 
     void Take(TakeSeat wanted)

@@ -4,11 +4,10 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>The place of a shard at this node, for the actor that is the shard's parent: it waits for the lease, runs
-/// the shard's actor under that one epoch, and stops it when the lease is lost. The parent hands it each
-/// <see cref="LeaseNotice"/>, watches the actor, and says <see cref="Ended"/> and <see cref="Start"/> again.</summary>
-/// <remarks>What is told before the first lease is there is kept; between two lives of the actor it is lost, as with
-/// any actor that is gone.</remarks>
+/// <summary>Runs a shard actor under a lease: acquires the lease, starts the actor with its epoch, and stops the actor
+/// when the lease is lost. The parent actor passes on each <see cref="LeaseNotice"/>, watches the child, and calls
+/// <see cref="Ended"/> and <see cref="Start"/> to restart it.</summary>
+/// <remarks>Messages are buffered until the first lease. Those sent between a stop and a restart are lost.</remarks>
 public sealed class ShardHost : IDisposable
 {
     /// <summary>Messages kept before the first lease; more are dead letters.</summary>
@@ -25,13 +24,13 @@ public sealed class ShardHost : IDisposable
     readonly Queue<(object Message, IActorRef? Sender)> _waiting = new();
     readonly CancellationTokenSource _closed = new();
     Lease? _lease;
-    // Until the parent hears of it, which may have ended meanwhile.
+    // A lease that the parent has not seen yet. It must be released if the parent stops first.
     Lease? _granted;
 
-    /// <param name="context">Of the parent.</param>
-    /// <param name="placement">Who may run the shard.</param>
-    /// <param name="shard">Which.</param>
-    /// <param name="name">Of the child.</param>
+    /// <param name="context">The parent's context.</param>
+    /// <param name="placement">Grants the leases.</param>
+    /// <param name="shard">The shard to run.</param>
+    /// <param name="name">The child's actor name.</param>
     /// <param name="actor">Makes the actor; its writes must carry the lease's shard and epoch.</param>
     public ShardHost(
         IActorContext context, IShardPlacement placement, ShardId shard, string name, Func<Lease, Props> actor)
@@ -55,11 +54,11 @@ public sealed class ShardHost : IDisposable
             case LeaseTaken { Lease: var lease }:
                 return Run(lease);
             case LeaseLost lost when ReferenceEquals(lost.Lease, _lease):
-                _context.GetLogger().Warning("{0}: the lease of epoch {1} is lost", _name, lost.Lease.Epoch);
+                _context.GetLogger().Warning("{0}: lost the lease of epoch {1}", _name, lost.Lease.Epoch);
                 _context.Stop(Actor);
                 return null;
             case LeaseMissed missed:
-                _context.GetLogger().Warning("{0}: no lease: {1}", _name, missed.Error.Message);
+                _context.GetLogger().Warning("{0}: cannot acquire the lease: {1}", _name, missed.Error.Message);
                 _context.System.Scheduler.ScheduleTellOnce(RetryAfter, _parent, new LeaseWanted(_shard), _parent);
                 return null;
             case LeaseWanted:
@@ -92,7 +91,7 @@ public sealed class ShardHost : IDisposable
         Ended();
     }
 
-    /// <summary>Tells the actor, or keeps it for the first one.</summary>
+    /// <summary>Sends a message to the actor, or buffers it until the first start.</summary>
     public void Tell(object message, IActorRef? sender)
     {
         if (!Actor.IsNobody())
@@ -140,14 +139,14 @@ public abstract record LeaseNotice(ShardId Shard);
 /// <summary>The shard may run here.</summary>
 public sealed record LeaseTaken(Lease Lease) : LeaseNotice(Lease.Shard);
 
-/// <summary>It must not run here any more.</summary>
+/// <summary>The lease is lost, so the shard must stop.</summary>
 public sealed record LeaseLost(Lease Lease) : LeaseNotice(Lease.Shard);
 
-/// <summary>Another place would be better. The parent has the actor end when it can.</summary>
+/// <summary>The shard should move to another machine. The parent stops it gracefully.</summary>
 public sealed record LeaseMoves(Lease Lease) : LeaseNotice(Lease.Shard);
 
 /// <summary>The store of the leases failed.</summary>
 public sealed record LeaseMissed(ShardId Shard, Exception Error) : LeaseNotice(Shard);
 
-/// <summary>Time to ask again.</summary>
+/// <summary>Retries acquiring the lease.</summary>
 public sealed record LeaseWanted(ShardId Shard) : LeaseNotice(Shard);

@@ -8,20 +8,20 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>The journal of a shard: batches, and when many of them are past, a snapshot of the past in their place. One
-/// snapshot is enough: what it has all members hold, and a replica without a past gets it from them. A shard
-/// that has a list of its shelves begins with that, as if it were a snapshot, and reads the list's last event once more
-/// to see that both are of the same journal.</summary>
+/// <summary>A shard's persistence and log compaction: the journal holds batches, and a snapshot replaces them once
+/// enough are compacted. One snapshot suffices, because all members hold its contents and can supply it. If there is an
+/// LSM manifest, recovery starts from it instead and rereads its last event to verify that it matches the
+/// journal.</summary>
 abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
 {
-    /// <summary>Ops that are past before a snapshot is worth while, however small it is.</summary>
+    /// <summary>The minimum number of compacted ops that justifies a snapshot, however small.</summary>
     const int StaleMin = 128;
 
-    /// <summary>A snapshot is one row, which takes some hundred bytes for each atom, and several times that of memory.
-    /// </summary>
+    /// <summary>Larger shards take no automatic snapshots. A snapshot is one row with a few hundred bytes per atom, and
+    /// needs several times that in memory.</summary>
     const int AtomsMax = 200_000;
 
-    /// <summary>About what an atom that is forgotten takes until it is shelved.</summary>
+    /// <summary>The approximate memtable size of a purged atom.</summary>
     const int ForgottenBytes = 128;
 
     /// <summary>Events deleted at once, so that others are journalled in between.</summary>
@@ -31,13 +31,13 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
     readonly ShardSettings _settings;
     readonly ShardShelves? _shelves;
 
-    /// <summary>Until its last event was read.</summary>
+    /// <summary>The LSM manifest found at startup, until its last event has been verified.</summary>
     ShelfList? _found;
     PastGatherer? _parts;
     (long Number, Bytes32 Hash)? _newest;
 
-    /// <summary>What was here when a past came. Its events are among those that a snapshot takes the place of.
-    /// </summary>
+    /// <summary>The versions right after a received snapshot was installed. A saved snapshot replaces their events too,
+    /// so it must cover them.</summary>
     VersionVector _beforePast = VersionVector.Empty;
     long _covered;
     long? _first;
@@ -79,7 +79,7 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
         Command<ShelvesDamaged>(_ =>
         {
             if (_shelves?.Files.IsDiscarded == true)
-                throw new InvalidDataException("a file of its atoms is damaged: it is made anew from the journal");
+                throw new InvalidDataException("an LSM file is damaged; rebuilding the shard from its journal");
         });
         Command<SaveSnapshotSuccess>(OnSaved);
         Command<SaveSnapshotFailure>(_ =>
@@ -111,15 +111,15 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
 
     /// <inheritdoc />
     public object TakeSnapshot() => _covered == 0 || !Replica.Past.Covers(_beforePast)
-        ? throw new NotSupportedException("no event of the shard is past yet: some member may still ask for it")
+        ? throw new NotSupportedException("the shard cannot be compacted yet: a member may still need its events")
         : Replica.PastAtoms > 4 * AtomsMax
             ? throw new NotSupportedException("the shard has too many atoms for a snapshot, and keeps its events")
             : Replica.PastAt(Replica.Past);
 
-    /// <summary>Before the next life of the actor begins.</summary>
+    /// <summary>Closes the LSM files before the actor's next incarnation starts.</summary>
     public void Dispose() => _shelves?.Dispose();
 
-    /// <summary>The state's atoms are the same in another form.</summary>
+    /// <summary>Called when an LSM flush has finished, which may have replaced the atom map.</summary>
     protected abstract void OnShelved();
 
     protected override bool AroundReceive(Receive receive, object message) => base.AroundReceive(receive,
@@ -135,14 +135,14 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
         base.OnRecoveryFailure(reason, message);
     }
 
-    /// <summary>When no more events come, or the next one is not the last of the list that was found.</summary>
+    /// <summary>Discards the manifest and fails recovery if the manifest's last event was not found.</summary>
     protected void RequireFoundEvent()
     {
         _parts = null;
         if (_found is null)
             return;
         _shelves!.Files.Discard();
-        throw new InvalidDataException("its atoms in the index are of another journal: it is made anew from this one");
+        throw new InvalidDataException("the shard's LSM manifest does not match its journal; rebuilding the shard");
     }
 
     /// <inheritdoc cref="ShelfPace.PauseAfter"/>
@@ -150,9 +150,9 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
 
     protected PastGatherer Gatherer(VersionVector cut) => new(cut, _shelves?.Files, _settings);
 
-    /// <summary>Journals a past in place of all events before, and begins with it. No command comes in between.
-    /// </summary>
-    /// <param name="salvage">Those of a fork's repair, stored atomically with the past; else null.</param>
+    /// <summary>Journals and installs a snapshot that supersedes all earlier events. No command runs in
+    /// between.</summary>
+    /// <param name="salvage">The batches of a fork repair, stored atomically with the snapshot; otherwise null.</param>
     protected void PersistPast(ShardPast past, PastGatherer gathered, IReadOnlyList<Batch>? salvage, Action then)
     {
         var pages = new PastPages(past, gathered.Atoms);
@@ -190,7 +190,7 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
         Loosened(batch.Length);
     }
 
-    /// <summary>The past may have grown or shrunk.</summary>
+    /// <summary>Runs after log compaction: saves a snapshot if one is due, and deletes obsolete events.</summary>
     protected void Tidy(int forgotten)
     {
         if (forgotten > 0)
@@ -210,7 +210,7 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
         var atoms = Replica.PastAtoms;
         var fewer = Math.Max(0, _savedAtoms - atoms);
         var isNew = _covered > _saved || (_covered > 0 && fewer > 0);
-        // Where a start goes on from the shelves, a snapshot is only for room: when the journal has twice its ops.
+        // With an LSM manifest a snapshot only saves space, so it waits until the journal has twice its ops.
         var isDue = _shelves is { IsUsed: true }
             ? _stale + 2L * _savedAtoms >= StaleMin + 4L * atoms
             : _stale + fewer >= StaleMin + atoms / 2;
@@ -257,7 +257,7 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
         Loosened(gathered.Bytes);
     }
 
-    // Parts of another cut are of a copy that a crash has ended.
+    // Pages of a different cut belong to a transfer that a crash interrupted.
     PastGatherer GathererOf(ShardPast page)
         => _parts = _parts?.Versions.Equals(page.Versions) == true ? _parts : Gatherer(page.Versions);
 

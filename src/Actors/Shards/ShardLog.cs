@@ -22,11 +22,12 @@ static class ShardLog
             shard.Number, peer.ToShortString(), author.ToShortString());
 
     public static void PastRefused(IActorContext context, ShardName shard, Bytes32 peer)
-        => context.GetLogger().Warning("shard {0}: what {1} gave as its past is not what the members signed",
+        => context.GetLogger().Warning("shard {0}: the snapshot from {1} is not what the members signed",
             shard.Number, peer.ToShortString());
 
     public static void NotShelved(IActorContext context, ShardName shard, Exception fault)
-        => context.GetLogger().Warning("shard {0}: its atoms stay in memory for now: {1}", shard.Number, fault.Message);
+        => context.GetLogger().Warning("shard {0}: the flush to disk failed, so its atoms stay in memory for now: {1}",
+            shard.Number, fault.Message);
 
     public static void Stopped(IActorContext context, uint shard)
         => context.GetLogger().Error("shard {0} failed three times in a minute and stays stopped", shard);
@@ -38,14 +39,14 @@ static class ShardLog
         => context.GetLogger().Warning("shard {0}: its content cannot be hashed: {1}", shard.Number, reason);
 
     public static void ChangeoverBegins(IActorContext context, ShardPlacement from, ShardPlacement to)
-        => context.GetLogger().Info("{0} shards are filled from the {1} that serve", to.ShardCount, from.ShardCount);
+        => context.GetLogger().Info("resharding from {0} to {1} shards", from.ShardCount, to.ShardCount);
 
     public static void ChangeoverWaits(IActorContext context, string reason)
-        => context.GetLogger().Info("the split or merge of the shards waits: {0}", reason);
+        => context.GetLogger().Info("resharding is delayed and will be retried: {0}", reason);
 
     public static void ChangedOver(IActorContext context, ShardPlacement to)
-        => context.GetLogger().Info("shards {0} to {1} serve now", to.First, to.First + to.ShardCount - 1);
+        => context.GetLogger().Info("shards {0} to {1} are now serving", to.First, to.First + to.ShardCount - 1);
 
     public static void NotSwept(IActorContext context, string reason)
-        => context.GetLogger().Warning("blobs that nothing needs stay on the disk for now: {0}", reason);
+        => context.GetLogger().Warning("cannot delete unreferenced blobs; a later sweep will retry: {0}", reason);
 }

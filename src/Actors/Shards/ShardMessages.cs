@@ -6,10 +6,10 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>To /user/shards: who has to do with them from now on, by Ed25519 key.</summary>
-/// <param name="PublicKeys">The members: each holds a replica, and what a majority of them holds is stored.</param>
-/// <param name="Guests">Who comes, goes or is away: they may ask for what is here, and write.</param>
-/// <param name="Former">Who was a member once: what it wrote stays.</param>
+/// <summary>To /user/shards: the current membership, as Ed25519 keys.</summary>
+/// <param name="PublicKeys">The active members. Each holds a replica, and a majority of them is a quorum.</param>
+/// <param name="Guests">Nodes that are joining, leaving or absent. They may read and write.</param>
+/// <param name="Former">Former members, whose batches remain valid.</param>
 public sealed record SetMembers(
     IReadOnlyList<Bytes32> PublicKeys, IReadOnlyList<Bytes32> Guests, IReadOnlyList<Bytes32> Former)
 {
@@ -17,7 +17,7 @@ public sealed record SetMembers(
     {
     }
 
-    /// <summary>Whether it says the same.</summary>
+    /// <summary>Compares the three lists by value.</summary>
     public bool IsLike(SetMembers other) => PublicKeys.SequenceEqual(other.PublicKeys)
         && Guests.SequenceEqual(other.Guests) && Former.SequenceEqual(other.Former);
 }
@@ -34,7 +34,7 @@ enum ShardFault
 
 sealed record ShardFailed(ShardFault Fault, string Reason);
 
-/// <summary>To /user/shards: stamp, sign, journal and replicate these ops. Their blobs must be stored. Answer:
+/// <summary>To /user/shards: timestamp, sign, journal and replicate these ops. Their blobs must be stored. Answer:
 /// <see cref="Written"/> after a majority has journalled them, <see cref="ShardFailed"/> or <see cref="ShardsAre"/>.
 /// The ops get timestamps above After and up to Limit; if it is too late for that, <see cref="RangePassed"/>.</summary>
 /// <param name="Expires">From this monotonic time on the ops must not overwrite anything; see
@@ -50,29 +50,30 @@ sealed record RangePassed(ulong Hlc);
 
 sealed record Written(uint Shard, ulong Sequence);
 
-/// <summary>The shard that was asked for was split or merged, and nothing was done: ask one of these.</summary>
+/// <summary>A redirect after resharding: nothing was done, so retry with this placement.</summary>
 sealed record ShardsAre(ShardPlacement Placement);
 
-/// <summary>To /user/shards: hear from a majority and catch up with it. Answer: <see cref="ShardsSynced"/> or
-/// <see cref="ShardFailed"/>. What a majority had journalled before the question is then here.</summary>
+/// <summary>To /user/shards: do a quorum read and catch up. Answer: <see cref="ShardsSynced"/> or
+/// <see cref="ShardFailed"/>. On success this node holds everything that a majority had journalled before the
+/// request.</summary>
 sealed record SyncShards;
 
 sealed record ShardsSynced;
 
-/// <summary>To /user/shards: tell all atoms, then every change, as <see cref="AtomsChanged"/>.</summary>
-/// <param name="Subscriber">Who.</param>
+/// <summary>To /user/shards: send all atoms, then every change, as <see cref="AtomsChanged"/>.</summary>
+/// <param name="Subscriber">The receiving actor.</param>
 /// <param name="WithStatements">Whether it wants facts of statements too, of which there may be millions.</param>
 sealed record SubscribeAtoms(IActorRef Subscriber, bool WithStatements = false);
 
-/// <summary>A shard's word to its region: the subscriber has been told all it holds.</summary>
+/// <summary>From a shard to its region: the subscriber has been sent the initial atoms.</summary>
 sealed record AtomsTold(uint Shard, IActorRef Subscriber);
 
-/// <param name="Shard">Which shard says it.</param>
+/// <param name="Shard">The sending shard.</param>
 /// <param name="Facts">Atoms that changed.</param>
-/// <param name="Atoms">Behind the last of them: all atoms of the shard as they are now.</param>
+/// <param name="Atoms">The shard's current map on the last page of an update; otherwise null.</param>
 sealed record AtomsChanged(uint Shard, IEnumerable<AtomFact> Facts, AtomMap? Atoms)
 {
-    /// <summary>Atoms that the shard has forgotten; they were not alive.</summary>
+    /// <summary>Purged atoms, which were already not alive.</summary>
     public IReadOnlyList<AtomKey> Gone { get; init; } = [];
 }
 
@@ -87,11 +88,11 @@ sealed record AtomHolders(uint Shard, IReadOnlyList<IReadOnlyList<Bytes32>> Hold
 /// <summary>A replica's request, already decoded. Sender is the stream that waits for a SendResponse.</summary>
 sealed record RemoteRequest(Bytes32 From, HgRequest Request)
 {
-    /// <summary>The memory of a blob that came, to be given back.</summary>
+    /// <summary>The pooled buffer of a received blob, which the receiver returns.</summary>
     public LentBytes? Lent { get; init; }
 }
 
-/// <summary>From a shard to its region, before anything else is told: what it now holds.</summary>
+/// <summary>From a shard to its region, before it acknowledges a batch: its new log ends.</summary>
 sealed record ShardStatus(uint Shard, LogTips Tips);
 
 /// <summary>From a shard to its region: its journal is read.</summary>
@@ -117,13 +118,13 @@ sealed record CaughtUp(long Round, uint Shard, bool Reached);
 /// <summary>An edge of <paramref name="Watcher"/> has this atom of another shard as a member.</summary>
 sealed record WatchAtom(AtomKey Key, uint Watcher);
 
-/// <summary>A shard restarted and has forgotten who watches its atoms: say it again.</summary>
+/// <summary>A shard has restarted and lost its watchers, which must register again.</summary>
 sealed record WatchAgain(uint Shard);
 
 sealed record AtomVisibility(AtomKey Key, bool Visible, uint Watcher);
 
 /// <summary>The chain's head is this frame now.</summary>
-/// <param name="IsClosing">It waits for the shard's last entry.</param>
+/// <param name="IsClosing">The chain is waiting for the shard's last entry before resharding.</param>
 sealed record FrameReached(ulong Frame, bool IsClosing = false);
 
 /// <summary>The chain's newest entry of the shard; null when its branch has none.</summary>

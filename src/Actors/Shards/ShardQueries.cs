@@ -19,7 +19,7 @@ public sealed record ShardList(IReadOnlyList<ShardInfo> Items);
 /// <param name="CommittedFrame">Frame whose execution committed the entry; 0 before the first one.</param>
 /// <param name="Versions">Newest journalled batch of each author here.</param>
 /// <param name="Holders">Consensus addresses of members whose last seen versions cover the committed cut.</param>
-/// <param name="Epoch">Of the lease under which it runs here; 0 when it does not run now.</param>
+/// <param name="Epoch">The epoch of its lease; 0 if it is not running.</param>
 public sealed record ShardInfo(
     uint ShardId, Bytes32 ShardAddress, long Atoms, long Visible, ulong Bytes, uint LeafCount, Bytes32 ContentRoot,
     Bytes32 ChunkRoot, ulong CommittedFrame, IReadOnlyList<AuthorVersion> Versions, IReadOnlyList<Bytes32> Holders,
@@ -45,7 +45,7 @@ public sealed record AtomList(IReadOnlyList<AtomInfo> Items, bool IsTruncated);
 /// <param name="Incarnation">Newest incarnation.</param>
 /// <param name="Visible">Whether it and all its members are there.</param>
 /// <param name="Members">Number of members of a hyperedge; 0 for a vertex.</param>
-/// <param name="Properties">Property name and value, in the vocabulary's words.</param>
+/// <param name="Properties">The values by their property names in the vocabulary.</param>
 public sealed record AtomInfo(
     uint ShardId, string Kind, Bytes32 Address, string Type, uint Incarnation, bool Visible, int Members,
     IReadOnlyDictionary<string, string> Properties);

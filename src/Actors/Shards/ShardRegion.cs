@@ -12,13 +12,13 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>/user/shards: all shards of an application at this node. It routes by shard number, answers other replicas'
-/// questions about versions, runs the rounds of consistent reads, and tells the shards about peers and frames. Each
-/// shard is a child by its number; <c>blobs</c> keeps the ciphertexts, and <c>changeover</c> says which shards there
-/// are.</summary>
+/// <summary>/user/shards, the shard manager (not Akka's ShardRegion): the parent of all shards of an application on
+/// this node. It routes by shard number, answers version requests, runs quorum reads, and passes peer and frame events
+/// to the shards. Each shard is a child named by its number; <c>blobs</c> stores the encrypted blocks, and
+/// <c>changeover</c> coordinates resharding.</summary>
 public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash, IInspectable
 {
-    /// <summary>Of a head that is still worth a proposal.</summary>
+    /// <summary>An older head triggers no proposals.</summary>
     static readonly TimeSpan HeadAgeMax = TimeSpan.FromSeconds(30);
 
     static readonly TimeSpan CatchUpEvery = TimeSpan.FromSeconds(1);
@@ -33,7 +33,7 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
     readonly ReplicationBarrier _barrier;
     readonly ShardWish _wish;
 
-    /// <summary>Places of shards that were split or merged, until their actors have stopped.</summary>
+    /// <summary>The hosts of retired shards, until their actors have stopped.</summary>
     readonly Dictionary<uint, ShardHost> _ending = [];
     IActorRef _changeover = ActorRefs.Nobody;
     ShardGeneration? _serving;
@@ -70,7 +70,7 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
     /// <summary>The shards that serve.</summary>
     ShardGeneration Now => _serving!;
 
-    /// <summary>Those, and the ones that are being filled.</summary>
+    /// <summary>The serving generation and, during resharding, the next one.</summary>
     IEnumerable<ShardGeneration> Both => ((ShardGeneration?[])[_serving, _next]).OfType<ShardGeneration>();
 
     public static Props Props(ShardSettings settings) => NodeProps.Of(() => new ShardRegion(settings));
@@ -111,7 +111,7 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
     void StartChangeover() => _changeover = Context.WatchWith(
         Context.ActorOf(ChangeoverActor.Props(_settings, _ring.Known), "changeover"), new ChangeoverStopped());
 
-    // Which shards there are.
+    // Resharding.
     void Changeover()
     {
         Receive<ChangeoverStopped>(_
@@ -137,7 +137,7 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
             if (Of(message.Shard) is { } shards && shards.IsUp(message.Shard))
                 shards[message.Shard].Tell(message.Question, Sender);
             else
-                Sender.Tell(new ShardFailed(ShardFault.Busy, "it is starting"));
+                Sender.Tell(new ShardFailed(ShardFault.Busy, "the shard is starting"));
         });
     }
 
@@ -208,7 +208,7 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
                 Pass(fenced.Append.Shard, from, fenced.Append);
                 break;
             case FencedAppend or AppendBatches:
-                Answer(new HgRefused(HgRefusal.Unavailable, "other members are active here"));
+                Answer(new HgRefused(HgRefusal.Unavailable, "this replica has a different set of active members"));
                 break;
             // A signature says that the entry has all that the signer ever acknowledged.
             case ProposeEntry when !_rounds.IsTrusted:
@@ -260,7 +260,7 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
             Timers.StartSingleTimer(nameof(CatchUpDue), new CatchUpDue(), CatchUpEvery);
     }
 
-    // Shards come and go. What those say that were split or merged is of no use any more.
+    // The shards' lifecycle. Messages from retired shards are ignored.
     void Lives()
     {
         Receive<ShardStatus>(message => Of(message.Shard)?.OnHeld(message.Shard, message.Tips));
@@ -330,7 +330,7 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
 
     void OnEntries(ShardEntryList message)
     {
-        // Told before the newest head came, it lacks what that one committed: the next head asks again.
+        // An answer from before the newest head lacks that head's entries, so the next head asks again.
         if (message.Frame < _head)
             Now.Entries.AreTold = false;
         else
@@ -342,19 +342,19 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         _head = message.Head.Number;
         foreach (var committed in message.Applied.SelectMany(frame => frame.Committed))
             Now.Entries.Add(committed);
-        // Entries of an abandoned branch are not taken back one by one, and those of the journal may have been told
-        // before this actor listened: ask for those that count now.
+        // Entries of an abandoned branch are not reverted individually, and recovered ones may have been published
+        // before this actor subscribed. In both cases fetch the current entries.
         if ((message.Undone.Count > 0 || !Now.Entries.AreTold) && _settings.Chain is not null)
             _ = _settings.Chain.Ask<ShardEntryList>(GetShardEntries.Instance, _settings.RequestDeadline)
                 .PipeTo(Self, failure: _ => new VersionsHeard(0, default, null));
-        // A node that catches up with the chain goes through heads that are long past.
+        // A node that is syncing the chain passes through old heads.
         if (Clock.Now(Context.System) - message.Head.Timestamp > HeadAgeMax)
             return;
-        // Shards that the chain has replaced stay as they are, for those that are filled from them.
+        // Shards that the chain has replaced are not compacted, because resharding still reads them.
         // A learner proposes no entries and compacts nothing.
         if (_rounds.IsTrusted && !(_wish.Plan?.Placement.Generation > Now.Placement.Generation))
             Now.Tell(new FrameReached(_head, _wish.Plan?.Placement == Now.Placement && _wish.Plan.IsClosing));
-        // One of the other replicas per frame: what was lost on the way is found within a few frames.
+        // Anti-entropy with one replica per frame finds lost messages within a few frames.
         if (_ring.Sources.Count > 0)
             _rounds.AskVersions(_ring.Sources[(int)(_head % (ulong)_ring.Sources.Count)]);
     }
@@ -399,10 +399,10 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
             Answer(new HgRefused(HgRefusal.NoSuchShard, ""));
     }
 
-    // A shard that is still reading its journal holds more than it could say now.
+    // A recovering shard would report less than it holds.
     HgRefused? Refusal(uint generation)
         => generation != Now.Placement.Generation || _rounds.IsClosed
-            ? new HgRefused(HgRefusal.NoSuchShard, "other shards serve here")
+            ? new HgRefused(HgRefusal.NoSuchShard, "this replica does not serve that generation of shards")
             : Now.Recovered < Now.Placement.ShardCount ? new HgRefused(HgRefusal.Unavailable, "starting")
             : null;
 

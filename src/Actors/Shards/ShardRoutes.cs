@@ -3,18 +3,17 @@ using QuilActors.Protocols.Os;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>Brings ops to their shards, also to those that have taken the place of the ones it knew. Any thread may
-/// call.</summary>
+/// <summary>Routes ops to their shards and follows redirects after resharding. Thread-safe.</summary>
 sealed class ShardRoutes(ShardPlacement first)
 {
     static readonly OsSchema Rules = new();
 
     volatile ShardPlacement _placement = first;
 
-    /// <summary>As it was heard of last.</summary>
+    /// <summary>The last known placement.</summary>
     public ShardPlacement Placement => _placement;
 
-    /// <returns>Whether the answer says that there are other shards now.</returns>
+    /// <returns>Whether the answer is a redirect.</returns>
     public bool Learn(object answer)
     {
         if (answer is ShardsAre now)
@@ -22,7 +21,7 @@ sealed class ShardRoutes(ShardPlacement first)
         return answer is ShardsAre;
     }
 
-    /// <summary>Those of one shard as one batch, all shards at once.</summary>
+    /// <summary>Writes one batch per shard, all in parallel.</summary>
     /// <param name="ask">Asks the region.</param>
     /// <returns>An answer that is not <see cref="Written"/>; null when there was none.</returns>
     public async Task<object?> WriteAsync(IEnumerable<OpBody> ops, Func<object, Task<object>> ask)
@@ -37,8 +36,8 @@ sealed class ShardRoutes(ShardPlacement first)
         return failures.FirstOrDefault(static failure => failure is not null);
     }
 
-    /// <summary>Ops that were planned as one batch. Where their shard was split meanwhile, none is made before a
-    /// majority has those before it.</summary>
+    /// <summary>Writes ops that were planned as one batch. If their shard has been split, each part is written only
+    /// after a majority holds the previous one.</summary>
     /// <inheritdoc cref="WriteAsync"/>
     public async Task<object?> WriteInOrderAsync(IReadOnlyList<OpBody> ops, Func<object, Task<object>> ask,
         ulong after = 0, ulong limit = ulong.MaxValue, TimeSpan? expires = null)

@@ -6,15 +6,16 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>Has a shard's actor run on this machine for a node that runs on another one. What the actor tells its
-/// parent, the network, the chain and the keeper of blobs goes there, to its <see cref="FarShard"/>; blobs themselves
-/// it reads from the machines' disks.</summary>
+/// <summary>Runs a shard actor on this machine for the leading machine. Its messages to the region, the network, the
+/// chain and the blob manager go to its <see cref="FarShard"/> there. It reads blobs directly from the machines'
+/// disks.</summary>
 sealed class ShardSeat : ReceiveActor, IWithTimers, IWithUnboundedStash, IDisposable
 {
-    /// <summary>Pages of atoms that are on their way at once, when the node is told all.</summary>
+    /// <summary>The flow control window, in pages, of the initial atom transfer.</summary>
     const int PagesAhead = 4;
 
-    /// <summary>For answers that the shard's actor gave before its end. One that failed gives none.</summary>
+    /// <summary>How long to wait for replies that the shard sent before it stopped. A failed shard sends
+    /// none.</summary>
     static readonly TimeSpan LastAnswers = TimeSpan.FromSeconds(1);
 
     readonly HashSet<ulong> _writes = [];
@@ -39,7 +40,7 @@ sealed class ShardSeat : ReceiveActor, IWithTimers, IWithUnboundedStash, IDispos
         Receive<LeaseNotice>(OnLease);
         Receive<ActorEnded>(_ =>
         {
-            // The lease is free for others at once. The line stays until the node has heard why.
+            // Release the lease now, but keep the channel open until the leader has been notified.
             _host.Ended();
             if (_writes.Count == 0) Self.Tell(new SeatEnded());
             else Timers.StartSingleTimer(nameof(SeatEnded), new SeatEnded(), LastAnswers);
@@ -61,7 +62,7 @@ sealed class ShardSeat : ReceiveActor, IWithTimers, IWithUnboundedStash, IDispos
         });
         Receive<LineEnded>(_ => Context.Stop(Self));
         Receive<ReadBlob>(message => _ = ReadAsync(Self, message).PipeTo(Sender));
-        // What the shard says after its atoms stays behind them.
+        // Later messages from the shard must not overtake its atoms.
         Receive<object>(_ => _pages is not null, _ => Stash.Stash());
         Receive<LineAnswer>(answer =>
         {
@@ -90,7 +91,7 @@ sealed class ShardSeat : ReceiveActor, IWithTimers, IWithUnboundedStash, IDispos
     {
         _host.Start();
         _line.Tell(new LineOwner(Self));
-        // One that ended while this machine got ready tells no owner, and the lease would stay here for ever.
+        // A channel that closed during startup notifies no owner, and the lease would never be released.
         Context.WatchWith(_line, new LineEnded());
     }
 
@@ -108,7 +109,7 @@ sealed class ShardSeat : ReceiveActor, IWithTimers, IWithUnboundedStash, IDispos
         _line.Tell(new ShardTaken(((LeaseTaken)notice).Lease.Epoch));
     }
 
-    // The node deletes the shelves of shards that were split or merged only on its own machine.
+    // The leader deletes the LSM files of retired shards only on its own machine.
     void OnServing()
     {
         if (!_serves)
@@ -133,7 +134,7 @@ sealed class ShardSeat : ReceiveActor, IWithTimers, IWithUnboundedStash, IDispos
     {
         if (!_hasBegun)
         {
-            // The first facts are of all atoms, which may be millions: they go as fast as the node takes them.
+            // The first update has all atoms, possibly millions, so it is sent with backpressure.
             _pages = message.Atoms?.All().Chunk(AtomFeed.FactsMax).GetEnumerator();
             _hasBegun = _pages is not null;
             for (var i = 0; i < PagesAhead; i++)
@@ -155,7 +156,7 @@ sealed class ShardSeat : ReceiveActor, IWithTimers, IWithUnboundedStash, IDispos
 
     static ShardPast Past(IEnumerable<Op> ops) => new([], 0, default, OpSequence.Of(ops));
 
-    /// <summary>A blob that is missing on all machines, or damaged: the node gets it from another member.</summary>
+    /// <summary>Has the leader repair a missing or damaged blob from another member, then reads it.</summary>
     async Task<object> ReadAsync(IActorRef self, ReadBlob message)
     {
         try

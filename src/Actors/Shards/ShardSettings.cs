@@ -8,7 +8,7 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>What /user/shards is built from.</summary>
+/// <summary>The settings and dependencies of /user/shards.</summary>
 public sealed record ShardSettings
 {
     internal const long DefaultLooseBytes = 12 << 20;
@@ -20,24 +20,24 @@ public sealed record ShardSettings
 
     public required IBlobStore Blobs { get; init; }
 
-    /// <summary>Null: all atoms stay in memory.</summary>
+    /// <summary>The LSM store; null to keep all atoms in memory.</summary>
     public IShelfStore? Shelves { get; init; }
 
-    /// <summary>Bytes of ops that all shards together take in before they go to the shelves. As objects they take about
-    /// three times as much.</summary>
+    /// <summary>The memtable budget: bytes of ops that all shards together buffer before a flush. As objects they take
+    /// about three times as much.</summary>
     public long LooseBytes { get; init; } = DefaultLooseBytes;
 
-    /// <summary>Of one event with a past that came from another replica.</summary>
+    /// <summary>The page size with which a received snapshot is journalled.</summary>
     public int PastEventBytes { get; init; } = 1 << 20;
 
-    /// <summary>Who may run which shard.</summary>
+    /// <summary>Grants the shard leases.</summary>
     public required IShardPlacement Leases { get; init; }
 
     /// <summary>/user/net.</summary>
     public required IActorRef Net { get; init; }
 
-    /// <summary>Who takes a signed ShardUpdate to the chain, as SubmitRequest. Null: entries are signed for others and
-    /// none are proposed.</summary>
+    /// <summary>Receives signed ShardUpdates as SubmitRequest. If null, this node signs entries but proposes
+    /// none.</summary>
     public IActorRef? Chain { get; init; }
 
     /// <summary>Ed25519 keys of the ring's members, this node among them or not. <see cref="SetMembers"/> changes them
@@ -50,14 +50,14 @@ public sealed record ShardSettings
     /// <summary>2^bits shards; a parameter of the genesis.</summary>
     public int ShardBits { get; init; } = 2;
 
-    /// <summary>Splits and merges since; see <see cref="For"/>.</summary>
+    /// <summary>The number of splits and merges since the genesis; see <see cref="For"/>.</summary>
     public uint Generation { get; private init; }
 
     public Bytes32 App { get; init; } = Vocabulary.App;
 
     public ISchemaRules Rules { get; init; } = new OsSchema();
 
-    /// <summary>How long a write waits for a majority, and before it each block.</summary>
+    /// <summary>How long a write, and each of its blocks before it, waits for a majority.</summary>
     public TimeSpan WriteDeadline { get; init; } = Deadlines.Write;
 
     /// <summary>How long a consistent read tries to hear from a majority.</summary>
@@ -69,7 +69,7 @@ public sealed record ShardSettings
     /// <summary>How long a consistent read waits for this node to catch up with a majority.</summary>
     public TimeSpan SyncDeadline { get; init; } = Deadlines.Sync;
 
-    /// <summary>Those of a node's shards, without network and chain.</summary>
+    /// <summary>Creates a node's settings, without network and chain.</summary>
     public static ShardSettings Of(
         NodeIdentity identity, Genesis genesis, IBlobStore blobs, IShardPlacement leases) => new()
         {
@@ -98,12 +98,12 @@ public sealed record ShardSettings
 
     internal FreshTrees Fresh { get; } = new();
 
-    /// <summary>The share of one shard.</summary>
+    /// <summary>The flush threshold of one shard.</summary>
     internal long LooseBytesMax => LooseBytes >> Math.Min(ShardBits, 6);
 
     internal ShardPlacement Placement() => new(App, ShardBits, Generation);
 
-    /// <summary>Those of the genesis, for a shard of any generation.</summary>
+    /// <summary>Adapts the genesis settings to the generation of a shard.</summary>
     internal ShardSettings For(uint shard) => Placement().Around(shard) is { Generation: > 0 } later
         ? this with { ShardBits = later.ShardBits, Generation = later.Generation }
         : this;

@@ -5,21 +5,21 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>What a shard had in memory is in files, or could not be written.</summary>
-/// <param name="Work">What it was.</param>
-/// <param name="Listed">The event up to which a list of it was stored; null when none was.</param>
-/// <param name="Fault">Why not.</param>
+/// <summary>The result of an LSM flush.</summary>
+/// <param name="Work">The flush.</param>
+/// <param name="Listed">The last event of the manifest that it wrote; null if it wrote none.</param>
+/// <param name="Fault">The error, if it failed.</param>
 sealed record Shelved(Shelving Work, long? Listed, Exception? Fault);
 
-/// <summary>When a shard's atoms and batches leave memory, and from which event on its next start reads the journal. A
-/// list of the shelves counts only once all members hold what it has, because nobody can be given those batches after
-/// such a start. Part of the shard's actor; a small shard never gets here.</summary>
+/// <summary>Schedules a shard's LSM flushes and manifests, which determine where recovery starts in the journal. A
+/// manifest is confirmed only when all members hold its batches, because a replica that recovers from it cannot serve
+/// them. Part of the shard actor; a small shard never flushes.</summary>
 sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings settings) : IDisposable
 {
-    /// <summary>Frames without a write after which less is worth while.</summary>
+    /// <summary>Idle frames after which a partly filled memtable is flushed.</summary>
     const int QuietFrames = 8;
 
-    /// <summary>So many more after files could not be written.</summary>
+    /// <summary>The additional delay in frames after a failed flush.</summary>
     const int FaultFrames = 60;
 
     (long Event, VersionVector Versions)? _proposed;
@@ -32,30 +32,31 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
 
     public ShelfPace Pace { get; } = new(settings.LooseBytesMax);
 
-    /// <summary>Atoms have gone to the shelves.</summary>
+    /// <summary>Whether the shard has atoms in LSM files.</summary>
     public bool IsUsed { get; private set; }
 
-    /// <summary>A start may need the events from here on.</summary>
+    /// <summary>The first journal event that recovery may need.</summary>
     public long FirstNeeded => _confirmed ?? _proposed?.Event ?? _proposing ?? (IsUsed ? 1 : long.MaxValue);
 
     public void Dispose() => files.Dispose();
 
-    /// <summary>The replica began with a list.</summary>
+    /// <summary>The replica has recovered from a manifest.</summary>
     public void OnFound(JournalMark mark) => (_confirmed, IsUsed) = (mark.Number, true);
 
-    /// <summary>The replica installed a snapshot. A start from an earlier list that is not confirmed yet would lack
-    /// the batches that go on from that snapshot.</summary>
+    /// <summary>Abandons an unconfirmed manifest: recovery from it would lack the batches that continue the installed
+    /// snapshot.</summary>
     public void OnSnapshotInstalled() => (_proposed, _proposing) = (null, null);
 
-    /// <summary>So many bytes of ops were applied or forgotten.</summary>
+    /// <summary>Counts the bytes of ops that were applied or purged.</summary>
     public void OnChanged(long bytes)
     {
         Pace.Add(bytes);
         (_unlisted, _quiet) = (_unlisted + bytes, 0);
     }
 
-    /// <summary>While the journal is read, and no answer can be heard.</summary>
-    /// <returns>Why it failed; null when it did not.</returns>
+    /// <summary>Flushes a full memtable synchronously. Used during recovery, when the actor receives no
+    /// replies.</summary>
+    /// <returns>The error, or null.</returns>
     public Exception? WriteNow()
     {
         if (!Pace.IsFull)
@@ -67,7 +68,7 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
         return done.Fault;
     }
 
-    /// <summary>Answer, if it is time: <see cref="Shelved"/>.</summary>
+    /// <summary>Starts a background flush if one is due. Answer: <see cref="Shelved"/>.</summary>
     /// <param name="mark">The newest event; null when that is not known.</param>
     public void Write(Func<JournalMark?> mark, IActorRef shard)
     {
@@ -75,7 +76,7 @@ sealed class ShardShelves(IShelfFiles files, ShardReplica replica, ShardSettings
             Begin(mark(), shard);
     }
 
-    /// <summary>The past may have grown.</summary>
+    /// <summary>Confirms the pending manifest once log compaction has reached it, and flushes an idle shard.</summary>
     /// <param name="mark">The newest event; null when that is not known.</param>
     /// <param name="saved">Events up to here are in a snapshot, and wait to be deleted.</param>
     /// <param name="shard">Gets <see cref="Shelved"/>.</param>

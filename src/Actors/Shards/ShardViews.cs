@@ -7,10 +7,10 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>What people see of a shard.</summary>
+/// <summary>Builds the descriptions of a shard for inspection and the admin API.</summary>
 static class ShardViews
 {
-    /// <summary>A list of a shard with more atoms has some of them, not the first by their keys.</summary>
+    /// <summary>For a shard with more atoms, a listing is a sample rather than the lowest keys.</summary>
     const int SortedMax = 20_000;
 
     /// <summary>A shard that does not run at this node now.</summary>
@@ -29,7 +29,7 @@ static class ShardViews
                 .Covers(desk.CommittedCut)).Select(ChainHashes.AddressOf)], epoch);
     }
 
-    /// <summary>What the shard's actor tells of itself.</summary>
+    /// <summary>The state shown when the shard actor is inspected.</summary>
     public static IReadOnlyDictionary<string, object?> StateOf(
         ShardReplica replica, EntryDesk desk, PullPlan plan, IReadOnlyList<Bytes32> members, Bytes32 self,
         int writers, int readers) => new Dictionary<string, object?>
@@ -63,7 +63,7 @@ static class ShardViews
         if (replica.State.CurrentRecord(key) is not { } record)
             return [];
         var (author, sequence) = (record.Author, replica.SequenceOf(record));
-        // What a shard has inherited is in no batch of its author.
+        // A migrated op is not in any batch of its author.
         if (sequence == 0)
         {
             return [.. members.Where(member => member == self || (!replica.Past.IsEmpty

@@ -9,36 +9,37 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>An operator's wish for more shards or fewer, and how far it has come. Part of the region's actor.</summary>
+/// <summary>Submits an operator's reshard request and reports its progress. Part of the region's actor.</summary>
 sealed class ShardWish(ShardSettings settings)
 {
-    /// <summary>In which a frame must include it.</summary>
+    /// <summary>The request expires unless it is included within this many frames.</summary>
     const ulong OpenFrames = 32;
 
-    /// <summary>From there until it is executed, generously.</summary>
+    /// <summary>A generous bound on the frames from inclusion to execution.</summary>
     const ulong ExecutedFrames = 16;
 
-    /// <summary>Of the disk for an atom's second copy, in the journal and on the shelves, generously.</summary>
+    /// <summary>A generous estimate of the disk space for an atom's second copy, in journal and LSM files.</summary>
     const long AtomBytes = 1 << 10;
 
     (ShardPlacement Goal, ulong Until)? _asked;
 
-    /// <summary>The newest word of the chain; null where nobody has ever asked for other shards.</summary>
+    /// <summary>The chain's newest plan; null if resharding was never requested.</summary>
     public ShardPlan? Plan { get; set; }
 
-    /// <summary>Once begun it cannot be taken back, and until its end deleting makes no room.</summary>
+    /// <summary>Checks the disk space first: resharding cannot be cancelled, and deletes free no space until it
+    /// ends.</summary>
     public static async Task<Measured> MeasureAsync(IActorRef region, ChangeShards wish)
     {
         var needed = AtomBytes * (await region.Ask<ShardList>(new GetShards(), Deadlines.Replica)).Items
             .Sum(static shard => shard.Atoms);
         var disk = await region.Ask<DiskSpace>(new GetDiskSpace(), Deadlines.Replica);
         return new(wish.IsSplit, !(disk.Free < needed) ? null : new ShardsStay(
-            $"the new shards need {(needed >> 20) + 1} MiB beside the old ones, and {disk.Free >> 20} are free",
-            "make room on the disks of all members"));
+            $"the new shards need {(needed >> 20) + 1} MiB of disk space, but only {disk.Free >> 20} MiB are free",
+            "free disk space on all members"));
     }
 
     /// <param name="now">The shards that serve.</param>
-    /// <param name="stage">Of the changeover, if one is under way.</param>
+    /// <param name="stage">This node's stage, if resharding is in progress.</param>
     public ShardChange Tell(ShardPlacement now, ChangeoverStage stage, ulong head)
     {
         if (Plan is { Placement: var goal } && goal.Generation > now.Generation)
@@ -71,22 +72,22 @@ sealed class ShardWish(ShardSettings settings)
         return await settings.Chain!.Ask<object>(new SubmitRequest(
             request with { Signature = settings.Signer.Sign(request.RequestHash()) }), Deadlines.Replica)
             is RequestRefused { Reason: var reason }
-            ? new ShardsStay($"the chain refused the wish: {reason}", "try again in a minute")
+            ? new ShardsStay($"the chain refused the reshard request: {reason}", "try again in a minute")
             : new ShardChange(now, goal, ShardChangeStep.Asked);
     }
 
     static ShardPlacement Behind(ShardPlacement now, int bits) => new(now.App, bits, now.Generation + 1);
 
     ShardsStay? Refuse(ShardChange state, int bits, bool isMember, ulong head)
-        => !isMember ? new("only a member may ask for other shards", "ask one; see `quil shard members`")
-            : head == 0 || settings.Chain is null ? new("the chain is being read", "try again in a second")
-            : state.Step != ShardChangeStep.Steady ? new($"the change to {state.Goal.ShardCount} shards is not over",
+        => !isMember ? new("only a member may split or merge shards", "run this on a member; see `quil shard members`")
+            : head == 0 || settings.Chain is null ? new("the node is still loading the chain", "try again in a second")
+            : state.Step != ShardChangeStep.Steady ? new($"resharding to {state.Goal.ShardCount} shards is in progress",
                 "see `quil shard plan`, and try again when it says steady")
-            : bits < 0 ? new("there is one shard only", "`quil shard split` makes two of it")
+            : bits < 0 ? new("cannot merge: there is only one shard", "`quil shard split` splits it in two")
             : bits > ConsensusLimits.ShardBitsMax
-                ? new($"{state.Now.ShardCount} shards are the most", "`quil shard merge` makes half as many")
+                ? new($"cannot split: {state.Now.ShardCount} shards is the maximum", "`quil shard merge` halves that")
             : null;
 
-    /// <param name="Lack">Null when this node has the room.</param>
+    /// <param name="Lack">Null if this node has enough disk space.</param>
     public sealed record Measured(bool IsSplit, ShardsStay? Lack);
 }

@@ -9,26 +9,26 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>From a shard that runs elsewhere: its atoms as they are now. See <see cref="AtomMirror"/>.</summary>
-/// <param name="Gone">Known no more.</param>
-/// <param name="Atoms">All ops of those that changed.</param>
-/// <param name="IsWhole">All that there is to tell was told.</param>
+/// <summary>From a remote shard: an update for its <see cref="AtomMirror"/>.</summary>
+/// <param name="Gone">The purged atoms.</param>
+/// <param name="Atoms">All ops of the changed atoms.</param>
+/// <param name="IsWhole">Marks the end of the initial transfer.</param>
 sealed record AtomsSeen(IReadOnlyList<AtomKey> Gone, ShardPast Atoms, bool IsWhole);
 
-/// <summary>To a shard that runs elsewhere, until it has told all: there is room for one more page.</summary>
+/// <summary>To a remote shard during the initial transfer: credit for one more page.</summary>
 sealed record MoreAtoms;
 
 /// <summary>From the machine of a shard: its actor has stopped.</summary>
 sealed record SeatEnded;
 
-/// <summary>To a shard: end once nothing is open; nobody begins anything new with it.</summary>
+/// <summary>To a shard that receives no new requests: stop when the pending ones have finished.</summary>
 sealed record LeaveShard;
 
 /// <summary>A blob is missing on all machines, or damaged: get it from another member. Answer:
 /// <see cref="BlobsFetched"/>.</summary>
 sealed record MendBlob(Bytes32 Hash);
 
-/// <summary>Why something was said.</summary>
+/// <summary>Whether an RPC frame is a one-way message, a request or a reply.</summary>
 enum WordKind : byte
 {
     Told,
@@ -39,8 +39,8 @@ enum WordKind : byte
     Unanswered,
 }
 
-/// <summary>What a node and a shard that runs on another machine say to each other: this list, and nothing else.
-/// </summary>
+/// <summary>Encodes the messages between the leading machine and a remote shard. Only the listed types are
+/// allowed.</summary>
 static class ShardWords
 {
     static readonly Type[] Questions =
@@ -95,14 +95,14 @@ static class ShardWords
         {
             var number = Array.IndexOf(All, message.GetType());
             if (number < 0)
-                throw new NotSupportedException($"{message.GetType().Name} is not said between machines");
+                throw new NotSupportedException($"{message.GetType().Name} is not a registered shard RPC message");
             writer.U8((byte)number);
             Codecs[number].WriteTo(writer, message);
         }
         return output.WrittenSpan.ToArray();
     }
 
-    /// <returns>False when it is nothing that another machine says.</returns>
+    /// <returns>False if the bytes are not a valid message.</returns>
     public static bool TryRead(ReadOnlySpan<byte> bytes, out WordKind kind, out ulong ticket, out object? message)
     {
         var reader = new CanonicalReader(bytes);

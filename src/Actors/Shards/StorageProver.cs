@@ -13,8 +13,8 @@ namespace QuilActors.Actors.Shards;
 sealed record ProveChunks(
     ProveStorage Challenge, ChunkTree Tree, IActorRef ReplyTo, ReadOnlyMemory<byte> Index = default);
 
-/// <summary>Answers storage challenges of one shard: reads chunk after chunk, as each names the next, and once the
-/// run of its blob that it is in.</summary>
+/// <summary>Answers the storage challenges of one shard. Chunks are read in sequence because each determines the next;
+/// the run that contains a chunk is read and hashed once.</summary>
 sealed class StorageProver : ReceiveActor
 {
     readonly byte[] _run = new byte[ChunkLayout.RunBytes];
@@ -47,7 +47,7 @@ sealed class StorageProver : ReceiveActor
             if (leaves is null)
             {
                 return new StorageMissing(challenge.Frame, entry.ShardId,
-                    $"not all blocks around chunk {index} are here");
+                    $"the block that contains chunk {index} is missing or damaged");
             }
             walk.Give(Chunk(tree.Layout, run, place).ToArray());
         }
@@ -55,7 +55,7 @@ sealed class StorageProver : ReceiveActor
             walk.ToBody(entry, indices => tree.Prove(indices, runs)), message.Index);
     }
 
-    // Missing or damaged blocks are mended from another replica when they are read whole.
+    // Reading a whole block repairs it from another replica if it is missing or damaged.
     async Task<Bytes32[]?> RunAsync(ChunkTree tree, ChunkRun run)
     {
         var (blob, bytes) = (tree.Layout[run.Blob], Run(tree.Layout, run));

@@ -16,8 +16,8 @@ sealed record VersionsHeard(long Round, Bytes32 Member, ReplicaState? State, uin
 /// <summary>The members at the last successful round before the start; empty if they are not known.</summary>
 sealed record BaselineRead(IReadOnlyList<Bytes32> Members);
 
-/// <summary>One consistent read: hear from a quorum what it holds, then catch up with it. A round answers all who
-/// asked before it began.</summary>
+/// <summary>One quorum read: collects the versions of a quorum, then catches up with them. A round answers all callers
+/// that arrived before it began.</summary>
 /// <param name="Members">The active members when it began.</param>
 /// <param name="Episode">Of the rollback verdict when it began.</param>
 sealed record SyncRound(

@@ -6,13 +6,13 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Shards;
 
-/// <summary>Writes of this node that will be one batch: one signature, one commit here and one at each replica for all
-/// of them. They gather while the batch before them is on its way to a majority, but not for long.</summary>
+/// <summary>Group commit: combines this node's writes into one batch, with one signature and one commit per replica.
+/// Writes accumulate while the previous batch is replicated, for at most <see cref="WaitMax"/>.</summary>
 sealed class WriteGroup(ShardSettings settings, ShardReplica replica)
 {
     public static readonly TimeSpan WaitMax = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Of one batch, unless a single write has more.</summary>
+    /// <summary>The size limit of a group. A single write may exceed it.</summary>
     const int BytesMax = 512 << 10;
     const int OpsMax = 4096;
 
@@ -21,10 +21,10 @@ sealed class WriteGroup(ShardSettings settings, ShardReplica replica)
 
     public int Count => _writes.Count;
 
-    /// <summary>When they go without waiting any more.</summary>
+    /// <summary>When the queued writes are committed without further waiting.</summary>
     public Instant? Deadline => _writes.TryPeek(out var first) ? first.Since + WaitMax : null;
 
-    /// <summary>Takes a write, or tells its sender why not: no replica may refuse it later.</summary>
+    /// <summary>Validates and queues a write. It is refused here if any replica would refuse it.</summary>
     public void Add(WriteOps write, IActorRef sender, Instant now)
     {
         foreach (var op in write.Ops)
@@ -32,7 +32,7 @@ sealed class WriteGroup(ShardSettings settings, ShardReplica replica)
             var refusal = StaticChecks.Check(op, _placement, replica.Shard.Number, settings.Rules);
             if (refusal == OpRefusal.TooLarge)
             {
-                sender.Tell(new ShardFailed(ShardFault.TooLarge, "a record is over its limit"));
+                sender.Tell(new ShardFailed(ShardFault.TooLarge, "a record's body exceeds the size limit"));
                 return;
             }
             Invariant.Require(refusal == OpRefusal.None, $"own ops pass the checks of all replicas, not {refusal}");
@@ -41,7 +41,7 @@ sealed class WriteGroup(ShardSettings settings, ShardReplica replica)
         _writes.Enqueue((write, sender, now));
     }
 
-    /// <summary>None of them will be made.</summary>
+    /// <summary>Fails all queued writes.</summary>
     public void Refuse(ShardFailed why)
     {
         while (_writes.TryDequeue(out var next))
@@ -72,8 +72,9 @@ sealed class WriteGroup(ShardSettings settings, ShardReplica replica)
             settings.Signer, now);
         if (batch.Length <= ReplicationLimits.BatchBytesMax)
             return (batch, senders);
-        Invariant.Require(writes.Count == 1, "writes that go together are small");
-        senders[0].Tell(new ShardFailed(ShardFault.TooLarge, $"a batch has {batch.Length} bytes"));
+        Invariant.Require(writes.Count == 1, "grouped writes fit into one batch");
+        senders[0].Tell(new ShardFailed(ShardFault.TooLarge,
+            $"the batch has {batch.Length} bytes; the limit is {ReplicationLimits.BatchBytesMax}"));
         return null;
     }
 

@@ -45,7 +45,7 @@ public sealed class BlobSweeperTests : VirtualTest
         {
             Awaiting(_region, TimeSpan.FromSeconds(10)).ExpectMsg<FindStandings>(TimeSpan.Zero);
             if (isRefused)
-                _region.Reply(new ShardFailed(ShardFault.Busy, "not all shards run"));
+                _region.Reply(new ShardFailed(ShardFault.Busy, "some shards are not running"));
             else
                 Run(TimeSpan.FromSeconds(15));
         }
