@@ -4,18 +4,18 @@ using QuilActors.Protocols.Vdf;
 
 namespace QuilActors.Actors.Machines;
 
-/// <summary>Checks delay proofs for the machine that leads.</summary>
+/// <summary>The verification worker: verifies VDF proofs for the leading machine.</summary>
 public sealed class CheckServant : ReceiveActor
 {
-    /// <summary>The same on all machines.</summary>
+    /// <summary>The actor name on every machine.</summary>
     public const string Name = "verifier";
 
-    /// <summary>Nobody waits longer. What waits here is bounded by the pool.</summary>
+    /// <summary>Longer than any caller waits. The pool bounds the queue.</summary>
     static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     readonly IActorRef _pool;
 
-    /// <param name="pool">Makes verifiers; they speak as <see cref="VdfVerifierPool"/> does.</param>
+    /// <param name="pool">Creates the verifiers, which use the protocol of <see cref="VdfVerifierPool"/>.</param>
     public CheckServant(Props pool)
     {
         _pool = Context.ActorOf(pool, "pool");

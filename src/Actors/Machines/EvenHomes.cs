@@ -7,8 +7,8 @@ using QuilActors.Protocols.Machines;
 
 namespace QuilActors.Actors.Machines;
 
-/// <summary>Has the coordinator of Cluster Sharding go by <see cref="ShardSpread"/>. Its own strategies would count the
-/// groups that have no shards since a merge, which it never forgets.</summary>
+/// <summary>The Cluster Sharding allocation strategy, based on <see cref="ShardSpread"/>. The built-in strategies would
+/// count groups that a merge has emptied, because the coordinator never forgets them.</summary>
 sealed class EvenHomes(Cluster cluster) : IShardAllocationStrategy
 {
     public Task<IActorRef> AllocateShard(
@@ -23,7 +23,7 @@ sealed class EvenHomes(Cluster cluster) : IShardAllocationStrategy
     public Task<IImmutableSet<string>> Rebalance(
         IImmutableDictionary<IActorRef, IImmutableList<string>> regions, IImmutableSet<string> moving)
     {
-        // A hand-off waits for the word of every machine.
+        // A hand-off needs an acknowledgement from every machine.
         var groups = moving.Count > 0 || cluster.State.Unreachable.Count > 0 ? [] : ShardSpread.Moves(HomesOf(regions));
         return Task.FromResult<IImmutableSet<string>>(
             groups.Select(static group => group.ToString(CultureInfo.InvariantCulture)).ToImmutableHashSet());

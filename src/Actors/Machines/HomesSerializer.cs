@@ -7,8 +7,8 @@ using Akka.Serialization;
 
 namespace QuilActors.Actors.Machines;
 
-/// <summary>The one value that machines replicate: where the coordinator of Cluster Sharding has put the shards. It
-/// stands for Akka.NET's serializer of replicated data, which would read the value's type from the wire.</summary>
+/// <summary>Serializes the only Distributed Data value, the Cluster Sharding coordinator's allocation. It replaces
+/// Akka.NET's serializer, which would load the value's type by a name from the wire.</summary>
 public sealed class HomesSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     const string Name = "homes";
@@ -24,10 +24,10 @@ public sealed class HomesSerializer(ExtendedActorSystem system) : SerializerWith
     SerializerWithStringManifest Inner
         => (SerializerWithStringManifest)system.Serialization.FindSerializerForType(_state.Value);
 
-    /// <exception cref="SerializationException">It may not leave this machine.</exception>
+    /// <exception cref="SerializationException">The type is not allowed between machines.</exception>
     public override string Manifest(object o) => o.GetType() == Register
         ? Name
-        : throw new SerializationException($"{o.GetType()} may not leave this machine");
+        : throw new SerializationException($"{o.GetType()} may not be sent to another machine");
 
     public override byte[] ToBinary(object obj)
     {

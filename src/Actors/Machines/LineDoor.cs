@@ -3,23 +3,24 @@ using QuilActors.Actors.Systems;
 
 namespace QuilActors.Actors.Machines;
 
-/// <summary>To the own <see cref="LineDoor"/>: have another machine run a shard.</summary>
+/// <summary>To the local <see cref="LineDoor"/>: open a channel and ask another machine to run a shard.</summary>
 public sealed record OpenLine(Address Machine, ShardWanted Wanted, LineEvents Events);
 
-/// <summary>To the own <see cref="LineDoor"/>: a shard shall run here no more. The machine that leads is asked to close
-/// its line, which it does when the shard has ended its writes. Then the door answers with this same message.</summary>
+/// <summary>To the local <see cref="LineDoor"/>: hand a shard back. The leading machine closes the channel once the
+/// shard's writes have finished. The listener then replies with this same message.</summary>
 sealed record GiveBack(uint Shard);
 
-/// <summary>Where a machine begins and takes lines for shards. One that fails ends: its shard starts again.</summary>
+/// <summary>The shard channel listener: opens and accepts a machine's channels. A failed channel is stopped, which
+/// restarts its shard.</summary>
 public sealed class LineDoor : ReceiveActor
 {
-    /// <summary>The same on all machines.</summary>
+    /// <summary>The actor name on every machine.</summary>
     public const string Name = "shards";
 
     readonly Dictionary<IActorRef, uint> _taken = [];
     readonly Dictionary<uint, IActorRef> _givers = [];
 
-    /// <param name="take">Gets the wish of another machine and this end of its line.</param>
+    /// <param name="take">Receives another machine's request and the local end of its channel.</param>
     public LineDoor(Action<ShardWanted, IActorRef> take)
     {
         Receive<OpenLine>(open =>

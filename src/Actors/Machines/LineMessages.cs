@@ -4,11 +4,10 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Machines;
 
-/// <summary>Asks a machine to run a shard. Its end of the line answers with <see cref="ShardTaken"/>, or
-/// <see cref="LineClosed"/>.</summary>
+/// <summary>Asks a machine to run a shard. Answer: <see cref="ShardTaken"/> or <see cref="LineClosed"/>.</summary>
 /// <param name="Shard">Its number.</param>
-/// <param name="Epoch">Of the node's lease at the machine that asks.</param>
-/// <param name="Words">What it says on the line, by their form; see <c>ShardWords</c>.</param>
+/// <param name="Epoch">The epoch of the requester's node lease.</param>
+/// <param name="Words">The requester's shard RPC protocol version.</param>
 public sealed record ShardWanted(uint Shard, long Epoch, ulong Words) : IMachineMessage, ICanonical<ShardWanted>
 {
     public void Write(CanonicalWriter writer)
@@ -29,7 +28,7 @@ public sealed record ShardTaken(long Epoch) : IMachineMessage, ICanonical<ShardT
     public static ShardTaken Read(ref CanonicalReader reader) => new(reader.I64());
 }
 
-/// <summary>The machine wants to end: the shard shall move first.</summary>
+/// <summary>Asks the leading machine to move the shard off the sender.</summary>
 public sealed record ShardMoves : IMachineMessage, ICanonical<ShardMoves>
 {
     public void Write(CanonicalWriter writer)
@@ -39,7 +38,7 @@ public sealed record ShardMoves : IMachineMessage, ICanonical<ShardMoves>
     public static ShardMoves Read(ref CanonicalReader reader) => new();
 }
 
-/// <summary>The other end is gone, or never was.</summary>
+/// <summary>The other end has closed or refused the channel.</summary>
 public sealed record LineClosed : IMachineMessage, ICanonical<LineClosed>
 {
     public void Write(CanonicalWriter writer)
@@ -49,10 +48,10 @@ public sealed record LineClosed : IMachineMessage, ICanonical<LineClosed>
     public static LineClosed Read(ref CanonicalReader reader) => new();
 }
 
-/// <summary>A part of what is said on a line; without bytes it only says that the line stands.</summary>
-/// <param name="Number">From 1; none is missing.</param>
-/// <param name="IsLast">The word ends with it.</param>
-/// <param name="Bytes">Of the word.</param>
+/// <summary>A message fragment on a shard channel. An empty one is a heartbeat.</summary>
+/// <param name="Number">The sequence number, from 1 and without gaps.</param>
+/// <param name="IsLast">Whether this fragment completes a message.</param>
+/// <param name="Bytes">The payload.</param>
 public sealed record LinePart(ulong Number, bool IsLast, ReadOnlyMemory<byte> Bytes)
     : IMachineMessage, ICanonical<LinePart>
 {
@@ -70,14 +69,14 @@ public sealed record LinePart(ulong Number, bool IsLast, ReadOnlyMemory<byte> By
         => new(reader.U64(), reader.Flag(), reader.Bytes(BytesMax).ToArray());
 }
 
-/// <summary>Something whole that was, or is to be, said on a line.</summary>
+/// <summary>A complete message that was received from, or is to be sent on, a shard channel.</summary>
 public sealed record LineWord(ReadOnlyMemory<byte> Bytes);
 
-/// <summary>To an end of a line: this actor gets its words, also those that came before.</summary>
+/// <summary>Sets the actor that receives a channel's messages, including those buffered so far.</summary>
 public sealed record LineOwner(IActorRef Owner);
 
-/// <summary>To an end of a line: it is not needed any more.</summary>
+/// <summary>Closes a shard channel.</summary>
 public sealed record CloseLine;
 
-/// <summary>To the owner: nothing comes any more, and what was said last may be lost.</summary>
+/// <summary>To the owner: the channel is closed, and the last messages may have been lost.</summary>
 public sealed record LineEnded;

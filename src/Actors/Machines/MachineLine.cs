@@ -3,10 +3,10 @@ using Akka.Remote;
 
 namespace QuilActors.Actors.Machines;
 
-/// <summary>What becomes of a line, for whoever had it made.</summary>
+/// <summary>The lifecycle callbacks of a shard channel.</summary>
 public sealed record LineEvents
 {
-    /// <summary>This is the end of the line here.</summary>
+    /// <summary>Receives the local end when it starts.</summary>
     public Action<IActorRef> Begun { get; init; } = static _ => { };
 
     /// <summary>The other machine has the shard's lease, under this epoch.</summary>
@@ -15,17 +15,17 @@ public sealed record LineEvents
     /// <summary>The other machine wants to give the shard back.</summary>
     public Action Moves { get; init; } = static () => { };
 
-    /// <summary>It has ended.</summary>
+    /// <summary>The channel has closed.</summary>
     public Action Ended { get; init; } = static () => { };
 }
 
-/// <summary>One end of a line between two machines. What is said on it arrives whole and in order, or the line ends at
-/// both: Akka.NET alone may lose messages when a connection breaks.</summary>
+/// <summary>One end of a shard channel between two machines. Messages arrive complete and in order, or both ends close.
+/// Akka.Remote alone may silently lose messages when a connection breaks.</summary>
 public sealed class MachineLine : ReceiveActor, IWithTimers
 {
     static readonly TimeSpan BeatEvery = TimeSpan.FromSeconds(1);
 
-    /// <summary>Beats without a word from the other end until it is given up.</summary>
+    /// <summary>Missed heartbeats after which the channel is closed.</summary>
     const int SilenceMax = 6;
 
     readonly Address _machine;
@@ -65,12 +65,12 @@ public sealed class MachineLine : ReceiveActor, IWithTimers
         });
     }
 
-    /// <summary>The end of the machine that asks.</summary>
+    /// <summary>Creates the initiating end.</summary>
     public MachineLine(ActorSelection machine, ShardWanted wanted, LineEvents events)
         : this(machine.Anchor.Path.Address, events)
         => machine.Tell(wanted, Self);
 
-    /// <summary>The end of the machine that is asked.</summary>
+    /// <summary>Creates the accepting end.</summary>
     public MachineLine(IActorRef asker, LineEvents events)
         : this(asker.Path.Address, events)
         => _peer = asker;
@@ -92,7 +92,7 @@ public sealed class MachineLine : ReceiveActor, IWithTimers
         _events.Ended();
     }
 
-    /// <summary>From the owner to the other machine; from there to whoever had the line made.</summary>
+    /// <summary>Forwards a local control message to the peer, or runs the callback for a remote one.</summary>
     void OnPeer(IMachineMessage message, Action heard)
     {
         if (Sender.Path.Address.HasLocalScope)

@@ -4,10 +4,10 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Machines;
 
-/// <summary>Goes from machine to machine. Each kind is declared in <see cref="MachineSerializer"/>.</summary>
+/// <summary>Marks a message between machines. Each type must be declared in <see cref="MachineSerializer"/>.</summary>
 public interface IMachineMessage;
 
-/// <summary>What a machine tells the others of itself, once a second and when it changes.</summary>
+/// <summary>A machine's status, sent to the others every second and when it changes.</summary>
 public sealed record MachineReport(Machine Machine) : IMachineMessage, ICanonical<MachineReport>
 {
     public void Write(CanonicalWriter writer) => Machine.Write(writer);
@@ -15,7 +15,7 @@ public sealed record MachineReport(Machine Machine) : IMachineMessage, ICanonica
     public static MachineReport Read(ref CanonicalReader reader) => new(Machine.Read(ref reader));
 }
 
-/// <summary>Asks a machine to end in its own time: the node goes to another one first.</summary>
+/// <summary>Asks a machine to shut down gracefully, after handing the node over.</summary>
 public sealed record LeaveMachines : IMachineMessage, ICanonical<LeaveMachines>
 {
     public void Write(CanonicalWriter writer)

@@ -5,8 +5,8 @@ using QuilActors.Protocols.Frames;
 
 namespace QuilActors.Actors.Machines;
 
-/// <summary>Messages between machines in their canonical encoding, each under a short name. It stands for all objects
-/// that Akka.NET itself does not declare, so that one that is missing here fails where it is sent.</summary>
+/// <summary>Serializes messages between machines in their canonical encoding, each with a short manifest. It is bound
+/// to all types that Akka.NET does not bind itself, so an undeclared message fails at the sender.</summary>
 public sealed class MachineSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     static readonly Kind[] _kinds =
@@ -25,21 +25,22 @@ public sealed class MachineSerializer(ExtendedActorSystem system) : SerializerWi
 
     public override int Identifier => 1_100;
 
-    /// <exception cref="SerializationException">It may not leave this machine.</exception>
+    /// <exception cref="SerializationException">The type is not declared.</exception>
     public override string Manifest(object o) => KindOf(o).Name;
 
-    /// <exception cref="SerializationException">It may not leave this machine.</exception>
+    /// <exception cref="SerializationException">The type is not declared.</exception>
     public override byte[] ToBinary(object obj) => KindOf(obj).Write(obj);
 
-    /// <exception cref="SerializationException">There is no such message, or the bytes are none.</exception>
+    /// <exception cref="SerializationException">The manifest is unknown or the bytes are invalid.</exception>
     public override object FromBinary(byte[] bytes, string manifest)
         => Array.Find(_kinds, kind => kind.Name == manifest)?.Read(bytes) is { } message
             ? message
-            : throw new SerializationException($"no message of another machine: '{manifest}' of {bytes.Length} bytes");
+            : throw new SerializationException(
+                $"cannot decode message '{manifest}' of {bytes.Length} bytes from another machine");
 
     static Kind KindOf(object message) => Array.Find(_kinds, kind => kind.Type == message.GetType())
         ?? throw new SerializationException(
-            $"{message.GetType()} is no message for other machines: declare it in {nameof(MachineSerializer)}");
+            $"{message.GetType()} cannot be sent to other machines: declare it in {nameof(MachineSerializer)}");
 
     sealed record Kind(Type Type, string Name, Func<object, byte[]> Write, Func<byte[], object?> Read)
     {

@@ -8,11 +8,11 @@ using QuilActors.Protocols.Machines;
 
 namespace QuilActors.Actors.Machines;
 
-/// <summary>Settings of the actor system by which a machine speaks with the others. It lives beside that of the node,
-/// which runs on one of them.</summary>
+/// <summary>Configures the Akka.Cluster actor system that connects a node's machines. It is separate from the node's
+/// own actor system, which runs only on the leader.</summary>
 public static class MachineSystem
 {
-    /// <summary>The same on all machines, or they do not hear each other.</summary>
+    /// <summary>The actor system name, which must match on all machines.</summary>
     public const string Name = "quil";
 
     static readonly Config Common = ConfigurationFactory.ParseString($$"""
@@ -89,13 +89,13 @@ public static class MachineSystem
         {{NodeSystem.Dispatchers}}
         """).WithFallback(ClusterSharding.DefaultConfig()).WithFallback(ClusterSingleton.DefaultConfig());
 
-    /// <summary>How a role is named among the members.</summary>
+    /// <summary>The Akka.Cluster name of a role.</summary>
     public static string RoleOf(MachineRoles role) => role.ToString().ToLowerInvariant();
 
     /// <summary>The settings of one machine.</summary>
     /// <param name="self">The machine.</param>
-    /// <param name="listen">The address that it takes connections at.</param>
-    /// <param name="runsShards">Whether it may be the home of shards.</param>
+    /// <param name="listen">The address to bind.</param>
+    /// <param name="runsShards">Whether shards may be allocated to it.</param>
     public static Config SettingsOf(Machine self, string listen, bool runsShards = false)
     {
         string[] roles = runsShards ? [.. RolesOf(self.Roles), ShardHomes.Role] : [.. RolesOf(self.Roles)];
@@ -109,14 +109,14 @@ public static class MachineSystem
             """).WithFallback(Common);
     }
 
-    /// <summary>The names of all that a machine does.</summary>
+    /// <summary>The Akka.Cluster names of a machine's roles.</summary>
     public static IEnumerable<string> RolesOf(MachineRoles roles)
         => Enum.GetValues<MachineRoles>().Where(one => one != MachineRoles.None && roles.HasFlag(one)).Select(RoleOf);
 
-    /// <summary>Of the actor system of another machine.</summary>
+    /// <summary>The address of a machine's actor system.</summary>
     public static Address AddressOf(ActorSystem system, Machine machine) => AddressOf(system, machine.Address);
 
-    /// <summary>The same by its <see cref="Machine.Address"/>.</summary>
+    /// <summary>The actor system address for a <see cref="Machine.Address"/>.</summary>
     public static Address AddressOf(ActorSystem system, string address)
     {
         var colon = address.LastIndexOf(':');

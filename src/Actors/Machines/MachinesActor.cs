@@ -4,23 +4,23 @@ using QuilActors.Protocols.Machines;
 
 namespace QuilActors.Actors.Machines;
 
-/// <summary>What the actor of a machine gets from outside.</summary>
+/// <summary>The callbacks of <see cref="MachinesActor"/>.</summary>
 public sealed record MachinePorts
 {
     /// <summary>This machine as it is now.</summary>
     public required Func<Machine> Self { get; init; }
 
-    /// <summary>Told what is known of all machines, at each change.</summary>
+    /// <summary>Receives the cluster state after each change.</summary>
     public required Action<ClusterState> Tell { get; init; }
 
-    /// <summary>Told that this machine shall end in its own time.</summary>
+    /// <summary>Called when this machine is asked to shut down gracefully.</summary>
     public required Action Leave { get; init; }
 }
 
-/// <summary>Tells the other machines of this one, and this one of the others.</summary>
+/// <summary>Exchanges status reports with the other machines and publishes the <see cref="ClusterState"/>.</summary>
 public sealed class MachinesActor : ReceiveActor, IWithTimers
 {
-    /// <summary>The same on all machines.</summary>
+    /// <summary>The actor name on every machine.</summary>
     public const string Name = "machines";
 
     static readonly TimeSpan TellEvery = TimeSpan.FromSeconds(1);
@@ -55,7 +55,7 @@ public sealed class MachinesActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>Has this machine tell of itself at once.</summary>
+    /// <summary>The message that triggers an immediate report.</summary>
     public static object TellNow => Turn.Instance;
 
     static TimeSpan Now => Context.System.Scheduler.HighResMonotonicClock;
@@ -84,7 +84,7 @@ public sealed class MachinesActor : ReceiveActor, IWithTimers
         foreach (var member in _cluster.State.Members.Where(member => !member.Address.Equals(_cluster.SelfAddress)))
         {
             Place(member).Tell(report);
-            // Akka.NET answers this one itself, when the actor has read all before it.
+            // Akka.NET answers Identify in mailbox order, so the measured lag includes queueing.
             Place(member).Tell(new Identify(Now.Ticks));
             _lags.TryAdd(member.Address, new MachineLag());
             _lags[member.Address].OnAsked(Now);
@@ -100,7 +100,7 @@ public sealed class MachinesActor : ReceiveActor, IWithTimers
             _reports.Remove(gone);
         foreach (var gone in _lags.Keys.Except(state.Members.Select(static one => one.Address)).ToList())
             _lags.Remove(gone);
-        // Who is no member has no say of the others.
+        // A machine that is not a member has no valid view of the others.
         _told = members.All(member => !member.Address.Equals(_cluster.SelfAddress))
             ? ClusterState.Alone
             : ClusterState.Of(_self, members.Select(member
@@ -111,7 +111,7 @@ public sealed class MachinesActor : ReceiveActor, IWithTimers
         _ports.Tell(_told);
     }
 
-    /// <summary>What it told of itself, or what the members' list has of one that did not yet.</summary>
+    /// <summary>A member's last report, or a placeholder from the member list if it has sent none.</summary>
     Machine Known(Member member)
     {
         var address = AddressOf(member.Address);
@@ -139,8 +139,8 @@ public sealed class MachinesActor : ReceiveActor, IWithTimers
     }
 }
 
-/// <summary>Asks the machine of that name to end in its own time.</summary>
+/// <summary>Asks the named machine to shut down gracefully.</summary>
 public sealed record AskToLeave(string Machine);
 
-/// <summary>Takes the machine of that name out of the members, whether it answers or not.</summary>
+/// <summary>Downs the named machine, whether or not it is reachable.</summary>
 public sealed record Drop(string Machine);

@@ -8,11 +8,10 @@ using Akka.Util;
 
 namespace QuilActors.Actors.Machines;
 
-/// <summary>Stands before a serializer of Akka.NET that remoting needs, and lets only those of its messages through
-/// that machines send each other. For the others it would load a type by its name from the wire: their own, or that of
-/// an exception in them.</summary>
+/// <summary>Restricts an Akka.NET serializer that remoting needs to the messages that machines exchange. For other
+/// messages it would load a type, or an embedded exception's type, by a name from the wire.</summary>
 /// <param name="system">The actor system.</param>
-/// <param name="inner">The serializer that it stands for; the bytes are those of that one.</param>
+/// <param name="inner">The wrapped serializer, which defines the wire format.</param>
 public abstract class NarrowedSerializer(ExtendedActorSystem system, Serializer inner)
     : SerializerWithStringManifest(system)
 {
@@ -26,15 +25,15 @@ public abstract class NarrowedSerializer(ExtendedActorSystem system, Serializer 
 
     public override byte[] ToBinary(object obj) => inner.ToBinary(obj);
 
-    /// <exception cref="SerializationException">Machines do not send that.</exception>
+    /// <exception cref="SerializationException">The message is not allowed.</exception>
     public override object FromBinary(byte[] bytes, string manifest) => Read(inner, bytes, manifest ?? "")
         ?? throw RefusingSerializer.Refusal(manifest);
 
-    /// <returns>Null for what is not let through.</returns>
+    /// <returns>Null if the message is not allowed.</returns>
     protected abstract object? Read(Serializer serializer, byte[] bytes, string manifest);
 }
 
-/// <summary>Of the messages between the systems: who watches an actor, and that it ended.</summary>
+/// <summary>Allows only the death watch system messages.</summary>
 public sealed class OnlyWatches(ExtendedActorSystem system)
     : NarrowedSerializer(system, new SystemMessageSerializer(system))
 {
@@ -46,7 +45,7 @@ public sealed class OnlyWatches(ExtendedActorSystem system)
         => _known.TryGetValue(manifest, out var type) ? serializer.FromBinary(bytes, type) : null;
 }
 
-/// <summary>A message to a path, which needs no name.</summary>
+/// <summary>Allows only actor selection messages, which need no manifest.</summary>
 public sealed class OnlySelections(ExtendedActorSystem system)
     : NarrowedSerializer(system, new MessageContainerSerializer(system))
 {
@@ -54,7 +53,7 @@ public sealed class OnlySelections(ExtendedActorSystem system)
         => manifest.Length == 0 ? serializer.FromBinary<ActorSelectionMessage>(bytes) : null;
 }
 
-/// <summary>Akka.NET's small messages, but for a <see cref="Status.Failure"/>.</summary>
+/// <summary>Allows Akka.NET's miscellaneous messages except <see cref="Status.Failure"/>.</summary>
 public sealed class NoFailures(ExtendedActorSystem system)
     : NarrowedSerializer(system, new MiscMessageSerializer(system))
 {

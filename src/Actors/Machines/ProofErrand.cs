@@ -4,16 +4,16 @@ using QuilActors.Protocols.Vdf;
 
 namespace QuilActors.Actors.Machines;
 
-/// <summary>One proof that another machine makes, told to its owner in the words of a prover. The owner may live in
-/// another actor system of this process.</summary>
+/// <summary>A remote proof job: runs one VDF proof on another machine and reports to its owner like a local prover. The
+/// owner may be in another actor system of this process.</summary>
 public sealed class ProofErrand : ReceiveActor
 {
     readonly ActorSelection _servant;
     readonly StartVdf _start;
 
-    /// <param name="machine">That makes it.</param>
+    /// <param name="machine">The worker's address.</param>
     /// <param name="start">The run.</param>
-    /// <param name="owner">Gets what a prover tells its parent.</param>
+    /// <param name="owner">Receives progress and the result.</param>
     public ProofErrand(Address machine, StartVdf start, IActorRef owner)
     {
         _servant = Context.ActorSelection(new RootActorPath(machine) / "user" / ProofServant.Name);
@@ -32,7 +32,7 @@ public sealed class ProofErrand : ReceiveActor
         Receive<ProofEnded>(ended =>
         {
             owner.Tell(ended.Proof.IsEmpty
-                ? new VdfFailed(ended.RunId, $"{machine} could not make it")
+                ? new VdfFailed(ended.RunId, $"{machine} could not compute the VDF proof")
                 : new VdfDone(ended.RunId, ended.Proof), Self);
             Context.Stop(Self);
         });

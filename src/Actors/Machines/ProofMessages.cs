@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Machines;
 
-/// <summary>Asks another machine for a proof; its words for it come to the sender.</summary>
+/// <summary>Asks another machine for a VDF proof. Progress and the result go to the sender.</summary>
 public sealed record ProofWanted(ulong RunId, ReadOnlyMemory<byte> Challenge, uint Difficulty, string Profile)
     : IMachineMessage, ICanonical<ProofWanted>
 {
@@ -23,7 +23,7 @@ public sealed record ProofWanted(ulong RunId, ReadOnlyMemory<byte> Challenge, ui
         => new(reader.U64(), reader.Bytes(ChallengeMax).ToArray(), reader.U32(), reader.Text(NameMax));
 }
 
-/// <summary>What becomes of a run whose proof is made elsewhere.</summary>
+/// <summary>A control command for a remote VDF run.</summary>
 public enum ProofOrder : byte
 {
     Pause,
@@ -31,7 +31,7 @@ public enum ProofOrder : byte
     Cancel,
 }
 
-/// <summary>Tells a machine how to go on with a run.</summary>
+/// <summary>Pauses, resumes or cancels a remote VDF run.</summary>
 public sealed record ProofSteered(ulong RunId, ProofOrder Order) : IMachineMessage, ICanonical<ProofSteered>
 {
     public void Write(CanonicalWriter writer)
@@ -43,7 +43,7 @@ public sealed record ProofSteered(ulong RunId, ProofOrder Order) : IMachineMessa
     public static ProofSteered Read(ref CanonicalReader reader) => new(reader.U64(), (ProofOrder)reader.U8());
 }
 
-/// <summary>How far a proof is.</summary>
+/// <summary>The progress of a remote VDF run.</summary>
 public sealed record ProofGoesOn(ulong RunId, uint Position, uint Total, uint PerSecond, VdfStage Stage, bool IsPaused)
     : IMachineMessage, ICanonical<ProofGoesOn>
 {
@@ -61,7 +61,7 @@ public sealed record ProofGoesOn(ulong RunId, uint Position, uint Total, uint Pe
         reader.U64(), reader.U32(), reader.U32(), reader.U32(), (VdfStage)reader.U8(), reader.Flag());
 }
 
-/// <summary>The end of a run: its proof, or none.</summary>
+/// <summary>The result of a remote VDF run. The proof is empty if it failed.</summary>
 public sealed record ProofEnded(ulong RunId, ReadOnlyMemory<byte> Proof) : IMachineMessage, ICanonical<ProofEnded>
 {
     internal const int ProofMax = 16_384;
@@ -93,7 +93,7 @@ public sealed record CheckWanted(
         reader.Text(ProofWanted.NameMax));
 }
 
-/// <param name="IsValid">False also for a proof that was not looked at.</param>
+/// <param name="IsValid">Also false if the worker could not verify the proof.</param>
 public sealed record CheckEnded(bool IsValid) : IMachineMessage, ICanonical<CheckEnded>
 {
     public void Write(CanonicalWriter writer) => writer.Flag(IsValid);

@@ -4,26 +4,27 @@ using QuilActors.Protocols.Vdf;
 
 namespace QuilActors.Actors.Machines;
 
-/// <summary>Makes proofs for the machine that leads, each by a prover of its own, which is kept for the next one. A run
-/// that is paused ends when nobody asks any more.</summary>
+/// <summary>The proof worker: computes VDF proofs for the leading machine, with one pooled prover per run. A run that
+/// stays paused is eventually cancelled.</summary>
 public sealed class ProofServant : ReceiveActor, IWithTimers
 {
-    /// <summary>The same on all machines.</summary>
+    /// <summary>The actor name on every machine.</summary>
     public const string Name = "prover";
 
-    /// <summary>A node has two runs at a time, and some more while it changes its mind.</summary>
+    /// <summary>The idle provers to keep. A node has two runs at a time, and briefly more when it replaces
+    /// them.</summary>
     const int IdleMax = 4;
 
-    /// <summary>Runs are shorter, and a prover that works tells of itself. To watch who asked would cost several
-    /// messages for each proof.</summary>
+    /// <summary>A run without progress for this long is cancelled; normal runs are shorter. Watching the requester
+    /// instead would cost several messages per proof.</summary>
     static readonly TimeSpan SilenceMax = TimeSpan.FromMinutes(1);
 
-    /// <summary>By their provers.</summary>
+    /// <summary>The active runs, keyed by prover.</summary>
     readonly Dictionary<IActorRef, Run> _runs = [];
     readonly Stack<IActorRef> _idle = new();
     readonly Props _prover;
 
-    /// <param name="prover">Makes a prover; it speaks as <see cref="VdfProverActor"/> does.</param>
+    /// <param name="prover">Creates a prover that uses the protocol of <see cref="VdfProverActor"/>.</param>
     public ProofServant(Props prover)
     {
         _prover = prover;
@@ -67,8 +68,8 @@ public sealed class ProofServant : ReceiveActor, IWithTimers
         prover.Tell(new StartVdf(wanted.RunId, wanted.Challenge, wanted.Difficulty, profile));
     }
 
-    /// <summary>The prover that speaks is free again.</summary>
-    /// <returns>Who asked for its run.</returns>
+    /// <summary>Returns the sending prover to the pool.</summary>
+    /// <returns>The requester of its run.</returns>
     IActorRef End()
     {
         if (!_runs.Remove(Sender, out var run))

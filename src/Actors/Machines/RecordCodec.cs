@@ -8,8 +8,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Machines;
 
-/// <summary>Writes a record canonically, as its constructor names the fields. It is for what machines of one node say
-/// to each other; which types there are follows from the code alone, never from what came.</summary>
+/// <summary>A reflection-based canonical codec that writes a record's fields in constructor order. Used between the
+/// machines of one node. Types are determined by the code alone, never by received data.</summary>
 sealed class RecordCodec
 {
     static readonly ConcurrentDictionary<Type, RecordCodec> Known = new(Simple().ToDictionary());
@@ -23,10 +23,10 @@ sealed class RecordCodec
 
     delegate object? Read(ref CanonicalReader reader);
 
-    /// <summary>What is written in which order: machines with another one do not understand each other.</summary>
+    /// <summary>Describes the field layout. Machines with different layouts are incompatible.</summary>
     public string Form { get; }
 
-    /// <exception cref="NotSupportedException">It cannot be written.</exception>
+    /// <exception cref="NotSupportedException">The type cannot be encoded.</exception>
     public static RecordCodec Of(Type type) => Known.TryGetValue(type, out var codec)
         ? codec
         : Known.GetOrAdd(type, Make(type));
@@ -56,7 +56,7 @@ sealed class RecordCodec
             => ShardPast.TryRead(b, out var past) ? past : null);
         yield return Bytes<HgRequest>("request", static v => v.Encode(), static b
             => HgRequest.TryRead(b, out var request) ? request : null);
-        // As ops that nobody has stamped yet.
+        // Encoded as ops with a zero timestamp.
         yield return Bytes<IReadOnlyList<OpBody>>("ops",
             static v => new ShardPast([], 0, default, OpSequence.Of(v.Select(
                 static op => Op.Cover(op, 0, default)))).ToArray(),
@@ -155,7 +155,7 @@ sealed class RecordCodec
         var make = type.GetConstructors(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
             .Where(one => !one.GetParameters().Any(parameter => parameter.ParameterType == type))
             .MaxBy(static one => one.GetParameters().Length)
-            ?? throw new NotSupportedException($"{type} is no record");
+            ?? throw new NotSupportedException($"{type} is not a record: it has no usable constructor");
         var fields = make.GetParameters().Select(parameter => type.GetProperty(parameter.Name!)
             ?? throw new NotSupportedException($"{type} has no field for '{parameter.Name}'")).ToArray();
         var codecs = fields.Select(static field => Of(field.PropertyType)).ToArray();

@@ -5,44 +5,44 @@ using Akka.Serialization;
 
 namespace QuilActors.Actors.Machines;
 
-/// <summary>Stands where Akka.NET has a serializer that loads a type by its name from the wire. One with manifests is
-/// handed the name as text, and nothing is looked up before it refuses.</summary>
+/// <summary>Disables an Akka.NET serializer that would load types by names from the wire. As a string-manifest
+/// serializer it receives the name as text, so no type is resolved before it refuses.</summary>
 /// <param name="system">The actor system.</param>
-/// <param name="identifier">Of the serializer that it stands for.</param>
+/// <param name="identifier">The identifier of the disabled serializer.</param>
 public abstract class RefusingSerializer(ExtendedActorSystem system, int identifier)
     : SerializerWithStringManifest(system)
 {
     public override int Identifier => identifier;
 
     public override string Manifest(object o)
-        => throw new SerializationException($"{o.GetType()} may not leave this machine");
+        => throw new SerializationException($"{o.GetType()} may not be sent to another machine");
 
     public override byte[] ToBinary(object obj)
-        => throw new SerializationException($"{obj.GetType()} may not leave this machine");
+        => throw new SerializationException($"{obj.GetType()} may not be sent to another machine");
 
     public override object FromBinary(byte[] bytes, string manifest) => throw Refusal(manifest);
 
     internal static SerializationException Refusal(string? manifest)
-        => new($"another machine sent an object by its type's name, '{manifest}'");
+        => new($"refused a message from another machine: its type '{manifest}' is not allowed");
 }
 
-/// <summary>For JSON.</summary>
+/// <summary>Disables the JSON serializer.</summary>
 public sealed class NoJson(ExtendedActorSystem system) : RefusingSerializer(system, 1)
 {
-    /// <summary>Akka.NET has settings for JSON.</summary>
+    /// <summary>Needed because Akka.NET passes settings to the JSON serializer.</summary>
     public NoJson(ExtendedActorSystem system, Config settings)
         : this(system)
         => _ = settings;
 }
 
-/// <summary>For protobuf messages of any type.</summary>
+/// <summary>Disables the generic protobuf serializer.</summary>
 public sealed class NoProtobuf(ExtendedActorSystem system) : RefusingSerializer(system, 2);
 
-/// <summary>For actors that another machine would start here.</summary>
+/// <summary>Disables remote deployment of actors.</summary>
 public sealed class NoRemoteActors(ExtendedActorSystem system) : RefusingSerializer(system, 3);
 
-/// <summary>For plain bytes: they go as streams.</summary>
+/// <summary>Disables the byte array serializer; bulk data uses the stream port.</summary>
 public sealed class NoBytes(ExtendedActorSystem system) : RefusingSerializer(system, 4);
 
-/// <summary>For Akka.NET's reliable delivery.</summary>
+/// <summary>Disables Akka.NET's reliable delivery.</summary>
 public sealed class NoDeliveries(ExtendedActorSystem system) : RefusingSerializer(system, 36);

@@ -7,11 +7,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Machines;
 
-/// <summary>A shard as an entity of Cluster Sharding. The machine that leads has the shard run where this actor is, and
-/// a hand-off waits until it runs there no more.</summary>
+/// <summary>The Cluster Sharding entity of a shard. The leading machine runs the shard on the machine of this actor,
+/// and a hand-off waits until the shard has stopped there.</summary>
 sealed class ShardHome : ReceiveActor
 {
-    /// <param name="machine">The address of this one.</param>
+    /// <param name="machine">This machine's address.</param>
     /// <param name="shard">Its number.</param>
     public ShardHome(string machine, uint shard)
     {
@@ -36,7 +36,7 @@ sealed class ShardHome : ReceiveActor
     }
 }
 
-/// <summary>Asks where a shard belongs. One that has no home gets one.</summary>
+/// <summary>Asks which machine a shard is allocated to, allocating it if necessary.</summary>
 public sealed record FindHome(uint Shard) : IMachineMessage, ICanonical<FindHome>
 {
     public void Write(CanonicalWriter writer) => writer.U32(Shard);

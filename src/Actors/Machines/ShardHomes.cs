@@ -8,12 +8,12 @@ using QuilActors.Protocols.Machines;
 
 namespace QuilActors.Actors.Machines;
 
-/// <summary>This machine's part in Cluster Sharding: a region where it has the <see cref="Role"/>, else a proxy. It
-/// begins when it is first used. Thread-safe.</summary>
+/// <summary>Shard allocation through Cluster Sharding: a region on a machine with the <see cref="Role"/>, otherwise a
+/// proxy. A shard's home is the machine that it is allocated to. Starts on first use. Thread-safe.</summary>
 /// <param name="system">See <see cref="MachineSystem"/>.</param>
 public sealed class ShardHomes(ActorSystem system)
 {
-    /// <summary>Of the members that run shards: workers with the node's database.</summary>
+    /// <summary>The cluster role of machines that run shards: workers with access to the node's database.</summary>
     public const string Role = "shards";
 
     readonly Lock _gate = new();
@@ -21,24 +21,24 @@ public sealed class ShardHomes(ActorSystem system)
     Task<IActorRef>? _region;
     volatile bool _isLeaving;
 
-    /// <summary>Of the last start that failed; the same is not told twice.</summary>
+    /// <summary>The last start error, so that it is logged only once.</summary>
     string? _fault;
 
-    /// <summary>Takes part from now on, unless it does. Call it again and again: a start may fail.</summary>
+    /// <summary>Starts the region unless it is running. Call this periodically, because a start may fail.</summary>
     public void Begin() => _ = RegionAsync();
 
-    /// <summary>What <see cref="FindAsync"/> heard last.</summary>
+    /// <summary>The last result of <see cref="FindAsync"/>.</summary>
     public string? Last(uint shard)
     {
         lock (_gate)
             return _last.GetValueOrDefault(ShardSpread.GroupOf(shard));
     }
 
-    /// <returns>The address of a machine. Null when none said so in time: the shard is handed off, or its home or the
-    /// coordinator is on a machine that is lost and not dropped yet.</returns>
+    /// <returns>The machine's address, or null on timeout: the shard is being handed off, or its home or the
+    /// coordinator is on a failed machine that has not been removed yet.</returns>
     public async Task<string?> FindAsync(uint shard, TimeSpan patience)
     {
-        // A region does not end while it holds questions.
+        // A region does not stop while it has buffered messages.
         if (_isLeaving)
             return null;
         var asking = AskAsync(shard, patience);
@@ -46,8 +46,8 @@ public sealed class ShardHomes(ActorSystem system)
         return asking.IsCompletedSuccessfully ? await asking : null;
     }
 
-    /// <summary>The same for many. The region here keeps what it learns, and then needs no coordinator for them.
-    /// </summary>
+    /// <summary>Finds the homes of many shards. The local region caches them and then needs no coordinator for
+    /// them.</summary>
     /// <returns>By <see cref="ShardSpread.GroupOf"/>.</returns>
     public async Task<IReadOnlyDictionary<uint, string?>> FindAllAsync(IEnumerable<uint> shards, TimeSpan patience)
         => (await Task.WhenAll(shards.DistinctBy(ShardSpread.GroupOf)
@@ -58,7 +58,7 @@ public sealed class ShardHomes(ActorSystem system)
         => system.ActorSelection($"/user/{LineDoor.Name}")
             .Tell(new OpenLine(MachineSystem.AddressOf(system, machine), wanted, events));
 
-    /// <summary>Has the shards that are at home here handed off to others, and waits for that some time.</summary>
+    /// <summary>Hands this machine's shards off to others, waiting up to the timeout.</summary>
     public async Task LeaveAsync(TimeSpan patience)
     {
         if (Leave() is { } region)
@@ -68,7 +68,8 @@ public sealed class ShardHomes(ActorSystem system)
         }
     }
 
-    /// <summary>Ends what <see cref="LeaveAsync"/> left, so that the cluster does not wait for it.</summary>
+    /// <summary>Stops the region if <see cref="LeaveAsync"/> did not, so that the cluster does not wait for
+    /// it.</summary>
     public async Task EndAsync()
     {
         if (Leave() is { } region)
@@ -110,7 +111,8 @@ public sealed class ShardHomes(ActorSystem system)
         }
         catch (Exception fault) when (!_isLeaving && !system.WhenTerminated.IsCompleted && fault.Message != _fault)
         {
-            system.Log.Warning("this machine gets no shards until a later try succeeds: {0}", _fault = fault.Message);
+            system.Log.Warning("cannot start Cluster Sharding; this machine gets no shards until a retry succeeds: {0}",
+                _fault = fault.Message);
             throw;
         }
 

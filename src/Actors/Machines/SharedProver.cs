@@ -5,18 +5,17 @@ using QuilActors.Actors.Systems;
 
 namespace QuilActors.Actors.Machines;
 
-/// <summary>Begins a run on another machine.</summary>
+/// <summary>Starts a VDF run on another machine.</summary>
 /// <param name="start">The run.</param>
-/// <param name="owner">Gets what a prover tells its parent.</param>
-/// <returns>Takes orders for the run; null when no machine works for this one.</returns>
+/// <param name="owner">Receives progress and the result.</param>
+/// <returns>The actor that controls the run; null if there is no worker.</returns>
 public delegate IActorRef? BeginElsewhere(StartVdf start, IActorRef owner);
 
-/// <summary>A prover that has other machines do the work. Who is silent for a moment is not waited for: the own
-/// processor begins too, and the first proof counts. Long runs stay here, where they are taken up after a crash.
-/// </summary>
+/// <summary>A prover that delegates to workers, with hedging: if a worker is briefly silent, the local prover starts
+/// too and the first proof wins. Long runs stay local, where they can resume after a crash.</summary>
 public sealed class SharedProver : ReceiveActor, IWithTimers, IInspectable
 {
-    /// <summary>A slot of a local network; a prover tells four times as often that it goes on.</summary>
+    /// <summary>One slot of a local network. A prover reports progress four times as often.</summary>
     static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(1);
 
     readonly BeginElsewhere _begin;
@@ -61,7 +60,7 @@ public sealed class SharedProver : ReceiveActor, IWithTimers, IInspectable
             else
                 BeginHere();
         });
-        // Of a run that ended before.
+        // Belongs to a run that has already ended.
         Receive<VdfCancelled>(static _ => { });
     }
 

@@ -9,12 +9,12 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host.Cluster;
 
-/// <summary>This machine's disk for the other machines of its node; <see cref="HttpBlobs"/> asks it. Bodies are the
-/// blobs as they are; numbers are big-endian.</summary>
+/// <summary>Serves this machine's blob store over HTTP to the node's other machines; <see cref="HttpBlobs"/> is the
+/// client. Bodies are raw blobs, and numbers are big-endian.</summary>
 /// <param name="store">The disk.</param>
 sealed class BlobServer(IBlobStore store)
 {
-    /// <summary>Of one blob: blocks of files have 1 MiB, states of a delay function less than 8.</summary>
+    /// <summary>The size limit of a blob. File blocks have 1 MiB, VDF checkpoints less than 8 MiB.</summary>
     public const int BytesMax = 16 << 20;
 
     /// <summary>Hash, length, age in milliseconds.</summary>
@@ -22,20 +22,20 @@ sealed class BlobServer(IBlobStore store)
 
     public const int SpaceBytes = 4 * sizeof(long);
 
-    /// <summary>A blob's hash stands behind it; without one all are listed that begin with the byte <c>first</c>.
-    /// </summary>
+    /// <summary>Followed by a blob's hash. Without one it lists the blobs whose hash starts with the byte
+    /// <c>first</c>.</summary>
     public const string Blobs = "/blobs/";
 
-    /// <summary>In the query of a blob that the other machine has just made and hashed. TLS keeps it whole on its way.
-    /// </summary>
+    /// <summary>The query flag for a blob that the sender has just hashed. TLS protects it, so it is not verified
+    /// again.</summary>
     public const string Own = "own";
 
-    /// <summary>What was computed of blobs; its name stands behind it.</summary>
+    /// <summary>Followed by the name of a note, which holds data derived from blobs.</summary>
     public const string Notes = "/notes/";
 
     public const string Space = "/space";
 
-    /// <summary>How a fault of the store is told.</summary>
+    /// <summary>Maps a store fault to an HTTP status.</summary>
     public static int StatusOf(BlobFault fault) => fault switch
     {
         BlobFault.DiskFull => StatusCodes.Status507InsufficientStorage,
@@ -110,7 +110,7 @@ sealed class BlobServer(IBlobStore store)
         return StatusCodes.Status204NoContent;
     }
 
-    /// <summary>With <c>from</c> and <c>length</c> a part of it, whose hash nobody checks.</summary>
+    /// <summary>Reads a blob, or with <c>from</c> and <c>length</c> an unverified range of it.</summary>
     async Task<int> GetAsync(HttpContext http, Bytes32 hash)
     {
         if (http.Request.Query.Count == 0)

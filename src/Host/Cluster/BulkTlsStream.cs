@@ -4,8 +4,8 @@ using System.Net.Sockets;
 
 namespace QuilActors.Host.Cluster;
 
-/// <summary>TLS over a socket that gets the records of a large write in a few pieces. Each by itself would be a call to
-/// the system, and wake the reader, for every 16 KiB.</summary>
+/// <summary>A TLS stream that coalesces the records of a large write. Otherwise every 16 KiB would cost a system call
+/// and wake the reader.</summary>
 sealed class BulkTlsStream(Socket socket) : SslStream(new Records(socket))
 {
     const int RecordBytes = 16 << 10, PieceBytes = 256 << 10;
@@ -34,7 +34,7 @@ sealed class BulkTlsStream(Socket socket) : SslStream(new Records(socket))
     {
         int _filled;
 
-        /// <summary>Where they are gathered; null while each is sent at once.</summary>
+        /// <summary>The coalescing buffer; null while records are sent directly.</summary>
         public byte[]? Piece { get; set; }
 
         public override async ValueTask WriteAsync(

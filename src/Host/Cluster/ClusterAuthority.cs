@@ -5,18 +5,19 @@ using QuilActors.Host.Setup;
 
 namespace QuilActors.Host.Cluster;
 
-/// <summary>Makes the certificates of a node's machines. The authority's key is needed for nothing else, and need not
-/// be on any machine.</summary>
+/// <summary>The certificate authority for a node's machines. Its key is used for nothing else and need not be stored on
+/// any of them.</summary>
 static class ClusterAuthority
 {
     const int Years = 20;
 
     static readonly Oid[] _uses = [new("1.3.6.1.5.5.7.3.1"), new("1.3.6.1.5.5.7.3.2")];
 
-    /// <summary>Makes what is missing: the authority, and a file for <see cref="ClusterCertificate.Read"/>.</summary>
+    /// <summary>Creates the authority and a file for <see cref="ClusterCertificate.Read"/>, unless they
+    /// exist.</summary>
     /// <param name="authorityFile">Key and certificate of the authority.</param>
     /// <param name="machineFile">Key and certificates of the machine.</param>
-    /// <param name="name">Of the machine.</param>
+    /// <param name="name">The machine's name.</param>
     public static void Certify(string authorityFile, string machineFile, string name)
     {
         if (File.Exists(machineFile))
@@ -46,7 +47,7 @@ static class ClusterAuthority
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, true, 0, critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
-        // Clocks of machines differ.
+        // Backdated to allow for clock skew.
         var now = DateTimeOffset.UtcNow.AddDays(-1);
         var authority = request.CreateSelfSigned(now, now.AddYears(Years));
         Write(file, key, authority);

@@ -7,8 +7,8 @@ using QuilActors.Host.Setup;
 
 namespace QuilActors.Host.Cluster;
 
-/// <summary>What a machine shows to the others of its node, and how it knows theirs: all have certificates of one
-/// authority, which the node's operator made for them alone.</summary>
+/// <summary>A machine's mutual TLS credentials. All machines of a node have certificates from one private authority,
+/// and trust only that authority.</summary>
 public sealed class ClusterCertificate : IDisposable
 {
     readonly X509Certificate2 _authority;
@@ -20,7 +20,7 @@ public sealed class ClusterCertificate : IDisposable
         _context = SslStreamCertificateContext.Create(own, additionalCertificates: null, offline: true);
     }
 
-    /// <summary>With its key.</summary>
+    /// <summary>This machine's certificate, with its private key.</summary>
     public X509Certificate2 Own { get; }
 
     /// <summary>Reads a file with a machine's key, its certificate and that of the authority, in this order.</summary>
@@ -35,7 +35,7 @@ public sealed class ClusterCertificate : IDisposable
             if (all.Count == 2)
             {
                 using var plain = X509Certificate2.CreateFromPem(text, text);
-                // The TLS of some platforms takes no key that was never stored.
+                // TLS on some platforms rejects ephemeral keys.
                 var own = X509CertificateLoader.LoadPkcs12(plain.Export(X509ContentType.Pkcs12), null);
                 all[0].Dispose();
                 return new ClusterCertificate(own, all[1]);
@@ -43,13 +43,13 @@ public sealed class ClusterCertificate : IDisposable
         }
         catch (CryptographicException)
         {
-            // It is said below.
+            // Reported below.
         }
         throw new SetupException($"{path} does not hold the key and certificates of a machine",
-            "make it with `quil init --machines N`");
+            "create it with `quil init --machines N`");
     }
 
-    /// <summary>Whether it is a machine of this node.</summary>
+    /// <summary>Whether the certificate belongs to a machine of this node.</summary>
     public bool IsOurs(X509Certificate? shown)
     {
         if (shown is null)
@@ -59,7 +59,7 @@ public sealed class ClusterCertificate : IDisposable
         return chain.Build(copy) && chain.ChainElements.Count == 2;
     }
 
-    /// <summary>For those who take connections of other machines.</summary>
+    /// <summary>The options for accepting connections from other machines.</summary>
     public SslServerAuthenticationOptions ForServer() => new()
     {
         EnabledSslProtocols = SslProtocols.Tls13,
@@ -70,8 +70,8 @@ public sealed class ClusterCertificate : IDisposable
         AllowTlsResume = false,
     };
 
-    /// <summary>For those who dial another machine. Its address may change, so it is no part of the certificate.
-    /// </summary>
+    /// <summary>The options for connecting to another machine. Addresses may change, so certificates do not contain
+    /// them.</summary>
     public SslClientAuthenticationOptions ForClient() => new()
     {
         EnabledSslProtocols = SslProtocols.Tls13,
@@ -88,7 +88,7 @@ public sealed class ClusterCertificate : IDisposable
         _authority.Dispose();
     }
 
-    /// <summary>No other authority counts, and none is looked for on disk or in the network.</summary>
+    /// <summary>Trusts only the cluster's authority, without system roots or downloads.</summary>
     X509ChainPolicy OwnOnly() => new()
     {
         TrustMode = X509ChainTrustMode.CustomRootTrust,

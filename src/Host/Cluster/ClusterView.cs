@@ -3,7 +3,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Host.Cluster;
 
-/// <summary>What this machine knows of all machines of its node, and where the node runs now. Thread-safe.</summary>
+/// <summary>This machine's current view of the cluster and its leader. Thread-safe.</summary>
 public sealed class ClusterView
 {
     readonly Lock _gate = new();
@@ -11,7 +11,7 @@ public sealed class ClusterView
     ClusterState _now = ClusterState.Alone;
     TaskCompletionSource _changed = New();
 
-    /// <summary>The newest state; that of <see cref="ClusterState.Alone"/> while this machine is no member.</summary>
+    /// <summary>The newest state; <see cref="ClusterState.Alone"/> while this machine is not a member.</summary>
     public ClusterState Now
     {
         get
@@ -21,7 +21,7 @@ public sealed class ClusterView
         }
     }
 
-    /// <summary>The machine that is the node now, where others reach it; null while there is none.</summary>
+    /// <summary>The reachable machine that runs the node; null if there is none.</summary>
     public Machine? Leader => Now.Leader;
 
     /// <inheritdoc cref="MoveLog.Moves"/>
@@ -31,7 +31,7 @@ public sealed class ClusterView
             return _moves.Moves;
     }
 
-    /// <summary>The first state from now on that fits.</summary>
+    /// <summary>Waits until the state satisfies a predicate.</summary>
     /// <exception cref="OperationCanceledException">It was cancelled.</exception>
     public async Task<ClusterState> WaitFor(Predicate<ClusterState> fits, CancellationToken cancel)
     {

@@ -5,11 +5,11 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host.Cluster;
 
-/// <summary>The disk of another machine of the node, by its <see cref="BlobServer"/>. A machine that does not answer
-/// fails with <see cref="BlobFault.Io"/>.</summary>
+/// <summary>The client for another machine's <see cref="BlobServer"/>. An unreachable machine fails with
+/// <see cref="BlobFault.Io"/>.</summary>
 /// <param name="http">Connections to all machines.</param>
-/// <param name="machine">Where its port for streams is.</param>
-/// <param name="patience">With one request; a frozen machine is given up then.</param>
+/// <param name="machine">The URL of its stream port.</param>
+/// <param name="patience">The request timeout, which detects a frozen machine.</param>
 sealed class HttpBlobs(HttpMessageInvoker http, Uri machine, TimeSpan patience) : IBlobStore
 {
     public async ValueTask PutAsync(Bytes32 hash, ReadOnlyMemory<byte> data)
@@ -30,10 +30,10 @@ sealed class HttpBlobs(HttpMessageInvoker http, Uri machine, TimeSpan patience) 
             => body.Headers.ContentLength == destination.Length
                 && await FillAsync(body, destination, cancel) == destination.Length
                 ? true
-                : throw new BlobStoreException(BlobFault.Integrity, $"blob {hash} has another length at {machine}"));
+                : throw new BlobStoreException(BlobFault.Integrity, $"blob {hash} has the wrong length on {machine}"));
 
     public async ValueTask<int> ReadAsync(Bytes32 hash, long offset, Memory<byte> destination)
-        // One more, so that 0 is free for a blob that is not there.
+        // Offset by one, so that the default 0 means a missing blob.
         => await AskAsync(HttpMethod.Get, $"{PathOf(hash)}?from={offset}&length={destination.Length}",
             async (body, cancel) => await FillAsync(body, destination, cancel) + 1) - 1;
 
@@ -62,7 +62,7 @@ sealed class HttpBlobs(HttpMessageInvoker http, Uri machine, TimeSpan patience) 
                 BinaryPrimitives.ReadInt64BigEndian(bytes.AsSpan(8)),
                 BinaryPrimitives.ReadInt64BigEndian(bytes.AsSpan(16)),
                 BinaryPrimitives.ReadInt64BigEndian(bytes.AsSpan(24)))
-            : throw new BlobStoreException(BlobFault.Io, $"{machine} does not tell its room");
+            : throw new BlobStoreException(BlobFault.Io, $"{machine} did not report its disk space");
     }
 
     public async ValueTask KeepNoteAsync(string name, ReadOnlyMemory<byte> note)
@@ -81,7 +81,7 @@ sealed class HttpBlobs(HttpMessageInvoker http, Uri machine, TimeSpan patience) 
     Task<byte[]?> BytesAsync(string path)
         => AskAsync(HttpMethod.Get, path, static (body, cancel) => body.ReadAsByteArrayAsync(cancel));
 
-    /// <returns>What the body says; the default when the blob is not there.</returns>
+    /// <returns>The decoded body; the default value if the blob is missing.</returns>
     async Task<T?> AskAsync<T>(
         HttpMethod method, string path, Func<HttpContent, CancellationToken, Task<T>> read,
         ReadOnlyMemory<byte>? data = null)

@@ -3,8 +3,8 @@ using Microsoft.AspNetCore.Connections;
 
 namespace QuilActors.Host.Cluster;
 
-/// <summary>Memory for the web server of the port between machines, where most bodies are blocks of 1 MiB. With its own
-/// pool it would read them from the socket 4 KiB at a time.</summary>
+/// <summary>The memory pool for the stream port, where most bodies are 1 MiB blocks. With its default pool Kestrel
+/// would read them 4 KiB at a time.</summary>
 sealed class LargeBuffers : IMemoryPoolFactory<byte>
 {
     public MemoryPool<byte> Create(MemoryPoolOptions? options = null) => new Pool();

@@ -5,7 +5,7 @@ using QuilActors.Host.Settings;
 
 namespace QuilActors.Host.Cluster;
 
-/// <summary>Where the other machines dial this one, when the settings do not say it.</summary>
+/// <summary>Determines this machine's advertised host when none is configured.</summary>
 static class MachineAddress
 {
     public static string HostOf(ClusterSettings settings) => settings.Host

@@ -17,22 +17,23 @@ using QuilActors.Storage.Postgres;
 
 namespace QuilActors.Host.Cluster;
 
-/// <summary>This machine among those that are a node together. It lives as long as its process; the node itself runs on
-/// one of them. When the others dropped it, it joins anew by itself.</summary>
+/// <summary>This machine's membership in its node's cluster. It lasts as long as the process, whichever machine leads,
+/// and rejoins automatically after being removed.</summary>
 public sealed class MachineCluster : IAsyncDisposable
 {
     static readonly TimeSpan Turn = TimeSpan.FromSeconds(1);
 
-    /// <summary>Between two looks for somebody to join.</summary>
+    /// <summary>The ticks between join attempts.</summary>
     const int TurnsToJoin = 5;
 
-    /// <summary>So long two clusters of one node are seen before the smaller one yields: a cut lasts less.</summary>
+    /// <summary>The ticks for which two clusters must coexist before the smaller one yields. A partition is resolved
+    /// sooner.</summary>
     const int TurnsToYield = 15;
 
-    /// <summary>Between two questions for the homes of the shards, while another machine leads.</summary>
+    /// <summary>The ticks between refreshes of the shard allocation on a standby.</summary>
     const int TurnsToAsk = 3;
 
-    /// <summary>So long a machine that leaves waits for its shards to be handed off; then it gives them back.</summary>
+    /// <summary>How long a leaving machine waits for the hand-off before it returns its shards to the leader.</summary>
     static readonly TimeSpan HandOffMax = TimeSpan.FromSeconds(3);
 
     const long RefusalsEvery = 10_000;
@@ -85,7 +86,7 @@ public sealed class MachineCluster : IAsyncDisposable
     /// <summary>S3 on this machine.</summary>
     internal MachineGateway Gateway { get; private set; } = null!;
 
-    /// <summary>The disk of this machine, whoever is the node.</summary>
+    /// <summary>This machine's blob store, whether or not it leads.</summary>
     internal IBlobStore Disk { get; private set; } = null!;
 
     /// <summary>The disks of all machines.</summary>
@@ -94,17 +95,17 @@ public sealed class MachineCluster : IAsyncDisposable
     /// <summary>This machine as it is now.</summary>
     public Machine Self => _self.Now();
 
-    /// <summary>For the admin edge.</summary>
+    /// <summary>The cluster operations for the admin API.</summary>
     internal ClusterAccess Access => new(() => View.Now, View.Moves, machine => Ask(new AskToLeave(machine)),
         machine => Ask(new Drop(machine)));
 
-    /// <summary>Completes when this machine was told to leave: its process shall end.</summary>
+    /// <summary>Completes when this machine is asked to leave, after which the process should exit.</summary>
     public Task Told => _told.Task;
 
     /// <summary>Begins to join the others.</summary>
-    /// <param name="settings">Of a node that has a cluster.</param>
-    /// <param name="log">Gets a line for each thing worth telling.</param>
-    /// <exception cref="SetupException">Files, ports or the database are not as they should be.</exception>
+    /// <param name="settings">The settings of a node with a cluster.</param>
+    /// <param name="log">Receives the log.</param>
+    /// <exception cref="SetupException">A file, a port or the database is unusable.</exception>
     public static async Task<MachineCluster> StartAsync(NodeSettings settings, TextWriter log)
     {
         var cluster = settings.Cluster!;
@@ -112,7 +113,7 @@ public sealed class MachineCluster : IAsyncDisposable
         try
         {
             FreePort.Require(cluster.Listen.Address, cluster.Listen.Port, settings.Node.Name,
-                "set quil.cluster.listen to another");
+                "set quil.cluster.listen to another port");
             var certificate = ClusterCertificate.Read(cluster.Certificate);
             ends.Push(() =>
             {
@@ -142,14 +143,14 @@ public sealed class MachineCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>The node runs on this machine from now on, under this epoch; 0: not any more.</summary>
+    /// <summary>Announces that this machine leads under this epoch, or with 0 that it no longer does.</summary>
     internal void Lead(long epoch)
     {
         _self.Epoch = epoch;
         Ask(MachinesActor.TellNow);
     }
 
-    /// <summary>Has the machine make a proof that does least; see <see cref="BeginElsewhere"/>.</summary>
+    /// <summary>Starts a proof on the least loaded worker; see <see cref="BeginElsewhere"/>.</summary>
     internal IActorRef? ProveElsewhere(StartVdf start, IActorRef owner)
     {
         var system = _system;
@@ -159,21 +160,21 @@ public sealed class MachineCluster : IAsyncDisposable
         return system.ActorOf(NodeProps.Of(() => new ProofErrand(address, start, owner)));
     }
 
-    /// <summary>Has the other machines check proofs, in turns; see <see cref="Actors.Proving.CheckElsewhere"/>.
-    /// </summary>
+    /// <summary>Verifies a proof on the next worker in rotation; see
+    /// <see cref="Actors.Proving.CheckElsewhere"/>.</summary>
     /// <param name="request">The proof.</param>
-    /// <param name="patience">With a worker; then the proof is checked here.</param>
+    /// <param name="patience">The timeout, after which the proof is verified locally.</param>
     public Task<bool>? CheckElsewhere(VerifyVdf request, TimeSpan patience)
         => _checks.Begin(request, Workers(_system), patience);
 
-    /// <summary>Has the shards of the node that runs here run on all machines.</summary>
-    /// <param name="leases">That the node takes itself.</param>
-    /// <param name="shards">Those of its genesis.</param>
-    /// <param name="epoch">Of its own lease.</param>
+    /// <summary>Creates the placement with which the leader distributes shards over all machines.</summary>
+    /// <param name="leases">The leases for shards that run locally.</param>
+    /// <param name="shards">The genesis placement.</param>
+    /// <param name="epoch">The epoch of the node's lease.</param>
     internal SpreadPlacement Spread(IShardPlacement leases, ShardPlacement shards, long epoch)
         => new(new ToldLeases(leases, _self), View, shards, epoch, () => _homes);
 
-    /// <summary>Leaves the others, so that they need not find out.</summary>
+    /// <summary>Leaves the cluster gracefully, so that the others need not detect a failure.</summary>
     public async ValueTask DisposeAsync()
     {
         var homes = _homes;
@@ -200,13 +201,13 @@ public sealed class MachineCluster : IAsyncDisposable
 
     Machine[] Workers(ActorSystem system) => system.WhenTerminated.IsCompleted ? [] : [.. View.Now.Workers];
 
-    /// <returns>False: it is not let in.</returns>
+    /// <returns>Always false, which rejects the connection.</returns>
     bool IsRefused(string? peer)
     {
-        // Strangers that knock all the time do not fill the log.
+        // Repeated attempts must not flood the log.
         var now = Environment.TickCount64;
         if (now - Interlocked.Exchange(ref _refused, now) > RefusalsEvery)
-            _log.Info($"refused {peer ?? "a stranger"}: its certificate is not one of this node's machines");
+            _log.Info($"refused {peer ?? "a connection"}: its certificate does not belong to a machine of this node");
         return false;
     }
 
@@ -246,8 +247,8 @@ public sealed class MachineCluster : IAsyncDisposable
             await end();
     }
 
-    /// <summary>Where there is a database, the side goes on that has it, and of two the larger one: no number of
-    /// machines needs to be known for that.</summary>
+    /// <summary>Chooses the split-brain strategy. With a database, the side that reaches it survives, or the larger one
+    /// if both do. This needs no configured cluster size.</summary>
     static Config StrategyOf(bool hasLease) => ConfigurationFactory.ParseString(hasLease
         ? $$"""
           akka.cluster.split-brain-resolver {
@@ -283,7 +284,7 @@ public sealed class MachineCluster : IAsyncDisposable
                 return;
             }
             View.Tell(ClusterState.Alone);
-            _log.Info("the other machines go on without this one; it joins them again");
+            _log.Info("this machine was removed from the cluster and is rejoining it");
             _system = system = Start();
             _homes = new ShardHomes(system);
         }
@@ -312,7 +313,8 @@ public sealed class MachineCluster : IAsyncDisposable
         else line.Tell(new CloseLine());
     }
 
-    /// <summary>Until the machine is dropped or ends: looks for others while it is no member, and signs on.</summary>
+    /// <summary>Discovers and joins the cluster and keeps registering, until this machine is removed or
+    /// stops.</summary>
     async Task JoinAsync(ActorSystem system)
     {
         var cluster = Akka.Cluster.Cluster.Get(system);
@@ -338,8 +340,8 @@ public sealed class MachineCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Who leads next knows the homes of the shards, also when their coordinator is lost with the leader.
-    /// </summary>
+    /// <summary>Caches the shard allocation, so that the next leader has it even if the coordinator fails with the old
+    /// one.</summary>
     void FollowHomes(int turn)
     {
         _homes.Begin();
@@ -351,7 +353,7 @@ public sealed class MachineCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Begins to; whether it worked is seen by the members.</summary>
+    /// <summary>Starts joining; the member list shows whether it succeeds.</summary>
     static void Join(Akka.Cluster.Cluster cluster, IReadOnlyList<string> machines)
     {
         if (machines.Count == 0)

@@ -4,19 +4,20 @@ using QuilActors.Storage.Spread;
 
 namespace QuilActors.Host.Cluster;
 
-/// <summary>The blobs of a node on the disks of its machines. The machine where the node runs brings each blob to where
-/// it belongs when others came or went.</summary>
+/// <summary>A node's blob store, distributed over its machines' disks. The leader rebalances blobs when machines join
+/// or leave.</summary>
 sealed class MachineDisks : IDisposable
 {
-    /// <summary>A block is written and synced in a fraction of it; who is slower leaves it to the next.</summary>
+    /// <summary>Far longer than writing and syncing a block takes. After it the next machine is used.</summary>
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
-    /// <summary>A machine that only starts again needs no copies.</summary>
+    /// <summary>Delays rebalancing, so that a mere restart causes no copying.</summary>
     static readonly TimeSpan SettledAfter = TimeSpan.FromMinutes(1);
 
     static readonly TimeSpan LookEvery = TimeSpan.FromHours(1);
 
-    /// <summary>States of a delay function are replaced sooner: they are needed on their machine alone.</summary>
+    /// <summary>Younger blobs are not moved. This excludes VDF checkpoints, which are short-lived and only needed
+    /// locally.</summary>
     static readonly TimeSpan AgeMin = TimeSpan.FromMinutes(1);
 
     readonly ClusterView _view;
@@ -26,11 +27,11 @@ sealed class MachineDisks : IDisposable
     readonly HttpMessageInvoker _http;
     volatile Known _known;
 
-    /// <param name="view">Who is there.</param>
+    /// <param name="view">The cluster state.</param>
     /// <param name="own">The disk of this machine.</param>
-    /// <param name="copies">Machines that get each blob.</param>
-    /// <param name="certificate">Of this machine.</param>
-    /// <param name="log">Told when blobs were moved.</param>
+    /// <param name="copies">How many machines store each blob.</param>
+    /// <param name="certificate">This machine's credentials.</param>
+    /// <param name="log">Receives a summary when blobs are moved.</param>
     public MachineDisks(ClusterView view, IBlobStore own, int copies, ClusterCertificate certificate, NodeLog log)
     {
         (_view, _own, _copies, _log) = (view, own, copies, log);
@@ -50,7 +51,7 @@ sealed class MachineDisks : IDisposable
     /// <summary>All blobs, as the node uses them.</summary>
     public IBlobStore Blobs { get; }
 
-    /// <summary>Keeps blobs at their machines until it is cancelled.</summary>
+    /// <summary>Rebalances blobs until cancelled.</summary>
     public async Task KeepAsync(CancellationToken cancel)
     {
         while (!cancel.IsCancellationRequested)
@@ -80,7 +81,7 @@ sealed class MachineDisks : IDisposable
     static bool IsSame(IReadOnlyList<MachineDisk> a, IReadOnlyList<MachineDisk> b)
         => a.Select(static disk => disk.Name).SequenceEqual(b.Select(static disk => disk.Name));
 
-    /// <summary>This machine first.</summary>
+    /// <summary>The reachable disks, starting with this machine's.</summary>
     public IReadOnlyList<MachineDisk> Reachable()
     {
         var state = _view.Now;

@@ -7,15 +7,15 @@ using QuilActors.Storage.Postgres;
 
 namespace QuilActors.Host.Cluster;
 
-/// <summary>Finds the machines that one can join.</summary>
-/// <param name="settings">Of this machine.</param>
+/// <summary>Discovers the seed machines of the cluster.</summary>
+/// <param name="settings">This machine's settings.</param>
 /// <param name="self">Its address.</param>
 /// <param name="register">Null without a database.</param>
 sealed class MachineFinder(ClusterSettings settings, string self, MachineRegister? register)
 {
-    /// <summary>Addresses to try; none: begin alone now; null: ask again soon. Only one machine is ever told to begin:
-    /// the database chooses it. Without one the journal is a file of one machine, which begins, and those that compute
-    /// for it join.</summary>
+    /// <summary>Returns seed addresses, an empty list to found a cluster, or null to retry later. Only one machine
+    /// becomes the founder: the database chooses it. Without a database it is the machine with the journal file, and
+    /// its workers join.</summary>
     public async Task<IReadOnlyList<string>?> FindAsync()
     {
         try
@@ -35,7 +35,7 @@ sealed class MachineFinder(ClusterSettings settings, string self, MachineRegiste
         }
     }
 
-    /// <summary>Says that this machine is there, and whether others can join it.</summary>
+    /// <summary>Registers this machine as alive, and records whether others can join it.</summary>
     /// <returns>Others that can be joined, as far as the database knows.</returns>
     public async Task<IReadOnlyCollection<string>> SignOnAsync(bool isMember)
     {
@@ -45,7 +45,7 @@ sealed class MachineFinder(ClusterSettings settings, string self, MachineRegiste
         }
         catch (JournalFaultException)
         {
-            // The next time, in a second.
+            // Retried in a second.
             return [];
         }
     }

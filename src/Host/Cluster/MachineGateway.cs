@@ -15,12 +15,12 @@ using Yarp.ReverseProxy.Forwarder;
 
 namespace QuilActors.Host.Cluster;
 
-/// <summary>S3 on a machine that is one of several. It listens as long as the process lives: requests go to the node,
-/// wherever it runs, between machines over mutual TLS.</summary>
+/// <summary>The S3 endpoint of a cluster machine. It listens for the life of the process and relays requests to the
+/// leader, over mutual TLS if that is another machine.</summary>
 sealed class MachineGateway : IAsyncDisposable
 {
-    /// <summary>So long a request waits for the node: longer than it needs to start on another machine, shorter than a
-    /// client's patience.</summary>
+    /// <summary>How long a request waits for a leader: longer than a failover, shorter than a client's
+    /// timeout.</summary>
     static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(20);
 
     readonly Meter _meter = new("quil.relay");
@@ -33,11 +33,11 @@ sealed class MachineGateway : IAsyncDisposable
         _node = new NodePlace(view, leader => new MachineLink(leader, certificate));
     }
 
-    /// <summary>What this machine counts while the node runs on another one.</summary>
+    /// <summary>The relay's metrics, served while this machine is on standby.</summary>
     public MetricsText Metrics { get; }
 
     /// <summary>Begins to listen for clients and for the other machines.</summary>
-    /// <exception cref="ListenerException">A port cannot be had.</exception>
+    /// <exception cref="ListenerException">A port cannot be bound.</exception>
     public static async Task<MachineGateway> StartAsync(
         IPEndPoint clients, ClusterSettings cluster, ClusterView view, ClusterCertificate certificate, IBlobStore disk,
         ILoggerFactory logs, GatewayTls? https = null)
@@ -74,9 +74,9 @@ sealed class MachineGateway : IAsyncDisposable
         }
     }
 
-    /// <summary>The node runs here until the result is disposed, which waits for the answers that have begun.</summary>
+    /// <summary>Serves requests locally until the result is disposed, which drains those in flight.</summary>
     /// <param name="answer">Answers a request.</param>
-    /// <param name="hurry">Cancelled when another machine may be the node already.</param>
+    /// <param name="hurry">Cancelled when another machine may already lead.</param>
     public IAsyncDisposable Serve(RequestDelegate answer, CancellationToken hurry = default)
         => _node.Stay(answer, hurry);
 
@@ -95,8 +95,8 @@ sealed class MachineGateway : IAsyncDisposable
         await GatewayServer.StartAsync(server, what, address, CancellationToken.None);
     }
 
-    /// <summary>Requests of other machines are not sent on: two that take each other for the node would do it for ever.
-    /// </summary>
+    /// <summary>Never relays a request twice: two machines that each take the other for the leader would
+    /// loop.</summary>
     async Task AnswerMachineAsync(HttpContext http)
     {
         S3Relay.Restore(http);

@@ -5,7 +5,7 @@ using QuilActors.Protocols.Machines;
 
 namespace QuilActors.Host.Cluster;
 
-/// <summary>Connections to the machine where the node runs; they are kept for the next request.</summary>
+/// <summary>The connection pool for relaying requests to the leader.</summary>
 sealed class MachineLink : IDisposable
 {
     readonly CancellationTokenSource _ended = new();
@@ -14,7 +14,7 @@ sealed class MachineLink : IDisposable
     public MachineLink(Machine leader, ClusterCertificate certificate)
     {
         Machine = leader.Address;
-        // TLS is made here: HttpClient would keep connections apart by the names that clients gave the gateway.
+        // TLS is set up here because HttpClient would keep a separate pool for each client's Host header.
         _client = new HttpMessageInvoker(new SocketsHttpHandler
         {
             ConnectCallback = (_, cancel) => MachineStream.ConnectAsync(
@@ -22,7 +22,7 @@ sealed class MachineLink : IDisposable
             ConnectTimeout = TimeSpan.FromSeconds(5),
             // The other end closes after 60 s.
             PooledConnectionIdleTimeout = TimeSpan.FromSeconds(50),
-            // It says itself whether it wants a body.
+            // The leader decides whether it wants the body.
             Expect100ContinueTimeout = TimeSpan.FromMinutes(10),
             AllowAutoRedirect = false,
             UseCookies = false,
@@ -41,7 +41,7 @@ sealed class MachineLink : IDisposable
     /// <summary>The machine's address in the cluster.</summary>
     public string Machine { get; }
 
-    /// <summary>Ends what is on its way after that time.</summary>
+    /// <summary>Aborts the requests in flight after a grace period.</summary>
     public void End(TimeSpan rest) => _ended.CancelAfter(rest);
 
     public void Dispose() => _ended.Cancel();

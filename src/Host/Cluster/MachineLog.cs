@@ -4,11 +4,11 @@ using QuilActors.Protocols.Machines;
 
 namespace QuilActors.Host.Cluster;
 
-/// <summary>What the node's log has of its machines. Each try to reach one that is away, or the coordinator of
-/// the shards on it, would be a page of it: that it is away is told once.</summary>
+/// <summary>Filters the cluster's log. An unreachable machine is reported once, instead of on every attempt to reach it
+/// or its shard coordinator.</summary>
 sealed class MachineLog(ILogSink log) : ILogSink
 {
-    /// <summary>Of Cluster Sharding, in Akka.NET's words.</summary>
+    /// <summary>The retry messages of Akka.NET's Cluster Sharding.</summary>
     static readonly string[] _tries =
     [
         "Trying to register to coordinator", "No coordinator found", "Requested shard homes",
@@ -26,7 +26,7 @@ sealed class MachineLog(ILogSink log) : ILogSink
             log.Write(logEvent);
     }
 
-    /// <summary>Lines for people.</summary>
+    /// <summary>The log lines that describe a change of cluster state.</summary>
     public static IEnumerable<string> Changes(ClusterState before, ClusterState now)
     {
         if (!now.IsMember)
@@ -42,11 +42,11 @@ sealed class MachineLog(ILogSink log) : ILogSink
         }
         foreach (var gone in before.Machines.Where(old
             => HasTold(old) && now.Machines.All(one => one.Machine.Address != old.Machine.Address)))
-            yield return $"{gone.Machine.Name} is no machine of this node any more";
+            yield return $"{gone.Machine.Name} is no longer a machine of this node";
         if (now.Leader is { } leader && (leader.Name, leader.Epoch) != (before.Leader?.Name, before.Leader?.Epoch))
-            yield return $"{leader.Name} is the node now, under epoch {leader.Epoch}";
+            yield return $"{leader.Name} now leads the node, under epoch {leader.Epoch}";
     }
 
-    /// <summary>Before it told its name it has that of its address.</summary>
+    /// <summary>Until its first report a machine is named by its address.</summary>
     static bool HasTold(MachineState one) => one.Machine.Name != one.Machine.Address;
 }

@@ -6,7 +6,7 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host.Cluster;
 
-/// <summary>What this machine tells the others of itself.</summary>
+/// <summary>Builds this machine's status report.</summary>
 sealed class MachineSelf
 {
     static readonly Instant Started = new(Process.GetCurrentProcess().StartTime.ToUniversalTime().Ticks);
@@ -31,7 +31,7 @@ sealed class MachineSelf
         };
     }
 
-    /// <summary>Of the node's lease; 0 while another machine has it.</summary>
+    /// <summary>The epoch of the node's lease; 0 on standby.</summary>
     public long Epoch { get; set; }
 
     /// <summary>A shard runs here as long as this lease is held.</summary>
@@ -68,7 +68,7 @@ sealed class MachineSelf
         }
     }
 
-    /// <summary>Several may run on one host.</summary>
+    /// <summary>The default name includes the port, because several machines may share a host.</summary>
     public static string NameOf(ClusterSettings settings)
     {
         if (settings.Name is { } given)

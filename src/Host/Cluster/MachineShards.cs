@@ -14,15 +14,15 @@ using QuilActors.Storage.Shelves;
 
 namespace QuilActors.Host.Cluster;
 
-/// <summary>The shards that this machine runs for the node while another machine leads. It begins with the first one.
-/// </summary>
-/// <param name="settings">Of the node.</param>
-/// <param name="self">Told which shards run.</param>
+/// <summary>Runs shards on this machine while another one leads. Its actor system starts with the first
+/// shard.</summary>
+/// <param name="settings">The node's settings.</param>
+/// <param name="self">Reports the running shards.</param>
 /// <param name="blobs">The disks of all machines.</param>
-/// <param name="log">Of this machine.</param>
+/// <param name="log">This machine's log.</param>
 sealed class MachineShards(NodeSettings settings, MachineSelf self, IBlobStore blobs, NodeLog log) : IAsyncDisposable
 {
-    /// <summary>So long others have time to take over the shards of a machine that ends.</summary>
+    /// <summary>How long shutdown waits for other machines to take over the shards.</summary>
     static readonly TimeSpan LeaveMax = TimeSpan.FromSeconds(15);
 
     readonly Lock _gate = new();
@@ -31,7 +31,7 @@ sealed class MachineShards(NodeSettings settings, MachineSelf self, IBlobStore b
     long _epoch;
     bool _isLeaving;
 
-    /// <summary>Runs a shard, or closes the line.</summary>
+    /// <summary>Runs the requested shard, or refuses by closing the channel.</summary>
     public void Take(ShardWanted wanted, IActorRef line)
     {
         Task<IActorRef>? hall = null;
@@ -51,7 +51,7 @@ sealed class MachineShards(NodeSettings settings, MachineSelf self, IBlobStore b
             _ = SeatAsync(hall, wanted.Shard, line);
     }
 
-    /// <summary>What is known of the machines now: shards of a node that went on elsewhere end.</summary>
+    /// <summary>Stops the previous leader's shards when the epoch increases.</summary>
     public void Tell(ClusterState state)
     {
         if (state.Leader is not { } leader)
@@ -79,7 +79,7 @@ sealed class MachineShards(NodeSettings settings, MachineSelf self, IBlobStore b
         await EndAsync();
     }
 
-    /// <summary>Under the gate.</summary>
+    /// <summary>The caller holds the lock.</summary>
     void Follow(long epoch)
     {
         if (epoch <= _epoch)
@@ -131,7 +131,7 @@ sealed class MachineShards(NodeSettings settings, MachineSelf self, IBlobStore b
     }
 }
 
-/// <summary>Leases of shards that the machine tells the others of.</summary>
+/// <summary>Adds each acquired shard lease to this machine's status report.</summary>
 sealed class ToldLeases(IShardPlacement leases, MachineSelf self) : IShardPlacement
 {
     public async ValueTask<Lease> Acquire(ShardId shard, CancellationToken cancel)

@@ -5,11 +5,11 @@ using Microsoft.AspNetCore.Http;
 
 namespace QuilActors.Host.Cluster;
 
-/// <summary>Connections between machines for what is too large for messages. What one is for is said in its TLS
-/// handshake, where no request that is sent on can say another thing.</summary>
+/// <summary>Connections for bulk data between machines. The purpose is sent as the TLS server name, which a relayed
+/// request cannot forge.</summary>
 static class MachineStream
 {
-    /// <summary>Requests of S3 clients, as they came.</summary>
+    /// <summary>Relayed S3 requests.</summary>
     public const string Requests = "requests";
 
     /// <summary>Blobs of the node: see <see cref="BlobServer"/>.</summary>

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Machines;
 
 namespace QuilActors.Host.Cluster;
 
-/// <summary>Where the S3 requests of this machine go: to the node here, to the machine where it runs, or nowhere yet.
+/// <summary>Routes this machine's S3 requests to the leader, local or remote, and holds them while there is none.
 /// Thread-safe.</summary>
 sealed class NodePlace : IAsyncDisposable
 {
@@ -30,7 +30,7 @@ sealed class NodePlace : IAsyncDisposable
             return _place.Task.WaitAsync(cancel);
     }
 
-    /// <summary>False: it does not run here.</summary>
+    /// <summary>Handles a request locally; false if this machine does not lead.</summary>
     public Task<bool> TryHereAsync(HttpContext http)
     {
         NodeStay? here;
@@ -73,7 +73,7 @@ sealed class NodePlace : IAsyncDisposable
         }
     }
 
-    /// <summary>A machine that only gives the node away may still answer what it has begun.</summary>
+    /// <summary>Switches to a new leader. The old one may finish its requests if it is still reachable.</summary>
     void Follow(ClusterState state, Machine? leader)
     {
         var old = _there;

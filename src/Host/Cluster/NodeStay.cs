@@ -2,23 +2,24 @@ using Microsoft.AspNetCore.Http;
 
 namespace QuilActors.Host.Cluster;
 
-/// <summary>The node on this machine, as long as it runs here.</summary>
+/// <summary>Handles requests while this machine leads, and drains them when it is disposed.</summary>
 /// <param name="answer">Answers a request.</param>
-/// <param name="leave">Told when it takes no more requests.</param>
-/// <param name="hurry">Cancelled when another machine may be the node already.</param>
+/// <param name="leave">Called when it stops accepting requests.</param>
+/// <param name="hurry">Cancelled when another machine may already lead.</param>
 sealed class NodeStay(RequestDelegate answer, Action<NodeStay> leave, CancellationToken hurry) : IAsyncDisposable
 {
-    /// <summary>So long a node that leaves goes on as before, for the requests that it has then.</summary>
+    /// <summary>How long a departing leader keeps serving while it waits for the requests that were in
+    /// flight.</summary>
     public static readonly TimeSpan FarewellMax = TimeSpan.FromSeconds(12);
 
-    /// <summary>So long answers that have begun may go on when it takes no more.</summary>
+    /// <summary>How long responses may continue after it has stopped accepting requests.</summary>
     public static readonly TimeSpan LastWordMax = TimeSpan.FromSeconds(5);
 
     readonly Lock _gate = new();
     readonly CancellationTokenSource _cut = new();
     Crowd? _crowd = new();
 
-    /// <summary>False: it runs here no more, and nothing of the request was read.</summary>
+    /// <summary>Returns false, without reading the request, if this machine no longer leads.</summary>
     public async Task<bool> TryAsync(HttpContext http)
     {
         Crowd crowd;
@@ -53,7 +54,7 @@ sealed class NodeStay(RequestDelegate answer, Action<NodeStay> leave, Cancellati
         await Task.WhenAny(all, Task.Delay(LastWordMax));
     }
 
-    /// <summary>Those that come from now on are another crowd, or refused.</summary>
+    /// <summary>Closes the current group. New requests join the next one, or are refused if it is null.</summary>
     Crowd Replace(Crowd? next)
     {
         lock (_gate)
@@ -65,7 +66,7 @@ sealed class NodeStay(RequestDelegate answer, Action<NodeStay> leave, Cancellati
         }
     }
 
-    /// <summary>Requests that are open, and one more until no others can come.</summary>
+    /// <summary>Counts a group's requests in flight, plus one until the group is closed.</summary>
     sealed class Crowd
     {
         readonly TaskCompletionSource _gone = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -9,7 +9,7 @@ using ShardLease = QuilActors.Storage.Ports.Lease;
 
 namespace QuilActors.Host.Cluster;
 
-/// <summary>Where a machine's actor system takes its <see cref="SideLease"/>.</summary>
+/// <summary>Passes the dependencies of <see cref="SideLease"/> through the actor system's setup.</summary>
 sealed class SideLeaseSetup(PostgresPlacement leases, MachineRegister register, string address)
     : Akka.Actor.Setup.Setup
 {
@@ -18,9 +18,9 @@ sealed class SideLeaseSetup(PostgresPlacement leases, MachineRegister register, 
     /// <summary>What this machine knows of the others.</summary>
     public ClusterView View { get; set; } = new();
 
-    /// <summary>Whether no side that counts more is alive. A machine that froze or was cut off asks late: the others
-    /// have gone on long ago, and given the lease back.</summary>
-    /// <param name="side">Addresses of those that hear each other, with this one.</param>
+    /// <summary>Whether no larger side is alive. The lease alone is not enough: a frozen or partitioned machine asks
+    /// late, after the surviving side has released it.</summary>
+    /// <param name="side">The addresses on this side of the partition, including this machine.</param>
     /// <exception cref="JournalFaultException">The server cannot be reached or refuses.</exception>
     public async Task<bool> CountsMostAsync(IReadOnlyCollection<string> side)
     {
@@ -43,11 +43,11 @@ sealed class SideLeaseSetup(PostgresPlacement leases, MachineRegister register, 
     }
 }
 
-/// <summary>Of the sides of a cut the one goes on that has this lease; the split-brain resolver of the cluster asks for
-/// it. It is one as those of shards: free at once when its holder's process ends.</summary>
+/// <summary>The lease for Akka's split-brain resolver: the side of a partition that acquires it survives. Like a shard
+/// lease, it is freed as soon as its holder's process ends.</summary>
 sealed class SideLease : Akka.Coordination.Lease
 {
-    /// <summary>A holder that froze has lost it by then; one that has it still lives.</summary>
+    /// <summary>A frozen holder has lost the lease by then, so a remaining holder is alive.</summary>
     static readonly TimeSpan Patience = LeaseTimes.Length + TimeSpan.FromSeconds(2);
 
     readonly ExtendedActorSystem _system;
@@ -62,7 +62,7 @@ sealed class SideLease : Akka.Coordination.Lease
 
     public override Task<bool> Acquire() => Acquire(static _ => { });
 
-    /// <summary>While the database is away no side can go on, so none is given up for it.</summary>
+    /// <summary>Retries while the database is down: no side can work then, so none is downed for it.</summary>
     public override async Task<bool> Acquire(Action<Exception?> leaseLostCallback)
     {
         do

@@ -7,12 +7,12 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Host.Cluster;
 
-/// <summary>Has each shard of a node run at its home, which Cluster Sharding gives it (<see cref="ShardHomes"/>). That
-/// gives another one only when the members have dropped a lost machine; until then the machine that leads stands in.
-/// Wherever a shard runs, it writes only under its lease in the database.</summary>
+/// <summary>Runs each shard on its home, the machine that Cluster Sharding allocates (<see cref="ShardHomes"/>). A
+/// failed machine's shards are reallocated only after it is removed, and run on the leader until then. Wherever a shard
+/// runs, its database lease fences its writes.</summary>
 sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
 {
-    /// <summary>A machine has the lease by then, also one whose old holder froze.</summary>
+    /// <summary>Long enough for a machine to acquire a lease whose previous holder froze.</summary>
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     /// <summary>A shard that no other machine has taken by then runs here, and moves later.</summary>
@@ -20,7 +20,8 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
 
     static readonly TimeSpan HomeSoughtFor = TimeSpan.FromSeconds(2);
 
-    /// <summary>When the last one is lost: the coordinator answers at once, or after many seconds.</summary>
+    /// <summary>Used when the last home has failed: the coordinator then answers immediately or after many
+    /// seconds.</summary>
     static readonly TimeSpan NewHomeSoughtFor = TimeSpan.FromMilliseconds(200);
 
     static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(2);
@@ -37,15 +38,15 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
     readonly Task _keeping;
 
     /// <param name="own">The leases that this machine takes itself.</param>
-    /// <param name="view">Who is there.</param>
-    /// <param name="shards">Those of the genesis.</param>
-    /// <param name="epoch">Of the node's lease.</param>
-    /// <param name="homes">Of this machine; others when it has joined anew.</param>
+    /// <param name="view">The cluster state.</param>
+    /// <param name="shards">The genesis placement.</param>
+    /// <param name="epoch">The epoch of the node's lease.</param>
+    /// <param name="homes">Returns the current instance, which changes when this machine rejoins.</param>
     public SpreadPlacement(
         IShardPlacement own, ClusterView view, ShardPlacement shards, long epoch, Func<ShardHomes> homes)
     {
         (_own, _view, _epoch, _homes, _first) = (own, view, epoch, homes, shards);
-        // Who led before and did not say that it ends was killed, or does not know yet that it leads no more.
+        // A machine that still reports an epoch was killed, or does not know yet that it no longer leads.
         var now = view.Now;
         foreach (var one in now.Machines.Where(one => one.Machine.Epoch > 0 && one.Machine.Address != now.Self))
             Avoid(one.Machine);
@@ -60,7 +61,7 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
         while (true)
         {
             cancel.ThrowIfCancellationRequested();
-            // Requests wait meanwhile: slow machines are not waited for one after the other.
+            // Requests are waiting, so do not try one slow machine after another.
             var isLate = Environment.TickCount64 - begun > OthersAskedFor.TotalMilliseconds;
             var machine = isLate ? null : await FarHomeAsync((uint)shard.Number).WaitAsync(cancel);
             var place = new Place(machine?.Address ?? _view.Now.Self, new CancellationTokenSource());
@@ -121,7 +122,7 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
             Moves = place.Moving.Cancel,
             Ended = () =>
             {
-                // It was not given back: the machine broke off.
+                // If the shard was not released, the machine disconnected.
                 if (Leave(shard.Number, place))
                     Avoid(machine);
                 taken.TrySetResult(null);
@@ -142,11 +143,11 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
             Avoid(machine);
         return null;
 
-        // Also a line that has not begun yet: the other machine would keep the lease for it.
+        // Also closes a channel that has not started yet; otherwise the other machine would keep the lease.
         static async Task CloseAsync(Task<IActorRef> line) => (await line).Tell(new CloseLine());
     }
 
-    /// <returns>Null when the shard runs here: at home, or for a home that is not to be had.</returns>
+    /// <returns>Null if the shard should run here, because this is its home or its home is unavailable.</returns>
     async Task<Machine?> FarHomeAsync(uint shard)
     {
         var (state, homes) = (_view.Now, _homes());
@@ -156,7 +157,7 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
         return Usable(await homes.FindAsync(shard, isLost ? NewHomeSoughtFor : HomeSoughtFor));
     }
 
-    /// <summary>Another machine, if it may be asked.</summary>
+    /// <summary>The worker at this address, unless it is unreachable or in backoff.</summary>
     Machine? Usable(string? address)
     {
         var machine = _view.Now.Workers.FirstOrDefault(one => one.Address == address);
@@ -170,14 +171,14 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
             _avoided.OnFailed(machine, Now);
     }
 
-    /// <returns>False when it was left before.</returns>
+    /// <returns>False if the placement was already removed.</returns>
     bool Leave(int shard, Place place)
     {
         lock (_gate)
             return ReferenceEquals(_places.GetValueOrDefault(shard), place) && _places.Remove(shard);
     }
 
-    /// <summary>Brings the shards to their homes that run elsewhere, a few at a time.</summary>
+    /// <summary>Moves displaced shards to their homes, a few at a time.</summary>
     async Task KeepAsync()
     {
         while (!_end.IsCancellationRequested)
@@ -198,7 +199,7 @@ sealed class SpreadPlacement : IShardPlacement, IAsyncDisposable
     bool IsAway(Place place, string? home)
         => home != place.Machine && (home == _view.Now.Self || Usable(home) is not null);
 
-    /// <summary>None while one moves, or while they are split or merged, when there are two generations.</summary>
+    /// <summary>The shards that may move: none during another move or during resharding.</summary>
     Dictionary<uint, Place> Running()
     {
         var isMember = _view.Now.IsMember;

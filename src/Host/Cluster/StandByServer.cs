@@ -4,8 +4,8 @@ using QuilActors.Host.Settings;
 
 namespace QuilActors.Host.Cluster;
 
-/// <summary>What a machine serves while the node runs on another one: it starts when the machine begins to stand by,
-/// and ends before the node's own servers take the same ports.</summary>
+/// <summary>The admin API and dashboard of a standby machine. It stops before the node's own servers bind the same
+/// ports.</summary>
 public sealed class StandByServer : IAsyncDisposable
 {
     readonly AdminPort _admin;
@@ -13,7 +13,7 @@ public sealed class StandByServer : IAsyncDisposable
 
     StandByServer(AdminPort admin, ILoggerFactory logs) => (_admin, _logs) = (admin, logs);
 
-    /// <exception cref="Setup.SetupException">A port or a file is not as it should be.</exception>
+    /// <exception cref="Setup.SetupException">A port or a file is unusable.</exception>
     public static async Task<StandByServer> StartAsync(
         NodeSettings settings, MachineCluster cluster, CancellationToken cancel)
     {

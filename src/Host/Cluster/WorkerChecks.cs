@@ -6,11 +6,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Host.Cluster;
 
-/// <summary>Asks the workers of a cluster to check delay proofs.</summary>
+/// <summary>Delegates VDF verification to the cluster's workers.</summary>
 /// <param name="servantOf">The <see cref="CheckServant"/> of a machine.</param>
 sealed class WorkerChecks(Func<Machine, ActorSelection> servantOf)
 {
-    /// <summary>With a worker that checks a proof; then it is checked here.</summary>
+    /// <summary>The timeout for a worker, after which the proof is verified locally.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     readonly Lock _gate = new();

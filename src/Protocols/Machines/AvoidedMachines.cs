@@ -2,16 +2,15 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Machines;
 
-/// <summary>Machines that refused a shard or broke off. Each try stops the shard where it runs, so one that fails again
-/// is left alone twice as long, until it takes one or is started anew. Times are those of a clock that never goes back.
-/// </summary>
+/// <summary>Exponential backoff for machines that refused a shard or disconnected, since every attempt to move a shard
+/// interrupts it. The backoff resets when the machine accepts a shard or restarts. Times are monotonic.</summary>
 public sealed class AvoidedMachines
 {
     static readonly TimeSpan First = TimeSpan.FromSeconds(30), Longest = TimeSpan.FromMinutes(16);
 
     readonly Dictionary<string, (Instant Started, TimeSpan For, TimeSpan Until)> _machines = [];
 
-    /// <summary>Whether it is not to be asked now.</summary>
+    /// <summary>Whether the machine is in backoff.</summary>
     public bool Has(Machine machine, TimeSpan now)
         => _machines.TryGetValue(machine.Address, out var one) && one.Started == machine.Started && now < one.Until;
 
@@ -26,6 +25,6 @@ public sealed class AvoidedMachines
         _machines[machine.Address] = (machine.Started, time, now + time);
     }
 
-    /// <summary>It runs a shard.</summary>
+    /// <summary>The machine accepted a shard.</summary>
     public void OnTaken(Machine machine) => _machines.Remove(machine.Address);
 }

@@ -1,15 +1,15 @@
 namespace QuilActors.Protocols.Machines;
 
-/// <summary>What one machine knows of all machines of its node.</summary>
+/// <summary>One machine's view of its node's cluster.</summary>
 /// <param name="Self">Its own address; see <see cref="Machine.Address"/>.</param>
 /// <param name="Machines">Those that are members, by name.</param>
 public sealed record ClusterState(string Self, IReadOnlyList<MachineState> Machines)
 {
-    /// <summary>Before it is a member itself.</summary>
+    /// <summary>The state before this machine has joined.</summary>
     public static ClusterState Alone { get; } = new("", []);
 
-    /// <summary>What one machine sees. Machines that share a configuration may share a name too: then their hosts tell
-    /// them apart.</summary>
+    /// <summary>Builds a view. Machines that share a configuration may share a name, so duplicates get their host as a
+    /// suffix.</summary>
     public static ClusterState Of(string self, IEnumerable<MachineState> machines) => new(self, [.. machines
         .GroupBy(static one => one.Machine.Name)
         .SelectMany(static same => same.Count() == 1 ? same : same.Select(static one => one with
@@ -21,12 +21,12 @@ public sealed record ClusterState(string Self, IReadOnlyList<MachineState> Machi
     /// <summary>Whether this machine is one of them.</summary>
     public bool IsMember => Self.Length > 0;
 
-    /// <summary>Where the node runs, if that machine can be reached. While two believe to lead, the journal takes the
-    /// writes of the newest epoch only.</summary>
+    /// <summary>The reachable machine that runs the node. If two claim to lead, the journal accepts only the newest
+    /// epoch.</summary>
     public Machine? Leader => Machines.Where(static one => one is { IsReachable: true, Machine.Epoch: > 0 })
         .Select(static one => one.Machine).MaxBy(static machine => machine.Epoch);
 
-    /// <summary>The others that compute for the node and answer.</summary>
+    /// <summary>The other reachable machines with the worker role.</summary>
     public IEnumerable<Machine> Workers => Machines.Where(static one => one.IsReachable)
         .Select(static one => one.Machine)
         .Where(one => one.Address != Self && one.Roles.HasFlag(MachineRoles.Worker));
@@ -34,8 +34,8 @@ public sealed record ClusterState(string Self, IReadOnlyList<MachineState> Machi
     /// <summary>Whether this machine leads.</summary>
     public bool IsLeader => IsMember && Leader?.Address == Self;
 
-    /// <summary>Whether this machine may ask for the node's lease: it is a member with the role for it, and sees at
-    /// least half of those that are. The smaller side of a cut waits until the larger one has dropped it.</summary>
+    /// <summary>Whether this machine may acquire the node's lease: it has the network role and reaches at least half of
+    /// the machines that do. The minority side of a partition waits until the majority removes it.</summary>
     public bool MayLead
     {
         get
@@ -46,8 +46,8 @@ public sealed record ClusterState(string Self, IReadOnlyList<MachineState> Machi
         }
     }
 
-    /// <summary>Whether this machine is in a cluster too many: others of the node formed one without it, and theirs is
-    /// larger, or of two that are alike the one with the first address.</summary>
+    /// <summary>Whether this machine should leave a duplicate cluster: other machines of the node have formed a larger
+    /// one, or an equally large one that has the lowest address.</summary>
     /// <param name="members">Addresses of all other machines that are in a cluster and alive.</param>
     public bool YieldsTo(IReadOnlyCollection<string> members)
     {
@@ -61,17 +61,17 @@ public sealed record ClusterState(string Self, IReadOnlyList<MachineState> Machi
                 near.Min(StringComparer.Ordinal)) < 0);
     }
 
-    /// <summary>Same machines that do the same; load and memory may differ.</summary>
+    /// <summary>Compares two states, ignoring load, memory and lag.</summary>
     public bool IsLike(ClusterState other) => Self == other.Self && Machines.Count == other.Machines.Count
         && Machines.Zip(other.Machines).All(static pair => pair.First.IsLike(pair.Second));
 }
 
 /// <summary>A machine as another one sees it.</summary>
-/// <param name="Machine">As it told of itself last.</param>
+/// <param name="Machine">Its latest report.</param>
 /// <param name="IsReachable">Whether it answers.</param>
 public sealed record MachineState(Machine Machine, bool IsReachable)
 {
-    /// <summary>See <see cref="MachineLag"/>; none for the machine that sees it.</summary>
+    /// <summary>See <see cref="MachineLag"/>; zero for the local machine.</summary>
     public TimeSpan Lag { get; init; }
 
     internal bool IsLike(MachineState other) => IsReachable == other.IsReachable

@@ -9,14 +9,14 @@ public enum MachineRoles : byte
 {
     None = 0,
 
-    /// <summary>May be the machine that leads: it has the node's sockets to peers, its chain and its shards.</summary>
+    /// <summary>May become the leader, which runs the node's peer connections, chain and shards.</summary>
     Network = 1,
 
-    /// <summary>Computes for the one that leads.</summary>
+    /// <summary>Does work for the leader.</summary>
     Worker = 2,
 }
 
-/// <summary>One of the machines that are a node together, as it tells the others of itself.</summary>
+/// <summary>A machine of a node's cluster, as it reports itself to the others.</summary>
 public sealed record Machine : ICanonical<Machine>
 {
     /// <summary>Bytes of a name.</summary>
@@ -28,38 +28,38 @@ public sealed record Machine : ICanonical<Machine>
     const int HostMax = 255;
     const int ShardsMax = 64 << 10;
 
-    /// <summary>Tells it from the others.</summary>
+    /// <summary>Identifies the machine in its cluster.</summary>
     public required string Name { get; init; }
 
     /// <summary>Where the others dial it: a name or an address.</summary>
     public required string Host { get; init; }
 
-    /// <summary>Of the messages between machines.</summary>
+    /// <summary>The port for cluster messages.</summary>
     public required ushort Port { get; init; }
 
     public MachineRoles Roles { get; init; }
 
-    /// <summary>Of the node's lease while the machine leads; 0 while it stands by.</summary>
+    /// <summary>The epoch of the node's lease while this machine leads; 0 on standby.</summary>
     public long Epoch { get; init; }
 
     /// <summary>When its process began.</summary>
     public Instant Started { get; init; }
 
-    /// <summary>Thousandths of its processors that its process keeps busy.</summary>
+    /// <summary>The process's CPU use, in thousandths of all processors.</summary>
     public ushort Load { get; init; }
 
     public long MemoryBytes { get; init; }
 
-    /// <summary>The shards that it runs, as <see cref="ShardSpread.Tell"/> says them.</summary>
+    /// <summary>The shards that it runs, formatted by <see cref="ShardSpread.Tell"/>.</summary>
     public string Shards { get; init; } = "";
 
-    /// <summary>Of streams between machines: the port after <see cref="Port"/>.</summary>
+    /// <summary>The port for bulk transfers between machines.</summary>
     public int StreamPort => Port + 1;
 
-    /// <summary>How the members' list names it.</summary>
+    /// <summary>Its host:port in the cluster's member list.</summary>
     public string Address => AddressOf(Host, Port);
 
-    /// <summary>IPv6 stands in brackets.</summary>
+    /// <summary>Formats host:port, with an IPv6 address in brackets.</summary>
     public static string AddressOf(string host, int port)
         => host.Contains(':', StringComparison.Ordinal) && !host.StartsWith('[')
             ? $"[{host}]:{port}"

@@ -1,17 +1,17 @@
 namespace QuilActors.Protocols.Machines;
 
-/// <summary>How long another machine takes to answer. Times are those of a clock that never goes back.</summary>
+/// <summary>Measures the round-trip time to another machine. Times are monotonic.</summary>
 public sealed class MachineLag
 {
     TimeSpan _last;
     TimeSpan? _waitsSince;
 
-    /// <summary>It was asked, whether or not it has answered before.</summary>
+    /// <summary>Records a probe, even if an earlier one is unanswered.</summary>
     public void OnAsked(TimeSpan now) => _waitsSince ??= now;
 
-    /// <summary>It answered what it was asked at that time.</summary>
+    /// <summary>Records the reply to the probe sent at <paramref name="asked"/>.</summary>
     public void OnAnswered(TimeSpan asked, TimeSpan now) => (_last, _waitsSince) = (now - asked, null);
 
-    /// <summary>What the last answer took, or the wait for the next one if that is longer.</summary>
+    /// <summary>The last round-trip time, or the current wait if that is longer.</summary>
     public TimeSpan At(TimeSpan now) => now - _waitsSince is { } waited && waited > _last ? waited : _last;
 }

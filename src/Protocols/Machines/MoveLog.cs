@@ -2,11 +2,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Machines;
 
-/// <summary>The node, or some of its shards, went on on another machine.</summary>
-/// <param name="Time">When this machine heard of it.</param>
-/// <param name="Shards">As <see cref="ShardSpread.Tell"/> says them; empty when it is the node that moved.</param>
-/// <param name="From">Name of a machine.</param>
-/// <param name="To">Name of another.</param>
+/// <summary>A move of the node, or of some shards, to another machine.</summary>
+/// <param name="Time">When this machine observed it.</param>
+/// <param name="Shards">Formatted by <see cref="ShardSpread.Tell"/>; empty for a change of leader.</param>
+/// <param name="From">The name of the previous machine.</param>
+/// <param name="To">The name of the new machine.</param>
 public sealed record MachineMove(Instant Time, string Shards, string From, string To);
 
 /// <summary>The last moves that one machine has seen since it started.</summary>
@@ -23,8 +23,8 @@ public sealed class MoveLog
     /// <summary>The newest first.</summary>
     public IReadOnlyList<MachineMove> Moves => [.. _moves];
 
-    /// <summary>A shard has moved when a machine begins to tell of it: one that was lost still tells what it had.
-    /// </summary>
+    /// <summary>Records a move when a machine starts to report a shard, because the last report of a failed machine
+    /// still lists its shards.</summary>
     public void OnState(ClusterState state, Instant now)
     {
         if (state.Leader is { } leader && leader.Epoch > (_leader?.Epoch ?? 0))

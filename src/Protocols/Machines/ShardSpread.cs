@@ -4,21 +4,21 @@ using QuilActors.Protocols.Hypergraph;
 
 namespace QuilActors.Protocols.Machines;
 
-/// <summary>Which machine is the home of which shard. Homes are given to groups, of which 2^d shards use the first
-/// 2^d. Each machine has as many of the first 2, 4, 8 ... groups as the others, so the shards are spread evenly after
-/// any split or merge too. The same question gives the same answer.</summary>
+/// <summary>Deterministic shard allocation and rebalancing. Groups are assigned to machines (their homes), and 2^d
+/// shards use the first 2^d groups. The first 2, 4, 8 ... groups are each balanced across the machines, so the shards
+/// stay balanced after resharding.</summary>
 public static class ShardSpread
 {
-    /// <summary>So that the homes of all fit into one message between machines.</summary>
+    /// <summary>Small enough for the whole allocation to fit into one cluster message.</summary>
     const uint Groups = 256;
 
-    /// <summary>Of so many shards one moves at a time: writes wait for it.</summary>
+    /// <summary>Only one in this many shards moves at a time, because a move delays writes.</summary>
     const int ShardsPerMove = 16;
 
-    /// <summary>The group whose home a shard has.</summary>
+    /// <summary>The allocation group of a shard.</summary>
     public static uint GroupOf(uint shard) => ShardPlacement.IndexIn(shard) % Groups;
 
-    /// <summary>Where a group goes that has no home.</summary>
+    /// <summary>Chooses the machine for an unallocated group.</summary>
     /// <param name="group">Its number.</param>
     /// <param name="homes">The groups of each machine, of which there is at least one.</param>
     public static string HomeOf(uint group, IReadOnlyDictionary<string, uint[]> homes)
@@ -32,7 +32,7 @@ public static class ShardSpread
         return machines.ThenBy(static one => one.Key, StringComparer.Ordinal).First().Key;
     }
 
-    /// <summary>The groups that leave their homes next; none when all are where they may stay.</summary>
+    /// <summary>The groups to rebalance next; empty if the allocation is balanced.</summary>
     /// <param name="homes">The groups of each machine.</param>
     public static IReadOnlyList<uint> Moves(IReadOnlyDictionary<string, uint[]> homes)
     {
@@ -50,7 +50,7 @@ public static class ShardSpread
     /// <summary>How many of so many shards may move at a time.</summary>
     public static int MovesAtOnce(int shards) => 1 + shards / ShardsPerMove;
 
-    /// <summary>Numbers for people: <c>0-3,7</c>.</summary>
+    /// <summary>Formats shard numbers as ranges: <c>0-3,7</c>.</summary>
     /// <param name="shards">Ascending.</param>
     public static string Tell(IReadOnlyList<int> shards)
     {
@@ -67,7 +67,7 @@ public static class ShardSpread
         return string.Join(',', runs);
     }
 
-    /// <summary>The numbers that <see cref="Tell"/> was given; no more than there can be.</summary>
+    /// <summary>Parses the output of <see cref="Tell"/>, up to the maximum number of shards.</summary>
     public static IEnumerable<uint> Read(string told) => told.Split(',').SelectMany(static run =>
     {
         var ends = run.Split('-');
@@ -77,7 +77,7 @@ public static class ShardSpread
                 : [];
     }).Take(1 << ShardPlacement.ShardBitsMax);
 
-    /// <summary>From who has most to who has least, until they differ by one.</summary>
+    /// <summary>Moves groups from the fullest machine to the emptiest until they differ by at most one.</summary>
     static IEnumerable<uint> Surplus(Stack<uint>[] homes)
     {
         while (true)

@@ -2,11 +2,11 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Machines;
 
-/// <summary>Which machine is asked next: one after the other, but none that was silent lately. A machine of an older
-/// version never answers, and whoever waits for it waits in vain.</summary>
+/// <summary>Round-robin selection of workers that skips those that recently timed out. A machine of an older version
+/// never answers.</summary>
 public sealed class WorkerTurns
 {
-    /// <summary>Unless its process is started again.</summary>
+    /// <summary>How long a worker is skipped, unless it restarts.</summary>
     public static readonly TimeSpan Rest = TimeSpan.FromMinutes(10);
 
     readonly List<(string Address, Instant Started, Instant Until)> _silent = [];

@@ -49,7 +49,7 @@ public sealed class MachineSerializerTests : IDisposable
     [InlineData(22)]
     [InlineData(36)]
     public void No_type_is_loaded_by_a_name_from_the_wire(int serializer)
-        => Assert.Contains("by its type's name", Assert.Throws<SerializationException>(() => _system.Serialization
+        => Assert.Contains("' is not allowed", Assert.Throws<SerializationException>(() => _system.Serialization
             .Deserialize("{}"u8.ToArray(), serializer, "QuilActors.Actors.Machines.Drop, QuilActors.Actors")).Message,
             StringComparison.Ordinal);
 

@@ -205,7 +205,8 @@ public sealed class ClusterTests
         Assert.InRange(heard.Length, 0, 7);
 
         using var tick = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
-        while (!File.ReadAllText(own.Layout.LogFile).Contains("its certificate is not one", StringComparison.Ordinal))
+        while (!File.ReadAllText(own.Layout.LogFile)
+            .Contains("its certificate does not belong", StringComparison.Ordinal))
             await tick.WaitForNextTickAsync(machines.Limit.Token);
         Assert.Equal(["m1"], (await machines.AskAsync(own)).Select(static one => one.Name));
         Assert.Empty(await machines.AskAsync(stranger));
