@@ -255,7 +255,7 @@ public sealed class AdminViews(AdminSettings settings)
         Modified = info.Modified,
         FileAddress = info.FileAddress,
         Blocks = info.BlockCount,
-        Metadata = info.Metadata,
+        Metadata = info.Metadata.Where(static entry => !Protocols.Os.ObjectRules.IsNote(entry.Key)).ToDictionary(),
         Version = info.Version,
         IsLatest = info.Version is null ? null : info.IsLatest,
         IsDeleteMarker = info.Version is null ? null : info.IsMarker,
