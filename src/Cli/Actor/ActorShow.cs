@@ -12,7 +12,7 @@ static class ActorShow
             =>
         {
             var detail = await FetchAsync(admin, parsed.GetValue(path)!, cancel);
-            print.One(detail, AdminJson.Default.ActorDetailView, [.. Lines(detail)]);
+            print.One(detail, AdminJson.Default.ActorDetailView, [.. Lines(detail, print)]);
         }, path);
         command.Aliases.Add("inspect");
         return command;
@@ -37,16 +37,14 @@ static class ActorShow
                     => KeyValuePair.Create(v.Name, (JsonNode?)JsonValue.Create(v.Value)))));
                 return;
             }
-            var width = detail.State.Select(v => v.Name.Length).DefaultIfEmpty().Max();
-            foreach (var (name, value) in detail.State)
-                context.Print($"{name.PadRight(width)}  {Plain.Line(value)}");
+            print.Fields([.. detail.State.Select(static one => (one.Name, one.Value))]);
         }, path);
     }
 
     static Task<ActorDetailView> FetchAsync(AdminClient admin, string path, CancellationToken cancel)
         => admin.GetAsync($"actors/inspect?{ActorCommand.Query(path)}", AdminJson.Default.ActorDetailView, cancel);
 
-    static IEnumerable<(string, string)> Lines(ActorDetailView detail)
+    static IEnumerable<(string, string)> Lines(ActorDetailView detail, Printer print)
     {
         var actor = detail.Actor;
         yield return ("path", actor.Path);
@@ -57,7 +55,7 @@ static class ActorShow
         yield return ("stash", Number(actor.Stash));
         yield return ("processed", actor.Processed.ToString(CultureInfo.InvariantCulture));
         yield return ("restarts", Number(actor.Restarts));
-        yield return ("last failure", Failure(actor.LastFailure));
+        yield return ("last failure", Failure(actor.LastFailure, print));
         if (actor.Times is { } times)
         {
             yield return ("cpu", string.Create(CultureInfo.InvariantCulture, $"{times.CpuSeconds:0.000} s"));
@@ -77,10 +75,10 @@ static class ActorShow
             yield return ($"  {name}", value);
     }
 
-    static string Failure(FailureView? failure) => failure is null
+    static string Failure(FailureView? failure, Printer print) => failure is null
         ? "none"
         : $"{failure.Type}: {failure.Message}"
-            + (failure.At is { } at ? $" ({InstantConverter.ToText(at)})" : "");
+            + (failure.At is { } at ? $" ({print.Time(at)})" : "");
 
     static string Times(double p50, double p99)
         => string.Create(CultureInfo.InvariantCulture, $"p50 {p50:0.0} us, p99 {p99:0.0} us");

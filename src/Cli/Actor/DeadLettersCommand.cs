@@ -20,7 +20,7 @@ static class DeadLettersCommand
                 new("CLASS", d => d.Class), new("RECIPIENT", d => d.Recipient), new("SENDER", d => d.Sender),
                 new("TYPE", d => d.Type),
                 new("COUNT", d => d.Count.ToString(CultureInfo.InvariantCulture), Right: true),
-                new("LAST", d => InstantConverter.ToText(d.LastAt)));
+                new("LAST", d => d.LastAt));
         }, follow);
     }
 

@@ -30,7 +30,7 @@ static class ClusterCommand
         "List moves of the node and its shards between machines", async (_, admin, print, cancel)
             => print.List((await admin.GetAsync("cluster/moves", AdminJson.Default.MachineMoves, cancel)).Items,
                 AdminJson.Default.MachineMove,
-                new("TIME", m => InstantConverter.ToText(m.Time)),
+                new("TIME", m => m.Time),
                 new("WHAT", m => m.Shards.Length == 0 ? "the node" : $"shard {m.Shards}"),
                 new("FROM", m => m.From),
                 new("TO", m => m.To)));

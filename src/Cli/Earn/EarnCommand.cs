@@ -32,14 +32,17 @@ static class EarnCommand
                 ("confirmed", Units.Quil(e.ConfirmedUnits)),
                 ("reverted", $"{Units.Quil(e.RevertedUnits)}  (in frames that left the chain)"),
                 ("frame", e.Frame.ToString(CultureInfo.InvariantCulture)),
-                ("earned by it", $"{e.NowUnits} units"),
+                ("earned by it", print.IsFitted ? Units.Quil(e.NowUnits) : $"{e.NowUnits} units"),
                 ("score", $"{Units.Score(e.Score)} of {Units.Score(e.ScoreTotal)}"),
                 .. e.Terms.Select(t => ($"  {t.Name}", $"{Units.Score(t.Score)}  {t.Detail}")),
-                ("emission", $"{e.EmissionUnits} units"),
+                ("emission", print.IsFitted ? Units.Quil(e.EmissionUnits) : $"{e.EmissionUnits} units"),
                 ("formula", e.Formula),
                 ("proofs", $"{e.ProofsAccepted} accepted, {e.ProofsMissed} missed"),
             ]);
         });
+
+    static Column<EarningEntryView> Amount(string title, Func<EarningEntryView, UInt128> units)
+        => new(title, e => $"{units(e)}", Right: true) { OnTerminal = e => Units.Quil(units(e)).Split(' ')[0] };
 
     static Command History(CliContext context)
     {
@@ -51,11 +54,11 @@ static class EarnCommand
                 await journal.HistoryAsync(parsed.GetValue(since)!, cancel), AdminJson.Default.EarningEntryView,
                 new("FRAME", e => e.Frame.ToString(CultureInfo.InvariantCulture), Right: true),
                 new("STATE", e => e.State),
-                new("UNITS", e => e.Units.ToString(CultureInfo.InvariantCulture), Right: true),
+                Amount(print.IsFitted ? "QUIL" : "UNITS", e => e.Units),
                 new("SCORE", e => $"{Units.Score(e.Score)} of {Units.Score(e.ScoreTotal)}", Right: true),
-                new("EMISSION", e => e.EmissionUnits.ToString(CultureInfo.InvariantCulture), Right: true),
+                Amount("EMISSION", e => e.EmissionUnits),
                 new("PROOFS", e => e.ProofsAccepted.ToString(CultureInfo.InvariantCulture), Right: true),
-                new("TIME", e => InstantConverter.ToText(e.Timestamp)),
+                new("TIME", e => e.Timestamp),
                 new("REASON", e => e.Reason ?? ""));
             return ExitCode.Ok;
         }, since);

@@ -30,7 +30,10 @@ static class ExplainCommand
                 var (from, to) = RangeOf(parsed.GetValue(frames), parsed.GetValue(epoch));
                 var profiles = ProfilesOf(parsed.GetValue(profile));
                 var sums = new EarnSums();
-                await print.Stream(Counted(), AdminJson.Default.FrameAccountView, HeadOf, SharesOf);
+                if (print.IsFitted)
+                    await PrintTablesAsync(context, print, Counted());
+                else
+                    await print.Stream(Counted(), AdminJson.Default.FrameAccountView, HeadOf, SharesOf);
                 if (sums.Frames == 0)
                     throw new CliException(ExitCode.NotFound, "NoFrames", "there are no such frames in the journal",
                         "see `quil frame head`, and quil.journal.keep for how many are kept");
@@ -95,13 +98,33 @@ static class ExplainCommand
                 $"  {NameOf(share.Name, share.Prover),-8} storage {Score(share.Storage)}  index {Score(share.Index)}  ")
                 + $"network {Score(share.Network)}  leader {Score(share.Leader)}  = {Score(share.Score)}  "
                 + $"{share.FloorUnits} + {share.RemainderUnits} units  {share.State}"));
-        foreach (var fault in frame.Faults)
-            lines.Add(Plain.Line($"  {NameOf(fault.Name, fault.Prover),-8} "
-                + (fault.IsRejected ? "rejected" : "missed")
-                + $": {fault.Reason}, shard {fault.ShardId.ToShortString()}"));
-        return string.Join('\n', lines);
+        return string.Join('\n', lines.Concat(FaultsOf(frame)));
 
         static string Score(UInt128 score) => Units.Score(score).PadLeft(7);
+    }
+
+    static IEnumerable<string> FaultsOf(FrameAccountView frame) => frame.Faults.Select(fault => Plain.Line(
+        $"  {NameOf(fault.Name, fault.Prover),-8} {(fault.IsRejected ? "rejected" : "missed")}: {fault.Reason}, "
+        + $"shard {fault.ShardId.ToShortString()}"));
+
+    static async Task PrintTablesAsync(CliContext context, Printer print, IAsyncEnumerable<FrameAccountView> frames)
+    {
+        await foreach (var frame in frames)
+        {
+            context.Print("");
+            context.PrintWrapped(HeadOf(frame));
+            print.Table(frame.Shares,
+                new("PROVER", share => NameOf(share.Name, share.Prover)),
+                new("STORAGE", share => Units.Score(share.Storage), Right: true),
+                new("INDEX", share => Units.Score(share.Index), Right: true),
+                new("NETWORK", share => Units.Score(share.Network), Right: true),
+                new("LEADER", share => Units.Score(share.Leader), Right: true),
+                new("SCORE", share => Units.Score(share.Score), Right: true),
+                new("UNITS", share => $"{share.FloorUnits} + {share.RemainderUnits}", Right: true),
+                new("STATE", share => share.State));
+            foreach (var fault in FaultsOf(frame))
+                context.PrintWrapped(fault);
+        }
     }
 
     static string NameOf(string name, Bytes32 address) => name.Length > 0 ? name : address.ToShortString();
@@ -128,9 +151,10 @@ static class ExplainCommand
                 Right: true)),
         ]);
         foreach (var profile in profiles)
-            context.Print($"{profile.Name}: {profile.Note}");
+            context.PrintWrapped($"{profile.Name}: {profile.Note}");
         var verdict = sums.Emitted == sums.Paid ? "the same" : "NOT the same";
-        context.Print($"{Units.Count(sums.Frames, "frame")} emitted {sums.Emitted} units by the rules, and the journal "
+        context.PrintWrapped(
+            $"{Units.Count(sums.Frames, "frame")} emitted {sums.Emitted} units by the rules, and the journal "
             + $"paid {sums.Paid} to {Units.Count(sums.Provers.Count, "prover")}: {verdict}");
     }
 }

@@ -17,8 +17,7 @@ static class FrameCommand
             Short: f => f.EmissionUnits is { } units ? Units.Quil(units).Split(' ')[0] : "-"),
         new("SPACING", f => f.SpacingMilliseconds is { } ms ? $"{ms} ms" : "-", Right: true),
         new("STATE", f => f.State),
-        new("TIME", f => InstantConverter.ToText(f.Timestamp),
-            Short: f => new DateTime(f.Timestamp.Ticks).ToString("HH:mm:ss", CultureInfo.InvariantCulture)),
+        new("TIME", f => f.Timestamp) { Short = f => Units.Time(f.Timestamp).Split(' ')[1] },
         new("PARENT", f => f.ParentSelector.ToShortString(), WideOnly: true),
         new("BYTES", f => f.SizeBytes.ToString(CultureInfo.InvariantCulture), Right: true, WideOnly: true),
     ];
@@ -94,7 +93,7 @@ static class FrameCommand
         => print.One(frame, AdminJson.Default.FrameView,
             ("frame", frame.Number.ToString(CultureInfo.InvariantCulture)),
             ("selector", frame.Selector.ToString()), ("parent", frame.ParentSelector.ToString()),
-            ("prover", $"{frame.Prover}  {frame.ProverName}"), ("time", InstantConverter.ToText(frame.Timestamp)),
+            ("prover", $"{frame.Prover}  {frame.ProverName}"), ("time", print.Time(frame.Timestamp)),
             ("master", frame.MasterNumber.ToString(CultureInfo.InvariantCulture)),
             ("difficulty", frame.Difficulty.ToString(CultureInfo.InvariantCulture)),
             ("requests", frame.Requests.ToString(CultureInfo.InvariantCulture)),

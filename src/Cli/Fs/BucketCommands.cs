@@ -14,7 +14,7 @@ static class BucketCommands
             var view = await FindAsync(admin, RemotePath.ParseBucket(parsed.GetValue(bucket)!), cancel);
             print.One(view, AdminJson.Default.BucketView,
             [
-                ("bucket", view.Name), ("created", InstantConverter.ToText(view.Created)),
+                ("bucket", view.Name), ("created", print.Time(view.Created)),
                 ("versioning", view.Versioning ?? "off"), ("public", view.IsPublic == true ? "yes" : "no"),
                 .. view.Documents!.Where(one => one.Key != "versioning").Select(one => (one.Key, OneLine(one.Value))),
             ]);
@@ -43,9 +43,9 @@ static class BucketCommands
                 new("VERSION", o => o.Version ?? "null"),
                 new("SIZE", o => o.IsDeleteMarker == true ? "deleted"
                     : o.Size.ToString("N0", CultureInfo.InvariantCulture), Right: true),
-                new("MODIFIED", o => InstantConverter.ToText(o.Modified)),
+                new("MODIFIED", o => o.Modified),
                 new("LATEST", o => o.IsLatest == false ? "" : "yes"), new("KEY", o => o.Key),
-                new("ETAG", o => o.Etag, WideOnly: true), new("LOCK", LockOf, WideOnly: true)), path);
+                new("ETAG", o => o.Etag, WideOnly: true), new("LOCK", o => LockOf(o, print), WideOnly: true)), path);
     }
 
     public static Command Policy(CliContext context)
@@ -85,9 +85,9 @@ static class BucketCommands
                 ("objects and versions", $"{done.Versions}"), ("unfinished uploads", $"{done.Uploads}"));
         });
 
-    public static string LockOf(ObjectView view) => string.Join(", ", new[]
+    public static string LockOf(ObjectView view, Printer print) => string.Join(", ", new[]
     {
-        view.RetainUntil is { } until ? $"{view.LockMode} until {InstantConverter.ToText(until)}" : null,
+        view.RetainUntil is { } until ? $"{view.LockMode} until {print.Time(until)}" : null,
         view.LegalHold == true ? "legal hold" : null,
     }.OfType<string>());
 

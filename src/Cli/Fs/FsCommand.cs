@@ -26,12 +26,12 @@ static class FsCommand
             {
                 print.List((await admin.GetAsync("buckets", AdminJson.Default.Buckets, cancel)).Items,
                     AdminJson.Default.BucketView,
-                    new("BUCKET", b => b.Name), new("CREATED", b => InstantConverter.ToText(b.Created)));
+                    new("BUCKET", b => b.Name), new("CREATED", b => b.Created));
                 return;
             }
             print.List(await Objects(admin, RemotePath.Parse(text), "objects", cancel), AdminJson.Default.ObjectView,
                 new("SIZE", o => o.Size.ToString("N0", CultureInfo.InvariantCulture), Right: true),
-                new("MODIFIED", o => InstantConverter.ToText(o.Modified)), new("KEY", o => o.Key),
+                new("MODIFIED", o => o.Modified), new("KEY", o => o.Key),
                 new("ETAG", o => o.Etag, WideOnly: true), new("TYPE", o => o.ContentType, WideOnly: true));
         }, path);
     }
@@ -164,17 +164,17 @@ static class FsCommand
             var o = stat.Object;
             (string Name, string Value)[] more =
             [
-                ("version", o.Version ?? ""), ("lock", BucketCommands.LockOf(o)), ("key", o.KmsKey ?? ""),
-                ("expires", o.Expires is { } expires ? InstantConverter.ToText(expires) : ""),
+                ("version", o.Version ?? ""), ("lock", BucketCommands.LockOf(o, print)), ("key", o.KmsKey ?? ""),
+                ("expires", o.Expires is { } expires ? print.Time(expires) : ""),
             ];
             print.One(stat, AdminJson.Default.ObjectStatView, [("object", $"fs://{o.Bucket}/{o.Key}"),
                 ("size", $"{o.Size.ToString("N0", CultureInfo.InvariantCulture)} bytes"), ("etag", o.Etag),
-                ("type", o.ContentType), ("modified", InstantConverter.ToText(o.Modified)),
+                ("type", o.ContentType), ("modified", print.Time(o.Modified)),
                 .. more.Where(line => line.Value.Length > 0),
                 ("file vertex", $"{stat.FileVertex}  shard {stat.FileShardId}"), ("", "")]);
             print.List(stat.Blocks, AdminJson.Default.BlockView,
                 new("BLOCK", b => b.Number.ToString(CultureInfo.InvariantCulture), Right: true),
-                new("VERTEX", b => b.Address.ToString()),
+                new("VERTEX", b => b.Address.ToString(), Short: b => $"{b.Address.ToShortString()}.."),
                 new("SIZE", b => Units.Bytes(b.Size), Right: true),
                 new("SHARD", b => b.ShardId.ToString(CultureInfo.InvariantCulture), Right: true),
                 new("HOLDERS", b => string.Join(' ', b.Holders.Select((h, i) =>

@@ -64,7 +64,11 @@ sealed class Answer(CliContext context) : IAsyncDisposable
         }
         else
         {
-            Table([.. all["head"]!["vars"]!.AsArray().Select(static name => $"{name}")], rows);
+            string[] names = [.. all["head"]!["vars"]!.AsArray().Select(static name => $"{name}")];
+            if (print.IsFitted)
+                print.Table([.. rows], [.. names.Select(ColumnOf)]);
+            else
+                Table(names, rows);
         }
     }
 
@@ -76,6 +80,8 @@ sealed class Answer(CliContext context) : IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => _bytes.DisposeAsync();
+
+    static Column<JsonNode?> ColumnOf(string name) => new($"?{name}", row => Cell(row![name]));
 
     static string Cell(JsonNode? term) => Plain.Line($"{term?["type"]}" switch
     {

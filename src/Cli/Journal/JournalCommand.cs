@@ -147,7 +147,7 @@ static class JournalCommand
     static Column<StreamView>[] Columns =>
     [
         new("STREAM", s => s.Id), Count("EVENTS", s => s.Events), Count("HIGHEST", s => s.Highest),
-        new("SIZE", s => Units.Bytes((ulong)s.Bytes), Right: true), new("LAST", s => InstantConverter.ToText(s.At)),
+        new("SIZE", s => Units.Bytes((ulong)s.Bytes), Right: true), new("LAST", s => s.At),
         new("ACTOR", s => s.Actor.Length == 0 ? "-" : s.Actor), new("FIRST",
             s => s.First.ToString(CultureInfo.InvariantCulture), Right: true, WideOnly: true),
     ];

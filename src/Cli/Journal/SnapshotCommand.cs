@@ -20,7 +20,7 @@ static class SnapshotCommand
             print.List(snapshots.Items, AdminJson.Default.SnapshotView, new("STREAM", s => s.Id),
                 new("EVENT", s => s.Number.ToString(CultureInfo.InvariantCulture), Right: true),
                 new("SIZE", s => Units.Bytes((ulong)s.Bytes), Right: true),
-                new("MADE", s => InstantConverter.ToText(s.At)), new("TYPE", s => s.Manifest));
+                new("MADE", s => s.At), new("TYPE", s => s.Manifest));
         }, id);
     }
 

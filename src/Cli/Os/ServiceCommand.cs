@@ -18,6 +18,13 @@ abstract class ServiceCommand(CliContext context, string service)
 
     protected static Option<string> Text(string name, string description) => new(name) { Description = description };
 
+    protected static Column<JsonNode> TimeColumn(string title, string name) => Column(title, name) with
+    {
+        OnTerminal = item => DateTimeOffset.TryParse($"{item[name]}", CultureInfo.InvariantCulture, out var time)
+            ? Units.Time(new(time.UtcTicks))
+            : "",
+    };
+
     protected static Column<JsonNode> Column(string title, string field, bool right = false)
         => new(title, item => ServiceRun.TextOf(item[field]), right);
 

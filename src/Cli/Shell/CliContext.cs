@@ -20,6 +20,16 @@ sealed class CliContext(TextWriter output, TextWriter error, Func<string, string
     public bool IsInteractive { get; init; } = ReferenceEquals(error, Console.Error)
         && !Console.IsInputRedirected && !Console.IsOutputRedirected && !Console.IsErrorRedirected;
 
+    /// <summary>The current width of the terminal; null if standard output is not a terminal.</summary>
+    public int? TerminalWidth
+    {
+        get => field ?? (ReferenceEquals(Output, Console.Out) && !Console.IsOutputRedirected ? ConsoleWidth : null);
+        init;
+    }
+
+    // A pseudo-terminal whose size was never set reports 0.
+    static int ConsoleWidth => Console.WindowWidth is > 0 and var width ? width : 80;
+
     /// <summary>Standard output: data.</summary>
     public TextWriter Output { get; } = output;
 
@@ -107,6 +117,10 @@ sealed class CliContext(TextWriter output, TextWriter error, Func<string, string
 
     /// <summary>One line of data, or several.</summary>
     public void Print(string line) => Output.WriteLine(Plain.Lines(line));
+
+    /// <summary>Prints a sentence, wrapped at spaces on a terminal.</summary>
+    public void PrintWrapped(string text)
+        => Print(TerminalWidth is { } width ? string.Join('\n', TerminalText.Wrap(Plain.Line(text), width)) : text);
 
     /// <summary>Writes an error or a hint to standard error, even with --quiet.</summary>
     public void Complain(string line) => Error.WriteLine(Plain.Lines(line));

@@ -2,6 +2,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
+using QuilActors.Protocols.Wire;
 using Spectre.Console;
 
 namespace QuilActors.Cli.Shell;
@@ -15,14 +16,19 @@ sealed class Printer(CliContext context, OutputFormat format, bool colors)
     { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
     static readonly JsonSerializerOptions Compact = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>Blanks of a column beside its widest cell.</summary>
-    const int Gap = 1;
-
     public static string CompactJson(JsonNode? node) => node?.ToJsonString(Compact) ?? "null";
 
     public OutputFormat Format { get; } = format;
 
     public bool IsTable => Format is OutputFormat.Table or OutputFormat.Wide;
+
+    /// <summary>Whether the output is adapted to a terminal. Pipes and <c>-o wide</c> get full values.</summary>
+    public bool IsFitted => FitWidth is not null;
+
+    int? FitWidth => Format == OutputFormat.Table ? context.TerminalWidth : null;
+
+    /// <summary>Local time on a terminal, otherwise RFC 3339.</summary>
+    public string Time(Instant time) => IsFitted ? Units.Time(time) : InstantConverter.ToText(time);
 
     /// <summary>A list: a table, or <c>{"items":[..]}</c>, or a line per item.</summary>
     public void List<T>(IReadOnlyList<T> items, JsonTypeInfo<T> type, params Column<T>[] columns)
@@ -76,14 +82,22 @@ sealed class Printer(CliContext context, OutputFormat format, bool colors)
     /// <summary>Prints one record as name-value lines, or as a document.</summary>
     public void One<T>(T value, JsonTypeInfo<T> type, params (string Name, string Value)[] lines)
     {
-        if (!IsTable)
-        {
+        if (IsTable)
+            Fields(lines);
+        else
             Document(JsonSerializer.SerializeToNode(value, type));
-            return;
+    }
+
+    /// <summary>Prints aligned name-value lines; long values wrap on a terminal.</summary>
+    public void Fields(IReadOnlyList<(string Name, string Value)> lines)
+    {
+        var nameWidth = lines.Select(line => line.Name.Length).DefaultIfEmpty().Max();
+        foreach (var (name, value) in lines)
+        {
+            var (label, text) = (name.PadRight(nameWidth + 2), Plain.Line(value));
+            context.Print(
+                FitWidth is { } width ? string.Join('\n', TerminalText.Labelled(label, text, width)) : label + text);
         }
-        var width = lines.Length == 0 ? 0 : lines.Max(l => l.Name.Length);
-        foreach (var (name, text) in lines)
-            context.Print($"{name.PadRight(width)}  {Plain.Line(text)}");
     }
 
     public void Document(JsonNode? node)
@@ -98,34 +112,28 @@ sealed class Printer(CliContext context, OutputFormat format, bool colors)
     public void Table<T>(IReadOnlyList<T> items, params Column<T>[] columns)
     {
         var shown = columns.Where(c => !c.WideOnly || Format == OutputFormat.Wide).ToList();
+        var console = CliContext.TerminalOn(context.Output, colors);
+        // Keeps Spectre.Console from wrapping: scripts expect one line for each row.
+        console.Profile.Width = 4_096;
+        if (FitWidth is { } width)
+        {
+            foreach (var (index, line) in TableLayout.Lines(items, shown, width).Index())
+            {
+                if (index == 0)
+                    console.MarkupLine($"[bold]{Markup.Escape(Plain.Line(line))}[/]");
+                else
+                    context.Print(line);
+            }
+            return;
+        }
         var table = new Spectre.Console.Table().NoBorder();
         foreach (var column in shown)
         {
             table.AddColumn(new TableColumn(new Markup($"[bold]{Markup.Escape(column.Title)}[/]"))
             { Alignment = column.Right ? Justify.Right : Justify.Left, NoWrap = true });
         }
-        var console = CliContext.TerminalOn(context.Output, colors);
-        var isTerminal = !Console.IsOutputRedirected && context.Output == Console.Out;
-        foreach (var row in Rows(items, shown, isTerminal ? console.Profile.Width : int.MaxValue))
-            table.AddRow([.. row.Select(cell => new Text(cell))]);
-        // A row that is too long all the same is one line to be copied, not words in pieces.
-        console.Profile.Width = 4_096;
+        foreach (var item in items)
+            table.AddRow([.. shown.Select(column => new Text(Plain.Line(column.Value(item))))]);
         console.Write(table);
     }
-
-    /// <summary>The cells of a table, in their short forms where the whole ones need more than the terminal has.
-    /// </summary>
-    public static string[][] Rows<T>(IReadOnlyList<T> items, IReadOnlyList<Column<T>> columns, int width)
-    {
-        string[][] rows = [.. items.Select(item => columns.Select(c => Plain.Line(c.Value(item))).ToArray())];
-        var needed = columns.Select((c, i) => rows.Select(row => row[i].Length).Append(c.Title.Length).Max() + Gap);
-        return needed.Sum() <= width
-            ? rows
-            : [.. items.Select(item => columns.Select(c => Plain.Line((c.Short ?? c.Value)(item))).ToArray())];
-    }
 }
-
-/// <summary>A column of a table.</summary>
-/// <param name="Short">For a narrow terminal; null for the value itself.</param>
-sealed record Column<T>(
-    string Title, Func<T, string> Value, bool Right = false, bool WideOnly = false, Func<T, string>? Short = null);

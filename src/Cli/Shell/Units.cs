@@ -1,6 +1,8 @@
+using QuilActors.Protocols.Wire;
+
 namespace QuilActors.Cli.Shell;
 
-/// <summary>Amounts and sizes for people; JSON has the exact integers.</summary>
+/// <summary>Formats amounts, times and sizes for people; JSON has the exact values.</summary>
 static class Units
 {
     const ulong UnitsPerQuil = 8_000_000_000;
@@ -11,6 +13,13 @@ static class Units
         var fraction = (ulong)(units % UnitsPerQuil) * 10_000 / UnitsPerQuil;
         return string.Create(CultureInfo.InvariantCulture, $"{units / UnitsPerQuil}.{fraction:D4} QUIL");
     }
+
+    /// <summary>Date and time in the local time zone, as the dashboard shows them.</summary>
+    public static string Time(Instant time) => Time(time, TimeZoneInfo.Local);
+
+    public static string Time(Instant time, TimeZoneInfo zone)
+        => TimeZoneInfo.ConvertTimeFromUtc(new DateTime(time.Ticks, DateTimeKind.Utc), zone)
+            .ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture);
 
     /// <summary>A count with its noun: 1 block, 2 blocks.</summary>
     public static string Count(long number, string one)

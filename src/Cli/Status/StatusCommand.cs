@@ -15,7 +15,7 @@ static class StatusCommand
             }, cancel), watch);
     }
 
-    static IEnumerable<(string, string)> Lines(NodeStatus s)
+    internal static IEnumerable<(string, string)> Lines(NodeStatus s)
     {
         yield return ("node", $"{s.Name}  {s.PeerId}");
         if (s.Health is { } health)

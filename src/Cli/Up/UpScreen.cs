@@ -93,7 +93,7 @@ sealed class UpScreen(CliContext context, ParseResult parsed)
     public void ShowSummary(UpSummary summary)
     {
         foreach (var line in UpText.Summary(summary))
-            context.Print(line);
+            context.PrintWrapped(line);
     }
 
     static int LineWidth => Math.Max(20, Console.WindowWidth - 1);

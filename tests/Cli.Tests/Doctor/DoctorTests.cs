@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using QuilActors.Cli.Doctor;
 using QuilActors.Cli.Shell;
+using QuilActors.Cli.Status;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
@@ -80,6 +81,17 @@ public sealed class DoctorTests : IDisposable
         var status = HealthModel.Apply(
             new NodeStatus { Name = "n1", PeerId = "", Version = "", Phase = phase }, new() { LostBlocks = lost });
         Assert.All(NetworkChecks.States("n1", status), row => Assert.Equal(expected, row.Health));
+    }
+
+    [Fact]
+    public void Doctor_and_status_say_that_a_node_is_catching_up()
+    {
+        var status = HealthModel.Apply(
+            new() { Name = "n1", PeerId = "", Version = "", Phase = NodePhase.Syncing, FramesBehind = 407 }, new());
+        Assert.Contains("407 frames behind", NetworkChecks.States("n1", status).Last().Found, StringComparison.Ordinal);
+        var lines = StatusCommand.Lines(status).ToDictionary();
+        Assert.Equal(("not ready", "not synced yet"), (lines["health"], lines["earned"]));
+        Assert.Contains("407 frames behind", lines["fault"], StringComparison.Ordinal);
     }
 
     [Theory]

@@ -21,5 +21,10 @@ public sealed class UnitsTests
     public void Sizes_use_powers_of_two(double bytes, string text) => Assert.Equal(text, Units.Bytes(bytes));
 
     [Fact]
+    public void Times_are_shown_in_the_zone_of_the_viewer() => Assert.Equal("2026-02-01 01:35:09", Units.Time(
+        new(new DateTime(2026, 1, 31, 20, 5, 9).Ticks),
+        TimeZoneInfo.CreateCustomTimeZone("India", TimeSpan.FromHours(5.5), null, null)));
+
+    [Fact]
     public void Scores_are_q32_32() => Assert.Equal("2.50", Units.Score((UInt128)5 << 31));
 }

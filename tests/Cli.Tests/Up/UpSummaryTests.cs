@@ -55,9 +55,13 @@ public sealed class UpSummaryTests
         var json = JsonDocument.Parse(summary.ToJson()).RootElement;
         Assert.Equal((3, "20", "8000000005"), (json.GetProperty("finalLag").GetInt32(),
             json.GetProperty("minted").GetString(), json.GetProperty("reverted").GetString()));
-        Assert.Equal("final up to 3 frames behind the head, 0.0000 QUIL minted in final frames, 1.0000 QUIL accrued "
-            + "and reverted", UpText.Summary(summary).ElementAt(1));
-        Assert.StartsWith("nothing known to be final,", UpText.Summary(UpSummary.Of([samples[2]], null)).ElementAt(1),
+        Assert.Equal(
+        [
+            "8 proofs accepted, 0 missed, final up to 3 frames behind the head",
+            "0.0000 QUIL minted in final frames, 1.0000 QUIL accrued and reverted",
+        ], UpText.Summary(summary).Take(1..3));
+        Assert.All(UpText.Summary(summary), line => Assert.InRange(line.Length, 1, 80));
+        Assert.EndsWith("nothing known to be final", UpText.Summary(UpSummary.Of([samples[2]], null)).ElementAt(1),
             StringComparison.Ordinal);
     }
 
@@ -129,11 +133,10 @@ public sealed class UpSummaryTests
             ProverName = "n1",
         };
         var shown = FrameCommand.Columns.Where(column => !column.WideOnly).ToList();
-        Assert.Contains("0001-01-01T00:00:00", Printer.Rows([frame], shown, int.MaxValue)[0][^1],
-            StringComparison.Ordinal);
-        var row = Printer.Rows([frame], shown, 80)[0];
-        Assert.Equal("00:00:00", row[^1]);
-        Assert.InRange(row.Zip(shown, (cell, column) => Math.Max(cell.Length, column.Title.Length) + 1).Sum(), 0, 80);
+        Assert.Contains("0001-01-01T00:00:00", shown[^1].Value(frame), StringComparison.Ordinal);
+        var row = Assert.Single(TableLayout.Lines([frame], shown, 80).Skip(1));
+        Assert.EndsWith(Units.Time(frame.Timestamp)[^9..], row, StringComparison.Ordinal);
+        Assert.InRange(row.Length, 0, 80);
     }
 
     [Fact]
