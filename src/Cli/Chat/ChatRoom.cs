@@ -9,11 +9,19 @@ sealed class ChatRoom
 {
     const int FirstLines = 20;
 
-    const string Help = """
-        /who                 who is in the conversation, and who is here
-        /verify [NAME]       shows a safety number; with their 60 digits behind it, checks it
-        /add NAME, /remove NAME, /heal, /leave    in a group
-        /quit or Ctrl-D      ends; a message that begins with / is written //
+    internal const string Help = """
+          /who                     list the participants and who is online
+          /verify [NAME] [NUMBER]  show a safety number, or check their 60 digits
+          /add NAME, /remove NAME  change the members of a group
+          /heal, /leave            replace the group's keys, or leave the group
+          /quit or Ctrl-D          quit
+          //TEXT                   send a message that begins with /
+        * keys:
+          Left, Right              move by a character; with Ctrl, by a word
+          Home, End                move to the start or end (also Ctrl-A, Ctrl-E)
+          Up, Down                 recall earlier lines
+          Ctrl-W, Ctrl-U, Ctrl-K   cut a word, to the start, or to the end
+          Ctrl-Y                   paste the last cut
         """;
 
     readonly CliContext _context;

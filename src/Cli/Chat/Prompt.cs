@@ -1,18 +1,17 @@
-using System.Text;
 using System.Threading.Channels;
-using Spectre.Console.Rendering;
 
 namespace QuilActors.Cli.Chat;
 
-/// <summary>Lines that are typed while others are printed. On a terminal the line being typed stays whole at the
-/// bottom; elsewhere lines are just read and written.</summary>
+/// <summary>Reads lines while other lines are printed. On a terminal a <see cref="LineEditor"/> stays below the output;
+/// otherwise lines are simply read and written.</summary>
 sealed class Prompt : IDisposable
 {
-    const string Wipe = "\r\e[K", Mark = "> ";
+    const string ClearScreen = "\e[H\e[2J";
 
     readonly CliContext _context;
     readonly Channel<string> _typed = Channel.CreateBounded<string>(1);
-    readonly StringBuilder _line = new();
+    readonly LineEditor _editor = new();
+    readonly PromptRow _row = new();
     readonly Lock _gate = new();
 
     public Prompt(CliContext context, bool isForPeople)
@@ -20,29 +19,29 @@ sealed class Prompt : IDisposable
         _context = context;
         IsTerminal = isForPeople && ReferenceEquals(context.Output, Console.Out)
             && !Console.IsInputRedirected && !Console.IsOutputRedirected;
-        // A read of the console cannot be cancelled: it is left behind at the end.
+        // A console read cannot be cancelled, so this task is abandoned on exit.
         Reading = Task.Run(ReadAsync);
     }
 
     public bool IsTerminal { get; }
 
-    /// <summary>Ends with the input.</summary>
+    /// <summary>The submitted lines; completes at the end of the input.</summary>
     public ChannelReader<string> Typed => _typed.Reader;
 
-    /// <summary>Has the fault of an input that could not be read.</summary>
+    /// <summary>Faults if the input cannot be read.</summary>
     public Task Reading { get; }
 
     public void Print(string text)
     {
         lock (_gate)
         {
-            _context.Output.Write(IsTerminal ? Wipe : "");
+            _context.Output.Write(IsTerminal ? PromptRow.Erase : "");
             _context.Print(text);
             Draw();
         }
     }
 
-    public void Dispose() => _context.Output.Write(IsTerminal ? Wipe : "");
+    public void Dispose() => _context.Output.Write(IsTerminal ? PromptRow.Erase : "");
 
     async Task ReadAsync()
     {
@@ -57,43 +56,31 @@ sealed class Prompt : IDisposable
         }
     }
 
-    /// <summary>Null for Ctrl-D.</summary>
+    /// <summary>Returns the next line, or null for Ctrl-D on an empty line.</summary>
     string? Edit()
     {
         while (true)
         {
-            var key = Console.ReadKey(intercept: true).KeyChar;
+            var key = Console.ReadKey(intercept: true);
+            var (action, isPasting) = (EditKeys.ActionOf(key), Console.KeyAvailable);
             lock (_gate)
             {
-                var line = _line.ToString();
-                if (key == '\x04' && line.Length == 0)
+                if (action == EditAction.DeleteOrQuit && _editor.Text.Length == 0)
                     return null;
-                _line.Length = key switch
-                {
-                    '\r' or '\n' or '\x15' => 0,
-                    '\b' or '\x7f' => StringInfo.ParseCombiningCharacters(line).LastOrDefault(),
-                    '\x17' => line.TrimEnd().LastIndexOf(' ') + 1,
-                    _ => line.Length,
-                };
-                if (!char.IsControl(key))
-                    _line.Append(key);
-                if (!char.IsHighSurrogate(key))
+                if (action == EditAction.ClearScreen)
+                    _context.Output.Write(ClearScreen);
+                var line = _editor.Press(key);
+                if (!isPasting && !char.IsHighSurrogate(key.KeyChar))
                     Draw();
-                if (key is '\r' or '\n')
+                if (line is not null)
                     return line;
             }
         }
     }
 
-    /// <summary>As much of the line's end as fits into one row.</summary>
     void Draw()
     {
-        if (!IsTerminal)
-            return;
-        var room = Math.Max(Console.WindowWidth, 20) - Mark.Length - 1;
-        var shown = _line.ToString()[Math.Max(0, _line.Length - room)..];
-        while (shown.Length > 0 && (char.IsLowSurrogate(shown[0]) || new Segment(shown).CellCount() > room))
-            shown = shown[1..];
-        _context.Output.Write(Wipe + Mark + shown);
+        if (IsTerminal && _context.TerminalWidth is { } width)
+            _context.Output.Write(_row.Render(_editor.Text, _editor.Cursor, width));
     }
 }
