@@ -8,15 +8,17 @@ sealed class ChromiumFactAttribute : FactAttribute
     {
         if (Browser is null)
             Skip = "chromium is not installed (apt-get install chromium)";
-        else if (!Directory.Exists(Playwright) || !Directory.Exists(Path.Combine(Root, "src", "Host", "ui", "dist")))
+        else if (!Directory.Exists(Playwright) || !Directory.Exists(Path.Combine(UiFolder, "dist")))
             Skip = "npm was missing when the dashboard was built";
     }
+
+    public static string UiFolder => Path.Combine(Root, "src", "Host", "ui");
 
     public static string Script => ScriptOf("dashboard");
 
     public static string ScriptOf(string page) => Path.Combine(Root, "tests", "Host.Tests", "Ui", $"{page}.mjs");
 
-    public static string Playwright => Path.Combine(Root, "src", "Host", "ui", "node_modules", "playwright-core");
+    public static string Playwright => Path.Combine(UiFolder, "node_modules", "playwright-core");
 
     public static string? Browser
         => new[] { "/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome" }

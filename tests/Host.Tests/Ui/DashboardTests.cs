@@ -42,10 +42,10 @@ public class DashboardTests
         AssertChain(result);
         Assert.Equal(
         [
-            "m1 | leads | network, worker | 3 | – | 5 % | 130.0 MiB | – | 10.0.0.1:8602",
-            "<img src=x onerror=alert(2)> | stands by | network, worker | – | – | 0 % | 130.0 MiB | 0 ms"
+            "m1 | leader | network, worker | 3 | – | 5 % | 130.0 MiB | – | 10.0.0.1:8602",
+            "<img src=x onerror=alert(2)> | standby | network, worker | – | – | 0 % | 130.0 MiB | 0 ms"
                 + " | 10.0.0.2:8602",
-            "m3 | does not answer | network, worker | – | – | – | – | 7.5 s | 10.0.0.3:8602",
+            "m3 | unreachable | network, worker | – | – | – | – | 7.5 s | 10.0.0.3:8602",
         ], result.GetProperty("machines").EnumerateArray().Select(row => row.GetString()));
         Assert.Equal(["shard 1,3 | m3 | <img src=x onerror=alert(2)>", "the node | m3 | m1"],
             result.GetProperty("moves").EnumerateArray().Select(row => row.GetString()));
@@ -60,19 +60,20 @@ public class DashboardTests
     {
         string[] Texts(string name) => [.. result.GetProperty(name).EnumerateArray().Select(text => text.GetString()!)];
         Assert.Equal(2, Texts("leaders").Length);
-        Assert.EndsWith("from 1 s on", Texts("leaders")[0], StringComparison.Ordinal);
-        Assert.EndsWith("first1 020 ms", result.GetProperty("rounds").GetString(), StringComparison.Ordinal);
-        Assert.StartsWith("The final line waits: 2 of 3 members vote and 3 are needed",
+        Assert.EndsWith("after 1 s", Texts("leaders")[0], StringComparison.Ordinal);
+        Assert.EndsWith("first1\u00a0020 ms", result.GetProperty("rounds").GetString(), StringComparison.Ordinal);
+        Assert.StartsWith("Finality is delayed: 2 of 3 members vote and 3 are needed",
             result.GetProperty("verdict").GetString(), StringComparison.Ordinal);
         Assert.InRange(result.GetProperty("dots").GetInt32(), 3, 5);
         Assert.Equal(["0", "1"], Texts("fork")[1..3]);
-        Assert.Contains("accrued266 666 666", result.GetProperty("payment").GetString(), StringComparison.Ordinal);
+        Assert.Contains("accrued0.0333", result.GetProperty("payment").GetString(), StringComparison.Ordinal);
         Assert.Equal(
         [
             "member | 8 | next | 5", "silent or replaced | 40 | – | 5", "wants to join Admit | – | – | 0",
         ], Texts("members"));
         Assert.Equal("shard 3: healthy, 20.0 MiB, 40 atoms, 3 holders, 1 lags", result.GetProperty("tile").GetString());
-        Assert.Contains("20.0 MiB in 20 480 chunks", result.GetProperty("shard").GetString(), StringComparison.Ordinal);
+        Assert.Contains("20.0 MiB in 20\u00a0480 chunks",
+            result.GetProperty("shard").GetString(), StringComparison.Ordinal);
         Assert.Equal("Really leave?", result.GetProperty("reallyLeave").GetString());
         Assert.StartsWith("Assumed: 64 GiB", result.GetProperty("assumed").GetString(), StringComparison.Ordinal);
     }

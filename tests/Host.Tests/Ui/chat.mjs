@@ -36,7 +36,7 @@ await withBrowser(async newPage => {
 
   assert.match(await n1.textContent(".safety"), /^(\d{5} ){11}\d{5}$/);
   assert.equal(await n1.textContent(".safety"), await n2.textContent(".safety"));
-  await n1.click("text=They see the same");
+  await n1.click("text=Mark as verified");
   await n1.waitForSelector(".trust.verified");
 
   const long = "x".repeat(16_001);
@@ -47,7 +47,7 @@ await withBrowser(async newPage => {
   await n1.click("text=New group");
   await n1.fill(".rooms input[placeholder=Name]", "garden");
   await n1.check(".invited label:has-text('n2') input");
-  await n1.click("text=Make it");
+  await n1.click("text=Create group");
   await n1.waitForSelector(".talk h3:text-is('garden')");
   await say(n1, "Who waters the tomatoes this week?");
   await choose(n2, "garden");

@@ -1,6 +1,7 @@
 // Drives the dashboard in headless Chromium. Arguments: path of playwright-core, path of the browser, address with token,
 // folder for pictures ("" for none). Prints one JSON object; on standard input "advance" is answered by the test.
 import { withBrowser } from "./browser.mjs";
+import { checkPresentation } from "./presentation.mjs";
 
 const [address, pictures] = process.argv.slice(4);
 const result = { errors: [], requests: [] };
@@ -13,7 +14,8 @@ async function openBusy(page, address) {
     await page.route(`**/api/v1/${path}`, route => route.fulfill(refusal), { times: 1 });
   await page.goto(address);
   await page.waitForSelector("header .pill:not(:empty)");
-  // Without events only a second load brings the frames.
+  // Without events, only a retry completes the page.
+  await page.waitForSelector(".page[data-state=ready]");
   await page.waitForSelector(".frames tbody td b");
   await page.waitForSelector(".note:empty", { state: "attached" });
   return page.textContent("header b");
@@ -40,7 +42,7 @@ await withBrowser(async newPage => {
   process.stdout.write("advance\n");
   await page.waitForFunction(before => document.querySelector(".frame .huge").textContent !== before, result.before);
   result.after = await height();
-  await page.waitForSelector(".objects td:nth-child(2)");
+  await page.waitForSelector(".page[data-state=ready] .objects td:nth-child(2)");
   result.key = await page.textContent(".objects tbody tr td:nth-child(2)");
   result.images = await page.locator(".objects img").count();
   result.formula = await page.textContent(".formula");
@@ -146,6 +148,9 @@ await withBrowser(async newPage => {
     const answer = await fetch("/api/v1/session/token", { method: "POST", headers: { "x-quil-csrf": csrf } });
     return (await answer.json()).token;
   });
-  result.nameOfBusy = await openBusy(await newPage(), `${address.split("#")[0]}#token=${token}`);
+  const busy = await newPage({ timezoneId: "Asia/Kolkata", locale: "en-US" });
+  result.nameOfBusy = await openBusy(busy, `${address.split("#")[0]}#token=${token}`);
+  await page.close();
+  await checkPresentation(busy);
 });
 process.stdout.write(JSON.stringify(result) + "\n");

@@ -1,19 +1,19 @@
-import { ActorDetail, ApiError, get, lines, post, session, TraceLine } from "./api";
+import { ActorDetail, ApiError, describe, get, lines, post, session, TraceLine } from "./api";
 import { card, el, text } from "./dom";
 import { group, time } from "./format";
 
 const tracedMax = 200;
 const actions = ["restart", "suspend", "resume", "stop"] as const;
 
-/** One actor: what is known of it, what it tells of its state, its messages as they pass, and what can be done to it.
- * Nothing can be done where the node does not allow it; the node itself refuses, too. */
+/** The details of one actor: statistics, state, a message trace and controls. The controls are disabled without
+ * --allow-write, which the node enforces as well. */
 export class ActorPanel {
   readonly root = card("Actor", "detail");
   onChanged: () => void = () => undefined;
   path = "";
   private readonly facts = el("dl");
-  private readonly hint = el("p", { class: "dim" }, "Click an actor to look inside.");
-  private readonly said = el("p", { class: "said", role: "status" });
+  private readonly hint = el("p", { class: "dim" }, "Select an actor to inspect it.");
+  private readonly outcome = el("p", { class: "said", role: "status" });
   private readonly buttons = actions.map(action => el("button", { type: "button", "data-action": action }, action));
   private readonly word = el("input", { type: "text", placeholder: "a message, as text", "aria-label": "message" });
   private readonly tell = el("button", { type: "submit" }, "tell");
@@ -21,7 +21,7 @@ export class ActorPanel {
   private readonly trace = el("button", { type: "button", class: "trace" }, "trace its messages");
   private readonly feed = el("ol", { class: "feed" });
   private readonly inside = el("div", { hidden: "" }, el("div", { class: "row actions" }, ...this.buttons), this.form,
-    this.said, this.facts, this.trace, this.feed);
+    this.outcome, this.facts, this.trace, this.feed);
   private armed = "";
   private tracing?: AbortController;
 
@@ -45,12 +45,13 @@ export class ActorPanel {
     this.path = path;
     this.endTrace();
     this.feed.replaceChildren();
+    this.facts.replaceChildren(el("dt", {}, "Loading…"));
     this.disarm();
     this.hint.hidden = true;
     this.inside.hidden = false;
     for (const control of [...this.buttons, this.word, this.tell])
       control.disabled = !session.allowWrite;
-    text(this.said, session.allowWrite ? "" : "Read-only: start the node with --allow-write to change actors.");
+    text(this.outcome, session.allowWrite ? "" : "Read-only: start the node with --allow-write to change actors.");
     void this.refresh();
   }
 
@@ -58,14 +59,14 @@ export class ActorPanel {
     const path = this.path;
     if (path === "")
       return;
-    const detail = await get<ActorDetail>(`actors/inspect?path=${encodeURIComponent(path)}`).catch(() => undefined);
+    const detail = await get<ActorDetail>(`actors/inspect?path=${encodeURIComponent(path)}`).catch(describe);
     if (path !== this.path)
       return;
-    const rows = detail === undefined ? [["path", path], ["state", "it is gone"]] : factsOf(detail);
+    const rows = typeof detail === "string" ? [["path", path], ["error", detail]] : factsOf(detail);
     this.facts.replaceChildren(...rows.flatMap(([name, value]) => [el("dt", {}, name), el("dd", {}, value)]));
   }
 
-  /** To stop an actor takes a second click. */
+  /** Stopping an actor needs a second click as confirmation. */
   private async act(button: HTMLButtonElement): Promise<void> {
     const action = button.dataset.action!;
     if (action === "stop" && this.armed !== action) {
@@ -85,11 +86,11 @@ export class ActorPanel {
   private async change(action: string, body?: unknown): Promise<boolean> {
     try {
       const done = await post<{ done: boolean }>(`actors/${action}?path=${encodeURIComponent(this.path)}`, body);
-      text(this.said, done.done ? `${action}: done` : `${action}: told; it still handles a message`);
+      text(this.outcome, done.done ? `${action}: done` : `${action}: requested; the actor is still busy`);
       this.onChanged();
       return true;
     } catch (error) {
-      text(this.said, error instanceof ApiError ? `${error.message}. ${error.hint}` : String(error));
+      text(this.outcome, describe(error));
       return false;
     }
   }
@@ -103,7 +104,7 @@ export class ActorPanel {
         line => this.add(line));
     } catch (error) {
       if (!tracing.signal.aborted)
-        text(this.said, error instanceof ApiError ? error.message : "The trace broke off.");
+        text(this.outcome, error instanceof ApiError ? error.message : "The trace was interrupted.");
     }
     if (this.tracing === tracing)
       this.endTrace();
@@ -124,17 +125,20 @@ export class ActorPanel {
   }
 }
 
+function percentiles(p50: number, p99: number): string {
+  return `p50 ${p50.toFixed(1)} µs, p99 ${p99.toFixed(1)} µs`;
+}
+
 function factsOf(detail: ActorDetail): string[][] {
   const actor = detail.actor;
   const rows = [["path", actor.path], ["type", actor.type], ["state", actor.state], ["dispatcher", actor.dispatcher],
-    ["mailbox", group(actor.mailbox)], ["set aside", group(actor.stash)], ["handled", group(actor.processed)],
+    ["mailbox", group(actor.mailbox)], ["stashed", group(actor.stash)], ["handled", group(actor.processed)],
     ["restarts", group(actor.restarts)], ["children", group(actor.childCount)]];
   if (actor.times !== undefined) {
     const times = actor.times;
-    const both = (p50: number, p99: number): string => `p50 ${p50.toFixed(1)} µs, p99 ${p99.toFixed(1)} µs`;
     rows.push(["cpu", `${times.cpuSeconds.toFixed(3)} s`],
-      ["handling", both(times.handlingP50Microseconds, times.handlingP99Microseconds)],
-      ["waiting", both(times.waitingP50Microseconds, times.waitingP99Microseconds)]);
+      ["handling", percentiles(times.handlingP50Microseconds, times.handlingP99Microseconds)],
+      ["waiting", percentiles(times.waitingP50Microseconds, times.waitingP99Microseconds)]);
   }
   const lists: [string, string[]][] = [["behaviours", detail.behaviours], ["watched by", detail.watchers],
     ["watches", detail.watching], ["timers", detail.timers]];

@@ -1,17 +1,17 @@
 import { ActorPanel } from "./actor-panel";
 import { Actor, DeadLetter, get, Items } from "./api";
-import { card, el, labelled, table } from "./dom";
+import { card, el, labelled, messageRow, table } from "./dom";
 import { group, time } from "./format";
 
 type Order = (actor: Actor) => number | string;
 
-/** The tree of actors: mailbox depth, restarts, last failure, messages per second. A click on a column makes it a list
- * in that order, a second one turns the order round, a third one brings the tree back. */
+/** The actor tree with mailbox depth, restarts, last failure and message rate. Clicking a column header cycles through
+ * descending order, ascending order and the tree. */
 export class Actors {
   readonly root = el("main", { class: "actors" });
   private readonly body = el("tbody");
   private readonly panel = new ActorPanel();
-  private readonly letters = table(["class", "recipient", "sender", "type", "count", "last"], "None.");
+  private readonly letters = table(["class", "recipient", "sender", "type", "count", "last"], "No dead letters.");
   private readonly columns: [string, Order | undefined][] = [
     ["actor", undefined], ["type", actor => actor.type], ["state", actor => actor.state],
     ["mailbox", actor => actor.mailbox], ["per second", actor => this.rate(actor)],
@@ -34,11 +34,12 @@ export class Actors {
       button.addEventListener("click", () => this.sortBy(at));
       return el("th", {}, button);
     });
+    this.body.append(messageRow(this.columns.length));
     const head = el("tr", {}, ...this.heads);
     const list = card("Actors", "tree", el("div", { class: "row" }, this.filter, this.summary),
       el("div", { class: "scroll" }, el("table", {}, el("thead", {}, head), this.body)));
     const dead = card("Dead letters", "letters",
-      el("p", { class: "dim" }, "Messages that reached nobody, newest first."),
+      el("p", { class: "dim" }, "Messages that were not delivered or not handled, newest first."),
       this.letters.root);
     this.root.append(list, this.panel.root, dead);
     this.panel.onChanged = () => void this.load().catch(() => undefined);
@@ -49,7 +50,8 @@ export class Actors {
       if (path === undefined)
         return;
       if ((event.target as Element).classList.contains("fold")) {
-        this.closed.has(path) ? this.closed.delete(path) : this.closed.add(path);
+        if (!this.closed.delete(path))
+          this.closed.add(path);
         this.draw();
       } else {
         this.panel.show(path);
@@ -60,10 +62,10 @@ export class Actors {
 
   async load(): Promise<void> {
     this.onTree(await get<Actor>("actors?path=/user&depth=8"));
-    await this.loadLetters();
+    await this.refresh();
   }
 
-  async loadLetters(): Promise<void> {
+  async refresh(): Promise<void> {
     const letters = await get<Items<DeadLetter>>("deadletters");
     this.letters.rows(letters.items.slice(0, 50).map(letter => [
       letter.class, letter.recipient, letter.sender, letter.type, group(letter.count), time(letter.lastAt),
@@ -130,6 +132,8 @@ export class Actors {
       });
     }
     this.body.replaceChildren(...shown.map(([actor, depth]) => this.row(actor, depth, flat)));
+    if (shown.length === 0)
+      this.body.append(messageRow(this.columns.length, "No actor matches the filter."));
   }
 
   private row(actor: Actor, depth: number, whole: boolean): HTMLElement {

@@ -130,8 +130,14 @@ export class ApiError extends Error {
   }
 }
 
-/** The session of this page: the word that changes need, whether the node lets its actors be changed, and whether it
- * has a cluster of machines. */
+/** The text to show for a failed request. `fetch` reports a network failure as a TypeError. */
+export function describe(error: unknown): string {
+  if (error instanceof ApiError)
+    return [error.message || `HTTP ${error.status}`, error.hint].filter(Boolean).join("; ");
+  return error instanceof TypeError ? `no usable response from the node (${error.message})` : String(error);
+}
+
+/** The browser session: its CSRF token, whether the node allows writes, and whether it runs as a cluster. */
 export interface Session { csrf: string; allowWrite: boolean; hasCluster: boolean }
 export const session: Session = { csrf: "", allowWrite: false, hasCluster: false };
 
@@ -150,7 +156,7 @@ export async function post<T>(path: string, body?: unknown): Promise<T> {
   return answer.json();
 }
 
-/** A change whose answer does not matter. */
+/** Sends a write request and ignores the response body. */
 export async function send(method: string, path: string, body?: Blob): Promise<void> {
   await check(await fetch(`/api/v1/${path}`, { method, headers: { "x-quil-csrf": session.csrf }, body }));
 }
@@ -168,13 +174,13 @@ export async function lines<T>(path: string, signal: AbortSignal, onLine: (line:
   }
 }
 
-/** Swaps the one-time token in the address for a session cookie and takes it out of the address; true when a session
+/** Exchanges the one-time token in the URL for a session cookie and removes it from the URL. Returns whether a session
  * is open. */
 export async function openSession(): Promise<boolean> {
   const token = new URLSearchParams(location.hash.slice(1)).get("token");
   if (token !== null) {
-    // A token that was used before may belong to the session that this browser has. One that was not refused stays in
-    // the address, for the next try.
+    // A 401 is harmless if this browser has already used the token. After any other error the token stays in the URL
+    // for the next attempt.
     await post("session", { token }).catch(error => {
       if (!(error instanceof ApiError && error.status === 401))
         throw error;

@@ -1,19 +1,20 @@
 import uPlot from "uplot";
 import "uplot/dist/uPlot.min.css";
+import { el, placeholder } from "./dom";
 
-export interface Series { label: string; unit: string; color: string; bars?: boolean }
+export interface Series { label: string; unit: string; color: string; empty: string; bars?: boolean }
 
 type Color = (name: string) => string;
 type Options = Omit<uPlot.Options, "width" | "height">;
 
 /** A small chart that follows the width of its box and the colours of the page. */
 abstract class Chart {
-  readonly root = document.createElement("div");
+  protected readonly caption = el("p", { class: "chart-note" }, placeholder());
+  readonly root = el("div", { class: "chart" }, this.caption);
   protected data: uPlot.AlignedData = [[], []];
   private plot?: uPlot;
 
   constructor() {
-    this.root.className = "chart";
     new ResizeObserver(() => this.draw(true)).observe(this.root);
     matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => this.draw(true));
   }
@@ -51,22 +52,23 @@ export class FrameChart extends Chart {
 
   set(points: { frame: number; value: number }[]): void {
     this.data = [points.map(p => p.frame), points.map(p => p.value)];
+    this.caption.replaceChildren(points.some(p => p.value > 0) ? "" : this.series.empty);
     this.draw(false);
   }
 
-  /** One frame far out of the row (a start, a pause) must not flatten all others: it is cut at six times the middle. */
+  /** The top of the y axis: at most six times the median, so that an outlier does not flatten all other values. */
   private top(): number {
-    const values = [...this.data[1] as number[]].sort((a, b) => a - b);
+    const values = (this.data[1] as number[]).toSorted((a, b) => a - b);
     const most = values.at(-1) ?? 0;
     const middle = values[values.length >> 1] ?? 0;
-    return Math.max(1e-9, middle > 0 ? Math.min(most, 6 * middle) : most) * 1.15;
+    return most === 0 ? 1 : (middle > 0 ? Math.min(most, 6 * middle) : most) * 1.15;
   }
 
   protected options(color: Color, axis: uPlot.Axis): Options {
     const line = color(this.series.color);
     return {
       legend: { show: false }, cursor: { points: { size: 6 }, y: false },
-      // Half a frame more on both sides: the first and the last bar are whole.
+      // Pad by half a frame so that the first and last bars are not clipped.
       scales: {
         x: { time: false, range: (_u, least, most) => [least - 0.5, most + 0.5] },
         y: { range: () => [0, this.top()] },
@@ -91,11 +93,12 @@ export class YearChart extends Chart {
     super();
   }
 
-  /** @param line a value to be seen, beside the curves */
+  /** @param line the value of an optional horizontal reference line */
   set(years: number[], curves: Curve[], line?: number): void {
     this.curves = line === undefined ? curves
       : [...curves, { label: short(line), values: years.map(() => line), isDashed: true }];
     this.data = [years, ...this.curves.map(curve => curve.values)];
+    this.caption.replaceChildren();
     this.draw(true);
   }
 

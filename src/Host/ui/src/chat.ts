@@ -1,6 +1,7 @@
-import { ApiError, get, Items, post } from "./api";
+import { describe, get, Items, post } from "./api";
 import "./chat.css";
-import { card, el, text } from "./dom";
+import { card, el, placeholder, text } from "./dom";
+import { time } from "./format";
 
 type Route = "Mesh" | "Mix";
 interface Person {
@@ -22,11 +23,12 @@ const trusts = { Unverified: "not verified", Verified: "verified", Changed: "ide
 /** Private messages with the other nodes and with groups. */
 export class Chat {
   readonly root = el("main", { class: "chat" });
-  private readonly list = el("div", { class: "with" });
+  readonly pollMilliseconds = 700;
+  private readonly list = el("div", { class: "with" }, placeholder());
   private readonly title = el("h3");
   private readonly trouble = el("p", { class: "warn" });
   private readonly fault = el("p", { class: "fault", role: "alert" });
-  private readonly lines = el("ol", { class: "lines", role: "log" });
+  private readonly lines = el("ol", { class: "lines", role: "log" }, placeholder());
   private readonly earlier = this.button("Earlier", () => this.turn(-1));
   private readonly later = this.button("Later", () => this.turn(1));
   private readonly draft = el("textarea", { rows: "2", placeholder: "Write a message", "aria-label": "message" });
@@ -35,7 +37,7 @@ export class Chat {
   private readonly invited = el("div", { class: "invited" });
   private readonly drafts = new Map<string, string>();
 
-  /** What each part shows: it is drawn anew only when that changes, so focus and selection stay. */
+  /** The state that each element last rendered. Skipping unchanged elements preserves focus and selection. */
   private readonly drawn = new Map<HTMLElement, string>();
   private all: Conversation[] = [];
   private chosen = "";
@@ -47,7 +49,7 @@ export class Chat {
 
   constructor() {
     const write = this.form(() => this.send(), this.draft, el("div", { class: "row" },
-      el("label", { class: "grow" }, this.mix, " through the mix"), el("button", { class: "first" }, "Send")));
+      el("label", { class: "grow" }, this.mix, " through the mixnet"), el("button", { class: "first" }, "Send")));
     this.draft.addEventListener("keydown", event => {
       if (event.key === "Enter" && !event.shiftKey && !event.isComposing) {
         event.preventDefault();
@@ -55,29 +57,22 @@ export class Chat {
       }
     });
     this.root.append(
-      card("Conversations", "rooms", this.list, this.founding()),
+      card("Conversations", "rooms", this.list, this.newGroupForm()),
       el("section", { class: "card talk" }, el("div", { class: "row" }, this.title, this.earlier, this.later),
         this.trouble, this.lines, this.fault, write),
-      card("Who is here", "company", this.people, el("p", { class: "dim" },
+      card("Participants", "company", this.people, el("p", { class: "dim" },
         "Experimental: groups (QTR/1) and the mix (QRPM/1) have had no independent review.")));
-    void this.watch();
   }
 
-  /** One after the other: a late answer never shows what was chosen before. */
+  /** Loads run in sequence, so a late response cannot show a previously selected conversation. */
   load(): Promise<void> {
-    return this.loads = this.loads.then(() => this.fetch()).catch((error: Error) => text(this.trouble, error.message));
+    const loading = this.loads.then(() => this.fetch());
+    this.loads = loading.catch(() => undefined);
+    return loading;
   }
 
   private get current(): Conversation | undefined {
     return this.all.find(one => one.id === this.chosen);
-  }
-
-  private async watch(): Promise<void> {
-    for (;;) {
-      await new Promise(resolve => setTimeout(resolve, 700));
-      if (this.root.isConnected && document.visibilityState === "visible")
-        await this.load();
-    }
   }
 
   private async fetch(): Promise<void> {
@@ -110,6 +105,8 @@ export class Chat {
     }
     text(this.title, shown?.name ?? "No other node is known yet.");
     text(this.trouble, shown?.trouble ?? "");
+    if (shown === undefined)
+      this.lines.replaceChildren();
     this.draft.disabled = shown === undefined;
     this.mix.disabled = shown?.isGroup ?? true;
     if (this.differs(this.mix, shown?.id, shown?.route))
@@ -137,7 +134,7 @@ export class Chat {
   private choose(id: string): void {
     this.drafts.set(this.chosen, this.draft.value);
     [this.chosen, this.after, this.draft.value] = [id, null, this.drafts.get(id) ?? ""];
-    this.lines.replaceChildren();
+    this.lines.replaceChildren(placeholder());
     this.drawn.delete(this.lines);
     this.show();
     this.draft.focus();
@@ -152,10 +149,8 @@ export class Chat {
   private showLines(lines: Line[]): void {
     const isAtEnd = this.lines.scrollHeight - this.lines.scrollTop - this.lines.clientHeight < 40;
     this.lines.replaceChildren(...lines.map(line => {
-      const at = new Date(line.at);
-      const dateStyle = at.toDateString() === new Date().toDateString() ? undefined : "medium";
-      const notes = [at.toLocaleString([], { dateStyle, timeStyle: "short" }),
-        line.kind !== "Notice" && line.route === "Mix" && "mix", line.isWaiting && "on its way"];
+      const notes = [time(line.at),
+        line.kind !== "Notice" && line.route === "Mix" && "mix", line.isWaiting && "sending"];
       return el("li", { class: line.kind.toLowerCase() },
         el("small", {}, el("bdi", {}, line.from), " ", notes.filter(Boolean).join(" · ")),
         el("p", { dir: "auto" }, line.text));
@@ -181,7 +176,7 @@ export class Chat {
         el("code", {}, person.address),
         person !== self && el("p", { class: "dim" }, "Safety number: compare it in person or on the phone."),
         person !== self && el("p", { class: "safety" }, person.safetyNumber),
-        person !== self && person.trust !== "Verified" && this.button("They see the same",
+        person !== self && person.trust !== "Verified" && this.button("Mark as verified",
           () => post("chat/verify", { with: person.address, text: person.safetyNumber })),
         person !== self && mayDecide && this.button("Remove", order("remove", person.address), true))),
       el("p", { class: "dim" }, shown.epoch !== undefined && `Keys of epoch ${shown.epoch}`),
@@ -190,7 +185,7 @@ export class Chat {
         this.button("Erase history", () => order("clear")().then(() => this.choose(this.chosen)), true)));
   }
 
-  private founding(): HTMLElement {
+  private newGroupForm(): HTMLElement {
     const name = el("input", { placeholder: "Name", "aria-label": "name of the group", required: "" });
     const mix = el("input", { type: "checkbox" });
     const form = this.form(async () => {
@@ -201,7 +196,8 @@ export class Chat {
       details.open = false;
       await this.load();
       this.choose(made.id);
-    }, name, this.invited, el("label", {}, mix, " through the mix"), el("button", { class: "first" }, "Make it"));
+    }, name, this.invited, el("label", {}, mix, " through the mixnet"),
+    el("button", { class: "first" }, "Create group"));
     const details = el("details", {}, el("summary", {}, "New group"), form);
     return details;
   }
@@ -212,7 +208,7 @@ export class Chat {
       return Promise.resolve();
     [this.draft.value, this.after, this.lines.scrollTop] = ["", null, this.lines.scrollHeight];
     const sent = this.sends.then(() => post<void>("chat/send", said));
-    // What was refused goes back to where it was written.
+    // Put a rejected message back into its draft.
     this.sends = sent.catch(() => {
       if (this.chosen === said.with)
         this.draft.value = `${said.text}\n${this.draft.value}`.trimEnd();
@@ -231,7 +227,7 @@ export class Chat {
     return form;
   }
 
-  /** What cannot be undone takes two clicks. */
+  /** An irreversible action (`isFinal`) needs a second click as confirmation. */
   private button(label: string, act: () => unknown, isFinal = false): HTMLButtonElement {
     const button = el("button", { type: "button" }, label);
     button.addEventListener("click", () => {
@@ -249,8 +245,9 @@ export class Chat {
       await act();
       text(this.fault, "");
     } catch (error) {
-      text(this.fault, error instanceof ApiError ? `${error.message}: ${error.hint}` : "No connection to the node.");
+      text(this.fault, describe(error));
     }
-    await this.load();
+    // The next poll reports a failure.
+    await this.load().catch(() => undefined);
   }
 }

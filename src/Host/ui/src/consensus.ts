@@ -1,31 +1,30 @@
 import { Consensus as State, get } from "./api";
-import { card, el, stat, svg, table, text } from "./dom";
+import { card, el, placeholder, stat, svg, table, text } from "./dom";
 import { group, short, time, who } from "./format";
 
 const framesMax = 40;
 const step = 24;
 
-/** Who makes frames, what the members voted for, and what left the chain again. */
+/** The leader schedule, finality votes, forks and reorganisations. */
 export class Consensus {
   readonly root = el("main", { class: "consensus" });
   private readonly leaders = el("ol", { class: "leaders" });
-  private readonly next = el("p", { class: "dim" }, "");
+  private readonly next = el("p", { class: "dim" }, placeholder());
   private readonly line = el("div", { class: "line" });
   private readonly verdict = el("p", { class: "dim" }, "");
   private readonly facts = {
-    final: stat("final up to"), justified: stat("two thirds agree on"), voters: stat("members who vote"),
-    needed: stat("needed"), every: stat("frames between votes"), requests: stat("requests waiting"),
+    final: stat("final up to"), justified: stat("justified up to"), voters: stat("voting members"),
+    needed: stat("quorum"), every: stat("frames between votes"), requests: stat("requests waiting"),
   };
-  private readonly rounds = table(["frame", "made by", "place in the order", "after"], "No frame yet.", "numbers");
-  private readonly forks = table(["branch", "leaves behind", "frames", "last made by", "chosen by"],
+  private readonly rounds = table(["frame", "made by", "leader rank", "interval"], "No frames yet.", "numbers");
+  private readonly forks = table(["branch", "forks after", "frames", "last made by", "chosen by"],
     "All members are on one branch.", "numbers");
-  private readonly reorgs = table(["time", "frames undone", "in their place", "new head"],
-    "No frame left the chain since this node started.", "numbers");
-  private loading = false;
+  private readonly reorgs = table(["time", "frames undone", "frames applied", "new head"],
+    "No reorganisation since this node started.", "numbers");
 
   constructor() {
     this.root.append(
-      card("Who leads next", "leads", this.next, this.leaders),
+      card("Next leaders", "leads", this.next, this.leaders),
       card("Votes", "votes", this.line, this.verdict,
         el("div", { class: "stats" }, ...Object.values(this.facts).map(fact => fact.root))),
       card("Rounds", "rounds", this.rounds.root),
@@ -34,21 +33,14 @@ export class Consensus {
   }
 
   async load(): Promise<void> {
-    if (!this.root.isConnected || this.loading)
-      return;
-    this.loading = true;
-    try {
-      this.show(await get<State>("consensus"));
-    } finally {
-      this.loading = false;
-    }
+    this.show(await get<State>("consensus"));
   }
 
   private show(state: State): void {
     text(this.next, `frame ${group(state.head + 1)}, after frame ${group(state.head)}`);
     this.leaders.replaceChildren(...state.next.map(leader => el("li", {},
       el("b", {}, who(leader.name, leader.prover)),
-      el("span", { class: "dim" }, `from ${leader.opensMilliseconds / 1000} s on`))));
+      el("span", { class: "dim" }, `after ${leader.opensMilliseconds / 1000} s`))));
     this.rounds.rows(state.rounds.map(round => [
       group(round.frame), who(round.name, round.prover),
       round.position === undefined ? "–" : round.position === 0 ? "first" : `${round.position + 1}.`,
@@ -71,13 +63,13 @@ export class Consensus {
       votes.silent.length === 0 ? "all vote" : `silent: ${votes.silent.join(", ")}`);
     this.facts.needed.set(group(votes.needed));
     this.facts.every.set(group(votes.checkpointFrames));
-    const breaches = votes.breaches.length === 0 ? "" : ` · contradicted themselves: ${votes.breaches.join(", ")}`;
+    const breaches = votes.breaches.length === 0 ? "" : ` · conflicting votes by: ${votes.breaches.join(", ")}`;
     text(this.verdict,
-      (votes.reason === "" ? "The final line goes on." : `The final line waits: ${votes.reason}`) + breaches);
+      (votes.reason === "" ? "Finality is advancing." : `Finality is delayed: ${votes.reason}`) + breaches);
     this.line.replaceChildren(this.draw(state));
   }
 
-  /** The newest frames as dots on a line: final, agreed on, and open ones; other branches leave it below. */
+  /** Draws the newest frames as dots (final, justified or open), with forks branching off below. */
   private draw(state: State): SVGElement {
     const votes = state.votes!;
     const count = Math.max(8, Math.min(framesMax, Math.floor(this.line.clientWidth / step)));

@@ -1,6 +1,11 @@
+import { group, quil } from "./format";
+
 type Child = Node | string | number | null | undefined | false;
 
-/** Makes an element. Text is always text: nothing a node or a user named is ever parsed as HTML. */
+/** A number or a time, with an optional unit. Such a cell is never wrapped. */
+const figure = /^[\d\u00a0.:-]{1,24}( \w{1,3})?$/;
+
+/** Creates an element. Strings become text nodes, so untrusted names are never parsed as HTML. */
 export function el<K extends keyof HTMLElementTagNameMap>(
   tag: K, attributes: Record<string, string> = {}, ...children: Child[]): HTMLElementTagNameMap[K] {
   const element = document.createElement(tag);
@@ -28,13 +33,13 @@ export function text(element: Element, value: string): void {
     element.textContent = value;
 }
 
-/** Shows a number that must stay whole: the longer it is, the smaller it gets where there is no room. */
+/** Shows a number on one line; the style sheet shrinks the font to fit its length. */
 export function number(element: HTMLElement, value: string): void {
   text(element, value);
   element.style.setProperty("--chars", String(value.length));
 }
 
-/** Names the column of each cell in it: on a phone, where a row has no room, the names stand in the cells. */
+/** Labels each cell with its column, for phones, where the table header is hidden. */
 export function labelled(row: HTMLElement, columns: readonly string[]): HTMLElement {
   [...row.children].forEach((cell, at) => (cell as HTMLElement).dataset.column = columns[at]);
   return row;
@@ -58,10 +63,24 @@ export function stat(label: string): { root: HTMLElement; set(value: string, tit
   };
 }
 
-/** A table whose rows are given anew each time; without any it says why. */
+/** An amount in QUIL, with the exact units as a tooltip. */
+export function amount(units: string): HTMLElement {
+  return el("span", { class: "figure", title: `${group(units)} units` }, quil(units));
+}
+
+/** Stands in for data that has not arrived. The style sheet shows the text that matches the state of the page. */
+export function placeholder(): HTMLElement {
+  return el("span", { class: "placeholder" }, el("span", {}, "Loading…"), el("span", {}, "Not available."));
+}
+
+export function messageRow(columns: number, message: Child = placeholder()): HTMLElement {
+  return el("tr", { class: "empty" }, el("td", { colspan: String(columns) }, message));
+}
+
+/** A table that shows a placeholder until `rows` is first called, and the text `empty` if there are no rows. */
 export function table(
   columns: string[], empty: string, className = ""): { root: HTMLElement; rows(next: Child[][]): void } {
-  const body = el("tbody");
+  const body = el("tbody", {}, messageRow(columns.length));
   const head = el("tr");
   for (const column of columns)
     head.append(el("th", {}, column));
@@ -69,13 +88,13 @@ export function table(
     root: el("div", { class: "scroll" }, el("table", { class: className }, el("thead", {}, head), body)),
     rows(next) {
       if (next.length === 0) {
-        body.replaceChildren(el("tr", { class: "empty" }, el("td", { colspan: String(columns.length) }, empty)));
+        body.replaceChildren(messageRow(columns.length, empty));
         return;
       }
       body.replaceChildren(...next.map(cells => {
         const row = el("tr");
         for (const cell of cells)
-          row.append(el("td", {}, cell));
+          row.append(el("td", figure.test(String(cell)) ? { class: "figure" } : {}, cell));
         return labelled(row, columns);
       }));
     },

@@ -1,11 +1,11 @@
 import { Balance, EarningEntry, Earnings as Now, FrameAccount, get, Items, lines, Supply } from "./api";
 import { YearChart } from "./chart";
-import { card, el, number, stat, table, text } from "./dom";
+import { amount, card, el, number, stat, table, text } from "./dom";
 import { group, quil, score, short, time, who } from "./format";
 
 const rowsShown = 24;
 
-/** Newest first. The history has a line for each reverted payment beside the one by which it was accrued. */
+/** Drops the original entry of each reverted payment, which the history lists twice. Expects newest first. */
 function withoutUndone(entries: EarningEntry[]): EarningEntry[] {
   const undone = new Set<number>();
   return entries.filter(entry => {
@@ -15,19 +15,20 @@ function withoutUndone(entries: EarningEntry[]): EarningEntry[] {
   });
 }
 
-/** What this node earned, what became of it, and what the rules of emission lead to. */
+/** This node's earnings and payments, and the projected token supply. */
 export class Earnings {
   readonly root = el("main", { class: "earnings" });
   private readonly total = el("div", { class: "huge money" }, "–");
+  private readonly warning = el("p", { class: "warn" });
   private readonly sums = {
     accrued: stat("accrued, not final"), confirmed: stat("confirmed"), reverted: stat("reverted"),
     claimable: stat("to claim"), coins: stat("coins"), hour: stat("last hour"),
   };
-  private readonly payments = table(["frame", "time", "state", "units", "score", "proofs", "reason"],
+  private readonly payments = table(["frame", "time", "state", "QUIL", "score", "proofs", "reason"],
     "Nothing was earned in the last ten minutes.");
-  private readonly lost = table(["frame", "time", "units", "reason"], "No reorganisation took any earnings.");
-  private readonly account = table(["prover", "storage", "index", "network", "leader", "score", "units", "state"],
-    "Choose a payment: who was paid by its frame, and for what.");
+  private readonly lost = table(["frame", "time", "QUIL", "reason"], "No earnings were reverted.");
+  private readonly account = table(["prover", "storage", "index", "network", "leader", "score", "QUIL", "state"],
+    "Select a frame under Payments to see who was paid for what.");
   private readonly accountOf = el("p", { class: "dim" }, "");
   private readonly world = new YearChart("GiB stored", true);
   private readonly issued = new YearChart("QUIL issued a day", true);
@@ -36,31 +37,30 @@ export class Earnings {
   private hasSupply = false;
 
   constructor() {
+    this.account.rows([]);
     this.root.append(
-      card("Earned, QUIL", "sums", this.total,
+      card("Earned, QUIL", "sums", this.total, this.warning,
         el("div", { class: "stats" }, ...Object.values(this.sums).map(sum => sum.root))),
       card("Reverted", "lost", this.lost.root),
       card("Payments", "payments", this.payments.root),
-      card("One frame's account", "account", this.accountOf, this.account.root),
+      card("Frame breakdown", "account", this.accountOf, this.account.root),
       card("Tokenomics", "supply", this.assumed, el("div", { class: "plots" },
         this.world.root, this.issued.root, this.supply.root)));
   }
 
   async load(): Promise<void> {
-    if (!this.root.isConnected)
-      return;
     const [now, history, balance] = await Promise.all([
       get<Now>("earnings"), get<Items<EarningEntry>>("earnings/history?since=10m"), get<Balance>("token"),
     ]);
     this.show(now, balance);
-    const entries = withoutUndone(history.items.filter(entry => entry.units !== "0").reverse());
+    const entries = withoutUndone(history.items.filter(entry => entry.units !== "0").toReversed());
     this.payments.rows(entries.slice(0, rowsShown).map(entry => [
       this.link(entry), time(entry.timestamp), el("span", { class: `state ${entry.state}` }, entry.state),
-      group(entry.units), `${score(entry.score)} of ${score(entry.scoreTotal)}`, group(entry.proofsAccepted),
+      amount(entry.units), `${score(entry.score)} of ${score(entry.scoreTotal)}`, group(entry.proofsAccepted),
       entry.reason ?? "",
     ]));
     this.lost.rows(entries.filter(entry => entry.state === "reverted").slice(0, 12).map(entry => [
-      this.link(entry), time(entry.timestamp), group(entry.units), entry.reason ?? "",
+      this.link(entry), time(entry.timestamp), amount(entry.units), entry.reason ?? "",
     ]));
     if (!this.hasSupply)
       await this.loadSupply();
@@ -72,12 +72,13 @@ export class Earnings {
   }
 
   private show(now: Now, balance: Balance): void {
+    text(this.warning, now.pending ? "The node is still reading its journal." : balance.warning ?? "");
     if (now.pending === true)
       return;
     number(this.total, quil(now.totalUnits));
-    this.sums.accrued.set(quil(now.accruedUnits), "a reorganisation could still take it");
+    this.sums.accrued.set(quil(now.accruedUnits), "a reorganisation could still revert it");
     this.sums.confirmed.set(quil(now.confirmedUnits), "in final frames");
-    this.sums.reverted.set(quil(now.revertedUnits), "in frames that left the chain; in no other sum");
+    this.sums.reverted.set(quil(now.revertedUnits), "in frames that left the chain; not part of any other total");
     this.sums.claimable.set(quil(balance.claimableUnits ?? "0"),
       balance.warning ?? "`quil token claim` makes a coin of it");
     this.sums.coins.set(quil(balance.units), `${group(balance.coins)} coins`);
@@ -97,16 +98,16 @@ export class Earnings {
     await lines<FrameAccount>(`earnings/explain?from=${frame}&to=${frame}`, new AbortController().signal,
       account => accounts.push(account));
     text(this.accountOf, accounts.map(account => `frame ${group(account.frame)} · ${short(account.selector)}: `
-      + `${group(account.emissionUnits)} units ${account.state}`).join(" and "));
+      + `${quil(account.emissionUnits)} QUIL ${account.state}`).join(" and "));
     this.account.rows(accounts.flatMap(account => [
       ...account.shares.map(share => [
         who(share.name, share.prover), score(share.storage), score(share.index), score(share.network),
-        score(share.leader), score(share.score), group(share.units),
+        score(share.leader), score(share.score), amount(share.units),
         el("span", { class: `state ${share.state}` }, share.state),
       ]),
       ...account.faults.map(fault => [
         who(fault.name, fault.prover), `${fault.isRejected ? "rejected" : "missed"}: ${fault.reason}`, "", "", "", "",
-        "0", "",
+        amount("0"), "",
       ]),
     ]));
   }

@@ -1,8 +1,8 @@
 import "./services.css";
 import { Bucket, get, Items, send, StoredObject } from "./api";
 import { el } from "./dom";
-import { bytes, dayAndTime } from "./format";
-import { Act, Listing, ServiceCard } from "./service-card";
+import { bytes, time } from "./format";
+import { Action, Listing, ServiceCard } from "./service-card";
 
 interface Page { items: StoredObject[]; isTruncated: boolean; next: string; nextVersion?: string }
 
@@ -24,7 +24,7 @@ function choose(): Promise<File | undefined> {
 }
 
 function objects(bucket: string, prefix: string, withVersions: boolean): Listing<StoredObject> {
-  const upload: Act = {
+  const upload: Action = {
     name: "upload",
     run: async () => {
       const file = await choose();
@@ -32,18 +32,18 @@ function objects(bucket: string, prefix: string, withVersions: boolean): Listing
     },
   };
   return {
-    title: `${withVersions ? "Versions" : "Objects"} in ${bucket}/${prefix}`, empty: "There is none.", add: upload,
+    title: `${withVersions ? "Versions" : "Objects"} in ${bucket}/${prefix}`, empty: "No objects found.", add: upload,
     from: async page => {
       const list = await get<Page>(`${withVersions ? "versions" : "objects"}?${
         query({ bucket, prefix, max: "100", ...page as object })}`);
       return [list.items, list.isTruncated ? { after: list.next, afterVersion: list.nextVersion } : undefined];
     },
-    columns: ["key", "size", "changed", "version", "protected by"],
+    columns: ["key", "size", "modified", "version", "protected by"],
     cells: item => [
-      item.key, item.isDeleteMarker ? "deleted" : bytes(item.size), dayAndTime(item.modified),
+      item.key, item.isDeleteMarker ? "deleted" : bytes(item.size), time(item.modified),
       item.version && item.version + (withVersions && item.isLatest ? ", latest" : ""),
       [
-        item.retainUntil && `${item.lockMode} until ${item.retainUntil.slice(0, 10)}`, item.legalHold && "legal hold",
+        item.retainUntil && `${item.lockMode} until ${time(item.retainUntil)}`, item.legalHold && "legal hold",
         item.kmsKey && "a named key",
       ].filter(Boolean).join(", "),
     ],
@@ -52,16 +52,16 @@ function objects(bucket: string, prefix: string, withVersions: boolean): Listing
       const run = () => send("DELETE", `object?${query({ bucket, key: item.key, version })}`);
       return item.isDeleteMarker ? [{ name: item.isLatest ? "undelete" : "remove", run }] : [
         { name: "download", run: async () => download(item) },
-        { name: "delete", run, warning: item.version && !version ? "a delete marker hides it" : "it is lost for good" },
+        { name: "delete", run, warning: item.version && !version ? "a delete marker hides it" : "this is permanent" },
       ];
     },
   };
 }
 
-/** Buckets with what is set for them, and the objects or versions of one. */
+/** The buckets with their settings, and the objects or versions of the selected one. */
 export class Files {
   private readonly buckets = new ServiceCard<Bucket>({
-    title: "Buckets", empty: "There is no bucket yet.", columns: ["bucket", "versioning", "public", "also set"],
+    title: "Buckets", empty: "No buckets yet.", columns: ["bucket", "versioning", "public", "other settings"],
     from: async () => [(await get<Items<Bucket>>("buckets")).items, undefined],
     cells: one => [
       one.name, one.versioning ?? "off", one.isPublic ? "yes" : "no",
@@ -70,29 +70,20 @@ export class Files {
     add: { name: "new bucket", fields: { name: "" }, run: name => send("PUT", `bucket?${query({ name })}`) },
     acts: one => this.acts(one),
   });
-  private isLoading = false;
   private opened?: ServiceCard<StoredObject>;
   readonly root = el("main", { class: "services" }, this.buckets.root);
 
-  constructor() {
-    setInterval(() => document.visibilityState === "visible" && void this.load(), 5000);
-  }
-
   async load(): Promise<void> {
-    if (this.isLoading || !this.root.isConnected)
-      return;
-    this.isLoading = true;
     await this.buckets.load();
     await this.opened?.load();
-    this.isLoading = false;
   }
 
-  private acts({ name, versioning, settings }: Bucket): Act[] {
+  private acts({ name, versioning, settings }: Bucket): Action[] {
     const set = (method: string, what: string, more = {}) => send(method, `bucket/${what}?${query({ name, ...more })}`);
     return [
       { name: "objects", run: () => this.open(name, "", false) },
       ...versioning ? [{ name: "versions", run: () => this.open(name, "", true) }] : [],
-      { name: "find", fields: { "keys that begin with": "" }, run: prefix => this.open(name, prefix, !!versioning) },
+      { name: "find", fields: { "key prefix": "" }, run: prefix => this.open(name, prefix, !!versioning) },
       {
         name: "show",
         run: async () => Object.entries((await get<Bucket>(`bucket?${query({ name })}`)).documents ?? {})
@@ -102,9 +93,9 @@ export class Files {
         ? { name: "suspend versioning", run: () => set("PUT", "versioning", { status: "Suspended" }) }
         : { name: "keep versions", run: () => set("PUT", "versioning", { status: "Enabled" }) },
       settings?.includes("policy")
-        ? { name: "drop policy", warning: "what it allows or denies ends", run: () => set("DELETE", "policy") }
+        ? { name: "drop policy", warning: "its rules no longer apply", run: () => set("DELETE", "policy") }
         : {
-          name: "make public", fields: { "keys that begin with": "" }, warning: "anybody can read them, without a key",
+          name: "make public", fields: { "key prefix": "" }, warning: "anybody can read them, without a key",
           run: prefix => set("PUT", "public", { prefix }),
         },
       { name: "delete", warning: "it must be empty", run: () => send("DELETE", `bucket?${query({ name })}`) },

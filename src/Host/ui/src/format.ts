@@ -1,11 +1,11 @@
 const unitsPerQuil = 8_000_000_000n;
 
-/** Units as QUIL with that many decimals, rounded down. */
-export function quil(units: string | bigint, digits = 6): string {
+/** Formats units as QUIL with four decimals, rounded down, like the command line. */
+export function quil(units: string | bigint): string {
   const value = BigInt(units);
   const whole = value / unitsPerQuil;
-  const part = (value % unitsPerQuil) * 10n ** BigInt(digits) / unitsPerQuil;
-  return `${group(whole.toString())}.${part.toString().padStart(digits, "0")}`;
+  const part = (value % unitsPerQuil) * 10_000n / unitsPerQuil;
+  return `${whole}.${part.toString().padStart(4, "0")}`;
 }
 
 /** Q32.32 with two decimals. */
@@ -15,8 +15,9 @@ export function score(value: string): string {
   return `${group((fixed >> 32n).toString())}.${part.toString().padStart(2, "0")}`;
 }
 
+/** Groups digits in threes with non-breaking spaces. */
 export function group(digits: string | number): string {
-  return String(digits).replace(/\B(?=(\d{3})+(?!\d))/g, " ");
+  return String(digits).replace(/\B(?=(\d{3})+(?!\d))/g, "\u00a0");
 }
 
 export function bytes(value: number): string {
@@ -26,7 +27,7 @@ export function bytes(value: number): string {
     value /= 1024;
     at++;
   }
-  return `${at === 0 ? value : value.toFixed(value < 10 ? 2 : 1)} ${units[at]}`;
+  return `${at === 0 ? value : value.toFixed(1)} ${units[at]}`;
 }
 
 /** Below a minute with one decimal, so that a countdown is seen to run. */
@@ -54,10 +55,13 @@ export function who(name: string, address: string): string {
   return name === "" ? short(address) : name;
 }
 
-export function dayAndTime(stamp: string): string {
-  return new Date(stamp).toLocaleString([], { hour12: false });
+/** Date and time in the viewer's time zone, like the command line: 2026-01-31 17:05:09. */
+export function time(timestamp: string): string {
+  const at = new Date(timestamp);
+  return [at.getFullYear(), at.getMonth() + 1, at.getDate()].map(twoDigits).join("-")
+    + `\u00a0${[at.getHours(), at.getMinutes(), at.getSeconds()].map(twoDigits).join(":")}`;
 }
 
-export function time(stamp: string): string {
-  return new Date(stamp).toLocaleTimeString([], { hour12: false });
+function twoDigits(value: number): string {
+  return String(value).padStart(2, "0");
 }

@@ -1,4 +1,4 @@
-import { get, Items } from "./api";
+import { describe, get, Items } from "./api";
 import { card, el, table, text } from "./dom";
 import { bytes, group, time } from "./format";
 
@@ -23,20 +23,19 @@ export class Journal {
       card("Events", "events", this.title, this.events.root));
     this.events.rows([]);
     this.streams.root.addEventListener("click", event => {
-      const id = (event.target as Element).closest("tr")?.querySelector("td")?.textContent;
+      const id = (event.target as Element).closest("tr:not(.empty)")?.querySelector("td")?.textContent;
       if (id !== null && id !== undefined) {
         this.id = id;
-        void this.load();
+        text(this.title, `Loading ${id}…`);
+        void this.load().catch(error => text(this.title, describe(error)));
       }
     });
   }
 
   async load(): Promise<void> {
-    if (!this.root.isConnected)
-      return;
     const listing = await get<Listing>("journal");
-    text(this.waiting, `${listing.waitingRecoveries} actors wait to recover, ${listing.waitingEvents} events `
-      + `(${bytes(listing.waitingBytes)}) wait for the disk`);
+    text(this.waiting, `${listing.waitingRecoveries} actors waiting to recover, ${listing.waitingEvents} events `
+      + `(${bytes(listing.waitingBytes)}) waiting to be written`);
     this.streams.rows(listing.items.map(stream => [
       stream.id, group(stream.events), group(stream.highest), bytes(stream.bytes), time(stream.at), stream.actor,
     ]));
@@ -46,7 +45,7 @@ export class Journal {
     const page = await get<Items<Stored>>(`journal/events?id=${encodeURIComponent(chosen.id)}`
       + `&from=${Math.max(1, chosen.highest - shownMax + 1)}&limit=${shownMax}`);
     text(this.title, `${chosen.id}, newest first`);
-    this.events.rows(page.items.reverse().map(event => [
+    this.events.rows(page.items.toReversed().map(event => [
       group(event.number), time(event.at), event.manifest, bytes(event.bytes), event.text,
     ]));
   }

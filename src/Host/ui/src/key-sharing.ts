@@ -1,4 +1,4 @@
-import { Act, call } from "./service-card";
+import { Action, call } from "./service-card";
 
 interface Grant { GrantId: string; GranteePrincipal: string; Operations: string[]; Constraints?: object }
 
@@ -12,9 +12,9 @@ const line = ({ GranteePrincipal, Operations, Constraints }: Grant) =>
   + (Constraints ? ` ${JSON.stringify(Constraints)}` : "");
 
 /** Who else may work with a key: its grants and its policy. */
-export const sharing = (KeyId: string): Act[] => [
+export const sharing = (KeyId: string): Action[] => [
   {
-    name: "share", fields: { user: "", "operations (none: all that compute)": "" },
+    name: "share", fields: { user: "", "operations (default: all cryptographic ones)": "" },
     run: (GranteePrincipal, names) => call("kms/ShareKey",
       { KeyId, GranteePrincipal, Name: "quil", Operations: names.split(/[\s,]+/).filter(Boolean) }),
   }, {

@@ -1,7 +1,7 @@
 type Handler = (data: never) => void;
 
-/** The node's events. The browser reconnects by itself and names the last event it saw; when the node lost track, or
- * refused, everything is fetched anew. */
+/** The node's server-sent events. The browser reconnects with the last event id; if the node cannot resume from it or
+ * refuses the connection, `onResync` reloads the data. */
 export class Live {
   private readonly handlers = new Map<string, Handler[]>();
   private source?: EventSource;
@@ -16,12 +16,12 @@ export class Live {
   open(): void {
     const source = new EventSource("/api/v1/events");
     this.source = source;
-    source.onopen = () => this.onState(true);
-    source.onerror = () => {
+    source.addEventListener("open", () => this.onState(true));
+    source.addEventListener("error", () => {
       this.onState(false);
       if (source.readyState === EventSource.CLOSED)
         setTimeout(() => this.reopen(), 2000);
-    };
+    });
     source.addEventListener("resync", () => this.onResync());
     for (const [type, handlers] of this.handlers) {
       source.addEventListener(type, event => {

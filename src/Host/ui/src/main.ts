@@ -10,37 +10,29 @@ import { Machines } from "./machines";
 import { Members } from "./members";
 import { Mesh } from "./mesh";
 import { Overview } from "./overview";
+import { Page, PageView } from "./page-view";
 import { Files } from "./files";
 import { Query } from "./query";
 import { Services } from "./services";
 import { Shards } from "./shards";
 
-interface Page { root: HTMLElement; load(): Promise<void> }
-
 class App {
   private readonly overview = new Overview();
   private readonly actors = new Actors();
   private readonly mesh = new Mesh();
-  private readonly journal = new Journal();
   private readonly consensus = new Consensus();
   private readonly earnings = new EarningsPage();
-  private readonly members = new Members();
-  private readonly shards = new Shards();
-  private readonly machines = new Machines();
   private readonly name = el("b");
   private readonly phase = el("span", { class: "pill" });
   private readonly note = el("div", { class: "note", role: "status" });
   private readonly health = el("div", { class: "health", role: "status" });
-  private readonly page = el("div", {});
+  private readonly view = new PageView();
   private readonly nav = el("nav");
   private readonly links = new Map<string, { link: HTMLElement; page: Page }>();
-  /** Why the last load failed; the next refresh tries again. */
-  private fault = "";
-  /** Under way: a node that is slow is not asked again and again meanwhile. */
-  private loads = 0;
+  private statusRetry?: number;
 
   constructor(root: HTMLElement) {
-    const theme = el("button", { type: "button", title: "dark or light", "aria-label": "dark or light" }, "◐");
+    const theme = el("button", { type: "button", title: "switch theme", "aria-label": "switch theme" }, "◐");
     theme.addEventListener("click", () => {
       const dark = getComputedStyle(document.documentElement).colorScheme.includes("dark");
       document.documentElement.dataset.theme = dark ? "light" : "dark";
@@ -53,86 +45,71 @@ class App {
       "stroke-width": "2.4", "stroke-linejoin": "round",
     }));
     root.append(el("header", {}, logo, el("span", { class: "brand" }, "QuilActors"), this.nav,
-      this.name, this.phase, theme), this.note, this.health, this.page);
+      this.name, this.phase, theme), this.note, this.health, this.view.root);
     this.addLink("/", "Overview", this.overview);
     this.addLink("/consensus", "Consensus", this.consensus);
     this.addLink("/earnings", "Earnings", this.earnings);
-    this.addLink("/members", "Members", this.members);
-    this.addLink("/shards", "Shards", this.shards);
+    this.addLink("/members", "Members", new Members());
+    this.addLink("/shards", "Shards", new Shards());
     this.addLink("/files", "Files", new Files());
     this.addLink("/chat", "Chat", new Chat());
     this.addLink("/query", "Query", new Query());
     this.addLink("/services", "Services", new Services());
     this.addLink("/mesh", "Mesh", this.mesh);
     this.addLink("/actors", "Actors", this.actors);
-    this.addLink("/journal", "Journal", this.journal);
+    this.addLink("/journal", "Journal", new Journal());
     addEventListener("popstate", () => this.show());
   }
 
   async start(): Promise<void> {
-    // An address with a token that is given to this tab does not load the page anew, and another tab may be let in.
+    // Poll: pasting a URL with a token does not reload the page, and another tab may sign in.
     while (!await this.hasSession())
       await new Promise(resolve => setTimeout(resolve, 2000));
-    this.tell("");
+    this.showNote("");
     if (session.hasCluster)
-      this.addLink("/machines", "Machines", this.machines);
-    this.show();
-    const live = new Live(connected => connected ? this.tell("") : void this.hasSession(), () => void this.load());
+      this.addLink("/machines", "Machines", new Machines());
+    const live = new Live(connected => connected ? this.showNote("") : void this.hasSession(), () => {
+      void this.loadStatus();
+      this.view.reload();
+    });
     live.on<Status>("overview", status => this.onStatus(status));
     live.on<Frame>("frame", frame => {
       this.overview.addFrames([frame]);
-      void this.consensus.load().catch(() => undefined);
+      this.view.refresh(this.consensus);
     });
     live.on<Earnings>("earning", earnings => this.overview.onEarnings(earnings));
     live.on("peer", () => void this.overview.loadPeers().catch(() => undefined));
     live.on<Actor>("actor", tree => this.actors.onTree(tree));
-    live.on<MeshChange>("mesh", change => this.mesh.onChange(change));
+    live.on<MeshChange>("mesh", change => {
+      this.mesh.onChange(change);
+      this.view.refresh(this.mesh);
+    });
     live.open();
-    await this.load();
-    setInterval(() => void this.refresh(), 5000);
+    this.show();
+    await this.loadStatus();
   }
 
-  /** Says why when there is none: the node is gone, or this browser was not let in. */
+  /** Opens the session, or shows why it cannot: the node is unreachable or the browser is not signed in. */
   private async hasSession(): Promise<boolean> {
     try {
       const isOpen = await openSession();
       if (!isOpen)
-        this.tell("This page needs a new address, each is good for one browser: `quil dashboard` prints one.");
+        this.showNote("You are not signed in. Run `quil dashboard` and open the link that it prints; it works once.");
       return isOpen;
     } catch {
-      this.tell("No connection to the node; trying again.");
+      this.showNote("No connection to the node; trying again.");
       return false;
     }
   }
 
-  /** What has no events of its own. */
-  private async refresh(): Promise<void> {
-    if (document.visibilityState !== "visible")
-      return;
-    // A machine that stands by answers for the machines, and for nothing else.
-    void this.machines.load().catch(() => undefined);
-    if (this.fault !== "" && this.loads === 0)
-      await this.load();
-    if (this.note.textContent !== "")
-      return;
-    const parts = [
-      this.overview.loadPeers(), this.overview.loadObjects(), this.overview.loadCoins(),
-      this.actors.loadLetters(), this.mesh.load(),
-      this.journal.load(), this.consensus.load(), this.earnings.load(), this.members.load(), this.shards.load(),
-    ];
-    await Promise.all(parts).catch(() => undefined);
-  }
-
-  private async load(): Promise<void> {
-    this.loads++;
-    const status = get<Status>("status").then(status => this.onStatus(status));
-    const parts = await Promise.allSettled([status, this.overview.load(), this.actors.load(), this.mesh.load()]);
-    this.loads--;
-    const failure: Error | undefined = parts.find(part => part.status === "rejected")?.reason;
-    // What is said of the connection or of the session is not replaced.
-    if (this.note.textContent === "" || this.note.textContent === this.fault)
-      this.tell(failure?.message ?? "");
-    this.fault = failure?.message ?? "";
+  /** Fetches the status for the header, retrying until it succeeds. Events keep it current afterwards. */
+  private async loadStatus(): Promise<void> {
+    try {
+      this.onStatus(await get<Status>("status"));
+    } catch {
+      clearTimeout(this.statusRetry);
+      this.statusRetry = setTimeout(() => void this.loadStatus(), 5000);
+    }
   }
 
   private onStatus(status: Status): void {
@@ -161,20 +138,17 @@ class App {
     this.nav.append(link);
   }
 
-  private tell(message: string): void {
+  private showNote(message: string): void {
     text(this.note, message);
   }
 
   private show(): void {
     const here = this.links.has(location.pathname) ? location.pathname : "/";
-    const shown = this.links.get(here)!.page;
-    this.page.replaceChildren(shown.root);
-    for (const [path, { link }] of this.links)
-      link.className = path === here ? "here" : "";
-    if (shown === this.overview)
-      this.overview.redraw();
-    else
-      void shown.load().catch(() => undefined);
+    const { link: current, page } = this.links.get(here)!;
+    this.view.show(page);
+    for (const { link } of this.links.values())
+      link.ariaCurrent = link === current ? "page" : null;
+    this.nav.scrollLeft = current.offsetLeft - (this.nav.clientWidth - current.offsetWidth) / 2;
   }
 }
 

@@ -1,43 +1,43 @@
-import { get, Member, Members as State, post } from "./api";
-import { card, el, table, text } from "./dom";
+import { describe, get, Member, Members as State, post } from "./api";
+import { card, el, placeholder, table, text } from "./dom";
 import { group, who } from "./format";
 
-/** Each state as the API names it: in words, and the colour of its dot. */
+/** The label and dot class for each state of the API. */
 const states: Record<string, [string, string]> = {
-  Active: ["member", "running"], Joining: ["joins", "busy"], Leaving: ["leaves", "busy"], Paused: ["away", ""],
+  Active: ["member", "running"], Joining: ["joining", "busy"], Leaving: ["leaving", "busy"], Paused: ["paused", ""],
   Applicant: ["wants to join", "busy"], Left: ["left", ""], Evicted: ["silent or replaced", "failed"],
-  Kicked: ["broke the rules", "failed"], None: ["no member", ""],
+  Kicked: ["broke the rules", "failed"], None: ["not a member", ""],
 };
 
-/** What this node can be told, where it stands so. */
+/** The actions available for each membership goal. */
 const choices: Record<string, [string, string][]> = {
   Member: [["pause", "Pause"], ["leave", "Leave"]], Away: [["resume", "Resume"], ["leave", "Leave"]],
   Out: [["join", "Join"]],
 };
 
-/** Who leads, votes and holds the shards, and this node's place among them. */
+/** The members of the network, and this node's membership. */
 export class Members {
   readonly root = el("main");
-  private readonly own = el("p", {}, "");
+  private readonly own = el("p", {}, placeholder());
+  private readonly failure = el("p", { class: "error", role: "alert" });
   private readonly buttons = el("div", { class: "row actions" });
   private readonly members = table(
-    ["node", "state", "since frame", "leads", "seniority", "votes missed", "address"], "No member yet.");
+    ["node", "state", "since frame", "leads", "seniority", "votes missed", "address"], "No members yet.");
   private aim = "";
 
   constructor() {
-    this.root.append(card("This node", "place", this.own, this.buttons),
+    this.root.append(card("This node", "place", this.own, this.buttons, this.failure),
       card("Members", "members", this.members.root));
   }
 
   async load(): Promise<void> {
-    if (this.root.isConnected)
-      this.show(await get<State>("members"));
+    this.show(await get<State>("members"));
   }
 
   private show(state: State): void {
     const [place] = states[state.state] ?? [state.state];
-    text(this.own, `${place}${state.copies ? ", copies what the members have" : ""}; `
-      + "a change counts once a frame with it is final");
+    text(this.own, `${place}${state.copies ? ", copying data from the members" : ""}; `
+      + "a change takes effect when its frame is final");
     if (this.aim !== state.aim) {
       this.aim = state.aim;
       this.buttons.replaceChildren(...(choices[state.aim] ?? []).map(([path, label]) => this.button(label, path)));
@@ -61,7 +61,7 @@ export class Members {
   private button(label: string, path: string, body?: unknown): HTMLButtonElement {
     const button = el("button", { type: "button", "data-path": path }, label);
     button.addEventListener("click", async () => {
-      // Who leaves is paid no more, and has to join anew.
+      // Ask for confirmation: a node that leaves stops earning and has to join again.
       if (path === "leave" && button.textContent === label) {
         text(button, "Really leave?");
         return;
@@ -69,6 +69,9 @@ export class Members {
       button.disabled = true;
       try {
         this.show(await post<State>(`members/${path}`, body));
+        text(this.failure, "");
+      } catch (error) {
+        text(this.failure, describe(error));
       } finally {
         button.disabled = false;
       }

@@ -1,5 +1,5 @@
 import { get, Items, MeshChange, MeshKey, MeshPeer, Score } from "./api";
-import { card, el, labelled, svg, table, text } from "./dom";
+import { card, el, labelled, messageRow, svg, table, text } from "./dom";
 import { group, shortPeer, time } from "./format";
 
 const size = 380, feedMax = 60;
@@ -9,7 +9,7 @@ const keyColumns = ["topic or mask", "mesh", "subscribers", "delivered", "duplic
 export class Mesh {
   readonly root = el("main", { class: "mesh" });
   self = "this node";
-  private readonly keys = el("tbody");
+  private readonly keys = el("tbody", {}, messageRow(keyColumns.length));
   private readonly graph = svg("svg", { viewBox: `0 0 ${size} ${size}`, class: "graph", role: "img" });
   private readonly graphTitle = el("code", {}, "");
   private readonly scores = table(["peer", "score", "standing", "P1", "P2", "P3", "P4", "P5", "P6", "P7"],
@@ -49,7 +49,7 @@ export class Mesh {
     this.draw();
     this.scores.rows(scores.items.map(score => [
       el("span", { title: score.peer }, score.name === "" ? shortPeer(score.peer) : score.name),
-      number(score.total), score.connected ? score.standing : `${score.standing}, gone`,
+      number(score.total), score.connected ? score.standing : `${score.standing}, disconnected`,
       ...score.parts.map(part => el("span", { title: part.name, class: part.points < 0 ? "warn" : "" },
         number(part.points))),
     ]));
@@ -59,8 +59,6 @@ export class Mesh {
     this.changes.unshift(change);
     this.changes.length = Math.min(this.changes.length, feedMax);
     this.drawFeed();
-    if (this.root.isConnected)
-      void this.load().catch(() => undefined);
   }
 
   private drawFeed(): void {
@@ -80,6 +78,8 @@ export class Mesh {
         mesh.duplicates, mesh.rejected, mesh.published].map(value => el("td", {}, group(value))));
       return labelled(row, keyColumns);
     }));
+    if (this.meshes.length === 0)
+      this.keys.append(messageRow(keyColumns.length, "This node has not joined any topic."));
     const mesh = this.meshes.find(one => one.key === this.chosen);
     text(this.graphTitle, mesh?.key ?? "no topic is joined");
     this.graph.replaceChildren(...mesh === undefined ? [] : this.picture(mesh.peers));
@@ -107,7 +107,7 @@ function node(x: number, y: number, name: string, score: string, kind: string): 
   return svg("g", { class: `node ${kind}` }, svg("circle", { cx: `${x}`, cy: `${y}`, r: "20" }), inner, label);
 }
 
-/** No minus in front of nothing. */
+/** Formats a score, avoiding negative zero. */
 function number(value: number): string {
   return value.toFixed(Math.abs(value) < 100 ? 2 : 0).replace(/^-(0(\.0+)?)$/, "$1");
 }

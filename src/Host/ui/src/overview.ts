@@ -1,17 +1,17 @@
 import { Balance, Bucket, Earnings, EarningEntry, Frame, get, Items, Peer, Status, Storage,
   StoredObject } from "./api";
 import { FrameChart } from "./chart";
-import { card, el, number, stat, svg, table, text } from "./dom";
+import { amount, card, el, number, placeholder, stat, svg, table, text } from "./dom";
 import { bytes, duration, group, quil, score, seconds1, short, shortPeer, time, who } from "./format";
 
 const framesShown = 120;
 const circle = 2 * Math.PI * 52;
 
-/** Frame height, delay function, peers, earnings. Every number is a field of the API. */
+/** Frame height, VDF, peers and earnings. Every number is a field of the API. */
 export class Overview {
   readonly root = el("main", { class: "overview" });
   private readonly height = el("div", { class: "huge" }, "–");
-  private readonly heightNote = el("p", { class: "dim" }, "waiting for the first frame");
+  private readonly heightNote = el("p", { class: "dim" }, placeholder());
   private readonly finalNote = el("p", { class: "dim" }, "");
   private readonly ring = svg("circle", {
     cx: "60", cy: "60", r: "52", class: "ring", "stroke-dasharray": String(circle), "stroke-dashoffset": String(circle),
@@ -27,26 +27,28 @@ export class Overview {
   private readonly terms = el("div", { class: "terms" });
   private readonly now = stat("newest frame");
   private readonly hour = stat("last hour");
-  private readonly confirmed = stat("final");
-  private readonly reverted = stat("taken back, 10 min");
+  private readonly confirmed = stat("confirmed");
+  private readonly reverted = stat("reverted, 10 min");
   private readonly coins = stat("coins");
   private readonly claimable = stat("to claim");
   private readonly peerCount = el("div", { class: "huge" }, "–");
-  private readonly peers = table(["peer", "way", "round trip", "agent"], "No node is connected.");
+  private readonly peers = table(["peer", "direction", "round trip", "agent"], "No peers are connected.");
   private readonly facts = {
-    made: stat("frames made here"), followed: stat("frames of others"), behind: stat("frames behind"),
+    made: stat("frames made here"), followed: stat("frames received"), behind: stat("frames behind"),
     master: stat("master pulse"), shards: stat("shards"), objects: stat("objects"), accepted: stat("proofs accepted"),
-    missed: stat("proofs missed"), memory: stat("memory"), uptime: stat("up for"),
+    missed: stat("proofs missed"), memory: stat("memory"), uptime: stat("uptime"),
   };
   private readonly storage = {
     stored: stat("stored here"), live: stat("live"), free: stat("free on the disk"), journal: stat("journal"),
   };
-  private readonly frameRows = table(["frame", "time", "made by", "after", "proofs", "requests", "emission",
-    "state", "selector"], "No frame yet.");
-  private readonly objectRows = table(["bucket", "key", "size", "blocks", "changed"],
-    "Nothing is stored yet. Any S3 client can, or `quil fs mb` and `quil fs cp`.");
-  private readonly spacing = new FrameChart({ label: "spacing", unit: " ms", color: "--blue" });
-  private readonly rewards = new FrameChart({ label: "earned", unit: "", color: "--accent", bars: true });
+  private readonly frameRows = table(["frame", "time", "made by", "interval", "proofs", "requests", "QUIL",
+    "state", "selector"], "No frames yet.");
+  private readonly objectRows = table(["bucket", "key", "size", "blocks", "modified"],
+    "Nothing is stored yet. Upload with any S3 client, or `quil fs mb` and `quil fs cp`.");
+  private readonly spacing = new FrameChart(
+    { label: "spacing", unit: " ms", color: "--blue", empty: "No frames yet." });
+  private readonly rewards = new FrameChart(
+    { label: "earned", unit: "", color: "--accent", empty: "No recent earnings.", bars: true });
   private frames: Frame[] = [];
   private entries = new Map<number, number>();
   private status?: Status;
@@ -58,7 +60,7 @@ export class Overview {
       svg("circle", { cx: "60", cy: "60", r: "52", class: "ring-back" }), this.ring, this.ringText, this.ringNote);
     this.root.append(
       card("Frame", "frame", this.height, this.heightNote, this.finalNote),
-      card("Delay function", "vdf", el("div", { class: "row" }, clock,
+      card("Delay function (VDF)", "vdf", el("div", { class: "row" }, clock,
         el("div", { class: "column" }, this.vdfState, this.vdfLeft.root, this.vdfRate.root, this.vdfSize.root))),
       card("Earned, QUIL", "earned", this.total, this.formula, el("div", { class: "stats" },
         this.now.root, this.hour.root, this.confirmed.root, this.reverted.root, this.coins.root,
@@ -74,13 +76,20 @@ export class Overview {
   }
 
   async load(): Promise<void> {
+    await Promise.all([this.loadChain(), this.refresh()]);
+  }
+
+  async refresh(): Promise<void> {
+    await Promise.all([this.loadPeers(), this.loadObjects(), this.loadCoins()]);
+  }
+
+  private async loadChain(): Promise<void> {
     const before = new Set(this.frames);
     const [frames, earnings, history] = await Promise.all([
       get<Items<Frame>>(`frames?count=${framesShown}`), get<Earnings>("earnings"),
-      get<Items<EarningEntry>>("earnings/history?since=10m"), this.loadPeers(), this.loadObjects(),
-      this.loadCoins(),
+      get<Items<EarningEntry>>("earnings/history?since=10m"),
     ]);
-    // Frames that came meanwhile are newer than the answers.
+    // Keep the frames that arrived as events while the requests were in flight.
     const last = frames.items.at(-1)?.number ?? -1;
     const newer = this.frames.filter(frame => !before.has(frame) && frame.number > last);
     this.frames = [];
@@ -90,7 +99,7 @@ export class Overview {
     ]);
     const lost = history.items.filter(entry => entry.state === "reverted" && entry.units !== "0");
     this.reverted.set(quil(lost.reduce((sum, entry) => sum + BigInt(entry.units), 0n).toString()),
-      lost.at(-1)?.reason ?? "no reorganisation took any earnings");
+      lost.at(-1)?.reason ?? "no earnings were reverted");
     this.onEarnings(earnings);
     this.addFrames([...frames.items, ...newer]);
   }
@@ -104,18 +113,18 @@ export class Overview {
     ]));
   }
 
-  async loadCoins(): Promise<void> {
+  private async loadCoins(): Promise<void> {
     const balance = await get<Balance>("token");
     this.coins.set(quil(balance.units), `${group(balance.coins)} coins of ${balance.checksumAddress}`);
     this.claimable.set(quil(balance.claimableUnits ?? "0"),
       balance.warning ?? "`quil token claim` makes a coin of it");
   }
 
-  async loadObjects(): Promise<void> {
+  private async loadObjects(): Promise<void> {
     const use = await get<Storage>("storage");
     this.storage.stored.set(bytes(use.storedBytes), `${group(use.storedBlocks)} blocks`);
     this.storage.live.set(bytes(use.liveBytes),
-      `blocks of objects; ${bytes(use.otherBytes)} are of uploads under way, or deleted`);
+      `blocks of objects; ${bytes(use.otherBytes)} belong to unfinished uploads or deleted objects`);
     this.storage.free.set(bytes(use.freeBytes), `of ${bytes(use.diskBytes)}`);
     this.storage.journal.set(bytes(use.journalBytes));
     const rows = [];
@@ -181,15 +190,15 @@ export class Overview {
 
   addFrames(frames: Frame[]): void {
     for (const frame of frames) {
-      // A frame that takes the place of another removes it and all behind it.
+      // A frame replaces any known frame with the same or a higher number.
       this.frames = this.frames.filter(known => known.number < frame.number);
       this.frames.push(frame);
     }
     this.frames = this.frames.slice(-framesShown);
-    this.frameRows.rows(this.frames.slice(-12).reverse().map(frame => [
+    this.frameRows.rows(this.frames.slice(-12).toReversed().map(frame => [
       el("b", {}, group(frame.number)), time(frame.timestamp), who(frame.proverName, frame.prover),
       frame.spacingMilliseconds === undefined ? "–" : `${group(frame.spacingMilliseconds)} ms`, group(frame.proofs),
-      group(frame.requests), frame.emissionUnits === undefined ? "–" : quil(frame.emissionUnits, 4),
+      group(frame.requests), frame.emissionUnits === undefined ? "–" : amount(frame.emissionUnits),
       frame.number <= (this.status?.final?.number ?? 0) ? "final" : frame.state, el("code", {}, short(frame.selector)),
     ]));
     this.drawCharts();
@@ -207,7 +216,7 @@ export class Overview {
       .map(frame => ({ frame: frame.number, value: this.entries.get(frame.number)! })));
   }
 
-  /** Between two updates the clock goes on at the measured speed. */
+  /** Extrapolates the VDF's progress between status updates. */
   private animate(): void {
     const vdf = this.status?.vdf;
     if (vdf !== undefined) {
@@ -225,8 +234,8 @@ export class Overview {
       this.vdfLeft.set(proving && vdf.perSecond > 0
         ? seconds1(Math.max(0, vdf.secondsLeft - Math.min(seconds, 1))) : "–");
       const proofSeconds = vdf.difficulty / vdf.perSecond;
-      text(this.ringNote, !proving ? "since the last"
-        : vdf.perSecond > 0 ? `${proofSeconds.toFixed(proofSeconds < 10 ? 2 : 1)} s a proof` : "");
+      text(this.ringNote, !proving ? "since last frame"
+        : vdf.perSecond > 0 ? `${proofSeconds.toFixed(proofSeconds < 10 ? 2 : 1)} s per proof` : "");
     }
     requestAnimationFrame(() => this.animate());
   }

@@ -14,7 +14,7 @@ const prefixes = Object.entries({
   xsd: "http://www.w3.org/2001/XMLSchema#", os: "urn:quilactors:os#", osx: "urn:quilactors:os-ext#",
 });
 
-/** Whole, with the prefixes that every query knows. */
+/** A term as text, abbreviated only by the predefined prefixes. */
 export function written(term: Term): string {
   const known = term.type === "uri" && prefixes.find(([, start]) => term.value.startsWith(start));
   return known ? `${known[0]}:${term.value.slice(known[1].length)}`
@@ -26,8 +26,8 @@ function label(term: Term): string {
   return letters.length > 20 ? `${letters.slice(0, 16).join("")}…` : letters.join("");
 }
 
-/** All spots push each other away, lines and the middle pull, and the steps get smaller. The same answer gives the
- * same picture. */
+/** A deterministic force-directed layout: nodes repel each other, edges and the centre attract, and the step size
+ * decreases. */
 function arrange(spots: Spot[], lines: Line[]): void {
   const neighbours = spots.map(spot => lines.flatMap(
     line => line.from === spot ? [line.to] : line.to === spot ? [line.from] : []));
@@ -52,7 +52,7 @@ function arrange(spots: Spot[], lines: Line[]): void {
   }
 }
 
-/** Bent to its left, so that the way back is another line. */
+/** Edges curve to the left so that opposite edges do not overlap. */
 function drawLine({ from, to, names }: Line): SVGElement {
   const [bendX, bendY] = from === to ? [0, 40] : [0.06 * (to.y - from.y), 0.06 * (from.x - to.x)];
   const [x, y] = [(from.x + to.x) / 2 + bendX, (from.y + to.y) / 2 + bendY];
@@ -70,7 +70,7 @@ function drawSpot({ term, x, y }: Spot, explore: (iri: string) => void): SVGElem
   return drawn;
 }
 
-/** A picture of the first links, and a line about it. */
+/** Draws the first links as a graph with a caption. */
 export function drawGraph(links: Link[], explore: (iri: string) => void): Element[] {
   if (links.length === 0)
     return [el("p", { class: "dim" }, "A graph needs rows with at least two columns.")];
@@ -99,6 +99,6 @@ export function drawGraph(links: Link[], explore: (iri: string) => void): Elemen
       svg("svg", { viewBox: `0 0 ${width} ${height}`, role: "img", "aria-label": "the answer as a graph" },
         arrow, ...lines.map(drawLine), ...[...spots.values()].map(spot => drawSpot(spot, explore)))),
     el("p", { class: "dim" }, links.length > linksMax && `The first ${linksMax} links. `,
-      "A click on a resource asks for all around it."),
+      "Click a resource to query its neighbours."),
   ];
 }

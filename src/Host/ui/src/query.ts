@@ -22,13 +22,13 @@ const examples: Record<string, string> = {
     + "  :charles :built :engine ; :knows :mary .\n}",
 };
 
-/** By the first word behind the declarations. */
+/** Decides by the first keyword after the PREFIX and BASE declarations. */
 function isUpdate(sparql: string): boolean {
   return /^\s*(INSERT|DELETE|WITH|CLEAR|DROP|CREATE|LOAD|COPY|MOVE|ADD)\b/i
     .test(sparql.replace(/<[^<>\s]*>|#.*|\bPREFIX\s+[^\s:]*:|\bBASE\b/gi, ""));
 }
 
-/** The rows of a SELECT, the word of an ASK, or the triples of expanded JSON-LD. */
+/** The rows of a SELECT, the result of an ASK, or the triples of expanded JSON-LD. */
 function rowsOf(answer: Results | Described[]): Rows {
   if (Array.isArray(answer))
     return { columns: ["subject", "predicate", "object"], rows: answer.flatMap(triplesOf) };
@@ -39,17 +39,22 @@ function rowsOf(answer: Results | Described[]): Rows {
   return { columns, rows: rows.map(row => columns.map(name => row.get(name))) };
 }
 
-function triplesOf(node: Described): Row[] {
-  const named = (id: string): Term =>
-    id.startsWith("_:") ? { type: "bnode", value: id.slice(2) } : { type: "uri", value: id };
-  const termOf = (item: string | Record<string, string>): Term => typeof item === "string" ? named(item)
+function named(id: string): Term {
+  return id.startsWith("_:") ? { type: "bnode", value: id.slice(2) } : { type: "uri", value: id };
+}
+
+function termOf(item: string | Record<string, string>): Term {
+  return typeof item === "string" ? named(item)
     : "@id" in item ? named(item["@id"])
     : { type: "literal", value: item["@value"], datatype: item["@type"], "xml:lang": item["@language"] };
+}
+
+function triplesOf(node: Described): Row[] {
   return Object.entries(node).flatMap(([name, items]) => typeof items === "string" ? []
     : items.map(item => [named(node["@id"] as string), named(name === "@type" ? rdfType : name), termOf(item)]));
 }
 
-/** Three columns with IRIs in the middle are triples. Else the first column leads to the others, by their names. */
+/** Three columns with IRIs in the middle are triples. Otherwise the first column links to each of the others. */
 function linksOf({ columns, rows }: Rows): Link[] {
   const areTriples = columns.length === 3 && rows.every(row => row[1]?.type === "uri");
   return rows.slice(0, rowsMax).flatMap(([from, ...rest]) => rest.flatMap((to, at): Link[] =>
@@ -67,7 +72,7 @@ function button(title: string, press: () => void, className = ""): HTMLButtonEle
 export class Query {
   readonly root = el("main", { class: "query" });
   private readonly editor = el("textarea", { rows: "7", spellcheck: "false", "aria-label": "SPARQL" });
-  private readonly status = el("span", { class: "dim", role: "status" }, "Nothing was asked yet.");
+  private readonly status = el("span", { class: "dim", role: "status" }, "Run a query to see its result.");
   private readonly shown = el("div");
   private readonly stop = button("Stop", () => this.running?.abort());
   private readonly asTable = button("Table", () => this.show(false));
@@ -89,13 +94,17 @@ export class Query {
         this.stop, el("span", { class: "dim grow" }, "Ctrl+Enter runs it"),
         ...Object.entries(examples)
             .map(([name, sparql]) => button(name, () => this.editor.value = sparql, "example")))),
-      card("Answer", "answer", el("div", { class: "tools" }, this.asTable, this.asGraph, this.status), this.shown));
+      card("Result", "answer", el("div", { class: "tools" }, this.asTable, this.asGraph, this.status), this.shown));
     this.show(false);
   }
 
-  /** Nothing is asked before the user does: the first query makes the node build its index. */
+  /** Runs no query unasked, because the first one makes the node build its index. */
   async load(): Promise<void> {
     this.editor.focus();
+  }
+
+  async refresh(): Promise<void> {
+    // Results are not polled.
   }
 
   private async run(parameters = ""): Promise<void> {
@@ -123,11 +132,11 @@ export class Query {
     this.stop.hidden ||= this.running === running;
   }
 
-  /** Shows an answer, and says in a few words what it was. */
+  /** Renders a response and returns a short summary of it. */
   private async take(answer: Response): Promise<string> {
     if (Number(answer.headers.get("content-length")) > answerBytesMax) {
       await answer.body?.cancel();
-      throw new Error("The answer is too long for a page: add a LIMIT, or use `quil hg query`.");
+      throw new Error("The result is too large to display: add a LIMIT, or use `quil hg query`.");
     }
     if (answer.headers.get("content-type")?.startsWith("text/plain")) {
       this.shown.replaceChildren(el("pre", {}, await answer.text()));
@@ -158,7 +167,7 @@ export class Query {
     }
   }
 
-  /** An IRI is never a link: what a user stored may be any address. */
+  /** An IRI is never rendered as a hyperlink, because stored data is untrusted. */
   private cell(term: Term): HTMLElement {
     if (term.type !== "uri")
       return el("bdi", { title: term.datatype ?? "" }, written(term));

@@ -1,51 +1,53 @@
-import { post } from "./api";
+import { describe, post } from "./api";
 import { card, el, table, text } from "./dom";
 
-/** Something that can be done. Text that it gives back is shown. */
-export interface Act {
+/** An action that the user can run. If it returns a string, that is displayed. */
+export interface Action {
   name: string;
-  /** What it asks for: a label with the value that stands there at first, or with choices. */
+  /** The form fields by label: an initial value or a list of choices. */
   fields?: Record<string, string | string[]>;
-  /** What cannot be undone is asked a second time, with these words. */
+  /** The confirmation text of an irreversible action. */
   warning?: string;
   run(...values: string[]): Promise<unknown>;
 }
 
 export interface Listing<T> {
   title: string;
-  /** The operation that lists them, and the field of its answer; or what gives a page and names the next. */
+  /** The list operation and its result field, or a function that returns a page and the next page's token. */
   from: [string, string] | ((page: unknown) => Promise<[T[], unknown]>);
   columns: string[];
   empty: string;
   cells(item: T): (string | number | undefined)[];
-  acts(item: T): Act[];
-  add: Act;
+  acts(item: T): Action[];
+  add: Action;
 }
 
 export function call<T>(operation: string, input: object = {}): Promise<T> {
   return post<T>(`os/${operation}`, input);
 }
 
-/** The things of one service, page by page, and what can be done with each. */
+/** A paged list of one service's resources, with the actions for each. */
 export class ServiceCard<T> {
   readonly root: HTMLElement;
   private readonly rows;
-  private readonly trouble = el("p", { class: "trouble" });
+  private readonly trouble = el("p", { class: "trouble", role: "alert" });
   private readonly pages = el("div", { class: "acts" });
-  private readonly said = el("div", { class: "said", role: "status" });
+  private readonly outcome = el("div", { class: "said", role: "status" });
   private page?: unknown;
   private shown = "";
 
   constructor(private readonly listing: Listing<T>) {
     this.rows = table([...listing.columns, ""], listing.empty);
-    this.root = card(listing.title, "", this.button(listing.add), this.rows.root, this.pages, this.trouble, this.said);
+    this.root = card(listing.title, "",
+      this.button(listing.add), this.rows.root, this.pages, this.trouble, this.outcome);
   }
 
   async load(): Promise<void> {
     try {
       const [items, next] = await this.list();
       text(this.trouble, "");
-      // Rows that are made anew lose focus and selection.
+      this.root.dataset.state = "ready";
+      // Rebuilding unchanged rows would lose focus and selection.
       if (this.shown === (this.shown = JSON.stringify([items, next])))
         return;
       this.rows.rows(items.map(item => {
@@ -55,7 +57,8 @@ export class ServiceCard<T> {
       const turn = (name: string, page?: unknown) => this.button({ name, run: async () => void (this.page = page) });
       this.pages.replaceChildren(...this.page ? [turn("first page")] : [], ...next ? [turn("next page", next)] : []);
     } catch (error) {
-      text(this.trouble, (error as Error).message);
+      text(this.trouble, describe(error));
+      this.root.dataset.state = "failed";
     }
   }
 
@@ -67,13 +70,13 @@ export class ServiceCard<T> {
     return [(answer[field] ?? []) as T[], answer.NextToken ?? answer.NextMarker ?? answer.Marker];
   }
 
-  private button(act: Act, subject: string | number = ""): HTMLElement {
+  private button(act: Action, subject: string | number = ""): HTMLElement {
     const button = el("button", { type: "button", class: act.warning ? "link grave" : "link" }, act.name);
     button.addEventListener("click", () => act.fields || act.warning ? this.ask(act, subject) : void this.run(act, []));
     return button;
   }
 
-  private ask(act: Act, subject: string | number): void {
+  private ask(act: Action, subject: string | number): void {
     const fields = Object.entries(act.fields ?? {}).map(([label, value]) => ({
       label,
       input: typeof value === "string" ? el("input", { value })
@@ -83,23 +86,23 @@ export class ServiceCard<T> {
     const close = el("button", { type: "button" }, "close");
     const form = el("form", {}, el("b", {}, subject, act.warning && `: ${act.warning}`),
       ...fields.map(field => el("label", {}, field.label, field.input)), submit, close);
-    close.addEventListener("click", () => this.said.replaceChildren());
+    close.addEventListener("click", () => this.outcome.replaceChildren());
     form.addEventListener("submit", event => {
       event.preventDefault();
       submit.disabled = true;
       void this.run(act, fields.map(field => field.input.value.trim()), form).then(() => submit.disabled = false);
     });
-    this.said.replaceChildren(form);
+    this.outcome.replaceChildren(form);
     (fields[0]?.input ?? close).focus();
   }
 
-  /** A form that was refused stays, to be mended. */
-  private async run(act: Act, values: string[], form?: HTMLElement): Promise<void> {
+  /** A rejected form stays open so that it can be corrected. */
+  private async run(act: Action, values: string[], form?: HTMLElement): Promise<void> {
     try {
       const result = await act.run(...values);
-      this.said.replaceChildren(...typeof result === "string" ? [el("pre", {}, result)] : []);
+      this.outcome.replaceChildren(...typeof result === "string" ? [el("pre", {}, result)] : []);
     } catch (error) {
-      this.said.replaceChildren(form ?? "", el("p", { class: "trouble" }, (error as Error).message));
+      this.outcome.replaceChildren(form ?? "", el("p", { class: "trouble" }, (error as Error).message));
     }
     await this.load();
   }

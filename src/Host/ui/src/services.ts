@@ -1,8 +1,8 @@
 import "./services.css";
 import { el } from "./dom";
-import { group } from "./format";
+import { group, time } from "./format";
 import { sharing } from "./key-sharing";
-import { Act, call, Listing, ServiceCard } from "./service-card";
+import { Action, call, Listing, ServiceCard } from "./service-card";
 
 interface Queue { Name: string; Arn: string; Visible: number; InFlight: number; Delayed: number; DeadLetters?: string }
 interface Received { Body: string; ReceiptHandle: string }
@@ -20,18 +20,18 @@ interface Session {
 }
 interface Retained { Topic: string; Qos: number; Bytes: number; Preview: string }
 
-const order = (name: string, operation: string, input: object, warning?: string): Act =>
+const action = (name: string, operation: string, input: object, warning?: string): Action =>
   ({ name, warning, run: () => call(operation, input) });
-const show = (name: string, operation: string, input: object): Act =>
+const show = (name: string, operation: string, input: object): Action =>
   ({ name, run: async () => JSON.stringify(await call(operation, input), null, 2) });
-const when = (condition: boolean, ...acts: Act[]) => condition ? acts : [];
+const when = (condition: boolean, ...acts: Action[]) => condition ? acts : [];
 
 async function arnOf(QueueUrl: string): Promise<string> {
   const input = { QueueUrl, AttributeNames: ["QueueArn"] };
   return (await call<{ Attributes: { QueueArn: string } }>("sqs/GetQueueAttributes", input)).Attributes.QueueArn;
 }
 
-const queueFields = { "visibility, seconds": "", "queue for dead letters": "", "after so many receives": "5" };
+const queueFields = { "visibility, seconds": "", "dead-letter queue": "", "maximum receives": "5" };
 
 async function attributes([visibility, deadLetters, maxReceiveCount]: string[]): Promise<object> {
   return {
@@ -42,7 +42,7 @@ async function attributes([visibility, deadLetters, maxReceiveCount]: string[]):
 }
 
 const queues: Listing<Queue> = {
-  title: "Queues", from: ["sqs/DescribeQueues", "Queues"], empty: "There is no queue yet.",
+  title: "Queues", from: ["sqs/DescribeQueues", "Queues"], empty: "No queues yet.",
   columns: ["queue", "visible", "in flight", "delayed", "dead letters"],
   cells: queue => [queue.Name, group(queue.Visible), group(queue.InFlight), group(queue.Delayed), queue.DeadLetters],
   add: {
@@ -77,9 +77,9 @@ const queues: Listing<Queue> = {
       name: "change", fields: queueFields,
       run: async (...values) => call("sqs/SetQueueAttributes", { QueueUrl, Attributes: await attributes(values) }),
     },
-    order("redrive", "sqs/StartMessageMoveTask", { SourceArn }),
-    order("purge", "sqs/PurgeQueue", { QueueUrl }, "all its messages are lost"),
-    order("delete", "sqs/DeleteQueue", { QueueUrl }, "the queue and all its messages are lost"),
+    action("redrive", "sqs/StartMessageMoveTask", { SourceArn }),
+    action("purge", "sqs/PurgeQueue", { QueueUrl }, "all its messages are lost"),
+    action("delete", "sqs/DeleteQueue", { QueueUrl }, "the queue and all its messages are lost"),
   ],
 };
 
@@ -90,7 +90,7 @@ const toText = (base64: string) => new TextDecoder().decode(Uint8Array.from(atob
 const field = async (name: string, operation: string, input: object) =>
   (await call<Record<string, string>>(operation, input))[name];
 
-const encrypting = (KeyId: string): Act[] => [
+const encrypting = (KeyId: string): Action[] => [
   {
     name: "encrypt", fields: { text: "" },
     run: plain => field("CiphertextBlob", "kms/Encrypt", { KeyId, Plaintext: toBase64(plain) }),
@@ -100,7 +100,7 @@ const encrypting = (KeyId: string): Act[] => [
   },
 ];
 
-/** By the first algorithm of the key, as the command line does. */
+/** Builds a signing request with the key's first algorithm, as the command line does. */
 async function signed(KeyId: string, plain: string): Promise<object> {
   const { KeyMetadata } = await call<{ KeyMetadata: { SigningAlgorithms?: string[] } }>("kms/DescribeKey", { KeyId });
   if (!KeyMetadata.SigningAlgorithms)
@@ -108,7 +108,7 @@ async function signed(KeyId: string, plain: string): Promise<object> {
   return { KeyId, Message: toBase64(plain), SigningAlgorithm: KeyMetadata.SigningAlgorithms[0] };
 }
 
-const signing = (KeyId: string): Act[] => [
+const signing = (KeyId: string): Action[] => [
   {
     name: "sign", fields: { text: "" },
     run: async plain => field("Signature", "kms/Sign", await signed(KeyId, plain)),
@@ -116,13 +116,13 @@ const signing = (KeyId: string): Act[] => [
     name: "verify", fields: { text: "", "signature, base64": "" },
     run: async (plain, Signature) => {
       await call("kms/Verify", { ...await signed(KeyId, plain), Signature });
-      return "The signature is right.";
+      return "The signature is valid.";
     },
   },
 ];
 
 const keys: Listing<Key> = {
-  title: "Keys", from: ["kms/DescribeKeys", "Keys"], empty: "There is no key yet.",
+  title: "Keys", from: ["kms/DescribeKeys", "Keys"], empty: "No keys yet.",
   columns: ["key", "spec", "state", "version"],
   cells: key => [key.Aliases.join(", ") || key.KeyId, key.KeySpec, key.KeyState, key.Version],
   add: {
@@ -136,12 +136,12 @@ const keys: Listing<Key> = {
     show("show", "kms/DescribeKey", { KeyId }),
     ...when(KeyState === "Enabled",
       ...when(/^(ECC|RSA)/.test(KeySpec), show("public key", "kms/GetPublicKey", { KeyId }), ...signing(KeyId)),
-      ...when(KeySpec === symmetric, ...encrypting(KeyId), order("rotate", "kms/RotateKeyOnDemand", { KeyId })),
-      order("disable", "kms/DisableKey", { KeyId })),
+      ...when(KeySpec === symmetric, ...encrypting(KeyId), action("rotate", "kms/RotateKeyOnDemand", { KeyId })),
+      action("disable", "kms/DisableKey", { KeyId })),
     ...when(KeyState !== "PendingDeletion", ...sharing(KeyId)),
-    ...when(KeyState === "Disabled", order("enable", "kms/EnableKey", { KeyId })),
-    KeyState === "PendingDeletion" ? order("restore", "kms/CancelKeyDeletion", { KeyId })
-      : order("delete", "kms/ScheduleKeyDeletion", { KeyId }, "in 30 days all that it encrypted is lost"),
+    ...when(KeyState === "Disabled", action("enable", "kms/EnableKey", { KeyId })),
+    KeyState === "PendingDeletion" ? action("restore", "kms/CancelKeyDeletion", { KeyId })
+      : action("delete", "kms/ScheduleKeyDeletion", { KeyId }, "in 30 days all that it encrypted is lost"),
   ],
 };
 
@@ -152,12 +152,12 @@ async function targetOf(name: string): Promise<string> {
 }
 
 const schedules: Listing<Schedule> = {
-  title: "Schedules", from: ["scheduler/ListSchedules", "Schedules"], empty: "There is no schedule yet.",
-  columns: ["schedule", "when", "target", "next", "last fault"],
+  title: "Schedules", from: ["scheduler/ListSchedules", "Schedules"], empty: "No schedules yet.",
+  columns: ["schedule", "when", "target", "next", "last error"],
   cells: one => [
     `${one.GroupName}/${one.Name}`, `${one.ScheduleExpression} ${one.ScheduleExpressionTimezone}`,
     one.Target.Arn.replace(/^arn:aws:sns:.*:/, "sns/").split(":").pop(),
-    one.NextSlot ? new Date(one.NextSlot).toLocaleString() : "never", one.LastFault,
+    one.NextSlot ? time(one.NextSlot) : "never", one.LastFault,
   ],
   add: {
     name: "new schedule",
@@ -177,12 +177,12 @@ const schedules: Listing<Schedule> = {
         State: State === "ENABLED" ? "DISABLED" : "ENABLED",
       }),
     },
-    order("delete", "scheduler/DeleteSchedule", { Name, GroupName }, "it never fires again"),
+    action("delete", "scheduler/DeleteSchedule", { Name, GroupName }, "it never fires again"),
   ],
 };
 
 const tasks: Listing<Task> = {
-  title: "Tasks", from: ["task/List", "Tasks"], empty: "There is no task.",
+  title: "Tasks", from: ["task/List", "Tasks"], empty: "No tasks.",
   columns: ["task", "state", "priority", "tries", "worker"],
   cells: task => [task.Id, task.State, task.Priority, task.Tries, task.Worker],
   add: {
@@ -191,7 +191,7 @@ const tasks: Listing<Task> = {
   },
   acts: ({ Id, State }) => [
     show("show", "task/Get", { Id }),
-    ...when(State === "Queued" || State === "Running", order("cancel", "task/Cancel", { Id }, "it ends undone")),
+    ...when(State === "Queued" || State === "Running", action("cancel", "task/Cancel", { Id }, "it will not finish")),
   ],
 };
 
@@ -204,8 +204,8 @@ const leases: Listing<Lease> = {
     run: (Name, TtlSeconds) => call("lease/Acquire", { Name, TtlSeconds, Owner: "dashboard" }),
   },
   acts: ({ Name, Token }) => [
-    order("renew", "lease/Renew", { Name, Token }),
-    order("release", "lease/Release", { Name, Token }, "its holder may still be at work"),
+    action("renew", "lease/Renew", { Name, Token }),
+    action("release", "lease/Release", { Name, Token }, "its holder may still be at work"),
   ],
 };
 
@@ -230,42 +230,42 @@ const users: Listing<User> = {
       run: async PolicyName => decodeURIComponent(
         (await call<{ PolicyDocument: string }>("iam/GetUserPolicy", { UserName, PolicyName })).PolicyDocument),
     }, {
-      name: "drop policy", fields: { policy: Policies }, warning: "what it allows or denies ends",
+      name: "drop policy", fields: { policy: Policies }, warning: "its rules no longer apply",
       run: PolicyName => call("iam/DeleteUserPolicy", { UserName, PolicyName }),
     }),
     ...when(Keys.length > 0, {
-      name: "revoke", fields: { key: Keys.map(key => key.AccessKeyId) }, warning: "the key fails for good",
+      name: "revoke", fields: { key: Keys.map(key => key.AccessKeyId) }, warning: "this is permanent",
       run: AccessKeyId => call("iam/DeleteAccessKey", { AccessKeyId }),
     }),
-    ...when(Keys.length + Policies.length === 0, order("delete", "iam/DeleteUser", { UserName }, "the user goes")),
+    ...when(Keys.length + Policies.length === 0, action("delete", "iam/DeleteUser", { UserName }, "this is permanent")),
   ],
 };
 
-const publish = (name: string, Retain: boolean): Act => ({
+const publish = (name: string, Retain: boolean): Action => ({
   name, fields: { topic: "", message: "", QoS: ["1", "0", "2"] },
   run: (Topic, Text, Qos) => call("ipc/Publish", { Topic, Text, Qos, Retain }),
 });
 
 const sessions: Listing<Session> = {
-  title: "MQTT sessions", from: ["ipc/ListSessions", "Sessions"], empty: "No client is connected or away.",
+  title: "MQTT sessions", from: ["ipc/ListSessions", "Sessions"], empty: "No sessions.",
   columns: ["client", "user", "state", "filters", "waiting", "dropped"],
   cells: one =>
     [one.ClientId, one.User, one.State, one.Subscriptions, group(one.Waiting + one.InFlight), group(one.Dropped)],
   add: publish("publish", false),
   acts: ({ ClientId }) => [
     show("show", "ipc/GetSession", { ClientId }),
-    order("remove", "ipc/DeleteSession", { ClientId }, "it is disconnected, and what waits for it is lost"),
+    action("remove", "ipc/DeleteSession", { ClientId }, "it is disconnected, and its queued messages are lost"),
   ],
 };
 
 const retained: Listing<Retained> = {
-  title: "Retained messages", from: ["ipc/ListRetained", "Messages"], empty: "No topic has one.",
-  columns: ["topic", "QoS", "bytes", "begins"],
+  title: "Retained messages", from: ["ipc/ListRetained", "Messages"], empty: "No retained messages.",
+  columns: ["topic", "QoS", "bytes", "preview"],
   cells: one => [one.Topic, one.Qos, group(one.Bytes), one.Preview],
   add: publish("retain", true),
   acts: ({ Topic }) => [
     show("show", "ipc/GetRetained", { Topic }),
-    order("remove", "ipc/DeleteRetained", { Topic }, "new subscribers get nothing"),
+    action("remove", "ipc/DeleteRetained", { Topic }, "new subscribers get nothing"),
   ],
 };
 
@@ -274,21 +274,14 @@ export class Services {
   private readonly cards = [queues, keys, schedules, tasks, leases, users, sessions, retained]
     .map(one => new ServiceCard<unknown>(one));
   readonly root = el("main", { class: "services" }, ...this.cards.map(one => one.root));
-  private isLoading = false;
+  readonly pollMilliseconds = 3000;
 
-  constructor() {
-    setInterval(() => document.visibilityState === "visible" && void this.load(), 3000);
-  }
-
-  /** One by one: without a majority each waits for seconds, and a browser has few connections. */
+  /** Loads the cards in sequence: without a quorum each request blocks for seconds, and a browser has few
+   * connections. */
   async load(): Promise<void> {
-    if (this.isLoading)
-      return;
-    this.isLoading = true;
     for (const one of this.cards) {
       if (this.root.isConnected)
         await one.load();
     }
-    this.isLoading = false;
   }
 }

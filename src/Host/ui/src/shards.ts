@@ -1,12 +1,12 @@
-import { get, Items, Member, Members, post, session, Shard, ShardPlan } from "./api";
-import { card, el, stat, text } from "./dom";
+import { describe, get, Items, Member, Members, post, session, Shard, ShardPlan } from "./api";
+import { card, el, placeholder, stat, text } from "./dom";
 import { bytes, group, who } from "./format";
 import "./shards.css";
 
-/** Each class as the API names it, with a sign for who cannot tell its colour. */
+/** A symbol for each coverage class, so that colour is not the only cue. */
 const signs: Record<string, string> = { healthy: "", warning: "!", "halt-risk": "✕" };
 
-/** Beyond so many a phone shows no more of a shard than its number, its class and a bar. */
+/** With more shards than this, a phone shows only the number, class and size bar of each. */
 const roomyMax = 32;
 
 const shardsMax = 256;
@@ -17,7 +17,8 @@ export class Shards {
   private readonly sums = {
     shards: stat("shards"), size: stat("files"), atoms: stat("atoms"), lagging: stat("shards with lag"),
   };
-  private readonly legend = el("p", { class: "legend" });
+  private readonly legend = el("p", { class: "legend" }, placeholder());
+  private readonly failure = el("p", { class: "error", role: "alert" });
   private readonly grid = el("div", { class: "tiles" });
   private readonly facts = el("dl");
   private readonly step = el("span", { class: "dim" });
@@ -33,13 +34,11 @@ export class Shards {
     this.panel = card("Shard", "one", close, this.facts);
     this.root.append(card("Shards", "map",
       el("div", { class: "stats" }, ...Object.values(this.sums).map(sum => sum.root)), this.legend, this.grid,
-      el("div", { class: "row actions" }, ...this.changes, this.step)), this.panel);
+      el("div", { class: "row actions" }, ...this.changes, this.step), this.failure), this.panel);
     this.showChosen();
   }
 
   async load(): Promise<void> {
-    if (!this.root.isConnected)
-      return;
     const [shards, members, plan] = await Promise.all(
       [get<Items<Shard>>("shards"), get<Members>("members"), get<ShardPlan>("shards/plan")]);
     this.showPlan(plan);
@@ -50,16 +49,21 @@ export class Shards {
   }
 
   private button(path: string, label: string): HTMLButtonElement {
-    const button = el("button", { type: "button", "data-path": path }, label);
+    const button = el("button", { type: "button", "data-path": path, disabled: "" }, label);
     button.addEventListener("blur", () => text(button, label));
     button.addEventListener("click", async () => {
-      // All members copy all atoms for it.
+      // Ask for confirmation: resharding makes every member copy all atoms.
       if (button.textContent === label) {
         text(button, `Really ${path}?`);
         return;
       }
       text(button, label);
-      this.showPlan(await post<ShardPlan>(`shards/${path}`));
+      try {
+        this.showPlan(await post<ShardPlan>(`shards/${path}`));
+        text(this.failure, "");
+      } catch (error) {
+        text(this.failure, describe(error));
+      }
     });
     return button;
   }
@@ -68,11 +72,11 @@ export class Shards {
     const [split, merge] = this.changes;
     const isOpen = session.allowWrite && plan.step === "steady";
     [split.disabled, merge.disabled] = [!isOpen || plan.shards === shardsMax, !isOpen || plan.shards === 1];
-    text(this.step, plan.step !== "steady" ? `On the way to ${counted(plan.goal, "shard")}: ${plan.text}.`
+    text(this.step, plan.step !== "steady" ? `Resharding to ${counted(plan.goal, "shard")}: ${plan.text}.`
       : session.allowWrite ? "" : "Read-only: start the node with --allow-write to change the shards.");
   }
 
-  /** Who should have the shard, and is not known to have all that the chain says of it. */
+  /** The members that should hold the shard but are not known to have all of its committed content. */
   private lagging(shard: Shard): Member[] {
     return shard.epoch === 0 ? [] : this.members.items.filter(
       member => ["Active", "Leaving"].includes(member.state) && !shard.members.includes(member.address));
@@ -86,10 +90,10 @@ export class Shards {
     this.sums.lagging.set(group(sum(shard => Math.min(1, this.lagging(shard).length))));
     this.legend.replaceChildren(...Object.entries(signs).map(([name, sign]) => el("span", {},
       el("i", { class: name }, sign), `${sum(shard => shard.coverage === name ? 1 : 0)} ${name}`)),
-      el("span", { class: "dim" }, "a bar is the size beside the largest"));
+      el("span", { class: "dim" }, this.shards.length === 0 ? "No shards yet." : "bars show relative size"));
   }
 
-  // The tiles stay, so that the one under the finger or the keyboard does.
+  // Tiles are updated in place so that they keep focus.
   private showTiles(): void {
     if (this.grid.children.length !== this.shards.length)
       this.grid.replaceChildren(...this.shards.map((_, at) => this.tile(at)));
@@ -126,7 +130,7 @@ export class Shards {
     [...this.grid.children].forEach((tile, at) => tile.setAttribute("aria-pressed", String(at === this.chosen)));
     const shard = this.shards[this.chosen ?? -1] as Shard | undefined;
     this.panel.classList.toggle("open", shard !== undefined);
-    const facts = shard === undefined ? [["", "Choose one in the map."]] : this.factsOf(shard);
+    const facts = shard === undefined ? [["", "Select a shard to see its details."]] : this.factsOf(shard);
     if (this.facts.children.length !== 2 * facts.length)
       this.facts.replaceChildren(...facts.flatMap(() => [el("dt"), el("dd")]));
     facts.flat().forEach((words, at) => text(this.facts.children[at], words));
@@ -137,7 +141,7 @@ export class Shards {
       who(this.members.items.find(member => member.address === address)?.name ?? "", address)).join(", ") || "nobody";
     const first = [["number", String(shard.id)], ["class", shard.coverage], ["address", shard.address ?? "–"]];
     if (shard.epoch === 0)
-      return [...first, ["state", "it does not run at this node now"]];
+      return [...first, ["state", "not running on this node"]];
     const ago = Math.max(0, this.members.frame - shard.committedFrame);
     return [
       ...first, ["holders", names(shard.members)], ["lagging", names(this.lagging(shard).map(one => one.address))],

@@ -1,0 +1,99 @@
+// Checks the states, formats and layout that all pages share. Expects a signed-in page that receives no events and is
+// in the time zone Asia/Kolkata.
+import assert from "node:assert/strict";
+
+const open = (page, name) => page.click(`nav a[href='/${name}']`);
+const see = (page, text) => page.locator(".page").getByText(text).filter({ visible: true }).first().waitFor();
+const isData = url => /^\/api\/v1\/(?!session|events)/.test(url.pathname);
+
+export async function checkPresentation(page) {
+  await checkLoadingAndFailure(page);
+  await checkEmpty(page);
+  await checkMenu(page);
+  await checkFormats(page);
+}
+
+async function checkLoadingAndFailure(page) {
+  let message, respond;
+  const hold = () => message = new Promise(resolve => respond = resolve);
+  hold();
+  await page.goto(new URL("/query", page.url()).href);
+  await page.waitForSelector(".query");
+  await page.route(isData, async route => route.fulfill({ status: 503, json: { error: { message: await message } } }));
+  for (const name of ["", "consensus", "earnings", "shards", "files", "chat", "services", "mesh", "actors", "journal",
+    "machines", "members"]) {
+    respond("an earlier failure");
+    hold();
+    await open(page, name);
+    assert.match(await page.innerText("main"), /Loading…/, name);
+    respond(`/${name} is down`);
+    await see(page, `/${name} is down`);
+    await see(page, "Not available.");
+  }
+  hold();
+  await page.click(".page-error button");
+  await page.waitForSelector(".page-loading");
+  respond("still down");
+  await see(page, "still down");
+  await page.unroute(isData);
+  await open(page, "members");
+  await page.waitForSelector(".page[data-state=ready]");
+  assert.doesNotMatch(await page.innerText(".page"), /Loading…|Not available|down/);
+  await page.route("**/members/admit", route => route.fulfill({ status: 409, json: { error: { message: "denied" } } }));
+  await page.click("button[data-path=admit]");
+  await see(page, "denied");
+}
+
+async function checkEmpty(page) {
+  await page.route(/\/api\/v1\/(mesh|chat|shards|earnings\/.*)$/, route => route.fulfill({ json: { items: [] } }));
+  await patch(page, "earnings", { nowUnits: "0" });
+  await page.evaluate(() => {
+    const { fillText } = CanvasRenderingContext2D.prototype;
+    window.axisLabels = [];
+    CanvasRenderingContext2D.prototype.fillText = function (label, ...position) {
+      if (this.canvas.closest(".chart2") && this.textAlign === "right")
+        window.axisLabels.push(Number(label));
+      fillText.call(this, label, ...position);
+    };
+  });
+  for (const [name, text] of [["mesh", "has not joined any topic"], ["chat", "No other node"], ["shards", "No shards"],
+    ["earnings", "Nothing was earned"], ["", "No recent earnings."]]) {
+    await open(page, name);
+    await see(page, text);
+  }
+  await page.waitForFunction(() => window.axisLabels.length > 1);
+  assert.equal(await page.evaluate(() => Math.max(...window.axisLabels)), 1);
+}
+
+async function checkMenu(page) {
+  for (const width of [1280, 390]) {
+    await page.setViewportSize({ width, height: 800 });
+    const menu = await page.locator("nav").evaluate(nav => ({
+      rows: new Set([...nav.children].map(link => link.offsetTop)).size, scrolls: nav.scrollWidth > nav.clientWidth,
+    }));
+    assert.deepEqual(menu, { rows: 1, scrolls: width === 390 });
+  }
+}
+
+async function checkFormats(page) {
+  const payment = {
+    frame: 123456789012, timestamp: "2026-01-31T20:05:09.000Z", state: "confirmed", units: "9876543127999999999",
+    score: "0", scoreTotal: "0", proofsAccepted: 1,
+  };
+  await patch(page, "earnings/history*", { items: [payment] });
+  await patch(page, "token", { warning: "this node is 407 frames behind" });
+  await open(page, "earnings");
+  await see(page, "407 frames behind");
+  const figures = await page.locator(".payments :is(.link, .figure)").evaluateAll(cells => cells.map(cell => {
+    const range = document.createRange();
+    range.selectNodeContents(cell);
+    return [cell.textContent.replaceAll("\u00a0", " "), range.getClientRects().length];
+  }));
+  assert.deepEqual(figures, [["123 456 789 012", 1], ["2026-02-01 01:35:09", 1], ["1234567890.9999", 1], ["1", 1]]);
+}
+
+/** Overrides some fields in the responses of one route. */
+async function patch(page, path, fields) {
+  const real = await page.evaluate(async url => (await fetch(url)).json(), `/api/v1/${path.replace("*", "")}`);
+  await page.route(`**/api/v1/${path}`, route => route.fulfill({ json: { ...real, ...fields } }));
+}
