@@ -37,6 +37,11 @@ public sealed record NodeSettings(
 
     /// <summary>Injected network faults. They are not configured: <c>quil lab</c> sets them at run time.</summary>
     public LinkFaults Links { get; init; } = new();
+
+    /// <summary>A message for each setting that was set but has no effect.</summary>
+    internal IEnumerable<string> Warnings => Listing
+        .Where(static row => row is { Path: "quil.os.replicas", Origin: not SettingsListing.DefaultOrigin })
+        .Select(static row => $"{row.Path} has no effect: every member holds every block; remove it ({row.Origin})");
 }
 
 /// <summary>The node's name, files and log level. All paths are absolute.</summary>
