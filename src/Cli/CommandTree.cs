@@ -103,7 +103,7 @@ static class CommandTree
         }
     }
 
-    static RootCommand Build(CliContext context)
+    public static RootCommand Build(CliContext context)
     {
         var root = new RootCommand("QuilActors: a node of a decentralised platform, built as actors");
         // `quil version` is listed already.

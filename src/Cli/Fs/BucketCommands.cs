@@ -8,7 +8,7 @@ static class BucketCommands
 {
     public static Command Show(CliContext context)
     {
-        var bucket = new Argument<string>("bucket");
+        var bucket = new Argument<string>("bucket") { Description = "bucket name" };
         return Verb.Ask(context, "show", "Show the settings of a bucket", async (parsed, admin, print, cancel) =>
         {
             var view = await FindAsync(admin, RemotePath.ParseBucket(parsed.GetValue(bucket)!), cancel);
@@ -23,7 +23,7 @@ static class BucketCommands
 
     public static Command Versioning(CliContext context)
     {
-        var bucket = new Argument<string>("bucket");
+        var bucket = new Argument<string>("bucket") { Description = "bucket name" };
         var state = new Argument<string>("state") { Description = "off keeps the existing versions" };
         state.AcceptOnlyFromAmong("on", "off");
         return Verb.Ask(context, "versioning", "Keep replaced and deleted objects as older versions",

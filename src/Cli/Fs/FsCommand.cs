@@ -194,7 +194,7 @@ static class FsCommand
 
     static Command Mb(CliContext context)
     {
-        var bucket = new Argument<string>("bucket");
+        var bucket = new Argument<string>("bucket") { Description = "bucket name" };
         return Verb.Ask(context, "mb", "Make a bucket", (parsed, admin, _, cancel)
             => admin.DoAsync(HttpMethod.Put, RemotePath.ParseBucket(parsed.GetValue(bucket)!).BucketRoute, null,
                 cancel),
@@ -203,7 +203,7 @@ static class FsCommand
 
     static Command Rb(CliContext context)
     {
-        var bucket = new Argument<string>("bucket");
+        var bucket = new Argument<string>("bucket") { Description = "bucket name" };
         return Verb.Ask(context, "rb", "Remove an empty bucket", (parsed, admin, _, cancel)
             => admin.DoAsync(HttpMethod.Delete, RemotePath.ParseBucket(parsed.GetValue(bucket)!).BucketRoute, null,
                 cancel),

@@ -76,7 +76,7 @@ public sealed class MetricsText : IDisposable
                 Head(text, name, "histogram", help);
                 Buckets(text, name, "", counts);
             }
-            text.Append("# HELP quil_metrics_overflow_total Measurements folded into _other.\n")
+            text.Append("# HELP quil_metrics_overflow_total Measurements over the series limit.\n")
                 .Append("# TYPE quil_metrics_overflow_total counter\n")
                 .Append(CultureInfo.InvariantCulture, $"quil_metrics_overflow_total {_overflow}\n");
         }
@@ -108,13 +108,13 @@ public sealed class MetricsText : IDisposable
         }
     }
 
-    static string NameOf(Instrument instrument, string type)
+    internal static string NameOf(Instrument instrument, string type)
     {
         var name = instrument.Name.Replace('.', '_');
         return type == "counter" && !name.EndsWith("_total", StringComparison.Ordinal) ? name + "_total" : name;
     }
 
-    static string TypeOf(Instrument instrument)
+    internal static string TypeOf(Instrument instrument)
     {
         var type = instrument.GetType();
         var generic = type.IsGenericType ? type.GetGenericTypeDefinition() : type;

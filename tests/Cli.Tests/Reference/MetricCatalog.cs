@@ -1,0 +1,113 @@
+namespace QuilActors.Cli.Tests.Reference;
+
+/// <summary>The labels of every metric, which instruments do not declare, and remarks beyond the help text.</summary>
+static class MetricCatalog
+{
+    /// <param name="Labels">Separated by spaces, in the order of the export.</param>
+    public sealed record Entry(string Name, string Labels = "", string Remark = "");
+
+    public sealed record Section(string Title, string Introduction, Entry[] Metrics);
+
+    public static IReadOnlyList<Section> Sections { get; } =
+    [
+        new("Health", "These series exist from the start.",
+        [
+            new("quil_ready"),
+            new("quil_health", "check", $"`check` is one of {Code(Protocols.Admin.HealthModel.Checks)}."),
+            new("quil_learner", "part", "`part` is `shards`, `table`, `finality` or `chat`."),
+            new("quil_members_active"),
+            new("quil_members_reachable"),
+            new("quil_memory_bytes"),
+            new("quil_metrics_overflow_total"),
+        ]),
+        new("Storage and replication", "These series exist from the start.",
+        [
+            new("quil_objects"),
+            new("quil_stored_bytes", Remark: "Counted every 30 s, less often in a large store."),
+            new("quil_stored_blocks"),
+            new("quil_disk_free_bytes"),
+            new("quil_disk_size_bytes"),
+            new("quil_replication_lag_batches"),
+            new("quil_replication_lag_seconds"),
+            new("quil_shard_coverage_min"),
+            new("quil_blocks_missing"),
+            new("quil_blocks_lost"),
+            new("quil_blocks_repaired_total"),
+            new("quil_scrub_bytes_total"),
+            new("quil_scrub_completed_timestamp_seconds"),
+        ]),
+        new("Gateways", "A standby machine exports only `quil_gateway_*` and `quil_metrics_overflow_total`.",
+        [
+            new("quil_gateway_requests_total", "service op code", "A standby reports its requests as `Relay`."),
+            new("quil_gateway_request_seconds", "service op"),
+            new("quil_mqtt_dropped_total", "reason", "`reason` is `overflow`, `expired`, `denied` or `too_large`."),
+        ]),
+        new("Chain and earnings", "8,000,000,000 units are 1 QUIL.",
+        [
+            new("quil_frame_height"),
+            new("quil_final_frame", Remark: "Absent until the node knows one."),
+            new("quil_frames_behind"),
+            new("quil_earnings_units_total", Remark: "Absent while the ledger loads. A reorganisation can lower it."),
+            new("quil_proofs_accepted_total"),
+            new("quil_proofs_missed_total"),
+        ]),
+        new("VDF", "The verifiable delay function paces frames.",
+        [
+            new("quil_vdf_seconds", "stage", "`stage` is `discriminant`, `resume`, `square` or `prove`."),
+            new("quil_vdf_squarings_per_second"),
+            new("quil_vdf_selfcheck_failures_total"),
+            new("quil_vdf_verify_total", "verdict"),
+            new("quil_vdf_verify_seconds"),
+            new("quil_vdf_discriminant_cache_total", "result", "`result` is `hit`, `miss` or `refused`."),
+        ]),
+        new("Peers and gossip", """
+            The `blossomsub_` names are those of upstream BlossomSub. `bitmask` is a topic or a one-bit mask; masks with
+            several bits are counted together as `multi`.
+            """,
+        [
+            new("quil_peers"),
+            new("quil_peer_score", "peer"),
+            new("quil_connections_ended_total", "reason"),
+            new("quil_inbound_refused_total", "reason"),
+            new("blossomsub_graft_total", "bitmask"),
+            new("blossomsub_prune_total", "bitmask"),
+            new("blossomsub_validate_message_total", "bitmask"),
+            new("blossomsub_deliver_message_total", "bitmask"),
+            new("blossomsub_duplicate_message_total", "bitmask"),
+            new("blossomsub_reject_message_total", "bitmask reason"),
+            new("blossomsub_recv_rpc_total"),
+            new("blossomsub_send_rpc_total"),
+            new("blossomsub_drop_rpc_total", "reason", "`reason` is the queue: `own`, `forward` or `control`."),
+            new("blossomsub_ihave_messages"),
+            new("blossomsub_iwant_messages"),
+            new("blossomsub_idontwant_messages"),
+        ]),
+        new("Mixnet", "None of these distinguishes real messages from cover traffic.",
+        [
+            new("quil_mix_anonymity_set"),
+            new("quil_mix_batches_total", "result", "`result` is `mixed` or `aborted`."),
+            new("quil_mix_blames_total"),
+        ]),
+        new("Actors", """
+            `path` is an actor path, with `*` for numbered and generated names. The `class` of an undelivered message
+            (a dead letter) is `StaleIncarnation` (the recipient has stopped), `UnknownPath` (there is no such actor),
+            `Dropped` or `Unhandled`. The three counters exist from the start.
+            """,
+        [
+            new("quil_actor_restarts_total"),
+            new("quil_actor_deadletters_total", "class", "It only rises, so use this one for alerts."),
+            new("quil_dead_letters_total", "class",
+                "The list keeps the 256 most recent combinations of class, recipient, sender and type, so this value "
+                + "can fall."),
+            new("quil_actor_mailbox_depth", "path"),
+            new("quil_actor_stash", "path"),
+            new("quil_actor_mailbox_contention", "path", "Kept for existing dashboards."),
+            new("quil_actor_mailbox_time", Remark: "In seconds, for one message in 64."),
+            new("quil_actor_processing_time", Remark: "In seconds, for one message in 64."),
+        ]),
+    ];
+
+    public static IEnumerable<Entry> All => Sections.SelectMany(section => section.Metrics);
+
+    static string Code(IEnumerable<string> words) => string.Join(", ", words.Select(word => $"`{word}`"));
+}
