@@ -178,8 +178,8 @@ public sealed class Node : IAsyncDisposable
         {
             _system = system.Inspected();
             system.LogTo(new LogFeed(output, feed));
-            foreach (var warning in settings.Warnings)
-                system.Log.Warning("{0}", warning);
+            foreach (var unused in settings.Warnings)
+                system.Log.Warning("{0}", unused);
             if (vdf.Faulty)
                 system.Log.Error("{0}", vdf.Note);
             system.Log.Info(
