@@ -22,7 +22,8 @@ static class CliPage
     };
 
     /// <summary>Options whose default depends on the machine, with the text that stands for it.</summary>
-    static readonly Dictionary<string, string> VaryingDefaults = new() { ["--jobs"] = "the number of processors" };
+    static readonly Dictionary<string, string> VaryingDefaults
+        = new() { ["quil sim campaign --jobs"] = "the number of processors" };
 
     public static string Generate(Command root)
     {
@@ -35,7 +36,8 @@ static class CliPage
         page.Table(["Command", "Description"],
             commands.Select(command => new[] { $"[`{command.Name}`](#quil-{command.Name})", Describe(command) }));
         page.Add("## Global options");
-        page.Table(["Option", "Default", "Description"], root.Options.Where(option => option.Recursive).Select(Row));
+        page.Table(["Option", "Default", "Description"],
+            root.Options.Where(option => option.Recursive).Select(option => Row("quil", option)));
         page.Add("## Exit codes");
         page.Table(["Code", "Meaning"], typeof(ExitCode).GetFields().Select(code => (int)code.GetValue(null)!)
             .Order().Select(code => new[] { $"{code}", ExitCodes[code] }));
@@ -46,14 +48,14 @@ static class CliPage
 
     static void Add(MarkdownPage page, string heading, string path, Command command)
     {
-        var options = command.Options.Where(option => !option.Hidden).ToArray();
+        var options = command.Options.Where(option => !option.Hidden).Select(option => Row(path, option));
         page.Add($"{heading} {path}");
         page.Add(MarkdownPage.Escape(Describe(command)).TrimEnd('.') + ".");
         if (command.Aliases.Count > 0)
             page.Add($"Also called {Code(command.Aliases.Order(StringComparer.Ordinal))}.");
         if (command.Arguments.Count > 0)
             page.Add($"    {path} {string.Join(' ', command.Arguments.Select(Usage))}");
-        page.Table(["Parameter", "Default", "Description"], [.. command.Arguments.Select(Row), .. options.Select(Row)]);
+        page.Table(["Parameter", "Default", "Description"], [.. command.Arguments.Select(Row), .. options]);
         foreach (var child in command.Subcommands)
             Add(page, "###", $"{path} {child.Name}", child);
     }
@@ -70,18 +72,19 @@ static class CliPage
         Describe(argument),
     ];
 
-    static string[] Row(Option option)
+    static string[] Row(string path, Option option)
     {
         var choices = string.Join('|', option.GetCompletions(CompletionContext.Empty).Select(item => item.Label));
         var value = option.ValueType == typeof(bool) || option.Arity.MaximumNumberOfValues == 0 ? ""
             : $" <{option.HelpName ?? (choices.Length == 0 ? "value" : Spell(option.ValueType, choices))}>";
+        var needsHint = option.Arity.MaximumNumberOfValues > 1 && !Describe(option).Contains("repeatable");
         var aliases = option.Aliases.Where(alias => alias.StartsWith('-')).Order(StringComparer.Ordinal);
         return
         [
             Code([.. aliases, option.Name + value]),
-            option.Required ? "required" : VaryingDefaults.GetValueOrDefault(option.Name)
+            option.Required ? "required" : VaryingDefaults.GetValueOrDefault($"{path} {option.Name}")
                 ?? Default(option.HasDefaultValue ? option.GetDefaultValue() : null),
-            Describe(option) + (option.Arity.MaximumNumberOfValues > 1 ? " (repeatable)" : ""),
+            Describe(option) + (needsHint ? "; repeatable" : ""),
         ];
     }
 
@@ -90,6 +93,7 @@ static class CliPage
         null or false or "" => "",
         IEnumerable<string> items => Code(items),
         Array { Length: 0 } => "",
+        int.MaxValue or long.MaxValue => "no limit",
         TimeSpan time => $"`{time.TotalSeconds}s`",
         _ => $"`{Spell(value.GetType(), $"{value}")}`",
     };

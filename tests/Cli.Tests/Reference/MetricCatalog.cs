@@ -58,7 +58,7 @@ static class MetricCatalog
             new("quil_vdf_selfcheck_failures_total"),
             new("quil_vdf_verify_total", "verdict"),
             new("quil_vdf_verify_seconds"),
-            new("quil_vdf_discriminant_cache_total", "result", "`result` is `hit`, `miss` or `refused`."),
+            new("quil_vdf_discriminant_cache_total", "result"),
         ]),
         new("Peers and gossip", """
             The `blossomsub_` names are those of upstream BlossomSub. `bitmask` is a topic or a one-bit mask; masks with
@@ -101,7 +101,7 @@ static class MetricCatalog
                 + "can fall."),
             new("quil_actor_mailbox_depth", "path"),
             new("quil_actor_stash", "path"),
-            new("quil_actor_mailbox_contention", "path", "Kept for existing dashboards."),
+            new("quil_actor_mailbox_contention", "path"),
             new("quil_actor_mailbox_time", Remark: "In seconds, for one message in 64."),
             new("quil_actor_processing_time", Remark: "In seconds, for one message in 64."),
         ]),

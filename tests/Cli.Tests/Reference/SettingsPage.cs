@@ -7,7 +7,7 @@ static class SettingsPage
         Settings are written in HOCON. These sources apply in order, and later ones override earlier ones:
 
         1. The defaults on this page, and the environment variables that it names.
-        2. The node's settings files ([example](../hocon/node.conf)), given with `--config FILE`.
+        2. Each `--config FILE` ([example](../hocon/node.conf)), or without one the node's `node.conf` in the home.
         3. Each `--set path=value`, such as `--set quil.p2p.peers-max=64`.
 
         A node reads its settings at startup. `quil node config validate` reports all errors, including unknown keys,
