@@ -21,7 +21,7 @@ sealed class ShardWish(ShardSettings settings)
     /// <summary>A generous estimate of the disk space for an atom's second copy, in journal and LSM files.</summary>
     const long AtomBytes = 1 << 10;
 
-    (ShardPlacement Goal, ulong Until)? _asked;
+    Submission? _asked;
 
     /// <summary>The chain's newest plan; null if resharding was never requested.</summary>
     public ShardPlan? Plan { get; set; }
@@ -49,8 +49,8 @@ sealed class ShardWish(ShardSettings settings)
         }
         if (Plan?.Placement == now && Plan.Known.Wanted is { } bits)
             return new(now, Behind(now, bits), Plan.IsFinal ? ShardChangeStep.Closing : ShardChangeStep.Asked);
-        if (_asked is var (wanted, until) && wanted.Generation > now.Generation && head <= until)
-            return new(now, wanted, ShardChangeStep.Asked);
+        if (_asked is { IsRefused: false } asked && asked.Goal.Generation > now.Generation && head <= asked.Until)
+            return new(now, asked.Goal, ShardChangeStep.Asked);
         return new(now, now, Plan?.HasSettled(now.Generation) == false
             ? ShardChangeStep.Settling
             : ShardChangeStep.Steady);
@@ -68,10 +68,11 @@ sealed class ShardWish(ShardSettings settings)
         var request = new Request(settings.Filter, (byte)RequestKind.Reshard, head,
             Canonical.ToArray(new Reshard(goal.Generation, (byte)bits)), Bytes32.Zero, 0, head + OpenFrames,
             settings.Signer.PublicKey, ReadOnlyMemory<byte>.Empty);
-        _asked = (goal, head + OpenFrames + ExecutedFrames);
-        return await settings.Chain!.Ask<object>(new SubmitRequest(
-            request with { Signature = settings.Signer.Sign(request.RequestHash()) }), Deadlines.Replica)
-            is RequestRefused { Reason: var reason }
+        var submission = _asked = new Submission(goal, head + OpenFrames + ExecutedFrames);
+        var answer = await settings.Chain!.Ask<object>(new SubmitRequest(
+            request with { Signature = settings.Signer.Sign(request.RequestHash()) }), Deadlines.Replica);
+        submission.IsRefused = answer is RequestRefused;
+        return answer is RequestRefused { Reason: var reason }
             ? new ShardsStay($"the chain refused the reshard request: {reason}", "try again in a minute")
             : new ShardChange(now, goal, ShardChangeStep.Asked);
     }
@@ -90,4 +91,10 @@ sealed class ShardWish(ShardSettings settings)
 
     /// <param name="Lack">Null if this node has enough disk space.</param>
     public sealed record Measured(bool IsSplit, ShardsStay? Lack);
+
+    sealed record Submission(ShardPlacement Goal, ulong Until)
+    {
+        /// <summary>Volatile because the chain's answer arrives outside the actor.</summary>
+        public volatile bool IsRefused;
+    }
 }
