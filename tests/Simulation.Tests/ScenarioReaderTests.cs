@@ -138,6 +138,13 @@ public sealed class ScenarioReaderTests
     }
 
     [Fact]
+    public void A_written_scenario_has_its_retention()
+    {
+        var scenario = ScenarioReader.Text("sim { keep = 64, always = [past-is-bounded] }", "keep.conf", Catalog);
+        Assert.Equal(64, ScenarioReader.Text(ScenarioWriter.Write(scenario), "written.conf", Catalog).Keep);
+    }
+
+    [Fact]
     public void A_written_scenario_is_read_as_the_same_run()
     {
         var scenario = ScenarioReader.Default(Catalog, "sim.seed=7", "sim.nodes=6") with { Random = new FaultRates() };

@@ -20,6 +20,8 @@ public static class ScenarioWriter
         Line(text, "pace", FaultAction.Word(scenario.Pace));
         if (scenario.Squaring is { } squaring)
             Line(text, "squaring", FaultAction.Span(squaring));
+        if (scenario.Keep is { } keep)
+            Line(text, "keep", keep.ToString(CultureInfo.InvariantCulture));
         Line(text, "chaos", scenario.Chaos?.ToString() ?? "mixed");
         Line(text, "link.default",
             scenario.Link == Link.Lan ? "lan" : scenario.Link == Link.Hostile ? "hostile"
