@@ -95,8 +95,7 @@ public static class ProofFile
             fault = At("profile", $"'{Text(name)}' is not one of {string.Join(", ", VdfProfile.All)}");
         else if (!TryHex(element, ChallengeNames, out var challenge, out var why))
             fault = At(ChallengeNames[0], why);
-        else if (!element.TryGetProperty("difficulty", out var difficulty)
-            || difficulty.ValueKind != JsonValueKind.Number || !difficulty.TryGetUInt32(out var squarings))
+        else if (!TryNumber(element, "difficulty", out var squarings))
             fault = At("difficulty", "must be a number of squarings below 2^32");
         else if (!TryHex(element, ProofNames, out var proof, out why))
             fault = At(ProofNames[0], why);
@@ -118,6 +117,13 @@ public static class ProofFile
         return false;
     }
 
+    static bool TryNumber(JsonElement element, string name, out uint number)
+    {
+        number = 0;
+        return element.TryGetProperty(name, out var value)
+            && value.ValueKind == JsonValueKind.Number && value.TryGetUInt32(out number);
+    }
+
     static bool TryHex(JsonElement element, string[] names, out byte[] bytes, out string why)
     {
         bytes = [];
@@ -136,11 +142,10 @@ public static class ProofFile
     {
         if ((!TryHex(element, PeerNames, out var peer, out _) && !TryHex(owner, PeerNames, out peer, out _))
             || !TryHex(element, InputNames, out var input, out _)
-            || !element.TryGetProperty("core", out var core) || !core.TryGetUInt32(out var number))
+            || !TryNumber(element, "core", out var number))
             return null;
         return CoreChallenge.Of(number, peer, input).AsSpan().SequenceEqual(challenge)
-            && (!element.TryGetProperty("increment", out var increment) || !increment.TryGetUInt32(out var count)
-                || CoreChallenge.DifficultyOf(count) == difficulty);
+            && (!TryNumber(element, "increment", out var count) || CoreChallenge.DifficultyOf(count) == difficulty);
     }
 
     static bool? Expectation(JsonElement element) => Find(element, ExpectationNames)?.ValueKind switch

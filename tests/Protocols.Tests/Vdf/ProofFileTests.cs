@@ -46,6 +46,20 @@ public sealed class ProofFileTests
         Assert.StartsWith(expected, fault, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("\"core\":\"x\"", null)]
+    [InlineData("\"core\":null", null)]
+    [InlineData("\"core\":1,\"increment\":\"x\"", true)]
+    public void A_core_or_increment_that_is_not_a_number_counts_as_missing(string fields, bool? isLinked)
+    {
+        var challenge = Convert.ToHexString(CoreChallenge.Of(1, [2], [3]));
+        var text = $$"""
+            { {{fields}}, "peer_id":"02", "input":"03", "challenge":"{{challenge}}", "difficulty":5, "proof":"00" }
+            """;
+        Assert.True(ProofFile.TryRead(Encoding.UTF8.GetBytes(text), out var records, out var fault), fault);
+        Assert.Equal(isLinked, Assert.Single(records).IsLinked);
+    }
+
     [VectorTheory("vdf/quil_mainnet_wesolowski_2048.json")]
     [InlineData("vdf/quil_mainnet_wesolowski_2048.json", 62, 62)]
     [InlineData("vdf/quil_negative.json", 20, 1)]
