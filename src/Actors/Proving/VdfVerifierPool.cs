@@ -29,7 +29,7 @@ public sealed class VdfVerifierPool : ReceiveActor, IInspectable
     /// <summary>Checks that workers run between the steps of a derivation.</summary>
     readonly Dictionary<IActorRef, VdfVerifierWorker.Check> _between = [];
 
-    readonly Queue<IActorRef> _free = new();
+    readonly List<IActorRef> _free = [];
     int _accepted;
     long _verdicts;
     long _refused;
@@ -72,7 +72,7 @@ public sealed class VdfVerifierPool : ReceiveActor, IInspectable
     protected override void PreStart()
     {
         for (var i = 0; i < _settings.Workers; i++)
-            _free.Enqueue(NewWorker());
+            _free.Add(NewWorker());
     }
 
     /// <summary>A worker that fails is replaced; its request is answered Cancelled.</summary>
@@ -146,7 +146,8 @@ public sealed class VdfVerifierPool : ReceiveActor, IInspectable
     {
         while (_free.Count > 0 && NextWork() is { } work)
         {
-            var worker = _free.Dequeue();
+            var worker = _free[0];
+            _free.RemoveAt(0);
             _busy.Add(worker, work);
             worker.Tell(work);
         }
@@ -245,7 +246,8 @@ public sealed class VdfVerifierPool : ReceiveActor, IInspectable
             else
                 Drop((VdfVerifierWorker.Derive)work);
         }
-        _free.Enqueue(NewWorker());
+        _free.Remove(terminated.ActorRef);
+        _free.Add(NewWorker());
         Dispatch();
     }
 
@@ -258,7 +260,7 @@ public sealed class VdfVerifierPool : ReceiveActor, IInspectable
     void Free(IActorRef worker)
     {
         if (_busy.Remove(worker))
-            _free.Enqueue(worker);
+            _free.Add(worker);
     }
 
     bool IsExpired(VerifyItem item)

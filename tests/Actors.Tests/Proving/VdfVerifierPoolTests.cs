@@ -146,6 +146,20 @@ public sealed class VdfVerifierPoolTests : ProvingTest
     }
 
     [Fact]
+    public async Task A_worker_that_stops_while_idle_gets_no_more_work()
+    {
+        var pool = Pool(new(Workers: 1));
+        var request = new VerifyVdf(Challenge, Difficulty, Prove(Challenge), Profile);
+        Assert.True(Ask(pool, request).Verdict.IsValid);
+        var worker = await Sys.ActorSelection($"{pool.Path}/*").ResolveOne(Deadline);
+        Assert.True(await worker.GracefulStop(Deadline));
+        // After two requests that need no worker, Terminated is in the pool's mailbox or handled.
+        for (var i = 0; i < 2; i++)
+            Ask(pool, request with { Proof = new byte[3] });
+        Assert.True(Ask(pool, request).Verdict.IsValid);
+    }
+
+    [Fact]
     public void An_expired_request_is_cancelled()
     {
         var expired = new VerifyVdf(Challenge, Difficulty, Shaped(Profile), Profile, Deadline: new Instant(1));
