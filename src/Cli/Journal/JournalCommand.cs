@@ -139,9 +139,6 @@ static class JournalCommand
     {
         yield return ("waiting to recover", $"{view.WaitingRecoveries} actors");
         yield return ("waiting for disk", $"{view.WaitingEvents} events, {Units.Bytes((ulong)view.WaitingBytes)}");
-        var open = view.Breakers.Where(breaker => breaker.IsOpen).ToArray();
-        yield return ("open breakers", open.Length == 0 ? "none" : string.Join("; ", open.Select(breaker
-            => $"{breaker.Kind} of {breaker.Store}, {breaker.Failures} failures, the last: {breaker.LastError}")));
     }
 
     static Column<StreamView>[] Columns =>

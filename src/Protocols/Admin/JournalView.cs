@@ -20,7 +20,7 @@ public sealed record JournalView
     /// <summary>Payload bytes that wait for the disk.</summary>
     public long WaitingBytes { get; init; }
 
-    /// <summary>The stores' circuit breakers, one for each kind of call.</summary>
+    /// <summary>Always empty: Akka.Persistence does not expose the state of its circuit breakers.</summary>
     public IReadOnlyList<BreakerView> Breakers { get; init; } = [];
 }
 

@@ -51,6 +51,7 @@ public sealed class JournalVerbTests : IAsyncLifetime, IDisposable
         var (exit, output, _) = await Run("journal", "ls");
         Assert.Equal(ExitCode.Ok, exit);
         Assert.Contains("waiting to recover  0 actors", output, StringComparison.Ordinal);
+        Assert.DoesNotContain("breakers", output, StringComparison.Ordinal);
         Assert.Matches(@"counter +3 +3 +12 B +\S+ +/user/counter", output);
         using var view = JsonDocument.Parse((await Run("journal", "ls", "-o", "json")).Output);
         Assert.Equal(3, view.RootElement.GetProperty("items")[0].GetProperty("highest").GetInt32());
