@@ -78,7 +78,19 @@ public sealed record PartInfo(uint Part, ulong Size, byte[] Md5, Instant Modifie
 
 /// <summary>Asks for the open multipart uploads of a bucket, by key, then id. Answer: <see cref="UploadList"/>.
 /// </summary>
-public sealed record ListUploads(string Bucket, string Prefix, int Max);
+public sealed record ListUploads(string Bucket, string Prefix, int Max)
+{
+    /// <summary>The list starts after this key.</summary>
+    internal string KeyMarker { get; init; } = "";
+
+    /// <summary>If set, the list includes the uploads of <see cref="KeyMarker"/> that have a greater id.</summary>
+    internal Bytes32? UploadIdMarker { get; init; }
+
+    internal bool Includes(string key, Bytes32 uploadId) => key.StartsWith(Prefix, StringComparison.Ordinal)
+        && (key == KeyMarker
+            ? UploadIdMarker is { } marker && uploadId.CompareTo(marker) > 0
+            : Utf8Order.Instance.Compare(key, KeyMarker) > 0);
+}
 
 public sealed record UploadList(IReadOnlyList<UploadInfo> Items, bool IsTruncated);
 

@@ -102,7 +102,7 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
         {
             MultipartUpload[] found = [.. _uploads.Values
                 .Where(upload => upload.Result is null && upload.Opened.Bucket == message.Bucket
-                    && upload.Opened.Key.StartsWith(message.Prefix, StringComparison.Ordinal))
+                    && message.Includes(upload.Opened.Key, upload.Opened.UploadId))
                 .OrderBy(upload => upload.Opened.Key, Utf8Order.Instance)
                 .ThenBy(upload => upload.Opened.UploadId)];
             var max = Math.Clamp(message.Max, 0, FilesLimits.UploadItemsMax);

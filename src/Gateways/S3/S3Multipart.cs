@@ -135,19 +135,32 @@ sealed class S3Multipart(
 
     public async Task ListUploadsAsync(S3Request request)
     {
-        if (request.Item("delimiter").Length + request.Item("key-marker").Length > 0)
-            throw new S3Exception(S3Error.NotImplemented("ListMultipartUploads with a delimiter or a marker"));
+        if (request.Item("delimiter").Length > 0)
+            throw new S3Exception(S3Error.NotImplemented("ListMultipartUploads with a delimiter"));
+        var (keyMarker, idMarker) = (request.Item("key-marker"), request.Item("upload-id-marker"));
+        Bytes32? afterId = null;
+        if (keyMarker.Length > 0 && idMarker.Length > 0)
+            afterId = Bytes32.TryParse(idMarker, out var id) ? id
+                : throw new S3Exception(S3Error.InvalidArgument("upload-id-marker must be an upload id"));
         var max = Math.Min(
             request.Number("max-uploads", 1, int.MaxValue, FilesLimits.UploadItemsMax),
             FilesLimits.UploadItemsMax);
-        var list = await files.AskAsync<UploadList>(
-            new ListUploads(request.Bucket, request.Item("prefix"), max), request.Aborted);
+        var list = await files.AskAsync<UploadList>(new ListUploads(request.Bucket, request.Item("prefix"), max)
+        {
+            KeyMarker = keyMarker,
+            UploadIdMarker = afterId,
+        }, request.Aborted);
         var encode = S3Listings.Encoder(request);
         await S3Xml.SendAsync(request.Http, S3Xml.Build("ListMultipartUploadsResult", xml =>
         {
             xml.Element("Bucket", request.Bucket);
-            xml.Element("KeyMarker", "");
-            xml.Element("UploadIdMarker", "");
+            xml.Element("KeyMarker", encode(keyMarker));
+            xml.Element("UploadIdMarker", afterId?.ToString() ?? "");
+            if (list.IsTruncated)
+            {
+                xml.Element("NextKeyMarker", encode(list.Items[^1].Key));
+                xml.Element("NextUploadIdMarker", list.Items[^1].UploadId.ToString());
+            }
             xml.Element("Prefix", encode(request.Item("prefix")));
             xml.Element("MaxUploads", max);
             xml.Element("IsTruncated", list.IsTruncated);

@@ -254,6 +254,8 @@ public sealed class FilesTests
         Assert.Equal([1u, 2u], parts.Items.Select(part => part.Part));
         var open = await cluster[0].AskAsync<UploadList>(new ListUploads("docs", "", 10));
         Assert.Equal([id], open.Items.Select(upload => upload.UploadId));
+        open = await cluster[0].AskAsync<UploadList>(new ListUploads("docs", "", 10) { KeyMarker = "big" });
+        Assert.Empty(open.Items);
         var complete = new CompleteMultipart(id, [new PartReference(1, first), new PartReference(2, second)]);
         var stored = await cluster[0].AskAsync<ObjectStored>(complete);
         // Parts of 5 MiB of 'a' and one 'b': the value every client of the protocol expects of these two parts.

@@ -106,10 +106,14 @@ sealed class FakeFiles
         ListParts m => _uploads.TryGetValue(m.UploadId, out var upload)
             ? Parts(upload, m)
             : Fail(FilesError.NoSuchUpload),
-        ListUploads m => WithBucket(m.Bucket, _ => new UploadList(
-            [.. _uploads.Where(pair => pair.Value.Begun is { Multipart: true } begun && begun.Bucket == m.Bucket
-                && pair.Value.Parent is null).Select(pair => new UploadInfo(pair.Key, pair.Value.Begun.Key, _epoch))],
-            false)),
+        ListUploads m => WithBucket(m.Bucket, _ =>
+        {
+            var open = _uploads.Where(pair => pair.Value.Begun is { Multipart: true } begun && begun.Bucket == m.Bucket
+                    && pair.Value.Parent is null && m.Includes(begun.Key, pair.Key))
+                .Select(pair => new UploadInfo(pair.Key, pair.Value.Begun.Key, _epoch))
+                .OrderBy(one => one.Key, StringComparer.Ordinal).ThenBy(one => one.UploadId).ToList();
+            return new UploadList([.. open.Take(m.Max)], open.Count > m.Max);
+        }),
         HeadObject m => WithObject(m.Bucket, m.Key, stored => stored.Info),
         ReadBlock m => _versions.TryGetValue(m.Info.FileAddress, out var stored)
             ? new BlockRead(m.Number, stored.Blocks[(int)m.Number])

@@ -76,6 +76,21 @@ public class MultipartTests : DocsBucketTests
     }
 
     [Fact]
+    public async Task Open_uploads_are_listed_in_pages()
+    {
+        string[] begun = [await BeginAsync(), await BeginAsync(), await BeginAsync()];
+        var (_, first) = await Client.XmlAsync("GET", "/docs?max-uploads=2&uploads");
+        var (key, id) = (S3Client.Text(first!, "NextKeyMarker"), S3Client.Text(first!, "NextUploadIdMarker"));
+        var (_, second) = await Client.XmlAsync("GET", $"/docs?key-marker={key}&upload-id-marker={id}&uploads");
+        XElement[] pages = [first!, second!];
+        Assert.Equal(["true", "false"], pages.Select(page => S3Client.Text(page, "IsTruncated")));
+        Assert.Equal(begun.Order(StringComparer.Ordinal),
+            pages.SelectMany(page => S3Client.All(page, "Upload")).Select(one => S3Client.Text(one, "UploadId")));
+        Assert.Equal(
+            "400 InvalidArgument", await Client.TryAsync("GET", "/docs?key-marker=big&upload-id-marker=x&uploads"));
+    }
+
+    [Fact]
     public async Task What_does_not_fit_together_is_refused()
     {
         var upload = await BeginAsync();
