@@ -27,7 +27,7 @@ public abstract record RouterEffect
     /// <summary>What became of a Publish; while a peer's queue for own messages is full it comes later.</summary>
     public sealed record Published(long Correlation, PublishOutcome Outcome) : RouterEffect;
 
-    /// <summary>Reset the peer's stream: it broke the protocol.</summary>
+    /// <summary>The peer sent a malformed RPC. The node closes the whole connection, not just the stream.</summary>
     public sealed record ResetChannel(PeerId Peer, KeyFamily Family, string Reason) : RouterEffect;
 
     public sealed record Disconnect(PeerId Peer, string Reason) : RouterEffect;

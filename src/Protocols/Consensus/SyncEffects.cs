@@ -125,8 +125,8 @@ public sealed record StartSought(int Alike, int Needed)
 }
 
 /// <summary>This node's sync status relative to its peers.</summary>
-/// <param name="Settled">At least one peer answered, or there is none to ask; and none is ahead by more than two.
-/// </param>
+/// <param name="Settled">The local head is loaded, and a peer has reported its head or there is none to ask. The node
+/// may still be behind.</param>
 /// <param name="FramesBehind">The distance to the best known head.</param>
 /// <param name="Reason">The current activity, for the operator.</param>
 /// <param name="IsStuck">No peer has the frames that come next.</param>
