@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the built tests for `./quil test`, and ends with "N passed, N failed, N skipped".
-#   (no option), --fast   every rule and one real network: all tests but those with the trait speed=slow
+#   (no option), --fast   every rule and one real network: no tests with the trait speed=slow, and fewer seeds
 #   --all                 all tests
 #   --soak                all tests, with many more seeds, rounds and inputs
 # Other arguments go to `dotnet test`. A --filter without a tier selects from all tests.
@@ -18,36 +18,42 @@ while [ $# -gt 0 ]; do
   esac
   shift
 done
-case $tier in
-  --soak) export QUIL_SOAK=1 QUIL_NIGHTLY=1 QUIL_SEEDS=${QUIL_SEEDS:-100} QUIL_CUTS=${QUIL_CUTS:-50} ;;
-  --fast) filter="speed!=slow${filter:+&($filter)}" ;;
-esac
+[ "$tier" != --soak ] || export QUIL_SOAK=1 QUIL_NIGHTLY=1 QUIL_SEEDS=${QUIL_SEEDS:-100} QUIL_CUTS=${QUIL_CUTS:-50}
 long=${QUIL_SOAK:-}${QUIL_NIGHTLY:-}${QUIL_CUTS:-}${QUIL_SEEDS:-}
-[ -n "$tier$filter$long" ] || filter='speed!=slow'
+[ -n "$tier$filter$long" ] || tier=--fast
+export QUIL_FAST= # read by tests/Shared/Tier.cs
+[ "$tier" != --fast ] || QUIL_FAST=1 filter="speed!=slow${filter:+&($filter)}"
 [ -z "$filter" ] || arguments+=(--filter "$filter")
 # A test that hangs is ended and named, unless long runs are asked for.
 [ -n "$long" ] || arguments+=(--blame-hang-timeout 8m --blame-hang-dump-type none)
 
 mkdir -p artifacts/test-results
 results=$(mktemp -d "$PWD/artifacts/test-results/run-XXXXXX")
-others=()
+
+# Two lanes take jobs from one queue. A job is a niceness and its projects. Tests with real nodes, sockets and databases
+# have real deadlines, so they form one job at normal priority. The rest follow longest first, so that both lanes end
+# at about the same time.
+queue=('0 Cli Host' '6 Simulation' '6 Protocols' '6 Actors')
 for project in tests/*.Tests; do
   project=$(basename "$project" .Tests)
-  case $project in Cli | Host | Protocols | Simulation | Actors) ;; *) others+=("$project") ;; esac
+  case $project in
+    Cli | Host | Simulation | Protocols | Actors) ;;
+    Architecture | Crypto | Hocon) queue+=("6 $project") ;;
+    *) queue[0]+=" $project" ;;
+  esac
 done
 
-# Two lanes. Real nodes keep real deadlines, so their tests go first and get the processors; tests that only compute
-# take what is left. Actors goes to the lane that ends first.
 status=0
-printf '%s\n' "0 Cli Host ${others[*]}" '6 Protocols Simulation' '6 Actors' | xargs -P 2 -I LANE bash -c '
+printf '%s\n' "${queue[@]}" | xargs -P 2 -I JOB bash -c '
   read -r niceness projects <<<"$0"
   status=0
   for project in $projects; do
     nice -n "$niceness" dotnet test "tests/$project.Tests" -c Release --no-build --nologo -v m \
       --logger "trx;LogFileName=$project.trx" "$@" 2>&1 || status=1
   done
-  exit $status' LANE --results-directory "$results" "${arguments[@]}" | tee "$results/output.txt" || status=$?
+  exit $status' JOB --results-directory "$results" "${arguments[@]}" | tee "$results/output.txt" || status=$?
 
+[ -z "$QUIL_FAST" ] || printf '\nSlow tests and further seeds were left out; ./quil test --all runs them.\n'
 shopt -s nullglob
 awk -v status="$status" -v strict="${QUIL_LISTED_SKIPS_ONLY:-}" -v allowed=tests/allowed-skips.txt \
   -f eng/test-report.awk "$results"/*.trx "$results/output.txt"

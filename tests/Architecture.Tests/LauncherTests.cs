@@ -15,7 +15,7 @@ public sealed class LauncherTests : IDisposable
             if [ -e broken ]; then echo 'A.cs(1,1): error CS1002'; exit 1; fi
             mkdir -p "$(dirname {Libraries})" && touch {Libraries} ;;
           test)
-            echo "soak=$QUIL_SOAK $*" >>runs
+            echo "soak=$QUIL_SOAK fast=$QUIL_FAST $*" >>runs
             if [ -e results.trx ] && [ "$2" = tests/Cli.Tests ]; then
               while [ "$1" != --results-directory ]; do shift; done
               cp results.trx "$2"
@@ -83,19 +83,19 @@ public sealed class LauncherTests : IDisposable
     }
 
     [Theory]
-    [InlineData("test", "speed!=slow", false)]
-    [InlineData("test --fast", "speed!=slow", false)]
-    [InlineData("test --fast --filter Raft", "speed!=slow&(Raft)", false)]
-    [InlineData("test --filter Raft", "Raft", false)]
-    [InlineData("test --all", null, false)]
-    [InlineData("test --soak", null, true)]
-    public void A_tier_selects_the_tests_of_every_project(string command, string? filter, bool isSoak)
+    [InlineData("test", "speed!=slow", true, false)]
+    [InlineData("test --fast", "speed!=slow", true, false)]
+    [InlineData("test --fast --filter Raft", "speed!=slow&(Raft)", true, false)]
+    [InlineData("test --filter Raft", "Raft", false, false)]
+    [InlineData("test --all", null, false, false)]
+    [InlineData("test --soak", null, false, true)]
+    public void A_tier_selects_the_tests_of_every_project(string command, string? filter, bool isFast, bool isSoak)
     {
         Assert.Equal(0, Run(command).Exit);
         var runs = File.ReadAllLines(At("runs")).Select(line => line.Split(' ')).ToArray();
         Assert.Equal(6, runs.Length);
-        Assert.All(runs, run => Assert.Equal((isSoak, filter),
-            (run[0] == "soak=1", run.SkipWhile(word => word != "--filter").ElementAtOrDefault(1))));
+        Assert.All(runs, run => Assert.Equal((isSoak, isFast, filter),
+            (run[0] == "soak=1", run[1] == "fast=1", run.SkipWhile(word => word != "--filter").ElementAtOrDefault(1))));
     }
 
     [Fact]

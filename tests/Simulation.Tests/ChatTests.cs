@@ -6,6 +6,7 @@ using QuilActors.Protocols.Comms.Chat;
 using QuilActors.Protocols.Comms.Sessions;
 using QuilActors.Storage.Events;
 using QuilActors.TestKit.Sim;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Simulation.Tests;
 
@@ -15,7 +16,7 @@ public sealed class ChatTests
     static readonly string[] Three = ["n1", "n2", "n3"];
 
     public static TheoryData<int> Seeds
-        => [.. Enumerable.Range(1, Environment.GetEnvironmentVariable("QUIL_SOAK") == "1" ? 40 : 2)];
+        => [.. Enumerable.Range(1, Tier.Count(fast: 1, all: 2, soak: 40))];
 
     [Fact]
     public void A_first_message_to_a_node_that_is_down_arrives_though_its_sender_crashes_too()

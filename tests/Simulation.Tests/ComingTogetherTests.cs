@@ -1,11 +1,11 @@
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.Scenarios;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Simulation.Tests;
 
 /// <summary>A local network whose frames name work goes on behind every fault: a few seeds of each such scenario in
 /// hocon/sim.</summary>
-[Trait("speed", "slow")]
 public sealed class ComingTogetherTests
 {
     [Theory]
@@ -20,18 +20,15 @@ public sealed class ComingTogetherTests
     [InlineData("coins.conf", 2)]
     [InlineData("members.conf", 3)]
     [InlineData("shards.conf", 1)]
-    [InlineData("halves.conf", 1)]
-    public void Nodes_come_together_again(string file, ulong seeds)
-    {
-        var catalog = new SimCatalog();
-        var scenario = ScenarioReader.File(Path.Combine(AppContext.BaseDirectory, "sim", file), catalog);
-        var result = new Campaign(scenario, catalog) { Double = 0 }.Run(1, seeds);
-        Assert.All(result.Runs, run => Assert.True(run.Failure is null, run.Failure?.Report));
-        Assert.Empty(result.NeverHit);
-    }
+    public void Nodes_come_together_again(string file, int seeds) => AssertPasses(file, seeds);
+
+    [Fact]
+    [Trait("speed", "slow")]
+    public void Two_halves_come_together_after_a_long_partition() => AssertPasses("halves.conf", 1);
 
     /// <summary>The first forty minutes of the day.</summary>
     [Fact]
+    [Trait("speed", "slow")]
     public void A_network_that_does_nothing_does_not_grow()
     {
         var catalog = new SimCatalog();
@@ -46,5 +43,17 @@ public sealed class ComingTogetherTests
         // Of 2,400 frames those stay that a reorg can undo, and two snapshots of 128.
         foreach (var (id, events) in idle!.Nodes.SelectMany(node => node.Journal.EventsNow))
             Assert.InRange(events, 0, id.StartsWith("branch/", StringComparison.Ordinal) ? 4 : 2_200);
+    }
+
+    static void AssertPasses(string file, int seeds)
+    {
+        var catalog = new SimCatalog();
+        var scenario = ScenarioReader.File(Path.Combine(AppContext.BaseDirectory, "sim", file), catalog);
+        var count = Tier.Count(fast: 1, all: seeds);
+        var result = new Campaign(scenario, catalog) { Double = 0 }.Run(1, (ulong)count);
+        Assert.All(result.Runs, run => Assert.True(run.Failure is null, run.Failure?.Report));
+        // Coverage needs all seeds.
+        if (count == seeds)
+            Assert.Empty(result.NeverHit);
     }
 }

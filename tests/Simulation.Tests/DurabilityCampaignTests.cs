@@ -24,7 +24,6 @@ public sealed class DurabilityCampaignTests
     }
 
     [Theory]
-    [Trait("speed", "slow")]
     [InlineData("wiped-disks", 1, "disk-wiped")]
     [InlineData("restored-disks", 3, "disk-restored")]
     [InlineData("damaged-blocks", 1, "block-damaged")]

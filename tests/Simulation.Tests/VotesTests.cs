@@ -5,7 +5,6 @@ using QuilActors.TestKit.Sim.Scenarios;
 namespace QuilActors.Simulation.Tests;
 
 /// <summary>Four nodes in virtual time, of which three must agree.</summary>
-[Trait("speed", "slow")]
 public sealed class VotesTests
 {
     readonly ulong[] _final = new ulong[4];

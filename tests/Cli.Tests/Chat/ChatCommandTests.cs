@@ -7,7 +7,6 @@ using QuilActors.Host.Tests.Ui;
 
 namespace QuilActors.Cli.Tests.Chat;
 
-[Trait("speed", "slow")]
 [Collection(nameof(RunningNetwork))]
 public sealed class ChatCommandTests(RunningNetwork network)
 {
@@ -56,6 +55,7 @@ public sealed class ChatCommandTests(RunningNetwork network)
     }
 
     [ChromiumFact]
+    [Trait("speed", "slow")]
     public async Task Two_talk_and_make_a_group_in_their_browsers()
     {
         await KnowEachOtherAsync();

@@ -14,6 +14,7 @@ using QuilActors.Tests.Shared;
 namespace QuilActors.Cli.Tests.Cluster;
 
 /// <summary>Machines of one node as an operator runs them: real processes, real sockets, a real database.</summary>
+[Trait("speed", "slow")]
 public sealed class ClusterTests
 {
     const int LargeBytes = 32 << 20;

@@ -14,6 +14,7 @@ public sealed class SparqlTests(RunningNetwork network)
     string Token => File.ReadAllText(Path.Combine(network.Home, "n1", "admin.token")).Trim();
 
     [Fact]
+    [Trait("speed", "slow")]
     public async Task What_is_loaded_twice_is_there_once_also_for_a_node_that_was_killed_and_lost_its_index()
     {
         const string Count = "SELECT (COUNT(*) AS ?n) FROM <urn:loaded> { ?s <urn:p>/<urn:q> ?o }";

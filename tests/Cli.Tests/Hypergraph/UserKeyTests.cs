@@ -24,12 +24,15 @@ public sealed class UserKeyTests(RunningNetwork network)
     string Port => $"http://127.0.0.1:{Layout.Nodes[0].AdminPort}";
 
     [ClientFact("curl --fail-with-body --version")]
+    [Trait("speed", "slow")]
     public Task Curl_asks_and_changes() => RunAsync("bash", "sparql-curl.sh");
 
     [ClientFact("/usr/bin/python3 -c 'import SPARQLWrapper'")]
+    [Trait("speed", "slow")]
     public Task So_does_sparqlwrapper() => RunAsync("/usr/bin/python3", "sparql-wrapper.py");
 
     [ClientFact(Fetch)]
+    [Trait("speed", "slow")]
     public Task So_does_fetch_sparql_endpoint() => RunAsync("node", "sparql-fetch.mjs", "sparql-fetch");
 
     [Fact]

@@ -5,7 +5,6 @@ using QuilActors.Protocols.Comms;
 
 namespace QuilActors.Cli.Tests.Mix;
 
-[Trait("speed", "slow")]
 [Collection(nameof(RunningNetwork))]
 public sealed class MixCommandTests(RunningNetwork network)
 {

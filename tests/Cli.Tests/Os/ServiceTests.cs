@@ -9,17 +9,15 @@ using QuilActors.Cli.Shell;
 using QuilActors.Cli.Tests.Up;
 using QuilActors.Host.Setup;
 using QuilActors.Host.Tests.Ui;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Cli.Tests.Os;
 
 /// <summary>The services of real nodes, used by the command line, a browser and the clients of AWS.</summary>
-[Trait("speed", "slow")]
 [Collection(nameof(RunningNetwork))]
 public sealed class ServiceTests(RunningNetwork network, Xunit.Abstractions.ITestOutputHelper output)
 {
     internal const string Boto3 = "python3 -c 'import boto3' && openssl version";
-
-    static readonly bool IsSoak = Environment.GetEnvironmentVariable("QUIL_SOAK") == "1";
 
     DevnetLayout Layout => DevnetFile.Read(network.Home)!;
 
@@ -28,17 +26,21 @@ public sealed class ServiceTests(RunningNetwork network, Xunit.Abstractions.ITes
     string Bundle => LocalAuthority.BundleFile(Layout.KeysFolder);
 
     [ClientFact(Boto3)]
+    [Trait("speed", "slow")]
     public Task Boto3_does_the_everyday_work() => RunAsync("python3", [Script("everyday.py"), "boto3", .. Gateways]);
 
     [ClientFact(Boto3)]
+    [Trait("speed", "slow")]
     public Task Boto3_uses_versions_locks_policies_forms_keys_and_events_of_a_bucket()
         => RunAsync("python3", [Script("buckets.py"), .. Gateways]);
 
     [ClientFact("/usr/bin/python3 -c 'import awscli' && openssl version")]
+    [Trait("speed", "slow")]
     public Task So_does_the_library_of_the_systems_aws_cli()
         => RunAsync("/usr/bin/python3", [Script("everyday.py"), "awscli", .. Gateways]);
 
     [SoakFact("type aws")]
+    [Trait("speed", "slow")]
     public Task So_does_every_aws_cli() => RunAsync("bash",
     [
         "-ec", """
@@ -51,16 +53,19 @@ public sealed class ServiceTests(RunningNetwork network, Xunit.Abstractions.ITes
     ]);
 
     [SoakFact("type npm")]
+    [Trait("speed", "slow")]
     public Task So_does_the_sdk_for_javascript()
         => RunAsync("bash", [Script("../../Clients/sdk.sh"), "js", Gateways[0]]);
 
     [SoakFact]
+    [Trait("speed", "slow")]
     public Task So_does_the_sdk_for_dotnet()
         => RunAsync("bash", [Script("../../Clients/sdk.sh"), "dotnet", Gateways[0]]);
 
     [ClientFact("type python3")]
+    [Trait("speed", "slow")]
     public Task Groups_keep_their_order_and_nothing_is_lost_or_doubled_when_the_leader_is_killed()
-        => RunAsync("python3", [Script("kill.py"), IsSoak ? "10000" : "200", .. Gateways], async client =>
+        => RunAsync("python3", [Script("kill.py"), Tier.IsSoak ? "10000" : "200", .. Gateways], async client =>
         {
             if (await client.StandardOutput.ReadLineAsync() is null)
                 return;
@@ -75,6 +80,7 @@ public sealed class ServiceTests(RunningNetwork network, Xunit.Abstractions.ITes
     /// <summary>A machine that stands still makes a node disconnect its clients, as it must; then all is done again.
     /// </summary>
     [ClientFact("type mosquitto_pub mosquitto_sub mosquitto_rr")]
+    [Trait("speed", "slow")]
     public Task The_clients_of_mosquitto_work_across_nodes() => RunAsync("bash",
     [
         "-c", """
@@ -88,6 +94,7 @@ public sealed class ServiceTests(RunningNetwork network, Xunit.Abstractions.ITes
     ]);
 
     [ClientFact(Boto3)]
+    [Trait("speed", "slow")]
     public async Task Https_serves_files_and_queues_to_who_has_the_bundle_that_env_names()
     {
         var variables = JsonNode.Parse(await Quil("env -o json"))!["variables"]!;
@@ -96,6 +103,7 @@ public sealed class ServiceTests(RunningNetwork network, Xunit.Abstractions.ITes
     }
 
     [ClientFact("type mosquitto_pub mosquitto_sub")]
+    [Trait("speed", "slow")]
     public async Task Mqtt_has_tls_where_env_says_and_for_who_has_the_bundle()
     {
         var env = JsonNode.Parse(await Quil("env -o json"))!;
@@ -145,6 +153,7 @@ public sealed class ServiceTests(RunningNetwork network, Xunit.Abstractions.ITes
     }
 
     [ChromiumFact]
+    [Trait("speed", "slow")]
     public async Task A_browser_administers_them() => await RunAsync("node",
     [
         ChromiumFactAttribute.ScriptOf("services"), ChromiumFactAttribute.Playwright, ChromiumFactAttribute.Browser!,
@@ -226,7 +235,7 @@ public sealed class ServiceTests(RunningNetwork network, Xunit.Abstractions.ITes
             start.Environment[name] = value;
         using var client = Process.Start(start)!;
         // Longer than one step of a script may take, so that the script can say which it was.
-        using var limit = new CancellationTokenSource(RunningNetwork.Patience * (IsSoak ? 4 : 2));
+        using var limit = new CancellationTokenSource(RunningNetwork.Patience * (Tier.IsSoak ? 4 : 2));
         await using var late = limit.Token.Register(() => client.Kill(entireProcessTree: true));
         var errors = client.StandardError.ReadToEndAsync();
         await (meanwhile?.Invoke(client) ?? client.StandardOutput.ReadToEndAsync());
@@ -236,7 +245,7 @@ public sealed class ServiceTests(RunningNetwork network, Xunit.Abstractions.ITes
     }
 }
 
-/// <summary>A test that runs where a line of shell succeeds.</summary>
+/// <summary>A slow test that needs an external client. It is skipped unless the shell command succeeds.</summary>
 sealed class ClientFactAttribute : FactAttribute
 {
     /// <summary>xUnit constructs each attribute several times during discovery.</summary>
@@ -245,7 +254,7 @@ sealed class ClientFactAttribute : FactAttribute
     public ClientFactAttribute(string probe) => Skip = SkipReason(probe);
 
     public static string? SkipReason(string probe)
-        => Results.GetOrAdd(probe, Succeeds) ? null : $"this fails here: {probe}";
+        => Tier.SlowSkipReason ?? (Results.GetOrAdd(probe, Succeeds) ? null : $"needs a tool; `{probe}` failed");
 
     static bool Succeeds(string probe)
     {

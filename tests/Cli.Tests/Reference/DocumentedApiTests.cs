@@ -7,7 +7,6 @@ using QuilActors.Host.Setup;
 namespace QuilActors.Cli.Tests.Reference;
 
 /// <summary>Compares what a real node sends with docs/openapi.json and docs/METRICS.md.</summary>
-[Trait("speed", "slow")]
 [Collection(nameof(RunningNetwork))]
 public sealed partial class DocumentedApiTests(RunningNetwork network)
 {

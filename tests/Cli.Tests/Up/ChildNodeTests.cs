@@ -6,6 +6,7 @@ using QuilActors.Tests.Shared;
 
 namespace QuilActors.Cli.Tests.Up;
 
+[Trait("speed", "slow")]
 public sealed class ChildNodeTests : IDisposable
 {
     readonly string _home = Directory.CreateTempSubdirectory("quil-test-").FullName;

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
 using System.Net;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Cli.Tests.Up;
 
@@ -179,7 +180,7 @@ sealed class SoakFactAttribute : FactAttribute
     /// <param name="probe">A shell command that must succeed too.</param>
     public SoakFactAttribute(string probe) => Skip = SkipReason ?? Os.ClientFactAttribute.SkipReason(probe);
 
-    public static string? SkipReason => Environment.GetEnvironmentVariable("QUIL_SOAK") == "1"
+    public static string? SkipReason => Tier.IsSoak
         ? null
         : "takes minutes of real time; ./quil test --soak runs it";
 }

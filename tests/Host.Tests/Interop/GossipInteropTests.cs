@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Text.Json;
 using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Transport;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Host.Tests.Interop;
 
@@ -79,7 +80,7 @@ public sealed class GossipInteropTests
     public async Task I1_large_signed_messages_each_way_arrive_once(string stack, int kibibytes)
     {
         // A thousand of the largest take js minutes.
-        var count = kibibytes > 64 && Environment.GetEnvironmentVariable("QUIL_SOAK") != "1" ? Messages / 10 : Messages;
+        var count = kibibytes > 64 && !Tier.IsSoak ? Messages / 10 : Messages;
         await using var js = await JsPeer.StartAsync(stack, "--topic", Topic, "--quiet");
         await using var node = new GossipNode(2, dial: js.Address);
         node.Join(Topic);

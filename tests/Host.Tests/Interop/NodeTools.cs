@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Host.Tests.Interop;
 
@@ -18,7 +19,7 @@ static class NodeTools
     /// <summary>Null where the tests can run; with QUIL_REQUIRE_INTEROP=1 always null, so that they fail instead.
     /// </summary>
     public static string? SkipReason
-        => Environment.GetEnvironmentVariable(Variable) == "1" ? null : Missing.Value;
+        => Environment.GetEnvironmentVariable(Variable) == "1" ? null : Tier.SlowSkipReason ?? Missing.Value;
 
     /// <exception cref="InvalidOperationException">Node or the packages are missing.</exception>
     public static string Folder => Installed.Value.Folder ?? throw new InvalidOperationException(Installed.Value.Fault);

@@ -48,11 +48,12 @@ public sealed class LeakageTests(ITestOutputHelper output)
 
     // The request to a scanned table holds that to a whole one: the blinded point. Key 0 is there, key 1 is not.
     [Fact]
+    [Trait("speed", "slow")]
     public void A_classifier_over_requests_cannot_tell_two_keys_apart()
     {
         var counter = new Counter(1, isScanned: true);
         var client = counter.Connect();
-        var views = Environment.GetEnvironmentVariable("QUIL_SOAK") == "1" ? 100_000 : 30_000;
+        var views = Tier.IsSoak ? 100_000 : 30_000;
         var accuracy = Accuracy(views, key => client.Ask(key).Request);
         output.WriteLine($"accuracy {accuracy:P2}");
         Assert.InRange(accuracy, 0.49, 0.51);

@@ -6,11 +6,12 @@ using QuilActors.Protocols.Discovery;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Transport;
 using QuilActors.Protocols.Wire;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Protocols.Tests.Transport;
 
-/// <summary>Scenario 44 of spec p2p 13: a stranger's bytes never throw and never make us allocate much. Fixed seeds;
-/// a failure names the input. Parsers get a million inputs; those that calculate much get fewer unless QUIL_NIGHTLY=1.
+/// <summary>Untrusted bytes never cause an exception or a large allocation. Seeds are fixed, and a failure names the
+/// input. Parsers get a million inputs, expensive ones fewer except in a soak run. The default tier runs a fiftieth.
 /// </summary>
 public sealed class FuzzTests
 {
@@ -249,7 +250,8 @@ public sealed class FuzzTests
     static void Run(int seed, byte[][] samples, Action<byte[]> parse, int inputs)
     {
         var mutator = new Mutator(seed);
-        for (var i = 0; i < (IsNightly ? Million : inputs); i++)
+        var count = IsNightly ? Million : Tier.Count(fast: inputs / 50, all: inputs);
+        for (var i = 0; i < count; i++)
         {
             var input = mutator.Next(samples);
             var before = GC.GetAllocatedBytesForCurrentThread();

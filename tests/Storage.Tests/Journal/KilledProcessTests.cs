@@ -1,4 +1,5 @@
 using QuilActors.Storage.Journal;
+using QuilActors.Tests.Shared;
 using Xunit.Abstractions;
 
 namespace QuilActors.Storage.Tests.Journal;
@@ -8,7 +9,7 @@ public sealed class KilledProcessTests(ITestOutputHelper output)
     const int Chains = 2;
 
     // 200 kills take minutes: that many are made when they are asked for.
-    static int RoundsPerChain => Environment.GetEnvironmentVariable("QUIL_SOAK") == "1" ? 100 : 10;
+    static int RoundsPerChain => Tier.Count(fast: 2, all: 10, soak: 100);
 
     // QUIL_TEST_SEED repeats the points of a run, as far as the machine lets it.
     [Fact]

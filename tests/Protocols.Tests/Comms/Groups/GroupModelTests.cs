@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Comms.Groups;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Protocols.Tests.Comms.Groups;
 
@@ -13,7 +14,7 @@ public sealed class GroupModelTests
     Circle _circle = null!;
 
     public static TheoryData<int> Seeds
-        => [.. Enumerable.Range(0, Environment.GetEnvironmentVariable("QUIL_SOAK") == "1" ? 360 : 18)];
+        => [.. Enumerable.Range(0, Tier.Count(fast: 3, all: 18, soak: 360))];
 
     [Theory]
     [MemberData(nameof(Seeds))]

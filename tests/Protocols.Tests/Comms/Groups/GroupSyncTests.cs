@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Groups;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Protocols.Tests.Comms.Groups;
 
@@ -8,7 +9,7 @@ public sealed class GroupSyncTests
     SyncedCircle _circle = new(100);
 
     public static TheoryData<int> Seeds
-        => [.. Enumerable.Range(0, Environment.GetEnvironmentVariable("QUIL_SOAK") == "1" ? 240 : 12)];
+        => [.. Enumerable.Range(0, Tier.Count(fast: 2, all: 12, soak: 240))];
 
     List<SyncedCircle.Node> Nodes => _circle.Nodes;
 

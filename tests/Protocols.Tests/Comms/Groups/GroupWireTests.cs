@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Groups;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Protocols.Tests.Comms.Groups;
 
@@ -71,7 +72,7 @@ public sealed class GroupWireTests
     public void No_damaged_letter_throws_or_spoils_the_disk_and_a_refused_one_changes_nothing(GroupPolicy policy)
     {
         var circle = new Circle(3);
-        var tries = Environment.GetEnvironmentVariable("QUIL_SOAK") == "1" ? 100 : 3;
+        var tries = Tier.Count(fast: 1, all: 3, soak: 100);
         circle.Cheat = (from, to, letter) =>
         {
             for (var i = 0; i < tries && to.Known is not null; i++)

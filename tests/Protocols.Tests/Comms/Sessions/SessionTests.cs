@@ -1,6 +1,7 @@
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Sessions;
 using QuilActors.Protocols.Wire;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Protocols.Tests.Comms.Sessions;
 
@@ -13,7 +14,7 @@ public sealed class SessionTests
     public SessionTests() => (_a, _b) = (new(_one, _other, Route.Mesh), new(_other, _one, Route.Mesh));
 
     public static TheoryData<int> Seeds
-        => [.. Enumerable.Range(1, Environment.GetEnvironmentVariable("QUIL_SOAK") == "1" ? 100 : 6)];
+        => [.. Enumerable.Range(1, Tier.Count(fast: 1, all: 6, soak: 100))];
 
     [Theory]
     [MemberData(nameof(Seeds))]
