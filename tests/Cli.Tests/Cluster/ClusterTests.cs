@@ -213,8 +213,8 @@ public sealed class ClusterTests
         Assert.Empty(await machines.AskAsync(stranger));
     }
 
-    /// <summary>A client that knows all machines and asks the next one when one fails, three times as others do.
-    /// </summary>
+    /// <summary>A client that tries the next machine after an error and fails at the third. It retries on the same
+    /// machine after a 503 or a timeout: on a slow host a failover outlasts the time that a request waits.</summary>
     /// <returns>The objects that were stored and read.</returns>
     static async Task<int> WriteAndReadAsync(MachineProcesses machines, int client, CancellationToken end)
     {
@@ -222,20 +222,27 @@ public sealed class ClusterTests
         for (; !end.IsCancellationRequested; stored++)
         {
             var name = $"{client}-{stored}";
-            Assert.NotNull(await AnyAsync(url => ["-X", "PUT", "-d", name, $"{url}/kept/{name}"]));
+            await AnyAsync(url => ["-X", "PUT", "-d", name, $"{url}/kept/{name}"]);
             Assert.Equal(name, await AnyAsync(url => [$"{url}/kept/{name}"]));
         }
         return stored;
 
-        async Task<string?> AnyAsync(Func<string, string[]> request)
+        async Task<string> AnyAsync(Func<string, string[]> request)
         {
-            for (var attempt = 0; attempt < 3; attempt++)
+            var failures = new List<CurlResult>();
+            using var tick = new PeriodicTimer(TimeSpan.FromMilliseconds(250));
+            while (true)
             {
-                var machine = machines.All[(client + attempt) % machines.All.Count];
-                if (await S3Curl.RunAsync([], machines.Key, request(machine.Layout.GatewayUrl)) is { } answer)
-                    return answer;
+                var machine = machines.All[(client + failures.Count(static one => !one.IsBusy)) % machines.All.Count];
+                var arguments = request(machine.Layout.GatewayUrl);
+                var result = await S3Curl.SendAsync([], machines.Key, arguments);
+                if (result.ExitCode == 0)
+                    return result.Body;
+                failures.Add(result);
+                Assert.True(failures.Count(static one => !one.IsBusy) < 3 && !machines.Limit.IsCancellationRequested,
+                    $"{string.Join(' ', arguments)}: {string.Join("; ", failures.Select(static one => one.Error))}");
+                await tick.WaitForNextTickAsync(CancellationToken.None);
             }
-            return null;
         }
     }
 

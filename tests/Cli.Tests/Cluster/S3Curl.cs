@@ -3,14 +3,18 @@ using QuilActors.Host.Setup;
 
 namespace QuilActors.Cli.Tests.Cluster;
 
-/// <summary>One signed request by curl, a client that is not ours.</summary>
+/// <summary>Sends signed S3 requests with curl, an independent client.</summary>
 static class S3Curl
 {
-    /// <param name="on">A command that runs the one behind it, as on another machine; empty for none.</param>
-    /// <param name="key">Of the node.</param>
-    /// <param name="arguments">What curl is told beside it.</param>
-    /// <returns>The body of the answer; null for an error.</returns>
+    /// <param name="on">A command prefix that runs curl on another machine, or empty.</param>
+    /// <param name="key">The node's access key.</param>
+    /// <param name="arguments">Further arguments for curl.</param>
+    /// <returns>The response body, or null if the request failed.</returns>
     public static async Task<string?> RunAsync(IReadOnlyList<string> on, AccessKey key, params string[] arguments)
+        => await SendAsync(on, key, arguments) is { ExitCode: 0 } result ? result.Body : null;
+
+    /// <summary>Like <see cref="RunAsync"/>, but also returns why a request failed.</summary>
+    public static async Task<CurlResult> SendAsync(IReadOnlyList<string> on, AccessKey key, string[] arguments)
     {
         string[] command =
         [
@@ -25,8 +29,16 @@ static class S3Curl
         })!;
         var error = curl.StandardError.ReadToEndAsync();
         var body = await curl.StandardOutput.ReadToEndAsync();
-        await error;
         await curl.WaitForExitAsync();
-        return curl.ExitCode == 0 ? body : null;
+        return new CurlResult(curl.ExitCode, body, (await error).Trim());
     }
+}
+
+sealed record CurlResult(int ExitCode, string Body, string Error)
+{
+    const int HttpError = 22, TimedOut = 28;
+
+    /// <summary>The request timed out, or the server asked for a retry with status 503.</summary>
+    public bool IsBusy
+        => ExitCode == TimedOut || (ExitCode == HttpError && Error.Contains("error: 503", StringComparison.Ordinal));
 }
