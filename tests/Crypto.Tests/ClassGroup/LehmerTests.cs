@@ -12,13 +12,13 @@ public sealed class LehmerTests
     [InlineData(true)]
     public void Managed_rows_give_gcd_and_cofactors(bool inLanes) => Check(ManagedLimbs.In, inLanes);
 
-    [Theory]
+    [GmpTheory]
     [InlineData(false)]
     [InlineData(true)]
     public void Mpn_rows_give_gcd_and_cofactors(bool inLanes)
     {
-        if (GmpLibrary.TryLoad(out _) is { } gmp)
-            Check(arena => GmpLimbs.In(gmp, arena), inLanes);
+        var gmp = GmpLibrary.TryLoad(out _) ?? throw new InvalidOperationException("GMP did not load");
+        Check(arena => GmpLimbs.In(gmp, arena), inLanes);
     }
 
     [Fact]

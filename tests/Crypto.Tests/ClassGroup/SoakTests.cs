@@ -1,4 +1,5 @@
 using QuilActors.Crypto.ClassGroup;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Crypto.Tests.ClassGroup;
 
@@ -19,7 +20,7 @@ public sealed class SoakTests
         using var managed = new ManagedArithmetic();
         var d = Discriminant.FromSeed([8], bits);
         var table = new FormTable(d, 2);
-        var each = Nightly.Count(1_000_000, 4_000) / Segments;
+        var each = Nightly.Count(1_000_000, Tier.Count(fast: 400, all: 4_000)) / Segments;
         for (var segment = 0; segment < Segments; segment++)
         {
             // The class of a random prime form is a random power's, as far as anyone knows.
@@ -69,7 +70,8 @@ public sealed class SoakTests
         var d = Discriminant.FromSeed([10], 2048);
         var form = new FormTable(d, 1)[0];
         form.Store(QuadraticForm.Generator(d));
-        for (var left = Nightly.Count(10_000_000, 2 * CheckEvery); left > 0; left -= CheckEvery)
+        var squarings = Nightly.Count(10_000_000, Tier.Count(fast: 4_000, all: 2 * CheckEvery));
+        for (var left = squarings; left > 0; left -= CheckEvery)
         {
             group.Square(form, Math.Min(left, CheckEvery));
             Assert.True(form.IsOnDiscriminant());

@@ -13,8 +13,9 @@ public sealed class GroupModelTests
     readonly HashSet<Person> _removed = [];
     Circle _circle = null!;
 
+    /// <summary>The default tier has one seed for each policy.</summary>
     public static TheoryData<int> Seeds
-        => [.. Enumerable.Range(0, Tier.Count(fast: 3, all: 18, soak: 360))];
+        => Tier.IsFast ? [1, 14] : [.. Enumerable.Range(0, Tier.IsSoak ? 360 : 18)];
 
     [Theory]
     [MemberData(nameof(Seeds))]

@@ -8,8 +8,9 @@ public sealed class GroupSyncTests
 {
     SyncedCircle _circle = new(100);
 
+    /// <summary>The seeds of the default tier restore one, two and three nodes.</summary>
     public static TheoryData<int> Seeds
-        => [.. Enumerable.Range(0, Tier.Count(fast: 2, all: 12, soak: 240))];
+        => Tier.IsFast ? [0, 4, 8] : [.. Enumerable.Range(0, Tier.IsSoak ? 240 : 12)];
 
     List<SyncedCircle.Node> Nodes => _circle.Nodes;
 
