@@ -106,7 +106,7 @@ sealed class Machines : IDisposable
     static string? FindMissing()
     {
         if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess)
-            return "network namespaces need Linux and root";
+            return "creating network namespaces needs root on Linux";
         return Try(name => null);
     }
 
