@@ -2,7 +2,7 @@ namespace QuilActors.Tests.Shared;
 
 static class Hang
 {
-    /// <summary>So long a test waits in real time for what must come. It proves nothing: beside the nodes of other
-    /// tests a step of a second can take a minute.</summary>
+    /// <summary>How long a test waits before it reports a hang. This is not a performance limit: on a busy machine, a
+    /// step that normally takes a second can take a minute.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
 }

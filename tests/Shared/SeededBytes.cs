@@ -1,6 +1,6 @@
 namespace QuilActors.Tests.Shared;
 
-/// <summary>Bytes for keys that are the same in each run.</summary>
+/// <summary>Reproducible pseudo-random bytes, for test keys.</summary>
 sealed class SeededBytes(int seed)
 {
     readonly Random _random = new(seed);

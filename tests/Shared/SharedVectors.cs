@@ -7,14 +7,13 @@ static class SharedVectors
     public static string? Root { get; } = Find();
 
     /// <summary>The absolute path of a vector file or folder, e.g. <c>vdf/squarings.json</c>.</summary>
-    /// <exception cref="FileNotFoundException">It is not there; a test that may run without it is skipped first.
-    /// </exception>
+    /// <exception cref="FileNotFoundException">The path does not exist.</exception>
     public static string Path(string relative)
         => Locate(relative)
-            ?? throw new FileNotFoundException($"shared/vectors/{relative} is not there; set QUIL_SHARED");
+            ?? throw new FileNotFoundException($"shared/vectors/{relative} was not found; set QUIL_SHARED");
 
-    /// <summary>Null where the vectors are there; else why the test is skipped. With QUIL_REQUIRE_SHARED=1 never a
-    /// reason: the test then fails on the missing file.</summary>
+    /// <summary>The skip reason, or null if the vectors exist. With QUIL_REQUIRE_SHARED=1 it is always null, so a
+    /// missing file fails the test.</summary>
     public static string? SkipReason(string relative)
         => Locate(relative) is not null || Environment.GetEnvironmentVariable("QUIL_REQUIRE_SHARED") == "1"
             ? null
@@ -43,21 +42,22 @@ static class SharedVectors
     }
 }
 
-/// <summary>A test that reads shared vectors; skipped with the reason where they are missing.</summary>
+/// <summary>A test that reads shared vectors and is skipped if they are missing.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 sealed class VectorFactAttribute : FactAttribute
 {
     public VectorFactAttribute(string relative) => Skip = SharedVectors.SkipReason(relative);
 }
 
-/// <summary>A theory that reads shared vectors; skipped with the reason where they are missing.</summary>
+/// <summary>A theory that reads shared vectors and is skipped if they are missing.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 sealed class VectorTheoryAttribute : TheoryAttribute
 {
     public VectorTheoryAttribute(string relative) => Skip = SharedVectors.SkipReason(relative);
 }
 
-/// <summary>A theory whose data does not come with the other vectors; skipped wherever nobody has fetched it.</summary>
+/// <summary>A theory whose data is downloaded separately. It is skipped if the data is missing, even with
+/// QUIL_REQUIRE_SHARED=1.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 sealed class FetchedTheoryAttribute : TheoryAttribute
 {

@@ -12,18 +12,18 @@ namespace QuilActors.Cli.Tests.Cluster;
 /// <summary>Several machines of one node as processes on loopback, with a database of their own.</summary>
 sealed class MachineProcesses : IAsyncDisposable
 {
-    /// <summary>Against a hang: on a busy machine each start may take a minute.</summary>
+    /// <summary>The limit for a hung test. On a busy host, each start may take a minute.</summary>
     static readonly TimeSpan Most = TimeSpan.FromMinutes(8);
 
     const int PortsOfMachine = 100;
 
-    /// <summary>Each set of machines has ports of its own, also before it listens.</summary>
+    /// <summary>Reserves a port range for each cluster before it listens.</summary>
     static int _portsGiven;
 
     readonly string _home = Directory.CreateTempSubdirectory("quil-test-").FullName;
 
     /// <param name="count">Machines; none is started yet.</param>
-    /// <param name="workers">The last of them only compute.</param>
+    /// <param name="workers">How many of them, counted from the end, are workers.</param>
     public MachineProcesses(int count, int workers = 0)
     {
         Server = PostgresServer.TryStart(out var why) ?? throw new InvalidOperationException(why);
@@ -42,17 +42,17 @@ sealed class MachineProcesses : IAsyncDisposable
 
     public DevnetLayout Layout { get; }
 
-    /// <summary>What their files leave out: where the database is.</summary>
+    /// <summary>The database settings, which the configuration files omit.</summary>
     public string[] Settings { get; }
 
     public IReadOnlyList<ChildNode> All { get; }
 
-    /// <summary>For S3.</summary>
+    /// <summary>The S3 access key.</summary>
     public AccessKey Key => AccessKey.Read(Layout.AccessKeyFile);
 
     public CancellationTokenSource Limit { get; } = new(Most);
 
-    /// <summary>What a machine says of all.</summary>
+    /// <summary>One machine's view of the cluster.</summary>
     public async Task<IReadOnlyList<MachineView>> AskAsync(ChildNode machine)
     {
         using var admin = AdminClient.ForSocket(machine.Layout.AdminSocket, TimeSpan.FromSeconds(30));
@@ -62,12 +62,12 @@ sealed class MachineProcesses : IAsyncDisposable
         }
         catch (CliException)
         {
-            return []; // It starts, or goes from one part to the other.
+            return []; // The machine is starting or changing its role.
         }
     }
 
-    /// <summary>Until all that run say the same: so many machines, of which one leads and can be reached.</summary>
-    /// <returns>The one that leads.</returns>
+    /// <summary>Waits until all running machines agree on the cluster size and on a reachable leader.</summary>
+    /// <returns>The leader.</returns>
     public async Task<ChildNode> WaitForLeader(int machines)
     {
         using var tick = new PeriodicTimer(TimeSpan.FromMilliseconds(250));
@@ -85,13 +85,13 @@ sealed class MachineProcesses : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // Said below.
+            // Reported below.
         }
         throw new TimeoutException(string.Join('\n', seen.Select(
             static list => string.Join(", ", list.Select(static one => $"{one.Name} {one.State}")))));
     }
 
-    /// <summary>Until so many machines, and no others, run these shards together, evenly spread.</summary>
+    /// <summary>Waits until the shards are spread evenly over exactly this many machines.</summary>
     public async Task WaitForShards(ChildNode asked, string shards, int machines)
     {
         using var tick = new PeriodicTimer(TimeSpan.FromMilliseconds(250));

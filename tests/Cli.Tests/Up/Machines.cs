@@ -6,8 +6,8 @@ using QuilActors.Tests.Shared;
 
 namespace QuilActors.Cli.Tests.Up;
 
-/// <summary>Network namespaces behind one bridge, which is in a namespace too: as good as machines on one switch, and
-/// nothing outside of them is touched. They are gone with this object.</summary>
+/// <summary>Emulates machines on one switch with network namespaces and a bridge. The bridge has its own namespace, so
+/// the host's network is unchanged. Disposing deletes them.</summary>
 sealed class Machines : IDisposable
 {
     const string Prefix = "quil-test";
@@ -35,10 +35,10 @@ sealed class Machines : IDisposable
         }
     }
 
-    /// <summary>Why there can be none here; null when they can be made.</summary>
+    /// <summary>The skip reason, or null if namespaces can be created.</summary>
     public static string? SkipReason => Missing.Value;
 
-    /// <summary>Why nothing can be lost between them.</summary>
+    /// <summary>The skip reason, or null if packets can also be dropped.</summary>
     public static string? FaultsSkipReason => SkipReason ?? MissingFilter.Value;
 
     public IReadOnlyList<IPAddress> Hosts { get; }
@@ -46,21 +46,21 @@ sealed class Machines : IDisposable
     /// <summary>The command that runs a program on a machine.</summary>
     public IReadOnlyList<string> On(int machine) => ["ip", "netns", "exec", _names[machine]];
 
-    /// <summary>Every machine loses so many percent of what arrives.</summary>
+    /// <summary>Every machine drops this percentage of incoming packets.</summary>
     public void Lose(int percent)
     {
         foreach (var name in _names)
             Drop(name, $"numgen random mod 100 < {percent.ToString(CultureInfo.InvariantCulture)}");
     }
 
-    /// <summary>Nothing of a machine reaches the others; it hears them.</summary>
+    /// <summary>Drops a machine's outgoing packets; it still receives.</summary>
     public void Silence(int machine)
     {
         foreach (var name in _names.Where((_, i) => i != machine))
             Drop(name, $"ip saddr {Hosts[machine]}");
     }
 
-    /// <summary>Nothing passes between these machines and those.</summary>
+    /// <summary>Partitions the two groups from each other.</summary>
     public void Cut(IReadOnlyList<int> some, IReadOnlyList<int> others)
     {
         foreach (var (side, far) in ((IReadOnlyList<int>, IReadOnlyList<int>)[])[(some, others), (others, some)])
@@ -115,7 +115,7 @@ sealed class Machines : IDisposable
             ? "nft is not installed; install the package nftables"
             : Try(name => TryRun("ip", "netns", "exec", name, "nft", $"add table {Table}"));
 
-    /// <summary>In a namespace that is gone afterwards.</summary>
+    /// <summary>Runs a probe in a temporary namespace.</summary>
     static string? Try(Func<string, string?> run)
     {
         var name = $"{Prefix}-{Environment.ProcessId.ToString(CultureInfo.InvariantCulture)}-try";
@@ -135,7 +135,7 @@ sealed class Machines : IDisposable
             throw new InvalidOperationException($"{string.Join(' ', command)}: {fault}");
     }
 
-    /// <summary>Null, or what went wrong.</summary>
+    /// <summary>Returns the error, or null on success.</summary>
     static string? TryRun(params string[] command)
     {
         try
@@ -157,21 +157,21 @@ sealed class Machines : IDisposable
     }
 }
 
-/// <summary>A test with real nodes on machines of their own; skipped with the reason where there can be none.</summary>
+/// <summary>A soak test that needs network namespaces and packet filters.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 sealed class MachinesTheoryAttribute : TheoryAttribute
 {
     public MachinesTheoryAttribute() => Skip = SoakFactAttribute.SkipReason ?? Machines.FaultsSkipReason;
 }
 
-/// <summary>The same for a short one, which always runs where it can.</summary>
+/// <summary>A test that needs network namespaces.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 sealed class MachinesFactAttribute : FactAttribute
 {
     public MachinesFactAttribute() => Skip = Machines.SkipReason;
 }
 
-/// <summary>A test of many minutes, which runs when it is asked for.</summary>
+/// <summary>A long test that runs only in <c>./quil test --soak</c>.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 sealed class SoakFactAttribute : FactAttribute
 {

@@ -4,14 +4,14 @@ using QuilActors.Host.Setup;
 
 namespace QuilActors.Cli.Tests.Up;
 
-/// <summary>What tests with real nodes do again and again.</summary>
+/// <summary>Helpers for tests with real nodes.</summary>
 static class RealNodes
 {
-    /// <summary>Frames that are made anew, not only told again.</summary>
+    /// <summary>Enough frames to show that new ones are produced, not just old ones replayed.</summary>
     const ulong NewFrames = 3;
 
-    /// <summary>Networks of tests that run side by side never share ports: free ones may be those of a node that has
-    /// not started yet, or was killed.</summary>
+    /// <summary>Each network gets its own port range, because a port that looks free may belong to a node that has not
+    /// started yet or was killed.</summary>
     const int PortsApart = 400;
 
     static int _port = 12_000;
@@ -27,7 +27,7 @@ static class RealNodes
     public static async Task<ulong> HighestHead(NodeSampler sampler)
         => (await sampler.TakeAsync(CancellationToken.None)).Max(node => node.Status?.Head?.Number ?? 0);
 
-    /// <summary>Until all nodes have one head, some frames above the given one.</summary>
+    /// <summary>Waits until all nodes have the same head, a few frames above the given number.</summary>
     public static async Task WaitForFrames(NodeSampler sampler, ulong above, TimeSpan within)
     {
         using var limit = new CancellationTokenSource(within);
@@ -51,7 +51,7 @@ static class RealNodes
         }
     }
 
-    /// <summary>A network on ports that nobody has.</summary>
+    /// <summary>A network layout on unused ports.</summary>
     public static DevnetLayout FreeLayout(string home, int nodes)
     {
         while (true)

@@ -4,8 +4,8 @@ using QuilActors.Host.Setup;
 
 namespace QuilActors.Cli.Tests.Up;
 
-/// <summary>Three real nodes for all tests of a collection, since a start costs more than most of them. Each test uses
-/// names of its own, and leaves all nodes running.</summary>
+/// <summary>Three real nodes shared by a test collection, because starting them costs more than most tests. This is the
+/// only network of the default tier. Each test must use its own names and leave all nodes running.</summary>
 public sealed class RunningNetwork : IAsyncLifetime
 {
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
@@ -49,7 +49,7 @@ public sealed class RunningNetwork : IAsyncLifetime
         return output;
     }
 
-    /// <summary>Kills a node, and starts it again afterwards.</summary>
+    /// <summary>Kills a node, runs the action, and restarts the node.</summary>
     public async Task WithoutAsync(int index, Func<Task> meanwhile)
     {
         await Devnet.Nodes[index].KillAsync(CancellationToken.None);

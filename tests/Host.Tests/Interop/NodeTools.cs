@@ -13,11 +13,11 @@ static class NodeTools
 
     static readonly Lazy<(string? Folder, string? Fault)> Installed = new(Install);
 
-    /// <summary>Looked for once: discovery and run must come to the same answer.</summary>
+    /// <summary>Cached, so that discovery and execution get the same answer.</summary>
     static readonly Lazy<string?> Missing = new(FindMissing);
 
-    /// <summary>Null where the tests can run; with QUIL_REQUIRE_INTEROP=1 always null, so that they fail instead.
-    /// </summary>
+    /// <summary>The skip reason, or null. With QUIL_REQUIRE_INTEROP=1 it is always null, so missing tools fail the
+    /// tests.</summary>
     public static string? SkipReason
         => Environment.GetEnvironmentVariable(Variable) == "1" ? null : Tier.SlowSkipReason ?? Missing.Value;
 
@@ -37,8 +37,8 @@ static class NodeTools
         return Installed.Value.Fault;
     }
 
-    /// <summary>The folder is named by what is in it, so a changed lock file installs anew; a file marks a complete
-    /// installation.</summary>
+    /// <summary>The folder's name is a content hash, so a changed lock file causes a new installation. A marker file
+    /// shows that it is complete.</summary>
     static (string? Folder, string? Fault) Install()
     {
         var source = Source();

@@ -29,7 +29,7 @@ public abstract class JournalConformance
         }
     }
 
-    /// <summary>Both bounds are inclusive, max counts.</summary>
+    /// <summary>Both bounds are inclusive, and the maximum count applies.</summary>
     [StoreFact]
     public async Task Replay_respects_from_to_and_max()
     {
@@ -42,7 +42,7 @@ public abstract class JournalConformance
         Assert.Empty(await Numbers(store.Journal, "nobody", 1, long.MaxValue, 10));
     }
 
-    /// <summary>More events than a page holds.</summary>
+    /// <summary>Replay continues across pages.</summary>
     [StoreFact]
     public async Task Replay_gives_several_pages()
     {
@@ -64,7 +64,7 @@ public abstract class JournalConformance
         Assert.Equal(0, await store.Journal.Highest("b"));
     }
 
-    /// <summary>A taken number in the middle keeps the whole atomic write out.</summary>
+    /// <summary>One duplicate sequence number rejects the whole atomic write.</summary>
     [StoreFact]
     public async Task An_atomic_write_is_stored_whole_or_not_at_all()
     {
@@ -104,7 +104,7 @@ public abstract class JournalConformance
         Assert.Equal(EventBytesMax, Assert.Single(await ReadAll(store.Journal, "fits")).Message.Length);
     }
 
-    /// <summary>Deleted events are not replayed, numbers go on.</summary>
+    /// <summary>Deleted events are not replayed, and sequence numbers continue.</summary>
     [StoreFact]
     public async Task Deletion_keeps_the_highest_number_and_is_idempotent()
     {
@@ -144,7 +144,7 @@ public abstract class JournalConformance
         }
     }
 
-    /// <summary>Old epochs are refused, their neighbours commit.</summary>
+    /// <summary>Writes with a stale epoch are rejected; the rest of the batch commits.</summary>
     [StoreFact]
     public async Task A_write_of_an_old_epoch_is_fenced_while_its_neighbour_commits()
     {
@@ -161,8 +161,8 @@ public abstract class JournalConformance
         Assert.Equal(WriteOutcome.Fenced, Assert.Single(unknown).Outcome);
     }
 
-    /// <summary>A takeover while writes are under way: what its first read sees is all there will ever be of the old
-    /// epoch.</summary>
+    /// <summary>After a takeover during writes, nothing from the old epoch commits later than the first read of the new
+    /// owner.</summary>
     [StoreFact]
     public async Task After_a_takeover_nothing_of_the_old_epoch_is_committed()
     {
@@ -196,7 +196,7 @@ public abstract class JournalConformance
         Assert.True(Assert.Single(await ReadAll(store.Journal, "a")).Tags is null or { Count: 0 });
     }
 
-    /// <summary>Numbers up to the highest are taken, also when their events were deleted.</summary>
+    /// <summary>Sequence numbers cannot be reused, even after their events are deleted.</summary>
     [StoreFact]
     public async Task A_deleted_number_is_not_given_again()
     {
@@ -208,7 +208,7 @@ public abstract class JournalConformance
         Assert.Equal(5, await store.Journal.Highest("a"));
     }
 
-    /// <summary>Payloads and ids are bytes and text without exceptions.</summary>
+    /// <summary>Payloads may hold any bytes, and ids any text.</summary>
     [StoreFact]
     public async Task Empty_payloads_and_odd_ids_come_back_unchanged()
     {

@@ -1,8 +1,7 @@
 
 namespace QuilActors.Shared.JournalTck;
 
-/// <summary>A fact that needs a <see cref="PostgresServer"/>; skipped with the reason where there is none.
-/// </summary>
+/// <summary>A test that needs a <see cref="PostgresServer"/> and is skipped if PostgreSQL is not installed.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class PostgresFactAttribute : FactAttribute
 {

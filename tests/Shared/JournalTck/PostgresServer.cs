@@ -3,13 +3,13 @@ using System.Globalization;
 
 namespace QuilActors.Shared.JournalTck;
 
-/// <summary>A PostgreSQL server of its own for tests and measurements: Debian's programs on a fresh data directory,
-/// reachable only by a unix socket in a private folder. Stopped and removed when disposed.</summary>
+/// <summary>A temporary PostgreSQL server for tests and benchmarks. It runs Debian's binaries on a new data directory
+/// and by default listens only on a Unix socket in a private folder. Disposing stops and deletes it.</summary>
 public sealed class PostgresServer : IDisposable
 {
     const string Programs = "/usr/lib/postgresql";
 
-    /// <summary>May do everything, without a password.</summary>
+    /// <summary>The superuser, which has no password.</summary>
     public const string User = "quil";
 
     const int Port = 5432;
@@ -26,30 +26,30 @@ public sealed class PostgresServer : IDisposable
         _runAs = runAs;
     }
 
-    /// <summary>Of its unix socket.</summary>
+    /// <summary>The folder of the Unix socket.</summary>
     public string Folder { get; }
 
-    /// <summary>In Npgsql's words; the database is the server's first one.</summary>
+    /// <summary>The Npgsql connection string for the default database.</summary>
     public string ConnectionString
         => $"Host={Folder};Port={Port.ToString(CultureInfo.InvariantCulture)};Username={User};Database=postgres";
 
     string Data => Path.Combine(Folder, "data");
 
-    /// <summary>Why there can be none here; null where it is installed.</summary>
+    /// <summary>The skip reason, or null if PostgreSQL is installed.</summary>
     public static string? WhyNot() => InstalledIn() is null
         ? $"PostgreSQL is not installed in {Programs} (apt-get install postgresql)"
         : null;
 
-    /// <summary>Starts one.</summary>
-    /// <param name="why">Why there is none: not installed, or what its programs say.</param>
-    /// <param name="on">The command that runs a program on another machine, where it listens for all.</param>
+    /// <summary>Creates and starts a server.</summary>
+    /// <param name="why">The reason if the server did not start.</param>
+    /// <param name="on">A command prefix that runs the server on another machine, where it also listens on TCP.</param>
     /// <returns>Null when it cannot be started here.</returns>
     public static PostgresServer? TryStart(out string why, IReadOnlyList<string>? on = null)
     {
         why = WhyNot() ?? "";
         if (why.Length > 0)
             return null;
-        // Its programs refuse to run as root.
+        // PostgreSQL refuses to run as root.
         var runAs = Environment.UserName == "root" ? "postgres" : null;
         var folder = Directory.CreateTempSubdirectory("quil-pg").FullName;
         var server = new PostgresServer(folder, InstalledIn()!, runAs) { _on = on ?? [] };
@@ -60,7 +60,7 @@ public sealed class PostgresServer : IDisposable
         return null;
     }
 
-    /// <summary>Ends it as an operator does who restarts it; <see cref="GoOn"/> starts it again.</summary>
+    /// <summary>Shuts the server down cleanly. <see cref="GoOn"/> starts it again.</summary>
     public void Stop() => Require(Run("pg_ctl", "stop", "-D", Data, "-m", "fast", "-w", "-s"));
 
     /// <summary>Starts it again on the same data.</summary>
@@ -111,7 +111,7 @@ public sealed class PostgresServer : IDisposable
         return Execute(command[0], command[1..]);
     }
 
-    // Empty, or what went wrong. The server inherits no pipe of ours: it would never end.
+    // Returns the error, or an empty string. Output goes to a file, because the server would keep a pipe open.
     string Execute(string program, string[] arguments)
     {
         var errors = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());

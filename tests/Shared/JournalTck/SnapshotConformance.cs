@@ -52,7 +52,7 @@ public abstract class SnapshotConformance : IAsyncLifetime
             Assert.Equal(expected, (await Snapshots.Load("a", criteria))?.SequenceNumber ?? 0);
     }
 
-    /// <summary>One of the same number is replaced.</summary>
+    /// <summary>A snapshot replaces one with the same sequence number.</summary>
     [StoreFact]
     public async Task A_snapshot_of_the_same_number_is_replaced()
     {
@@ -64,7 +64,7 @@ public abstract class SnapshotConformance : IAsyncLifetime
         Assert.Equal("N", row.Manifest);
     }
 
-    /// <summary>Only those that fit go; other ids stay.</summary>
+    /// <summary>Only matching snapshots are deleted, and other ids are unaffected.</summary>
     [StoreFact]
     public async Task Delete_removes_what_fits_and_is_idempotent()
     {
