@@ -108,6 +108,7 @@ public sealed partial class TidyTests(ITestOutputHelper output)
         {
             ["src", ..] => "QuilActors." + string.Join('.', folders[1..]),
             ["tests", "Shared"] => "QuilActors.Tests.Shared",
+            ["tests", "Samples", "Programs", var program] => $"QuilActors.Samples.{program}",
             ["tests", ..] => "QuilActors." + string.Join('.', folders[1..]),
             ["bench", ..] => string.Join('.', folders[1..]),
             _ => null,

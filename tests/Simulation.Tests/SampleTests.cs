@@ -4,15 +4,17 @@ namespace QuilActors.Simulation.Tests;
 
 public sealed class SampleTests
 {
-    [Fact]
-    public void PartitionLab_cuts_a_network_and_heals_it()
+    [Theory]
+    [InlineData("PartitionLab")]
+    [InlineData("ReleasedPartitionLab")]
+    public void PartitionLab_partitions_a_network_and_heals_it(string assembly)
     {
         using var output = new StringWriter();
         var before = Console.Out;
         Console.SetOut(output);
         try
         {
-            var program = Assembly.Load("PartitionLab").EntryPoint!;
+            var program = Assembly.Load(assembly).EntryPoint!;
             program.Invoke(null, [Array.Empty<string>()]);
         }
         finally
