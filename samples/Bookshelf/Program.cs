@@ -1,7 +1,7 @@
 using QuilActors.Client;
 using QuilActors.Samples.Bookshelf;
 
-// In memory, or with two arguments in a node: its admin port and its file admin.token.
+// Bookshelf [ADMIN-URL TOKEN-FILE]: uses an in-memory graph, or a node's, given its URL and its admin.token file.
 using var graph = args is [var node, var tokenFile]
     ? Graph.Connect(new Uri(node), await File.ReadAllTextAsync(tokenFile))
     : Graph.InMemory();

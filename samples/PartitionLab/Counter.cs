@@ -1,13 +1,13 @@
-using QuilActors.Engine;
+using Akka.Actor;
 using QuilActors.TestKit.Sim;
 
 namespace QuilActors.Samples.PartitionLab;
 
-/// <summary>The steps of each member as this one knows them.</summary>
-sealed record Heard(byte[] Steps);
+/// <summary>Another node's view of how often each node has incremented the counter.</summary>
+sealed record Gossip(byte[] Steps);
 
-/// <summary>A counter that all members raise: each keeps the steps of every member and tells them to all others twice
-/// a second. The larger number of two is the newer one, so that messages may be lost, doubled and late.</summary>
+/// <summary>A grow-only counter (a CRDT). Each node keeps one count per node and sends them to all others twice a
+/// second. Merging takes the maximum, so lost, duplicated and late messages do no harm.</summary>
 sealed class Counter : ReceiveActor, IWithTimers
 {
     public const int StepsMax = 20;
@@ -23,10 +23,10 @@ sealed class Counter : ReceiveActor, IWithTimers
             foreach (var other in context.World.Nodes.Where(node => node.Index != self))
                 context.Send(other, (byte[])[.. steps]);
         });
-        Receive<Heard>(heard =>
+        Receive<Gossip>(gossip =>
         {
             for (var i = 0; i < steps.Length; i++)
-                steps[i] = Math.Max(steps[i], heard.Steps[i]);
+                steps[i] = Math.Max(steps[i], gossip.Steps[i]);
             counts[self] = steps.Sum(step => step);
         });
     }

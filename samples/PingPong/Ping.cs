@@ -1,17 +1,17 @@
-using QuilActors.Engine;
+using Akka.Actor;
 
 namespace QuilActors.Samples.PingPong;
 
-/// <summary>How often the ball is to come back.</summary>
+/// <summary>Asks for this many round trips.</summary>
 sealed record Start(int RoundTrips);
 
-/// <summary>It came back so often.</summary>
+/// <summary>The reply to <see cref="Start"/>.</summary>
 sealed record Finished(int RoundTrips);
 
-/// <summary>What is bounced.</summary>
+/// <summary>The message that the two actors exchange.</summary>
 sealed record Ball;
 
-/// <summary>Serves, counts what comes back and tells whoever asked for it when it is enough.</summary>
+/// <summary>Sends the first ball, counts the round trips and replies after the last one.</summary>
 sealed class Ping : ReceiveActor
 {
     public Ping(IActorRef pong)
@@ -19,14 +19,14 @@ sealed class Ping : ReceiveActor
         Receive<Start>(start =>
         {
             var asker = Sender;
-            var back = 0;
+            var completed = 0;
             pong.Tell(new Ball());
             Become(() => Receive<Ball>(ball =>
             {
-                if (++back < start.RoundTrips)
+                if (++completed < start.RoundTrips)
                     pong.Tell(ball);
                 else
-                    asker.Tell(new Finished(back));
+                    asker.Tell(new Finished(completed));
             }));
         });
     }

@@ -1,8 +1,8 @@
-using QuilActors.Engine;
+using Akka.Actor;
 
 namespace QuilActors.Samples.PingPong;
 
-/// <summary>Sends back what comes.</summary>
+/// <summary>Returns each ball to its sender.</summary>
 sealed class Pong : ReceiveActor
 {
     public Pong() => Receive<Ball>(ball => Sender.Tell(ball));

@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using System.Globalization;
-using QuilActors.Engine;
+using Akka.Actor;
 using QuilActors.Samples.PingPong;
 
-// PingPong [ROUND-TRIPS]: two actors bounce one ball.
+// PingPong [ROUND-TRIPS]: two actors send one message back and forth.
 var wanted = 1_000_000;
 if (args.Length > 1 || (args.Length == 1
     && (!int.TryParse(args[0], NumberStyles.None, CultureInfo.InvariantCulture, out wanted) || wanted < 1)))
@@ -12,7 +12,7 @@ if (args.Length > 1 || (args.Length == 1
     return 2;
 }
 
-using var system = ActorSystem.Create("ping-pong");
+using var system = ActorSystem.Create("ping-pong", "akka { loglevel = WARNING, stdout-loglevel = WARNING }");
 var pong = system.ActorOf(Props.Create(() => new Pong()), "pong");
 var ping = system.ActorOf(Props.Create(() => new Ping(pong)), "ping");
 
