@@ -52,6 +52,46 @@ public sealed class ShardWordsTests
             Assert.False(ShardWords.TryRead(bytes.AsSpan(0, length), out _, out _, out _));
     }
 
+    [Theory]
+    [MemberData(nameof(Words))]
+    public void A_damaged_length_causes_no_exception_and_no_large_allocation(object message)
+    {
+        var intact = ShardWords.Write(WordKind.Told, 5, message);
+        Assert.True(ShardWords.TryRead(intact, out _, out _, out _));
+        for (var offset = 0; offset + 4 <= intact.Length; offset++)
+        {
+            byte[] damaged = [.. intact[..offset], 1, 0, 0, 0, .. intact[(offset + 4)..]];
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            _ = ShardWords.TryRead(damaged, out _, out _, out _);
+            Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1 << 20);
+        }
+    }
+
+    [Fact]
+    public void Lists_nested_deeper_than_their_type_are_rejected()
+    {
+        // The message ends with two counts: one list, which has no items.
+        var intact = ShardWords.Write(WordKind.Told, 0, new AtomHolders(1, [[]]));
+        Assert.True(ShardWords.TryRead(Nested(1), out _, out _, out _));
+        Assert.False(ShardWords.TryRead(Nested(100_000), out _, out _, out _));
+
+        byte[] Nested(int depth)
+            => [.. intact[..^8], .. Enumerable.Repeat(intact[^8..^4], depth).SelectMany(count => count), 0, 0, 0, 0];
+    }
+
+    [Fact]
+    public void Fields_are_written_in_constructor_order_without_names()
+        => Assert.Equal([1, 0, 0, 0, 3, 0, 0, 0, 0, 0, 0, 0, 4],
+            ShardWords.Write(WordKind.Told, 0, new Written(Shard: 3, Sequence: 4))[10..]);
+
+    [Fact]
+    public void An_unlisted_message_number_is_rejected()
+    {
+        var bytes = ShardWords.Write(WordKind.Told, 0, new SweepSoon());
+        bytes[9] = (byte)ShardWords.Layouts.Count();
+        Assert.False(ShardWords.TryRead(bytes, out _, out _, out _));
+    }
+
     [Fact]
     public void What_is_not_on_the_list_is_not_said()
         => Assert.Throws<NotSupportedException>(() => ShardWords.Write(WordKind.Told, 0, new BlobBytes(One, default)));
