@@ -1,0 +1,52 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace QuilActors.Cli.Tests.Up;
+
+/// <summary>A command from a <c>console</c> block of the tutorial, and the output shown below it.</summary>
+/// <param name="Section">The heading above the command.</param>
+/// <param name="Command">Shell code. It may end in the comment <c># exit code N</c> or <c># repeat ...</c>.</param>
+/// <param name="Output">Standard output and standard error together; <c>...</c> matches any text.</param>
+sealed record TutorialStep(string Section, string Command, string Output)
+{
+    /// <summary>Whether the page tells the reader to repeat the command until it succeeds.</summary>
+    public bool IsRepeated => Command.Contains("# repeat", StringComparison.Ordinal);
+
+    int ExpectedExit
+        => Command.Split("# exit code ") is [_, var code] ? int.Parse(code, CultureInfo.InvariantCulture) : 0;
+
+    public static List<TutorialStep> Parse(IEnumerable<string> markdown)
+    {
+        var steps = new List<TutorialStep>();
+        var (section, isConsole) = ("", false);
+        foreach (var line in markdown)
+        {
+            if (line.StartsWith("## ", StringComparison.Ordinal))
+                section = line[3..];
+            else if (line.StartsWith("```", StringComparison.Ordinal))
+                isConsole = line == "```console";
+            else if (!isConsole)
+                Assert.False(line.TrimStart() is ['$', ' ', ..], $"a command is outside a console block: {line}");
+            else if (line is ['$', ' ', ..])
+                steps.Add(new TutorialStep(section, line[2..], ""));
+            else if (steps[^1].Command.EndsWith('\\'))
+                steps[^1] = steps[^1] with { Command = $"{steps[^1].Command}\n{line}" };
+            else
+                steps[^1] = steps[^1] with { Output = $"{steps[^1].Output}{line}\n" };
+        }
+        return steps;
+    }
+
+    /// <summary>Ignores the amount of white space, since column widths depend on rows that the page omits.</summary>
+    public bool Matches((int Exit, string Output) actual)
+    {
+        var pattern = string.Join(".*", Output.Split("...").Select(part => Regex.Escape(Words(part))));
+        return actual.Exit == ExpectedExit && Regex.IsMatch(Words(actual.Output), $"^{pattern}$");
+    }
+
+    public string Describe((int Exit, string Output) actual)
+        => $"\n$ {Command}\nexpected exit code {ExpectedExit}:\n{Output}got exit code {actual.Exit}:\n{actual.Output}";
+
+    static string Words(string text)
+        => string.Join(' ', text.ReplaceLineEndings(" ").Split(' ', StringSplitOptions.RemoveEmptyEntries));
+}

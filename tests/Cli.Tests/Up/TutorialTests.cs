@@ -1,0 +1,103 @@
+using System.Diagnostics;
+using System.Globalization;
+using QuilActors.Cli.Tests.Os;
+using QuilActors.Cli.Tests.Reference;
+using QuilActors.Tests.Shared;
+
+namespace QuilActors.Cli.Tests.Up;
+
+/// <summary>Types the commands of docs/TUTORIAL.md into one bash session and compares their output.</summary>
+[Trait("speed", "slow")]
+public sealed class TutorialTests
+{
+    const string Start = "Start a network", Aws = "Use the AWS CLI", Stop = "Stop the network";
+    const string ExitMarker = "tutorial-exit-code=";
+
+    /// <summary>The real launcher would build. This one runs the program that was built with the tests.</summary>
+    const string Launcher = """
+        #!/bin/sh
+        exec dotnet "$TUTORIAL_PROGRAM" "$@" --timeout 120
+        """;
+
+    [Fact]
+    public Task The_commands_print_what_the_page_shows() => FollowAsync(section => section != Aws);
+
+    [ClientFact("aws --version")]
+    public Task The_aws_commands_print_what_the_page_shows() => FollowAsync(section => section is Start or Aws or Stop);
+
+    static async Task FollowAsync(Func<string, bool> includes)
+    {
+        var steps = TutorialStep.Parse(await File.ReadAllLinesAsync(Checkout.PathOf("docs/TUTORIAL.md")));
+        Assert.Equal((Start, "./quil up"), (steps[0].Section, steps[0].Command));
+        Assert.Equal((Stop, "./quil stop"), (steps[^1].Section, steps[^1].Command));
+        Assert.Contains(steps, step => step.Section == Aws);
+
+        var folder = Directory.CreateTempSubdirectory("quil-test-").FullName;
+        var layout = RealNodes.FreeLayout(Path.Combine(folder, "home"), 3);
+        await File.WriteAllTextAsync(Path.Combine(folder, "quil"), Launcher);
+        using var shell = StartShell(folder, layout.Home);
+        try
+        {
+            // A background job stands in for the first terminal, where the reader waits until all nodes are up.
+            await RunAsync(shell, $"chmod +x quil; ./quil up --base-port {layout.BasePort} >up.log 2>&1 & up=$!");
+            foreach (var node in layout.Nodes)
+            {
+                await CheckAsync(shell, new TutorialStep(
+                    Start, $"./quil status --node {node.Name} || cat up.log # repeat", "... health ready ..."));
+            }
+            foreach (var step in steps.Skip(1).Where(one => includes(one.Section)))
+                await CheckAsync(shell, step);
+            await CheckAsync(shell, new TutorialStep(Stop, "wait $up", ""));
+        }
+        finally
+        {
+            shell.Kill(entireProcessTree: true);
+            await shell.WaitForExitAsync();
+        }
+        // After a failure the folder stays, because it has the logs of the nodes.
+        Directory.Delete(folder, recursive: true);
+    }
+
+    static async Task CheckAsync(Process shell, TutorialStep step)
+    {
+        var actual = await Eventually.ReadAsync(
+            () => RunAsync(shell, step.Command), result => !step.IsRepeated || step.Matches(result), step.Describe);
+        Assert.True(step.Matches(actual), $"in {shell.StartInfo.WorkingDirectory}:{step.Describe(actual)}");
+    }
+
+    static Process StartShell(string folder, string home)
+    {
+        var start = new ProcessStartInfo("bash", "-o pipefail")
+        {
+            WorkingDirectory = folder,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+        };
+        foreach (var name in start.Environment.Keys.Where(key => key.Split('_')[0] is "AWS" or "QUIL").ToList())
+            start.Environment.Remove(name);
+        start.Environment["TUTORIAL_PROGRAM"] = Path.Combine(AppContext.BaseDirectory, "quil.dll");
+        start.Environment["QUIL_HOME"] = home;
+        start.Environment["AWS_CONFIG_FILE"] = "/dev/null";
+        start.Environment["AWS_SHARED_CREDENTIALS_FILE"] = "/dev/null";
+        start.Environment["AWS_EC2_METADATA_DISABLED"] = "true";
+        start.Environment["PYTHONWARNINGS"] = "ignore";
+        start.Environment["no_proxy"] = "127.0.0.1";
+        return Process.Start(start)!;
+    }
+
+    static async Task<(int Exit, string Output)> RunAsync(Process shell, string command)
+    {
+        // The braces keep variables in this shell. The command must not read the shell's own input.
+        await shell.StandardInput.WriteLineAsync($"{{ {command}\n}} </dev/null 2>&1; printf '\\n{ExitMarker}%d\\n' $?");
+        using var limit = new CancellationTokenSource(Hang.Limit);
+        await using var late = limit.Token.Register(() => shell.Kill(entireProcessTree: true));
+        var lines = new List<string>();
+        while (await shell.StandardOutput.ReadLineAsync() is { } line)
+        {
+            if (line.Split(ExitMarker) is ["", var code])
+                return (int.Parse(code, CultureInfo.InvariantCulture), string.Join('\n', lines));
+            lines.Add(line);
+        }
+        throw new InvalidOperationException($"`{command}` hung or ended the shell:\n{string.Join('\n', lines)}");
+    }
+}
