@@ -4,7 +4,7 @@ namespace QuilActors.Hocon.Tests;
 
 public sealed class FuzzTests
 {
-    const int Mutations = 40_000;
+    static readonly int Mutations = Tier.Count(fast: 8_000, all: 40_000);
 
     [VectorFact("hocon/resolve-cases.json")]
     public void Mutated_vectors_give_a_value_or_a_hocon_exception()

@@ -133,6 +133,7 @@ public sealed class ChatTests
     }
 
     [Fact]
+    [Trait("speed", "slow")]
     public void Through_the_mix_nothing_goes_from_one_to_the_other_directly_and_who_was_down_catches_up()
     {
         using var net = new ChatWorld(7, 6, new() { Mix = new() { Rules = new() { Side = 8 } } });

@@ -11,20 +11,21 @@ public sealed class ComingTogetherTests
     [Theory]
     [InlineData("files.conf", 1)]
     [InlineData("restart.conf", 6)]
-    [InlineData("moments.conf", 1)]
     [InlineData("away.conf", 2)]
     [InlineData("loss.conf", 3)]
     [InlineData("flap.conf", 3)]
     [InlineData("one-way.conf", 2)]
     [InlineData("votes.conf", 3)]
     [InlineData("coins.conf", 2)]
-    [InlineData("members.conf", 3)]
     [InlineData("shards.conf", 1)]
     public void Nodes_come_together_again(string file, int seeds) => AssertPasses(file, seeds);
 
-    [Fact]
+    [Theory]
+    [InlineData("moments.conf", 1)]
+    [InlineData("members.conf", 3)]
+    [InlineData("halves.conf", 1)]
     [Trait("speed", "slow")]
-    public void Two_halves_come_together_after_a_long_partition() => AssertPasses("halves.conf", 1);
+    public void Nodes_come_together_again_in_long_scenarios(string file, int seeds) => AssertPasses(file, seeds);
 
     /// <summary>The first forty minutes of the day.</summary>
     [Fact]

@@ -3,6 +3,7 @@ using QuilActors.TestKit.Sim.Scenarios;
 
 namespace QuilActors.Simulation.Tests;
 
+[Trait("speed", "slow")]
 public sealed class GarbageTests
 {
     /// <summary>Crashes and partitions while objects come and go: nothing that was acknowledged is lost, and nothing

@@ -10,7 +10,6 @@ using QuilActors.Tests.Shared;
 namespace QuilActors.Simulation.Tests;
 
 /// <summary>The mix of whole nodes in virtual time.</summary>
-[Trait("speed", "slow")]
 public sealed class MixTests : IDisposable
 {
     static readonly MixSettings Small = new()
@@ -51,6 +50,7 @@ public sealed class MixTests : IDisposable
     }
 
     [Fact]
+    [Trait("speed", "slow")]
     public void Five_go_on_at_the_same_pace_and_the_sixth_takes_part_again_after_its_restart()
     {
         Start(6, Small);
@@ -66,6 +66,7 @@ public sealed class MixTests : IDisposable
     }
 
     [Fact]
+    [Trait("speed", "slow")]
     public void A_node_that_is_cut_off_without_a_word_is_left_behind_and_comes_back()
     {
         Start(6, Small with { Run = MixRun.Always });
@@ -80,6 +81,7 @@ public sealed class MixTests : IDisposable
     [InlineData("/user/mix")]
     [InlineData("/user/mix/*")]
     [InlineData("/user/mix/*/*")]
+    [Trait("speed", "slow")]
     public void The_mix_outlives_a_failure_of_any_of_its_actors_in_the_middle_of_a_batch(string path)
     {
         Start(6, Small with { Run = MixRun.Always });

@@ -11,6 +11,7 @@ using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.House;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Simulation.Tests;
 
@@ -19,9 +20,10 @@ public sealed class ServicesTests
 {
     static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
+    public static TheoryData<ulong> Seeds => Tier.IsFast ? [1ul] : [1ul, 2ul];
+
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
+    [MemberData(nameof(Seeds))]
     public void A_queue_keeps_all_in_order_over_cuts_crashes_and_a_full_disk_and_is_a_vertex(ulong seed)
     {
         using var world = World.Create(seed);

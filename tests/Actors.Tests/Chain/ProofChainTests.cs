@@ -8,19 +8,17 @@ using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 using QuilActors.TestKit.VirtualTime;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Actors.Tests.Chain;
 
 /// <summary>The chain's actor alone, under frames that fork at random and have invented delay proofs.</summary>
 public sealed class ProofChainTests
 {
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Tier.Count(fast: 1, all: 6))];
+
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
-    [InlineData(4)]
-    [InlineData(5)]
-    [InlineData(6)]
+    [MemberData(nameof(Seeds))]
     public void However_a_chain_forked_a_recovery_gives_the_same_reel_state_and_proposals(int seed)
     {
         var random = new Random(seed);

@@ -3,6 +3,7 @@ using QuilActors.Actors.Proving;
 using QuilActors.Actors.Tests.Shards;
 using QuilActors.Protocols.Vdf;
 using QuilActors.Storage.Events;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Actors.Tests.Proving;
 
@@ -13,6 +14,9 @@ public sealed class VdfProverResumeTests : ProvingTest
     const uint Difficulty = 800_000;
 
     const string Stream = "vdf/user/owner/child";
+
+    /// <summary>The proof of an uninterrupted run, computed once for all tests.</summary>
+    static readonly Lazy<byte[]> Expected = new(Straight);
 
     readonly MemoryJournal _journal = new();
     readonly MemoryBlobs _blobs = new();
@@ -35,6 +39,7 @@ public sealed class VdfProverResumeTests : ProvingTest
     }
 
     [Fact]
+    [Trait("speed", "slow")]
     public void The_proof_of_a_run_that_was_cut_three_times_is_that_of_one_that_was_not()
     {
         for (var cut = 1; cut <= 3; cut++)
@@ -43,7 +48,7 @@ public sealed class VdfProverResumeTests : ProvingTest
         var prover = Prover(workers: 3);
         prover.Tell(new StartVdf(9, Challenge, Difficulty, Profile));
         var done = Assert.IsType<VdfDone>(ExpectOutcome());
-        Assert.Equal(Straight(), done.Proof.ToArray());
+        Assert.Equal(Expected.Value, done.Proof.ToArray());
     }
 
     [Theory]
@@ -76,7 +81,7 @@ public sealed class VdfProverResumeTests : ProvingTest
         Boot();
         var prover = Prover();
         prover.Tell(new StartVdf(1, Challenge, Difficulty, Profile));
-        Assert.Equal(Straight(), Assert.IsType<VdfDone>(ExpectOutcome()).Proof.ToArray());
+        Assert.Equal(Expected.Value, Assert.IsType<VdfDone>(ExpectOutcome()).Proof.ToArray());
     }
 
     [Fact]
@@ -99,7 +104,7 @@ public sealed class VdfProverResumeTests : ProvingTest
         Boot();
         var prover = Prover(workers, formsBytesMax: 0);
         prover.Tell(new StartVdf(1, Challenge, Difficulty, Profile));
-        Assert.Equal(Straight(), Assert.IsType<VdfDone>(ExpectOutcome()).Proof.ToArray());
+        Assert.Equal(Expected.Value, Assert.IsType<VdfDone>(ExpectOutcome()).Proof.ToArray());
         Assert.True(_blobs.Reads >= workers, $"{_blobs.Reads} reads");
     }
 
@@ -110,7 +115,7 @@ public sealed class VdfProverResumeTests : ProvingTest
         _blobs.IsForgetful = true;
         var prover = Prover(workers: 2, formsBytesMax: 0);
         prover.Tell(new StartVdf(1, Challenge, Difficulty, Profile));
-        Assert.Equal(Straight(), Assert.IsType<VdfDone>(ExpectOutcome()).Proof.ToArray());
+        Assert.Equal(Expected.Value, Assert.IsType<VdfDone>(ExpectOutcome()).Proof.ToArray());
     }
 
     [Fact]
@@ -120,7 +125,7 @@ public sealed class VdfProverResumeTests : ProvingTest
         Boot();
         var prover = Prover();
         prover.Tell(new StartVdf(1, Challenge, Difficulty, Profile));
-        Assert.Equal(Straight(), Assert.IsType<VdfDone>(ExpectOutcome()).Proof.ToArray());
+        Assert.Equal(Expected.Value, Assert.IsType<VdfDone>(ExpectOutcome()).Proof.ToArray());
     }
 
     [Fact]
@@ -135,7 +140,7 @@ public sealed class VdfProverResumeTests : ProvingTest
             told = Expect<VdfProgressed>().NotResumable;
         }
         Assert.Contains("journal", told, StringComparison.Ordinal);
-        Assert.Equal(Straight(), Assert.IsType<VdfDone>(ExpectOutcome()).Proof.ToArray());
+        Assert.Equal(Expected.Value, Assert.IsType<VdfDone>(ExpectOutcome()).Proof.ToArray());
     }
 
     [Fact]
@@ -155,10 +160,10 @@ public sealed class VdfProverResumeTests : ProvingTest
     public void Several_workers_give_the_same_proof(int workers)
     {
         var prover = ChildOf(VdfProverActor.Props(Arithmetics, new(Workers: workers)));
-        for (ulong run = 1; run <= 3; run++)
+        for (ulong run = 1; run <= (ulong)Tier.Count(fast: 1, all: 3); run++)
         {
             prover.Tell(new StartVdf(run, Challenge, Difficulty, Profile));
-            Assert.Equal(Straight(), Assert.IsType<VdfDone>(ExpectOutcome()).Proof.ToArray());
+            Assert.Equal(Expected.Value, Assert.IsType<VdfDone>(ExpectOutcome()).Proof.ToArray());
         }
     }
 

@@ -1,4 +1,5 @@
 using QuilActors.Protocols.BlossomSub;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Protocols.Tests.BlossomSub;
 
@@ -255,7 +256,7 @@ public class MeshScenarios
             Score = new() { RetainScore = retain, RetainedMax = 1000 },
         };
         var bench = new RouterBench(settings, joined: Topic);
-        for (var i = 0; i < 10_000; i++)
+        for (var i = 0; i < Tier.Count(fast: 1_500, all: 10_000); i++)
         {
             var peer = bench.Connect(subscribed: Topic, ip: $"10.{i >> 8}.{i & 255}.1");
             peer.IDontWant(new MessageId(KeyFamily.Topic, [1]));

@@ -50,6 +50,7 @@ public sealed class RequestOrderTests
     /// <summary>It makes 16 of them, and takes the one with the smallest hash that the pulse it knows puts first.
     /// </summary>
     [Fact]
+    [Trait("speed", "slow")]
     public void Choosing_among_many_rivals_wins_nothing()
         => AssertFair(Won((random, other) =>
         {

@@ -3,6 +3,7 @@ using FsCheck.Fluent;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Protocols.Tests.Os;
 
@@ -103,7 +104,7 @@ public sealed class ObjectCatalogTests
                     found.Add(next);
                 Assert.Equal(expected.Select(static pair => (pair.Key, pair.Value)), found);
             }
-        }).QuickCheckThrowOnFailure();
+        }).Check(Config.QuickThrowOnFailure.WithMaxTest(Tier.Count(fast: 10, all: 100)));
 
     [Fact]
     public void A_name_whose_file_has_not_come_is_reported_as_missing()

@@ -152,6 +152,7 @@ public sealed class VersionTests
     }
 
     [Fact]
+    [Trait("speed", "slow")]
     public void Ten_thousand_versions_of_a_key_are_listed_while_each_page_is_deleted()
     {
         _world.Versioning("Enabled");

@@ -11,6 +11,7 @@ public sealed class VectorTests
     const string Mainnet = "vdf/quil_mainnet_wesolowski_2048.json";
 
     [VectorFact(Mainnet)]
+    [Trait("speed", "slow")]
     public void Every_real_proof_is_valid_with_its_discriminant_and_prime()
     {
         using var group = Arithmetics.Fastest();
@@ -43,12 +44,12 @@ public sealed class VectorTests
         Assert.Equal(62, seen);
     }
 
+    public static TheoryData<int> ProvedAgain => Tier.IsFast ? [0] : [0, 37, 61];
+
     /// <summary>The three with the shortest and the longest input and one between; <c>quil vdf prove --replay</c> does
     /// all.</summary>
     [VectorTheory(Mainnet)]
-    [InlineData(0)]
-    [InlineData(37)]
-    [InlineData(61)]
+    [MemberData(nameof(ProvedAgain))]
     public void Proving_a_real_challenge_again_gives_the_same_bytes(int index) => ProveAgain(index);
 
     [VectorFact(Mainnet)]

@@ -1,5 +1,6 @@
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.Scenarios;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Simulation.Tests.Planted;
 
@@ -66,7 +67,7 @@ public sealed class PlantedBugTests
         {
             Jobs = 1,
             Double = 0.5,
-        }.Run(1, 10);
+        }.Run(1, (ulong)Tier.Count(fast: 1, all: 10));
         Assert.Equal(0, result.ExitCode);
         Assert.True(result.Doubled > 0);
     }

@@ -13,6 +13,7 @@ public sealed class KilledProcessTests(ITestOutputHelper output)
 
     // QUIL_TEST_SEED repeats the points of a run, as far as the machine lets it.
     [Fact]
+    [Trait("speed", "slow")]
     public async Task After_many_kills_nothing_acknowledged_is_lost_and_no_number_is_missing_or_taken_twice()
     {
         var seed = int.TryParse(Environment.GetEnvironmentVariable("QUIL_TEST_SEED"), out var given)

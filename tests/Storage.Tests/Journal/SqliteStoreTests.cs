@@ -186,6 +186,7 @@ public sealed class SqliteStoreTests : IDisposable
     }
 
     [Fact]
+    [Trait("speed", "slow")]
     public async Task A_foreign_program_that_holds_the_file_is_reported_as_in_use()
     {
         await Open().DisposeAsync();

@@ -7,6 +7,7 @@ using QuilActors.Shared.JournalTck;
 namespace QuilActors.Storage.Tests.Postgres;
 
 [Collection(PostgresTests.Name)]
+[Trait("speed", "slow")]
 public sealed class TakeoverTests(PostgresDatabase database)
 {
     [PostgresFact]

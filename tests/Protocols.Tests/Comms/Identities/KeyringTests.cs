@@ -82,7 +82,7 @@ public sealed class KeyringTests
     }
 
     static void ForSeeds(Action<ModelChain> run)
-        => Assert.All(Enumerable.Range(0, 40), seed => run(new ModelChain(seed)));
+        => Assert.All(Enumerable.Range(0, Tier.Count(fast: 4, all: 40)), seed => run(new ModelChain(seed)));
 
     sealed class ModelChain(int seed)
     {

@@ -14,7 +14,7 @@ public sealed class SessionTests
     public SessionTests() => (_a, _b) = (new(_one, _other, Route.Mesh), new(_other, _one, Route.Mesh));
 
     public static TheoryData<int> Seeds
-        => [.. Enumerable.Range(1, Tier.Count(fast: 1, all: 6, soak: 100))];
+        => [.. Enumerable.Range(1, Tier.Count(fast: 2, all: 6, soak: 100))];
 
     [Theory]
     [MemberData(nameof(Seeds))]

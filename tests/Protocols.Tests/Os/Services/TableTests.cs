@@ -1,13 +1,12 @@
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Protocols.Tests.Os.Services;
 
 public sealed class TableTests
 {
-    static readonly bool IsSoak = Environment.GetEnvironmentVariable("QUIL_SOAK") == "1";
-
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, IsSoak ? 150 : 6)];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Tier.Count(fast: 1, all: 6, soak: 150))];
 
     /// <summary>The id of a task is a counter: who begins after an answer must get a higher one, and see that task.
     /// </summary>
@@ -138,7 +137,7 @@ public sealed class TableTests
     public void Messages_that_came_and_went_leave_little_and_who_was_away_gets_a_copy()
     {
         var world = new TableWorld(3);
-        var (sqs, body) = (new Caller(world, "sqs"), "canary".PadRight(IsSoak ? 10 : 10_000));
+        var (sqs, body) = (new Caller(world, "sqs"), "canary".PadRight(Tier.IsSoak ? 10 : 10_000));
         sqs.Do("CreateQueue", new { QueueName = "q" });
         var away = world.Nodes.First(node => node != world.Leader);
         var flapping = world.Nodes.Single(node => node != world.Leader && node != away);
@@ -146,7 +145,7 @@ public sealed class TableTests
         away.Crash();
         for (var i = 0; i < 12; i++)
             (sqs with { Service = "task" }).Do("Submit", new { Data = new string('x', 200_000) });
-        for (var round = 0; round < (IsSoak ? 100_000 : 200); round++)
+        for (var round = 0; round < (Tier.IsSoak ? 100_000 : 200); round++)
         {
             sqs.Do("SendMessageBatch", new
             { QueueUrl = "q", Entries = Enumerable.Range(0, 10).Select(Id => new { Id, MessageBody = body }) });
