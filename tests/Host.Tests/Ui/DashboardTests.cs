@@ -28,7 +28,7 @@ public class DashboardTests
         Assert.Equal(0, result.GetProperty("images").GetInt32());
         Assert.Equal(2, result.GetProperty("peers").GetInt32());
         Assert.Matches(@"^0\.\d s$", result.GetProperty("left").GetString());
-        Assert.Contains("x emission", result.GetProperty("formula").GetString(), StringComparison.Ordinal);
+        Assert.Contains("x emission 0.1000 QUIL", result.GetProperty("formula").GetString(), StringComparison.Ordinal);
         Assert.Contains("/user/admin", result.GetProperty("detail").GetString(), StringComparison.Ordinal);
         Assert.DoesNotContain("token", result.GetProperty("address").GetString(), StringComparison.Ordinal);
         Assert.NotEmpty(result.GetProperty("traced").GetString()!);

@@ -23,7 +23,8 @@ async function openBusy(page, address) {
 
 await withBrowser(async newPage => {
   const page = await newPage({ viewport: { width: 1400, height: 1000 }, colorScheme: "dark" });
-  page.on("console", message => message.type() === "error" && result.errors.push(message.text()));
+  page.on("console", message => message.type() === "error"
+    && result.errors.push(`${message.location().url.split("/").pop()}: ${message.text()}`));
   page.on("pageerror", error => result.errors.push(String(error)));
   page.on("request", request => result.requests.push(new URL(request.url()).host));
   page.on("dialog", dialog => { result.errors.push("dialog: " + dialog.message()); return dialog.dismiss(); });

@@ -14,7 +14,7 @@ export class Consensus {
   private readonly verdict = el("p", { class: "dim" }, "");
   private readonly facts = {
     final: stat("final up to"), justified: stat("justified up to"), voters: stat("voting members"),
-    needed: stat("quorum"), every: stat("frames between votes"), requests: stat("requests waiting"),
+    needed: stat("quorum"), every: stat("frames per vote"), requests: stat("requests waiting"),
   };
   private readonly rounds = table(["frame", "made by", "leader rank", "interval"], "No frames yet.", "numbers");
   private readonly forks = table(["branch", "forks after", "frames", "last made by", "chosen by"],

@@ -58,7 +58,6 @@ class App {
     this.addLink("/mesh", "Mesh", this.mesh);
     this.addLink("/actors", "Actors", this.actors);
     this.addLink("/journal", "Journal", new Journal());
-    addEventListener("popstate", () => this.show());
   }
 
   async start(): Promise<void> {
@@ -85,6 +84,7 @@ class App {
       this.view.refresh(this.mesh);
     });
     live.open();
+    addEventListener("popstate", () => this.show());
     this.show();
     await this.loadStatus();
   }

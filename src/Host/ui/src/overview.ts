@@ -5,6 +5,8 @@ import { amount, card, el, number, placeholder, stat, svg, table, text } from ".
 import { bytes, duration, group, quil, score, seconds1, short, shortPeer, time, who } from "./format";
 
 const framesShown = 120;
+/** The API writes its formula with seven decimals; amounts are shown with four. */
+const extraDecimals = /(?<=\.\d{4})\d+/g;
 const circle = 2 * Math.PI * 52;
 
 /** Frame height, VDF, peers and earnings. Every number is a field of the API. */
@@ -178,7 +180,7 @@ export class Overview {
       return;
     }
     number(this.total, quil(earnings.totalUnits));
-    text(this.formula, `frame ${group(earnings.frame)}: ${earnings.formula}`);
+    text(this.formula, `frame ${group(earnings.frame)}: ${earnings.formula.replace(extraDecimals, "")}`);
     this.now.set(`+${quil(earnings.nowUnits)}`);
     this.hour.set(quil(earnings.hourUnits));
     this.confirmed.set(quil(earnings.confirmedUnits), `accrued, not final: ${quil(earnings.accruedUnits)}`);
@@ -234,8 +236,8 @@ export class Overview {
       this.vdfLeft.set(proving && vdf.perSecond > 0
         ? seconds1(Math.max(0, vdf.secondsLeft - Math.min(seconds, 1))) : "–");
       const proofSeconds = vdf.difficulty / vdf.perSecond;
-      text(this.ringNote, !proving ? "since last frame"
-        : vdf.perSecond > 0 ? `${proofSeconds.toFixed(proofSeconds < 10 ? 2 : 1)} s per proof` : "");
+      text(this.ringNote, !proving ? "head age"
+        : vdf.perSecond > 0 ? `${proofSeconds.toFixed(proofSeconds < 10 ? 2 : 1)} s/proof` : "");
     }
     requestAnimationFrame(() => this.animate());
   }
