@@ -1,9 +1,10 @@
+using System.Text.RegularExpressions;
 using QuilActors.Cli.Journal;
 
 namespace QuilActors.Cli.Earn;
 
 /// <summary><c>quil earn</c>: what a node earned, and why.</summary>
-static class EarnCommand
+static partial class EarnCommand
 {
     public static Command Build(CliContext context)
         => Verb.Group("earn", "Earnings: score x unit reward", Now(context), History(context),
@@ -36,10 +37,14 @@ static class EarnCommand
                 ("score", $"{Units.Score(e.Score)} of {Units.Score(e.ScoreTotal)}"),
                 .. e.Terms.Select(t => ($"  {t.Name}", $"{Units.Score(t.Score)}  {t.Detail}")),
                 ("emission", print.IsFitted ? Units.Quil(e.EmissionUnits) : $"{e.EmissionUnits} units"),
-                ("formula", e.Formula),
+                ("formula", print.IsFitted ? ExtraDecimals().Replace(e.Formula, "") : e.Formula),
                 ("proofs", $"{e.ProofsAccepted} accepted, {e.ProofsMissed} missed"),
             ]);
         });
+
+    /// <summary>The API writes its formula with seven decimals; amounts are shown with four.</summary>
+    [GeneratedRegex(@"(?<=\.\d{4})\d+")]
+    private static partial Regex ExtraDecimals();
 
     static Column<EarningEntryView> Amount(string title, Func<EarningEntryView, UInt128> units)
         => new(title, e => $"{units(e)}", Right: true) { OnTerminal = e => Units.Quil(units(e)).Split(' ')[0] };

@@ -1,7 +1,8 @@
 namespace QuilActors.Cli.Shell;
 
 /// <summary>Fits a table into a terminal. It first uses the short forms of the columns, then wraps text within its
-/// column, and finally moves columns to labelled lines below each row. Numbers and ids are never split.</summary>
+/// column, and finally moves columns to labelled lines below each row. A number or an id is split only if it is wider
+/// than the terminal.</summary>
 static class TableLayout
 {
     /// <summary>Text is not wrapped to less than this, which keeps a timestamp on one line.</summary>
@@ -21,7 +22,7 @@ static class TableLayout
         yield return Join(inline, inline.Select(static column => column.Title));
         for (var row = 0; row < items.Count; row++)
         {
-            foreach (var line in RowLines(inline, row).Concat(DetailLines(below, row, width)))
+            foreach (var line in RowLines(inline, row, width).Concat(DetailLines(below, row, width)))
                 yield return line;
         }
     }
@@ -43,16 +44,25 @@ static class TableLayout
         return inline;
     }
 
-    static IEnumerable<string> RowLines(List<SizedColumn> columns, int row)
+    static IEnumerable<string> RowLines(List<SizedColumn> columns, int row, int width)
     {
         var cells = columns.ConvertAll(column => TerminalText.Wrap(column.Cells[row], column.Width, splitWords: true));
-        return Enumerable.Range(0, cells.Select(static cell => cell.Count).DefaultIfEmpty().Max())
-            .Select(line => Join(columns, cells.Select(cell => cell.ElementAtOrDefault(line) ?? "")));
+        // As df does, give a long name a line of its own: other commands take it as an argument.
+        if (cells is [{ Count: > 1 }, _, ..] && TerminalText.Width(columns[0].Cells[row]) <= width)
+        {
+            yield return columns[0].Cells[row];
+            cells[0] = [];
+        }
+        for (var line = 0; cells.Exists(cell => line < cell.Count); line++)
+            yield return Join(columns, cells.Select(cell => cell.ElementAtOrDefault(line) ?? ""));
     }
 
     static IEnumerable<string> DetailLines(List<SizedColumn> columns, int row, int width)
         => columns.Where(column => column.Cells[row].Length > 0)
-            .SelectMany(column => TerminalText.Labelled($"  {column.Title} ", column.Cells[row], width));
+            .SelectMany(column => TerminalText.Labelled($"  {column.Title} ", column.Cells[row], width))
+            .SelectMany(line => TerminalText.Width(line) <= width
+                ? [line]
+                : TerminalText.Wrap(line.TrimStart(), width - 2, splitWords: true).Select(static part => "  " + part));
 
     static string Join(List<SizedColumn> columns, IEnumerable<string> cells) => string.Join(' ',
         columns.Zip(cells, static (column, cell) => TerminalText.Pad(cell, column.Width, column.Right))).TrimEnd();

@@ -25,6 +25,10 @@ public sealed class TableLayoutTests
         => Assert.Equal(["B             C", "512.0000 QUIL 17", $"  A {Id}"], Layout(80, [Id, "512.0000 QUIL", "17"]));
 
     [Fact]
+    public void A_long_name_in_the_first_column_gets_its_own_line() => Assert.Equal(
+        [$"hg/{Id}", "2026-01-31 20:05:09".PadLeft(80)], Layout(80, [$"hg/{Id}", "2026-01-31 20:05:09"])[1..]);
+
+    [Fact]
     public void A_labelled_value_wraps_but_its_words_stay_whole()
     {
         Assert.Equal(["fault  one two", "       three"], TerminalText.Labelled("fault  ", "one two three", 14));
@@ -39,7 +43,7 @@ public sealed class TableLayoutTests
         static string Content(IEnumerable<string> texts)
             => string.Concat(string.Concat(texts).Where(c => c != ' ' && !char.IsAsciiLetterUpper(c)).Order());
         string Cell() => string.Join(' ', Enumerable.Range(0, random.Next(4))
-            .Select(_ => random.GetString("abc123/語\uffff", random.Next(1, 35))));
+            .Select(_ => random.GetString("abc123/語\uffff", random.Next(1, 90))));
 
         for (var round = 0; round < 100; round++)
         {
