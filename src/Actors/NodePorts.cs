@@ -16,6 +16,8 @@ namespace QuilActors.Actors;
 /// tree. The journal, snapshots, clock and randomness come from the actor system.</summary>
 public sealed record NodePorts
 {
+    internal const long DefaultFlushBytes = 12 << 20;
+
     public required NodeIdentity Identity { get; init; }
 
     public required Genesis Genesis { get; init; }
@@ -28,7 +30,7 @@ public sealed record NodePorts
     public IShelfStore? Shelves { get; init; }
 
     /// <summary>Bytes of operations that the shards buffer before they flush them to <see cref="Shelves"/>.</summary>
-    internal long FlushBytes { get; init; } = Shards.ShardSettings.DefaultLooseBytes;
+    internal long FlushBytes { get; init; } = DefaultFlushBytes;
 
     /// <summary>Null: only peers can tell the node that its data is missing or rolled back.</summary>
     internal IStateMarkerStore? StateMarker { get; init; }

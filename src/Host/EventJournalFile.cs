@@ -36,7 +36,7 @@ public static class EventJournalFile
         }
         catch (JournalFaultException e)
         {
-            throw Node.Explain(e)!;
+            throw StartErrors.Explain(e)!;
         }
     }
 }

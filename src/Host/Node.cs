@@ -38,7 +38,7 @@ namespace QuilActors.Host;
 public sealed class Node : IAsyncDisposable
 {
     /// <summary>The journal's name in a node's data folder.</summary>
-    public const string JournalFile = "journal.db";
+    public const string JournalFile = DataFolder.JournalFile;
 
     /// <summary>The maximum number of request body blocks being read, and likewise being replicated. More would cost
     /// memory without adding speed.</summary>
@@ -79,7 +79,7 @@ public sealed class Node : IAsyncDisposable
         catch (Exception e)
         {
             await node.DisposeAsync();
-            throw Explain(e) ?? e;
+            throw StartErrors.Explain(e) ?? e;
         }
     }
 
@@ -333,13 +333,13 @@ public sealed class Node : IAsyncDisposable
             Mqtt = mqtt,
             Buffers = buffers,
             Metrics = metrics,
-            Token = Token(settings.Admin.TokenFile),
+            Token = AdminAccess.Token(settings.Admin.TokenFile),
             IsOpenToOthers = !System.Net.IPAddress.IsLoopback(settings.Admin.Listen.Address),
             AllowWrite = settings.Admin.AllowWrite,
             Handover = handover,
             Genesis = ports.Genesis,
             Cluster = cluster?.Access,
-            DashboardUrl = DashboardUrl(settings.Admin.Listen),
+            DashboardUrl = AdminAccess.DashboardUrl(settings.Admin.Listen),
             Config = settings.Listing,
             JournalBytes = () => new DirectoryInfo(settings.Node.Data).EnumerateFiles(JournalFile + "*")
                 .Sum(file => file.Length),
@@ -369,13 +369,6 @@ public sealed class Node : IAsyncDisposable
         }
     }
 
-    /// <summary>Uses loopback for a wildcard listener, because the admin guard rejects other host names.</summary>
-    internal static string DashboardUrl(System.Net.IPEndPoint listen)
-        => $"http://{new System.Net.IPEndPoint(
-            listen.Address.Equals(System.Net.IPAddress.Any) ? System.Net.IPAddress.Loopback
-            : listen.Address.Equals(System.Net.IPAddress.IPv6Any) ? System.Net.IPAddress.IPv6Loopback
-            : listen.Address, listen.Port)}";
-
     void Own(params IDisposable[] parts)
         => _ends.Push(() =>
         {
@@ -403,35 +396,9 @@ public sealed class Node : IAsyncDisposable
         Discovery = new DiscoverySettings { Mode = p2p.Discovery, PeersWanted = p2p.PeersWanted },
     };
 
-    internal static string Token(string path)
-    {
-        if (!File.Exists(path))
-            SecretFile.Write(path, Encoding.ASCII.GetBytes(RandomNumberGenerator.GetHexString(32, lowercase: true)));
-        return Encoding.ASCII.GetString(SecretFile.Read(path)).Trim();
-    }
-
     static string Version()
         => typeof(Node).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion
             .Split('+')[0];
-
-    /// <summary>Translates an environmental startup failure for the user; null for a bug.</summary>
-    internal static SetupException? Explain(Exception e) => e switch
-    {
-        JournalFaultException fault => new SetupException(fault.Cause, fault.Mend ?? "see the node's log", fault switch
-        {
-            JournalCorruptException => SetupFault.Damaged,
-            JournalFullException => SetupFault.DiskFull,
-            _ => SetupFault.Setup,
-        }),
-        ListenerException or ListenFailedException => new SetupException(e.Message,
-            "stop the program that holds it, or choose another port in the settings"),
-        SodiumMissingException => new SetupException(e.Message, "run: apt-get install libsodium23"),
-        IOException when FullDisk.Is(e) => new SetupException(
-            $"the disk of the node is full: {e.Message}", FullDisk.Hint, SetupFault.DiskFull),
-        IOException or UnauthorizedAccessException => new SetupException(e.Message,
-            "check that the disk has free space and the data folder is writable"),
-        _ => null,
-    };
 }
 
 /// <summary>Why a node ended by itself.</summary>

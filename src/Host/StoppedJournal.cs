@@ -49,7 +49,7 @@ public sealed class StoppedJournal : IJournalAccess
         }
         catch (JournalFaultException e)
         {
-            throw Node.Explain(e)!;
+            throw StartErrors.Explain(e)!;
         }
     }
 
@@ -84,7 +84,7 @@ public sealed class StoppedJournal : IJournalAccess
         catch (Exception e)
         {
             await EndAsync(ends);
-            if (Node.Explain(e) is { } explained)
+            if (StartErrors.Explain(e) is { } explained)
                 throw explained;
             throw;
         }

@@ -106,8 +106,8 @@ public sealed class ChatRestoreTests
         net.Until(() => net.View("n1", "club").Trouble is not null);
         Assert.Contains("n2 has a new identity", Assert.Single(net.Lines("n1", "club", LineKind.Notice)));
         AwaitStart(net, "n2");
-        net.Until(() => net.View("n2", "n1").Trouble == IdentityNotices.Own);
-        Assert.Equal(IdentityNotices.Own, net.Ask<CommsRefused>("n2", new Say("club", "hello?", null)).Hint);
+        net.Until(() => net.View("n2", "n1").Trouble == IdentityActor.LostNotice);
+        Assert.Equal(IdentityActor.LostNotice, net.Ask<CommsRefused>("n2", new Say("club", "hello?", null)).Hint);
         if (hasKeyBackup)
         {
             net.Say("n1", "club", "welcome back");

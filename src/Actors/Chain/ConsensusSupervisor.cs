@@ -124,9 +124,6 @@ public sealed class ConsensusSupervisor : ReceiveActor
     }
 }
 
-/// <summary>A part of the chain has stopped and cannot recover by itself.</summary>
-public class ChainStoppedException(string message) : Exception(message);
-
 /// <summary>A safety violation: the members finalized two conflicting branches.</summary>
 public sealed class ForkedException(string message) : ChainStoppedException(message);
 

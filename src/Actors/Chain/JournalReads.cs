@@ -83,10 +83,6 @@ sealed class JournalReads(EventStores store, ChainSettings settings)
         return new PartRead(row.SequenceNumber, part, frames.FirstOrDefault()?.Header);
     }
 
-    /// <summary>The first event that a stream still has; null for none.</summary>
-    public static Task<JournalRow?> FirstAsync(EventStores store, string id)
-        => OneAsync(store, id, 1, long.MaxValue);
-
     /// <summary>Reads pulses that the master clock does not hold any more, for whoever asked. A read that failed is not
     /// answered.</summary>
     /// <param name="store">The node's event stores.</param>
@@ -135,12 +131,5 @@ sealed class JournalReads(EventStores store, ChainSettings settings)
 
     object Decode(JournalRow row) => store.Decode(row.Identifier, row.Manifest, row.Message);
 
-    Task<JournalRow?> OneAsync(string id, long from, long to) => OneAsync(store, id, from, to);
-
-    static async Task<JournalRow?> OneAsync(EventStores store, string id, long from, long to)
-    {
-        await foreach (var row in store.Journal!.Replay(id, from, to, 1))
-            return row;
-        return null;
-    }
+    Task<JournalRow?> OneAsync(string id, long from, long to) => JournalRows.OneAsync(store, id, from, to);
 }

@@ -54,7 +54,7 @@ abstract class TrimmedActor : NumberedJournal
         if (_first is null)
         {
             _first = long.MaxValue;
-            _ = JournalReads.FirstAsync(Context.System.Events(), PersistenceId).PipeTo(
+            _ = JournalRows.FirstAsync(Context.System.Events(), PersistenceId).PipeTo(
                 Self, success: first => new FirstEvent(first?.SequenceNumber ?? long.MaxValue));
             return;
         }

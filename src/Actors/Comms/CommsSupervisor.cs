@@ -69,9 +69,6 @@ sealed class CommsSupervisor : Keeper
     public static Props Props(NodePorts ports, Vault vault, NodeActors node)
         => NodeProps.Of(() => new CommsSupervisor(ports, vault, node));
 
-    /// <summary>The persistence id of one part of an identity's state.</summary>
-    public static string IdOf(IdentityKeys keys, string part) => $"comms/{keys.Address.ToShortString()}/{part}";
-
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe(Self, typeof(TimeStepped));
@@ -126,9 +123,6 @@ sealed class CommsSupervisor : Keeper
         if (Find(name) is { } child)
             child.Forward(message);
         else if (isAsked)
-            Sender.Tell(Starting(name));
+            Sender.Tell(CommsNames.Starting(name));
     }
-
-    internal static CommsRefused Starting(string name) => new(
-        CommsError.NotReady, $"/user/comms/{name} is starting", "try again shortly; if this persists, see `quil log`");
 }

@@ -11,11 +11,6 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Comms;
 
-/// <summary>What an actor needs to store secrets.</summary>
-/// <param name="MasterKey">32 bytes that wrap the key slots.</param>
-[Secret]
-public sealed record Vault(IKeySlots Slots, ReadOnlyMemory<byte> MasterKey, Entropy Entropy);
-
 /// <summary>A persistent actor with encrypted state in a <see cref="SealedJournal"/>. State changes at once, but side
 /// effects wait for <see cref="WhenStored"/>. Changes made during one write go atomically into the next. A failed write
 /// stops the actor, and its parent restarts it.</summary>

@@ -84,6 +84,3 @@ sealed record TakeBase(uint Number, ShardPast Page, bool IsLast);
 sealed record CarryOps(ShardPast Page);
 
 sealed record Inherited;
-
-/// <summary>A base page has been merged in the background.</summary>
-sealed record BaseGathered(TakeBase Taken, PastGatherer Gatherer, IActorRef ReplyTo);

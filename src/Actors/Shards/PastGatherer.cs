@@ -1,3 +1,4 @@
+using Akka.Actor;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Shelves;
 using QuilActors.Storage.Ports;
@@ -39,3 +40,6 @@ sealed class PastGatherer(VersionVector versions, IShelfFiles? files, ShardSetti
     /// <summary>Runs work on a background thread if it may touch files, otherwise inline.</summary>
     public Task<T> RunAsync<T>(Func<T> work) => files?.RunAsync(work) ?? Task.FromResult(work());
 }
+
+/// <summary>A base page has been merged in the background.</summary>
+sealed record BaseGathered(TakeBase Taken, PastGatherer Gatherer, IActorRef ReplyTo);

@@ -52,7 +52,7 @@ sealed class ShardEraser : EventSourcedActor
             var eraser = await owner.Ask<IActorRef>(NodeProps.Of(() => new ShardEraser(shard)), Deadlines.Shards);
             try
             {
-                var first = await JournalReads.FirstAsync(system.Events(), shard.JournalId);
+                var first = await JournalRows.FirstAsync(system.Events(), shard.JournalId);
                 for (var end = first?.SequenceNumber + StepEvents; end is not null; end += StepEvents)
                     end = await eraser.Ask<bool>(new DeleteUpTo(end), Deadlines.Shards) ? null : end;
                 await eraser.Ask<bool>(new DeleteUpTo(null), Deadlines.Shards);

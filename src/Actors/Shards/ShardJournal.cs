@@ -293,7 +293,7 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
         DeleteSnapshots(new SnapshotSelectionCriteria(_saved - 1));
         if (_first is null)
         {
-            _ = JournalReads.FirstAsync(Context.System.Events(), PersistenceId).PipeTo(
+            _ = JournalRows.FirstAsync(Context.System.Events(), PersistenceId).PipeTo(
                 Self, success: first => new FirstEvent(first?.SequenceNumber ?? long.MaxValue));
         }
         DeleteNext();

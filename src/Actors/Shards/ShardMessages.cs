@@ -138,3 +138,6 @@ sealed record EntryCommitted(EntryProposal? Entry, ulong Frame)
 sealed record GetShardInfo;
 
 sealed record GetAtoms(string TypePrefix, int Limit);
+
+/// <summary>To a shard that receives no new requests: stop when the pending ones have finished.</summary>
+sealed record LeaveShard;

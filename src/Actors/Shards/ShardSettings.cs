@@ -11,8 +11,6 @@ namespace QuilActors.Actors.Shards;
 /// <summary>The settings and dependencies of /user/shards.</summary>
 public sealed record ShardSettings
 {
-    internal const long DefaultLooseBytes = 12 << 20;
-
     readonly StrongBox<SetMembers?> _currentMembers = new();
 
     /// <summary>The node's key: author of its batches, signer of entries.</summary>
@@ -25,7 +23,7 @@ public sealed record ShardSettings
 
     /// <summary>The memtable budget: bytes of ops that all shards together buffer before a flush. As objects they take
     /// about three times as much.</summary>
-    public long LooseBytes { get; init; } = DefaultLooseBytes;
+    public long LooseBytes { get; init; } = NodePorts.DefaultFlushBytes;
 
     /// <summary>The page size with which a received snapshot is journalled.</summary>
     public int PastEventBytes { get; init; } = 1 << 20;

@@ -21,9 +21,6 @@ sealed record MoreAtoms;
 /// <summary>From the machine of a shard: its actor has stopped.</summary>
 sealed record SeatEnded;
 
-/// <summary>To a shard that receives no new requests: stop when the pending ones have finished.</summary>
-sealed record LeaveShard;
-
 /// <summary>A blob is missing on all machines, or damaged: get it from another member. Answer:
 /// <see cref="BlobsFetched"/>.</summary>
 sealed record MendBlob(Bytes32 Hash);

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using System.Diagnostics;
 
 namespace QuilActors.Cli.Actor;
@@ -23,7 +24,7 @@ static class ActorTop
                 var now = await Look.TakeAsync(admin, cancel);
                 if (live)
                     await context.Output.WriteAsync("\u001b[H\u001b[2J");
-                print.List(Rates(before, now).Take(parsed.GetValue(top)).ToList(), CliJson.Default.ActorRate, Columns);
+                print.List(Rates(before, now).Take(parsed.GetValue(top)).ToList(), ActorRateJson.Default.ActorRate, Columns);
                 before = now;
             }
             while (live || (print.Format == OutputFormat.Jsonl && !parsed.GetValue(once)));
@@ -75,3 +76,7 @@ static class ActorTop
 sealed record ActorRate(
     string Path, string Type, double MessagesPerSecond, double CpuPercent, int Mailbox,
     double? HandlingP50Microseconds, double? HandlingP99Microseconds, double? WaitingP99Microseconds);
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSerializable(typeof(ActorRate))]
+sealed partial class ActorRateJson : JsonSerializerContext;

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using QuilActors.Cli.Node;
 using QuilActors.Cli.Up;
 using QuilActors.Host.Backup;
@@ -108,7 +109,7 @@ static class BackupCommand
         "keep earlier backups too; `quil doctor` and `quil fs check` say what to repair");
 
     static void Print(CliContext context, ParseResult parsed, BackupView view)
-        => context.Printer(parsed).One(view, CliJson.Default.BackupView,
+        => context.Printer(parsed).One(view, BackupViewJson.Default.BackupView,
         [
             ("path", view.Path), ("created", view.Created.ToString("u", CultureInfo.InvariantCulture)),
             ("nodes", string.Join(", ", view.Nodes)), ("blocks", $"{view.Blocks}"), ("size", Units.Bytes(view.Bytes)),
@@ -126,3 +127,7 @@ sealed record BackupView(
         manifest.Journals(), manifest.Blocks, manifest.Files.Sum(static file => file.Bytes), manifest.Notes,
         manifest.Losses, []);
 }
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSerializable(typeof(BackupView))]
+sealed partial class BackupViewJson : JsonSerializerContext;

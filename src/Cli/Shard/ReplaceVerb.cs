@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using System.Net;
 using QuilActors.Cli.Up;
 using QuilActors.Host.Setup;
@@ -108,7 +109,7 @@ sealed class ReplaceVerb(CliContext context, ParseResult parsed, DevnetLayout la
         if (print.IsTable)
             context.Print(string.Join('\n', steps.Select(static (step, i) => $"{i + 1}. {step}")));
         else
-            print.One(new ReplacementSteps(node.Name, steps), CliJson.Default.ReplacementSteps);
+            print.One(new ReplacementSteps(node.Name, steps), ReplacementStepsJson.Default.ReplacementSteps);
     }
 
     /// <summary>The active members that answer in this home; at least one.</summary>
@@ -230,3 +231,7 @@ sealed class ReplaceVerb(CliContext context, ParseResult parsed, DevnetLayout la
 
 /// <summary>What the operator must still do where <c>quil up</c> does not run the node.</summary>
 sealed record ReplacementSteps(string Node, IReadOnlyList<string> Steps);
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSerializable(typeof(ReplacementSteps))]
+sealed partial class ReplacementStepsJson : JsonSerializerContext;

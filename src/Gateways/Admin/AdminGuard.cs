@@ -8,10 +8,6 @@ namespace QuilActors.Gateways.Admin;
 /// <summary>Marks a connection over the node's Unix socket, which only the file's owner can open.</summary>
 public sealed class LocalSocketFeature;
 
-/// <summary>Endpoint metadata that skips the Host check if the port listens beyond loopback. It is for endpoints that
-/// reveal no secrets to unauthenticated callers.</summary>
-sealed class ForOtherMachines;
-
 /// <summary>Authenticates admin requests. The Host header must name loopback, which prevents DNS rebinding. The API
 /// needs the admin token, or a session cookie obtained with a one-time token. With the cookie, a write also needs a
 /// CSRF header. Sessions are signed, not stored.</summary>

@@ -11,17 +11,8 @@ namespace QuilActors.Gateways.S3;
 /// <summary>A request with its bucket and key, read from the target as it came over the wire.</summary>
 sealed record S3Request(
     HttpContext Http, SignedRequest Signed, IReadOnlyDictionary<string, string> Query, string Bucket, string Key)
+    : AwsRequest(Http, Signed, Query)
 {
-    public string Method => Http.Request.Method;
-
-    /// <summary>Scheme and host for URLs in responses. Behind a TLS-terminating proxy they must point to the
-    /// proxy.</summary>
-    public string Origin
-        => $"{(Signed.Header("x-forwarded-proto") == "https" ? "https" : "http")}://{Http.Request.Host}";
-
-    /// <summary>The client is gone, or has waited too long.</summary>
-    public CancellationToken Aborted { get; init; } = Http.RequestAborted;
-
     /// <summary>The user whose policies apply; null for the root key.</summary>
     public Signer? User { get; init; }
 
@@ -136,23 +127,5 @@ sealed record S3Request(
         }
         var slash = path.IndexOf('/', StringComparison.Ordinal);
         return slash < 0 ? (path, "") : (path[..slash], path[(slash + 1)..]);
-    }
-
-    /// <summary>The decoded parameters; null if they are not UTF-8. For a repeated name the first value counts, and
-    /// <paramref name="twice"/> is called.</summary>
-    public static Dictionary<string, string>? ReadQuery(string query, Action<string>? twice = null)
-    {
-        var items = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var item in query.Split('&', StringSplitOptions.RemoveEmptyEntries))
-        {
-            var equals = item.IndexOf('=', StringComparison.Ordinal);
-            var (name, value) = equals < 0 ? (item, "") : (item[..equals], item[(equals + 1)..]);
-            if (!PercentEncoding.TryDecode(name.Replace('+', ' '), out var key)
-                || !PercentEncoding.TryDecode(value.Replace('+', ' '), out var text))
-                return null;
-            if (!items.TryAdd(key, text))
-                twice?.Invoke(key);
-        }
-        return items;
     }
 }

@@ -15,7 +15,7 @@ sealed class S3Tags(FilesClient files, S3Rights rights)
         if (request.Signed.Header(Header) is not { Length: > 0 } header)
             return [];
         S3Rights.RequireNotDenied(request, "PutObjectTagging");
-        var tags = S3Request.ReadQuery(header, twice: TwoOfOneKey)
+        var tags = AwsRequest.ReadQuery(header, twice: TwoOfOneKey)
             ?? throw InvalidTag($"{Header} must be UTF-8");
         return Notes(Checked([.. tags.OrderBy(tag => tag.Key, StringComparer.Ordinal)], TagList.ObjectTagsMax));
     }

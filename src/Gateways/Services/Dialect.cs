@@ -7,7 +7,7 @@ namespace QuilActors.Gateways.Services;
 
 /// <summary>The AWS wire protocol of one request: JSON with a target header (SQS, KMS), the query protocol with XML
 /// responses (older SQS clients, IAM, STS), or REST-JSON (Scheduler).</summary>
-sealed class Dialect(S3Request request, string service, string requestId)
+sealed class Dialect(AwsRequest request, string service, string requestId)
 {
     public const string UnknownKey = "InvalidClientTokenId", WrongSignature = "SignatureDoesNotMatch";
 
@@ -81,7 +81,7 @@ sealed class Dialect(S3Request request, string service, string requestId)
     (string, byte[]) ReadForm(byte[] body)
     {
         var items = body.AsSpan().Count((byte)'&') < Forms.ItemsMax && System.Text.Unicode.Utf8.IsValid(body)
-            ? S3Request.ReadQuery($"{Encoding.UTF8.GetString(body)}&{request.Signed.Query}") : null;
+            ? AwsRequest.ReadQuery($"{Encoding.UTF8.GetString(body)}&{request.Signed.Query}") : null;
         if (items is null)
             throw Input.Wrong("the form", $"UTF-8 with at most {Forms.ItemsMax} items");
         // Some clients send to the URL of the queue instead of naming it.

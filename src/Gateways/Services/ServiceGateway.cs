@@ -36,7 +36,7 @@ sealed class ServiceGateway(
         throw Input.Wrong("the request", $"at most {Call.InputBytesMax} bytes");
     }
 
-    public async Task HandleAsync(S3Request request, Claim claim, string requestId)
+    public async Task HandleAsync(AwsRequest request, Claim claim, string requestId)
     {
         var (http, service, started) = (request.Http, claim.Scope.Service, time.GetTimestamp());
         var (dialect, action) = (new Dialect(request, service, requestId), "Unknown");

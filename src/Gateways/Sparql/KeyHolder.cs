@@ -4,11 +4,9 @@ using QuilActors.Protocols.Os.Access;
 namespace QuilActors.Gateways.Sparql;
 
 /// <summary>A request feature: the user who accesses graphs with an access key.</summary>
-sealed class KeyHolder(AdminContext context, HttpContext http, string keyId, Signer signer)
+sealed class KeyHolder(AdminContext context, HttpContext http, string keyId, Signer signer) : IGraphUser
 {
     public string UserId => signer.UserId;
-
-    public static KeyHolder? Of(HttpContext http) => http.Features.Get<KeyHolder>();
 
     /// <summary>Authenticates the key and attaches its user to the request. The root key attaches none, since it has
     /// the admin token's permissions here.</summary>
@@ -20,7 +18,7 @@ sealed class KeyHolder(AdminContext context, HttpContext http, string keyId, Sig
         var signer = await FindAsync(context, http, keyId);
         if (!AdminGuard.Same(signer.Secret, secret))
             throw NotInForce(http);
-        http.Features.Set(new KeyHolder(context, http, keyId, signer));
+        http.Features.Set<IGraphUser>(new KeyHolder(context, http, keyId, signer));
     }
 
     /// <summary>Looks the permissions up again: the key may have been revoked while the request was queued or its body

@@ -88,7 +88,7 @@ sealed class SparqlEndpoints(GraphDatabase? database) : ICommandPalette
             Has("supportedLanguage", Described + "SPARQL11Query"),
             Has("supportedLanguage", Described + "SPARQL11Update"),
             .. formats.Select(name => Has("resultFormat", "http://www.w3.org/ns/formats/" + name)),
-            .. KeyHolder.Of(http) is { } user ? OwnGraph(GraphRights.GraphOf(user.UserId)) : [],
+            .. http.Features.Get<IGraphUser>() is { } user ? OwnGraph(GraphRights.GraphOf(user.UserId)) : [],
         ], format, output));
 
         Quad Has(string property, string iri) => Says(service, property, Term.Iri(iri));
@@ -107,7 +107,7 @@ sealed class SparqlEndpoints(GraphDatabase? database) : ICommandPalette
         => new(verbs, method, route, async http =>
         {
             var graphs = database ?? throw new AdminException(503, AdminErrors.Unavailable, "this node has no graphs");
-            var (user, gone) = (KeyHolder.Of(http), http.RequestAborted);
+            var (user, gone) = (http.Features.Get<IGraphUser>(), http.RequestAborted);
             try
             {
                 // Held until the response is sent, or a user's unread responses could fill the disk.

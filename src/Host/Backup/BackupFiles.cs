@@ -51,7 +51,7 @@ static class BackupFiles
     {
         JournalFullException or BlobStoreException { Fault: BlobFault.DiskFull } => NoRoom(target),
         IOException when FullDisk.Is(e) => NoRoom(target),
-        JournalFaultException => Node.Explain(e),
+        JournalFaultException => StartErrors.Explain(e),
         IOException or UnauthorizedAccessException or BlobStoreException => new SetupException(
             e.Message, "check the path, its permissions and the disk; nothing of this attempt was kept"),
         _ => null,

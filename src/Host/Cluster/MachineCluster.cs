@@ -139,7 +139,7 @@ public sealed class MachineCluster : IAsyncDisposable
         catch (Exception e)
         {
             await EndAsync(ends);
-            throw Node.Explain(e) ?? e;
+            throw StartErrors.Explain(e) ?? e;
         }
     }
 

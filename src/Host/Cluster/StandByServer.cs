@@ -22,8 +22,8 @@ public sealed class StandByServer : IAsyncDisposable
         {
             Cluster = cluster.Access,
             Metrics = cluster.Gateway.Metrics,
-            Token = Node.Token(settings.Admin.TokenFile),
-            DashboardUrl = Node.DashboardUrl(settings.Admin.Listen),
+            Token = AdminAccess.Token(settings.Admin.TokenFile),
+            DashboardUrl = AdminAccess.DashboardUrl(settings.Admin.Listen),
             IsOpenToOthers = !System.Net.IPAddress.IsLoopback(settings.Admin.Listen.Address),
             AllowWrite = settings.Admin.AllowWrite,
         };
@@ -40,7 +40,7 @@ public sealed class StandByServer : IAsyncDisposable
         catch (Exception e)
         {
             logs.Dispose();
-            throw Node.Explain(e) ?? e;
+            throw StartErrors.Explain(e) ?? e;
         }
     }
 

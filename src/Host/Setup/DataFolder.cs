@@ -7,6 +7,8 @@ namespace QuilActors.Host.Setup;
 /// <summary>The owner-only folder that holds a node's journal and blobs.</summary>
 static class DataFolder
 {
+    public const string JournalFile = "journal.db";
+
     public static string BlobsOf(string data) => Path.Combine(data, "blobs");
 
     /// <exception cref="IOException">The folder is locked by another process or cannot be read.</exception>
@@ -23,7 +25,7 @@ static class DataFolder
     /// elsewhere.</summary>
     /// <returns>False if other users still have access to any of it.</returns>
     public static bool TryClose(string data)
-        => OwnerOnly.TryClose(data) & TryCloseJournal(Path.Combine(data, Node.JournalFile))
+        => OwnerOnly.TryClose(data) & TryCloseJournal(Path.Combine(data, JournalFile))
             & TryCloseJournal(Path.Combine(data, KeySlotFile.Name)) & OwnerOnly.TryCloseFolders(BlobsOf(data));
 
     /// <summary>Restricts a SQLite file and its companion files to the owner.</summary>

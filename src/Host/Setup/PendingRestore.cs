@@ -58,7 +58,7 @@ static class PendingRestore
     static string JournalOf(NodeSettings settings)
         => settings.Journal is { Store: JournalStoreSetting.Postgres, Postgres: var server }
             ? $"the database {server.Database} at {server.Host}:{server.Port}"
-            : Path.Combine(settings.Node.Data, Node.JournalFile);
+            : Path.Combine(settings.Node.Data, DataFolder.JournalFile);
 
     static SetupException Refusal(NodeSettings settings, string cause, string remedy)
         => new(cause, $"{remedy}; to start without the restored data, delete {NoteOf(settings)}", SetupFault.Conflict);

@@ -20,7 +20,7 @@ static class ReplacementSetup
                 + $"stop the node and move {node.Folder} away", SetupFault.Conflict);
         }
         var data = Path.Combine(node.Folder, "data");
-        if (File.Exists(Path.Combine(data, Node.JournalFile)))
+        if (File.Exists(Path.Combine(data, DataFolder.JournalFile)))
         {
             throw new SetupException($"{data} holds the journal of the lost key",
                 $"copy node.key back from a backup, or move {node.Folder} away and repeat this", SetupFault.Conflict);

@@ -88,7 +88,7 @@ sealed record StoreSetup(EventStoresSetup Actors, IShardPlacement Leases, Lease 
 
     static (JournalDatabase, IShardPlacement) OpenSqlite(IdentitySettings node, Action<Func<ValueTask>> own)
     {
-        var store = SqliteStore.Open(Path.Combine(node.Data, Host.Node.JournalFile));
+        var store = SqliteStore.Open(Path.Combine(node.Data, DataFolder.JournalFile));
         own(store.DisposeAsync);
         return (store.Database, new SingleProcessPlacement(store, node.Name));
     }

@@ -24,7 +24,9 @@ public enum BlobStanding : byte
 /// <param name="isCommitted">Whether a chain commits the shard's entries; if not, there are no challenges.</param>
 public sealed class BlobHolds(ShardState state, ISchemaRules rules, bool isCommitted)
 {
-    const ulong SettledFrames = PastKeeper.SettledFrames;
+    /// <summary>The number of frames after which a committed shard entry counts as permanent.</summary>
+    internal const ulong SettledFrames = 4;
+
     const ulong AskedFrames = 120;
 
     readonly BlobNames _names = new(state, rules);

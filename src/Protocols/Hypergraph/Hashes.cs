@@ -37,4 +37,14 @@ static class Hashes
     public static readonly PrefixHash Root = new("QA/hg/root/v2");
 
     public static Bytes32 Sha256(ReadOnlySpan<byte> data) => JoinedHash.Of(data);
+
+    /// <summary>H("QA/hg/root/v2" || app || shardId u32 || frame u64 || root of the atoms).</summary>
+    public static Bytes32 ContentRoot(ShardName shard, Bytes32 atoms, ulong frame) => Root.Of(output =>
+    {
+        var writer = new CanonicalWriter(output);
+        writer.B32(shard.App);
+        writer.U32(shard.Number);
+        writer.U64(frame);
+        writer.B32(atoms);
+    });
 }

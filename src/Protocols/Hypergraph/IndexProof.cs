@@ -32,7 +32,7 @@ sealed class IndexProof(AtomNode top, AtomWords words, ISchemaRules rules)
         var reader = new CanonicalReader(proof);
         var shard = new ShardName(reader.B32(), reader.U32());
         var root = Fold(ref reader, WaysOf(seed, steps), bitMin: 0);
-        return reader.Complete && EntryDesk.ContentRoot(shard, root, baseFrame) == entry.ContentRoot;
+        return reader.Complete && Hashes.ContentRoot(shard, root, baseFrame) == entry.ContentRoot;
     }
 
     /// <summary>H_qa/idx(seed || u8 i).</summary>

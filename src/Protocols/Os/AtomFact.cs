@@ -13,7 +13,7 @@ public sealed record AtomFact(uint Shard, AtomContent Content, bool Alive, Value
     /// <summary>The node that wrote the record.</summary>
     public Bytes32 Author { get; init; }
 
-    /// <summary>The registers of <see cref="OsSchema.SettingsOf"/> that are set.</summary>
+    /// <summary>The registers of <see cref="AtomSettings.Of"/> that are set.</summary>
     public IReadOnlyDictionary<Bytes32, string> Settings { get; init; } = NoSettings;
 
     public static IReadOnlyDictionary<Bytes32, string> NoSettings { get; } = new Dictionary<Bytes32, string>();
@@ -35,7 +35,7 @@ public sealed record AtomFact(uint Shard, AtomContent Content, bool Alive, Value
         if (atom.Ops.Count == 1)
             return NoSettings;
         Dictionary<Bytes32, string>? found = null;
-        foreach (var property in OsSchema.SettingsOf(typeIri))
+        foreach (var property in AtomSettings.Of(typeIri))
         {
             if (atom.Get(property) is { Tag: ValueTag.Text } value)
                 (found ??= []).Add(property, value.AsText());

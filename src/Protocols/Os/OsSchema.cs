@@ -12,15 +12,6 @@ namespace QuilActors.Protocols.Os;
 /// <summary>Rules of the types in <see cref="Vocabulary"/>.</summary>
 public sealed class OsSchema : ISchemaRules
 {
-    static readonly Bytes32[] BucketSettings =
-    [
-        Vocabulary.Tags, Vocabulary.Cors, Vocabulary.Policy, Vocabulary.AccessBlock, Vocabulary.Versioning,
-        Vocabulary.Lifecycle, Vocabulary.Lock, Vocabulary.Events, Vocabulary.Encryption,
-    ];
-
-    static readonly Bytes32[] FileSettings =
-        [Vocabulary.Tags, Vocabulary.Version, Vocabulary.Retention, Vocabulary.LegalHold, WriteIntent.Fenced];
-
     /// <summary>Whether a record has its type's form: body fields, and the address where it follows from
     /// them.</summary>
     public bool IsWellFormed(AtomContent content) => content.TypeIri switch
@@ -60,12 +51,7 @@ public sealed class OsSchema : ISchemaRules
     };
 
     /// <summary>A type's optional, mutable text registers.</summary>
-    public static IReadOnlyList<Bytes32> SettingsOf(string typeIri) => typeIri switch
-    {
-        Vocabulary.Bucket => BucketSettings,
-        Vocabulary.File => FileSettings,
-        _ => [],
-    };
+    public static IReadOnlyList<Bytes32> SettingsOf(string typeIri) => AtomSettings.Of(typeIri);
 
     /// <summary>Each upload's File has a unique address, and its blocks' addresses derive from that.</summary>
     public bool IsUsedOnce(string typeIri)

@@ -98,4 +98,8 @@ public static class Vocabulary
 
     /// <summary>UTF-8 byte count, for limits.</summary>
     public static int ByteCount(string text) => Encoding.UTF8.GetByteCount(text);
+
+    /// <summary>Register of a File that descends from a conditional write. Whatever replaces the File must be fenced.
+    /// </summary>
+    internal static readonly Bytes32 Fenced = Names.PropertyId(OsxPrefix + "fenced");
 }

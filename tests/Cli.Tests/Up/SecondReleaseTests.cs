@@ -155,7 +155,8 @@ public sealed class SecondReleaseTests
         Assert.Equal("tick", (string?)received["Messages"]?[0]?["Body"]);
 
         Turn After(int hours) => new(
-            log.Rows, account, (long)home.Expected["time"]! + (hours * 3_600_000L), RandomNumberGenerator.GetBytes);
+            log.Rows, account, (long)home.Expected["time"]! + (hours * 3_600_000L), RandomNumberGenerator.GetBytes,
+            RowJson.Of);
 
         static JsonObject Run(Turn turn, string operation, JsonObject input)
             => Answer.Of(Catalog.Run(turn, Call.Of(operation.Split('/')[0], operation.Split('/')[1], input))).Open();

@@ -21,7 +21,7 @@ public sealed class IndexProofTests
                 new AddAtom(AtomContent.ChosenVertex(Shard.App, Seed(i), 0, "t:v", new byte[1])), 1, default));
             return i % every == 0 ? atom : atom.With(Op.Cover(new RemoveAtom(atom.Key, 0), 2, default));
         }).ToDictionary(atom => atom.Key, atom => (AtomHistory?)atom);
-        var root = EntryDesk.ContentRoot(Shard, AtomMap.Empty(words).With(atoms).Root(Rules), 0);
+        var root = Hashes.ContentRoot(Shard, AtomMap.Empty(words).With(atoms).Root(Rules), 0);
         return (new IndexProof(
                 Forked(AtomBucket.Of(atoms.Select(atom => PackedAtom.Of(atom.Key, atom.Value, words))), 0),
                 words, Rules),

@@ -1,3 +1,4 @@
+using QuilActors.Actors.Comms.Identities;
 using QuilActors.Actors.Comms.Contacts;
 using QuilActors.Actors.Comms.Groups;
 using QuilActors.Protocols.Admin;
@@ -81,7 +82,7 @@ sealed class ChatBook(Person self)
                 && AreAlike(text[..2], IdentityAddress.Prefix)
                 => new(CommsError.BadBody, fault!, "copy it again from its owner's `quil key ls`"),
             _ => new(CommsError.UnknownName, $"no node or group is named '{text}'",
-                IsIdentityLost ? IdentityNotices.Own : ListHint),
+                IsIdentityLost ? IdentityActor.LostNotice : ListHint),
         };
     }
 
@@ -125,7 +126,7 @@ sealed class ChatBook(Person self)
                 + "the group can add it again with `quil chat add`",
         ],
         { } group => [.. IdentityNotices.Of(group, Contacts)],
-        _ => IsIdentityLost ? [IdentityNotices.Own] : [],
+        _ => IsIdentityLost ? [IdentityActor.LostNotice] : [],
     };
 
     public Route RouteOf(ChatId id) => GroupOf(id)?.Route ?? Summaries.GetValueOrDefault(id)?.Route ?? Route.Mesh;

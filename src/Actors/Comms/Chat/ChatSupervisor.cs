@@ -114,7 +114,7 @@ sealed class ChatSupervisor : Keeper
             if (_isReady || early.Message is SessionLost)
                 Self.Tell(early.Message, early.Sender);
             else if (early.Message is IChatMessage)
-                early.Sender.Tell(CommsSupervisor.Starting("contacts"));
+                early.Sender.Tell(CommsNames.Starting("contacts"));
         }
     }
 
@@ -206,7 +206,7 @@ sealed class ChatSupervisor : Keeper
     {
         var child = id is null ? null : await OpenAsync(id.Value);
         child?.Forward(message);
-        return child is null ? CommsSupervisor.Starting($"chat/{id}") : null;
+        return child is null ? CommsNames.Starting($"chat/{id}") : null;
     }
 
     async Task<IActorRef?> OpenAsync(ChatId id)

@@ -8,10 +8,6 @@ namespace QuilActors.Actors.Comms.Chat;
 /// <summary>Tells users that a node's identity was replaced, and how it gets back into its groups.</summary>
 static class IdentityNotices
 {
-    public const string Own = "this node lost its chat identity and its groups, and has a new identity; "
-        + "`quil key restore` brings the old one back from a key backup, or each group adds this node again "
-        + "with `quil chat add`";
-
     /// <summary>One notice for each member whose node has another identity now.</summary>
     public static IEnumerable<string> Of(GroupInfo group, ContactList contacts)
     {

@@ -76,7 +76,7 @@ sealed class GroupActor : SealedActor, IParts
         Command<Erased>(_ => Context.Parent.Tell(new GroupIndex.Delist(id)));
     }
 
-    public override string PersistenceId => CommsSupervisor.IdOf(_self, $"group/{_id}");
+    public override string PersistenceId => CommsNames.IdOf(_self, $"group/{_id}");
 
     protected override void Restore(IReadOnlyDictionary<string, byte[]> parts, bool isLost)
     {

@@ -13,7 +13,7 @@ sealed class GroupIndex : SealedActor
     public GroupIndex(IdentityKeys self, Vault vault)
         : base(vault)
     {
-        PersistenceId = CommsSupervisor.IdOf(self, "groups");
+        PersistenceId = CommsNames.IdOf(self, "groups");
         Command<Enlist>(enlist =>
         {
             Put(enlist.Group.ToString(), [Version, .. enlist.Group.ToArray(), .. enlist.Inviter.Hash.ToArray()]);

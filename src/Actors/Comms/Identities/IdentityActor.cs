@@ -20,6 +20,11 @@ namespace QuilActors.Actors.Comms.Identities;
 /// otherwise just often enough to warn of a recovery.</summary>
 public sealed class IdentityActor : SealedActor, IInspectable
 {
+    internal const string LostNotice
+        = "this node lost its chat identity and its groups, and has a new identity; "
+        + "`quil key restore` brings the old one back from a key backup, or each group adds this node again "
+        + "with `quil chat add`";
+
     const string Part = "keyring", ReplacementPart = "replacement";
 
     /// <summary>How long users are reminded that the identity was lost.</summary>
@@ -93,7 +98,7 @@ public sealed class IdentityActor : SealedActor, IInspectable
     void OnLost()
     {
         _wasEmpty = false;
-        Log.Warning(IdentityNotices.Own);
+        Log.Warning(LostNotice);
         Put(ReplacementPart, _ring.InUse.Address.Hash.ToArray());
         Context.Parent.Tell(new IdentityLost(_ring.InUse.Address));
     }

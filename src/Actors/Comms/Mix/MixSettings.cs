@@ -25,7 +25,3 @@ public sealed record MixSettings
 
     public MixMetrics? Metrics { get; init; }
 }
-
-/// <summary>The dependencies of /user/mix.</summary>
-public sealed record MixPorts(
-    NodeIdentity Identity, SignatureScheme Signatures, Entropy Entropy, IActorRef Net, IActorRef Chain);

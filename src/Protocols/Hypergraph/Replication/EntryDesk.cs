@@ -103,12 +103,12 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self, bool isHeir = false
 
     /// <summary>The entry of a cut, as every replica computes it.</summary>
     public ShardEntry EntryOf(Bytes32 atoms, ChunkTree tree, ulong baseFrame)
-        => new(shard.Address, ContentRoot(shard, atoms, baseFrame), tree.Root, tree.Layout.LeafCount,
+        => new(shard.Address, Hashes.ContentRoot(shard, atoms, baseFrame), tree.Root, tree.Layout.LeafCount,
             tree.Layout.Bytes, Bytes32.Zero, _isClosing ? ShardEntry.Last : 0);
 
     /// <summary>Whether an entry was made of the atoms with this root.</summary>
     public static bool IsOf(EntryProposal entry, ShardName shard, Bytes32 atoms)
-        => ContentRoot(shard, atoms, entry.BaseFrame) == entry.Entry.ContentRoot;
+        => Hashes.ContentRoot(shard, atoms, entry.BaseFrame) == entry.Entry.ContentRoot;
 
     /// <summary>Whether a proposal is worth verifying: it is for this shard and covers the committed cut.</summary>
     public bool IsAcceptable(ShardEntry entry, VersionVector cut)
@@ -166,16 +166,6 @@ public sealed class EntryDesk(ShardName shard, Bytes32 self, bool isHeir = false
     /// <summary>The chain's cut as a vector.</summary>
     public static VersionVector VersionsOf(IReadOnlyList<AuthorCut> cut)
         => VersionVector.Of(cut.Select(entry => (entry.Author, entry.Sequence)));
-
-    /// <summary>H("QA/hg/root/v2" || app || shardId u32 || frame u64 || root of the atoms).</summary>
-    internal static Bytes32 ContentRoot(ShardName shard, Bytes32 atoms, ulong frame) => Hashes.Root.Of(output =>
-    {
-        var writer = new CanonicalWriter(output);
-        writer.B32(shard.App);
-        writer.U32(shard.Number);
-        writer.U64(frame);
-        writer.B32(atoms);
-    });
 
     bool IsMyTurn(ulong frame)
         => _members.Length > 0 && _members[(int)((frame + shard.Number) % (ulong)_members.Length)] == self;

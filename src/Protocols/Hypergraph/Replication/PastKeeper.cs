@@ -10,7 +10,7 @@ namespace QuilActors.Protocols.Hypergraph.Replication;
 public sealed class PastKeeper(ShardReplica replica)
 {
     /// <summary>The depth in frames at which an entry is treated as permanent.</summary>
-    public const ulong SettledFrames = 4;
+    public const ulong SettledFrames = BlobHolds.SettledFrames;
 
     (EntryProposal Entry, ulong Frame)? _next;
     ulong _newestFrame;

@@ -35,7 +35,7 @@ static class FencedOps
         if (first is RemoveAtom && first.Key == atom)
             writes.Insert(0, Unmark(atom));
         else if (writes.Count > 0 && AddsVersion(change, plan) && (!change.Condition.IsNone || IsMarked(change, state)))
-            writes.Insert(0, new SetValue(atom, 0, WriteIntent.Fenced, Value.OfText("")));
+            writes.Insert(0, new SetValue(atom, 0, Vocabulary.Fenced, Value.OfText("")));
         return writes;
     }
 
@@ -48,5 +48,5 @@ static class FencedOps
     public static RemoveAtom Barrier(IntentSubject key) => new(AtomKey.Hyperedge(Vocabulary.App, key.Address), 0);
 
     static bool IsMarked(NameChange change, NameState state) => change.Version is null or VersionIds.Null
-        && state.Meant?.File.Settings.ContainsKey(WriteIntent.Fenced) == true;
+        && state.Meant?.File.Settings.ContainsKey(Vocabulary.Fenced) == true;
 }

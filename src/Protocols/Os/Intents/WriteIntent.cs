@@ -28,10 +28,6 @@ sealed record WriteIntent(IntentSubject Subject, IReadOnlyList<RegisterId> Regis
 
     const int RegisterBytes = 2 * Bytes32.Length;
 
-    /// <summary>Register of a File that descends from a conditional write. Whatever replaces the File must be fenced.
-    /// </summary>
-    public static readonly Bytes32 Fenced = Names.PropertyId(Vocabulary.OsxPrefix + "fenced");
-
     static readonly PrefixHash Addresses = new("QA/os/intent/v1");
 
     public static bool TryRead(ReadOnlySpan<byte> bytes, out WriteIntent intent)

@@ -121,7 +121,7 @@ sealed class Grants(Turn turn, KeyRow key)
 
     public GrantRow Find(string id) => turn.Rows.Under(Prefix)
         .FirstOrDefault(row => row.Key.EndsWith("/" + id, StringComparison.Ordinal)) is { } found
-        ? Turn.Read<GrantRow>(found) : throw new Refusal("NotFoundException", $"the key has no grant {id}");
+        ? turn.Read<GrantRow>(found) : throw new Refusal("NotFoundException", $"the key has no grant {id}");
 
     /// <summary>Whether the grant itself lets the caller end it.</summary>
     public bool MayRetire(GrantRow grant) => CallerId is { } id

@@ -35,7 +35,7 @@ static class Deliveries
         var members = broker.Rows.Under(live, next).Concat(
             broker.Rows.Under(live).TakeWhile(row => string.CompareOrdinal(row.Key, live + next) < 0));
         var isEligible = broker.Eligibility(group, post);
-        foreach (var member in backlog.Count > 0 ? [] : members.Select(Turn.Read<Subscription>))
+        foreach (var member in backlog.Count > 0 ? [] : members.Select(broker.Turn.Read<Subscription>))
         {
             broker.Look();
             if (broker.Find(member.Session) is not { } session || !broker.HasRoom(session, ShareWindow(session))
@@ -55,7 +55,7 @@ static class Deliveries
         if (broker.Rows.Under(BrokerRows.Waiting(group)).FirstOrDefault() is not { } next)
             return;
         var idle = broker.LiveMembers(group).Where(session => broker.HasRoom(session, ShareWindow(session)));
-        if (idle.FirstOrDefault(broker.Eligibility(group, Turn.Read<Post>(next))) is { } member)
+        if (idle.FirstOrDefault(broker.Eligibility(group, broker.Turn.Read<Post>(next))) is { } member)
             broker.Defer(new Job(JobKind.Pump, member.Id));
     }
 
@@ -108,7 +108,7 @@ static class Deliveries
     {
         foreach (var row in broker.Rows.Under(BrokerRows.Flying(session.Id)))
         {
-            var post = Turn.Read<Post>(row);
+            var post = broker.Turn.Read<Post>(row);
             var goesBack = post is { Group: not 0, Qos: 1 } && broker.BacklogOf(post.Group).Members > 0;
             if (goesBack)
                 broker.OfferToGroup(post.Group, post);
@@ -167,7 +167,7 @@ static class Deliveries
             if (broker.IsSpent)
                 return false;
             var row = broker.Rows.Under(BrokerRows.Waiting(owner)).First();
-            if (member is not null && !broker.Eligibility(owner, Turn.Read<Post>(row))(session))
+            if (member is not null && !broker.Eligibility(owner, broker.Turn.Read<Post>(row))(session))
             {
                 broker.WakeGroup(owner);
                 break;
@@ -220,7 +220,7 @@ static class Deliveries
 
     static Post Dequeue(this Broker broker, long owner, Table.Row row)
     {
-        var (post, backlog) = (Turn.Read<Post>(row), broker.ChangeBacklog(owner));
+        var (post, backlog) = (broker.Turn.Read<Post>(row), broker.ChangeBacklog(owner));
         broker.Turn.Remove(row.Key);
         (backlog.Count, backlog.Bytes) = (backlog.Count - 1, backlog.Bytes - post.Size);
         return post;

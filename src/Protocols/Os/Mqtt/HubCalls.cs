@@ -31,7 +31,7 @@ static class HubCalls
     static Call Of<T>(string action, T input)
         => new(Service, action, Call.Root, "", JsonSerializer.SerializeToUtf8Bytes(input, TypeOf<T>()));
 
-    static JsonTypeInfo<T> TypeOf<T>() => (JsonTypeInfo<T>)RowJson.Default.GetTypeInfo(typeof(T))!;
+    static JsonTypeInfo<T> TypeOf<T>() => (JsonTypeInfo<T>)MqttJson.Default.GetTypeInfo(typeof(T))!;
 }
 
 /// <summary>The ordered commands of one hub's clients. Resending it with the same number is idempotent, so clients do

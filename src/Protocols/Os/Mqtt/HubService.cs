@@ -151,14 +151,14 @@ static class HubService
         {
             if (bytes >= NewsBytesMax)
                 return news with { UpTo = Turn.NumberAt(row.Key, ^12) - 1 };
-            var notice = Turn.Read<Notice>(row);
+            var notice = broker.Turn.Read<Notice>(row);
             bytes += DeliveryBytes;
             if (notice.End != Reason.Success)
                 news.Ends.Add(notice);
             foreach (var flying in broker.Rows.Under(BrokerRows.Flying(notice.Session), Turn.Sorted(notice.From))
                 .TakeWhile(one => Turn.NumberAt(one.Key, ^12) < notice.To))
             {
-                var post = Turn.Read<Post>(flying);
+                var post = broker.Turn.Read<Post>(flying);
                 if (post.Body == 0 || !bodies.TryGetValue(post.Body, out var place))
                 {
                     bodies[post.Body] = place = news.Messages.Count;

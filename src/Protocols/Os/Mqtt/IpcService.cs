@@ -59,7 +59,7 @@ sealed class IpcService(Turn turn, Input input)
         {
             if (messages.Count == PageItems || bytes > PageBytes)
                 return new() { ["Messages"] = messages, ["NextToken"] = row.Key[BrokerRows.Retained.Length..] };
-            var post = Turn.Read<Post>(row);
+            var post = turn.Read<Post>(row);
             messages.Add(View(post, isWhole: false));
             bytes += post.Size;
         }

@@ -54,7 +54,7 @@ static class Routing
         {
             if (broker.IsSpent)
                 return false;
-            if (broker.Step(Turn.Read<Job>(row)) is { } rest)
+            if (broker.Step(broker.Turn.Read<Job>(row)) is { } rest)
                 broker.Turn.Put(row.Key, rest);
             else
                 broker.Turn.Remove(row.Key);
@@ -103,7 +103,7 @@ static class Routing
                 if (broker.IsSpent)
                     return job with { From = row.Key };
                 broker.Look();
-                var subscription = Turn.Read<Subscription>(row);
+                var subscription = broker.Turn.Read<Subscription>(row);
                 if (subscription.Group != 0)
                     broker.OfferToGroup(subscription.Group, post);
                 else if (!subscription.IsSuspended && (!subscription.NoLocal || subscription.Session != job.Subject))
@@ -131,7 +131,7 @@ static class Routing
             broker.Look();
             if (row.Key[BrokerRows.Retained.Length..] is var topic && Topics.Matches(job.Text!, topic)
                 && !coming.Contains(topic)
-                && Turn.Read<Post>(row) is var post && !post.HasExpired(broker.Turn.Now))
+                && broker.Turn.Read<Post>(row) is var post && !post.HasExpired(broker.Turn.Now))
                 broker.Offer(broker.Find(job.Subject)!, post.For(subscription) with { Retain = true });
         }
         return null;

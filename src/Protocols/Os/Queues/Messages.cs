@@ -50,7 +50,7 @@ sealed class Messages(Turn turn, QueueRow queue)
     }
 
     public IEnumerable<Message> Oldest(long from = 0) => turn.Rows.Under(_store + All, Turn.Sorted(from))
-        .Select(Turn.Read<Message>).Where(message => !IsExpired(message));
+        .Select(turn.Read<Message>).Where(message => !IsExpired(message));
 
     public Message? Find(long sequence) => turn.Get<Message>(KeyOf(All, sequence));
 

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization.Metadata;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using QuilActors.Protocols.Os.Access;
@@ -81,11 +82,7 @@ static class Catalog
 [JsonSerializable(typeof(TaskRow))]
 [JsonSerializable(typeof(ScheduleRow))]
 [JsonSerializable(typeof(GroupRow))]
-[JsonSerializable(typeof(HubRow))]
-[JsonSerializable(typeof(Mqtt.Session))]
-[JsonSerializable(typeof(Backlog))]
-[JsonSerializable(typeof(Job))]
-[JsonSerializable(typeof(Batch))]
-[JsonSerializable(typeof(Fetch))]
-[JsonSerializable(typeof(News))]
-sealed partial class RowJson : JsonSerializerContext;
+sealed partial class RowJson : JsonSerializerContext
+{
+    public static JsonTypeInfo Of(Type type) => Default.GetTypeInfo(type) ?? MqttJson.Default.GetTypeInfo(type)!;
+}

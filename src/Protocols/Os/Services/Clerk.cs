@@ -150,7 +150,7 @@ sealed class Clerk(
 
     static bool IsTooLarge(Turn turn) => turn.Changes.Sum(change => change.Bytes) > TableLimits.CallBytesMax;
 
-    Turn Begin(Call? call) => new(lead.Rows, account, _now?.UnixMilliseconds, entropy)
+    Turn Begin(Call? call) => new(lead.Rows, account, _now?.UnixMilliseconds, entropy, RowJson.Of)
     {
         User = call?.User ?? Call.Root,
         Origin = call?.Origin ?? "",

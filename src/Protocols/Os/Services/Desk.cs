@@ -11,6 +11,14 @@ public interface IDeskOutput
     void Send(Bytes32 to, TableMessage message);
 
     /// <summary>Called exactly once for each call.</summary>
+    /// <summary>Raft carries calls and answers as bytes. A malformed one is dropped, like a lost message.</summary>
+    static T? Decode<T>(byte[] bytes, CanonicalRead<T> read) where T : class
+    {
+        var reader = new CanonicalReader(bytes);
+        var value = read(ref reader);
+        return reader.Complete ? value : null;
+    }
+
     void Reply(long ticket, Answer answer);
 
     /// <summary>A service threw an exception. Its changes are rolled back; other calls continue.</summary>
@@ -98,7 +106,8 @@ public sealed class Desk
             case TableMessage.Forward forward when _clerk is not null && forward.Term == _log.Term
                 && _replica.Now.Ticks - forward.Stamp
                     < (TableLimits.Silence + TableLimits.TimeFor(forward.LoadBytes)).Ticks:
-                _clerk.Take(from, forward.Ticket, forward.Call);
+                if (Decode(forward.Call, Call.Read) is { } call)
+                    _clerk.Take(from, forward.Ticket, call);
                 break;
             case TableMessage.Forward late:
                 Reply(from, late.Ticket, Answer.Unavailable("the request did not reach the leader in time; try again"));
@@ -107,7 +116,8 @@ public sealed class Desk
                 _clerk?.Withdraw(from, withdraw.Ticket);
                 break;
             case TableMessage.Answered answered:
-                Reply(answered.Ticket, answered.Answer);
+                if (Decode(answered.Answer, Answer.Read) is { } answer)
+                    Reply(answered.Ticket, answer);
                 break;
             default:
                 _replica.On(from, message);
@@ -162,7 +172,7 @@ public sealed class Desk
                 if (_clerk is not null)
                     _clerk.Take(leader, ticket, call);
                 else
-                    _replica.Send(leader, new TableMessage.Forward(term, _replica.Leader!.Value.Stamp, ticket, call));
+                    _replica.Send(leader, new TableMessage.Forward(term, _replica.Leader!.Value.Stamp, ticket, Fields.Join(call.Write)));
             }
         }
         _clerk?.Work(_now, _replica.Now);
@@ -191,7 +201,7 @@ public sealed class Desk
         if (node == _replica.Self)
             Reply(ticket, answer);
         else
-            _replica.Send(node, new TableMessage.Answered(_log.Term, ticket, answer));
+            _replica.Send(node, new TableMessage.Answered(_log.Term, ticket, Fields.Join(answer.Write)));
     }
 
     void Reply(long ticket, Answer answer)

@@ -61,7 +61,7 @@ public static class Resources
         => turn.Put($"{Prefix}{type} {name}", properties?.Tidy().ToJsonString() ?? "");
 
     internal static JsonObject ListPending(Turn turn) => turn.Rows.Under(Prefix).Take(NotesAtOnce)
-        .Select(row => KeyValuePair.Create(row.Key[Prefix.Length..], Turn.Read<string>(row))).ToJson();
+        .Select(row => KeyValuePair.Create(row.Key[Prefix.Length..], turn.Read<string>(row))).ToJson();
 
     internal static JsonObject Forget(Turn turn, Input shown)
     {

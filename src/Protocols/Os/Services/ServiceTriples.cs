@@ -133,7 +133,7 @@ static class ServiceTriples
             Name = one => one.Name,
         };
 
-        Posted? Read(Turn turn, Row row) => Turn.Read<Post>(row) is var post && !post.HasExpired(turn.Now)
+        Posted? Read(Turn turn, Row row) => turn.Read<Post>(row) is var post && !post.HasExpired(turn.Now)
             ? new Posted(row.Key[prefix.Length..], post) : null;
 
         string TopicOf(Turn turn, Posted one)

@@ -35,7 +35,8 @@ public sealed class TableRead(TableLog log, Account account)
             _first = first = (at, (long)said["Now"]!, (long)said["Elapsed"]!);
         _awaited = first.At;
         return _held.At.Term != at.Term || _held.At.IsBehind(first.At) ? null : new TableView(
-            new Turn(_held.Rows, account, first.Now, static _ => throw new NotSupportedException("a view only reads"))
+            new Turn(_held.Rows, account, first.Now,
+                static _ => throw new NotSupportedException("a view only reads"), RowJson.Of)
             { Lead = (at.Term, first.Elapsed) });
     }
 

@@ -11,7 +11,8 @@ namespace QuilActors.Protocols.Os.Services;
 /// <summary>One call's transaction on the service table: it reads its own writes and commits atomically. Services keep
 /// all state in rows, including indexes and timers, so a new leader has nothing to rebuild. Values are JSON.</summary>
 /// <param name="now">The agreed time in milliseconds since 1970; null while it is unknown.</param>
-sealed class Turn(Rows rows, Account account, long? now, Entropy entropy)
+/// <param name="formatOf">Gives the JSON format of each type that is stored in rows.</param>
+sealed class Turn(Rows rows, Account account, long? now, Entropy entropy, Func<Type, JsonTypeInfo> formatOf)
 {
     const string CounterKey = "counter";
 
@@ -46,7 +47,7 @@ sealed class Turn(Rows rows, Account account, long? now, Entropy entropy)
     public static long NumberAt(string key, Index at) => long.Parse(
         key.AsSpan(at.GetOffset(key.Length), 12), NumberStyles.HexNumber, CultureInfo.InvariantCulture);
 
-    public static T Read<T>(Row row) => JsonSerializer.Deserialize(row.Value, TypeOf<T>())!;
+    public T Read<T>(Row row) => JsonSerializer.Deserialize(row.Value, TypeOf<T>())!;
 
     public static string NewId(Entropy entropy)
     {
@@ -106,22 +107,6 @@ sealed class Turn(Rows rows, Account account, long? now, Entropy entropy)
         return next;
     }
 
-    public bool Allows(string user, string action, string resource)
-        => user == Call.Root || Policy.Allow(Users.PoliciesOf(this, user), action, resource);
-
-    public void Permit(string action, string resource)
-    {
-        if (!Allows(User, action, resource))
-            throw new Refusal(Refusal.Denied, Policy.Denial(User, action, resource));
-    }
-
-    /// <summary>For a secondary action of a call, which needs no Allow of its own.</summary>
-    public void RequireNotDenied(string action, string resource)
-    {
-        if (Policy.Judge(Users.PoliciesOf(this, User), action, resource) == Ruling.Deny)
-            throw new Refusal(Refusal.Denied, Policy.Denial(User, action, resource));
-    }
-
     public void RequireRoom()
     {
         if (Rows.Bytes >= account.BytesMax)
@@ -135,7 +120,7 @@ sealed class Turn(Rows rows, Account account, long? now, Entropy entropy)
             throw new Refusal(Refusal.OverLimit, $"the limit of {most} {what} is reached; delete one first");
     }
 
-    static JsonTypeInfo<T> TypeOf<T>() => (JsonTypeInfo<T>)RowJson.Default.GetTypeInfo(typeof(T))!;
+    JsonTypeInfo<T> TypeOf<T>() => (JsonTypeInfo<T>)formatOf(typeof(T));
 
     void Change(Row row)
     {

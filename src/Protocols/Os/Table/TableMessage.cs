@@ -45,8 +45,8 @@ public abstract record TableMessage(long Term)
     {
         Append append => append.Entries.Sum(entry => entry.Bytes),
         Copy copy => copy.Rows.Sum(row => row.Bytes),
-        Forward forward => forward.Call.Input.Length,
-        Answered answered => answered.Answer.Output.Length,
+        Forward forward => forward.Call.Length,
+        Answered answered => answered.Answer.Length,
         _ => 0,
     };
 
@@ -69,9 +69,9 @@ public abstract record TableMessage(long Term)
                 => new Entry(Position.Read(ref one), one.I64(), Row.ReadAll(ref one)))),
             4 => new Copy(term, r.I64(), Position.Read(ref r), (int)r.U32(), r.Flag(), Row.ReadAll(ref r)),
             5 => new Holds(term, r.I64(), Position.Read(ref r), (int)r.U32()),
-            6 => new Forward(term, r.I64(), r.I64(), Call.Read(ref r)),
+            6 => new Forward(term, r.I64(), r.I64(), r.Raw(r.Remaining).ToArray()),
             7 => new Withdraw(term, r.I64()),
-            8 => new Answered(term, r.I64(), Answer.Read(ref r)),
+            8 => new Answered(term, r.I64(), r.Raw(r.Remaining).ToArray()),
             9 => new Resigned(term),
             10 => new Busy(term, (int)Math.Min(r.U32(), TableLimits.MessageBytesMax), r.Flag()),
             11 => new RecoveryRequest(term, r.I64()),
@@ -201,14 +201,14 @@ public abstract record TableMessage(long Term)
     /// <summary>A client call that a follower forwards to the leader.</summary>
     /// <param name="Stamp">The newest leader timestamp that the sender had seen. It lets the leader reject a call that
     /// was delayed by a partition.</param>
-    internal sealed record Forward(long Term, long Stamp, long Ticket, Call Call) : TableMessage(Term)
+    internal sealed record Forward(long Term, long Stamp, long Ticket, byte[] Call) : TableMessage(Term)
     {
         private protected override void Write(CanonicalWriter writer)
         {
             writer.U8(6);
             writer.I64(Stamp);
             writer.I64(Ticket);
-            Call.Write(writer);
+            writer.Raw(Call);
         }
     }
 
@@ -223,13 +223,13 @@ public abstract record TableMessage(long Term)
     }
 
     /// <summary>The leader's response to a forwarded call.</summary>
-    internal sealed record Answered(long Term, long Ticket, Answer Answer) : TableMessage(Term)
+    internal sealed record Answered(long Term, long Ticket, byte[] Answer) : TableMessage(Term)
     {
         private protected override void Write(CanonicalWriter writer)
         {
             writer.U8(8);
             writer.I64(Ticket);
-            Answer.Write(writer);
+            writer.Raw(Answer);
         }
     }
 }

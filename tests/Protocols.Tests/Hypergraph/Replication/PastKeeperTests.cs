@@ -140,7 +140,7 @@ public sealed class PastKeeperTests
         };
 
         public static EntryProposal EntryOf(ShardReplica replica, VersionVector cut, ulong frame)
-            => new(new ShardEntry(Name.Address, EntryDesk.ContentRoot(Name, replica.RootAt(cut), frame), default, 0, 0,
+            => new(new ShardEntry(Name.Address, Hashes.ContentRoot(Name, replica.RootAt(cut), frame), default, 0, 0,
                 default, 0), cut, frame);
 
         public void Step()

@@ -48,7 +48,7 @@ public sealed class ReleasedRowTests
     public void Every_released_property_is_read_and_written(string label, Type type)
     {
         using var file = GetType().Assembly.GetManifestResourceStream("ReleasedRows")!;
-        var (released, format) = (JsonNode.Parse(file)![label]!, RowJson.Default.GetTypeInfo(type)!);
+        var (released, format) = (JsonNode.Parse(file)![label]!, RowJson.Of(type));
         JsonAssert.Contains(released, JsonSerializer.SerializeToNode(released.Deserialize(format), format), label);
     }
 

@@ -1,0 +1,10 @@
+using Akka.Actor;
+using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Comms.Mix;
+using QuilActors.Protocols.Peers;
+
+namespace QuilActors.Actors.Comms.Mix;
+
+/// <summary>The dependencies of /user/mix.</summary>
+public sealed record MixPorts(
+    NodeIdentity Identity, SignatureScheme Signatures, Entropy Entropy, IActorRef Net, IActorRef Chain);

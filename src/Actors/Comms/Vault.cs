@@ -1,0 +1,17 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Persistence;
+using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Rollback;
+using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Rollback;
+using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Events;
+using QuilActors.Storage.Ports;
+
+namespace QuilActors.Actors.Comms;
+
+/// <summary>What an actor needs to store secrets.</summary>
+/// <param name="MasterKey">32 bytes that wrap the key slots.</param>
+[Secret]
+public sealed record Vault(IKeySlots Slots, ReadOnlyMemory<byte> MasterKey, Entropy Entropy);

@@ -1,0 +1,10 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+using QuilActors.Gateways.Sparql;
+
+namespace QuilActors.Gateways.Admin;
+
+/// <summary>Endpoint metadata that skips the Host check if the port listens beyond loopback. It is for endpoints that
+/// reveal no secrets to unauthenticated callers.</summary>
+sealed class ForOtherMachines;

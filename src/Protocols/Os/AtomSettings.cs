@@ -1,0 +1,30 @@
+using System.Globalization;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Protocols.Os.Buckets;
+using QuilActors.Protocols.Os.Intents;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Os.Versions;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Os;
+
+/// <summary>The optional, mutable registers of buckets and files.</summary>
+static class AtomSettings
+{
+    static readonly Bytes32[] BucketSettings =
+    [
+        Vocabulary.Tags, Vocabulary.Cors, Vocabulary.Policy, Vocabulary.AccessBlock, Vocabulary.Versioning,
+        Vocabulary.Lifecycle, Vocabulary.Lock, Vocabulary.Events, Vocabulary.Encryption,
+    ];
+
+    static readonly Bytes32[] FileSettings =
+        [Vocabulary.Tags, Vocabulary.Version, Vocabulary.Retention, Vocabulary.LegalHold, Vocabulary.Fenced];
+
+    public static IReadOnlyList<Bytes32> Of(string typeIri) => typeIri switch
+    {
+        Vocabulary.Bucket => BucketSettings,
+        Vocabulary.File => FileSettings,
+        _ => [],
+    };
+}
