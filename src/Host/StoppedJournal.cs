@@ -3,6 +3,7 @@ using QuilActors.Actors;
 using QuilActors.Actors.Admin.Journal;
 using QuilActors.Actors.Ledger;
 using QuilActors.Actors.Systems;
+using QuilActors.Host.Cluster;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Admin;

@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Dispatch;
 using Akka.Event;
 using QuilActors.Actors;
+using QuilActors.Host.Setup;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Host.Tests;

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Microsoft.Extensions.Logging;
+using QuilActors.Host.Logging;
 
 namespace QuilActors.Host.Tests;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
-using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Rollback;
+using QuilActors.Actors.Services;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Frames;

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Akka.Actor;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Ledger;
 using QuilActors.Protocols.Consensus;

@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Persistence;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Persistence;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
-using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Chain;

@@ -1,9 +1,11 @@
 using System.Buffers;
 using Akka.Actor;
 using Akka.Persistence;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Ledger;
 using QuilActors.Actors.Net;
+using QuilActors.Actors.Persistence;
 using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Topics;
 using QuilActors.Protocols.BlossomSub;

@@ -1,4 +1,6 @@
 using Akka.Actor;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Persistence;
 using QuilActors.Protocols.Frames;
 using QuilActors.Storage.Events;
 

@@ -1,7 +1,9 @@
 using System.Buffers;
 using Akka.Actor;
 using Akka.Persistence;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Persistence;
 using QuilActors.Actors.Proving;
 using QuilActors.Actors.Topics;
 using QuilActors.Protocols.BlossomSub;

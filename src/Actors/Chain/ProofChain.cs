@@ -1,7 +1,9 @@
 using System.Buffers;
 using Akka.Actor;
 using Akka.Persistence;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Persistence;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Wire;

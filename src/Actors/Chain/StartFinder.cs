@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Akka.Actor;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Net;
 using QuilActors.Protocols.Consensus;

@@ -8,7 +8,6 @@ using QuilActors.Actors.Comms.Sessions;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Systems;
-using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Identities;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Rollback;

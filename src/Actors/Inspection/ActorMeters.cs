@@ -29,7 +29,7 @@ public sealed class ActorMeters : IDisposable
             "Undelivered or unhandled actor messages, by class.");
         // A series that appears with its first event hides that event from rate().
         _restarts.Add(0);
-        foreach (var @class in Admin.DeadLetterLog.Classes)
+        foreach (var @class in DeadLetterLog.Classes)
             _deadLetters.Add(0, new KeyValuePair<string, object?>("class", @class));
         _meter.CreateObservableGauge("quil.actor.mailbox.depth", () => Sums(static queue => queue.Count), null,
             "Messages in actor mailboxes, by path; * replaces numbered and generated names.");

@@ -1,5 +1,5 @@
-using System.Text.Json.Serialization;
 using System.Diagnostics;
+using System.Text.Json.Serialization;
 
 namespace QuilActors.Cli.Actor;
 
@@ -24,7 +24,8 @@ static class ActorTop
                 var now = await Look.TakeAsync(admin, cancel);
                 if (live)
                     await context.Output.WriteAsync("\u001b[H\u001b[2J");
-                print.List(Rates(before, now).Take(parsed.GetValue(top)).ToList(), ActorRateJson.Default.ActorRate, Columns);
+                print.List(
+                    Rates(before, now).Take(parsed.GetValue(top)).ToList(), ActorRateJson.Default.ActorRate, Columns);
                 before = now;
             }
             while (live || (print.Format == OutputFormat.Jsonl && !parsed.GetValue(once)));

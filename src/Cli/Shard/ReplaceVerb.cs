@@ -1,5 +1,5 @@
-using System.Text.Json.Serialization;
 using System.Net;
+using System.Text.Json.Serialization;
 using QuilActors.Cli.Up;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Consensus;

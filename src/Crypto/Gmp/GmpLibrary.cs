@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using QuilActors.Crypto.ClassGroup;
 
 namespace QuilActors.Crypto.Gmp;
 

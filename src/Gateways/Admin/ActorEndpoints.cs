@@ -1,5 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors.Inspection;
+using QuilActors.Gateways.Http;
 
 namespace QuilActors.Gateways.Admin;
 

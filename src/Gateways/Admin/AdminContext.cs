@@ -2,6 +2,7 @@ using Akka.Actor;
 using QuilActors.Actors.Admin;
 using QuilActors.Actors.Chain;
 using QuilActors.Gateways.Files;
+using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Metrics;
 
 namespace QuilActors.Gateways.Admin;

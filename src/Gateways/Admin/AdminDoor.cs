@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Logging;
 using QuilActors.Gateways.Files;
+using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.Admin;

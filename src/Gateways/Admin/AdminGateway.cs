@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Logging;
+using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Metrics;
-using QuilActors.Gateways.Oblivious;
 
 namespace QuilActors.Gateways.Admin;
 
@@ -18,7 +18,7 @@ public sealed class AdminGateway
     {
         var pipeline = new AdminDoor(context.Token, context.AllowWrite, context.Cluster is not null,
             context.IsOpenToOthers, context.Time, log)
-        { AdmitKey = (http, id, secret) => Sparql.KeyHolder.AdmitAsync(context, http, id, secret) };
+        { AdmitKey = (http, id, secret) => KeyHolder.AdmitAsync(context, http, id, secret) };
         pipeline.Open(app);
         var probes = new ProbeEndpoints(context);
         foreach (var (path, answer) in (ReadOnlySpan<(string, RequestDelegate)>)[
@@ -37,7 +37,7 @@ public sealed class AdminGateway
             new KeyEndpoints(context), new BucketEndpoints(context),
             new LookupEndpoints(context),
             new Sparql.SparqlEndpoints(context.Graphs),
-            new ClusterEndpoints(context.Cluster, context.AllowWrite), new Services.ServiceEndpoints(context.Services),
+            new ClusterEndpoints(context.Cluster, context.AllowWrite), new ServiceEndpoints(context.Services),
             mqtt,
         ]);
     }

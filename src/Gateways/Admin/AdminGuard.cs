@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
+using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Sparql;
 
 namespace QuilActors.Gateways.Admin;

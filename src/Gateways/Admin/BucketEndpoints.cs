@@ -1,5 +1,6 @@
 using System.Text;
 using QuilActors.Actors.Admin;
+using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Services;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using QuilActors.Actors.Comms.Chat;
+using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Comms.Groups;
 using Route = QuilActors.Protocols.Comms.Route;
 

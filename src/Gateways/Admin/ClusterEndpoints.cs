@@ -1,4 +1,5 @@
 using QuilActors.Actors.Machines;
+using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Machines;
 
 namespace QuilActors.Gateways.Admin;

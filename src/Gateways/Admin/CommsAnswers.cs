@@ -1,4 +1,5 @@
 using Akka.Actor;
+using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Comms;
 
 namespace QuilActors.Gateways.Admin;

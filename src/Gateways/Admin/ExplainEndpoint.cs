@@ -2,6 +2,7 @@ using System.Globalization;
 using Akka.Actor;
 using QuilActors.Actors.Chain;
 using QuilActors.Actors.Ledger;
+using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Ledger;
 
 namespace QuilActors.Gateways.Admin;

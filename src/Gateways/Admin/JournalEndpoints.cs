@@ -1,4 +1,5 @@
 using QuilActors.Actors.Admin.Journal;
+using QuilActors.Gateways.Http;
 using QuilActors.Storage.Events;
 
 namespace QuilActors.Gateways.Admin;

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization.Metadata;
 using QuilActors.Actors.Comms.Identities;
+using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Comms.Identities;
 
 namespace QuilActors.Gateways.Admin;

@@ -1,5 +1,6 @@
 using System.IO.Enumeration;
 using System.Text.Json;
+using QuilActors.Gateways.Http;
 
 namespace QuilActors.Gateways.Admin;
 

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using QuilActors.Actors.Admin;
 using QuilActors.Actors.Topics;
+using QuilActors.Gateways.Http;
 
 namespace QuilActors.Gateways.Admin;
 

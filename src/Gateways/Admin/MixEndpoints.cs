@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Akka.Actor;
 using QuilActors.Actors.Comms.Mix;
+using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Wire;
 

@@ -1,3 +1,5 @@
+using QuilActors.Gateways.Http;
+
 namespace QuilActors.Gateways.Admin;
 
 /// <summary>Hands the node over to a standby machine. Its shard replicas and its chain all move together.</summary>

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http.Features;
+using QuilActors.Gateways.Http;
 using QuilActors.Gateways.SigV4;
 
 namespace QuilActors.Gateways.Admin;

@@ -3,6 +3,7 @@ using Akka.Actor;
 using QuilActors.Actors.Admin;
 using QuilActors.Actors.Chain;
 using QuilActors.Actors.Shards;
+using QuilActors.Gateways.Http;
 
 namespace QuilActors.Gateways.Admin;
 

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using QuilActors.Actors.Admin;
 using QuilActors.Gateways.Files;
+using QuilActors.Gateways.Http;
 using QuilActors.Gateways.S3;
 
 namespace QuilActors.Gateways.Admin;

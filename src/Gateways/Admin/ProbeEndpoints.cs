@@ -1,4 +1,5 @@
 using System.Text;
+using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Metrics;
 
 namespace QuilActors.Gateways.Admin;

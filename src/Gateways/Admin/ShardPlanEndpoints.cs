@@ -1,6 +1,7 @@
 using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Shards;
+using QuilActors.Gateways.Http;
 
 namespace QuilActors.Gateways.Admin;
 

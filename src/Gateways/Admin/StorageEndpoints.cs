@@ -1,3 +1,5 @@
+using QuilActors.Gateways.Http;
+
 namespace QuilActors.Gateways.Admin;
 
 /// <summary>Routes for disk usage, garbage collection and integrity checks.</summary>

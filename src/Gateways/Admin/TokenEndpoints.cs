@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json.Serialization.Metadata;
 using Akka.Actor;
 using QuilActors.Actors.Ledger;
+using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Wire;

@@ -3,6 +3,7 @@ using System.Threading.Channels;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 using QuilActors.Actors.Inspection;
+using QuilActors.Gateways.Http;
 
 namespace QuilActors.Gateways.Admin;
 

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using QuilActors.Actors.Admin;
+using QuilActors.Actors.Inspection;
 using QuilActors.Protocols.BlossomSub;
 
 namespace QuilActors.Gateways.Metrics;

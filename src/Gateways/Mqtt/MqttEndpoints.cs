@@ -5,7 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
-using QuilActors.Gateways.Admin;
+using QuilActors.Gateways.Http;
 
 namespace QuilActors.Gateways.Mqtt;
 

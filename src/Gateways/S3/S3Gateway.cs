@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging;
 using QuilActors.Gateways.Files;
+using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Metrics;
 using QuilActors.Gateways.Services;
 using QuilActors.Gateways.SigV4;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http.Features;
+using QuilActors.Gateways.Http;
 using QuilActors.Gateways.SigV4;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Buckets;

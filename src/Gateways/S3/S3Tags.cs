@@ -1,4 +1,5 @@
 using QuilActors.Gateways.Files;
+using QuilActors.Gateways.Http;
 using QuilActors.Gateways.SigV4;
 using QuilActors.Protocols.Os;
 

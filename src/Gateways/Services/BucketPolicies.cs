@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Gateways.Services;
 

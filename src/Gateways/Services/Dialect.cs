@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using QuilActors.Gateways.S3;
+using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Gateways.Services;

@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
+using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Metrics;
-using QuilActors.Gateways.S3;
 using QuilActors.Gateways.SigV4;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;

@@ -1,4 +1,4 @@
-using QuilActors.Gateways.Admin;
+using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Storage.Graphs;
 using QuilActors.Storage.Rdf;

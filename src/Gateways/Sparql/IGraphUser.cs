@@ -1,4 +1,3 @@
-using QuilActors.Gateways.Admin;
 using QuilActors.Protocols.Os.Access;
 
 namespace QuilActors.Gateways.Sparql;

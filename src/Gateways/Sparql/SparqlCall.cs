@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Text;
 using Microsoft.Net.Http.Headers;
-using QuilActors.Gateways.Admin;
+using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Storage.Graphs;
 using QuilActors.Storage.Sparql;

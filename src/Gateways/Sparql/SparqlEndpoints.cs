@@ -1,4 +1,4 @@
-using QuilActors.Gateways.Admin;
+using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Storage.Graphs;

@@ -1,4 +1,5 @@
 using QuilActors.Crypto.Files;
+using QuilActors.Host.Cluster;
 using QuilActors.Host.Setup;
 using QuilActors.Storage.Backup;
 using QuilActors.Storage.Blobs;

@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging;
 using QuilActors.Gateways.Admin;
+using QuilActors.Host.Listeners;
 using QuilActors.Host.Settings;
+using QuilActors.Host.Setup;
 
 namespace QuilActors.Host.Cluster;
 

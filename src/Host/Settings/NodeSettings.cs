@@ -2,6 +2,7 @@ using System.Net;
 using QuilActors.Actors.Comms;
 using QuilActors.Actors.Comms.Mix;
 using QuilActors.Actors.Net;
+using QuilActors.Actors.Ports;
 using QuilActors.Actors.Topics;
 using QuilActors.Host.Net;
 using QuilActors.Protocols.Admin;
@@ -125,7 +126,7 @@ public sealed record FilesSettings(GarbageSettings Gc)
 {
     public QuotaSettings Quota { get; init; } = new(null, null);
 
-    internal Actors.Shards.ScrubSettings Scrub { get; init; } = new();
+    internal ScrubSettings Scrub { get; init; } = new();
 }
 
 /// <inheritdoc cref="Actors.Os.FilesQuota"/>

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text;
-using QuilActors.Host.Cluster;
 
 namespace QuilActors.Host.Setup;
 

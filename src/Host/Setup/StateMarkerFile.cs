@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Security.Cryptography;
-using QuilActors.Crypto.Memory;
+using QuilActors.Crypto.Files;
 using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Backup;

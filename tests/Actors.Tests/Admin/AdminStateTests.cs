@@ -1,5 +1,6 @@
 using QuilActors.Actors.Admin;
 using QuilActors.Actors.Chain;
+using QuilActors.Actors.Inspection;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Wire;
 

@@ -1,4 +1,5 @@
 using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Ledger;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Proving;
 using QuilActors.Actors.Topics;
 using QuilActors.Protocols.Consensus;

@@ -1,4 +1,5 @@
 using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Protocols.Frames;
 
 namespace QuilActors.Actors.Tests.Chain;

@@ -1,5 +1,5 @@
 using QuilActors.Actors.Net;
-using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Services;
 using QuilActors.Actors.Tests.Net;
 using QuilActors.Protocols.Peers;
 

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Akka.Actor;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using QuilActors.Actors.Files;
 using QuilActors.Actors.Os;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using QuilActors.Actors.Admin;
+using QuilActors.Actors.Inspection;
 using QuilActors.Cli.Tests.Up;
 using QuilActors.Host.Setup;
 

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Npgsql;
-using QuilActors.Actors.Os;
+using QuilActors.Actors.Files;
 using QuilActors.Cli.Tests.Cluster;
 using QuilActors.Host;
 using QuilActors.Host.Setup;
@@ -9,8 +9,9 @@ using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Services;
 using QuilActors.Shared.JournalTck;
-using QuilActors.Storage.Shelves;
+using QuilActors.Storage.Lsm;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Cli.Tests.Up;

@@ -1,4 +1,5 @@
 using QuilActors.Actors.Os;
+using QuilActors.Gateways.Http;
 using QuilActors.Gateways.S3;
 using QuilActors.Gateways.Tests.Fakes;
 

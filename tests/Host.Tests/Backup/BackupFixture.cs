@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using QuilActors.Host.Backup;
+using QuilActors.Host.Cluster;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Wire;

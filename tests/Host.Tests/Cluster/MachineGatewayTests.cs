@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 using QuilActors.Host.Cluster;
 using QuilActors.Host.Settings;
+using QuilActors.Host.Setup;
 using QuilActors.Protocols.Machines;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Blobs;

@@ -1,8 +1,9 @@
+using QuilActors.Host.Cluster;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
+using QuilActors.Shared.JournalTck;
 using QuilActors.Storage.Journal;
 using QuilActors.Storage.Ports;
-using QuilActors.Shared.JournalTck;
 
 namespace QuilActors.Host.Tests.Setup;
 

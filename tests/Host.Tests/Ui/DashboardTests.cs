@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using QuilActors.Actors.Os;
 using QuilActors.Gateways.Tests.Fakes;
+using QuilActors.Host.Listeners;
 
 namespace QuilActors.Host.Tests.Ui;
 

@@ -1,7 +1,6 @@
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Tests.Consensus;

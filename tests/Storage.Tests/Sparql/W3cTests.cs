@@ -142,7 +142,7 @@ public sealed class W3cTests(ITestOutputHelper output) : IDisposable
         Assert.Empty(rows.SelectMany(row => row.Keys).Except(query.Columns));
         var expected = rows.Select(row => query.Columns.Select(row.GetValueOrDefault).ToArray());
         if (text.Contains("REDUCED", StringComparison.Ordinal))
-            expected = expected.Distinct(Storage.Sparql.Rows.Equality);
+            expected = expected.Distinct(Storage.Sparql.Evaluation.Rows.Equality);
         Same(expected.Select(ByValue), query.Select(source).Select(ByValue), Regex.IsMatch(text, "(?i)ORDER BY[^}]*$"));
     }
 

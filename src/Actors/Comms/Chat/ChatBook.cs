@@ -1,6 +1,6 @@
-using QuilActors.Actors.Comms.Identities;
 using QuilActors.Actors.Comms.Contacts;
 using QuilActors.Actors.Comms.Groups;
+using QuilActors.Actors.Comms.Identities;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Chat;

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using QuilActors.Protocols.Comms;
-using QuilActors.Protocols.Comms.Mix;
 using QuilActors.Protocols.Peers;
 
 namespace QuilActors.Actors.Comms.Mix;

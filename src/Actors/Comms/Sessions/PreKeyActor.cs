@@ -4,7 +4,6 @@ using QuilActors.Actors.Admin;
 using QuilActors.Actors.Chain;
 using QuilActors.Actors.Comms.Contacts;
 using QuilActors.Actors.Net;
-using QuilActors.Actors.Os;
 using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using QuilActors.Protocols.Os.Keys;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Keys;
 using QuilActors.TestKit.Sim.Scenarios;
 
 namespace QuilActors.TestKit.Sim.Durability;

@@ -1,0 +1,67 @@
+using QuilActors.Actors.Os;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Os.Buckets;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Files;
+
+/// <summary>Ops that make, remove and set up buckets.</summary>
+static class BucketOps
+{
+    /// <summary>Creates the bucket, or deletes it if the creation time is null. Both clear its earlier
+    /// settings.</summary>
+    public static IEnumerable<OpBody> Exists(
+        ObjectCatalog catalog, string bucket, long? createdMs, bool hasLock = false)
+    {
+        var content = Content(bucket);
+        // The vertex of a deleted bucket is eventually dropped, so add it again.
+        if (createdMs is not null)
+            yield return new AddAtom(content);
+        yield return new SetValue(content.Key, 0, Vocabulary.Created,
+            createdMs is { } at ? Value.OfI64(at) : null);
+        foreach (var property in catalog.SettingsOf(bucket).Keys.Order())
+        {
+            if (!hasLock || property != Vocabulary.Lock)
+                yield return new SetValue(content.Key, 0, property, null);
+        }
+        if (hasLock)
+            yield return new SetValue(content.Key, 0, Vocabulary.Lock, Value.OfText(ObjectLock.Enabled));
+    }
+
+    /// <returns>An <see cref="OpBody"/> or <see cref="FilesFailed"/>.</returns>
+    public static object Set(SetBucket change, BucketRules rules)
+    {
+        try
+        {
+            var property = change.Setting.Property();
+            var text = IsSmall(change.Text) ? rules.Checked(change.Bucket, property, change.Text) : change.Text;
+            return IsSmall(text)
+                ? new SetValue(Content(change.Bucket).Key, 0, property, text is null ? null : Value.OfText(text))
+                : new FilesFailed(
+                    FilesError.TooLarge, $"a bucket setting must have at most {FilesLimits.SettingBytesMax} bytes");
+        }
+        catch (Refusal refusal)
+        {
+            return new FilesFailed(FilesError.InvalidSetting, refusal.Message) { Code = refusal.Code };
+        }
+    }
+
+    public static BucketInfo InfoOf(ObjectCatalog catalog, string bucket)
+    {
+        catalog.TryGetBucket(bucket, out var created);
+        var rules = catalog.RulesOf(bucket);
+        return new BucketInfo(bucket, Instant.FromUnixMilliseconds(created))
+        {
+            Tags = rules.TextOf(Vocabulary.Tags),
+            Cors = rules.TextOf(Vocabulary.Cors),
+            Rules = rules,
+        };
+    }
+
+    static bool IsSmall(string? text) => text is null || Vocabulary.ByteCount(text) <= FilesLimits.SettingBytesMax;
+
+    static AtomContent Content(string bucket) => AtomContent.ChosenVertex(Vocabulary.App,
+        Vocabulary.BucketAddress(bucket), 0, Vocabulary.Bucket, new BucketBody(bucket).ToArray());
+}

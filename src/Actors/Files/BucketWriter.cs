@@ -1,0 +1,100 @@
+using QuilActors.Actors.Os;
+using QuilActors.Protocols.Files.Intents;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Files;
+
+/// <summary>To the files manager: plan a <see cref="CreateBucket"/>, <see cref="DeleteBucket"/> or
+/// <see cref="SetBucket"/> after a quorum read. Answer: <see cref="WriteProposal"/> or <see cref="FilesFailed"/>.
+/// </summary>
+sealed record PlanBucket(string Bucket, object Request, Instant Now);
+
+/// <summary>Creates, deletes and configures buckets, each as a fenced write.</summary>
+static class BucketWriter
+{
+    /// <summary>Leftover versions that one write removes.</summary>
+    const int OrphansMax = 200;
+
+    public static async Task<object> RunAsync(FencedWriter writer, PlanBucket plan)
+    {
+        // Some clients create their bucket before every upload. A refusal needs no lock.
+        var answer = await ProposeAsync();
+        if (answer is FilesFailed or WriteProposal { HasWork: false, Answer: FilesFailed })
+            return (answer as WriteProposal)?.Answer ?? answer;
+        for (var deadline = writer.Monotonic + Deadlines.Shards; writer.Monotonic < deadline;)
+        {
+            answer = await writer.RunAsync(IntentSubject.Of(plan.Bucket), ProposeAsync);
+            if (answer is not Again again)
+                return answer;
+            if (again.Resolve is { } key && await writer.ResolveAsync(key, closesAll: true) is FilesFailed failed)
+                return failed;
+        }
+        return new FilesFailed(FilesError.Busy, $"unfinished writes in '{plan.Bucket}' are being cleared; try again");
+
+        Task<object> ProposeAsync() => FileCommit.AskAsync(writer.Manager, plan);
+    }
+
+    public static WriteProposal Propose(
+        PlanBucket plan, ObjectCatalog catalog, IntentView intents, ShardPlacement placement)
+    {
+        var (bucket, nowMs) = (plan.Bucket, plan.Now.UnixMilliseconds);
+        var exists = catalog.TryGetBucket(bucket, out _);
+        return plan.Request switch
+        {
+            CreateBucket when exists => Refuse(FilesError.BucketAlreadyOwned, $"bucket '{bucket}' exists"),
+            CreateBucket when Orphans(bucket, catalog).Any() => RemoveOrphans(bucket, catalog, intents, placement),
+            CreateBucket create => new(intents, new BucketCreated(bucket, Instant.FromUnixMilliseconds(nowMs)))
+            {
+                Writes = [.. BucketOps.Exists(catalog, bucket, nowMs, create.HasLock)],
+            },
+            _ when !exists => Refuse(FilesError.NoSuchBucket, $"there is no bucket '{bucket}'"),
+            SetBucket set => BucketOps.Set(set, catalog.RulesOf(bucket)) switch
+            {
+                // Once these are acknowledged, no write that was planned under the old rule may destroy a version.
+                OpBody op => new WriteProposal(intents, new BucketSet(bucket))
+                {
+                    Writes = [op],
+                    Drains = set.Setting is BucketSetting.Versioning or BucketSetting.Lock,
+                },
+                var refusal => new WriteProposal(intents, refusal),
+            },
+            _ when catalog.HasObjects(bucket) => Refuse(FilesError.BucketNotEmpty, $"bucket '{bucket}' is not empty"),
+            // An open intent may yet add an object, or bring back one that looks deleted.
+            _ when catalog.Intents.KeysOf(bucket).Take(1).ToList() is [var key] => new(intents, new Again(key)),
+            _ => new(intents, new BucketDeleted(bucket))
+            {
+                Writes = [.. BucketOps.Exists(catalog, bucket, null)],
+                Drains = true,
+            },
+        };
+
+        WriteProposal Refuse(FilesError error, string message) => new(intents, new FilesFailed(error, message));
+    }
+
+    // A put that lost against DeleteBucket removes its File and leaves its name. Objects that still have their File
+    // are kept, since an earlier release may have acknowledged them.
+    static IEnumerable<(string Key, Bytes32 File, bool IsNamed)> Orphans(string bucket, ObjectCatalog catalog)
+        => catalog.VersionsOf(bucket).Where(one => catalog.File(one.File) is null);
+
+    static WriteProposal RemoveOrphans(
+        string bucket, ObjectCatalog catalog, IntentView intents, ShardPlacement placement)
+    {
+        var orphans = Orphans(bucket, catalog).Take(OrphansMax).ToList();
+        return new WriteProposal(intents, new Again(null))
+        {
+            Writes = ByShard(orphans.Select(one => one.IsNamed
+                ? new SetValue(Vertex(Vocabulary.ObjectAddress(bucket, one.Key)), 0, Vocabulary.Current, null)
+                : FencedOps.Unmark(Vertex(one.File)))),
+            Removals = ByShard(FileCommit.Removals(orphans.Select(static one => Vertex(one.File)))),
+        };
+
+        static AtomKey Vertex(Bytes32 address) => AtomKey.Vertex(Vocabulary.App, address);
+
+        OpBody[] ByShard(IEnumerable<OpBody> ops) => [.. ops.OrderBy(op => placement.ShardOf(op.Key.Id.Data))];
+    }
+
+    /// <summary>Plan again, after resolving the intents of this key if there is one.</summary>
+    sealed record Again(IntentSubject? Resolve);
+}

@@ -1,0 +1,580 @@
+using Akka.Actor;
+using QuilActors.Actors.Files;
+using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Shards;
+using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Files.Intents;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Os.Buckets;
+using QuilActors.Protocols.Os.Versions;
+using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Events;
+
+namespace QuilActors.Actors.Os;
+
+/// <summary>/user/os/files: manages buckets and objects, with a catalogue derived from the shards' atoms. Reads are
+/// answered after the shards have caught up with a majority; changes are ops in the shards. Each upload is a child
+/// actor, and the child <c>multipart</c> stores multipart uploads.</summary>
+public sealed class FilesManager : ReceiveActor, IInspectable
+{
+    /// <summary>Requests that wait for the shards; more are Busy.</summary>
+    public const int WaitingMax = 1024;
+
+    /// <summary>A change that was queued for longer is refused, since its client may have gone.</summary>
+    static readonly TimeSpan TurnMax = TimeSpan.FromSeconds(10);
+
+    /// <summary>The most open uploads and part attempts; more are Busy. Finished ones do not count.</summary>
+    public const int UploadsMax = 256;
+
+    readonly AtomFollower<ObjectCatalog> _atoms;
+    readonly IActorRef _multipart;
+    readonly IActorRef _garbage;
+    readonly SortedDictionary<Bytes32, IActorRef> _uploads = [];
+    readonly SortedDictionary<Bytes32, Bytes32> _written = [];
+    readonly FinishedUploads _finished = new();
+    readonly NameTurns _turns = new();
+    readonly TimeGate _timeGate = new(Context.System, Context.Self);
+    readonly IntentGate _intents;
+
+    /// <summary>What each open upload has added to <see cref="_bytesHeld"/> since the last count.</summary>
+    readonly Dictionary<Bytes32, long> _uncounted = [];
+    readonly SortedDictionary<long, (IActorRef Sender, Action<IActorRef> Then, Instant Asked)> _waiting = [];
+    FilesSettings _settings;
+    ObjectCatalog _catalog;
+    ShardClient _shards;
+    long _tickets;
+
+    /// <summary>The garbage collector's last count, plus the bytes uploaded through this node since.</summary>
+    long _bytesHeld;
+
+    /// <summary>The catalogue has everything that a majority had at this time.</summary>
+    Instant _syncedAt;
+
+    FilesManager(FilesSettings settings)
+    {
+        _settings = settings;
+        _atoms = new(settings.Placement, static known => new ObjectCatalog(known.Find));
+        _catalog = _atoms.Now;
+        _shards = new ShardClient(settings.Shards, settings.Placement);
+        _multipart = Context.ActorOf(MultipartStore.Props(settings), "multipart");
+        _garbage = Context.ActorOf(GarbageCollector.Props(settings, _multipart), "garbage");
+        _intents = new IntentGate(Context, subject => _catalog.Intents.ViewOf(subject, _atoms.Known), NewWriter);
+        Receive<AtomsChanged>(message =>
+        {
+            OnAtoms(message);
+            _intents.OnAtomsChanged();
+        });
+        Receive<IntentGate.Tick>(_intents.OnTick);
+        Receive<SyncEnded>(OnSynced);
+        Receive<CollectGarbage>(_garbage.Forward);
+        Receive<ExpireObjects>(message => Lifecycle().Forward(message));
+        Receive<Protocols.Admin.CheckRequest>(message => InBucket(message.Bucket, sender
+            => _ = ObjectCheck.RunAsync(_settings.Shards, _catalog, message)
+                .PipeTo(sender, failure: e => new FilesFailed(FilesError.Busy, e.Message))));
+        Receive<GetStorageUse>(_garbage.Forward);
+        Receive<GetFilesStatus>(_ => Sender.Tell(new FilesStatus((ulong)_catalog.ObjectCount, _catalog.BucketCount)
+        { IsStarting = !_atoms.Known.AreHeard }));
+        Receive<GetStaleness>(_ => TellStaleness());
+        Buckets();
+        Uploads();
+        Parts();
+        Objects();
+        Changes();
+    }
+
+    public static Props Props(FilesSettings settings) => NodeProps.Of(() => new FilesManager(settings));
+
+    /// <summary>Makes the events of shards and uploads known to the journal; once per system, before its actors start.
+    /// </summary>
+    public static void RegisterCodecs(ActorSystem system)
+    {
+        system.Events().Register(new BatchCodec());
+        system.Events().Register(new PlainBatchCodec());
+        system.Events().Register(new ShardPastCodec());
+        system.Events().Register(new PastPartCodec());
+        system.Events().Register(new MergedPastCodec());
+        system.Events().Register(new CanonicalCodec<ShardsKept>(ShardsKept.Manifest));
+        system.Events().Register(new UploadEventCodec());
+        system.Events().Register(new UploadsSnapshotCodec());
+    }
+
+    public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
+    {
+        ["buckets"] = _catalog.Buckets().Select(bucket => bucket.Name),
+        ["objects"] = _catalog.ObjectCount,
+        ["uploads"] = _uploads.Keys.Select(upload => upload.ToShortString()),
+        ["uploads remembered"] = _finished.Count,
+        ["requests waiting"] = _waiting.Count,
+        ["changes waiting"] = _turns.Waiting,
+        ["open intents"] = _catalog.Intents.Count,
+        ["requests waiting for intents"] = _intents.Count,
+        ["settings"] = _settings,
+    };
+
+    protected override void PreStart() => _settings.Shards.Tell(new SubscribeAtoms(Self));
+
+    protected override bool AroundReceive(Receive receive, object message)
+        => _timeGate.Intercepts(message, Sender) || base.AroundReceive(receive, message);
+
+    void OnAtoms(AtomsChanged message)
+    {
+        var isOther = _atoms.Take(message.Shard, message.Atoms, catalog =>
+        {
+            foreach (var fact in message.Facts)
+                Apply(catalog, fact);
+        });
+        if (!isOther)
+            return;
+        (_catalog, _settings) = (_atoms.Now, _settings with { Placement = _atoms.Known.Placement });
+        _shards = new ShardClient(_settings.Shards, _settings.Placement);
+    }
+
+    void Apply(ObjectCatalog catalog, AtomFact fact)
+    {
+        catalog.Apply(fact);
+        if (fact.Content.TypeIri == Vocabulary.BucketEvent && (fact.Alive || !Context.Child("events").IsNobody()))
+        {
+            var services = _settings.Services ?? Context.Parent;
+            Child("events", () => EventCourier.Props(_settings, services)).Tell(fact);
+        }
+        else if (fact.Settings.Count > 0 && fact.Settings.ContainsKey(Vocabulary.Lifecycle))
+        {
+            Lifecycle().Tell(new LifecycleActor.RulesChanged());
+        }
+    }
+
+    IActorRef Lifecycle() => Child("lifecycle", () => LifecycleActor.Props(_settings));
+
+    static IActorRef Child(string name, Func<Props> props)
+        => Context.Child(name) is var child && child.IsNobody() ? Context.ActorOf(props(), name) : child;
+
+    void Buckets()
+    {
+        Receive<CreateBucket>(message =>
+        {
+            if (!ObjectRules.IsBucketName(message.Bucket))
+            {
+                Fail(FilesError.InvalidBucketName, $"'{message.Bucket}' is not a valid bucket name: use 3 to 63 "
+                    + "lower-case letters, digits, '.' or '-', starting and ending with a letter or digit");
+                return;
+            }
+            ChangeBucket(message.Bucket, message);
+        });
+        Receive<DeleteBucket>(message => ChangeBucket(message.Bucket, message));
+        Receive<SetBucket>(message => ChangeBucket(message.Bucket, message));
+        Receive<PlanBucket>(plan => AfterSync(sender => _intents.When(
+            IntentSubject.Of(plan.Bucket), IntentWait.Readable, sender,
+            intents => sender.Tell(BucketWriter.Propose(plan, _catalog, intents, _settings.Placement)))));
+        Receive<ConfirmBucket>(message => AfterSync(sender => IfBucket(message.Bucket, IntentWait.Closed, sender,
+            _ => sender.Tell(BucketOps.InfoOf(_catalog, message.Bucket)))));
+        Receive<HeadBucket>(message =>
+        {
+            if (message.MayLag && (Clock.Now(Context.System) - _syncedAt).Duration() < HeadBucket.LagMax
+                && _catalog.TryGetBucket(message.Bucket, out _) && _catalog.RulesOf(message.Bucket).Policy is null)
+                Sender.Tell(BucketOps.InfoOf(_catalog, message.Bucket));
+            else
+                InBucket(message.Bucket, sender => sender.Tell(BucketOps.InfoOf(_catalog, message.Bucket)),
+                    message.IsEventual);
+        });
+        Receive<ListBuckets>(message => Read(message.IsEventual, sender => sender.Tell(
+            new BucketList([.. _catalog.Buckets().Select(row => BucketOps.InfoOf(_catalog, row.Name))]))));
+    }
+
+    void Uploads()
+    {
+        Receive<BeginUpload>(message =>
+        {
+            if (!ObjectRules.IsKey(message.Key))
+                Fail(FilesError.InvalidKey, $"a key must have 1 to {FilesLimits.KeyBytesMax} bytes of UTF-8");
+            else if (!ObjectRules.IsMetadata(message.Metadata) || !ObjectRules.IsContentType(message.ContentType))
+                Fail(FilesError.TooLarge, $"metadata must have at most {FilesLimits.MetadataBytesMax} bytes");
+            else if (message.Condition.IsNone && !ObjectLock.IsAsked(message.Metadata) && !message.Multipart
+                && _catalog.TryGetBucket(message.Bucket, out _))
+                Begin(message, Sender);
+            else
+                InBucket(message.Bucket, sender => _intents.When(IntentSubject.Of(message.Bucket, message.Key),
+                    IntentWait.Decided, sender, _ => Begin(message, sender)));
+        });
+        Receive<BytesHeld>(message =>
+        {
+            _bytesHeld = message.Bytes;
+            _uncounted.Clear();
+        });
+        Receive<StoreBlock>(message =>
+        {
+            if (_settings.Quota.RefuseBytes(_bytesHeld, message.Plaintext.Length) is { } refused)
+            {
+                Sender.Tell(refused);
+                return;
+            }
+            if (_uploads.ContainsKey(message.UploadId))
+            {
+                var bytes = message.Plaintext.Length;
+                _bytesHeld += bytes;
+                _uncounted[message.UploadId] = _uncounted.GetValueOrDefault(message.UploadId) + bytes;
+            }
+            ToUpload(message.UploadId, message);
+        });
+        Receive<KeepUpload>(message => ToUpload(message.UploadId, message));
+        Receive<CompleteUpload>(message => Complete(message.UploadId, message));
+        Receive<CompletePart>(message => Complete(message.PartUploadId, message));
+        Receive<AbortUpload>(message =>
+        {
+            if (_uploads.TryGetValue(message.UploadId, out var upload)) upload.Forward(message);
+            else _multipart.Forward(message);
+        });
+        Receive<UploadEnded>(message =>
+        {
+            // An upload that is given up may have changed no atom, and then no new count follows.
+            if (_uncounted.Remove(message.UploadId, out var bytes) && message.Answer is null)
+                _bytesHeld -= bytes;
+            if (message.Answer is { } answer)
+                _finished.Add(message.UploadId, answer);
+            // PoisonPill queues after the messages already forwarded to the upload.
+            if (_uploads.Remove(message.UploadId, out var upload))
+                upload.Tell(PoisonPill.Instance);
+        });
+        Receive<UploadGone>(message =>
+        {
+            _uploads.Remove(message.UploadId);
+            _written.Remove(message.UploadId);
+            _uncounted.Remove(message.UploadId);
+        });
+        Receive<GetOpenFiles>(_ => Sender.Tell(new OpenFiles([.. _written.Values])));
+    }
+
+    void Parts()
+    {
+        Receive<BeginPart>(_multipart.Forward);
+        Receive<CompleteMultipart>(_multipart.Forward);
+        Receive<RepeatStored>(message => Sender.Tell(new ObjectStored(_catalog.FileToRead(message.File) is { } file
+            ? ObjectInfos.Of(file, _catalog.RulesOf(file.Body.Bucket))
+            : ObjectInfos.Of(message.File, message.Body))));
+        Receive<ListParts>(_multipart.Forward);
+        Receive<ListUploads>(message => InBucket(message.Bucket, sender =>
+        {
+            _multipart.Tell(new CurrentBucket(message.Bucket, CreatedMs(message.Bucket)));
+            _multipart.Tell(message, sender);
+        }));
+        Receive<StartPart>(message =>
+        {
+            if (!ObjectKey.TryUnwrap(_settings.ClusterKey.Span, message.File, message.WrappedKey.Span, out var key))
+            {
+                Fail(FilesError.Integrity, "cannot decrypt the upload's key with this node's cluster key",
+                    message.Client);
+                return;
+            }
+            if (Start(message.File, message.DataKey?.JoinedWith(key) ?? key,
+                new UploadGoal.Part(message.UploadId, message.Part, _multipart), NewId(), message.Client) is { } part)
+                message.Client.Tell(new PartBegun(part));
+        });
+    }
+
+    void Objects()
+    {
+        Receive<HeadObject>(message => WithFile(message.Bucket, message.Key, message.Version,
+            static (_, info, sender) => sender.Tell(info), message.IsEventual));
+        Receive<ReadBlock>(message =>
+        {
+            if (!TryRead(message, Sender))
+                AfterSync(sender =>
+                {
+                    if (!TryRead(message, sender))
+                        Fail(FilesError.NoSuchKey, "this version of the object is gone, or has no such block", sender);
+                });
+        });
+        Receive<ListObjects>(message
+            => List(message.Bucket, missing => ObjectLists.Of(_catalog, message, missing), message.IsEventual));
+        Receive<ListVersions>(message => List(
+            message.Keys.Bucket, missing => ObjectLists.Of(_catalog, message, missing), message.Keys.IsEventual));
+        Receive<ScanVersions>(message => List(message.Bucket, missing => _catalog.ListVersions(
+            message.Bucket, message.Prefix, "", message.After, FilesLimits.ListItemsMax, missing)));
+        Receive<StatObject>(message => WithFile(message.Bucket, message.Key, message.Version, Stat));
+    }
+
+    void Changes()
+    {
+        Receive<DeleteObject>(message => Make(new NameChange.Delete(message.Bucket, message.Key)
+        {
+            Version = message.Version,
+            Condition = message.Condition,
+            Bypasses = message.Bypasses,
+            Cause = message.Cause,
+        }, changed => new ObjectDeleted(message.Bucket, message.Key)
+        {
+            Marker = changed.Plan.File is { IsMarker: true } marker ? marker.VersionId : null,
+        }));
+        Receive<SetTags>(message => Make(new NameChange.Tag(message.Bucket, message.Key, message.Tags)
+        {
+            Version = message.Version,
+            Cause = message.Cause,
+        }, changed => new TagsSet(message.Bucket, message.Key) { Version = changed.Info!.Version }));
+        Receive<SetRetention>(message => Make(new NameChange.Retain(message.Bucket, message.Key, message.Retention)
+        {
+            Version = message.Version,
+            Bypasses = message.Bypasses,
+        }, static changed => changed.Info!));
+        Receive<SetLegalHold>(message => Make(
+            new NameChange.Hold(message.Bucket, message.Key, message.IsOn) { Version = message.Version },
+            static changed => changed.Info!));
+        Receive<FindName>(message =>
+        {
+            if (message.IsSynced) Find(message.Change, Sender);
+            else AfterSync(sender => Find(message.Change, sender));
+        });
+        Receive<FindIntents>(message => AfterSync(
+            sender => _intents.When(message.Subject, IntentWait.Readable, sender, intents => sender.Tell(intents))));
+        Receive<ChangeName>(asked => InTurn(
+            asked.Change.Bucket, NamePlanner.TurnOf(asked.Change, _catalog.RulesOf(asked.Change.Bucket)),
+            () => new NameWriter(NewWriter(), asked).RunAsync()));
+        Receive<TurnEnded>(message =>
+        {
+            message.Sender.Tell(message.Answer);
+            _turns.Leave(message.Bucket, message.Turn);
+        });
+    }
+
+    void Make(NameChange change, Func<NameChanged, object> answerOf)
+        => _ = FileCommit.MakeAsync(_shards, Self, new ChangeName(change), answerOf).PipeTo(Sender,
+            failure: e => new FilesFailed(FilesError.Busy, e.Message));
+
+    FencedWriter NewWriter() => new(Context.System, _shards, Self, NewId());
+
+    void ChangeBucket(string bucket, object request) => InTurn(bucket, "",
+        () => BucketWriter.RunAsync(NewWriter(), new PlanBucket(bucket, request, Clock.Now(Context.System))));
+
+    void InTurn(string bucket, string turn, Func<Task<object>> change)
+    {
+        var (sender, self, due) = (Sender, Self, Clock.Steady(Context.System) + TurnMax);
+        if (!_turns.Enter(bucket, turn, Run))
+            Fail(FilesError.Busy, $"{NameTurns.WaitingMax} changes are already queued; try again");
+
+        void Run()
+        {
+            var isLate = Clock.Steady(Context.System) > due;
+            _ = (isLate ? Task.FromResult<object>(new FilesFailed(FilesError.Busy, "the object is busy; try again"))
+                : change()).PipeTo(self,
+                    success: answer => new TurnEnded(bucket, turn, answer, sender),
+                    failure: e => new TurnEnded(bucket, turn, new FilesFailed(FilesError.Busy, e.Message), sender));
+        }
+    }
+
+    void Begin(BeginUpload message, IActorRef sender)
+    {
+        // Fail early, before the content is sent. The check at commit is the one that decides.
+        var found = message.Condition.IsNone ? null : _catalog.StateOf(message.Bucket, message.Key);
+        var refusal = ObjectLock.IsAsked(message.Metadata) && _catalog.RulesOf(message.Bucket).Lock is null
+            ? NameRefusal.NoLock
+            : found is null ? NameRefusal.None : NamePlanner.Check(message.Condition, found);
+        if (FileCommit.FailureOf(refusal) is { Error: not FilesError.ConditionRace } refused)
+        {
+            sender.Tell(refused);
+            return;
+        }
+        if (RefuseObject(message.Bucket, message.Key) is { } full)
+        {
+            sender.Tell(full);
+            return;
+        }
+        var (uploadId, file) = NewFile(Vocabulary.ObjectAddress(message.Bucket, message.Key));
+        var key = _settings.RandomBytes(ObjectKey.KeyBytes);
+        var wrapped = ObjectKey.Wrap(_settings.ClusterKey.Span, file, key,
+            _settings.RandomBytes(ObjectKey.NonceBytes));
+        if (message.Multipart)
+        {
+            _multipart.Tell(new OpenMultipart(uploadId, message.Bucket, message.Key, message.ContentType,
+                [.. message.Metadata.OrderBy(pair => pair.Key, Utf8Order.Instance)], wrapped,
+                CreatedMs(message.Bucket)), sender);
+            return;
+        }
+        var target = new FileTarget(message.Bucket, message.Key, message.ContentType, message.Metadata, file, wrapped)
+        {
+            Cause = message.Cause,
+        };
+        var goal = new UploadGoal.Whole(target, message.Condition,
+            message.Condition.Match.Count > 0 ? _catalog.CurrentFile(message.Bucket, message.Key) : null);
+        if (Start(file, message.DataKey?.JoinedWith(key) ?? key, goal, uploadId, sender) is { } begun)
+            sender.Tell(new UploadBegun(begun));
+    }
+
+    FilesFailed? RefuseObject(string bucket, string key)
+        => _settings.Quota.Objects is not null && _catalog.CurrentFile(bucket, key) is null
+            ? _settings.Quota.RefuseObject(_catalog.ObjectCount)
+            : null;
+
+    long CreatedMs(string bucket) => _catalog.TryGetBucket(bucket, out var created) ? created : 0;
+
+    Bytes32? Start(Bytes32 file, byte[] key, UploadGoal goal, Bytes32 id, IActorRef client)
+    {
+        if (_uploads.Count >= UploadsMax)
+        {
+            Fail(FilesError.Busy, $"the limit of {UploadsMax} open uploads is reached; try again", client);
+            return null;
+        }
+        var attempt = ETags.Number(_settings.RandomBytes(16));
+        var upload = Context.ActorOf(UploadActor.Props(_settings, id, file, key, attempt, goal), $"upload-{id}");
+        Context.WatchWith(upload, new UploadGone(id));
+        _uploads.Add(id, upload);
+        _written.Add(id, file);
+        return id;
+    }
+
+    bool TryRead(ReadBlock message, IActorRef sender)
+    {
+        if (_catalog.FileToRead(message.Info.FileAddress) is not { } file
+            || !_catalog.TryGetBlock(file, message.Number, out var block))
+            return false;
+        _ = FileReads.ReadAsync(_shards, _settings.ClusterKey, file, message.Number, block, message.Info.DataKey)
+            .PipeTo(sender, failure: e => new FilesFailed(FilesError.Integrity, e.Message));
+        return true;
+    }
+
+    void List(string bucket, Func<List<Bytes32>, object> pageOf, bool isEventual = false) => InBucket(bucket, sender =>
+    {
+        var missing = new List<Bytes32>();
+        var page = pageOf(missing);
+        if (missing.Count == 0) sender.Tell(page);
+        else AfterSync(_ => sender.Tell(pageOf([])), sender);
+    }, isEventual);
+
+    void Stat(FileRow file, ObjectInfo info, IActorRef sender)
+    {
+        if (!_catalog.TryGetBlocks(file, out var blocks))
+        {
+            Fail(FilesError.Integrity, "blocks of the object are missing in the shards", sender);
+            return;
+        }
+        _ = FileReads.StatAsync(_shards, file, info, blocks).PipeTo(sender,
+            failure: e => new FilesFailed(FilesError.Busy, e.Message));
+    }
+
+    void Find(NameChange change, IActorRef sender) => IfBucket(change.Bucket, IntentWait.Closed, sender, _ =>
+    {
+        var (created, own) = (CreatedMs(change.Bucket), (change as NameChange.Put)?.File);
+        WithState(IntentSubject.Of(change.Bucket, change.Key), IntentWait.Readable, sender,
+            () => _catalog.StateOf(change.Bucket, change.Key, change.Version, own), (state, intents) =>
+            {
+                var file = own is { } address ? _atoms.Known.Find(AtomKey.Vertex(Vocabulary.App, address)) : null;
+                sender.Tell((object?)(own is null ? null : RefuseObject(change.Bucket, change.Key))
+                    ?? new NameFound(state, (_settings.Author, Clock.Now(Context.System), ++_tickets))
+                    {
+                        Intents = intents,
+                        BucketCreatedMs = created,
+                        Own = file is null ? null : _catalog.File(file.Content.Id.Data),
+                        IsOwnRemoved = file is { Alive: false },
+                    });
+            });
+    });
+
+    void WithFile(string bucket, string key, string? version,
+        Action<FileRow, ObjectInfo, IActorRef> then, bool isEventual = false)
+        => InBucket(bucket, sender => WithState(IntentSubject.Of(bucket, key), WaitOf(isEventual), sender,
+            () => _catalog.StateOf(bucket, key, version), (state, _) =>
+            {
+                if (state.Object is { } file)
+                    then(file, ObjectInfos.Of(file, state.Rules, state.Meant!.IsLatest), sender);
+                else
+                    sender.Tell(ObjectInfos.Absent(bucket, key, version, state));
+            }), isEventual);
+
+    // A majority journalled the File before its name, so one more quorum read brings it here.
+    void WithState(
+        IntentSubject key, IntentWait wait, IActorRef sender, Func<NameState> find, Action<NameState, IntentView> then)
+        => _intents.When(key, wait, sender, intents =>
+        {
+            if (find() is { IsMissing: false } state) then(state, intents);
+            else AfterSync(_ => _intents.When(key, wait, sender, later => then(find(), later)), sender);
+        });
+
+    static IntentWait WaitOf(bool isEventual) => isEventual ? IntentWait.Readable : IntentWait.Decided;
+
+    void InBucket(string bucket, Action<IActorRef> then, bool isEventual = false)
+        => Read(isEventual, sender => IfBucket(bucket, WaitOf(isEventual), sender, then));
+
+    void Read(bool isEventual, Action<IActorRef> then)
+    {
+        if (isEventual && _atoms.Known.AreHeard) then(Sender);
+        else AfterSync(then);
+    }
+
+    void TellStaleness()
+    {
+        var (now, (begun, slot)) = (Clock.Now(Context.System), _settings.Frames);
+        var age = now - (_syncedAt > begun ? _syncedAt : begun);
+        Sender.Tell(new Staleness(_atoms.Known.AreHeard ? Math.Max(0, age.Ticks / slot.Ticks) : null));
+        // Refresh in the background for later readers.
+        if (age >= slot / 2 && _waiting.Count == 0)
+            AfterSync(static _ => { }, ActorRefs.Nobody);
+    }
+
+    void IfBucket(string bucket, IntentWait wait, IActorRef sender, Action<IActorRef> then)
+        => _intents.When(IntentSubject.Of(bucket), wait, sender, intents =>
+        {
+            if (_catalog.TryGetBucket(bucket, out _)) then(sender);
+            else Fail(FilesError.NoSuchBucket, $"there is no bucket '{bucket}'", sender);
+        });
+
+    void AfterSync(Action<IActorRef> then, IActorRef? asker = null)
+    {
+        var sender = asker ?? Sender;
+        if (_waiting.Count >= WaitingMax)
+        {
+            Fail(FilesError.Busy, $"{WaitingMax} requests are already waiting for the shards; try again", sender);
+            return;
+        }
+        var ticket = ++_tickets;
+        _waiting.Add(ticket, (sender, then, Clock.Now(Context.System)));
+        _ = _shards.AskAsync(new SyncShards()).PipeTo(Self, success: answer => new SyncEnded(ticket, answer));
+    }
+
+    void OnSynced(SyncEnded message)
+    {
+        _waiting.Remove(message.Ticket, out var waiting);
+        if (message.Answer is not ShardsSynced)
+        {
+            waiting.Sender.Tell(ShardClient.FailureOf(message.Answer));
+            return;
+        }
+        _syncedAt = waiting.Asked;
+        waiting.Then(waiting.Sender);
+    }
+
+    void Complete(Bytes32 uploadId, object message)
+    {
+        if (_finished.Find(uploadId) is { } answer) Sender.Tell(answer);
+        else ToUpload(uploadId, message);
+    }
+
+    void ToUpload(Bytes32 uploadId, object message)
+    {
+        if (_uploads.TryGetValue(uploadId, out var upload)) upload.Forward(message);
+        else Fail(FilesError.NoSuchUpload, "there is no such upload at this node");
+    }
+
+    // Picks a File address in the name's shard, so that both can be written in one batch.
+    (Bytes32 UploadId, Bytes32 File) NewFile(Bytes32 name)
+    {
+        var placement = _settings.Placement;
+        var (shard, tries) = (placement.ShardOf(name), 0L);
+        while (true)
+        {
+            var id = NewId();
+            var file = Vocabulary.FileAddress(id);
+            if (placement.ShardOf(file) == shard || placement.ShardBits > NamePlanner.SameShardBitsMax
+                || ++tries > 8 * placement.ShardCount)
+                return (id, file);
+        }
+    }
+
+    Bytes32 NewId() => new(_settings.RandomBytes(Bytes32.Length));
+
+    void Fail(FilesError error, string message, IActorRef? to = null)
+        => (to ?? Sender).Tell(new FilesFailed(error, message));
+
+    sealed record SyncEnded(long Ticket, object Answer);
+
+    sealed record TurnEnded(string Bucket, string Turn, object Answer, IActorRef Sender);
+
+    sealed record UploadGone(Bytes32 UploadId);
+}

@@ -1,0 +1,193 @@
+using Akka.Actor;
+using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Os;
+using QuilActors.Actors.Shards;
+using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Ports;
+
+namespace QuilActors.Actors.Files;
+
+/// <summary>/user/os/files/garbage: removes the atoms of unreferenced files; <see cref="FileGarbage"/> decides which
+/// and when. The shards then release the unreferenced blobs. It runs one round at a time, each after the shards have
+/// caught up with a majority.</summary>
+sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
+{
+    /// <summary>Atoms removed in one round. Each is signed and checked on its own at every replica.</summary>
+    const int AtomsMax = 512;
+
+    /// <summary>The most queued requests for a round; more are refused.</summary>
+    const int AskersMax = 16;
+
+    static readonly TimeSpan LookMin = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan LookMax = TimeSpan.FromMinutes(1);
+    static readonly TimeSpan CountAfter = TimeSpan.FromMilliseconds(250);
+    static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+
+    readonly AtomFollower<FileGarbage> _atoms;
+    readonly FilesSettings _settings;
+    readonly ShardClient _shards;
+    readonly IActorRef _files;
+    readonly IActorRef _multipart;
+    readonly Queue<Asker> _askers = new();
+    bool _isAtWork;
+    Asker? _asker;
+
+    GarbageCollector(FilesSettings settings, IActorRef multipart)
+    {
+        _settings = settings;
+        _atoms = new(settings.Placement,
+            known => new FileGarbage(settings.Author, settings.Members, settings.GarbageGrace, known.Find));
+        _shards = new ShardClient(settings.Shards, settings.Placement);
+        (_files, _multipart) = (Context.Parent, multipart);
+        Receive<AtomsChanged>(message =>
+        {
+            _atoms.Take(message.Shard, message.Atoms, garbage =>
+            {
+                foreach (var fact in message.Facts)
+                    garbage.Apply(fact, Now);
+            });
+            if (_atoms.Known.AreWhole)
+                Garbage.Settle();
+            if (settings.Quota.Bytes is not null && !Timers.IsTimerActive(nameof(Count)))
+                Timers.StartSingleTimer(nameof(Count), new Count(), CountAfter);
+        });
+        Receive<Count>(_ => _files.Tell(new BytesHeld(Garbage.BytesHeld())));
+        Receive<Look>(_ =>
+        {
+            if (!_isAtWork && Garbage.IsDue(Now))
+                Begin();
+        });
+        Receive<CollectGarbage>(Add);
+        Receive<GetStorageUse>(message =>
+        {
+            var blocks = Garbage.Totals();
+            _ = _shards.AskAsync(new GetDiskSpace()).PipeTo(Sender, success: answer => answer is DiskSpace disk
+                ? new StorageUse(blocks, disk.Blobs, disk.BlobBytes, disk.Free, disk.Total)
+                : ShardClient.FailureOf(answer));
+        });
+        Receive<Looked>(message => Collect(message.Open));
+        Receive<RoundEnded>(End);
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    static Instant Now => Clock.Steady(Context.System);
+
+    FileGarbage Garbage => _atoms.Now;
+
+    public static Props Props(FilesSettings settings, IActorRef multipart)
+        => NodeProps.Of(() => new GarbageCollector(settings, multipart));
+
+    public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
+    {
+        ["suspects"] = Garbage.SuspectCount,
+        ["at work"] = _isAtWork,
+        ["blocks"] = Garbage.Totals(),
+    };
+
+    protected override void PreStart()
+    {
+        _settings.Shards.Tell(new SubscribeAtoms(Self));
+        var look = _settings.GarbageGrace / 4;
+        Timers.StartPeriodicTimer(
+            nameof(Look), Look.Instance, look < LookMin ? LookMin : look > LookMax ? LookMax : look);
+    }
+
+    void Add(CollectGarbage message)
+    {
+        if (_askers.Count >= AskersMax)
+        {
+            Sender.Tell(new FilesFailed(FilesError.Busy, "garbage is being collected"));
+            return;
+        }
+        _askers.Enqueue(new Asker(Sender, message.IsDryRun));
+        if (!_isAtWork)
+            Begin();
+    }
+
+    void Begin()
+    {
+        _isAtWork = true;
+        _asker = _askers.Count > 0 ? _askers.Peek() : null;
+        _ = LookAsync(_shards, _files, _multipart).PipeTo(Self, failure: _ => new Looked(null));
+    }
+
+    // List open uploads after the shards have caught up: one that finished earlier then has its File in them.
+    static async Task<Looked> LookAsync(ShardClient shards, IActorRef files, IActorRef multipart)
+    {
+        if (await shards.AskAsync(new SyncShards()) is not ShardsSynced)
+            return new Looked(null);
+        var whole = await files.Ask<OpenFiles>(GetOpenFiles.Instance, Patience);
+        var inParts = await multipart.Ask<OpenFiles>(GetOpenFiles.Instance, Patience);
+        return new Looked([.. whole.Files, .. inParts.Files]);
+    }
+
+    void Collect(HashSet<Bytes32>? open)
+    {
+        if (open is null)
+        {
+            End(new RoundEnded([], new FilesFailed(FilesError.NoQuorum, "no majority of the replicas answered")));
+            return;
+        }
+        var isDryRun = _asker?.IsDryRun == true;
+        var due = Garbage.Take(Now, open, isDryRun ? int.MaxValue : AtomsMax, atOnce: _asker is not null);
+        if (due.Count == 0 || isDryRun)
+            End(new RoundEnded(due, null));
+        else
+            _ = _shards.WriteAsync(FileCommit.Removals(due.Select(garbage => garbage.Atom))).PipeTo(
+                Self, success: failed => new RoundEnded(due, failed),
+                failure: e => new RoundEnded(due, new FilesFailed(FilesError.Busy, e.Message)));
+    }
+
+    // Removing Files turns their blocks into garbage, so a request is answered only when a round finds nothing more.
+    void End(RoundEnded round)
+    {
+        _isAtWork = false;
+        var isFull = round.Failed is null && round.Atoms.Count >= AtomsMax;
+        if (_asker is { } asker)
+        {
+            asker.Add(round.Atoms);
+            isFull = !asker.IsDryRun && round.Failed is null && round.Atoms.Count > 0;
+            if (!isFull)
+            {
+                _askers.Dequeue();
+                asker.Sender.Tell((object?)round.Failed ?? asker.Answer(Garbage.Totals()));
+            }
+        }
+        if (_askers.Count > 0 || isFull)
+            Begin();
+    }
+
+    sealed class Asker(IActorRef sender, bool isDryRun)
+    {
+        int _atoms;
+        int _blocks;
+        long _bytes;
+
+        public IActorRef Sender => sender;
+
+        public bool IsDryRun => isDryRun;
+
+        public void Add(IReadOnlyList<GarbageAtom> removed)
+        {
+            _atoms += removed.Count;
+            _blocks += removed.Count(garbage => garbage.Bytes > 0);
+            _bytes += removed.Sum(garbage => (long)garbage.Bytes);
+        }
+
+        public GarbageCollected Answer(BlockTotals left) => new(_atoms, _blocks, _bytes, left);
+    }
+
+    sealed record Count;
+
+    sealed record Looked(HashSet<Bytes32>? Open);
+
+    sealed record RoundEnded(IReadOnlyList<GarbageAtom> Atoms, FilesFailed? Failed);
+
+    sealed class Look
+    {
+        public static readonly Look Instance = new();
+    }
+}

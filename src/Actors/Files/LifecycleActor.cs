@@ -1,0 +1,186 @@
+using Akka.Actor;
+using QuilActors.Actors.Files;
+using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Shards;
+using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Os.Buckets;
+using QuilActors.Protocols.Os.Versions;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Os;
+
+/// <summary>To /user/os/files: apply the buckets' lifecycle rules now. Answer: <see cref="ObjectsExpired"/> or
+/// <see cref="FilesFailed"/>.</summary>
+public sealed record ExpireObjects
+{
+    /// <summary>Overrides the current time.</summary>
+    internal Instant? At { get; init; }
+}
+
+/// <param name="Versions">Objects, versions and delete markers.</param>
+/// <param name="Uploads">Unfinished uploads of this node.</param>
+public sealed record ObjectsExpired(long Versions, long Uploads);
+
+/// <summary>To the files manager: a page of versions as the catalogue has them. Answer: <see cref="VersionPage"/> or
+/// <see cref="FilesFailed"/>.</summary>
+sealed record ScanVersions(string Bucket, string Prefix, (string Key, string Version) After);
+
+/// <summary>/user/os/files/lifecycle: applies each bucket's <see cref="Lifecycle"/> hourly and soon after one is set.
+/// It starts with the first such bucket and persists nothing. All nodes run it, staggered; each version is checked
+/// again under its key's lock, so concurrent runs are harmless.</summary>
+sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable, IDisposable
+{
+    /// <summary>Keys that are changed at once.</summary>
+    const int KeysMax = 8;
+
+    const int AskersMax = 16;
+
+    static readonly TimeSpan Every = TimeSpan.FromHours(1);
+    static readonly TimeSpan Soon = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan Turn = TimeSpan.FromMinutes(1);
+
+    readonly ShardClient _shards;
+    readonly IActorRef _files = Context.Parent;
+    readonly TimeSpan _wait;
+    readonly Queue<(IActorRef Sender, Instant? At)> _askers = new();
+    readonly CancellationTokenSource _stopped = new();
+    object? _last;
+
+    LifecycleActor(FilesSettings settings)
+    {
+        _shards = new ShardClient(settings.Shards, settings.Placement);
+        _wait = Soon + Turn * settings.Members.Count(member => member.CompareTo(settings.Author) < 0);
+        Receive<RulesChanged>(_ =>
+        {
+            if (!Timers.IsTimerActive(nameof(Soon)))
+                Timers.StartSingleTimer(nameof(Soon), new Look(), _wait);
+        });
+        Receive<Look>(_ => Add(ActorRefs.Nobody, null));
+        Receive<ExpireObjects>(message => Add(Sender, message.At));
+        Receive<RoundEnded>(round =>
+        {
+            if (_askers.Dequeue().Sender is var asker && !asker.IsNobody())
+                asker.Tell(round.Answer);
+            _last = round.Answer;
+            Timers.StartSingleTimer(nameof(Every), new Look(), round.Answer is FilesFailed ? Turn + _wait : Every);
+            if (_askers.Count > 0)
+                Begin();
+        });
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    public static Props Props(FilesSettings settings) => NodeProps.Of(() => new LifecycleActor(settings));
+
+    public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
+    {
+        ["at work"] = _askers.Count > 0,
+        ["last round"] = _last,
+    };
+
+    public void Dispose() => _stopped.Dispose();
+
+    protected override void PostStop() => _stopped.Cancel();
+
+    void Add(IActorRef sender, Instant? at)
+    {
+        if (_askers.Count >= AskersMax)
+        {
+            sender.Tell(new FilesFailed(FilesError.Busy, "expired objects are being deleted"));
+            return;
+        }
+        _askers.Enqueue((sender, at));
+        if (_askers.Count == 1)
+            Begin();
+    }
+
+    void Begin()
+    {
+        if ((_askers.Peek().At ?? Clock.Agreed(Context.System)) is not { } at)
+        {
+            Self.Tell(new RoundEnded(TimeGate.Refusal));
+            return;
+        }
+        _ = RoundAsync(at, _stopped.Token).PipeTo(Self, success: answer => new RoundEnded(answer),
+            failure: e => new RoundEnded(new FilesFailed(FilesError.Busy, e.Message)));
+    }
+
+    // What fails does not hold up the rest; the round is tried again soon.
+    async Task<object> RoundAsync(Instant at, CancellationToken stopped)
+    {
+        var answers = new Tally();
+        var buckets = answers.Take<BucketList>(await FileCommit.AskAsync(_files, new ListBuckets()));
+        foreach (var bucket in buckets?.Items ?? [])
+        {
+            if (bucket.Rules.Lifecycle is not { } lifecycle)
+                continue;
+            await AbortAsync(bucket.Name, lifecycle, at, answers);
+            var before = answers.Versions;
+            await ExpireAsync(bucket.Name, lifecycle, at, answers, stopped);
+            // A delete marker can expire only after the last version of its key.
+            if (answers.Versions > before && bucket.Rules.Versioning != Versioning.Never)
+                await ExpireAsync(bucket.Name, lifecycle, at, answers, stopped);
+        }
+        return (object?)answers.Failed ?? new ObjectsExpired(answers.Versions, answers.Uploads);
+    }
+
+    async Task AbortAsync(string bucket, Lifecycle lifecycle, Instant at, Tally answers)
+    {
+        var open = await FileCommit.AskAsync(_files, new ListUploads(bucket, "", FilesLimits.UploadItemsMax));
+        foreach (var upload in answers.Take<UploadList>(open)?.Items ?? [])
+        {
+            if (lifecycle.OfUpload(upload.Key, upload.Begun)?.At <= at
+                && await FileCommit.AskAsync(_files, new AbortUpload(upload.UploadId)) is UploadAborted)
+                answers.Uploads++;
+        }
+    }
+
+    async Task ExpireAsync(string bucket, Lifecycle lifecycle, Instant at, Tally answers, CancellationToken stopped)
+    {
+        for (var after = ("", ""); lifecycle.Prefix is { } prefix;)
+        {
+            var asked = new ScanVersions(bucket, prefix, after);
+            if (answers.Take<VersionPage>(await FileCommit.AskAsync(_files, asked)) is not { } page)
+                return;
+            foreach (var some in page.Versions.Where(row => lifecycle.IsDue(row, at)).Chunk(KeysMax))
+            {
+                stopped.ThrowIfCancellationRequested();
+                var changes = await Task.WhenAll(some.Select(row => FileCommit.MakeAsync(_shards, _files,
+                    new ChangeName(new NameChange.Expire(bucket, row.File.Body.Name, at)
+                    {
+                        Version = row.File.VersionId,
+                    }), static changed => changed)));
+                answers.Versions += changes.Count(one => answers.Take<NameChanged>(one)?.Plan.Ops.Count > 0);
+                if (changes.Any(one => one is FilesFailed { Error: FilesError.NoQuorum }))
+                    return;
+            }
+            if (!page.IsTruncated)
+                return;
+            after = (page.NextKey, page.NextVersion);
+        }
+    }
+
+    /// <summary>A bucket has a lifecycle that may be new.</summary>
+    public sealed record RulesChanged;
+
+    sealed record Look;
+
+    sealed record RoundEnded(object Answer);
+
+    sealed class Tally
+    {
+        public long Versions { get; set; }
+
+        public long Uploads { get; set; }
+
+        public FilesFailed? Failed { get; private set; }
+
+        public T? Take<T>(object answer)
+            where T : class
+        {
+            if (answer is FilesFailed { Error: not (FilesError.NoSuchBucket or FilesError.Locked) } failed)
+                Failed = failed;
+            return answer as T;
+        }
+    }
+}

@@ -1,0 +1,357 @@
+using Akka.Actor;
+using Akka.Persistence;
+using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Os;
+using QuilActors.Actors.Shards;
+using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Os.Versions;
+using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Events;
+
+namespace QuilActors.Actors.Files;
+
+/// <summary>To the multipart store, from the manager that has checked bucket and key. Answer:
+/// <see cref="UploadBegun"/>.</summary>
+sealed record OpenMultipart(
+    Bytes32 UploadId, string Bucket, string Key, string ContentType,
+    IReadOnlyList<KeyValuePair<string, string>> Metadata, ReadOnlyMemory<byte> WrappedKey, long BucketCreatedMs);
+
+/// <summary>To the multipart store: uploads that began in an earlier bucket of this name are over.</summary>
+sealed record CurrentBucket(string Bucket, long CreatedMs);
+
+/// <summary>From the multipart store to its manager: start an upload actor for this part and answer the
+/// client.</summary>
+sealed record StartPart(
+    Bytes32 UploadId, uint Part, Bytes32 File, ReadOnlyMemory<byte> WrappedKey, IActorRef Client, DataKey? DataKey);
+
+/// <summary>From the multipart store to its manager, which knows the File's version: a completion is repeated. Answer:
+/// <see cref="ObjectStored"/>.</summary>
+sealed record RepeatStored(Bytes32 File, FileBody Body);
+
+/// <summary>/user/os/files/multipart: this node's open multipart uploads, journalled so that they survive a restart. It
+/// holds their metadata and part lists; the blocks are in the shards.</summary>
+sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
+{
+    /// <summary>The most open uploads; more are Busy. Uploads idle for <see cref="FilesSettings.MultipartIdle"/> are
+    /// aborted when the limit is reached, and during garbage collection.</summary>
+    public const int OpenMax = 1024;
+
+    /// <summary>Completed uploads remembered, so that a repeated completion gives the same answer.</summary>
+    public const int EndedMax = 1024;
+
+    /// <summary>Events between snapshots. The previous snapshot is kept in case the newest is unreadable, and the
+    /// events before it are deleted, so finished uploads leave nothing behind.</summary>
+    public const int SnapshotEvents = 1024;
+
+    readonly SortedDictionary<Bytes32, MultipartUpload> _uploads = [];
+    readonly Queue<Bytes32> _ended = new();
+    readonly ShardClient _shards;
+    readonly TimeSpan _idleMax;
+    long _snapshot;
+
+    MultipartStore(FilesSettings settings)
+    {
+        _idleMax = settings.MultipartIdle;
+        _shards = new ShardClient(settings.Shards, settings.Placement);
+        Recover<SnapshotOffer>(offer =>
+        {
+            _snapshot = offer.Metadata.SequenceNr;
+            foreach (var e in ((UploadsSnapshot)offer.Snapshot).Events)
+                Apply(e);
+        });
+        Recover<UploadEvent>(Apply);
+        Command<SaveSnapshotSuccess>(saved =>
+        {
+            if (_snapshot > 0)
+            {
+                DeleteMessages(_snapshot);
+                DeleteSnapshots(new SnapshotSelectionCriteria(_snapshot - 1));
+            }
+            _snapshot = saved.Metadata.SequenceNr;
+        });
+        Command<OpenMultipart>(Open);
+        Command<BeginPart>(Begin);
+        Command<KeepPart>(Keep);
+        Command<CompleteMultipart>(Complete);
+        Command<RecordStep>(Record);
+        Command<CurrentBucket>(bucket =>
+        {
+            UploadEvent[] ended = [.. _uploads.Values
+                .Where(upload => upload is { Result: null, IsCommitting: false, Opened.BucketCreatedMs: { } created }
+                    && upload.Opened.Bucket == bucket.Bucket && created != bucket.CreatedMs)
+                .Select(static upload => new UploadEvent.Ended(upload.Opened.UploadId, ReadOnlyMemory<byte>.Empty))];
+            if (ended.Length > 0)
+                PersistAll(ended, OnStored);
+        });
+        Command<CommitEnded>(Committed);
+        Command<AbortUpload>(Abort);
+        Command<GetOpenFiles>(_ =>
+        {
+            Sender.Tell(new OpenFiles(
+                [.. _uploads.Values.Where(upload => upload.Result is null).Select(upload => upload.File)]));
+            // Uploads aborted now are collected in the next round.
+            if (Idle() is { Count: > 0 } idle)
+                PersistAll(idle, OnStored);
+        });
+        Command<ListParts>(message =>
+        {
+            if (Find(message.UploadId) is { } upload)
+                Sender.Tell(upload.List(message.After, Math.Clamp(message.Max, 0, FilesLimits.UploadItemsMax)));
+        });
+        Command<ListUploads>(message =>
+        {
+            MultipartUpload[] found = [.. _uploads.Values
+                .Where(upload => upload.Result is null && upload.Opened.Bucket == message.Bucket
+                    && message.Includes(upload.Opened.Key, upload.Opened.UploadId))
+                .OrderBy(upload => upload.Opened.Key, Utf8Order.Instance)
+                .ThenBy(upload => upload.Opened.UploadId)];
+            var max = Math.Clamp(message.Max, 0, FilesLimits.UploadItemsMax);
+            Sender.Tell(new UploadList([.. found.Take(max).Select(upload => upload.Info)], found.Length > max));
+        });
+    }
+
+    public override string PersistenceId => "os/files/multipart";
+
+    public static Props Props(FilesSettings settings) => NodeProps.Of(() => new MultipartStore(settings));
+
+    public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
+    {
+        ["open"] = _uploads.Count - _ended.Count,
+        ["completed"] = _ended.Count,
+        ["uploads"] = _uploads.Values.Where(upload => upload.Result is null).Select(upload => upload.Info),
+    };
+
+    public object TakeSnapshot() => new UploadsSnapshot([
+        .. _ended.SelectMany(id => _uploads[id].Events()),
+        .. _uploads.Values.Where(upload => upload.Result is null).SelectMany(upload => upload.Events())]);
+
+    static long NowMs => Clock.Now(Context.System).UnixMilliseconds;
+
+    void OnStored(UploadEvent e)
+    {
+        Apply(e);
+        if (LastSequenceNr % SnapshotEvents == 0)
+            SaveSnapshot(TakeSnapshot());
+    }
+
+    void Apply(UploadEvent e)
+    {
+        switch (e)
+        {
+            case UploadEvent.Opened opened:
+                _uploads[opened.UploadId] = new MultipartUpload(opened);
+                break;
+            case UploadEvent.PartKept part:
+                _uploads[part.UploadId].Apply(part);
+                break;
+            case UploadEvent.Fixed chosen:
+                Invariant.Require(FileBody.TryRead(chosen.File.Span, out var file), "a fixed file body is readable");
+                _uploads[e.UploadId].Fixed = file;
+                break;
+            case UploadEvent.Staged:
+                _uploads[e.UploadId].IsStaged = true;
+                break;
+            case UploadEvent.Ended { File.Length: 0 }:
+                _uploads.Remove(e.UploadId);
+                break;
+            case UploadEvent.Ended ended:
+                Invariant.Require(FileBody.TryRead(ended.File.Span, out var body),
+                    "a journalled file body is readable");
+                _uploads[ended.UploadId].Complete(body);
+                _ended.Enqueue(ended.UploadId);
+                if (_ended.Count > EndedMax)
+                    _uploads.Remove(_ended.Dequeue());
+                break;
+            default:
+                throw new System.Diagnostics.UnreachableException();
+        }
+    }
+
+    void Open(OpenMultipart message)
+    {
+        if (_uploads.Count - _ended.Count >= OpenMax)
+        {
+            var idle = Idle();
+            if (idle.Count == 0)
+            {
+                Refuse(FilesError.Busy, $"{OpenMax} multipart uploads are open; complete or abort some");
+                return;
+            }
+            PersistAll(idle, OnStored);
+        }
+        var sender = Sender;
+        Persist(new UploadEvent.Opened(message.UploadId, message.Bucket, message.Key, message.ContentType,
+            message.Metadata, message.WrappedKey, NowMs, message.BucketCreatedMs), opened =>
+            {
+                OnStored(opened);
+                sender.Tell(new UploadBegun(opened.UploadId));
+            });
+    }
+
+    IReadOnlyList<UploadEvent> Idle() => Clock.Agreed(Context.System) is not { } now ? [] : [.. _uploads.Values
+        .Where(upload => upload is { Result: null, IsCommitting: false }
+            && upload.TouchedMs < (now - _idleMax).UnixMilliseconds)
+        .Select(upload => new UploadEvent.Ended(upload.Opened.UploadId, ReadOnlyMemory<byte>.Empty))];
+
+    void Begin(BeginPart message)
+    {
+        if (Find(message.UploadId) is not { } upload)
+            return;
+        if (message.Part is 0 or > FilesLimits.PartsMax)
+            Refuse(FilesError.InvalidPart, $"parts are numbered 1 to {FilesLimits.PartsMax}");
+        else if (upload.Opened.Metadata.Any(item => item.Key == ObjectKey.NamedNote) == message.DataKey is null)
+            Refuse(FilesError.InvalidPart, "a part must have a data key if and only if its upload uses a KMS key");
+        else
+            Context.Parent.Tell(new StartPart(message.UploadId, message.Part, upload.File, upload.Opened.WrappedKey,
+                Sender, message.DataKey));
+    }
+
+    void Keep(KeepPart message)
+    {
+        if (Find(message.UploadId) is not { } upload)
+            return;
+        if (upload.IsCommitting || upload.Fixed is not null)
+        {
+            if (upload.IsCommitting) Refuse(FilesError.Busy, "the upload is being completed");
+            else Sender.Tell(MultipartUpload.PartsAreFixed);
+            return;
+        }
+        if (Vocabulary.ByteCount(message.Checksum) > CompletePart.ChecksumBytesMax)
+        {
+            Refuse(FilesError.TooLarge, $"a part's checksums must have at most {CompletePart.ChecksumBytesMax} bytes");
+            return;
+        }
+        var sender = Sender;
+        Persist(new UploadEvent.PartKept(message.UploadId, message.Part, message.Attempt, message.Size,
+            ETags.Number(message.Md5), NowMs, message.Blocks, message.Checksum), kept =>
+            {
+                OnStored(kept);
+                sender.Tell(new PartStored(kept.Part));
+            });
+    }
+
+    void Complete(CompleteMultipart message)
+    {
+        if (_uploads.GetValueOrDefault(message.UploadId) is { Result: { } done } ended)
+        {
+            if (message.Parts.All(static part => part.Md5.Length == 16)
+                && ETags.OfParts(message.Parts.Select(static part => ETags.Number(part.Md5))) == done.Md5)
+                Context.Parent.Tell(new RepeatStored(ended.File, done), Sender);
+            else
+                Refuse(FilesError.NoSuchUpload, "the upload was already completed with other parts");
+            return;
+        }
+        if (Find(message.UploadId) is not { } upload)
+            return;
+        if (upload.IsCommitting)
+        {
+            Refuse(FilesError.Busy, "the upload is being completed");
+            return;
+        }
+        if (upload.Select(message.Parts, out var parts) is { } failed)
+        {
+            Sender.Tell(failed);
+            return;
+        }
+        if (!ObjectRules.IsMetadata(message.Notes))
+        {
+            Refuse(FilesError.TooLarge, "the object's system metadata is too large");
+            return;
+        }
+        var body = ObjectInfos.BodyOf(upload.Target, Clock.Now(Context.System),
+            ETags.OfParts(parts.Select(part => part.Md5)), true,
+            [.. parts.Select(part => new Attempt(part.Attempt, part.Size))], message.Notes);
+        if (upload.Fixed?.Attempts.SequenceEqual(body.Attempts) == false)
+            Sender.Tell(MultipartUpload.PartsAreFixed);
+        else if (body.ToArray().Length > HypergraphLimits.BodyBytesMax)
+            Refuse(FilesError.TooLarge, $"{body.Attempts.Count} parts are too many for one object");
+        else
+            Commit(message, upload, upload.Fixed ?? body, [.. parts.SelectMany(part => part.Blocks)]);
+    }
+
+    void Commit(CompleteMultipart message, MultipartUpload upload, FileBody body, Bytes32[] blocks)
+    {
+        var (self, sender, file, isStaged) = (Self, Sender, upload.File, upload.IsStaged);
+        var completion = upload.Completion = new object();
+        var put = new NameChange.Put(file, body, null) { Condition = message.Condition, Cause = message.Cause };
+        var change = new ChangeName(put) { Staging = new(upload.Opened.BucketCreatedMs, isStaged, StageAsync) };
+        _ = FileCommit.MakeAsync(_shards, Context.Parent, change, static changed => new ObjectStored(changed.Info!))
+            .PipeTo(Self, success: answer => new CommitEnded(message.UploadId, body, answer, sender),
+                failure: e => new CommitEnded(message.UploadId, body, new FilesFailed(FilesError.Busy, e.Message),
+                    sender));
+
+        async Task<FilesFailed?> StageAsync() => isStaged ? null
+            : await RecordAsync(new UploadEvent.Fixed(message.UploadId, body.ToArray()))
+                ?? await _shards.WriteAsync(FileCommit.AtomsOf(FileAtoms.File(file, body), blocks))
+                ?? await RecordAsync(new UploadEvent.Staged(message.UploadId));
+
+        async Task<FilesFailed?> RecordAsync(UploadEvent step)
+            => await FileCommit.AskAsync(self, new RecordStep(completion, step)) as FilesFailed;
+    }
+
+    // A completion can outlive its deadline. By then the upload may have other parts, or be aborted.
+    void Record(RecordStep message)
+    {
+        if (_uploads.GetValueOrDefault(message.Step.UploadId)?.Completion != message.Completion)
+        {
+            Refuse(FilesError.Busy, "the completion timed out; repeat it");
+            return;
+        }
+        var sender = Sender;
+        Persist(message.Step, step =>
+        {
+            OnStored(step);
+            sender.Tell(step);
+        });
+    }
+
+    void Committed(CommitEnded message)
+    {
+        if (_uploads.TryGetValue(message.UploadId, out var upload))
+            upload.Completion = null;
+        var isGone = message.Answer is FilesFailed { Error: FilesError.NoSuchUpload or FilesError.NoSuchBucket };
+        if ((message.Answer is not ObjectStored && !isGone) || upload is null)
+        {
+            message.Sender.Tell(message.Answer);
+            return;
+        }
+        Persist(new UploadEvent.Ended(message.UploadId, isGone ? default : message.Body.ToArray()), ended =>
+        {
+            OnStored(ended);
+            message.Sender.Tell(message.Answer);
+        });
+    }
+
+    void Abort(AbortUpload message)
+    {
+        if (Find(message.UploadId) is not { } upload)
+            return;
+        if (upload.IsCommitting)
+        {
+            Refuse(FilesError.Busy, "the upload is being completed");
+            return;
+        }
+        var sender = Sender;
+        Persist(new UploadEvent.Ended(message.UploadId, ReadOnlyMemory<byte>.Empty), ended =>
+        {
+            OnStored(ended);
+            sender.Tell(new UploadAborted(ended.UploadId));
+        });
+    }
+
+    MultipartUpload? Find(Bytes32 uploadId)
+    {
+        if (_uploads.TryGetValue(uploadId, out var upload) && upload.Result is null)
+            return upload;
+        Refuse(FilesError.NoSuchUpload, "there is no such upload at this node");
+        return null;
+    }
+
+    void Refuse(FilesError error, string message) => Sender.Tell(new FilesFailed(error, message));
+
+    sealed record RecordStep(object Completion, UploadEvent Step);
+
+    sealed record CommitEnded(Bytes32 UploadId, FileBody Body, object Answer, IActorRef Sender);
+}

@@ -1,0 +1,97 @@
+using QuilActors.Actors.Os;
+using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Files;
+
+/// <summary>The state of one multipart upload, rebuilt from its events.</summary>
+sealed class MultipartUpload(UploadEvent.Opened opened)
+{
+    public static readonly FilesFailed PartsAreFixed = new(FilesError.InvalidPart,
+        "an interrupted completion has fixed the parts of this upload; repeat it unchanged, or start a new upload");
+
+    readonly SortedDictionary<uint, UploadEvent.PartKept> _parts = [];
+
+    public UploadEvent.Opened Opened => opened;
+
+    /// <summary>The body of its File, once completed.</summary>
+    public FileBody? Result { get; private set; }
+
+    /// <summary>Its file is being made visible.</summary>
+    public bool IsCommitting => Completion is not null;
+
+    /// <summary>Identifies the completion that is running.</summary>
+    public object? Completion { get; set; }
+
+    /// <summary>See <see cref="UploadEvent.Fixed"/>.</summary>
+    public FileBody? Fixed { get; set; }
+
+    /// <summary>See <see cref="UploadEvent.Staged"/>.</summary>
+    public bool IsStaged { get; set; }
+
+    /// <summary>When it was opened or got its newest part, in milliseconds since 1970.</summary>
+    public long TouchedMs => Math.Max(opened.AtMs, _parts.Count == 0 ? 0 : _parts.Values.Max(part => part.AtMs));
+
+    public Bytes32 File => Vocabulary.FileAddress(opened.UploadId);
+
+    public UploadInfo Info => new(opened.UploadId, opened.Key, Instant.FromUnixMilliseconds(opened.AtMs));
+
+    public FileTarget Target => new(opened.Bucket, opened.Key, opened.ContentType,
+        opened.Metadata.ToDictionary(pair => pair.Key, pair => pair.Value), File, opened.WrappedKey);
+
+    public void Apply(UploadEvent.PartKept part) => _parts[part.Part] = part;
+
+    public void Complete(FileBody result)
+    {
+        (Result, Fixed, IsStaged) = (result, null, false);
+        _parts.Clear();
+    }
+
+    /// <summary>The events that would rebuild the current state.</summary>
+    public IEnumerable<UploadEvent> Events()
+    {
+        List<UploadEvent> events = [opened, .. _parts.Values];
+        if (Fixed is not null)
+            events.Add(new UploadEvent.Fixed(opened.UploadId, Fixed.ToArray()));
+        if (IsStaged)
+            events.Add(new UploadEvent.Staged(opened.UploadId));
+        if (Result is not null)
+            events.Add(new UploadEvent.Ended(opened.UploadId, Result.ToArray()));
+        return events;
+    }
+
+    public PartList List(uint after, int max)
+    {
+        PartInfo[] items = [.. _parts.Values.Where(part => part.Part > after).Take(max)
+            .Select(part => new PartInfo(part.Part, part.Size, ETags.Bytes(part.Md5),
+                Instant.FromUnixMilliseconds(part.AtMs)) { Checksum = part.Checksum })];
+        var more = items.Length > 0 && _parts.Keys.Any(number => number > items[^1].Part);
+        return new PartList(opened.Bucket, opened.Key, items, more) { Metadata = Target.Metadata };
+    }
+
+    /// <summary>The listed parts, or what is wrong with the list.</summary>
+    public FilesFailed? Select(
+        IReadOnlyList<PartReference> references, out IReadOnlyList<UploadEvent.PartKept> parts)
+    {
+        var found = new List<UploadEvent.PartKept>();
+        parts = found;
+        if (references.Count == 0)
+            return new FilesFailed(FilesError.InvalidPartOrder, "no part is listed");
+        for (var i = 1; i < references.Count; i++)
+        {
+            if (references[i].Part <= references[i - 1].Part)
+                return new FilesFailed(FilesError.InvalidPartOrder,
+                    $"part {references[i].Part} is listed out of order");
+        }
+        for (var i = 0; i < references.Count; i++)
+        {
+            var (number, md5) = references[i];
+            if (!_parts.TryGetValue(number, out var part) || md5.Length != 16 || ETags.Number(md5) != part.Md5)
+                return new FilesFailed(FilesError.InvalidPart, $"part {number} was not stored with this ETag");
+            if (i < references.Count - 1 && part.Size < FilesLimits.PartBytesMin)
+                return new FilesFailed(FilesError.PartTooSmall, $"part {number} is below the minimum size of 5 MiB");
+            found.Add(part);
+        }
+        return null;
+    }
+}

@@ -1,0 +1,116 @@
+using QuilActors.Actors.Os;
+using QuilActors.Actors.Shards;
+using QuilActors.Protocols.Files.Intents;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Os.Versions;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Files;
+
+/// <summary>To the files manager: a quorum read of a bucket, once no change of it is in progress. Answer:
+/// <see cref="BucketInfo"/> or <see cref="FilesFailed"/>.</summary>
+sealed record ConfirmBucket(string Bucket);
+
+/// <summary>Makes one change of a key: as a single write if it depends on nothing, otherwise as a fenced write.
+/// </summary>
+sealed class NameWriter(FencedWriter writer, ChangeName asked)
+{
+    readonly NameChange _change = asked.Change;
+    readonly IntentSubject _subject = IntentSubject.Of(asked.Change.Bucket, asked.Change.Key);
+
+    // Every plan of this change must give a new delete marker the same address.
+    (Bytes32 Author, Instant Now, long Number)? _occasion;
+
+    /// <returns><see cref="NameChanged"/> or <see cref="FilesFailed"/>.</returns>
+    public async Task<object> RunAsync() => (NamePlanner.MustHold(_change) ? null : await WriteUnfencedAsync())
+        ?? await writer.RunAsync(
+            _subject, ProposeAsync, _change.Condition.IsNone ? FilesError.Busy : FilesError.ConditionRace);
+
+    /// <returns>Null when the change must be fenced.</returns>
+    async Task<object?> WriteUnfencedAsync()
+    {
+        var isSynced = writer.Monotonic - asked.SyncedAt < FencedWriter.Lease;
+        var readAt = isSynced ? asked.SyncedAt!.Value : writer.Monotonic;
+        var answer = await FileCommit.AskAsync(writer.Manager, new FindName(_change, isSynced));
+        if (answer is not NameFound found)
+            return answer;
+        if (FencedOps.MustFence(_change, found.State, found.Intents))
+            return null;
+        var planned = Plan(found, isHeld: false);
+        if (planned is not NameChanged { Plan: var plan })
+            return planned;
+        if (asked.Staging is { } staging && await staging.WriteAsync() is { } unstaged)
+            return unstaged;
+        // There may be nothing to delete only because of an earlier attempt that no majority has yet.
+        var ops = plan.Ops.Count > 0 ? plan.Ops : [FencedOps.Barrier(_subject)];
+        // After the lease, versioning or object lock may protect what the plan replaces. Neither protects tags.
+        TimeSpan? expires = _change is NameChange.Tag ? null : readAt + FencedWriter.Lease;
+        if (await writer.Shards.WriteBeforeAsync(ops, expires) is { } failure)
+            return failure is WriteExpired ? null : ShardClient.FailureOf(failure);
+        return writer.Monotonic - readAt < FencedWriter.Lease || !FencedOps.AddsVersion(_change, plan) ? planned
+            : await ConfirmBucketAsync(found, plan.File!) ?? planned;
+    }
+
+    // The write was slow enough for a DeleteBucket to miss it. One that starts from now on will see it.
+    async Task<FilesFailed?> ConfirmBucketAsync(NameFound found, FileRow file)
+    {
+        var answer = await FileCommit.AskAsync(writer.Manager, new ConfirmBucket(_change.Bucket));
+        if (answer is FilesFailed { Error: FilesError.NoSuchBucket })
+            await writer.Shards.WriteAsync(FileCommit.Removals([AtomKey.Vertex(Vocabulary.App, file.Address)]));
+        return answer is BucketInfo bucket && bucket.Created.UnixMilliseconds != found.BucketCreatedMs
+            ? new FilesFailed(FilesError.Busy, "the bucket was deleted and created again during the write; try again")
+            : answer as FilesFailed;
+    }
+
+    async Task<object> ProposeAsync()
+    {
+        var answer = await FileCommit.AskAsync(writer.Manager, new FindName(_change));
+        if (answer is not NameFound found)
+            return answer;
+        var proposal = new WriteProposal(found.Intents, Plan(found, isHeld: true)!);
+        return proposal.Answer is not NameChanged { Plan: var plan } ? proposal : proposal with
+        {
+            Writes = FencedOps.WritesOf(_change, found.State, plan),
+            Removals = [.. plan.Ops.OfType<RemoveAtom>()],
+            Prepare = asked.Staging?.WriteAsync,
+        };
+    }
+
+    /// <returns><see cref="NameChanged"/>, <see cref="FilesFailed"/>, or null when the change must be fenced.</returns>
+    object? Plan(NameFound found, bool isHeld)
+    {
+        var state = found.State;
+        if (_change is NameChange.Put put)
+        {
+            if (RefuseUpload(put, found) is { } refused)
+                return refused;
+            // A repeated put. Setting the name again could undo a concurrent overwrite, which removes this File.
+            if (state.Named == put.File && found.Own is { } own)
+                return new NameChanged(new NamePlan([FencedOps.Barrier(_subject)], own), state.Rules);
+        }
+        _occasion ??= found.Occasion;
+        var plan = new NamePlanner(_change, state, isHeld, writer.Shards.Placement, _occasion.Value).Plan();
+        return plan.Refusal switch
+        {
+            NameRefusal.MustHold => null,
+            NameRefusal.None => new NameChanged(plan, state.Rules),
+            NameRefusal.NoObject when state.Object is null && _change is not NameChange.Delete
+                => ObjectInfos.Absent(_change.Bucket, _change.Key, _change.Version, state),
+            var refusal => FileCommit.FailureOf(refusal),
+        };
+    }
+
+    // An upload has one File address, and an address can hold only one content, once.
+    FilesFailed? RefuseUpload(NameChange.Put put, NameFound found)
+    {
+        if (asked.Staging?.BucketCreatedMs is { } created && created != found.BucketCreatedMs)
+            return new FilesFailed(FilesError.NoSuchUpload, "the upload's bucket was deleted; start a new upload");
+        if (found.IsOwnRemoved || (found.Own is null && asked.Staging is { IsWritten: true }))
+            return new FilesFailed(FilesError.NoSuchUpload,
+                "an earlier request completed the upload, and the object has since been replaced or deleted");
+        return found.Own is { } own && !own.Body.Attempts.SequenceEqual(put.Body.Attempts)
+            ? MultipartUpload.PartsAreFixed
+            : null;
+    }
+}

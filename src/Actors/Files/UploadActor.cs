@@ -1,0 +1,263 @@
+using Akka.Actor;
+using QuilActors.Actors.Os;
+using QuilActors.Actors.Shards;
+using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Files;
+
+/// <summary>What the blocks of an upload will become.</summary>
+abstract record UploadGoal
+{
+    /// <summary>A whole object, with its precondition and the version that met it when the upload began.</summary>
+    public sealed record Whole(FileTarget Target, ObjectCondition Condition, Bytes32? Seen) : UploadGoal;
+
+    /// <summary>They are one part of a multipart upload.</summary>
+    public sealed record Part(Bytes32 UploadId, uint Number, IActorRef Multipart) : UploadGoal;
+}
+
+/// <summary>To the multipart store: an attempt at a part is complete. Answer: <see cref="PartStored"/> or
+/// <see cref="FilesFailed"/>.</summary>
+sealed record KeepPart(
+    Bytes32 UploadId, uint Part, UInt128 Attempt, ulong Size, byte[] Md5, IReadOnlyList<Bytes32> Blocks,
+    string Checksum);
+
+/// <summary>From an upload to its manager, which then stops it: the upload completed, was aborted or went
+/// idle.</summary>
+/// <param name="UploadId">The upload's id.</param>
+/// <param name="Answer">The response for a repeated completion; null if it did not complete.</param>
+sealed record UploadEnded(Bytes32 UploadId, object? Answer);
+
+/// <summary>One attempt to upload an object or a part. It encrypts blocks, has a majority store them and records their
+/// addresses, keeping only the blocks in flight in memory. Its manager learns of its end before the client
+/// does.</summary>
+sealed class UploadActor : ReceiveActor, IDisposable
+{
+    const uint BlocksMax = (uint)(FilesLimits.ObjectBytesMax / FilesLimits.BlockBytes);
+
+    /// <summary>An upload must reference an otherwise unreferenced blob within this time, or the blob may have been
+    /// swept.</summary>
+    static readonly TimeSpan NamedWithin = BlobSweeper.UnnamedMax / 2;
+
+    readonly Bytes32 _id;
+    readonly Bytes32 _file;
+    readonly UInt128 _attempt;
+    readonly UploadGoal _goal;
+    readonly BlockCipher _cipher;
+    readonly ShardClient _shards;
+    readonly SortedDictionary<uint, Block> _blocks = [];
+    (Instant Since, TimeSpan SyncedAt, Task<object> Synced)? _only;
+    int _inFlight;
+    bool _committing;
+    object? _result;
+
+    UploadActor(
+        FilesSettings settings, Bytes32 id, Bytes32 file, byte[] objectKey, UInt128 attempt, UploadGoal goal)
+    {
+        _id = id;
+        _file = file;
+        _attempt = attempt;
+        _goal = goal;
+        _cipher = new BlockCipher(objectKey, attempt);
+        _shards = new ShardClient(settings.Shards, settings.Placement);
+        Context.SetReceiveTimeout(settings.UploadIdle);
+        Receive<StoreBlock>(Store);
+        Receive<BlockEnded>(OnEnded);
+        Receive<CompleteUpload>(message => Complete(message.Md5, message.Size, "", message.Notes));
+        Receive<CompletePart>(message => Complete(
+            message.Md5, message.Size, message.Checksum, FilesLimits.NoNotes));
+        Receive<CommitEnded>(message =>
+        {
+            _committing = false;
+            if (message.Answer is ObjectStored or PartStored)
+                End(message.Answer, message.Answer);
+            message.Sender.Tell(message.Answer);
+        });
+        Receive<KeepUpload>(message => Sender.Tell(new UploadKept(message.UploadId)));
+        Receive<AbortUpload>(Abort);
+        Receive<ReceiveTimeout>(_ =>
+        {
+            if (_inFlight == 0 && !_committing)
+                End(new FilesFailed(FilesError.NoSuchUpload, "the upload was idle for too long"), null);
+        });
+    }
+
+    public static Props Props(
+        FilesSettings settings, Bytes32 id, Bytes32 file, byte[] objectKey, UInt128 attempt, UploadGoal goal)
+        => NodeProps.Of(() => new UploadActor(settings, id, file, objectKey, attempt, goal));
+
+    public void Dispose() => _cipher.Dispose();
+
+    // Requests still in flight to this actor are answered with the result.
+    void End(object result, object? toRepeat)
+    {
+        _result = result;
+        Context.Parent.Tell(new UploadEnded(_id, toRepeat));
+    }
+
+    void Abort(AbortUpload message)
+    {
+        if (_committing)
+        {
+            Refuse(FilesError.Busy, "the upload is being completed");
+            return;
+        }
+        if (_result is null)
+            End(new FilesFailed(FilesError.NoSuchUpload, "the upload was aborted"), null);
+        Sender.Tell(new UploadAborted(message.UploadId));
+    }
+
+    void Store(StoreBlock message)
+    {
+        var length = message.Plaintext.Length;
+        if (length is 0 or > FilesLimits.BlockBytes)
+            Refuse(FilesError.InvalidBlock, $"a block must have 1 to {FilesLimits.BlockBytes} bytes, not {length}");
+        else if (message.Number >= BlocksMax)
+            Refuse(FilesError.TooLarge, $"an upload may have at most {BlocksMax} blocks");
+        else if (_committing || _result is not null)
+            Refuse(FilesError.NoSuchUpload, "the upload no longer accepts blocks");
+        else if (_inFlight >= FilesLimits.BlocksInFlightMax)
+            Refuse(FilesError.Busy, $"{FilesLimits.BlocksInFlightMax} blocks of the upload are in flight");
+        else
+            Store(message.Number, Seal(message), (uint)length, message.Lent);
+    }
+
+    SealedBlock Seal(StoreBlock message)
+    {
+        var text = message.Plaintext.Span;
+        return message.Lent is { } lent
+            ? _cipher.Seal(message.Number, text, lent.Memory[..(text.Length + BlockCipher.TagBytes)])
+            : _cipher.Seal(message.Number, text);
+    }
+
+    void Store(uint number, SealedBlock block, uint size, LentBytes? lent)
+    {
+        // The block number is the nonce, so it must never be reused for other bytes, even after a failed attempt.
+        if (_blocks.TryGetValue(number, out var known) && (known.Hash != block.Hash || known.InFlight))
+        {
+            Refuse(FilesError.InvalidBlock, known.Hash != block.Hash
+                ? $"block {number} was already sent with different content"
+                : $"block {number} is in flight");
+            return;
+        }
+        if (known is { IsStored: true })
+        {
+            Sender.Tell(new BlockStored(number));
+            return;
+        }
+        // An object of one short block needs no Block vertex: its File references the blob. The quorum read that the
+        // commit needs starts now, in parallel.
+        var isOnly = _goal is UploadGoal.Whole && number == 0 && size < FilesLimits.BlockBytes;
+        if (isOnly)
+            _only = (Clock.Steady(Context.System), Context.System.Scheduler.HighResMonotonicClock,
+                _shards.AskAsync(new SyncShards()));
+        var content = isOnly ? null : FileAtoms.Block(_file, number, size, block);
+        _blocks[number] = new Block(block.Hash, content?.Id.Data, size, IsStored: false, InFlight: true);
+        _inFlight++;
+        var sender = Sender;
+        _ = StoreAsync(content, block, lent).PipeTo(Self, success: failed => new BlockEnded(number, failed, sender));
+    }
+
+    async Task<FilesFailed?> StoreAsync(AtomContent? content, SealedBlock block, LentBytes? lent)
+    {
+        var kept = await _shards.AskAsync(new StoreBlob(block.Hash, block.Blob) { Lent = lent });
+        return kept is not BlobKept ? ShardClient.FailureOf(kept)
+            : content is null ? null
+            : await _shards.WriteAsync([new AddAtom(content)]);
+    }
+
+    void OnEnded(BlockEnded message)
+    {
+        _inFlight--;
+        _blocks[message.Number] = _blocks[message.Number] with
+        {
+            IsStored = message.Failed is null,
+            InFlight = false,
+        };
+        message.Sender.Tell((object?)message.Failed ?? new BlockStored(message.Number));
+    }
+
+    void Complete(byte[] md5, ulong size, string checksum, IReadOnlyDictionary<string, string> notes)
+    {
+        if (_result is not null)
+        {
+            Sender.Tell(_result);
+            return;
+        }
+        if (_committing)
+        {
+            Refuse(FilesError.Busy, "the upload is being completed");
+            return;
+        }
+        if (!ObjectRules.IsMetadata(notes))
+        {
+            Refuse(FilesError.TooLarge, "the object's system metadata is too large");
+            return;
+        }
+        if (Problem(md5, size) is { } problem)
+        {
+            Refuse(FilesError.InvalidBlock, problem);
+            return;
+        }
+        var now = Clock.Now(Context.System);
+        if (_only is { } only && Clock.Steady(Context.System) - only.Since > NamedWithin)
+        {
+            Refuse(FilesError.NoSuchUpload, "the upload was idle for too long");
+            return;
+        }
+        _committing = true;
+        var sender = Sender;
+        _ = CommitAsync(_goal, Context.Parent, md5, size, checksum, notes, now)
+            .PipeTo(Self, success: answer => new CommitEnded(answer, sender),
+                failure: e => new CommitEnded(new FilesFailed(FilesError.Busy, e.Message), sender));
+    }
+
+    string? Problem(byte[] md5, ulong size)
+    {
+        if (md5.Length != 16)
+            return "an MD5 digest must have 16 bytes";
+        if (_blocks.Values.Any(block => !block.IsStored))
+            return "a block of the upload is not stored";
+        if (_blocks.Count > 0 && _blocks.Last().Key != _blocks.Count - 1)
+            return "a block of the upload is missing";
+        if (_blocks.Values.SkipLast(1).Any(block => block.Size != FilesLimits.BlockBytes))
+            return "only the last block may be shorter than 1 MiB";
+        var stored = _blocks.Values.Aggregate(0UL, (sum, block) => sum + block.Size);
+        return stored == size ? null : $"{stored} bytes are stored, not {size}";
+    }
+
+    async Task<object> CommitAsync(
+        UploadGoal goal, IActorRef manager, byte[] md5, ulong size, string checksum,
+        IReadOnlyDictionary<string, string> notes, Instant now)
+    {
+        Bytes32[] blocks = [.. _blocks.Values.Select(block => block.Address).OfType<Bytes32>()];
+        switch (goal)
+        {
+            case UploadGoal.Part part:
+                return await part.Multipart.Ask<object>(
+                    new KeepPart(part.UploadId, part.Number, _attempt, size, md5, blocks, checksum),
+                    TimeSpan.FromSeconds(25));
+            case UploadGoal.Whole { Target: var target, Condition: var condition, Seen: var seen }:
+                Attempt[] attempts = size == 0 ? [] : [new Attempt(_attempt, size)];
+                var body = ObjectInfos.BodyOf(target, now, ETags.Number(md5), false, attempts, notes) with
+                {
+                    OnlyBlock = _only is null ? null : _blocks[0].Hash,
+                };
+                var isSynced = _only is { Synced: var synced } && await synced is ShardsSynced;
+                return await FileCommit.RunAsync(
+                    _shards, manager, target, body, blocks, condition, seen, isSynced ? _only?.SyncedAt : null);
+            default:
+                throw new System.Diagnostics.UnreachableException();
+        }
+    }
+
+    void Refuse(FilesError error, string message) => Sender.Tell(new FilesFailed(error, message));
+
+    sealed record Block(Bytes32 Hash, Bytes32? Address, uint Size, bool IsStored, bool InFlight);
+
+    sealed record BlockEnded(uint Number, FilesFailed? Failed, IActorRef Sender);
+
+    sealed record CommitEnded(object Answer, IActorRef Sender);
+}

@@ -1,8 +1,0 @@
-using Akka.Event;
-
-namespace QuilActors.Actors.Os.Services;
-
-/// <summary>To /user/os. It does not start a table that is not in use. Answer: <see cref="TableHealth"/>.</summary>
-sealed record GetTableHealth : IDeadLetterSuppression;
-
-sealed record TableHealth(bool LacksLeader);

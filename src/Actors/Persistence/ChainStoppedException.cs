@@ -1,0 +1,6 @@
+using Akka.Actor;
+
+namespace QuilActors.Actors.Chain;
+
+/// <summary>A part of the chain has stopped and cannot recover by itself.</summary>
+public class ChainStoppedException(string message) : Exception(message);

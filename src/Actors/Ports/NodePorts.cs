@@ -1,0 +1,89 @@
+using Akka.Actor;
+using QuilActors.Actors.Admin;
+using QuilActors.Actors.Comms;
+using QuilActors.Actors.Comms.Mix;
+using QuilActors.Actors.Net;
+using QuilActors.Actors.Ports;
+using QuilActors.Actors.Proving;
+using QuilActors.Actors.Topics;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Ports;
+
+namespace QuilActors.Actors;
+
+/// <summary>A node's injected dependencies. The host supplies real ones and a simulation fakes, under the same actor
+/// tree. The journal, snapshots, clock and randomness come from the actor system.</summary>
+public sealed record NodePorts
+{
+    internal const long DefaultFlushBytes = 12 << 20;
+
+    public required NodeIdentity Identity { get; init; }
+
+    public required Genesis Genesis { get; init; }
+
+    public required ITransport Transport { get; init; }
+
+    public required IBlobStore Blobs { get; init; }
+
+    /// <summary>Storage for the LSM's sorted runs; if null, shards keep all atoms in memory.</summary>
+    public IShelfStore? Shelves { get; init; }
+
+    /// <summary>Bytes of operations that the shards buffer before they flush them to <see cref="Shelves"/>.</summary>
+    internal long FlushBytes { get; init; } = DefaultFlushBytes;
+
+    /// <summary>Null: only peers can tell the node that its data is missing or rolled back.</summary>
+    internal IStateMarkerStore? StateMarker { get; init; }
+
+    /// <summary>Who may run which shard; its leases guard the journal's writes.</summary>
+    public required IShardPlacement Leases { get; init; }
+
+    /// <summary>The 32-byte secret that all nodes share, which encrypts object keys.</summary>
+    public required ReadOnlyMemory<byte> ClusterKey { get; init; }
+
+    /// <summary>How long the blocks of a deleted or overwritten object are kept for reads in progress.</summary>
+    public TimeSpan GarbageGrace { get; init; } = TimeSpan.FromMinutes(10);
+
+    internal ScrubSettings Scrub { get; init; } = new();
+
+    /// <inheritdoc cref="Shards.ShardSettings.ReplacedKeys"/>
+    internal Func<IReadOnlyList<Bytes32>> ReplacedKeys { get; init; } = static () => [];
+
+    public Os.FilesQuota Quota { get; init; } = new();
+
+    /// <summary>How much chain history the journal retains.</summary>
+    public KeepRule Keep { get; init; } = KeepRule.All;
+
+    /// <summary>Returns the given number of cryptographically secure random bytes.</summary>
+    public required Func<int, byte[]> RandomBytes { get; init; }
+
+    /// <summary>Creates a clock's prover, which uses the messages of <see cref="VdfProverActor"/>.</summary>
+    public required Props VdfProver { get; init; }
+
+    /// <summary>Creates /user/verifiers, which uses the messages of <see cref="VdfVerifierPool"/>.</summary>
+    public required Props VdfVerifiers { get; init; }
+
+    /// <summary>Stores the secrets of private messaging; null disables it.</summary>
+    public Vault? Vault { get; init; }
+
+    public CommsSettings Comms { get; init; } = new();
+
+    /// <summary>Whether it has queues, keys and the other services beside files.</summary>
+    public bool HasServices { get; init; } = true;
+
+    public required AdminSettings Admin { get; init; }
+
+    /// <summary>What the admin API reads; written by /user/admin.</summary>
+    public required AdminFeed Feed { get; init; }
+
+    /// <summary>How frames, gossip and records of addresses are signed and checked.</summary>
+    public SignatureScheme Signatures { get; init; } = SignatureScheme.Ed25519;
+
+    /// <summary>Null for a node without /user/mix.</summary>
+    public MixSettings? Mix { get; init; }
+
+    public NetSettings Net { get; init; } = new();
+
+    public TopicsSettings Topics { get; init; } = new() { Verifiers = 1 };
+}

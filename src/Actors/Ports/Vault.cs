@@ -1,0 +1,13 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Persistence;
+using QuilActors.Actors.Inspection;
+using QuilActors.Protocols.Comms;
+using QuilActors.Storage.Ports;
+
+namespace QuilActors.Actors.Comms;
+
+/// <summary>What an actor needs to store secrets.</summary>
+/// <param name="MasterKey">32 bytes that wrap the key slots.</param>
+[Secret]
+public sealed record Vault(IKeySlots Slots, ReadOnlyMemory<byte> MasterKey, Entropy Entropy);

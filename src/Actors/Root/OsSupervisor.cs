@@ -1,0 +1,39 @@
+using Akka.Actor;
+using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Services;
+using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Os.Table;
+using QuilActors.Storage.Events;
+
+namespace QuilActors.Actors.Os;
+
+/// <summary>/user/os: supervises the object store and the services. A child that fails is restarted from its journal;
+/// after more than three failures within a minute, only that child is stopped.</summary>
+public sealed class OsSupervisor : ReceiveActor
+{
+    const int FailuresMax = 3;
+
+    OsSupervisor(FilesSettings files, ServicesSettings? services)
+    {
+        Context.ActorOf(FilesManager.Props(files), "files");
+        if (services is not null)
+            Context.ActorOf(ServicesActor.Props(services), "services");
+        Receive<GetTableHealth>(message => Context.Child("services").Forward(message));
+        ReceiveAny(message
+            => Context.Child(message is MakeCall or WithdrawCall or FindHub ? "services" : "files").Forward(message));
+    }
+
+    /// <summary>Starts /user/os, which routes service calls to <c>services</c> and the rest to <c>files</c>.</summary>
+    /// <param name="services">Null for a node that has files only.</param>
+    public static IActorRef Start(ActorSystem system, FilesSettings files, ServicesSettings? services = null)
+        => system.ActorOf(NodeProps.Of(() => new OsSupervisor(files, services)), "os");
+
+    public static void RegisterCodecs(ActorSystem system)
+    {
+        FilesManager.RegisterCodecs(system);
+        system.Events().Register(new CanonicalCodec<TableEvent>(TableEvent.Manifest));
+    }
+
+    protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(
+        FailuresMax, TimeSpan.FromMinutes(1), _ => Directive.Restart);
+}

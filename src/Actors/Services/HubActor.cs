@@ -1,0 +1,126 @@
+using System.Diagnostics.Metrics;
+using Akka.Actor;
+using Akka.Event;
+using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Services;
+using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Os.Mqtt;
+using QuilActors.Protocols.Os.Services;
+using Answer = QuilActors.Protocols.Os.Services.Answer;
+
+namespace QuilActors.Actors.Os.Services;
+
+/// <summary>To /user/os. Answer: <see cref="HubFound"/>.</summary>
+/// <param name="RootSecret">Returns the secret for a root access key id, otherwise null.</param>
+/// <param name="Dropped">Counts messages by reason.</param>
+[Secret]
+public sealed record FindHub(Func<string, string?> RootSecret, Counter<long> Dropped);
+
+/// <param name="Hub">Null during the backoff after a failure.</param>
+public sealed record HubFound(IActorRef? Hub) : IDeadLetterSuppression;
+
+/// <summary>To the hub: a client connection opened. The hub echoes it once it owns the connection and is responsible
+/// for closing it.</summary>
+[Secret]
+public sealed record LineOpened(IClientLine Line) : IDeadLetterSuppression;
+
+[Secret]
+public sealed record LineRead(IClientLine Line, byte[] Bytes) : IDeadLetterSuppression;
+
+[Secret]
+public sealed record LineWritten(IClientLine Line, int Bytes) : IDeadLetterSuppression;
+
+[Secret]
+public sealed record LineClosed(IClientLine Line) : IDeadLetterSuppression;
+
+/// <summary>/user/os/services/mqtt: runs this node's MQTT front end, the <see cref="Hub"/>. It starts with the first
+/// client, and its timer stops while it is idle.</summary>
+sealed class HubActor : ReceiveActor, IWithTimers, IInspectable, IHubOutput
+{
+    readonly Hub _hub;
+    readonly Counter<long> _dropped;
+    readonly Dictionary<long, MakeCall> _calls = [];
+    bool _isFlushAsked, _isTicking;
+
+    HubActor(ServicesSettings settings, FindHub found)
+    {
+        _dropped = found.Dropped;
+        _hub = new Hub(settings.Account, found.RootSecret, settings.Ports.RandomBytes.Invoke, this);
+        Input<LineOpened>(opened =>
+        {
+            Sender.Tell(opened);
+            _hub.OnOpened(opened.Line);
+        });
+        Input<LineRead>(read => _hub.OnBytes(read.Line, read.Bytes));
+        Input<LineWritten>(written => _hub.OnWritten(written.Line, written.Bytes));
+        Input<LineClosed>(closed => _hub.OnClosed(closed.Line));
+        Input<Tick>(_ => _hub.OnTick());
+        Input<Answered>(answered =>
+        {
+            _calls.Remove(answered.Ticket);
+            _hub.OnAnswer(answered.Ticket, answered.Answer);
+        });
+        Receive<FlushDue>(_ => Flush());
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    public static Props Props(ServicesSettings settings, FindHub found)
+        => NodeProps.Of(() => new HubActor(settings, found));
+
+    public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
+    {
+        ["connections"] = _hub.Connections,
+        ["orders"] = _hub.Orders,
+    };
+
+    void IHubOutput.Ask(long ticket, Call call) => _ = Context.Parent
+        .Ask<CallAnswered>(_calls[ticket] = new MakeCall(call), Desk.AnswerWaitMax + Desk.LeaderWaitMax)
+        .PipeTo(Self, success: answered => new Answered(ticket, answered.Answer),
+            failure: _ => new Answered(ticket, TableActor.Stopped.Answer));
+
+    void IHubOutput.Withdraw(long ticket)
+    {
+        if (_calls.Remove(ticket, out var made))
+            Context.Parent.Tell(new WithdrawCall(made));
+    }
+
+    void IHubOutput.Dropped(string reason, int count)
+    {
+        if (count > 0)
+            _dropped.Add(count, new KeyValuePair<string, object?>(nameof(reason), reason));
+    }
+
+    void IHubOutput.GaveUp(string why) => Context.GetLogger().Warning("disconnecting all MQTT clients: {0}", why);
+
+    protected override void PostStop() => _hub.Stop();
+
+    /// <summary>The flush message queues after everything in the mailbox, which therefore forms one batch.</summary>
+    void Input<T>(Action<T> take) => Receive<T>(message =>
+    {
+        take(message);
+        if (!_isFlushAsked)
+            Self.Tell(new FlushDue());
+        _isFlushAsked = true;
+    });
+
+    void Flush()
+    {
+        _isFlushAsked = false;
+        _hub.Flush();
+        if (_isTicking != _hub.IsIdle)
+            return;
+        _isTicking = !_hub.IsIdle;
+        if (_isTicking)
+            Timers.StartPeriodicTimer(nameof(Tick), new Tick(), MqttLimits.Tick);
+        else
+            Timers.Cancel(nameof(Tick));
+    }
+
+    sealed record Tick;
+
+    sealed record FlushDue : IDeadLetterSuppression;
+
+    [Secret]
+    sealed record Answered(long Ticket, Answer Answer) : IDeadLetterSuppression;
+}

@@ -1,0 +1,160 @@
+using Akka.Actor;
+using Akka.Event;
+using QuilActors.Actors.Comms;
+using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Net;
+using QuilActors.Actors.Rollback;
+using QuilActors.Actors.Services;
+using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Rollback;
+using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Events;
+using Answer = QuilActors.Protocols.Os.Services.Answer;
+
+namespace QuilActors.Actors.Os.Services;
+
+/// <summary>The dependencies of /user/os/services.</summary>
+[Secret]
+public sealed record ServicesSettings(NodePorts Ports, IActorRef Net, IActorRef Consensus, IActorRef Shards)
+{
+    public Account Account { get; } = new(Ports.Genesis.Filter, Ports.ClusterKey);
+}
+
+/// <summary>To /user/os. Answer: <see cref="CallAnswered"/>.</summary>
+[Secret]
+public sealed class MakeCall(Call call)
+{
+    public Call Call => call;
+}
+
+/// <summary>To /user/os: cancel this call, since its client has disconnected.</summary>
+[Secret]
+public sealed record WithdrawCall(MakeCall Made);
+
+[Secret]
+public sealed record CallAnswered(Answer Answer) : IDeadLetterSuppression;
+
+[Secret]
+sealed record FromReplica(Bytes32 Key, TableMessage Message) : IDeadLetterSuppression;
+
+[Secret]
+sealed record ToReplica(Bytes32 Key, TableMessage Message) : IDeadLetterSuppression;
+
+sealed record ReplicaGone(Bytes32 Key) : IDeadLetterSuppression;
+
+/// <summary>/user/os/services: the parent of the <see cref="TableActor"/> and its Raft transport. The service table
+/// starts lazily: if it has a journal, or on the first call or message from another replica.</summary>
+sealed class ServicesActor : Keeper
+{
+    readonly ServicesSettings _settings;
+    readonly Dictionary<PeerId, ReplicaLine> _lines = [];
+
+    /// <summary>Readers that wait until it is known whether the table has a journal; null afterwards.</summary>
+    List<IActorRef>? _early = [];
+    bool _hasTable;
+
+    ServicesActor(ServicesSettings settings)
+    {
+        _settings = settings;
+        Receive<JournalFound>(found =>
+        {
+            _ = found.HasEvents ? Table() : null;
+            (var early, _early) = (_early, null);
+            early?.ForEach(Read);
+        });
+        Receive<StateVerdict>(OnVerdict);
+        Receive<ReadTable>(_ => Read(Sender));
+        Receive<MakeCall>(call =>
+        {
+            if (Table() is { } table)
+                table.Forward(call);
+            else
+                Sender.Tell(TableActor.Stopped);
+        });
+        Receive<GetTableHealth>(get =>
+        {
+            if (Find("table") is { } table) table.Forward(get);
+            else Sender.Tell(new TableHealth(LacksLeader: _hasTable));
+        });
+        Receive<WithdrawCall>(withdraw => Table()?.Tell(withdraw));
+        Receive<FindHub>(find => Sender.Tell(new HubFound(Keep("mqtt", () => HubActor.Props(settings, find)))));
+        Receive<ToReplica>(Send);
+        Receive<FrameReceived>(OnFrame);
+        Receive<ChannelOpened>(opened => _lines.GetValueOrDefault(opened.Peer)?.OnOpened(opened.Channel));
+        Receive<FramesWritten>(written => _lines.GetValueOrDefault(written.To)?.OnLeft(written.FrameBytes));
+        Receive<FrameDropped>(dropped => _lines.GetValueOrDefault(dropped.To)?.OnLeft(dropped.FrameBytes));
+        Receive<ChannelFailed>(failed => OnBroken(failed.Peer, isOurs: true));
+        Receive<ChannelClosed>(closed => OnBroken(closed.Peer, closed.Outbound));
+    }
+
+    public static Props Props(ServicesSettings settings) => NodeProps.Of(() => new ServicesActor(settings));
+
+    protected override void PreStart()
+    {
+        _settings.Net.Tell(new RegisterChannelHandler(TableMessage.ProtocolId, Self, TableLimits.MessageBytesMax));
+        _ = Context.System.Events().Journal!.Highest(TableActor.Id).AsTask()
+            .PipeTo(Self, success: highest => new JournalFound(highest > 0), failure: _ => new JournalFound(true));
+        OnVerdict(RollbackStatus.Of(Context.System).Subscribe(Self));
+    }
+
+    // A learner's empty journal does not show that the services were never used.
+    void OnVerdict(StateVerdict verdict)
+    {
+        if (verdict.IsLearner(StateParts.Table))
+            Table();
+    }
+
+    IActorRef? Table()
+    {
+        _hasTable = true;
+        return Keep("table", () => TableActor.Props(_settings));
+    }
+
+    void Read(IActorRef reader)
+    {
+        if (_early is not null)
+            _early.Add(reader);
+        else if (!_hasTable)
+            reader.Tell(new TableSeen(null));
+        else if (Table() is { } table)
+            table.Tell(new ReadTable(), reader);
+        else
+            reader.Tell(new TableSeen(null, TableActor.Stopped.Answer.Message));
+    }
+
+    void Send(ToReplica send)
+    {
+        var peer = PeerId.FromEd25519(send.Key.ToArray());
+        if (!_lines.TryGetValue(peer, out var line))
+        {
+            _lines[peer] = line = new ReplicaLine(peer);
+            _settings.Net.Tell(new OpenChannel(peer, [TableMessage.ProtocolId], Self));
+        }
+        var frame = _settings.Account.Wrap(
+            send.Message.Encode(), _settings.Ports.Identity.PeerId, _settings.Ports.RandomBytes.Invoke);
+        if (send.Message.AnnouncesNext)
+            line.Announce(frame);
+        else
+            line.Send(frame, send.Message.IsOfCall);
+    }
+
+    void OnFrame(FrameReceived frame)
+    {
+        if (frame.From.Ed25519Key() is { } key
+            && _settings.Account.Unwrap(frame.Frame.Span, frame.From) is { } plain
+            && TableMessage.Decode(plain) is { } message)
+            Table()?.Tell(new FromReplica(key, message));
+        frame.Release();
+    }
+
+    void OnBroken(PeerId peer, bool isOurs)
+    {
+        if ((isOurs ? _lines.Remove(peer) : _lines.ContainsKey(peer)) && peer.Ed25519Key() is { } key)
+            Table()?.Tell(new ReplicaGone(key));
+    }
+
+    sealed record JournalFound(bool HasEvents);
+}

@@ -1,0 +1,214 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Persistence;
+using QuilActors.Actors.Chain;
+using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Rollback;
+using QuilActors.Actors.Shards;
+using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Rollback;
+using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Events;
+using Answer = QuilActors.Protocols.Os.Services.Answer;
+
+namespace QuilActors.Actors.Services;
+
+/// <summary>/user/os/services/table: runs this node's Raft replica and request router (<see cref="Desk"/>). Journal:
+/// <see cref="TableEvent"/>. A failed write stops it, and its parent restarts it.</summary>
+sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOutput
+{
+    public const string Id = "os/table";
+
+    /// <summary>The most events deleted at a time, since the chain writes to the same journal.</summary>
+    const int TrimEvents = 128;
+    const int TicksPerMembers = 4;
+
+    readonly ServicesSettings _settings;
+    readonly TableLog _log;
+    readonly Desk _desk;
+    readonly TableReads _reads;
+    readonly RollbackStatus _rollback = RollbackStatus.Of(Context.System);
+    readonly SortedDictionary<long, (MakeCall Made, IActorRef Sender)> _callers = [];
+    long _ticket, _ticks;
+    long? _trimmed;
+
+    /// <summary>A verdict is confirmed to the replica only together with members that are at least as new.</summary>
+    StateVerdict? _verdict;
+    bool _isFlushAsked, _isTrimming, _isShowing;
+
+    TableActor(ServicesSettings settings)
+    {
+        var (ports, chance) = (settings.Ports, NodeChance.Of(Context.System).Random);
+        _settings = settings;
+        _log = new TableLog(settings.Account.JournalKey(), ports.RandomBytes.Invoke);
+        _desk = new Desk(ports.Identity.PublicKey, _log, settings.Account, ports.RandomBytes.Invoke,
+            new Random(unchecked((int)chance.Next())), this);
+        _reads = new TableReads(_log, settings.Account, Self);
+        // A random start keeps responses to an earlier incarnation of this actor from matching a call.
+        _ticket = (long)(chance.Next() >> 2);
+        Recover<TableEvent>(stored =>
+        {
+            _trimmed ??= LastSequenceNr - 1;
+            _log.Replay(LastSequenceNr, stored);
+        });
+        Recover<RecoveryCompleted>(_ =>
+        {
+            settings.Consensus.Tell(GetMembers.Instance);
+            Timers.StartPeriodicTimer(nameof(Tick), new Tick(), TableLimits.Tick);
+        });
+        Input<MakeCall>(made =>
+        {
+            _callers[++_ticket] = (made, Sender);
+            _desk.Submit(_ticket, made.Call);
+        });
+        Input<WithdrawCall>(withdraw
+            => _desk.Withdraw(_callers.FirstOrDefault(caller => caller.Value.Made == withdraw.Made).Key));
+        Input<ReadTable>(_ => _reads.Begin(Sender, Steady));
+        Input<TableReads.Told>(told => _reads.On(told, Steady));
+        Input<FromReplica>(heard => _desk.On(heard.Key, heard.Message));
+        Input<ReplicaGone>(gone => _desk.OnGone(gone.Key));
+        Input<Tick>(_ => OnTick());
+        Input<DeleteMessagesSuccess>(deleted => (_trimmed, _isTrimming) = (deleted.ToSequenceNr, false));
+        Command<DeleteMessagesFailure>(_ => _isTrimming = false);
+        Input<MemberStanding>(OnMembers);
+        Command<Shown>(_ => _isShowing = false);
+        Command<GetTableHealth>(_ => Sender.Tell(new TableHealth(_desk.Leader is null)));
+        Command<FlushDue>(_ => Flush());
+    }
+
+    public static CallAnswered Stopped { get; } = new(Answer.Unavailable(
+        "this node cannot use its journal now; try again or ask another node, and see `quil log`"));
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    public override string PersistenceId => Id;
+
+    protected override bool BeginsAnywhere => true;
+
+    static TimeSpan Steady => Context.System.Scheduler.MonotonicClock;
+
+    bool Leads => _desk.Leader == _settings.Ports.Identity.PublicKey;
+
+    public static Props Props(ServicesSettings settings) => NodeProps.Of(() => new TableActor(settings));
+
+    public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
+    {
+        ["leads"] = Leads,
+        ["leader"] = _desk.Leader?.ToShortString(),
+        ["voters"] = string.Join(' ', _desk.Voters.Select(key => key.ToShortString())),
+        ["term"] = _log.Term,
+        ["entries"] = _log.Position.Index,
+        ["rows"] = _log.Rows.Count,
+        ["bytes"] = _log.Rows.Bytes,
+        ["calls"] = _callers.Count,
+    };
+
+    void IDeskOutput.Send(Bytes32 to, TableMessage message) => Context.Parent.Tell(new ToReplica(to, message));
+
+    void IDeskOutput.Reply(long ticket, Answer answer)
+    {
+        if (_callers.Remove(ticket, out var caller))
+            caller.Sender.Tell(new CallAnswered(answer));
+    }
+
+    void IDeskOutput.Failed(string what, Exception fault) => Log.Error(fault, "{0} failed", what);
+
+    /// <summary>Stops, since the state in memory is now permanently ahead of the journal.</summary>
+    protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr)
+    {
+        base.OnPersistRejected(cause, @event, sequenceNr);
+        Context.Stop(Self);
+    }
+
+    protected override void PostStop()
+    {
+        foreach (var (_, sender) in _callers.Values)
+            sender.Tell(Stopped);
+        base.PostStop();
+    }
+
+    /// <summary>The flush message queues after everything in the mailbox, which therefore commits as one
+    /// group.</summary>
+    void Input<T>(Action<T> take) => Command<T>(message =>
+    {
+        SayTime();
+        if (!_rollback.Verdict.IsTrusted(StateParts.Table) && _verdict != _rollback.Verdict)
+            _desk.OnVerdict(_rollback.Verdict with { Check = StateCheck.Local });
+        take(message);
+        if (!_isFlushAsked)
+            Self.Tell(new FlushDue());
+        _isFlushAsked = true;
+    });
+
+    void SayTime() => _desk.AtAgreed(Clock.Agreed(Context.System), Steady);
+
+    void Flush()
+    {
+        _isFlushAsked = false;
+        SayTime();
+        _desk.Flush();
+        _reads.Flush(Steady);
+        var events = _log.TakeWrite();
+        PersistAllAsync(events, stored =>
+        {
+            if (!ReferenceEquals(stored, events[^1]))
+                return;
+            SayTime();
+            _log.OnWritten();
+            Self.Tell(new FlushDue());
+        });
+        if (_isTrimming || _log.Needless <= (_trimmed ?? 0))
+            return;
+        _isTrimming = true;
+        DeleteMessages(Math.Min(_log.Needless, (_trimmed ?? 0) + TrimEvents));
+    }
+
+    void OnTick()
+    {
+        _desk.OnTick();
+        if (_desk.Recovered is { } episode && _rollback.Verdict.IsLearner(StateParts.Table))
+            _rollback.CaughtUp(StateParts.Table, episode);
+        if (++_ticks % TicksPerMembers == 0 || _verdict != _rollback.Verdict)
+            _settings.Consensus.Tell(GetMembers.Instance);
+        if (_isShowing || !Leads || !Resources.ArePending(_log.Rows))
+            return;
+        _isShowing = true;
+        _ = ShowAsync(Self).PipeTo(Self, success: () => new Shown(), failure: _ => new Shown());
+    }
+
+    void OnMembers(MemberStanding standing)
+    {
+        if (standing.Members.Count == 0)
+            return;
+        var active = standing.ActiveKeys;
+        _desk.Members = new TableMembers([.. active], [.. standing.CurrentKeys.Except(active)],
+            active.Order().SequenceEqual(_settings.Ports.Genesis.MemberKeys.Order()))
+        {
+            Expelled = [.. standing.KeysOf(static state => state is MemberState.Evicted or MemberState.Kicked)],
+        };
+        _desk.OnVerdict(_verdict = _rollback.Verdict);
+    }
+
+    /// <summary>Writes changed resources to the shards. What fails is still pending at the next tick.</summary>
+    async Task ShowAsync(IActorRef self)
+    {
+        var genesis = _settings.Ports.Genesis;
+        var shards = new ShardClient(_settings.Shards, genesis.Placement);
+        // A write wins over those of an earlier leader only if this node has them.
+        if (await shards.AskAsync(new SyncShards()) is not ShardsSynced)
+            return;
+        var pending = (await self.Ask<CallAnswered>(new MakeCall(Resources.Pending), Deadlines.Files)).Answer;
+        if (!pending.IsRefusal && await shards.WriteAsync(Resources.OpsOf(pending)) is null)
+            await self.Ask<CallAnswered>(new MakeCall(Resources.Done(pending)), Deadlines.Files);
+    }
+
+    sealed record Tick;
+
+    sealed record FlushDue : IDeadLetterSuppression;
+
+    sealed record Shown : IDeadLetterSuppression;
+}

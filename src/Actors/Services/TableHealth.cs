@@ -1,0 +1,8 @@
+using Akka.Event;
+
+namespace QuilActors.Actors.Services;
+
+/// <summary>To /user/os. It does not start a table that is not in use. Answer: <see cref="TableHealth"/>.</summary>
+sealed record GetTableHealth : IDeadLetterSuppression;
+
+sealed record TableHealth(bool LacksLeader);

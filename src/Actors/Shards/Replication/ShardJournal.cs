@@ -1,0 +1,316 @@
+using Akka.Actor;
+using Akka.Persistence;
+using QuilActors.Actors.Persistence;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Hypergraph.Shelves;
+using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Events;
+
+namespace QuilActors.Actors.Shards;
+
+/// <summary>A shard's persistence and log compaction: the journal holds batches, and a snapshot replaces them once
+/// enough are compacted. One snapshot suffices, because all members hold its contents and can supply it. If there is an
+/// LSM manifest, recovery starts from it instead and rereads its last event to verify that it matches the
+/// journal.</summary>
+abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
+{
+    /// <summary>The minimum number of compacted ops that justifies a snapshot, however small.</summary>
+    const int StaleMin = 128;
+
+    /// <summary>Larger shards take no automatic snapshots. A snapshot is one row with a few hundred bytes per atom, and
+    /// needs several times that in memory.</summary>
+    const int AtomsMax = 200_000;
+
+    /// <summary>The approximate memtable size of a purged atom.</summary>
+    const int ForgottenBytes = 128;
+
+    /// <summary>Events deleted at once, so that others are journalled in between.</summary>
+    const int StepEvents = 1_024;
+
+    readonly Queue<(long Number, Bytes32 Author, ulong Sequence, int Ops)> _events = new();
+    readonly ShardSettings _settings;
+    readonly ShardShelves? _shelves;
+
+    /// <summary>The LSM manifest found at startup, until its last event has been verified.</summary>
+    ShelfList? _found;
+    PastGatherer? _parts;
+    (long Number, Bytes32 Hash)? _newest;
+
+    /// <summary>The versions right after a received snapshot was installed. A saved snapshot replaces their events too,
+    /// so it must cover them.</summary>
+    VersionVector _beforePast = VersionVector.Empty;
+    long _covered;
+    long? _first;
+    long _stale;
+    int _savedAtoms;
+    long _saved;
+    bool _isSaving;
+    bool _isDeleting;
+
+    protected ShardJournal(ShardReplica replica, ShardSettings settings)
+    {
+        (Replica, _settings) = (replica, settings);
+        var self = Self;
+        if (settings.Shelves is { } store && !Context.System.Events().IsCopy)
+        {
+            _shelves = new ShardShelves(
+                store.Open(replica.Shard.Number, () => self.Tell(new ShelvesDamaged())), replica, settings);
+            _found = _shelves.Files.TakeFound();
+        }
+        Recover<SnapshotOffer>(Begin);
+        Recover<PastPart>(part => GathererOf(part.Page).Add(part.Page));
+        Recover<ShardPast>(past => Replay(past, isMerge: false));
+        Recover<MergedPast>(merged => Replay(merged.Page, isMerge: true));
+        Recover<Batch>(batch =>
+        {
+            if (IsFoundEvent(batch.Hash))
+                return;
+            if (batch.Sequence > Replica.Versions[batch.Author])
+                Replica.Apply(batch);
+            Remember(batch);
+        });
+        Command<Shelved>(done =>
+        {
+            _shelves!.OnShelved(done);
+            Report(done.Fault);
+            OnShelved();
+            _shelves.Write(() => Mark, Self);
+        });
+        Command<ShelvesDamaged>(_ =>
+        {
+            if (_shelves?.Files.IsDiscarded == true)
+                throw new InvalidDataException("an LSM file is damaged; rebuilding the shard from its journal");
+        });
+        Command<SaveSnapshotSuccess>(OnSaved);
+        Command<SaveSnapshotFailure>(_ =>
+        {
+            _isSaving = false;
+            _stale = int.MaxValue;
+        });
+        Command<DeleteMessagesSuccess>(_ => DeleteNext());
+        Command<DeleteMessagesFailure>(_ => { (_first, _isDeleting) = (null, false); });
+        Command<FirstEvent>(first =>
+        {
+            _first = first.Number;
+            DeleteNext();
+        });
+    }
+
+    /// <inheritdoc />
+    public override long SnapshotSequenceNr => _covered;
+
+    public override Recovery Recovery => _found is null ? Recovery.Default : new(SnapshotSelectionCriteria.None);
+
+    protected ShardReplica Replica { get; }
+
+    protected override bool IsPaced => _shelves is not null;
+
+    JournalMark? Mark => _newest is var (number, hash)
+        ? new JournalMark(number, hash, _stale + _events.Sum(static one => (long)one.Ops), _savedAtoms)
+        : null;
+
+    /// <inheritdoc />
+    public object TakeSnapshot() => _covered == 0 || !Replica.Past.Covers(_beforePast)
+        ? throw new NotSupportedException("the shard cannot be compacted yet: a member may still need its events")
+        : Replica.PastAtoms > 4 * AtomsMax
+            ? throw new NotSupportedException("the shard has too many atoms for a snapshot, and keeps its events")
+            : Replica.PastAt(Replica.Past);
+
+    /// <summary>Closes the LSM files before the actor's next incarnation starts.</summary>
+    public void Dispose() => _shelves?.Dispose();
+
+    /// <summary>Called when an LSM flush has finished, which may have replaced the atom map.</summary>
+    protected abstract void OnShelved();
+
+    protected override bool AroundReceive(Receive receive, object message) => base.AroundReceive(receive,
+        message is LoadSnapshotResult none && _found is { } list
+            ? new LoadSnapshotResult(new SelectedSnapshot(
+                new SnapshotMetadata(PersistenceId, list.Mark.Number - 1, default), list), none.ToSequenceNr)
+            : message);
+
+    protected override void OnRecoveryFailure(Exception reason, object? message = null)
+    {
+        if (_found is not null)
+            _shelves!.Files.Discard();
+        base.OnRecoveryFailure(reason, message);
+    }
+
+    /// <summary>Discards the manifest and fails recovery if the manifest's last event was not found.</summary>
+    protected void RequireFoundEvent()
+    {
+        _parts = null;
+        if (_found is null)
+            return;
+        _shelves!.Files.Discard();
+        throw new InvalidDataException("the shard's LSM manifest does not match its journal; rebuilding the shard");
+    }
+
+    /// <inheritdoc cref="ShelfPace.PauseAfter"/>
+    protected TimeSpan PauseAfter(Batch batch) => _shelves?.Pace.PauseAfter(batch.Length) ?? TimeSpan.Zero;
+
+    protected PastGatherer Gatherer(VersionVector cut) => new(cut, _shelves?.Files, _settings);
+
+    /// <summary>Journals and installs a snapshot that supersedes all earlier events. No command runs in
+    /// between.</summary>
+    /// <param name="salvage">The batches of a fork repair, stored atomically with the snapshot; otherwise null.</param>
+    protected void PersistPast(ShardPast past, PastGatherer gathered, IReadOnlyList<Batch>? salvage, Action then)
+    {
+        var pages = new PastPages(past, gathered.Atoms);
+        Next();
+
+        void Next()
+        {
+            var page = pages.Next(_settings.PastEventBytes);
+            if (pages.HasMore)
+            {
+                Persist(new PastPart(page), _ => Next());
+                return;
+            }
+            object[] events = salvage is null ? [page] : [new MergedPast(page), .. salvage];
+            PersistAll(events, stored =>
+            {
+                if (stored is Batch batch)
+                {
+                    Replica.Apply(batch);
+                    Remember(batch);
+                }
+                else
+                    Begin(past, gathered, isMerge: salvage is not null);
+                if (ReferenceEquals(stored, events[^1]))
+                    then();
+            });
+        }
+    }
+
+    /// <summary>The batch was journalled.</summary>
+    protected void Remember(Batch batch)
+    {
+        _events.Enqueue((LastSequenceNr, batch.Author, batch.Sequence, batch.Ops.Count));
+        _newest = (LastSequenceNr, batch.Hash);
+        Loosened(batch.Length);
+    }
+
+    /// <summary>Runs after log compaction: saves a snapshot if one is due, and deletes obsolete events.</summary>
+    protected void Tidy(int forgotten)
+    {
+        if (forgotten > 0)
+            Loosened(forgotten * ForgottenBytes);
+        if (_shelves is not null)
+        {
+            _shelves.OnFrame(() => Mark, _saved, Self);
+            if (!_isDeleting)
+                DeleteNext();
+        }
+        while (_events.TryPeek(out var next) && next.Sequence <= Replica.Past[next.Author])
+        {
+            _covered = next.Number;
+            _stale += next.Ops;
+            _events.Dequeue();
+        }
+        var atoms = Replica.PastAtoms;
+        var fewer = Math.Max(0, _savedAtoms - atoms);
+        var isNew = _covered > _saved || (_covered > 0 && fewer > 0);
+        // With an LSM manifest a snapshot only saves space, so it waits until the journal has twice its ops.
+        var isDue = _shelves is { IsUsed: true }
+            ? _stale + 2L * _savedAtoms >= StaleMin + 4L * atoms
+            : _stale + fewer >= StaleMin + atoms / 2;
+        if (_isSaving || !isNew || atoms > AtomsMax || !isDue || !Replica.Past.Covers(_beforePast))
+            return;
+        _isSaving = true;
+        SaveSnapshot(TakeSnapshot());
+        (_stale, _savedAtoms) = (0, atoms);
+    }
+
+    void Begin(SnapshotOffer offer)
+    {
+        if (offer.Snapshot is ShelfList list)
+        {
+            Replica.Begin(list.Past, list.Atoms);
+            (_covered, _stale, _savedAtoms) = (list.Mark.Number, list.Mark.Stale, list.Mark.SavedAtoms);
+            _shelves!.OnFound(list.Mark);
+            return;
+        }
+        var past = (ShardPast)offer.Snapshot;
+        _covered = _saved = offer.Metadata.SequenceNr;
+        Replica.Begin(past);
+        _savedAtoms = Replica.PastAtoms;
+        Loosened(past.Ops.Length);
+    }
+
+    void Replay(ShardPast past, bool isMerge)
+    {
+        if (IsFoundEvent(past.EndsHash))
+            return;
+        GathererOf(past).Add(past);
+        Begin(past with { Ops = OpSequence.Of([]) }, _parts!, isMerge);
+    }
+
+    void Begin(ShardPast past, PastGatherer gathered, bool isMerge)
+    {
+        if (isMerge) Replica.Merge(past, gathered.Atoms);
+        else Replica.Begin(past, gathered.Atoms);
+        _shelves?.OnSnapshotInstalled();
+        _events.Clear();
+        _beforePast = Replica.Versions;
+        (_covered, _newest, _parts) = (LastSequenceNr, (LastSequenceNr, past.EndsHash), null);
+        _stale += gathered.Atoms.Count;
+        Loosened(gathered.Bytes);
+    }
+
+    // Pages of a different cut belong to a transfer that a crash interrupted.
+    PastGatherer GathererOf(ShardPast page)
+        => _parts = _parts?.Versions.Equals(page.Versions) == true ? _parts : Gatherer(page.Versions);
+
+    bool IsFoundEvent(Bytes32 hash)
+    {
+        if (_found?.Mark is not { } mark)
+            return false;
+        if ((mark.Number, mark.Hash) == (LastSequenceNr, hash))
+            (_found, _newest) = (null, (mark.Number, hash));
+        RequireFoundEvent();
+        return true;
+    }
+
+    void Loosened(long bytes)
+    {
+        _shelves?.OnChanged(bytes);
+        if (IsRecovering) Report(_shelves?.WriteNow());
+        else _shelves?.Write(() => Mark, Self);
+    }
+
+    void Report(Exception? fault)
+    {
+        if (fault is not null)
+            ShardLog.NotShelved(Context, Replica.Shard, fault);
+    }
+
+    void OnSaved(SaveSnapshotSuccess saved)
+    {
+        _isSaving = false;
+        if (saved.Metadata.SequenceNr < _saved)
+            return;
+        _saved = saved.Metadata.SequenceNr;
+        DeleteSnapshots(new SnapshotSelectionCriteria(_saved - 1));
+        if (_first is null)
+        {
+            _ = JournalRows.FirstAsync(Context.System.Events(), PersistenceId).PipeTo(
+                Self, success: first => new FirstEvent(first?.SequenceNumber ?? long.MaxValue));
+        }
+        DeleteNext();
+    }
+
+    void DeleteNext()
+    {
+        var last = Math.Min(_saved, (_shelves?.FirstNeeded ?? long.MaxValue) - 1);
+        _isDeleting = _first <= last;
+        if (_first is not { } first || !_isDeleting)
+            return;
+        var end = Math.Min(last, first + StepEvents - 1);
+        _first = end + 1;
+        DeleteMessages(end);
+    }
+
+    sealed record FirstEvent(long Number);
+
+    sealed record ShelvesDamaged;
+}

@@ -1,0 +1,63 @@
+using System.Net;
+using QuilActors.Host.Setup;
+using QuilActors.Protocols.Consensus;
+
+namespace QuilActors.Cli.Up;
+
+/// <summary><c>quil init</c>: creates the keys, genesis and settings of a network whose nodes are started
+/// separately.</summary>
+static class InitCommand
+{
+    public static Command Build(CliContext context)
+    {
+        var nodes = UpCommand.NodesOption();
+        var machines = NumberOption.Of("--machines", "number of machines in n1's cluster",
+            1, DevnetLayout.MachinesMax, 0);
+        var basePort = NumberOption.Of(
+            "--base-port", "gateway port of n1", 1_300, 60_000, DevnetLayout.DefaultBasePort);
+        var addresses = new Option<string?>("--addresses")
+        {
+            Description = "IP address of each node; with --machines, list n1's machines first",
+            HelpName = "ip,ip,..",
+        };
+        var profile = new Option<string?>("--profile")
+        {
+            Description = "consensus profile: devnet (default), or mainnet (10 s slots, fees, one machine per node)",
+            HelpName = "NAME",
+        };
+        return Verb.Plain("init", "Create a network's keys, genesis and settings", (parsed, _) =>
+        {
+            var home = context.HomeOf(parsed);
+            var layout = new DevnetLayout(home, UpCommand.NodeCount(parsed, nodes, home), parsed.GetValue(basePort));
+            var together = parsed.GetValue(machines);
+            DevnetSetup.Prepare(
+                layout, Hosts(parsed.GetValue(addresses), layout.NodeCount + Math.Max(0, together - 1)), together,
+                Profile(parsed.GetValue(profile)));
+            foreach (var node in layout.Nodes.Where(static node => !File.Exists(node.KeyFile)))
+            {
+                var missing = RequiredKeys.MissingNodeKey(node.Name, node.KeyFile);
+                context.Complain($"quil: {missing.Message}\nhint: {missing.Hint}");
+            }
+            foreach (var file in DevnetSetup.ConfigFiles(layout, together).Where(File.Exists))
+                context.Print($"quil run --config {file}");
+            return Task.FromResult(ExitCode.Ok);
+        }, nodes, machines, basePort, addresses, profile);
+    }
+
+    static ConsensusProfile? Profile(string? name) => name is null ? null
+        : ConsensusProfile.All.FirstOrDefault(one => one.Name.Equals(name.Trim(), StringComparison.OrdinalIgnoreCase))
+            ?? throw new CliException(ExitCode.Usage, "BadProfile", $"there is no profile '{name}'",
+                $"name {string.Join(" or ", ConsensusProfile.All.Select(static one => one.Name))}");
+
+    static IPAddress[]? Hosts(string? text, int count)
+    {
+        if (text is null)
+            return null;
+        var parts = text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        var hosts = parts.Select(p => IPAddress.TryParse(p, out var host) ? host : null).OfType<IPAddress>().ToArray();
+        return hosts.Length == count && parts.Length == count
+            ? hosts
+            : throw new CliException(ExitCode.Usage, "BadAddresses", $"--addresses must name {count} IP addresses",
+                "for example: --addresses 10.0.0.1,10.0.0.2,10.0.0.3");
+    }
+}

@@ -1,0 +1,49 @@
+using QuilActors.Gateways.Http;
+using QuilActors.Gateways.Services;
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Services;
+
+namespace QuilActors.Gateways.Admin;
+
+/// <summary>The admin API route for the services, with root permissions. Requests and responses use each service's own
+/// JSON.</summary>
+sealed class ServiceEndpoints(ServicesClient? services) : ICommandPalette
+{
+    public string Name => "os";
+
+    public IReadOnlyList<PaletteCommand> Commands => services is null ? [] :
+        [new("quil queue|kms|schedule|task|lease|access|ipc", HttpMethods.Post, "os/{service}/{action}", CallAsync)];
+
+    async Task CallAsync(HttpContext http)
+    {
+        var route = http.Request.RouteValues;
+        try
+        {
+            var output = await services!.RunAsync(Signer.Root(""), $"{route["service"]}", $"{route["action"]}", "",
+                await ServiceGateway.ReadAsync(http.Request, http.RequestAborted), http.RequestAborted);
+            http.Response.ContentType = "application/json; charset=utf-8";
+            http.Response.Headers.CacheControl = "no-store";
+            await http.Response.Body.WriteAsync(output, http.RequestAborted);
+        }
+        catch (Refusal refusal)
+        {
+            var (status, code, hint) = refusal.Code switch
+            {
+                Refusal.Unavailable => (503, AdminErrors.Unavailable, "see `quil status`"),
+                Refusal.Failed => (500, AdminErrors.Internal, "see `quil log`"),
+                "QueueDoesNotExist" => (404, AdminErrors.NotFound, "see `quil queue ls`"),
+                "NotFoundException" => (404, AdminErrors.NotFound, "see `quil kms ls`"),
+                "NoSuchEntity" => (404, AdminErrors.NotFound, "see `quil access ls`"),
+                "ResourceNotFoundException" => (404, AdminErrors.NotFound, ""),
+                "KMSInvalidSignatureException" or "KMSInvalidMacException" or "InvalidCiphertextException"
+                    => (400, AdminErrors.Integrity, ""),
+                "ConflictException" or "QueueNameExists" or "QueueDeletedRecently" or "PurgeQueueInProgress"
+                    or "AlreadyExistsException" or "DisabledException" or "KMSInvalidStateException"
+                    or "EntityAlreadyExists" or "DeleteConflict" or Refusal.OverLimit
+                    => (409, AdminErrors.Conflict, ""),
+                _ => (400, AdminErrors.BadRequest, ""),
+            };
+            throw new AdminException(status, code, refusal.Message, hint);
+        }
+    }
+}

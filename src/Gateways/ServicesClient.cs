@@ -1,0 +1,94 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using Akka.Actor;
+using QuilActors.Actors.Os.Services;
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Keys;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
+
+namespace QuilActors.Gateways.Services;
+
+/// <summary>The gateways' client for the services. Thread-safe.</summary>
+/// <param name="ask">Sends a call to the service table.</param>
+public sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> ask, Account account, TimeProvider time)
+{
+    /// <summary>How long an access key is cached, from the start of its lookup. A revoked key fails everywhere after
+    /// this time, even on a partitioned node.</summary>
+    public static readonly TimeSpan SignerKept = TimeSpan.FromSeconds(3);
+
+    const int SignersMax = 4_096;
+
+    readonly ConcurrentDictionary<string, (long Asked, Signer? Signer)> _signers = new(StringComparer.Ordinal);
+    readonly KeyShelf _shelf = new();
+
+    internal Account Account => account;
+
+    /// <param name="os">/user/os.</param>
+    public static ServicesClient Of(IActorRef os, Account account) => new(async (call, cancel) =>
+    {
+        var made = new MakeCall(call);
+        await using var leaving = cancel.Register(() => os.Tell(new WithdrawCall(made), ActorRefs.NoSender));
+        try
+        {
+            cancel.ThrowIfCancellationRequested();
+            var within = Desk.AnswerWaitMax + Desk.LeaderWaitMax;
+            return (await os.Ask<CallAnswered>(made, within, CancellationToken.None)).Answer;
+        }
+        catch (AskTimeoutException)
+        {
+            // Cancel it, or a table that is still replaying its journal could run it much later.
+            os.Tell(new WithdrawCall(made), ActorRefs.NoSender);
+            return Answer.Unavailable("the node is busy; the request may or may not have been carried out");
+        }
+    }, account, TimeProvider.System);
+
+    /// <summary>Runs a call and returns the response JSON.</summary>
+    /// <exception cref="Refusal">The call failed.</exception>
+    internal async Task<byte[]> RunAsync(
+        Signer signer, string service, string action, string origin, byte[] input, CancellationToken cancel)
+    {
+        if (!Input.IsName(action, 64, ""))
+            throw Refusal.UnknownAction(action);
+        if (input.Length > Call.InputBytesMax || origin.Length > Call.OriginCharsMax)
+            throw Input.Wrong("the request",
+                $"at most {Call.InputBytesMax} bytes, with an origin of at most {Call.OriginCharsMax} characters");
+        var call = new Call(service, action, signer.User, origin, input) { UserSerial = signer.Serial };
+        var answer = service switch
+        {
+            "sts" when action == "GetCallerIdentity" => Answer.Of(signer.Identity(account)),
+            "kms" => await UseKeysAsync(call, signer, cancel),
+            "sqs" or "iam" or "scheduler" or "lease" or "task" or "ipc" => await ask(call, cancel),
+            _ => throw Refusal.UnknownAction($"{service}:{action}"),
+        };
+        return answer.IsRefusal ? throw new Refusal(answer.Code, answer.Message) : answer.Output;
+    }
+
+    /// <summary>The owner of an access key; null if the key is unknown or inactive.</summary>
+    /// <exception cref="Refusal">The service table is unavailable.</exception>
+    internal async ValueTask<Signer?> FindAsync(string accessKeyId, CancellationToken cancel)
+    {
+        if (_signers.TryGetValue(accessKeyId, out var known) && time.GetElapsedTime(known.Asked) < SignerKept)
+            return known.Signer;
+        if (Signer.Question(account, accessKeyId) is not { } question)
+            return null;
+        var asked = time.GetTimestamp();
+        var signer = Signer.Of(await ask(question, cancel));
+        if (_signers.Count >= SignersMax)
+            _signers.Clear();
+        _signers[accessKeyId] = (asked, signer);
+        return signer;
+    }
+
+    /// <summary>The current <see cref="Users.Version"/>.</summary>
+    internal async Task<long> AccessVersionAsync(CancellationToken cancel)
+        => (long)(await ask(Call.Of(Call.Inner, Users.GetVersion, []), cancel)).Open()["Version"]!;
+
+    async Task<Answer> UseKeysAsync(Call call, Signer signer, CancellationToken cancel)
+    {
+        if (call.Input.Length > KeyWork.InputBytesMax)
+            throw Input.Wrong("the request", $"at most {KeyWork.InputBytesMax} bytes");
+        var (questions, finish) = new KeyWork(call, signer, account, _shelf, RandomNumberGenerator.GetBytes).Plan();
+        return finish(await Task.WhenAll(questions.Select(question => ask(question, cancel))));
+    }
+}

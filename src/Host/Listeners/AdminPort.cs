@@ -1,0 +1,71 @@
+using System.Net;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.Logging;
+using QuilActors.Gateways.Admin;
+using QuilActors.Host.Setup;
+
+namespace QuilActors.Host.Listeners;
+
+/// <summary>The admin API's HTTP server, on a TCP port and a Unix socket.</summary>
+sealed class AdminPort : IAsyncDisposable
+{
+    readonly WebApplication _app;
+    readonly string _socket;
+
+    AdminPort(WebApplication app, string socket) => (_app, _socket) = (app, socket);
+
+    /// <summary>The bound address.</summary>
+    public Uri Url => GatewayServer.UrlOf(_app);
+
+    /// <param name="listen">The port.</param>
+    /// <param name="socket">Path of the socket, mode 0600; empty for none.</param>
+    /// <param name="map">Adds the routes.</param>
+    /// <param name="logs">The server's logger factory.</param>
+    /// <param name="cancel">Cancels startup.</param>
+    /// <exception cref="ListenerException">The port or socket cannot be bound.</exception>
+    public static async Task<AdminPort> StartAsync(
+        IPEndPoint listen, string socket, Action<WebApplication> map, ILoggerFactory logs, CancellationToken cancel)
+    {
+        using var name = new SocketName(socket);
+        var app = GatewayServer.Build(logs, options =>
+        {
+            options.Listen(listen);
+            if (socket.Length > 0)
+                options.ListenUnixSocket(name.Short, MarkLocal);
+        });
+        map(app);
+        var server = new AdminPort(app, socket);
+        try
+        {
+            // A killed node leaves its socket behind. The data folder's lock makes sure that nobody uses it.
+            if (socket.Length > 0)
+                File.Delete(socket);
+            await GatewayServer.StartAsync(
+                app, "admin port", socket.Length > 0 ? $"{listen} and {socket}" : listen.ToString(), cancel);
+            if (socket.Length > 0 && !OperatingSystem.IsWindows())
+                File.SetUnixFileMode(socket, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            return server;
+        }
+        catch
+        {
+            await server.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Ends open requests within five seconds and removes the socket.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await GatewayServer.StopAsync(_app);
+        if (_socket.Length > 0)
+            File.Delete(_socket);
+    }
+
+    static void MarkLocal(ListenOptions options)
+        => options.Use(next => connection =>
+        {
+            connection.Features.Set(new LocalSocketFeature());
+            return next(connection);
+        });
+}

@@ -1,0 +1,150 @@
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Os.Buckets;
+
+/// <summary>What becomes of an object that is replaced or deleted.</summary>
+public enum Versioning
+{
+    /// <summary>It is gone.</summary>
+    Never,
+
+    /// <summary>It stays as an older version.</summary>
+    Enabled,
+
+    /// <summary>Versions with an id stay; what is written replaces the version <c>null</c>.</summary>
+    Suspended,
+}
+
+/// <summary>A bucket's public access block.</summary>
+/// <param name="RefusesPolicy">BlockPublicPolicy: a public policy cannot be set.</param>
+/// <param name="Restricts">RestrictPublicBuckets: a public policy gives anonymous callers no access.</param>
+public sealed record AccessBlock(bool RefusesPolicy, bool Restricts)
+{
+    public static AccessBlock Parse(string text)
+    {
+        var root = SettingXml.Parse(text, "PublicAccessBlockConfiguration")
+            .Only("BlockPublicAcls", "IgnorePublicAcls", "BlockPublicPolicy", "RestrictPublicBuckets");
+        return new AccessBlock(root.Flag("BlockPublicPolicy"), root.Flag("RestrictPublicBuckets"));
+    }
+}
+
+/// <summary>A bucket's default server-side encryption.</summary>
+/// <param name="Key">Id, ARN or alias of a key of the key service; null for the cluster key alone.</param>
+public sealed record DefaultEncryption(string? Key)
+{
+    public const string Plain = "AES256", Named = "aws:kms";
+
+    public static DefaultEncryption Parse(string text)
+    {
+        const string Element = "ApplyServerSideEncryptionByDefault";
+        var rule = SettingXml.Parse(text, "ServerSideEncryptionConfiguration").Only("Rule").One("Rule")
+            ?.Only(Element, "BucketKeyEnabled", "BlockedEncryptionTypes").One(Element)
+            ?? throw SettingXml.Malformed($"a Rule with {Element} is needed");
+        var key = rule.Only("SSEAlgorithm", "KMSMasterKeyID").Word("KMSMasterKeyID") is { Length: > 0 } id ? id : null;
+        return (rule.Choice("SSEAlgorithm", Plain, Named), key) switch
+        {
+            (Named, null) => throw SettingXml.NotOffered($"{Named} without a KMS key id"),
+            (Plain, not null) => throw SettingXml.Invalid($"KMSMasterKeyID requires the SSEAlgorithm {Named}"),
+            _ => new DefaultEncryption(key),
+        };
+    }
+}
+
+/// <summary>A bucket's parsed configuration. Immutable.</summary>
+public sealed class BucketRules
+{
+    readonly IReadOnlyDictionary<Bytes32, string> _settings;
+
+    /// <param name="bucket">Its name.</param>
+    /// <param name="settings">Texts by their property.</param>
+    public BucketRules(string bucket, IReadOnlyDictionary<Bytes32, string> settings)
+    {
+        _settings = settings;
+        Policy = Read(Vocabulary.Policy, text => BucketPolicy.Load(text, bucket));
+        AccessBlock = Read(Vocabulary.AccessBlock, AccessBlock.Parse);
+        Lifecycle = Read(Vocabulary.Lifecycle, Lifecycle.Parse);
+        Lock = Read(Vocabulary.Lock, ObjectLock.Parse);
+        Encryption = Read(Vocabulary.Encryption, DefaultEncryption.Parse);
+        Events = Read(Vocabulary.Events, Notifications.Parse) ?? [];
+        // Object lock wins over a concurrent suspension of versioning on another node.
+        Versioning = Lock is not null ? Versioning.Enabled : TextOf(Vocabulary.Versioning) switch
+        {
+            null => Versioning.Never,
+            nameof(Versioning.Suspended) => Versioning.Suspended,
+            _ => Versioning.Enabled,
+        };
+    }
+
+    public static BucketRules None { get; } = new("", AtomFact.NoSettings);
+
+    public BucketPolicy? Policy { get; }
+
+    public AccessBlock? AccessBlock { get; }
+
+    public Versioning Versioning { get; }
+
+    public Lifecycle? Lifecycle { get; }
+
+    public ObjectLock? Lock { get; }
+
+    public DefaultEncryption? Encryption { get; }
+
+    public IReadOnlyList<Notification> Events { get; }
+
+    public string? TextOf(Bytes32 property) => !_settings.TryGetValue(property, out var text) ? null
+        : property == Vocabulary.Policy ? StoredPolicy.Decode(text).Document : text;
+
+    /// <param name="own">The decision of the user's own policies.</param>
+    /// <param name="access">The request.</param>
+    public bool Allows(Ruling own, AccessRequest access)
+        => !(access.User is null && AccessBlock is { Restricts: true } && Policy is { IsPublic: true })
+            && BucketPolicy.Allows(Policy, own, access);
+
+    /// <summary>Validates a setting and returns the text to store; null removes the setting.</summary>
+    /// <exception cref="Refusal">It is invalid or conflicts with another setting.</exception>
+    public string? Checked(string bucket, Bytes32 property, string? text)
+    {
+        if (property == Vocabulary.Versioning)
+            return text is not (nameof(Versioning.Enabled) or nameof(Versioning.Suspended))
+                ? throw SettingXml.Malformed("Status must be Enabled or Suspended")
+                : Lock is null || text == nameof(Versioning.Enabled) ? text
+                : throw new Refusal("InvalidBucketState", "a bucket with object lock cannot suspend versioning");
+        if (property == Vocabulary.Lock)
+            return Valid(text ?? "", ObjectLock.Parse) is var valid && Versioning == Versioning.Enabled ? valid
+                : throw new Refusal("InvalidBucketState", "object lock needs versioning; enable that first");
+        return text is null ? null
+            : property == Vocabulary.Policy
+                ? BucketPolicy.Load(text, bucket).IsPublic && AccessBlock is { RefusesPolicy: true }
+                    ? throw new Refusal(Refusal.Denied, "the public access block of the bucket refuses a public policy")
+                    : text
+            : property == Vocabulary.AccessBlock ? Valid(text, AccessBlock.Parse)
+            : property == Vocabulary.Encryption ? Valid(text, DefaultEncryption.Parse)
+            : property == Vocabulary.Lifecycle ? Valid(Lifecycle.Normal(text), Lifecycle.Parse)
+            : property == Vocabulary.Events ? Valid(Notifications.Normal(text), Notifications.Parse)
+            : text;
+    }
+
+    static string? Valid<T>(string? text, Func<string, T> parse)
+    {
+        if (text is not null)
+            parse(text);
+        return text;
+    }
+
+    // Settings are validated when written. An invalid one from a faulty member must not stop the object store.
+    T? Read<T>(Bytes32 property, Func<string, T> parse)
+        where T : class
+    {
+        try
+        {
+            return _settings.TryGetValue(property, out var text) ? parse(text) : null;
+        }
+        catch (Refusal)
+        {
+            return null;
+        }
+    }
+}

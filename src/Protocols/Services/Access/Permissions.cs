@@ -1,0 +1,28 @@
+using System.Buffers;
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Services;
+
+namespace QuilActors.Protocols.Services.Access;
+
+/// <summary>Checks the actions of a transaction against its user's policies.</summary>
+static class Permissions
+{
+    public static bool Allows(this Turn turn, string user, string action, string resource)
+        => user == Call.Root || Policy.Allow(Users.PoliciesOf(turn, user), action, resource);
+
+    public static void Permit(this Turn turn, string action, string resource)
+    {
+        if (!turn.Allows(turn.User, action, resource))
+            throw new Refusal(Refusal.Denied, Policy.Denial(turn.User, action, resource));
+    }
+
+    /// <summary>For a secondary action of a call, which needs no Allow of its own.</summary>
+    public static void RequireNotDenied(this Turn turn, string action, string resource)
+    {
+        if (Policy.Judge(Users.PoliciesOf(turn, turn.User), action, resource) == Ruling.Deny)
+            throw new Refusal(Refusal.Denied, Policy.Denial(turn.User, action, resource));
+    }
+}

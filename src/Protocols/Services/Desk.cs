@@ -1,0 +1,214 @@
+using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Rollback;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Os.Services;
+
+/// <summary>The outputs of the request router, <see cref="Desk"/>.</summary>
+public interface IDeskOutput
+{
+    void Send(Bytes32 to, TableMessage message);
+
+    /// <summary>Called exactly once for each call.</summary>
+    /// <summary>Raft carries calls and answers as bytes. A malformed one is dropped, like a lost message.</summary>
+    static T? Decode<T>(byte[] bytes, CanonicalRead<T> read) where T : class
+    {
+        var reader = new CanonicalReader(bytes);
+        var value = read(ref reader);
+        return reader.Complete ? value : null;
+    }
+
+    void Reply(long ticket, Answer answer);
+
+    /// <summary>A service threw an exception. Its changes are rolled back; other calls continue.</summary>
+    void Failed(string what, Exception fault);
+}
+
+/// <summary>The request router of the service table: it owns this node's Raft replica and forwards calls to the leader,
+/// or executes them if this node leads. Set the time with <see cref="At"/> before each input. After a batch of inputs
+/// call <see cref="Flush"/>, then write the log.</summary>
+public sealed class Desk
+{
+    /// <summary>The limit on this node's unanswered calls, and on the calls of all nodes queued at the
+    /// leader.</summary>
+    public const int CallsMax = 8_192;
+
+    /// <summary>How long a call waits for a leader to be elected.</summary>
+    public static readonly TimeSpan LeaderWaitMax = TimeSpan.FromSeconds(8);
+
+    /// <summary>How long a call waits for its response: the longest poll plus transit time.</summary>
+    public static readonly TimeSpan AnswerWaitMax = TimeSpan.FromSeconds(32);
+
+    readonly TableLog _log;
+    readonly Account _account;
+    readonly Entropy _entropy;
+    readonly IDeskOutput _output;
+    readonly Replica _replica;
+    readonly SortedDictionary<long, (Call Call, TimeSpan Since)> _held = [];
+    readonly SortedDictionary<long, TimeSpan> _sent = [];
+    (Bytes32 Leader, long Term)? _route;
+    Clerk? _clerk;
+    Instant? _now;
+
+    public Desk(Bytes32 self, TableLog log, Account account, Entropy entropy, Random random, IDeskOutput output)
+    {
+        (_log, _account, _entropy, _output) = (log, account, entropy, output);
+        _replica = new Replica(self, log, random, output.Send);
+    }
+
+    public TableMembers Members
+    {
+        get => _replica.Members;
+        set => _replica.Members = value;
+    }
+
+    public IReadOnlyList<Bytes32> Voters => _replica.Voters;
+
+    /// <inheritdoc cref="Replica.Recovered"/>
+    internal ulong? Recovered => _replica.Recovered;
+
+    /// <summary>The Raft leader; null while none is known.</summary>
+    public Bytes32? Leader => _replica.Lead is null ? _replica.Leader?.Key : _replica.Self;
+
+    /// <param name="now">Wall-clock time, for the services.</param>
+    /// <param name="steady">Monotonic time, for timeouts.</param>
+    public void At(Instant now, TimeSpan steady) => AtAgreed(now, steady);
+
+    /// <param name="now">Null while there is no agreed time: no alarm fires, and no call may use the time.</param>
+    internal void AtAgreed(Instant? now, TimeSpan steady) => (_now, _replica.Now) = (now, steady);
+
+    /// <param name="ticket">A request id that this node has never used before.</param>
+    public void Submit(long ticket, Call call)
+    {
+        if (_held.Count + _sent.Count >= CallsMax)
+            _output.Reply(ticket, Answer.Unavailable("too many requests are waiting; try again"));
+        else
+            _held[ticket] = (call, _replica.Now);
+    }
+
+    /// <summary>Cancels a call whose client has disconnected, so that a long poll does not consume a message.</summary>
+    public void Withdraw(long ticket)
+    {
+        if (_clerk is not null)
+            _clerk.Withdraw(_replica.Self, ticket);
+        else if (_route is var (leader, term) && _sent.ContainsKey(ticket))
+            _replica.Send(leader, new TableMessage.Withdraw(term, ticket));
+        Reply(ticket, Answer.Unavailable("the request was cancelled"));
+    }
+
+    public void On(Bytes32 from, TableMessage message)
+    {
+        if (!_replica.Knows(from))
+            return;
+        switch (message)
+        {
+            case TableMessage.Forward forward when _clerk is not null && forward.Term == _log.Term
+                && _replica.Now.Ticks - forward.Stamp
+                    < (TableLimits.Silence + TableLimits.TimeFor(forward.LoadBytes)).Ticks:
+                if (Decode(forward.Call, Call.Read) is { } call)
+                    _clerk.Take(from, forward.Ticket, call);
+                break;
+            case TableMessage.Forward late:
+                Reply(from, late.Ticket, Answer.Unavailable("the request did not reach the leader in time; try again"));
+                break;
+            case TableMessage.Withdraw withdraw:
+                _clerk?.Withdraw(from, withdraw.Ticket);
+                break;
+            case TableMessage.Answered answered:
+                if (Decode(answered.Answer, Answer.Read) is { } answer)
+                    Reply(answered.Ticket, answer);
+                break;
+            default:
+                _replica.On(from, message);
+                Reroute();
+                break;
+        }
+    }
+
+    internal void OnVerdict(StateVerdict verdict)
+    {
+        _replica.OnVerdict(verdict);
+        Reroute();
+    }
+
+    /// <summary>The connection to a peer broke; messages in flight may be lost.</summary>
+    public void OnGone(Bytes32 peer)
+    {
+        _replica.OnGone(peer);
+        _clerk?.Withdraw(peer, null);
+        Reroute();
+    }
+
+    /// <summary>Every <see cref="TableLimits.Tick"/>.</summary>
+    public void OnTick()
+    {
+        _replica.OnTick();
+        Reroute();
+        _clerk?.OnTick(_now, _replica.Now);
+        foreach (var (ticket, _) in _held.Where(one => _replica.Now - one.Value.Since > LeaderWaitMax).ToList())
+        {
+            Reply(ticket, Answer.Unavailable(Members.Active.Count > 0 && !_replica.Knows(_replica.Self)
+                ? "this node is not a member of its network; send the request to a member"
+                : _replica.Abstains
+                    ? "no majority of the other members has confirmed this node's data; start them, or try again"
+                : _log.Position == default && !Members.AreFounders
+                    ? "the members have changed, so all of them must be up for the first request; try again"
+                    : "no majority of the members is reachable; try again"));
+        }
+        foreach (var (ticket, _) in _sent.Where(one => _replica.Now - one.Value > AnswerWaitMax).ToList())
+            Reply(ticket, Clerk.InDoubt);
+    }
+
+    public void Flush()
+    {
+        Reroute();
+        if (_route is var (leader, term) && _held.Count > 0 && !_replica.Doubts)
+        {
+            foreach (var (ticket, (call, since)) in _held.ToList())
+            {
+                _held.Remove(ticket);
+                _sent[ticket] = since;
+                if (_clerk is not null)
+                    _clerk.Take(leader, ticket, call);
+                else
+                    _replica.Send(leader,
+                        new TableMessage.Forward(term, _replica.Leader!.Value.Stamp, ticket, Fields.Join(call.Write)));
+            }
+        }
+        _clerk?.Work(_now, _replica.Now);
+    }
+
+    /// <summary>On a leader change, fails the calls in flight. They are never resent: only the client knows whether a
+    /// retry is safe.</summary>
+    void Reroute()
+    {
+        (Bytes32, long)? route = Leader is { } leader ? (leader, _log.Term) : null;
+        if (route == _route)
+            return;
+        _clerk?.End();
+        foreach (var ticket in _sent.Keys.ToList())
+        {
+            if (_clerk is null && _route is var (former, term))
+                _replica.Send(former, new TableMessage.Withdraw(term, ticket));
+            Reply(ticket, Clerk.InDoubt);
+        }
+        _route = route;
+        _clerk = _replica.Lead is { } lead ? new Clerk(lead, _account, _entropy, Reply, _output.Failed) : null;
+    }
+
+    void Reply(Bytes32 node, long ticket, Answer answer)
+    {
+        if (node == _replica.Self)
+            Reply(ticket, answer);
+        else
+            _replica.Send(node, new TableMessage.Answered(_log.Term, ticket, Fields.Join(answer.Write)));
+    }
+
+    void Reply(long ticket, Answer answer)
+    {
+        if (_sent.Remove(ticket) || _held.Remove(ticket))
+            _output.Reply(ticket, answer);
+    }
+}

@@ -1,0 +1,156 @@
+using System.Text.Json.Nodes;
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
+
+namespace QuilActors.Protocols.Services.Keys;
+
+/// <summary>A KMS grant of some operations on a key to one user. It does not pass to a later user of the same
+/// name.</summary>
+/// <param name="Context">Pairs that an encryption context must have.</param>
+/// <param name="IsExact">The context must have no other pairs.</param>
+sealed record GrantRow(
+    string Id, string Name, string User, string UserId, string[] Operations, Dictionary<string, string> Context,
+    bool IsExact, string? Retirer, string? RetirerId, long Created)
+{
+    public bool Fits(IReadOnlyDictionary<string, string> context) => (!IsExact || context.Count == Context.Count)
+        && Context.All(pair => context.GetValueOrDefault(pair.Key) == pair.Value);
+
+    /// <summary>Whether the other one allows nothing that this one does not.</summary>
+    public bool Covers(GrantRow other)
+        => other.Operations.All(Operations.Contains) && Fits(other.Context) && (other.IsExact || !IsExact);
+}
+
+/// <summary>The grants of one key. They take effect on all nodes immediately, so grant tokens are only
+/// identifiers.</summary>
+sealed class Grants(Turn turn, KeyRow key)
+{
+    const int EachMax = 1_000, PairsMax = 8, PairCharsMax = 384;
+    const string Exact = "EncryptionContextEquals", Subset = "EncryptionContextSubset";
+
+    /// <summary>The operations that take an encryption context.</summary>
+    public static readonly string[] Sealing =
+    [
+        "Encrypt", "Decrypt", "ReEncryptFrom", "ReEncryptTo", "GenerateDataKey", "GenerateDataKeyWithoutPlaintext",
+        "GenerateDataKeyPair", "GenerateDataKeyPairWithoutPlaintext",
+    ];
+
+    static readonly string[] Operations =
+    [
+        .. Sealing, "Sign", "Verify", "GetPublicKey", "GenerateMac", "VerifyMac", "DeriveSharedSecret", "DescribeKey",
+        "CreateGrant", "RetireGrant",
+    ];
+
+    string Prefix => $"key-grant/{key.Id}/";
+
+    string[] Usual => key.Usage switch
+    {
+        "SIGN_VERIFY" => ["DescribeKey", "Sign", "Verify", "GetPublicKey"],
+        "GENERATE_VERIFY_MAC" => ["DescribeKey", "GenerateMac", "VerifyMac"],
+        "KEY_AGREEMENT" => ["DescribeKey", "DeriveSharedSecret", "GetPublicKey"],
+        _ => ["DescribeKey", .. Sealing, "GetPublicKey"],
+    };
+
+    string? CallerId => Users.Find(turn, turn.User)?.Id;
+
+    IEnumerable<GrantRow> Own => CallerId is { } id ? turn.All<GrantRow>($"{Prefix}{id}/") : [];
+
+    /// <summary>The ids of the key and of the grant that a token names.</summary>
+    public static (string Key, string Grant) Named(string token) => token.Split('_') is [var id, var grant]
+        ? (id, grant) : throw new Refusal("InvalidGrantTokenException", "the grant token is invalid");
+
+    /// <summary>Never allows CreateGrant, which <see cref="MayPassOn"/> checks.</summary>
+    public bool Allow(string action, IReadOnlyDictionary<string, string> context) => action != "CreateGrant"
+        && Own.Any(grant => grant.Operations.Contains(action) && (!Sealing.Contains(action) || grant.Fits(context)));
+
+    public bool MayPassOn(GrantRow wanted)
+        => Own.Any(grant => grant.Operations.Contains("CreateGrant") && grant.Covers(wanted));
+
+    /// <summary>The grant that is asked for; its users are looked up only by <see cref="Create"/>.</summary>
+    /// <param name="isShare">If no operations are listed, grant all cryptographic operations of the key.</param>
+    public GrantRow Read(Input input, bool isShare)
+    {
+        var named = input.Texts("Operations");
+        var operations = (isShare && named.Count == 0 ? Usual.AsEnumerable() : named).Select(name => Array.Find(
+            Operations, known => known.Equals(name, StringComparison.OrdinalIgnoreCase))).Distinct().ToArray();
+        if (operations.Length == 0 || operations.Contains(null))
+            throw Input.Wrong("Operations", $"one or more of {string.Join(", ", Operations)}");
+        var limits = Policy.Only(input.Object("Constraints"), Exact, Subset);
+        var context = limits.Map(limits.Has(Exact) ? Exact : Subset, PairCharsMax);
+        if ((limits.Has(Exact) && limits.Has(Subset)) || context.Count > PairsMax
+            || context.Keys.Any(name => name.Length > PairCharsMax))
+            throw Input.Wrong("Constraints", $"one of {Exact} and {Subset}, with at most {PairsMax} pairs");
+        if (context.Count > 0 && key.Spec != KeySpec.Symmetric)
+            throw Input.Wrong("Constraints", "absent: only a symmetric key for encryption has contexts");
+        return new GrantRow("", input.Has("Name") ? input.Name("Name", 256, ":/_-") : "",
+            input.Required("GranteePrincipal"), "", operations!, context, limits.Has(Exact),
+            input.Text("RetiringPrincipal"), null, turn.Now);
+    }
+
+    /// <summary>Idempotent for a named grant with the same parameters.</summary>
+    public JsonObject Create(GrantRow wanted)
+    {
+        var (user, retirer) = (User(wanted.User), wanted.Retirer is null ? null : User(wanted.Retirer));
+        var grant = turn.All<GrantRow>($"{Prefix}{user.Id}/").FirstOrDefault(known => known.Name.Length > 0
+            && (known.Name, known.RetirerId) == (wanted.Name, retirer?.Id)
+            && known.Covers(wanted) && wanted.Covers(known));
+        if (grant is null)
+        {
+            turn.RequireFewer(Prefix, EachMax, "grants per key");
+            turn.RequireRoom();
+            grant = wanted with
+            {
+                Id = Convert.ToHexStringLower(turn.RandomBytes(32)),
+                User = user.Name,
+                UserId = user.Id,
+                Retirer = retirer?.Name,
+                RetirerId = retirer?.Id,
+            };
+            turn.Put(RowOf(grant), grant);
+        }
+        return new() { ["GrantId"] = grant.Id, ["GrantToken"] = $"{key.Id}_{grant.Id}" };
+    }
+
+    public JsonObject List(Input input)
+    {
+        var (id, grantee) = (input.Text("GrantId"), input.Text("GranteePrincipal")?.Split('/')[^1]);
+        var (grants, next) = turn.Page<GrantRow>(Prefix, input.Text("Marker"), input.Number("Limit", 1, EachMax) ?? 50,
+            grant => (id ?? grant.Id) == grant.Id
+                && grant.User.Equals(grantee ?? grant.User, StringComparison.OrdinalIgnoreCase));
+        return new() { ["Grants"] = grants.ToJson(View), ["NextMarker"] = next, ["Truncated"] = next is not null };
+    }
+
+    public GrantRow Find(string id) => turn.Rows.Under(Prefix)
+        .FirstOrDefault(row => row.Key.EndsWith("/" + id, StringComparison.Ordinal)) is { } found
+        ? turn.Read<GrantRow>(found) : throw new Refusal("NotFoundException", $"the key has no grant {id}");
+
+    /// <summary>Whether the grant itself lets the caller end it.</summary>
+    public bool MayRetire(GrantRow grant) => CallerId is { } id
+        && (grant.RetirerId == id || (grant.UserId == id && grant.Operations.Contains("RetireGrant")));
+
+    public void Remove(GrantRow grant) => turn.Remove(RowOf(grant));
+
+    public void RemoveAll() => turn.Discard(Prefix);
+
+    string RowOf(GrantRow grant) => $"{Prefix}{grant.UserId}/{grant.Id}";
+
+    UserRow User(string principal) => Users.Find(turn, principal) ?? throw new Refusal(
+        "InvalidArnException", $"there is no user {principal}; `quil access ls` shows all");
+
+    JsonObject View(GrantRow grant) => new()
+    {
+        ["KeyId"] = KeyRow.ArnOf(turn.Account, key.Id),
+        ["GrantId"] = grant.Id,
+        ["Name"] = grant.Name,
+        ["CreationDate"] = grant.Created / 1e3,
+        ["GranteePrincipal"] = turn.Account.Arn("iam", "user/" + grant.User),
+        ["RetiringPrincipal"] = grant.Retirer is null ? null : turn.Account.Arn("iam", "user/" + grant.Retirer),
+        ["IssuingAccount"] = turn.Account.Arn("iam", "root"),
+        ["Operations"] = grant.Operations.ToJson(name => name),
+        ["Constraints"] = grant.Context.Count == 0 && !grant.IsExact ? null : new JsonObject
+        {
+            [grant.IsExact ? Exact : Subset] = new JsonObject(
+                grant.Context.Select(pair => KeyValuePair.Create(pair.Key, (JsonNode?)pair.Value))),
+        },
+    };
+}

@@ -1,0 +1,317 @@
+using System.Text.Json.Nodes;
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Keys;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
+
+namespace QuilActors.Protocols.Services.Keys;
+
+/// <summary>A key without its material. Times are milliseconds since 1970, 0 for never.</summary>
+sealed record KeyRow(
+    string Id, string Spec, string Usage, string Description, string State, long Created, long Version,
+    Dictionary<string, string> Tags, long Deletion = 0, long RotationDays = 0, long Rotation = 0)
+{
+    public const string Enabled = "Enabled", Disabled = "Disabled", PendingDeletion = "PendingDeletion";
+
+    public static string ArnOf(Account account, string id) => account.Arn("kms", KeyService.Prefix + id);
+
+    /// <summary>The time of its alarm. A key that is not enabled does not rotate.</summary>
+    internal long Due => State == Enabled ? Rotation : Deletion;
+}
+
+sealed record AliasRow(string Name, string KeyId, long Created, long Changed);
+
+/// <summary>KMS key management: keys, states and aliases. <see cref="KeyWork"/> has the cryptography.</summary>
+sealed class KeyService(Turn turn, Input input)
+{
+    public const string Alarm = "key", Lend = "LendKey", Keep = "KeepKey", Prefix = "key/";
+
+    const string AliasPrefix = "alias/", PolicyName = "default";
+    const int KeysMax = 100_000, AliasesEachMax = 50, VersionsOnDemandMax = 1_000, DescriptionCharsMax = 8_192;
+    const long DayMs = 86_400_000;
+
+    IEnumerable<KeyValuePair<string, string>> Tags => input.Objects("Tags").Select(tag
+        => KeyValuePair.Create(tag.Required("TagKey"), tag.Text("TagValue", Labels.ValueCharsMax) ?? ""));
+
+    public static void OnAlarm(Turn turn, string id)
+    {
+        var (service, key) = (new KeyService(turn, default), turn.Get<KeyRow>(Prefix + id)!);
+        if (key.State == KeyRow.PendingDeletion)
+            service.Destroy(key);
+        else
+            service.Rotate(key with { Rotation = turn.Now + (key.RotationDays * DayMs) });
+    }
+
+    public JsonObject Run(string action) => action switch
+    {
+        "DescribeKey" => new() { ["KeyMetadata"] = View(Key(action)) },
+        "ListKeys" => List(action, "Keys", Prefix,
+            (KeyRow key) => new() { ["KeyId"] = key.Id, ["KeyArn"] = ArnOf(key) }),
+        "DescribeKeys" => List<KeyRow>("DescribeKey", "Keys", Prefix, Summary, key => Allows(key, "DescribeKey", [])),
+        "EnableKey" => Save(Kept(Key(action)) with { State = KeyRow.Enabled }),
+        "DisableKey" => Save(Kept(Key(action)) with { State = KeyRow.Disabled }),
+        "UpdateKeyDescription"
+            => Save(Kept(Key(action)) with { Description = input.Text("Description", DescriptionCharsMax) ?? "" }),
+        "ScheduleKeyDeletion" => ScheduleDeletion(Kept(Key(action)), input.Number("PendingWindowInDays", 7, 30) ?? 30),
+        "CancelKeyDeletion" => Key(action) is { State: KeyRow.PendingDeletion } key
+            ? Save(key with { State = KeyRow.Disabled, Deletion = 0 })
+            : throw new Refusal("KMSInvalidStateException", "the key is not pending deletion"),
+        "EnableKeyRotation" => RotateEvery(Rotating(action), input.Number("RotationPeriodInDays", 90, 2_560) ?? 365),
+        "DisableKeyRotation" => RotateEvery(Rotating(action), 0),
+        "GetKeyRotationStatus" => RotationOf(Key(action)),
+        "RotateKeyOnDemand" => Rotating(action) is { Version: < VersionsOnDemandMax } key ? Rotate(key)
+            : throw new Refusal(Refusal.OverLimit, $"the key has {VersionsOnDemandMax} versions"),
+        "TagResource" when Kept(Key(action)) is var key => Save(key with { Tags = key.Tags.Tagged(Tags) }),
+        "UntagResource" when Kept(Key(action)) is var key
+            => Save(key with { Tags = key.Tags.Without(input.Texts("TagKeys")) }),
+        "ListResourceTags" => Whole("Tags",
+            Key(action).Tags.ToJson(tag => new JsonObject { ["TagKey"] = tag.Key, ["TagValue"] = tag.Value })),
+        "CreateAlias" or "UpdateAlias" or "DeleteAlias" => ChangeAlias(action),
+        "ListAliases" when input.Has("KeyId") => Whole("Aliases",
+            AliasesOf(Key(action)).ToJson(name => View(turn.Get<AliasRow>(name)!))),
+        "ListAliases" => List<AliasRow>(action, "Aliases", AliasPrefix, View),
+        "GetKeyPolicy" => new() { ["Policy"] = PolicyOf(Key(action)).Text, ["PolicyName"] = PolicyName },
+        "PutKeyPolicy" => PutPolicy(Key(action)),
+        "ListKeyPolicies" when Key(action) is var _ => Whole("PolicyNames", new JsonArray(PolicyName)),
+        "ListGrants" => new Grants(turn, Key(action)).List(input),
+        "CreateGrant" => CreateGrant(Find(input.Required("KeyId")), isShare: false),
+        // An extension: a grant that needs no list of operations.
+        "ShareKey" => CreateGrant(Find(input.Required("KeyId")), isShare: true),
+        "RevokeGrant" or "RetireGrant" => EndGrant(action),
+        _ => throw Refusal.UnknownAction(action),
+    };
+
+    /// <summary>Returns the key material to a node for one operation, if the key is enabled and the caller is
+    /// authorised.</summary>
+    public JsonObject LendKey()
+    {
+        var key = Key(input.Required("For"), context: input.Map("Context", KeyWork.ContextCharsMax));
+        if (input.Text("Expected") is { } expected && Find(expected).Id != key.Id)
+            throw new Refusal("IncorrectKeyException", "the ciphertext was encrypted with another key");
+        var version = input.Number("Version", 0, uint.MaxValue) ?? key.Version;
+        return new()
+        {
+            ["Id"] = Usable(key).Id,
+            ["Spec"] = key.Spec,
+            ["Usage"] = key.Usage,
+            ["Version"] = version,
+            ["Material"] = turn.Get<string>(MaterialOf(key) + version) ?? throw KeyWork.NoCiphertext(),
+        };
+    }
+
+    /// <summary>CreateKey, with the material that the caller's node made.</summary>
+    public JsonObject KeepKey()
+    {
+        turn.Permit("kms:CreateKey", "*");
+        turn.RequireFewer(Prefix, KeysMax, "keys");
+        if (input.Text("Origin") is not (null or "AWS_KMS") || input.Flag("MultiRegion"))
+            throw new Refusal("UnsupportedOperationException", "external and multi-region keys are not supported");
+        var (spec, usage) = KeySpec.Asked(input);
+        var key = new KeyRow(turn.NewId(), spec.Name, usage, input.Text("Description", DescriptionCharsMax) ?? "",
+            KeyRow.Enabled, turn.Now, 1, Labels.Tagged([], Tags));
+        if (key.Tags.Count > 0)
+            turn.RequireNotDenied("kms:TagResource", ArnOf(key));
+        turn.Put(MaterialOf(key) + key.Version, input.Bytes("Material", int.MaxValue));
+        Save(key);
+        // An extension: create the key and its alias atomically.
+        if (input.Has("AliasName"))
+            ChangeAlias("CreateAlias", key.Id);
+        if (input.Has("Policy"))
+            PutPolicy(key);
+        return new() { ["KeyMetadata"] = View(key) };
+    }
+
+    static string MaterialOf(KeyRow key) => $"key-material/{key.Id}/";
+
+    static string NamesOf(string id) => $"key-alias/{id}/";
+
+    static JsonObject Whole(string field, JsonArray items) => new() { [field] = items, ["Truncated"] = false };
+
+    static KeyRow Kept(KeyRow key) => key.State != KeyRow.PendingDeletion ? key
+        : throw new Refusal("KMSInvalidStateException", $"the key {key.Id} is pending deletion");
+
+    static KeyRow Usable(KeyRow key) => Kept(key).State == KeyRow.Enabled ? key
+        : throw new Refusal("DisabledException", $"the key {key.Id} is disabled");
+
+    string ArnOf(KeyRow key) => KeyRow.ArnOf(turn.Account, key.Id);
+
+    public IEnumerable<string> AliasesOf(KeyRow key)
+        => turn.Rows.Under(NamesOf(key.Id)).Select(row => row.Key[NamesOf(key.Id).Length..]);
+
+    /// <summary>By id, alias, or the ARN of either.</summary>
+    KeyRow Find(string name)
+    {
+        var id = Behind(turn.Account.Arn("kms", ""), name);
+        id = id.StartsWith(AliasPrefix, StringComparison.Ordinal) ? turn.Get<AliasRow>(id)?.KeyId : Behind(Prefix, id);
+        return turn.Get<KeyRow>(Prefix + id) ?? throw new Refusal("NotFoundException", $"there is no key {name}");
+
+        static string Behind(string front, string text)
+            => text.StartsWith(front, StringComparison.Ordinal) ? text[front.Length..] : text;
+    }
+
+    KeyRow Key(string action, string? name = null, Dictionary<string, string>? context = null)
+    {
+        var key = Find(name ?? input.Required("KeyId"));
+        return Allows(key, action, context ?? []) ? key : throw Denied(key, action);
+    }
+
+    bool Allows(KeyRow key, string action, Dictionary<string, string> context)
+        => new KeyPolicy(turn, key).Allows(action, context, () => new Grants(turn, key).Allow(action, context));
+
+    Refusal Denied(KeyRow key, string action) => new(Refusal.Denied,
+        Policy.Denial(turn.User, "kms:" + action, ArnOf(key)) + ", given the key's policy and grants");
+
+    KeyPolicy PolicyOf(KeyRow key) => input.Text("PolicyName") is null or PolicyName ? new KeyPolicy(turn, key)
+        : throw new Refusal("NotFoundException", $"a key has one policy, named {PolicyName}");
+
+    JsonObject PutPolicy(KeyRow key)
+    {
+        PolicyOf(key).Put(input);
+        return [];
+    }
+
+    JsonObject CreateGrant(KeyRow key, bool isShare)
+    {
+        var grants = new Grants(turn, key);
+        var wanted = grants.Read(input, isShare);
+        if (!new KeyPolicy(turn, key).Allows("CreateGrant", wanted.Context, () => grants.MayPassOn(wanted)))
+            throw Denied(key, "CreateGrant");
+        Usable(key);
+        return NotDry(grants.Create(wanted));
+    }
+
+    JsonObject EndGrant(string action)
+    {
+        var (name, id) = action == "RetireGrant" && input.Text("GrantToken") is { } token
+            ? Grants.Named(token) : (input.Required("KeyId"), input.Required("GrantId"));
+        var key = action == "RevokeGrant" ? Key(action, name) : Find(name);
+        var grants = new Grants(turn, key);
+        var grant = grants.Find(id);
+        if (action == "RetireGrant"
+            && !new KeyPolicy(turn, key).Allows(action, grant.Context, () => grants.MayRetire(grant)))
+            throw Denied(key, action);
+        grants.Remove(grant);
+        return NotDry([]);
+    }
+
+    JsonObject NotDry(JsonObject output) => input.Flag("DryRun") ? throw KeyWork.DryRun() : output;
+
+    KeyRow Rotating(string action) => Usable(Key(action)) is { Spec: KeySpec.Symmetric } key ? key
+        : throw new Refusal("UnsupportedOperationException", "only symmetric encryption keys can be rotated");
+
+    JsonObject RotateEvery(KeyRow key, long days) => Save(days == key.RotationDays ? key
+        : key with { RotationDays = days, Rotation = days == 0 ? 0 : turn.Now + (days * DayMs) });
+
+    JsonObject Rotate(KeyRow key)
+    {
+        turn.Put(MaterialOf(key) + (key.Version + 1), turn.RandomBytes(KeySpec.Of(key.Spec).Bits / 8));
+        return Save(key with { Version = key.Version + 1 });
+    }
+
+    JsonObject RotationOf(KeyRow key) => new()
+    {
+        ["KeyId"] = ArnOf(key),
+        ["KeyRotationEnabled"] = key.Rotation > 0 && key.Deletion == 0,
+        ["RotationPeriodInDays"] = key.Rotation > 0 ? key.RotationDays : null,
+        ["NextRotationDate"] = key.Rotation > 0 ? key.Rotation / 1e3 : null,
+    };
+
+    JsonObject ScheduleDeletion(KeyRow key, long days)
+    {
+        key = key with { State = KeyRow.PendingDeletion, Deletion = turn.Now + (days * DayMs) };
+        var view = Save(key);
+        (view["KeyState"], view["DeletionDate"], view["PendingWindowInDays"]) = (key.State, key.Deletion / 1e3, days);
+        return view;
+    }
+
+    void Destroy(KeyRow key)
+    {
+        foreach (var row in AliasesOf(key).Append(Prefix + key.Id))
+            turn.Remove(row);
+        turn.Discard(NamesOf(key.Id));
+        turn.Discard(MaterialOf(key));
+        new KeyPolicy(turn, key).Remove();
+        new Grants(turn, key).RemoveAll();
+        turn.Show(Resources.Key, key.Id, null);
+    }
+
+    JsonObject Save(KeyRow key)
+    {
+        turn.ClearAlarm(turn.Get<KeyRow>(Prefix + key.Id)?.Due ?? 0, Alarm, key.Id);
+        if (key.Due > 0)
+            turn.SetAlarm(key.Due, Alarm, key.Id);
+        turn.Put(Prefix + key.Id, key);
+        turn.Show(Resources.Key, key.Id, new()
+        {
+            ["osx:keyId"] = key.Id,
+            ["os:Format"] = key.Spec,
+            ["osx:keyState"] = key.State,
+            ["osx:version"] = key.Version,
+        });
+        return new() { ["KeyId"] = ArnOf(key) };
+    }
+
+    JsonObject ChangeAlias(string action, string? target = null)
+    {
+        var name = input.Required("AliasName");
+        if (!Input.IsName(name, 256, ":/_-") || name.Split('/') is not ["alias", not ("" or "aws"), ..])
+            throw new Refusal("InvalidAliasNameException",
+                "an alias must be alias/ followed by letters, digits, ':', '/', '_' or '-'; alias/aws is reserved");
+        turn.Permit("kms:" + action, turn.Account.Arn("kms", name));
+        var old = turn.Get<AliasRow>(name);
+        if (old is null != (action == "CreateAlias"))
+            throw old is null ? new Refusal("NotFoundException", $"there is no {name}")
+                : new Refusal("AlreadyExistsException", $"{name} exists");
+        var former = old is null ? null : Key(action, old.KeyId);
+        turn.Remove(NamesOf(old?.KeyId ?? "") + name);
+        turn.Remove(name);
+        if (action == "DeleteAlias")
+            return [];
+        var key = Kept(Key(action, target ?? input.Required("TargetKeyId")));
+        if (former is not null
+            && (former.Usage, KeySpec.Of(former.Spec).IsPair) != (key.Usage, KeySpec.Of(key.Spec).IsPair))
+            throw Input.Wrong("TargetKeyId", "a key of the same kind and usage as the current target");
+        turn.RequireFewer(NamesOf(key.Id), AliasesEachMax, "aliases per key");
+        turn.Mark(NamesOf(key.Id) + name);
+        turn.Put(name, new AliasRow(name, key.Id, old?.Created ?? turn.Now, turn.Now));
+        return [];
+    }
+
+    JsonObject List<T>(string right, string field, string prefix, Func<T, JsonObject> view, Func<T, bool>? shown = null)
+    {
+        turn.Permit("kms:" + right, "*");
+        var (items, next) = turn.Page(prefix, input.Text("Marker"), input.Number("Limit", 1, 1_000) ?? 100, shown);
+        return new() { [field] = items.ToJson(view), ["NextMarker"] = next, ["Truncated"] = next is not null };
+    }
+
+    JsonObject Summary(KeyRow key)
+    {
+        var view = View(key);
+        (view["Aliases"], view["Version"]) = (AliasesOf(key).ToJson(name => name), key.Version);
+        return view;
+    }
+
+    JsonObject View(KeyRow key) => KeySpec.Of(key.Spec).Describe(key.Usage, new()
+    {
+        ["AWSAccountId"] = turn.Account.Number,
+        ["KeyId"] = key.Id,
+        ["Arn"] = ArnOf(key),
+        ["CreationDate"] = key.Created / 1e3,
+        ["Enabled"] = key.State == KeyRow.Enabled,
+        ["Description"] = key.Description,
+        ["KeyState"] = key.State,
+        ["DeletionDate"] = key.Deletion > 0 ? key.Deletion / 1e3 : null,
+        ["Origin"] = "AWS_KMS",
+        ["KeyManager"] = "CUSTOMER",
+        ["MultiRegion"] = false,
+    });
+
+    JsonObject View(AliasRow alias) => new()
+    {
+        ["AliasName"] = alias.Name,
+        ["AliasArn"] = turn.Account.Arn("kms", alias.Name),
+        ["TargetKeyId"] = alias.KeyId,
+        ["CreationDate"] = alias.Created / 1e3,
+        ["LastUpdatedDate"] = alias.Changed / 1e3,
+    };
+}

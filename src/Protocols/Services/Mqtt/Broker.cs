@@ -1,0 +1,175 @@
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Mqtt;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Services.Access;
+
+namespace QuilActors.Protocols.Services.Mqtt;
+
+/// <summary>The MQTT broker's unit of work for one transaction. Frequently changed rows are cached and written by
+/// <see cref="Finish"/>. A cost budget keeps fan-out from making the transaction too large.</summary>
+sealed class Broker(Turn turn)
+{
+    public const string Alarm = "mqtt", NewsTopic = "mqtt";
+
+    const int InlineBytesMax = 512;
+
+    /// <summary>The cost charged for a row that is only read, or written at the end.</summary>
+    const int LookBytes = 128, SessionBytes = 2_048;
+
+    readonly Dictionary<long, Session?> _sessions = [];
+    readonly Dictionary<long, Backlog> _backlogs = [];
+    readonly Dictionary<long, long> _uses = [];
+    readonly SortedSet<long> _changedSessions = [], _changedBacklogs = [];
+    readonly List<(long Hub, Notice Notice)> _notices = [];
+    readonly Dictionary<long, Notice> _open = [];
+    readonly Dictionary<(string, long), ClientRights> _rights = [];
+    long? _counter;
+    int _cost, _counted;
+
+    public Turn Turn => turn;
+
+    public Rows Rows => turn.Rows;
+
+    /// <summary>Messages that this transaction dropped from full backlogs.</summary>
+    public int Overflowed { get; set; }
+
+    public int Expired { get; set; }
+
+    /// <summary>The budget is used up: start nothing more. Work already started still fits into the
+    /// transaction.</summary>
+    public bool IsSpent
+    {
+        get
+        {
+            for (; _counted < turn.Changes.Count; _counted++)
+                _cost += turn.Changes[_counted].Bytes;
+            return _cost >= TableLimits.PartBytes / 2;
+        }
+    }
+
+    public long Next() => (_counter = (_counter ?? turn.Get<long>(BrokerRows.Counter)) + 1).Value;
+
+    /// <summary>Charges for reading a row.</summary>
+    public void Look() => _cost += LookBytes;
+
+    public Session? Find(long id)
+        => _sessions.TryGetValue(id, out var known) ? known : _sessions[id] = turn.Get<Session>(BrokerRows.Session(id));
+
+    /// <summary>A deleted user has none.</summary>
+    public ClientRights RightsOf(Session session)
+    {
+        var (user, serial) = (session.User, session.UserSerial);
+        if (_rights.TryGetValue((user, serial), out var known))
+            return known;
+        Policy[] policies = Users.Exists(turn, user, serial) ? [.. Users.PoliciesOf(turn, user)] : [];
+        return _rights[(user, serial)] = new ClientRights(turn.Account, user == Call.Root ? null : policies);
+    }
+
+    public void Save(Session session) => Change(session.Id, session);
+
+    public void Forget(Session session) => Change(session.Id, null);
+
+    public Backlog BacklogOf(long owner) => _backlogs.TryGetValue(owner, out var known)
+        ? known : _backlogs[owner] = turn.Get<Backlog>(BrokerRows.Backlog(owner)) ?? new();
+
+    public Backlog ChangeBacklog(long owner)
+    {
+        _cost += _changedBacklogs.Add(owner) ? 2 * LookBytes : 0;
+        return BacklogOf(owner);
+    }
+
+    /// <summary>Stores a message. The caller owns its first reference.</summary>
+    public Post Keep(byte[] bytes, Publication message)
+    {
+        var expires = message.ExpirySeconds == 0 ? 0 : turn.Now + (message.ExpirySeconds * 1_000L);
+        var post = new Post(bytes, 0, bytes.Length, expires, message.Qos, message.Retain);
+        if (bytes.Length <= InlineBytesMax)
+            return post;
+        post = post with { Bytes = null, Body = Next() };
+        turn.Put(BrokerRows.Body(post.Body), bytes);
+        return Use(post);
+    }
+
+    public byte[] BytesOf(Post post) => post.Bytes ?? turn.Get<byte[]>(BrokerRows.Body(post.Body))!;
+
+    public Post Use(Post post) => Count(post, 1);
+
+    public void Release(Post post) => Count(post, -1);
+
+    /// <summary>Notifies the session's hub of the deliveries from this number on.</summary>
+    public void Announce(Session session, long from, bool isAgain = false)
+    {
+        if (isAgain || !_open.TryGetValue(session.Id, out var notice))
+        {
+            _notices.Add((session.Hub, notice = new Notice(session.Link, session.Id, from, IsAgain: isAgain)));
+            if (!isAgain)
+                _open[session.Id] = notice;
+        }
+        notice.To = session.Handed;
+    }
+
+    /// <param name="reason">The reason code for the client; Success if it has already disconnected.</param>
+    public void Dismiss(Session session, Reason reason)
+    {
+        _open.Remove(session.Id);
+        if (reason != Reason.Success)
+            _notices.Add((session.Hub, new Notice(session.Link, session.Id, 0, reason)));
+    }
+
+    public void Defer(Job job) => turn.Put(BrokerRows.Jobs + Turn.Sorted(Next()), job);
+
+    public void Finish()
+    {
+        foreach (var id in _changedSessions)
+            Store(BrokerRows.Session(id), _sessions[id]);
+        foreach (var id in _changedBacklogs)
+            Store(BrokerRows.Backlog(id), _backlogs[id] == new Backlog() ? null : _backlogs[id]);
+        foreach (var (body, uses) in _uses)
+        {
+            if (uses > 0)
+            {
+                turn.Put(BrokerRows.Uses(body), uses);
+                continue;
+            }
+            turn.Remove(BrokerRows.Uses(body));
+            turn.Remove(BrokerRows.Body(body));
+        }
+        foreach (var (hub, notice) in _notices.Where(one => Rows[BrokerRows.Hub(one.Hub)] is not null))
+        {
+            turn.Put(BrokerRows.Notices(hub) + Turn.Sorted(Next()), notice);
+            turn.Wakes = NewsTopic;
+        }
+        if (turn.Wakes is not null)
+            turn.Put(BrokerRows.News, _counter!.Value);
+        if (_counter is { } counter)
+            turn.Put(BrokerRows.Counter, counter);
+        if (Rows.CountUnder(BrokerRows.Jobs) > 0)
+            turn.SetAlarm(0, Alarm, BrokerRows.JobsAlarm);
+    }
+
+    void Change(long id, Session? session)
+    {
+        _sessions[id] = session;
+        _cost += _changedSessions.Add(id) ? SessionBytes : 0;
+    }
+
+    Post Count(Post post, int more)
+    {
+        if (post.Body == 0)
+            return post;
+        if (!_uses.TryGetValue(post.Body, out var uses))
+            (uses, _cost) = (turn.Get<long>(BrokerRows.Uses(post.Body)), _cost + (3 * LookBytes));
+        _uses[post.Body] = uses + more;
+        return post;
+    }
+
+    void Store<T>(string key, T? value)
+        where T : class
+    {
+        if (value is null)
+            turn.Remove(key);
+        else
+            turn.Put(key, value);
+    }
+}

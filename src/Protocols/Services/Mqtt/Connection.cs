@@ -1,0 +1,365 @@
+using System.Security.Cryptography;
+using System.Text;
+using MQTTnet.Packets;
+using MQTTnet.Protocol;
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Mqtt;
+
+namespace QuilActors.Protocols.Services.Mqtt;
+
+/// <summary>The state machine of one MQTT connection: it turns packets into commands for the leader, and their reason
+/// codes into packets. It stops reading while too many commands are pending, which gives TCP backpressure.</summary>
+sealed class Connection
+{
+    const int OrdersMax = 512, OrderBytesMax = 2 * MqttLimits.PacketBytesMax;
+
+    readonly Hub _hub;
+    readonly IClientLine _line;
+    readonly PacketCodec _codec = new();
+    readonly Outlet _outlet;
+    Dictionary<ushort, string>? _aliases;
+    ClientRights _rights;
+    Stage _stage;
+    string _clientId = "";
+    uint _expirySeconds;
+    int _orders, _orderBytes, _unanswered, _subscribing, _silentTicks, _silentTicksMax = MqttLimits.PatienceTicks;
+    bool _isReading;
+
+    public Connection(Hub hub, long link, IClientLine line)
+    {
+        (_hub, Link, _line) = (hub, link, line);
+        _rights = RightsOf(null);
+        _outlet = new Outlet(line, _codec,
+            (kind, number, then) => Order(new(kind, link) { Number = number }, then is null ? null : _ => then()),
+            reason => hub.Output.Dropped(reason, 1));
+    }
+
+    enum Stage
+    {
+        New,
+
+        /// <summary>Its key is looked up.</summary>
+        Checked,
+
+        /// <summary>The leader is asked for its session.</summary>
+        Greeted,
+        Open,
+        Ended,
+    }
+
+    public long Link { get; }
+
+    public IClientLine Line => _line;
+
+    public bool IsOpen => _stage == Stage.Open;
+
+    public bool IsAttached => _stage is Stage.Greeted or Stage.Open;
+
+    /// <summary>A user's access key; null for the root's.</summary>
+    public string? KeyId { get; private set; }
+
+    /// <summary>The <see cref="Receipt.Access"/> that the hub knew when it last asked for the key.</summary>
+    public long CheckedAt { get; set; }
+
+    bool WaitsForTable => _stage is Stage.Checked or Stage.Greeted || _orders >= OrdersMax
+        || _orderBytes >= OrderBytesMax || _hub.IsCrowded;
+
+    public void OnBytes(ReadOnlySpan<byte> bytes)
+    {
+        _isReading = false;
+        _silentTicks = IsOpen ? 0 : _silentTicks;
+        _codec.Append(bytes);
+        Proceed();
+    }
+
+    public void OnWritten(int bytes)
+    {
+        _outlet.OnWritten(bytes);
+        Proceed();
+    }
+
+    public void Take(Delivery delivery, Publication message) => _outlet.Take(delivery, message);
+
+    public void OnTick()
+    {
+        if (_silentTicksMax > 0 && (_stage == Stage.New || !WaitsForTable) && ++_silentTicks > _silentTicksMax)
+            End(Reason.Silent);
+    }
+
+    /// <param name="signer">Null: the key is revoked.</param>
+    public void OnRights(Signer? signer)
+    {
+        _rights = RightsOf(signer);
+        if (!_rights.MayConnect(_clientId))
+            End(Reason.NotAllowed, new(OrderKind.Disconnect, Link) { DropsWill = true });
+    }
+
+    /// <summary>Processes buffered packets and sends deliveries until it has to wait.</summary>
+    public void Proceed()
+    {
+        while (_stage != Stage.Ended && !WaitsForTable && !_outlet.IsStuffed && !_isReading)
+        {
+            if (_codec.Read(IsOpen ? MqttLimits.PacketBytesMax : MqttLimits.ConnectBytesMax) is { } packet)
+                On(packet);
+            else if (_codec.Fault != PacketFault.None)
+                OnFault();
+            else
+            {
+                _isReading = true;
+                _line.Read();
+            }
+        }
+        if (IsOpen && _subscribing == 0)
+            _outlet.Pump(_rights.MayReceive);
+        if (_stage != Stage.Ended && !_isReading && _hub.IsCrowded)
+            _hub.WakeLater(this);
+    }
+
+    /// <param name="reason">The reason code for the client; Success sends nothing.</param>
+    /// <param name="order">Null: the connection counts as lost.</param>
+    public void End(Reason reason, Order? order = null)
+    {
+        if (_stage == Stage.Ended)
+            return;
+        if (reason != Reason.Success && IsOpen && _codec.IsVersion5)
+            _outlet.Send(new MqttDisconnectPacket { ReasonCode = (MqttDisconnectReasonCode)reason });
+        else if (reason != Reason.Success && _stage is Stage.Checked or Stage.Greeted)
+        {
+            _outlet.Send(Packets.ConnAck(reason is Reason.NoMajority or Reason.ShuttingDown or Reason.TakenOver
+                or Reason.Removed ? Reason.Unavailable : reason));
+        }
+        if (IsAttached)
+            _hub.Order(order ?? new(OrderKind.Disconnect, Link), null);
+        _hub.Forget(this);
+        _stage = Stage.Ended;
+        _line.Close();
+    }
+
+    ClientRights RightsOf(Signer? signer)
+        => new(_hub.Account, signer?.User == Protocols.Os.Services.Call.Root ? null : signer?.Policies ?? []);
+
+    void OnFault()
+    {
+        if (_codec.Fault == PacketFault.Version)
+            _line.Send(Packets.BadVersion);
+        if (_stage == Stage.New && _codec.IsVersion5)
+            _stage = Stage.Checked;
+        End(_codec.Fault == PacketFault.TooLarge ? Reason.TooLarge : Reason.Malformed);
+    }
+
+    void On(MqttPacket packet)
+    {
+        switch (packet)
+        {
+            case MqttConnectPacket connect when _stage == Stage.New:
+                OnConnect(connect);
+                break;
+            case MqttPacketWithIdentifier { PacketIdentifier: 0 } and not MqttPublishPacket
+            { QualityOfServiceLevel: MqttQualityOfServiceLevel.AtMostOnce }:
+                End(Reason.Malformed);
+                break;
+            case MqttPublishPacket publish:
+                OnPublish(publish);
+                break;
+            case MqttPubRecPacket { ReasonCode: < MqttPubRecReasonCode.UnspecifiedError } received:
+                _outlet.OnReceived(received.PacketIdentifier);
+                break;
+            case MqttPubAckPacket or MqttPubCompPacket or MqttPubRecPacket:
+                _outlet.OnDone(((MqttPacketWithIdentifier)packet).PacketIdentifier);
+                break;
+            case MqttPubRelPacket { PacketIdentifier: var id }:
+                Order(new(OrderKind.Release, Link) { Number = id }, reason => _outlet.Send(
+                    new MqttPubCompPacket { PacketIdentifier = id, ReasonCode = (MqttPubCompReasonCode)reason }));
+                break;
+            case MqttSubscribePacket { TopicFilters.Count: > MqttLimits.FiltersPerPacketMax }
+                or MqttUnsubscribePacket { TopicFilters.Count: > MqttLimits.FiltersPerPacketMax }:
+                End(Reason.OverQuota);
+                break;
+            case MqttSubscribePacket { TopicFilters.Count: > 0 } subscribe:
+                OnSubscribe(subscribe);
+                break;
+            case MqttUnsubscribePacket { TopicFilters.Count: > 0 } unsubscribe:
+                OnUnsubscribe(unsubscribe);
+                break;
+            case MqttPingReqPacket:
+                _outlet.Send(MqttPingRespPacket.Instance);
+                break;
+            case MqttDisconnectPacket leaving when _expirySeconds > 0 || leaving.SessionExpiryInterval == 0:
+                End(Reason.Success, new(OrderKind.Disconnect, Link)
+                {
+                    DropsWill = leaving.ReasonCode == MqttDisconnectReasonCode.NormalDisconnection,
+                    ExpirySeconds = leaving.SessionExpiryInterval > 0 || _codec.NamesExpiry
+                        ? Math.Min(leaving.SessionExpiryInterval, MqttLimits.ExpirySecondsMax) : null,
+                });
+                break;
+            default:
+                End(Reason.ProtocolError);
+                break;
+        }
+    }
+
+    void OnConnect(MqttConnectPacket connect)
+    {
+        _stage = Stage.Checked;
+        if (!string.IsNullOrEmpty(connect.AuthenticationMethod))
+            End(Reason.BadMethod);
+        else if (_line.IsAdmin)
+            Greet(connect, Signer.Root(""));
+        else if (_hub.RootSecret(connect.Username ?? "") is { } secret)
+            Check(connect, Signer.Root(secret));
+        else
+        {
+            (KeyId, CheckedAt) = (connect.Username ?? "", _hub.Access);
+            _hub.FindSigner(KeyId, signer => Check(connect, signer), () => End(Reason.Unavailable));
+        }
+    }
+
+    void Check(MqttConnectPacket connect, Signer? signer)
+    {
+        if (signer is null
+            || !CryptographicOperations.FixedTimeEquals(connect.Password, Encoding.UTF8.GetBytes(signer.Secret)))
+            End(Reason.BadPassword);
+        else if (_stage == Stage.Checked)
+            Greet(connect, signer);
+    }
+
+    void Greet(MqttConnectPacket connect, Signer signer)
+    {
+        var (will, isNamed) = (Packets.WillOf(connect), connect.ClientId.Length > 0);
+        (_rights, _clientId) = (RightsOf(signer), isNamed ? connect.ClientId : _hub.NewClientId());
+        var refusal = !Topics.IsKey(_clientId, MqttLimits.ClientIdBytesMax)
+            || !(isNamed || connect.CleanSession || _codec.IsVersion5) ? Reason.BadClientId
+            : will is not null && !Packets.IsWellFormed(will) ? Reason.Malformed
+            : will is not null && !Topics.IsName(will.Topic) ? Reason.BadTopic
+            : !_rights.MayConnect(_clientId) || (will is not null && !_rights.MayPublish(will)) ? Reason.NotAllowed
+            : Reason.Success;
+        if (refusal != Reason.Success)
+        {
+            End(refusal);
+            return;
+        }
+        var wanted = _codec.IsVersion5 ? connect.SessionExpiryInterval : connect.CleanSession ? 0 : uint.MaxValue;
+        _expirySeconds = Math.Min(wanted, MqttLimits.ExpirySecondsMax);
+        _outlet.ReceiveMax = connect.ReceiveMaximum > 0 ? connect.ReceiveMaximum : MqttLimits.WindowMax;
+        _outlet.PacketBytesMax = connect.MaximumPacketSize > 0 ? connect.MaximumPacketSize : uint.MaxValue;
+        (_stage, _silentTicks) = (Stage.Greeted, 0);
+        _silentTicksMax = connect.KeepAlivePeriod * MqttLimits.TicksPerSecond * 3 / 2;
+        var greeting = new Greeting(_clientId, signer.User, connect.CleanSession, _expirySeconds,
+            connect.WillDelayInterval, _outlet.ReceiveMax, signer.Serial);
+        Order(new(OrderKind.Connect, Link) { Greeting = greeting, Message = will?.Encode() }, reason =>
+        {
+            if (reason >= Reason.Failed)
+            {
+                End(reason);
+                return;
+            }
+            var accepted = Packets.ConnAck(Reason.Success);
+            accepted.IsSessionPresent = reason == Order.Present;
+            accepted.AssignedClientIdentifier = isNamed ? null : _clientId;
+            accepted.SessionExpiryInterval = wanted == _expirySeconds ? 0 : _expirySeconds;
+            _outlet.Send(accepted);
+            _stage = Stage.Open;
+            _hub.OnAccepted();
+        });
+    }
+
+    void OnPublish(MqttPublishPacket packet)
+    {
+        var (topic, alias, id) = (packet.Topic, packet.TopicAlias, packet.PacketIdentifier);
+        if (alias is > 0 and <= MqttLimits.AliasesMax)
+            topic = topic.Length > 0 ? (_aliases ??= [])[alias] = topic : _aliases?.GetValueOrDefault(alias);
+        var message = Packets.MessageOf(packet, topic ?? "");
+        var (bytes, qos) = (message.Encode(), message.Qos);
+        var fault = alias > MqttLimits.AliasesMax ? Reason.BadAlias
+            : topic is null || packet.SubscriptionIdentifiers is not null ? Reason.ProtocolError
+            : !Packets.IsWellFormed(message) ? Reason.Malformed
+            : bytes.Length > Publication.BytesMax ? Reason.TooLarge
+            : qos > 0 && _codec.IsVersion5 && _unanswered >= MqttLimits.ReceiveMax ? Reason.TooManyInFlight
+            : Reason.Success;
+        var refusal = !Topics.IsName(message.Topic) ? Reason.BadTopic
+            : !_rights.MayPublish(message) ? Reason.NotAllowed : Reason.Success;
+        if (fault != Reason.Success)
+        {
+            End(fault);
+            return;
+        }
+        _unanswered += Math.Sign(qos);
+        Order(refusal == Reason.Success ? new(OrderKind.Publish, Link) { Message = bytes, Number = id }
+            : new(OrderKind.Pass, Link), reason =>
+        {
+            reason = refusal == Reason.Success ? reason : refusal;
+            _unanswered -= Math.Sign(qos);
+            // If no acknowledgement can report the failure, close the connection.
+            if (qos > 0 && (reason == Reason.Success || _codec.IsVersion5))
+                _outlet.Send(Packets.Ack(qos, id, reason));
+            else if (reason is not (Reason.Success or Reason.NoMajority))
+                End(reason);
+        }, tellsFailure: true);
+    }
+
+    void OnSubscribe(MqttSubscribePacket packet)
+    {
+        if (packet.TopicFilters.Any(one => (int)one.QualityOfServiceLevel is < 0 or > 2 || (int)one.RetainHandling > 2
+            || (one.NoLocal && Topics.Split(one.Topic).Group is not null)))
+        {
+            End(Reason.ProtocolError);
+            return;
+        }
+        _subscribing++;
+        OrderEach(packet.TopicFilters, one => !Topics.IsFilter(one.Topic) ? (null, Reason.BadFilter)
+            : !_rights.MaySubscribe(one.Topic) ? (null, Reason.NotAllowed)
+            : (new(OrderKind.Subscribe, Link)
+            {
+                Filter = one.Topic,
+                Subscription = new((byte)one.QualityOfServiceLevel, one.NoLocal, one.RetainAsPublished,
+                    (byte)one.RetainHandling, packet.SubscriptionIdentifier),
+            }, default), codes =>
+        {
+            _subscribing--;
+            return new MqttSubAckPacket
+            {
+                PacketIdentifier = packet.PacketIdentifier,
+                ReasonCodes = codes.ConvertAll(code
+                    => (MqttSubscribeReasonCode)(code < Reason.Failed || _codec.IsVersion5 ? code : Reason.Failed)),
+            };
+        });
+    }
+
+    void OnUnsubscribe(MqttUnsubscribePacket packet) => OrderEach(packet.TopicFilters,
+        filter => Topics.IsFilter(filter)
+            ? (new(OrderKind.Unsubscribe, Link) { Filter = filter }, default) : (null, Reason.BadFilter),
+        codes => new MqttUnsubAckPacket
+        {
+            PacketIdentifier = packet.PacketIdentifier,
+            ReasonCodes = codes.ConvertAll(code => (MqttUnsubscribeReasonCode)code),
+        });
+
+    void OrderEach<T>(List<T> items, Func<T, (Order?, Reason)> judge, Func<List<Reason>, MqttPacket> answer)
+    {
+        var (codes, count) = (new List<Reason>(), items.Count);
+        foreach (var (order, refusal) in items.Select(judge))
+        {
+            Order(order ?? new(OrderKind.Pass, Link), reason =>
+            {
+                codes.Add(order is null ? refusal : reason);
+                if (codes.Count == count)
+                    _outlet.Send(answer(codes));
+            });
+        }
+    }
+
+    /// <param name="tellsFailure">Whether <paramref name="then"/> is also called if no majority answered.</param>
+    void Order(Order order, Action<Reason>? then, bool tellsFailure = false)
+    {
+        (_orders, _orderBytes) = (_orders + 1, _orderBytes + order.Bytes);
+        _hub.Order(order, reason =>
+        {
+            (_orders, _orderBytes) = (_orders - 1, _orderBytes - order.Bytes);
+            if (reason == Reason.TakenOver)
+                End(reason);
+            else if (_stage != Stage.Ended && (reason != Reason.NoMajority || tellsFailure))
+                then?.Invoke(reason);
+            _hub.WakeLater(this);
+        });
+    }
+}

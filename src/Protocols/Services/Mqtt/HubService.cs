@@ -1,0 +1,177 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+using QuilActors.Protocols.Os.Mqtt;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
+
+namespace QuilActors.Protocols.Services.Mqtt;
+
+/// <summary>The leader's side of the hub protocol: it executes batches, answers fetches, and disconnects the clients of
+/// a hub whose lease expires.</summary>
+static class HubService
+{
+    const int NewsBytesMax = 512 << 10, DeliveryBytes = 128;
+
+    static readonly TimeSpan FetchWait = TimeSpan.FromSeconds(10);
+
+    public static JsonObject Run(Turn turn, Call call) => call.Action switch
+    {
+        HubCalls.BatchAction => HubCalls.Output(Run(new Broker(turn), HubCalls.Read<Batch>(call))),
+        HubCalls.FetchAction => HubCalls.Output(Run(new Broker(turn), HubCalls.Read<Fetch>(call))),
+        _ => throw Refusal.UnknownAction(call.Action),
+    };
+
+    /// <summary>Checks a hub's lease, which runs on the leader's monotonic clock and restarts under a new
+    /// leader.</summary>
+    public static void Watch(Broker broker, long hub)
+    {
+        var (turn, row) = (broker.Turn, broker.Turn.Get<HubRow>(BrokerRows.Hub(hub))!);
+        var left = (row.Term == turn.Lead.Term ? row.Began : 0) + MqttLimits.HubLeaseMs - turn.Lead.Elapsed;
+        if (left > 0)
+        {
+            turn.SetAlarm(turn.Now + left, Broker.Alarm,
+                string.Create(CultureInfo.InvariantCulture, $"{BrokerRows.HubAlarm}/{hub}"));
+            return;
+        }
+        turn.Remove(BrokerRows.Hub(hub));
+        turn.Discard(BrokerRows.Notices(hub));
+        broker.Defer(new Job(JobKind.Bury, hub));
+    }
+
+    /// <returns>False if the transaction's budget is used up.</returns>
+    public static bool TryBury(Broker broker, long hub)
+    {
+        foreach (var id in broker.Turn.All<long>(BrokerRows.Links(hub)))
+        {
+            if (broker.IsSpent)
+                return false;
+            broker.Detach(broker.Find(id)!, Reason.Success);
+        }
+        return true;
+    }
+
+    static Receipt Run(Broker broker, Batch batch)
+    {
+        var (turn, key) = (broker.Turn, BrokerRows.Hub(batch.Hub));
+        var row = turn.Get<HubRow>(key);
+        if (row?.Batch == batch.Number)
+            return row.Last;
+        if (batch.Number != (row?.Batch ?? 0) + 1)
+            return new Receipt([], 0, IsGone: true);
+        foreach (var seen in broker.Rows.Under(BrokerRows.Notices(batch.Hub))
+            .TakeWhile(notice => Turn.NumberAt(notice.Key, ^12) <= batch.Seen).Take(2 * Alarms.StepRows))
+            turn.Remove(seen.Key);
+        var codes = new List<byte>();
+        // Once the jobs are done, run at least one command, so that other hubs' jobs cannot starve this hub.
+        while (broker.Work() && codes.Count < batch.Orders.Length && (codes.Count == 0 || !broker.IsSpent))
+            codes.Add((byte)Run(broker, batch.Hub, batch.Orders[codes.Count]));
+        var receipt = new Receipt([.. codes], Users.Version(turn), broker.Overflowed, broker.Expired);
+        turn.Put(key, new HubRow(batch.Number, receipt, turn.Lead.Term, turn.Lead.Elapsed));
+        if (row is null)
+            Watch(broker, batch.Hub);
+        broker.Finish();
+        return receipt;
+    }
+
+    static Reason Run(Broker broker, long hub, Order order)
+    {
+        if (order.Kind == OrderKind.Connect)
+            return broker.Connect(hub, order);
+        var session = broker.Find(broker.Turn.Get<long>(BrokerRows.Links(hub) + Turn.Sorted(order.Link)));
+        if (order.Kind == OrderKind.Publish)
+            return Publish(broker, session, order);
+        if (session is null)
+            return Reason.TakenOver;
+        switch (order.Kind)
+        {
+            case OrderKind.Subscribe:
+                return broker.Subscribe(session, order.Filter!, order.Subscription!);
+            case OrderKind.Unsubscribe:
+                return broker.Unsubscribe(session, order.Filter!);
+            case OrderKind.Release when broker.Rows[UnreleasedKey(session, order)] is null:
+                return Reason.UnknownPacketId;
+            case OrderKind.Release:
+                broker.Turn.Remove(UnreleasedKey(session, order));
+                break;
+            case OrderKind.Disconnect:
+                broker.Disconnect(session, order);
+                break;
+            case OrderKind.Received:
+                broker.OnReceived(session, order.Number);
+                break;
+            case OrderKind.Done:
+                broker.OnDone(session, order.Number);
+                break;
+        }
+        return Reason.Success;
+    }
+
+    /// <summary>Only QoS 2 needs the session: a client may reconnect through another node before its earlier messages
+    /// reach the leader.</summary>
+    static Reason Publish(Broker broker, Session? session, Order order)
+    {
+        var message = Publication.Decode(order.Message!);
+        if (message.Qos < 2)
+            return Publish(broker, session, order, message);
+        if (session is null)
+            return Reason.TakenOver;
+        // Compare the content too: after 0x83 a client reuses the id, though its message may have been accepted.
+        byte[] digest = [.. SHA256.HashData(message.Payload)[..12],
+            .. SHA256.HashData(Encoding.UTF8.GetBytes(message.Topic))[..12]];
+        var key = UnreleasedKey(session, order);
+        if (broker.Turn.Get<byte[]>(key)?.SequenceEqual(digest) == true)
+            return Reason.Success;
+        var reason = Publish(broker, session, order, message);
+        if (reason == Reason.Success)
+            broker.Turn.Put(key, digest);
+        return reason;
+    }
+
+    static Reason Publish(Broker broker, Session? session, Order order, Publication message)
+    {
+        if (!broker.HasRoomFor(message))
+            return Reason.OverQuota;
+        broker.Begin(broker.Accept(order.Message!, message, session?.Id ?? 0));
+        return Reason.Success;
+    }
+
+    static string UnreleasedKey(Session session, Order order)
+        => BrokerRows.Unreleased(session.Id) + Turn.Sorted(order.Number);
+
+    /// <summary>A transaction wakes one topic, and stops at the first poll that finds nothing. So all hubs poll the
+    /// same topic, and all are answered whenever any has notices.</summary>
+    static News Run(Broker broker, Fetch fetch)
+    {
+        var (turn, bytes, bodies) = (broker.Turn, 0, new Dictionary<long, int>());
+        var news = new News(turn.Get<long>(BrokerRows.News), [], [], []);
+        if (news.UpTo <= fetch.After)
+            turn.Waits = (Broker.NewsTopic, FetchWait);
+        foreach (var row in broker.Rows.Under(BrokerRows.Notices(fetch.Hub), Turn.Sorted(fetch.After + 1)))
+        {
+            if (bytes >= NewsBytesMax)
+                return news with { UpTo = Turn.NumberAt(row.Key, ^12) - 1 };
+            var notice = broker.Turn.Read<Notice>(row);
+            bytes += DeliveryBytes;
+            if (notice.End != Reason.Success)
+                news.Ends.Add(notice);
+            foreach (var flying in broker.Rows.Under(BrokerRows.Flying(notice.Session), Turn.Sorted(notice.From))
+                .TakeWhile(one => Turn.NumberAt(one.Key, ^12) < notice.To))
+            {
+                var post = broker.Turn.Read<Post>(flying);
+                if (post.Body == 0 || !bodies.TryGetValue(post.Body, out var place))
+                {
+                    bodies[post.Body] = place = news.Messages.Count;
+                    news.Messages.Add(broker.BytesOf(post));
+                    bytes += post.Size;
+                }
+                bytes += DeliveryBytes;
+                var left = post.Expires == 0 ? 0 : (uint)Math.Max(1, (post.Expires - turn.Now + 999) / 1_000);
+                news.Deliveries.Add(new Delivery(notice.Link, Turn.NumberAt(flying.Key, ^12), place, post.Qos,
+                    post.Retain, post.Id, left, notice.IsAgain, post.IsReleased));
+            }
+        }
+        return news;
+    }
+}

@@ -1,0 +1,139 @@
+using System.Globalization;
+using QuilActors.Protocols.Os.Mqtt;
+
+namespace QuilActors.Protocols.Services.Mqtt;
+
+/// <summary>Routes messages to subscribers. Work that does not fit into one transaction is stored as a job. Jobs run in
+/// order and before any hub command, so messages stay ordered and a wide fan-out slows publishers down.</summary>
+static class Routing
+{
+    /// <summary>A message that clears a retained one needs no space.</summary>
+    public static bool HasRoomFor(this Broker broker, Publication message)
+        => message is { Retain: true, Payload: [] } || (broker.HasRoom() && (!message.Retain
+            || broker.Rows.CountUnder(BrokerRows.Retained) < MqttLimits.RetainedMax
+            || broker.Rows[BrokerRows.Retained + message.Topic] is not null));
+
+    /// <returns>The fan-out job.</returns>
+    public static Job Accept(this Broker broker, byte[] bytes, Publication message, long publisher)
+    {
+        var isRetained = message.Retain && broker.HasRoomFor(message);
+        var post = broker.Keep(bytes, message);
+        if (isRetained)
+            broker.Retain(message.Topic, message.Payload.Length == 0 ? null : post);
+        return new Job(JobKind.Spread, publisher, message.Topic, post);
+    }
+
+    /// <param name="post">Null for none.</param>
+    public static void Retain(this Broker broker, string topic, Post? post)
+    {
+        var (turn, key, alarm) = (broker.Turn, BrokerRows.Retained + topic, $"{BrokerRows.RetainedAlarm}/{topic}");
+        if (turn.Get<Post>(key) is { } old)
+        {
+            turn.ClearAlarm(old.Expires, Broker.Alarm, alarm);
+            turn.Remove(key);
+            broker.Release(old);
+        }
+        if (post is null)
+            return;
+        turn.Put(key, broker.Use(post));
+        if (post.Expires != 0)
+            turn.SetAlarm(post.Expires, Broker.Alarm, alarm);
+    }
+
+    /// <summary>Starts a job immediately. Call it only if no other job is queued.</summary>
+    public static void Begin(this Broker broker, Job job)
+    {
+        if (broker.Step(job) is { } rest)
+            broker.Defer(rest);
+    }
+
+    /// <returns>Whether no job is left.</returns>
+    public static bool Work(this Broker broker)
+    {
+        while (broker.Rows.Under(BrokerRows.Jobs).FirstOrDefault() is { } row)
+        {
+            if (broker.IsSpent)
+                return false;
+            if (broker.Step(broker.Turn.Read<Job>(row)) is { } rest)
+                broker.Turn.Put(row.Key, rest);
+            else
+                broker.Turn.Remove(row.Key);
+        }
+        return true;
+    }
+
+    public static void OnAlarm(Turn turn, string name)
+    {
+        var (broker, parts) = (new Broker(turn), name.Split('/', 2));
+        if (parts[0] == BrokerRows.RetainedAlarm)
+            broker.Retain(parts[1], null);
+        else if (parts[0] == BrokerRows.SessionAlarm)
+            broker.Age(broker.Find(long.Parse(parts[1], CultureInfo.InvariantCulture))!);
+        else if (parts[0] == BrokerRows.HubAlarm)
+            HubService.Watch(broker, long.Parse(parts[1], CultureInfo.InvariantCulture));
+        broker.Work();
+        broker.Finish();
+    }
+
+    /// <returns>The remaining work; null if the job is done.</returns>
+    static Job? Step(this Broker broker, Job job) => job.Kind switch
+    {
+        JobKind.Spread => broker.Spread(job),
+        JobKind.Replay => broker.Replay(job),
+        JobKind.Pump => broker.Find(job.Subject) is not { } session || broker.TryPump(session) ? null : job,
+        JobKind.Purge => broker.TryPurge(job.Subject) ? null : job,
+        JobKind.Bury => HubService.TryBury(broker, job.Subject) ? null : job,
+        JobKind.Review => broker.Review(job),
+        _ => throw new NotSupportedException($"jobs of kind {job.Kind} need a newer version of this program"),
+    };
+
+    static Job? Spread(this Broker broker, Job job)
+    {
+        var (post, from) = (job.Post!, job.From ?? "");
+        var prefixes = Topics.FiltersOf(job.Text!, path => broker.Rows.CountUnder(BrokerRows.Filters + path) > 0)
+            .ConvertAll(filter => $"{BrokerRows.Filters}{filter}\0");
+        prefixes.Sort(StringComparer.Ordinal);
+        foreach (var prefix in prefixes)
+        {
+            var isBegun = from.StartsWith(prefix, StringComparison.Ordinal);
+            if (!isBegun && string.CompareOrdinal(prefix, from) < 0)
+                continue;
+            foreach (var row in broker.Rows.Under(prefix, isBegun ? from[prefix.Length..] : ""))
+            {
+                if (broker.IsSpent)
+                    return job with { From = row.Key };
+                broker.Look();
+                var subscription = broker.Turn.Read<Subscription>(row);
+                if (subscription.Group != 0)
+                    broker.OfferToGroup(subscription.Group, post);
+                else if (!subscription.IsSuspended && (!subscription.NoLocal || subscription.Session != job.Subject))
+                    broker.Offer(broker.Find(subscription.Session)!, post.For(subscription));
+            }
+        }
+        broker.Release(post);
+        return null;
+    }
+
+    static Job? Replay(this Broker broker, Job job)
+    {
+        if (broker.Turn.Get<Subscription>(BrokerRows.Subscriptions(job.Subject) + job.Text)
+            is not { IsSuspended: false } subscription)
+            return null;
+        var prefix = BrokerRows.Retained + Topics.Front(job.Text!);
+        // A message retained since the subscription has its own job after this one, and must not be sent twice.
+        var coming = broker.Turn.All<Job>(BrokerRows.Jobs)
+            .Where(later => later is { Kind: JobKind.Spread, Post.Retain: true })
+            .Select(later => later.Text).ToHashSet();
+        foreach (var row in broker.Rows.Under(prefix, job.From?[prefix.Length..] ?? ""))
+        {
+            if (broker.IsSpent)
+                return job with { From = row.Key };
+            broker.Look();
+            if (row.Key[BrokerRows.Retained.Length..] is var topic && Topics.Matches(job.Text!, topic)
+                && !coming.Contains(topic)
+                && broker.Turn.Read<Post>(row) is var post && !post.HasExpired(broker.Turn.Now))
+                broker.Offer(broker.Find(job.Subject)!, post.For(subscription) with { Retain = true });
+        }
+        return null;
+    }
+}

@@ -1,0 +1,139 @@
+using System.Globalization;
+using QuilActors.Protocols.Os.Mqtt;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
+
+namespace QuilActors.Protocols.Services.Mqtt;
+
+/// <summary>The MQTT session lifecycle: connected at a hub, offline, and ended.</summary>
+static class Sessions
+{
+    public static Session? OfClient(this Broker broker, string clientId)
+        => broker.Turn.Get<long>(BrokerRows.Clients + clientId) is not 0 and var id ? broker.Find(id) : null;
+
+    public static Reason Connect(this Broker broker, long hub, Order order)
+    {
+        var (turn, greeting) = (broker.Turn, order.Greeting!);
+        if (!Users.Exists(turn, greeting.User, greeting.UserSerial))
+            return Reason.NotAllowed;
+        if (broker.OfClient(greeting.ClientId) is { } stored)
+            broker.Review(stored);
+        var session = broker.OfClient(greeting.ClientId);
+        // A session's queued messages were authorised for its owner, so another user may not take it over.
+        if (session is not null && session.User != greeting.User && greeting.User != Call.Root)
+            return Reason.NotAllowed;
+        if (session is null && (broker.Rows.CountUnder(BrokerRows.Clients) >= MqttLimits.SessionsMax
+            || (greeting.ExpirySeconds > 0 && !broker.HasRoom())))
+            return Reason.OverQuota;
+        if (session is { IsOnline: true })
+            broker.Detach(session, Reason.TakenOver);
+        session = broker.OfClient(greeting.ClientId);
+        if (session is not null && (greeting.IsClean || session.User != greeting.User))
+        {
+            broker.End(session);
+            session = null;
+        }
+        var isPresent = session is not null;
+        session ??= new Session(broker.Next(), greeting.ClientId, greeting.User, greeting.UserSerial);
+        if (session.User != Call.Root)
+            turn.Mark(UserKey(session));
+        broker.SetDue(session, 0);
+        (session.Hub, session.Link, session.Since) = (hub, order.Link, turn.Now);
+        session.ReceiveMax = greeting.ReceiveMax;
+        (session.ExpirySeconds, session.WillDelaySeconds) = (greeting.ExpirySeconds, greeting.WillDelaySeconds);
+        turn.Put(BrokerRows.Clients + session.ClientId, session.Id);
+        turn.Put(LinkKey(session), session.Id);
+        turn.Remove(BrokerRows.Will(session.Id));
+        if (order.Message is { } will)
+            turn.Put(BrokerRows.Will(session.Id), will);
+        broker.Attend(session);
+        if (session.Flying > 0)
+            broker.Announce(session, 0, isAgain: true);
+        broker.Pump(session);
+        return isPresent ? Order.Present : Reason.Success;
+    }
+
+    public static void Disconnect(this Broker broker, Session session, Order order)
+    {
+        if (order.DropsWill)
+            broker.Turn.Remove(BrokerRows.Will(session.Id));
+        session.ExpirySeconds = order.ExpirySeconds ?? session.ExpirySeconds;
+        broker.Detach(session, Reason.Success);
+    }
+
+    /// <param name="reason">The reason code for the client; Success sends nothing.</param>
+    public static void Detach(this Broker broker, Session session, Reason reason)
+    {
+        broker.Dismiss(session, reason);
+        broker.Turn.Remove(LinkKey(session));
+        (session.Hub, session.Link, session.Since) = (0, 0, broker.Turn.Now);
+        broker.Attend(session);
+        broker.Recall(session, isEnd: false);
+        broker.Age(session);
+    }
+
+    public static void Delete(this Broker broker, Session session, Reason reason)
+    {
+        session.ExpirySeconds = 0;
+        if (session.IsOnline)
+            broker.Detach(session, reason);
+        else
+            broker.End(session);
+    }
+
+    /// <summary>Publishes an offline session's will or expires it if due, and sets the alarm for the rest.</summary>
+    public static void Age(this Broker broker, Session session)
+    {
+        var (ends, wills) = (EndOf(session), session.Since + (session.WillDelaySeconds * 1_000L));
+        if (ends <= broker.Turn.Now)
+        {
+            broker.End(session);
+            return;
+        }
+        if (wills <= broker.Turn.Now)
+            broker.PublishWill(session);
+        broker.SetDue(session, broker.Rows[BrokerRows.Will(session.Id)] is null ? ends : Math.Min(ends, wills));
+    }
+
+    /// <summary>Deletes an offline session.</summary>
+    public static void End(this Broker broker, Session session)
+    {
+        broker.PublishWill(session);
+        foreach (var filter in broker.FiltersOf(session))
+            broker.Unsubscribe(session, filter);
+        broker.Recall(session, isEnd: true);
+        broker.SetDue(session, 0);
+        broker.Turn.Remove(BrokerRows.Clients + session.ClientId);
+        broker.Turn.Remove(UserKey(session));
+        broker.Turn.Discard(BrokerRows.Unreleased(session.Id));
+        if (broker.BacklogOf(session.Id) != new Backlog())
+            broker.Defer(new Job(JobKind.Purge, session.Id));
+        broker.Forget(session);
+    }
+
+    public static long EndOf(Session session) => session.Since + (session.ExpirySeconds * 1_000L);
+
+    static void PublishWill(this Broker broker, Session session)
+    {
+        if (broker.Turn.Get<byte[]>(BrokerRows.Will(session.Id)) is not { } will)
+            return;
+        broker.Turn.Remove(BrokerRows.Will(session.Id));
+        var message = Publication.Decode(will);
+        if (broker.RightsOf(session).MayPublish(message))
+            broker.Defer(broker.Accept(will, message, session.Id));
+    }
+
+    static void SetDue(this Broker broker, Session session, long due)
+    {
+        var name = string.Create(CultureInfo.InvariantCulture, $"{BrokerRows.SessionAlarm}/{session.Id}");
+        broker.Turn.ClearAlarm(session.Due, Broker.Alarm, name);
+        if (due != 0)
+            broker.Turn.SetAlarm(due, Broker.Alarm, name);
+        session.Due = due;
+        broker.Save(session);
+    }
+
+    static string UserKey(Session session) => BrokerRows.SessionsOf(session.User) + Turn.Sorted(session.Id);
+
+    static string LinkKey(Session session) => BrokerRows.Links(session.Hub) + Turn.Sorted(session.Link);
+}

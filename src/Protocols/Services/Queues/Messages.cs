@@ -1,0 +1,255 @@
+using QuilActors.Protocols.Os.Services;
+
+namespace QuilActors.Protocols.Services.Queues;
+
+/// <summary>A queue message's delivery state: delayed, visible or in flight. Times are milliseconds since
+/// 1970.</summary>
+/// <param name="Sequence">Its position; increases across all queues.</param>
+/// <param name="HiddenUntil">0 while it is visible.</param>
+/// <param name="Source">For a dead letter, the queue that it came from.</param>
+sealed record Message(
+    long Sequence, string Id, long Sent, string? Group, long HiddenUntil = 0, int Receives = 0, long FirstReceived = 0,
+    long Received = 0, string? Source = null)
+{
+    internal bool IsInFlight => HiddenUntil > 0 && Receives > 0;
+}
+
+/// <summary>The messages of one queue. Each step takes logarithmic time, however many wait or are blocked.</summary>
+sealed class Messages(Turn turn, QueueRow queue)
+{
+    public const string Alarm = "messages";
+
+    const int InFlightMax = 120_000, FifoInFlightMax = 20_000;
+    const int MemoryMs = 300_000, TidyMs = 60_000;
+
+    // Row prefixes. By sequence: state, content, ready to receive. By time: delayed, in flight.
+    const string All = "m", Contents = "c", Ready = "r", Delayed = "d", InFlight = "f";
+
+    // FIFO indexes by group: all messages, and those in flight. A group's head is ready only if none is in flight.
+    const string Grouped = "g", Blocking = "b";
+
+    readonly string _store = PrefixOf(queue.Store);
+
+    /// <summary>The prefix of the five-minute deduplication history, by id and by time. It survives a purge.</summary>
+    readonly string _memory = PrefixOf(queue.Id);
+
+    public int Count => turn.Rows.CountUnder(_store + All);
+
+    public int CountDelayed => CountHidden(Delayed);
+
+    public int CountInFlight => CountHidden(InFlight);
+
+    public static string PrefixOf(long id) => $"q/{id:x}/";
+
+    /// <summary>Deletes expired messages and history, even if the queue is idle.</summary>
+    public static void OnAlarm(Turn turn, string name)
+    {
+        if (name.Split(' ') is [var queueName, var id] && turn.Get<QueueRow>(QueueRow.Prefix + queueName) is { } queue
+            && $"{queue.Id}" == id)
+            new Messages(turn, queue).Tidy();
+    }
+
+    public IEnumerable<Message> Oldest(long from = 0) => turn.Rows.Under(_store + All, Turn.Sorted(from))
+        .Select(turn.Read<Message>).Where(message => !IsExpired(message));
+
+    public Message? Find(long sequence) => turn.Get<Message>(KeyOf(All, sequence));
+
+    public Content ContentOf(Message message) => turn.Get<Content>(KeyOf(Contents, message.Sequence))!;
+
+    public int BytesOf(Message message) => turn.Rows[KeyOf(Contents, message.Sequence)]!.Length;
+
+    /// <summary>A FIFO duplicate within five minutes returns the original message.</summary>
+    public Message Send(Content content, string? group, long delaySeconds)
+    {
+        var scope = queue.Attributes.GetValueOrDefault("DeduplicationScope") == "messageGroup" ? group : "";
+        var id = queue.IsFifo ? $"s{scope} {content.Deduplication}" : null;
+        if (Recall(id) is [var earlier])
+            return earlier;
+        turn.RequireRoom();
+        var message = Add(new Message(
+            0, turn.NewId(), turn.Now, group, delaySeconds == 0 ? 0 : turn.Now + (delaySeconds * 1_000)), content);
+        Remember(id, [message]);
+        return message;
+    }
+
+    /// <summary>Receives up to about 1 MiB of messages, as many from one group as possible.</summary>
+    /// <param name="attempt">A FIFO receive retried with this id gets the same messages.</param>
+    /// <param name="waits">A poll is not refused when too many are in flight.</param>
+    public List<Message> Receive(int most, long visibilitySeconds, string? attempt, bool waits)
+    {
+        var id = queue.IsFifo && attempt is not null ? "a" + attempt : null;
+        if (Recall(id) is { } earlier && earlier.All(
+            one => Find(one.Sequence) is { } now && now.Receives == one.Receives && now.HiddenUntil > turn.Now))
+            return [.. earlier.Select(one => Hide(Find(one.Sequence)!, visibilitySeconds))];
+        Reveal();
+        var room = (queue.IsFifo ? FifoInFlightMax : InFlightMax) - CountInFlight;
+        if (room <= 0 && !waits)
+            throw new Refusal(Refusal.OverLimit, "too many messages are in flight; delete the processed ones");
+        var (taken, bytes, deadLetters) = (new List<Message>(), 0, queue.DeadLetters);
+        for (var step = 0; step < Alarms.StepRows / 5 && taken.Count < Math.Min(most, room)
+            && (NextInGroup(taken.LastOrDefault()) ?? First(Ready)) is { } message; step++)
+        {
+            if (IsExpired(message))
+                Delete(message);
+            else if ((bytes += BytesOf(message)) > Content.BytesMax && bytes > BytesOf(message))
+                break;
+            else if (deadLetters is var (arn, receivesMax) && message.Receives >= receivesMax
+                && QueueRow.OfArn(turn, arn) is { } target)
+                MoveTo(target, message, message with
+                {
+                    Source = queue.Name,
+                    Sent = queue.IsFifo ? turn.Now : message.Sent,
+                });
+            else
+                taken.Add(Fly(message, visibilitySeconds));
+        }
+        Remember(taken.Count > 0 ? id : null, [.. taken]);
+        return taken;
+    }
+
+    public Message Hide(Message message, long seconds)
+    {
+        var hidden = message with { HiddenUntil = turn.Now + (seconds * 1_000) };
+        Replace(message, hidden);
+        return hidden;
+    }
+
+    public void Delete(Message message)
+    {
+        Replace(message, null);
+        turn.Remove(KeyOf(Contents, message.Sequence));
+        turn.Remove(KeyOf(All, message.Sequence));
+    }
+
+    public void MoveTo(QueueRow target, Message message, Message there)
+    {
+        new Messages(turn, target).Add(there, ContentOf(message));
+        Delete(message);
+    }
+
+    /// <summary>The one that a receive would get.</summary>
+    public Message? NextVisible()
+    {
+        Reveal();
+        return First(Ready);
+    }
+
+    Message Fly(Message message, long seconds)
+    {
+        var flying = message with
+        {
+            HiddenUntil = turn.Now + (seconds * 1_000),
+            Receives = message.Receives + 1,
+            FirstReceived = message.Receives == 0 ? turn.Now : message.FirstReceived,
+            Received = turn.Now,
+        };
+        Replace(message, flying);
+        return flying;
+    }
+
+    Message Add(Message message, Content content)
+    {
+        message = message with { Sequence = turn.NextNumber() };
+        turn.Put(KeyOf(Contents, message.Sequence), content);
+        Replace(null, message);
+        if (turn.Rows[_memory + Alarm] is null)
+            TidyIn(TidyMs);
+        return message;
+    }
+
+    void Reveal()
+    {
+        foreach (var index in (string[])[Delayed, InFlight])
+        {
+            for (var step = 0; step < Alarms.StepRows / 5 && First(index) is { } due && due.HiddenUntil <= turn.Now;
+                step++)
+                Replace(due, due with { HiddenUntil = 0 });
+        }
+    }
+
+    /// <summary>The one place where indexes change.</summary>
+    void Replace(Message? old, Message? next)
+    {
+        var group = queue.IsFifo ? (old ?? next)!.Group : null;
+        string[] before = [.. IndexesOf(old)], after = [.. IndexesOf(next)];
+        var head = ReadyHead(group);
+        foreach (var key in before.Except(after))
+            turn.Remove(key);
+        foreach (var key in after.Except(before))
+            turn.Mark(key);
+        if (next is not null)
+            turn.Put(KeyOf(All, next.Sequence), next);
+        var nextHead = ReadyHead(group);
+        if (head is { } former && former != nextHead)
+            turn.Remove(KeyOf(Ready, former));
+        if (nextHead is { } present && present != head)
+            turn.Mark(KeyOf(Ready, present));
+        turn.Wakes = _memory;
+    }
+
+    IEnumerable<string> IndexesOf(Message? message)
+    {
+        if (message is null)
+            yield break;
+        if (message.HiddenUntil > 0)
+            yield return KeyOf((message.IsInFlight ? InFlight : Delayed) + Turn.Sorted(message.HiddenUntil),
+                message.Sequence);
+        else if (!queue.IsFifo)
+            yield return KeyOf(Ready, message.Sequence);
+        if (queue.IsFifo)
+            yield return KeyOf($"{Grouped}{message.Group} ", message.Sequence);
+        if (queue.IsFifo && message.IsInFlight)
+            yield return KeyOf($"{Blocking}{message.Group} ", message.Sequence);
+    }
+
+    long? ReadyHead(string? group) => group is not null && turn.Rows.CountUnder($"{_store}{Blocking}{group} ") == 0
+        && First($"{Grouped}{group} ") is { HiddenUntil: 0 } head ? head.Sequence : null;
+
+    Message? NextInGroup(Message? last) => queue.IsFifo && last is not null
+        && First($"{Grouped}{last.Group} ", Turn.Sorted(last.Sequence + 1)) is { HiddenUntil: 0 } next ? next : null;
+
+    Message? First(string index, string from = "")
+        => turn.Rows.Under(_store + index, from).FirstOrDefault() is { } row ? Find(Turn.NumberAt(row.Key, ^12)) : null;
+
+    int CountHidden(string index)
+        => turn.Rows.PlaceOf(_store + index + char.MaxValue) - turn.Rows.PlaceOf(KeyOf(index, turn.Now + 1));
+
+    bool IsExpired(Message message) => message.Sent + (queue.Number("MessageRetentionPeriod") * 1_000L) <= turn.Now;
+
+    string KeyOf(string index, long number) => _store + index + Turn.Sorted(number);
+
+    Message[]? Recall(string? id) => id is not null && turn.Get<Message[]>($"{_memory}i{id}") is [var one, ..] all
+        && Math.Max(one.Sent, one.Received) + MemoryMs > turn.Now ? all : null;
+
+    void Remember(string? id, Message[] messages)
+    {
+        if (id is null)
+            return;
+        turn.Put($"{_memory}i{id}", messages);
+        turn.Mark($"{_memory}t{Turn.Sorted(turn.Now + MemoryMs)}{id}");
+    }
+
+    void Tidy()
+    {
+        var (steps, times) = (0, _memory + "t");
+        for (; steps < Alarms.StepRows && First(All) is { } oldest && IsExpired(oldest); steps++)
+            Delete(oldest);
+        foreach (var row in turn.Rows.Under(times)
+            .TakeWhile(row => Turn.NumberAt(row.Key, times.Length) <= turn.Now && steps++ < Alarms.StepRows))
+        {
+            turn.Remove(row.Key);
+            if (row.Key[(times.Length + 12)..] is var id && Recall(id) is null)
+                turn.Remove($"{_memory}i{id}");
+        }
+        if (Count + turn.Rows.CountUnder(times) == 0)
+            turn.Remove(_memory + Alarm);
+        else
+            TidyIn(steps < Alarms.StepRows ? TidyMs : 0);
+    }
+
+    void TidyIn(int milliseconds)
+    {
+        turn.Mark(_memory + Alarm);
+        turn.SetAlarm(turn.Now + milliseconds, Alarm, $"{queue.Name} {queue.Id}");
+    }
+}

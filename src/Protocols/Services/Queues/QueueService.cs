@@ -1,0 +1,180 @@
+using System.Text.Json.Nodes;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
+
+namespace QuilActors.Protocols.Services.Queues;
+
+/// <summary>The SQS operations, and two extensions: DescribeQueues and PeekMessages.</summary>
+sealed class QueueService(Turn turn, Input input)
+{
+    public const string Alarm = "queue-name";
+
+    const string Deleted = "queue-deleted/";
+    const int QueuesMax = 100_000, NameCharsMax = 80, PageMax = 1_000;
+
+    /// <summary>Between two purges, and from a deletion until the name is free.</summary>
+    const int PauseMs = 60_000;
+
+    public static void OnAlarm(Turn turn, string name) => turn.Remove(Deleted + name);
+
+    public JsonObject Run(string action)
+    {
+        return action switch
+        {
+            "CreateQueue" => Create(),
+            "GetQueueUrl" => new() { ["QueueUrl"] = UrlOf(Find(action, input.Required("QueueName"))) },
+            "ListQueues" => ListAll("QueueUrls", "ListQueues", queue => UrlOf(queue)),
+            "DescribeQueues" => ListAll("Queues", "GetQueueAttributes", Summary,
+                queue => turn.Allows(turn.User, "sqs:GetQueueAttributes", ArnOf(queue.Name))),
+            "ListDeadLetterSourceQueues" => ListSources(ArnOf(Queue().Name)),
+            "DeleteQueue" => Delete(Queue()),
+            "PurgeQueue" => Purge(Queue()),
+            "GetQueueAttributes" => GetAttributes(Queue()),
+            "SetQueueAttributes" => Save(Queue().With(turn, input.Object("Attributes"))),
+            "TagQueue" => Retag(Queue(), tags => tags.Tagged(input.Map("Tags", Labels.ValueCharsMax))),
+            "UntagQueue" => Retag(Queue(), tags => tags.Without(input.Texts("TagKeys"))),
+            "ListQueueTags" => new() { ["Tags"] = Queue().Tags.ToJson().UnlessEmpty() },
+            "SendMessage" or "SendMessageBatch" => Each("SendMessage", calls => calls.Send),
+            "DeleteMessage" or "DeleteMessageBatch" => Each("DeleteMessage", calls => calls.Delete),
+            "ChangeMessageVisibility" or "ChangeMessageVisibilityBatch"
+                => Each("ChangeMessageVisibility", calls => calls.ChangeVisibility),
+            "ReceiveMessage" => new MessageCalls(turn, Queue()).Receive(input),
+            "PeekMessages" => new MessageCalls(turn, Queue("ReceiveMessage")).Peek(input),
+            "StartMessageMoveTask" => Redrive.Start(turn, input),
+            "ListMessageMoveTasks" => Redrive.List(turn, input),
+            "CancelMessageMoveTask" => Redrive.Cancel(turn, input),
+            "AddPermission" or "RemovePermission"
+                => throw new Refusal("UnsupportedOperation", "queues have no policies; use a user policy"),
+            _ => throw Refusal.UnknownAction(action),
+        };
+
+        // Ignore the URL's host, which is that of whichever node issued it.
+        QueueRow Queue(string? right = null)
+            => Find(right ?? action, input.Required("QueueUrl").TrimEnd('/').Split('/')[^1]);
+
+        JsonObject Each(string single, Func<MessageCalls, Func<Input, JsonObject>> operation)
+        {
+            var calls = new MessageCalls(turn, Queue(single));
+            return action == single ? operation(calls)(input) : calls.Batch(input, operation(calls));
+        }
+    }
+
+    string ArnOf(string name) => turn.Account.Arn("sqs", name);
+
+    string UrlOf(QueueRow queue) => $"{turn.Origin}/{turn.Account.Number}/{queue.Name}";
+
+    QueueRow Find(string action, string name)
+    {
+        turn.Permit("sqs:" + action, ArnOf(name));
+        return turn.Get<QueueRow>(QueueRow.Prefix + name)
+            ?? throw new Refusal("QueueDoesNotExist", $"there is no queue '{name}'");
+    }
+
+    JsonObject Create()
+    {
+        var (name, attributes) = (input.Required("QueueName", NameCharsMax), input.Object("Attributes"));
+        turn.Permit("sqs:CreateQueue", ArnOf(name));
+        if (turn.Get<QueueRow>(QueueRow.Prefix + name) is { } known)
+        {
+            return known.With(turn, attributes).InForce().ToHashSet().SetEquals(known.InForce())
+                ? new() { ["QueueUrl"] = UrlOf(known) }
+                : throw new Refusal("QueueNameExists", $"the queue '{name}' exists with other attributes");
+        }
+        var queue = new QueueRow(name, turn.NextNumber(), turn.NextNumber(), turn.Now, turn.Now, 0, [], []);
+        if (!Input.IsName(queue.IsFifo ? name[..^".fifo".Length] : name, NameCharsMax, "_-")
+            || queue.IsFifo != attributes.Flag("FifoQueue"))
+            throw Input.Wrong("QueueName", "letters, digits, _ and -, and end in .fifo exactly if FifoQueue is true");
+        if (turn.Rows[Deleted + name] is not null)
+            throw new Refusal("QueueDeletedRecently", $"the queue '{name}' was just deleted; wait 60 seconds");
+        turn.RequireFewer(QueueRow.Prefix, QueuesMax, "queues");
+        turn.RequireRoom();
+        var given = input.Map(input.Has("tags") ? "tags" : "Tags", Labels.ValueCharsMax);
+        if (given.Count > 0)
+            turn.RequireNotDenied("sqs:TagQueue", ArnOf(name));
+        Retag(queue.With(turn, attributes), tags => tags.Tagged(given));
+        return new() { ["QueueUrl"] = UrlOf(queue) };
+    }
+
+    JsonObject Retag(QueueRow queue, Func<Dictionary<string, string>, Dictionary<string, string>> change)
+        => Save(queue with { Tags = change(queue.Tags) });
+
+    JsonObject Save(QueueRow queue)
+    {
+        turn.Put(QueueRow.Prefix + queue.Name, queue);
+        turn.Show(Resources.Queue, queue.Name, new()
+        {
+            ["osx:queueName"] = queue.Name,
+            ["osx:fifo"] = queue.IsFifo,
+            ["osx:created"] = Labels.Time(queue.Created),
+            ["osx:deadLetterQueue"] = queue.DeadLetters?.Arn.Split(':')[^1],
+        });
+        return [];
+    }
+
+    JsonObject Delete(QueueRow queue)
+    {
+        turn.Remove(QueueRow.Prefix + queue.Name);
+        turn.Discard(Messages.PrefixOf(queue.Store));
+        turn.Discard(Messages.PrefixOf(queue.Id));
+        turn.Mark(Deleted + queue.Name);
+        turn.SetAlarm(turn.Now + PauseMs, Alarm, queue.Name);
+        turn.Show(Resources.Queue, queue.Name, null);
+        return [];
+    }
+
+    JsonObject Purge(QueueRow queue)
+    {
+        if (turn.Now < queue.Purged + PauseMs)
+            throw new Refusal("PurgeQueueInProgress", "a queue can be purged only once in 60 seconds");
+        turn.Discard(Messages.PrefixOf(queue.Store));
+        return Save(queue with { Store = turn.NextNumber(), Purged = turn.Now });
+    }
+
+    JsonObject ListAll(string field, string right, Func<QueueRow, JsonNode> view, Func<QueueRow, bool>? shown = null)
+    {
+        turn.Permit("sqs:" + right, ArnOf("*"));
+        var (queues, next) = Page(input.Text("QueueNamePrefix"), shown);
+        return new() { [field] = queues.ToJson(view).UnlessEmpty(), ["NextToken"] = next };
+    }
+
+    JsonObject ListSources(string arn)
+    {
+        var (queues, next) = Page("", queue => queue.DeadLetters?.Arn == arn);
+        return new() { ["queueUrls"] = queues.ToJson(queue => UrlOf(queue)), ["NextToken"] = next };
+    }
+
+    (List<QueueRow>, string?) Page(string? prefix, Func<QueueRow, bool>? wanted) => turn.Page(
+        QueueRow.Prefix + prefix, input.Text("NextToken"), input.Number("MaxResults", 1, PageMax) ?? PageMax, wanted);
+
+    JsonObject Summary(QueueRow queue)
+    {
+        var messages = new Messages(turn, queue);
+        return new()
+        {
+            ["Name"] = queue.Name,
+            ["Arn"] = ArnOf(queue.Name),
+            ["Visible"] = messages.Count - messages.CountInFlight - messages.CountDelayed,
+            ["InFlight"] = messages.CountInFlight,
+            ["Delayed"] = messages.CountDelayed,
+            ["DeadLetters"] = queue.DeadLetters?.Arn.Split(':')[^1],
+        };
+    }
+
+    JsonObject GetAttributes(QueueRow queue)
+    {
+        var (summary, names) = (Summary(queue), input.Texts("AttributeNames"));
+        var all = new Dictionary<string, string>(queue.InForce())
+        {
+            ["QueueArn"] = ArnOf(queue.Name),
+            ["ApproximateNumberOfMessages"] = $"{summary["Visible"]}",
+            ["ApproximateNumberOfMessagesNotVisible"] = $"{summary["InFlight"]}",
+            ["ApproximateNumberOfMessagesDelayed"] = $"{summary["Delayed"]}",
+            ["CreatedTimestamp"] = $"{queue.Created / 1_000}",
+            ["LastModifiedTimestamp"] = $"{queue.Changed / 1_000}",
+        };
+        if (names.FirstOrDefault(one => one != "All" && !all.ContainsKey(one) && !QueueRow.IsAttribute(one)) is { } odd)
+            throw new Refusal("InvalidAttributeName", $"queues have no attribute {odd}");
+        var asked = all.Where(one => names.Contains("All") || names.Contains(one.Key));
+        return new() { ["Attributes"] = asked.ToJson().UnlessEmpty() };
+    }
+}

@@ -1,0 +1,157 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+using QuilActors.Protocols.Os.Schedules;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
+using QuilActors.Protocols.Services.Mqtt;
+using QuilActors.Protocols.Services.Queues;
+
+namespace QuilActors.Protocols.Services.Schedules;
+
+/// <summary>A schedule. Times are milliseconds since 1970.</summary>
+/// <param name="User">The user who last saved it. Messages are sent with that user's current permissions.</param>
+/// <param name="Target">The JSON that the client sent.</param>
+/// <param name="Slot">The next scheduled time; null if there is none or the schedule is disabled.</param>
+/// <param name="Due">The time of its alarm.</param>
+/// <param name="Tries">Failed attempts for this slot.</param>
+/// <param name="Fired">The last slot that was sent or given up.</param>
+/// <param name="Fault">Why that slot was given up.</param>
+sealed record ScheduleRow(
+    string Group, string Name, string User, string Expression, string Zone, long? Start, long? End, string State,
+    long WindowMinutes, string AfterCompletion, string? Description, string Target, string? Token, long Created,
+    long Changed, long? Slot = null, long Due = 0, int Tries = 0, long Fired = 0, string? Fault = null,
+    long UserSerial = 0)
+{
+    public const string Prefix = "schedule/";
+
+    internal string Path => $"{Group}/{Name}";
+
+    internal Timetable Timetable => Timetable.Parse(Expression, Zone, Start ?? Created);
+}
+
+/// <summary>A schedule's target, with its retry policy and dead-letter queue.</summary>
+sealed record Target(string Arn, string Body, string? Group, string? DeadLetters, long RetriesMax, long AgeSecondsMax)
+{
+    public const int CharsMax = 256 << 10;
+
+    public static Target Read(Input target) => new(
+        target.Required("Arn"), target.Text("Input", CharsMax) is { Length: > 0 } body ? Content.Plain(body) : "{}",
+        Content.Token(target.Object("SqsParameters"), "MessageGroupId"), target.Object("DeadLetterConfig").Text("Arn"),
+        target.Object("RetryPolicy").Number("MaximumRetryAttempts", 0, 185) ?? 185,
+        target.Object("RetryPolicy").Number("MaximumEventAgeInSeconds", 60, 86_400) ?? 86_400);
+
+    /// <summary>The MQTT topic that an SNS ARN maps to; null for a queue.</summary>
+    public static string? TopicOf(string arn) => arn.Split(':') is [_, _, "sns", _, _, var name] ? "sns/" + name : null;
+
+    /// <summary>The permission needed to send to a target.</summary>
+    public static (string Action, string Resource) RightFor(Account account, string arn)
+        => TopicOf(arn) is { } topic ? ("iot:Publish", account.Arn("iot", "topic/" + topic)) : ("sqs:SendMessage", arn);
+}
+
+/// <summary>Fires schedules. Sending the message and advancing to the next slot are one transaction, so each slot fires
+/// exactly once even if the leader changes. Missed slots fire immediately, in order.</summary>
+static class Firing
+{
+    public const string Alarm = "schedule";
+
+    const int RetrySecondsMax = 300;
+
+    public static void OnAlarm(Turn turn, string path)
+    {
+        var schedule = turn.Get<ScheduleRow>(ScheduleRow.Prefix + path)!;
+        var (target, slot) = (Target.Read(Input.Parse(schedule.Target)), schedule.Slot!.Value);
+        var oldest = turn.Now - (target.AgeSecondsMax * 1_000);
+        var isOld = DueOf(schedule, slot) < oldest;
+        var fault = isOld ? new Refusal("MaximumEventAgeExceeded", "the slot is older than the retry policy allows")
+            : TrySend(turn, schedule, target, target.Arn, []);
+        // Only capacity errors are transient.
+        if (fault?.Code is Refusal.OverLimit or Refusal.Unavailable && schedule.Tries < target.RetriesMax)
+        {
+            var seconds = Math.Min(RetrySecondsMax, 1 << Math.Min(schedule.Tries, 10));
+            Save(turn, schedule with { Tries = schedule.Tries + 1, Due = turn.Now + (seconds * 1_000) });
+            return;
+        }
+        if (fault is not null && target.DeadLetters is { } arn)
+        {
+            _ = TrySend(turn, schedule, target, arn, [
+                new("ERROR_CODE", "String", fault.Code, null), new("ERROR_MESSAGE", "String", fault.Message, null),
+                new("SCHEDULED_TIME", "String", TimeOf(slot), null),
+                new("SCHEDULE_ARN", "String", ArnOf(turn, path), null)]);
+        }
+        var next = Planned(schedule with { Fired = slot, Fault = fault?.Message },
+            isOld && target.DeadLetters is null ? oldest - 1 - (schedule.WindowMinutes * 60_000) : slot);
+        if (next is { Slot: null, AfterCompletion: "DELETE" })
+            Delete(turn, schedule);
+        else
+            Save(turn, next);
+    }
+
+    public static string ArnOf(Turn turn, string path) => turn.Account.Arn("scheduler", ScheduleRow.Prefix + path);
+
+    /// <summary>Sets the schedule's first slot after a time. A one-time schedule in the past fires immediately, unless
+    /// it has already fired.</summary>
+    public static ScheduleRow Planned(ScheduleRow schedule, long after)
+    {
+        var times = schedule.Timetable;
+        var slot = times.After(Math.Max(schedule.Fired, times.IsOnce ? 0 : Math.Max(after, schedule.Start - 1 ?? 0)));
+        return slot is { } next && schedule.State == "ENABLED" && (times.IsOnce || !(next > schedule.End))
+            ? schedule with { Slot = next, Due = DueOf(schedule, next), Tries = 0 }
+            : schedule with { Slot = null, Due = 0, Tries = 0 };
+    }
+
+    public static void Save(Turn turn, ScheduleRow schedule)
+    {
+        turn.Put(ScheduleRow.Prefix + schedule.Path, schedule);
+        if (schedule.Slot is not null)
+            turn.SetAlarm(schedule.Due, Alarm, schedule.Path);
+    }
+
+    public static void Delete(Turn turn, ScheduleRow schedule)
+    {
+        turn.ClearAlarm(schedule.Due, Alarm, schedule.Path);
+        turn.Remove(ScheduleRow.Prefix + schedule.Path);
+        turn.Show(Resources.Schedule, schedule.Path, null);
+    }
+
+    static string TimeOf(long slot) => Labels.Time(slot)[..^".000Z".Length] + "Z";
+
+    static byte[] IdOf(ScheduleRow schedule, long slot)
+        => SHA256.HashData(Encoding.UTF8.GetBytes($"{schedule.Path} {schedule.Created} {slot}"));
+
+    static long DueOf(ScheduleRow schedule, long slot) => schedule.WindowMinutes == 0 ? slot
+        : slot + (BitConverter.ToUInt32(IdOf(schedule, slot)) % (schedule.WindowMinutes * 60_000));
+
+    static Refusal? TrySend(Turn turn, ScheduleRow schedule, Target target, string arn, MessageAttribute[] attributes)
+    {
+        var (action, resource) = Target.RightFor(turn.Account, arn);
+        if (!Users.Exists(turn, schedule.User, schedule.UserSerial))
+            return new Refusal(Refusal.Denied, $"the user {schedule.User} was deleted; save the schedule again");
+        if (!turn.Allows(schedule.User, action, resource))
+            return new Refusal(Refusal.Denied, $"the user {schedule.User} may not send to {arn}");
+        var id = Convert.ToHexStringLower(IdOf(schedule, schedule.Slot!.Value).AsSpan(0, 16));
+        var body = new StringBuilder(target.Body).Replace("<aws.scheduler.schedule-arn>", ArnOf(turn, schedule.Path))
+            .Replace("<aws.scheduler.scheduled-time>", TimeOf(schedule.Slot.Value))
+            .Replace("<aws.scheduler.execution-id>", id)
+            .Replace("<aws.scheduler.attempt-number>", $"{schedule.Tries + 1}");
+        try
+        {
+            if (Target.TopicOf(arn) is { } topic)
+            {
+                var message = new JsonObject { ["Topic"] = topic, ["Text"] = body.ToString() };
+                new IpcService(turn, Input.Parse(Answer.Utf8(message))).Run("Publish");
+                return null;
+            }
+            var queue = QueueRow.OfArn(turn, arn)
+                ?? throw new Refusal("QueueDoesNotExist", $"there is no queue {arn}");
+            new MessageCalls(turn, queue).Send(
+                new Content(body.ToString(), attributes, [], "scheduler", queue.IsFifo ? id : null),
+                target.Group ?? (queue.IsFifo ? schedule.Name : null), null);
+            return null;
+        }
+        catch (Refusal refusal)
+        {
+            return refusal;
+        }
+    }
+}

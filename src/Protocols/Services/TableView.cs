@@ -1,0 +1,46 @@
+using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Os.Services;
+
+/// <summary>A snapshot of the service table as lazily generated triples. A null term is a wildcard.</summary>
+public sealed class TableView
+{
+    /// <summary>Estimates assume that one in this many resources has a given property value.</summary>
+    const int Selectivity = 10;
+
+    readonly Turn _turn;
+
+    internal TableView(Turn turn) => _turn = turn;
+
+    internal IReadOnlyList<Bytes32> Voters => Replica.VotersOf(_turn.Rows) ?? [];
+
+    /// <summary>False if no table contents could match the pattern. The subject is checked last, since a term from an
+    /// index must be loaded first.</summary>
+    public static bool MayMatch(Term? subject, Term? predicate, Term? value)
+        => (predicate is null || ServiceTriples.Properties.Contains(predicate))
+            && (value is null || ServiceTriples.Classes.Contains(value) || (!RdfNames.Type.Equals(predicate)
+                && (value.Kind == TermKind.Literal || Shown.IsOne(value))))
+            && (subject is null || Shown.IsOne(subject));
+
+    /// <param name="step">Called for each resource visited; it may throw.</param>
+    public IEnumerable<Quad> Match(Term? subject, Term? predicate, Term? value, Action step)
+        => KindsOf(predicate, value).SelectMany(kind => kind.Triples(_turn, subject, predicate, step))
+            .Where(quad => value?.Equals(quad.Object) != false);
+
+    /// <summary>Estimates the number of matches, reading at most one resource and the list of queues.</summary>
+    public long Estimate(Term? subject, Term? predicate, Term? value)
+    {
+        if (subject is not null)
+            return Match(subject, predicate, value, static () => { }).Count();
+        var things = KindsOf(predicate, value).Sum(kind => kind.Count(_turn));
+        return value is null || ServiceTriples.Classes.Contains(value) ? things
+            : (things + Selectivity - 1) / Selectivity;
+    }
+
+    static IEnumerable<Shown> KindsOf(Term? predicate, Term? value) => ServiceTriples.Kinds.Where(kind
+        => (predicate is null || kind.Properties.Contains(predicate))
+            && (value is null || kind.Class.Equals(value) || !ServiceTriples.Classes.Contains(value)));
+}

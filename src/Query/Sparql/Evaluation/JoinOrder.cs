@@ -1,0 +1,66 @@
+using QuilActors.Protocols.Hypergraph.Rdf;
+
+namespace QuilActors.Storage.Sparql.Evaluation;
+
+/// <summary>Greedy join ordering: the part with the smallest estimated fan-out runs next. Matches of constants are
+/// counted in the index; those of bound variables are estimated.</summary>
+/// <param name="graph">The graph to count in; null for all.</param>
+sealed class JoinOrder(QueryRun run, Term? graph)
+{
+    /// <summary>The cap on counts; counting further would cost more than many queries do.</summary>
+    public const int Many = 2000;
+
+    // Rows for one subject and predicate, for one subject, for one object, and for a path from one node.
+    const double PerProperty = 1, PerSubject = 8, PerObject = 16, PerWalk = 64;
+
+    readonly Dictionary<TriplePattern, long> _counts = new(ReferenceEqualityComparer.Instance);
+
+    public long Count(TriplePattern triple) => _counts.TryGetValue(triple, out var count) ? count
+        : _counts[triple]
+            = run.Source.Estimate(triple.Subject.Term, triple.Predicate.Term, triple.Object.Term, graph, Many);
+
+    /// <summary>OPTIONAL, MINUS and BIND keep their places; the others move between them.</summary>
+    public IEnumerable<Pattern> Of(IReadOnlyList<Pattern> parts, Variables bound)
+    {
+        for (var rest = parts.ToList(); rest.Count > 0;)
+        {
+            var free = rest.TakeWhile(static part => part.IsJoined).Count();
+            var next = free < 2 ? 0 : Enumerable.Range(0, free).MinBy(place => Rank(rest[place], bound));
+            yield return rest[next];
+            bound |= rest[next].InScope;
+            rest.RemoveAt(next);
+        }
+    }
+
+    // A cross product comes last, unless it is with a single row.
+    (bool IsProduct, double Rows) Rank(Pattern part, Variables bound)
+    {
+        var rows = RowsOf(part, bound);
+        return (rows > 1 && (part.InScope & bound).IsEmpty, rows);
+    }
+
+    double RowsOf(Pattern part, Variables bound)
+    {
+        run.Budget.CheckTime();
+        var isLinked = !(part.InScope & bound).IsEmpty;
+        return part switch
+        {
+            TriplePattern or ValuesPattern when (part.InScope - bound).IsEmpty => 0,
+            TriplePattern triple when isLinked && Knows(triple.Subject)
+                => Knows(triple.Predicate) ? PerProperty : PerSubject,
+            TriplePattern triple when isLinked && Knows(triple.Object) => PerObject,
+            TriplePattern triple => Count(triple) is < Many and var few ? few
+                : Many + triple.InScope.ToArray().Length,
+            PathPattern path => Knows(path.Subject) || Knows(path.Object) ? PerWalk : Many * PerWalk,
+            ValuesPattern values => isLinked ? PerProperty : Math.Min(Many, values.Rows.Count),
+            SelectPattern select => isLinked ? PerProperty : Math.Min(Many, select.Limit ?? Many),
+            UnionPattern union => union.Branches.Sum(branch => RowsOf(branch, bound)),
+            GraphPattern inner => new JoinOrder(run, inner.Name.Term).RowsOf(inner.Group, bound),
+            GroupPattern group => group.Parts.TakeWhile(static first => first.IsJoined)
+                .Select(first => RowsOf(first, bound)).DefaultIfEmpty(1).Min(),
+            _ => 1,
+        };
+
+        bool Knows(Place place) => (place.Variables - bound).IsEmpty;
+    }
+}
