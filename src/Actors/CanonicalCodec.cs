@@ -28,7 +28,7 @@ sealed class CanonicalCodec<T>(string manifest) : IEventCodec where T : class, I
 /// <summary>Stores a record as its uncompressed length and its Brotli-compressed canonical encoding. Records about many
 /// members and shards repeat the same hashes, so they compress well.</summary>
 /// <param name="read">Decodes an earlier version of the record; if set, the codec is read-only.</param>
-sealed class PackedCodec<T>(string manifest, CanonicalRead<T>? read = null) : IEventCodec
+sealed class CompressedCodec<T>(string manifest, CanonicalRead<T>? read = null) : IEventCodec
     where T : class, ICanonical<T>
 {
     const int LengthBytes = 4;
@@ -79,7 +79,7 @@ sealed class PackedCodec<T>(string manifest, CanonicalRead<T>? read = null) : IE
 }
 
 /// <summary>A read-only codec for events written by an earlier version.</summary>
-sealed class OldCodec<T>(string manifest, CanonicalRead<T> read) : IEventCodec where T : class, ICanonical<T>
+sealed class LegacyEventCodec<T>(string manifest, CanonicalRead<T> read) : IEventCodec where T : class, ICanonical<T>
 {
     public int Identifier => CanonicalCodec<T>.CanonicalBinary;
 

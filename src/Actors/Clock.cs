@@ -21,7 +21,7 @@ public static class Clock
     /// <summary>Sets, moves or cancels a protocol core's single timer.</summary>
     /// <param name="due">The message to deliver at the deadline.</param>
     /// <param name="stands">The currently scheduled deadline; null if there is no timer.</param>
-    internal static void Stand(
+    internal static void SetDeadline(
         this ITimerScheduler timers, object due, ref Instant? stands, Instant? deadline, Instant now)
     {
         if (stands == deadline)

@@ -38,11 +38,11 @@ static class CommandTree
     {
         var root = Build(context);
         var parsed = root.Parse(arguments);
-        if (WrongUse.Of(parsed) is { Count: > 0 } faults)
+        if (UsageErrors.Of(parsed) is { Count: > 0 } faults)
         {
             foreach (var fault in faults)
                 context.Complain($"quil: {fault}");
-            context.Complain($"hint: {WrongUse.NameOf(parsed)} --help");
+            context.Complain($"hint: {UsageErrors.NameOf(parsed)} --help");
             return ExitCode.Usage;
         }
         using var signals = new StopSignals(parsed.GetValue(RunCommand.ExitWithParent));

@@ -20,12 +20,12 @@ public sealed class EventLog
     readonly Graph _graph;
     readonly string _name;
     readonly Term _class;
-    readonly LogTurns _turns;
+    readonly EventLogLock _turns;
 
     internal EventLog(Graph graph, string name, TimeProvider time)
     {
-        (_graph, _name, _class) = (graph, name, ModelWords.ClassOf(name));
-        _turns = new LogTurns(graph, DataNames.Record(name, "event", "log"), time);
+        (_graph, _name, _class) = (graph, name, ModelTerms.ClassOf(name));
+        _turns = new EventLogLock(graph, DataNames.Record(name, "event", "log"), time);
     }
 
     /// <returns>Its position.</returns>
@@ -37,10 +37,10 @@ public sealed class EventLog
     public async Task<List<long>> AppendAsync(IEnumerable<string> values, CancellationToken cancel = default)
     {
         var (all, positions) = (values.Select(FieldValues.Text).ToList(), new List<long>());
-        all.ForEach(value => Statements.RequireStorable(new Quad(EventAt(long.MaxValue), ModelWords.Value, value)));
-        foreach (var part in Graph.Parts(all, static value => $"{value}", LogTurns.EventsMax))
+        all.ForEach(value => Statements.RequireStorable(new Quad(EventAt(long.MaxValue), ModelTerms.Value, value)));
+        foreach (var part in Graph.Parts(all, static value => $"{value}", EventLogLock.EventsMax))
         {
-            var (turn, last) = await _turns.BeginAsync(cancel);
+            var (turn, last) = await _turns.AcquireAsync(cancel);
             await StoreAsync(part, turn, last);
             positions.AddRange(part.Select((_, index) => last + 1 + index));
         }
@@ -58,11 +58,11 @@ public sealed class EventLog
                 .Select(index => EventAt(from + index));
             foreach (var row in await _graph.SelectAsync($$"""
                 SELECT ?position ?time ?value {{_graph.From}}WHERE { VALUES ?e { {{string.Join(' ', page)}} }
-                  ?e {{DataNames.Position}} ?position ; {{Time}} ?time ; {{ModelWords.Value}} ?value
+                  ?e {{DataNames.Position}} ?position ; {{Time}} ?time ; {{ModelTerms.Value}} ?value
                 } ORDER BY ?position
                 """, cancel))
             {
-                yield return new LoggedEvent(ModelWords.NumberOf(row[0]),
+                yield return new LoggedEvent(ModelTerms.NumberOf(row[0]),
                     FieldValues.Read(row[1]!, typeof(DateTimeOffset)) as DateTimeOffset? ?? default, row[2]!.Text);
             }
         }
@@ -73,12 +73,12 @@ public sealed class EventLog
     async Task StoreAsync(List<Term> values, Term turn, long last)
     {
         var events = string.Concat(values.Select((value, index) => $"{EventAt(last + 1 + index)} a {_class} ; "
-            + $"{DataNames.Position} {last + 1 + index} ; {Time} ?now ; {ModelWords.Value} {value} .\n"));
+            + $"{DataNames.Position} {last + 1 + index} ; {Time} ?now ; {ModelTerms.Value} {value} .\n"));
         var storing = _graph.UpdateAsync(
-            $"{_graph.With}INSERT {{\n{events}}} WHERE {{ {_turns.During(turn)} BIND(NOW() AS ?now) }}");
+            $"{_graph.With}INSERT {{\n{events}}} WHERE {{ {_turns.HeldPattern(turn)} BIND(NOW() AS ?now) }}");
         await ((Task)storing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         // The positions are consumed even after a failure, because some of the statements may still arrive.
-        var isInTime = await _turns.EndAsync(turn, last + values.Count);
+        var isInTime = await _turns.ReleaseAsync(turn, last + values.Count);
         await storing;
         if (!isInTime)
         {

@@ -38,7 +38,7 @@ public sealed class Graph : IDisposable
     public Graph Named(string iri) => new(_endpoint, Iris.Named(iri));
 
     /// <summary>The records of that class that have all required fields.</summary>
-    public Match<T> Match<T>() where T : class, IRecord => new(this, new Question(RecordShape.Of(typeof(T))));
+    public Match<T> Match<T>() where T : class, IRecord => new(this, new QueryModel(RecordShape.Of(typeof(T))));
 
     public Task<T?> FindAsync<T>(string iri, CancellationToken cancel = default) where T : class, IRecord
     {

@@ -14,7 +14,7 @@ public sealed class KeyValues
     readonly string _name;
     readonly Term _class;
 
-    internal KeyValues(Graph graph, string name) => (_graph, _name, _class) = (graph, name, ModelWords.ClassOf(name));
+    internal KeyValues(Graph graph, string name) => (_graph, _name, _class) = (graph, name, ModelTerms.ClassOf(name));
 
     /// <summary>Returns null for a missing key. After concurrent puts, all readers pick the same value.</summary>
     public async Task<string?> GetAsync(string key, CancellationToken cancel = default)
@@ -27,9 +27,9 @@ public sealed class KeyValues
 
     public async Task PutAsync(string key, string value, CancellationToken cancel = default)
     {
-        var entry = DataNames.Record(_name, "entry", ModelWords.Unique());
+        var entry = DataNames.Record(_name, "entry", ModelTerms.Unique());
         var text = Graph.TextOf(new Quad(entry, RdfNames.Type, _class), new Quad(entry, Key, FieldValues.Text(key)),
-            new Quad(entry, ModelWords.Value, FieldValues.Text(value)));
+            new Quad(entry, ModelTerms.Value, FieldValues.Text(value)));
         await _graph.UpdateAsync($$"""
             {{_graph.With}}DELETE { ?e ?p ?o } INSERT { {{text}} {{entry}} {{Version}} ?next } WHERE {
               { SELECT (MAX(?version) AS ?last) { {{Entries(key)}} } }
@@ -52,5 +52,5 @@ public sealed class KeyValues
 
     /// <summary>A pattern that matches the entries whose statements have all arrived.</summary>
     string Entries(string? key) => $"?e {Key} {(key is null ? "?key" : FieldValues.Text(key))} ; a {_class} ; "
-        + $"{Version} ?version ; {ModelWords.Value} ?value .";
+        + $"{Version} ?version ; {ModelTerms.Value} ?value .";
 }

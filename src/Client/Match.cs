@@ -8,11 +8,11 @@ namespace QuilActors.Client;
 /// <see cref="NotSupportedException"/> for an expression that cannot be translated to SPARQL.</summary>
 public class Selection<T>
 {
-    internal Selection(Graph graph, Question question) => (Graph, Question) = (graph, question);
+    internal Selection(Graph graph, QueryModel question) => (Graph, Question) = (graph, question);
 
     internal Graph Graph { get; }
 
-    internal Question Question { get; }
+    internal QueryModel Question { get; }
 
     public virtual Selection<T> Skip(int count) => new(Graph, Question.Skip(count));
 
@@ -31,14 +31,14 @@ public class Selection<T>
         => (await Take(1).ToListAsync(cancel)).FirstOrDefault();
 
     public async Task<long> CountAsync(CancellationToken cancel = default)
-        => Question.OfPage(long.Parse(
+        => Question.CountAfterPaging(long.Parse(
             (await Graph.SelectAsync(Question.Count(Graph.From), cancel))[0][0]!.Text, CultureInfo.InvariantCulture));
 }
 
 /// <summary>A LINQ-style query over the records of one class.</summary>
 public sealed class Match<T> : Selection<T> where T : class, IRecord
 {
-    internal Match(Graph graph, Question question) : base(graph, question)
+    internal Match(Graph graph, QueryModel question) : base(graph, question)
     {
     }
 

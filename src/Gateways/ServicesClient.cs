@@ -20,7 +20,7 @@ public sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> a
     const int SignersMax = 4_096;
 
     readonly ConcurrentDictionary<string, (long Asked, Signer? Signer)> _signers = new(StringComparer.Ordinal);
-    readonly KeyShelf _shelf = new();
+    readonly KeyShelf _keyPairCache = new();
 
     internal Account Account => account;
 
@@ -88,7 +88,8 @@ public sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> a
     {
         if (call.Input.Length > KeyWork.InputBytesMax)
             throw Input.Wrong("the request", $"at most {KeyWork.InputBytesMax} bytes");
-        var (questions, finish) = new KeyWork(call, signer, account, _shelf, RandomNumberGenerator.GetBytes).Plan();
+        var (questions, finish) = new KeyWork(call, signer, account, _keyPairCache, RandomNumberGenerator.GetBytes)
+            .Plan();
         return finish(await Task.WhenAll(questions.Select(question => ask(question, cancel))));
     }
 }

@@ -142,7 +142,7 @@ sealed class HoconResolver(Node root, Func<string, string?> environment)
     Node? Substitute(SubstitutionNode node)
     {
         if (_chain.Contains(node))
-            return node.Optional ? null : throw new HoconException(node.Origin, Ring(node));
+            return node.Optional ? null : throw new HoconException(node.Origin, DescribeCycle(node));
         if (_chain.Count == HoconLimits.SubstitutionDepthMax)
         {
             throw new HoconException(node.Origin,
@@ -154,7 +154,7 @@ sealed class HoconResolver(Node root, Func<string, string?> environment)
         var value = node.Prefix.Length > 0 ? Lookup([.. node.Prefix, .. node.Path]) : null;
         value ??= Lookup(node.Path) ?? FromEnvironment(node);
         if (value is null && !node.Optional)
-            throw new HoconException(node.Origin, _hidden > hidden ? Ring(node) : Undefined(node));
+            throw new HoconException(node.Origin, _hidden > hidden ? DescribeCycle(node) : Undefined(node));
         _chain.RemoveAt(_chain.Count - 1);
         return value;
     }
@@ -176,7 +176,7 @@ sealed class HoconResolver(Node root, Func<string, string?> environment)
             : "; define it or write ${?..} for an optional value");
 
     // Describes the reference cycle that ends at this substitution.
-    string Ring(SubstitutionNode node)
+    string DescribeCycle(SubstitutionNode node)
     {
         var paths = _chain.ConvertAll(static s => s.Name);
         if (_chain.Count == 0 || _chain[^1] != node)

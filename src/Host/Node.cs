@@ -44,10 +44,10 @@ public sealed class Node : IAsyncDisposable
     /// memory without adding speed.</summary>
     const int BodyBlocksMax = 8;
 
-    readonly Stack<Func<ValueTask>> _ends = new();
+    readonly Stack<Func<ValueTask>> _cleanups = new();
 
     /// <summary>Cancelled to skip graceful draining when another machine has taken over, or none can lead.</summary>
-    readonly CancellationTokenSource _hurry = new();
+    readonly CancellationTokenSource _skipDrain = new();
 
     ActorSystem? _system;
 
@@ -86,7 +86,7 @@ public sealed class Node : IAsyncDisposable
     /// <summary>Stops in reverse startup order: gateways, actors, sockets, journal.</summary>
     public async ValueTask DisposeAsync()
     {
-        while (_ends.TryPop(out var end))
+        while (_cleanups.TryPop(out var end))
             await end();
     }
 
@@ -103,8 +103,8 @@ public sealed class Node : IAsyncDisposable
         StoreSetup store;
         await using (cluster is null ? null : await StandByServer.StartAsync(settings, cluster, cancel))
             store = await StoreSetup.OpenAsync(
-                settings, identity, _ends.Push, output.Info, isAgain, cancel, cluster?.View);
-        store.Node.Lost.Register(_hurry.Cancel);
+                settings, identity, _cleanups.Push, output.Info, isAgain, cancel, cluster?.View);
+        store.Node.Lost.Register(_skipDrain.Cancel);
         await PendingRestore.CompleteAsync(settings, store.KeySlots);
         var genesis = GenesisSetup.Read(settings.Node.GenesisFile);
         var vdf = VdfSetup.Arithmetics(settings.Vdf);
@@ -113,21 +113,21 @@ public sealed class Node : IAsyncDisposable
         var transport = new TcpTransport(new ConnectionIdentity(identity.PublicKey.ToArray(), identity.Seed.Span,
             RandomNumberGenerator.GetBytes(32), settings.P2p.Security), TimeProvider.System,
             new TcpSettings { Faults = settings.Links });
-        _ends.Push(transport.DisposeAsync);
+        _cleanups.Push(transport.DisposeAsync);
         var disk = cluster?.Disk ?? OwnDisk(settings.Node.Data);
-        if (!DataFolder.TryClose(settings.Node.Data))
+        if (!DataFolder.TryRestrict(settings.Node.Data))
             output.Info($"cannot restrict the permissions of {settings.Node.Data}: other users may read its contents");
 
         var leases = store.Leases;
         if (cluster is not null && store.Shared is not null)
         {
             var spread = cluster.Spread(leases, genesis.Placement, store.Node.Epoch);
-            _ends.Push(spread.DisposeAsync);
+            _cleanups.Push(spread.DisposeAsync);
             leases = spread;
         }
         var feed = new AdminFeed();
         var home = new HomeWatcher(settings.Node.GenesisFile, genesis, identity);
-        _ends.Push(home.DisposeAsync);
+        _cleanups.Push(home.DisposeAsync);
         var vdfMeter = new Meter("quil.vdf");
         var mixMeter = new Meter("quil.mix");
         Own(vdfMeter, mixMeter);
@@ -189,13 +189,13 @@ public sealed class Node : IAsyncDisposable
             if (store.Actors.Database?.DurabilityWarning is { } warning)
                 system.Log.Warning("{0}", warning);
         }, cancel => ServeAsync(settings, ports, actors!, HandoverOf(store, moved), cluster, cancel));
-        _ends.Push(async () =>
+        _cleanups.Push(async () =>
         {
             await host.StopAsync(CancellationToken.None);
             host.Dispose();
         });
         // After the last request, and before the next machine can lead.
-        _ends.Push(() =>
+        _cleanups.Push(() =>
         {
             cluster?.Lead(0);
             return ValueTask.CompletedTask;
@@ -206,7 +206,7 @@ public sealed class Node : IAsyncDisposable
             cluster.Lead(store.Node.Epoch);
             var end = new CancellationTokenSource();
             var keeping = cluster.Disks.KeepAsync(end.Token);
-            _ends.Push(async () =>
+            _cleanups.Push(async () =>
             {
                 await end.CancelAsync();
                 await keeping;
@@ -251,7 +251,7 @@ public sealed class Node : IAsyncDisposable
         var first = await Task.WhenAny(moved, lost.Task, feed.ChainStopped, _system!.WhenTerminated, dropped);
         await ended.CancelAsync();
         if (first != moved)
-            await _hurry.CancelAsync();
+            await _skipDrain.CancelAsync();
         if (first == moved)
             return new NodeEnd($"{await moved} takes over", StandsBy: true);
         if (first == dropped && first != lost.Task)
@@ -315,7 +315,7 @@ public sealed class Node : IAsyncDisposable
         { Services = ServicesClient.Of(actors.Files, new(ports.Genesis.Filter, ports.ClusterKey)) };
         var buffers = new BlockBuffers(BodyBlocksMax, TimeProvider.System);
         var graphs = GraphSetup.Open(settings.Node.Data, settings.Hg.Query, ports, actors.Shards, _system!);
-        _ends.Push(graphs.DisposeAsync);
+        _cleanups.Push(graphs.DisposeAsync);
         var tls = cluster is null || settings.Mqtt.TlsListen is not null ? GatewayTls.Of(settings) : null;
         var mqtt = new MqttGateway(actors.Files, rootKey, meter, settings.Mqtt.Origins);
         OpenMqtt(settings.Mqtt.Listen, mqtt, null);
@@ -345,7 +345,7 @@ public sealed class Node : IAsyncDisposable
                 .Sum(file => file.Length),
         };
         if (cluster is not null)
-            _ends.Push(cluster.Gateway.Serve(s3.HandleAsync, _hurry.Token).DisposeAsync);
+            _cleanups.Push(cluster.Gateway.Serve(s3.HandleAsync, _skipDrain.Token).DisposeAsync);
         return await GatewayServer.StartAsync(
             new GatewayListeners(
                 cluster is null ? settings.Gateway.Listen : null, settings.Admin.Listen, settings.Admin.Socket)
@@ -360,7 +360,7 @@ public sealed class Node : IAsyncDisposable
         try
         {
             if (listen is not null)
-                _ends.Push(MqttPort.Open(listen, gateway, tls).DisposeAsync);
+                _cleanups.Push(MqttPort.Open(listen, gateway, tls).DisposeAsync);
         }
         catch (ListenerException e)
         {
@@ -370,7 +370,7 @@ public sealed class Node : IAsyncDisposable
     }
 
     void Own(params IDisposable[] parts)
-        => _ends.Push(() =>
+        => _cleanups.Push(() =>
         {
             foreach (var part in parts)
                 part.Dispose();

@@ -9,9 +9,9 @@ public sealed class SpareMemory : IDisposable
 {
     /// <summary>The size limit for generation 1. Under writes the runtime lets it reach 100 MiB of mostly garbage, and
     /// that budget cannot be set in the program's configuration files.</summary>
-    const long MiddleBytesMax = 12 << 20;
+    const long Gen1BytesMax = 12 << 20;
 
-    static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(30);
 
     readonly Timer _timer;
     long _allocated;
@@ -22,8 +22,8 @@ public sealed class SpareMemory : IDisposable
 
     public SpareMemory()
     {
-        _timer = new Timer(_ => Look(), null, LookEvery, LookEvery);
-        _ = new Bait(this);
+        _timer = new Timer(_ => TrimIfIdle(), null, CheckInterval, CheckInterval);
+        _ = new GcSentinel(this);
     }
 
     public void Dispose()
@@ -50,7 +50,7 @@ public sealed class SpareMemory : IDisposable
     static long OldBytes(GCMemoryInfo info)
         => info.GenerationInfo[2].SizeAfterBytes + info.GenerationInfo[3].SizeAfterBytes;
 
-    void Look()
+    void TrimIfIdle()
     {
         var allocated = GC.GetTotalAllocatedBytes() + LentBytes.Total;
         if (IsDue(allocated - _allocated, GC.GetGCMemoryInfo().TotalCommittedBytes, _kept))
@@ -77,16 +77,16 @@ public sealed class SpareMemory : IDisposable
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
             _oldLeast = OldBytes(GC.GetGCMemoryInfo());
         }
-        else if (last.GenerationInfo[1].SizeAfterBytes > MiddleBytesMax)
+        else if (last.GenerationInfo[1].SizeAfterBytes > Gen1BytesMax)
         {
             GC.Collect(1);
         }
-        _ = new Bait(this);
+        _ = new GcSentinel(this);
     }
 
     /// <summary>An unreferenced object whose finalizer signals the next collection.</summary>
-    sealed class Bait(SpareMemory owner)
+    sealed class GcSentinel(SpareMemory owner)
     {
-        ~Bait() => owner.OnCollected();
+        ~GcSentinel() => owner.OnCollected();
     }
 }

@@ -19,9 +19,9 @@ public sealed class StoppedJournal : IJournalAccess
 {
     internal const string DamageHint = JournalCorruptException.Remedy;
 
-    readonly Stack<Func<ValueTask>> _ends;
+    readonly Stack<Func<ValueTask>> _cleanups;
     readonly ActorSystem _system;
-    readonly JournalDesk _desk;
+    readonly JournalDesk _journalAdmin;
     readonly JournalDatabase? _database;
 
     /// <summary>Address of the node; null where only a file was named.</summary>
@@ -29,11 +29,11 @@ public sealed class StoppedJournal : IJournalAccess
 
     StoppedJournal(EventStoresSetup stores, Stack<Func<ValueTask>> ends)
     {
-        (_ends, _database) = (ends, stores.Database);
+        (_cleanups, _database) = (ends, stores.Database);
         _system = NodeSystem.Create("journal", stores);
         ends.Push(() => new ValueTask(_system.Terminate()));
         NodeSupervisor.RegisterCodecs(_system);
-        _desk = JournalDesk.Of(_system)!;
+        _journalAdmin = JournalDesk.Of(_system)!;
     }
 
     /// <param name="file">Made when it is not there, e.g. <c>~/.quil/n1/data/journal.db</c>.</param>
@@ -45,7 +45,7 @@ public sealed class StoppedJournal : IJournalAccess
             var isNew = !File.Exists(file);
             var store = SqliteStore.Open(file);
             if (isNew)
-                DataFolder.TryCloseJournal(file);
+                DataFolder.TryRestrictJournal(file);
             return new StoppedJournal(new EventStoresSetup(store.Database), new([store.DisposeAsync]));
         }
         catch (JournalFaultException e)
@@ -97,12 +97,12 @@ public sealed class StoppedJournal : IJournalAccess
         : null;
 
     public Task<JournalView> ListAsync(string after, CancellationToken cancel)
-        => _desk.ListAsync(after, JournalDesk.PageMax);
+        => _journalAdmin.ListAsync(after, JournalDesk.PageMax);
 
     public Task<JournalPageView?> EventsAsync(string id, long from, long to, CancellationToken cancel)
-        => _desk.EventsAsync(id, from, to, JournalDesk.PageMax);
+        => _journalAdmin.EventsAsync(id, from, to, JournalDesk.PageMax);
 
-    public IAsyncEnumerable<JournalCheckView> CheckAsync(CancellationToken cancel) => _desk.CheckAsync();
+    public IAsyncEnumerable<JournalCheckView> CheckAsync(CancellationToken cancel) => _journalAdmin.CheckAsync();
 
     /// <summary>Node names are not available offline.</summary>
     public IAsyncEnumerable<FrameAccountView> ExplainAsync(AccountQuery query, CancellationToken cancel)
@@ -117,13 +117,13 @@ public sealed class StoppedJournal : IJournalAccess
             : EarningsDesk.Of(_system)!.HistoryAsync(owner, span, cancel);
 
     public IAsyncEnumerable<JournalRecord> ExportAsync(string? id, CancellationToken cancel)
-        => new JournalExport(_system, _desk).RunAsync(id);
+        => new JournalExport(_system, _journalAdmin).RunAsync(id);
 
     public async Task<ImportedView> ImportAsync(IAsyncEnumerable<JournalRecord> records, CancellationToken cancel)
     {
         try
         {
-            var imported = await _desk.ImportAsync(records);
+            var imported = await _journalAdmin.ImportAsync(records);
             if (_database is SqliteFile file)
                 await RequiredKeys.AllowImportedJournalAsync(file.Journal, Path.GetDirectoryName(file.Name)!);
             return imported;
@@ -134,7 +134,7 @@ public sealed class StoppedJournal : IJournalAccess
         }
     }
 
-    public ValueTask DisposeAsync() => EndAsync(_ends);
+    public ValueTask DisposeAsync() => EndAsync(_cleanups);
 
     static async Task<StoreSetup> OwnAsync(
         NodeSettings settings, NodeIdentity identity, Stack<Func<ValueTask>> ends)

@@ -123,7 +123,7 @@ public sealed class InvariantTests : IDisposable
     public void I6_a_ledger_that_mints_what_later_frames_emitted()
     {
         var final = _votes!.Final.Number + 4;
-        Give(new HoldHead(default, new Checkpoint(final, _reel.OnBranch(final)!.Selector)));
+        Give(new AnchorHead(default, new Checkpoint(final, _reel.OnBranch(final)!.Selector)));
         Chain("ledger").Tell(new FrameFinal(Forged(Head, header: Head.Header with { Number = final })));
         Breaks("supply-adds-up", Second / 4);
     }

@@ -25,7 +25,7 @@ static class CheckLoad
             .Select(_ => RandomNumberGenerator.GetBytes(ChallengeBytes))
             .Select(input => new VerifyVdf(input, Difficulty, prover.Prove(input, Difficulty), VdfProfile.Devnet512))];
         var (next, begun) = (-1, Stopwatch.GetTimestamp());
-        Blocking.Wait([.. Enumerable.Range(0, EarlyChecks.Max).Select(async _ =>
+        Blocking.Wait([.. Enumerable.Range(0, VerificationPipeline.Max).Select(async _ =>
         {
             while (Interlocked.Increment(ref next) is var at && at < Proofs)
             {

@@ -67,16 +67,16 @@ sealed class ConsensusSuite : IBenchSuite
             late.Start();
             ChainNetwork.WaitUntilInStep(network.All);
             var taken = Stopwatch.GetElapsedTime(begun).TotalSeconds;
-            note($"in step after {taken:0.0} s and {late.Worked.TotalSeconds:0.0} s of processor time");
+            note($"in step after {taken:0.0} s and {late.ProcessorTime.TotalSeconds:0.0} s of processor time");
             return taken;
         }
     }
 
     static double Rate(ChainNetwork network, RequestLoad load, Action<string> note)
     {
-        var before = network.All.Sum(static node => node.Worked.TotalMilliseconds);
+        var before = network.All.Sum(static node => node.ProcessorTime.TotalMilliseconds);
         var rate = load.Rate(Requests);
-        var each = (network.All.Sum(static node => node.Worked.TotalMilliseconds) - before) / Requests;
+        var each = (network.All.Sum(static node => node.ProcessorTime.TotalMilliseconds) - before) / Requests;
         note($"{rate:0} requests of {load.Bytes} bytes a second, {each:0.0} ms of processor time each in all nodes");
         return rate;
     }

@@ -22,7 +22,7 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
     /// <summary>The maximum number of missed frame events to emit in one tick.</summary>
     public const int FramesPerTurnMax = 16;
 
-    const int TurnsPerSecond = 4;
+    const int TicksPerSecond = 4;
     const int TreeDepthMax = 8;
 
     /// <summary>The maximum number of actors in a tree event; upper levels come first.</summary>
@@ -34,7 +34,7 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
     const int ReorgsMax = 32;
 
     /// <summary>Ticks after which an unanswered request is retried.</summary>
-    const int PatienceTurns = 20;
+    const int RetryAfterTicks = 20;
 
     readonly AdminSettings _settings;
     readonly NodeActors _actors;
@@ -42,7 +42,7 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
     readonly AdminViews _views;
     readonly HealthProbes? _probes;
     readonly DeadLetterLog _deadLetters = new();
-    readonly HourOfRewards _hour = new();
+    readonly RecentRewardsCache _hour = new();
     readonly SortedDictionary<string, string> _degraded = new(StringComparer.Ordinal);
     readonly Dictionary<string, long> _asked = new(StringComparer.Ordinal);
     ChainStatus? _chain;
@@ -52,7 +52,7 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
     FilesStatus _files = new(0, 0);
     ClockVerdict _clock;
     UInt128 _emitted, _minted;
-    ulong? _frameTold;
+    ulong? _lastEmittedFrame;
     ulong _headSeen;
     long _turn;
 
@@ -64,7 +64,7 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
             _probes = new HealthProbes(settings, node, actors, feed, Context.System, Self);
             Receive<Probed>(_probes.On);
         }
-        Receive<Tick>(_ => OnTurn());
+        Receive<Tick>(_ => OnTick());
         Receive<ChainStatus>(OnChain);
         Receive<ChainFrames>(OnFrames);
         Receive<ChainEarnings>(OnEarnings);
@@ -97,8 +97,8 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
                 _feed.Reorgs = [new ReorgView(Clock.Now(Context.System), fact.Undone.Count, fact.Applied.Count,
                     fact.Head.Number, fact.HeadSelector), .. _feed.Reorgs.Take(ReorgsMax - 1)];
             // Emit events for the frames that replaced reverted ones.
-            if (fact.Undone.Count > 0 && fact.Applied.Count > 0 && fact.Applied[0].Header.Number <= _frameTold)
-                _frameTold = fact.Applied[0].Header.Number - 1;
+            if (fact.Undone.Count > 0 && fact.Applied.Count > 0 && fact.Applied[0].Header.Number <= _lastEmittedFrame)
+                _lastEmittedFrame = fact.Applied[0].Header.Number - 1;
         });
         Receive<PeerConnected>(fact => OnPeer(fact.Peer.ToString(), connected: true));
         Receive<PeerDisconnected>(fact => OnPeer(fact.Peer.ToString(), connected: false));
@@ -134,15 +134,15 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
 
     protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
 
-    void OnTurn()
+    void OnTick()
     {
         _turn++;
         // Capture the tree first, or this tick's requests would show up in mailbox depths.
-        if (_turn % TurnsPerSecond == 1 && _feed.Events.Readers > 0
+        if (_turn % TicksPerSecond == 1 && _feed.Events.Readers > 0
             && Inspector.Of(Context.System).Tree("/user", TreeDepthMax, TreeActorsMax) is { } tree)
             Emit(AdminEvents.Actor, tree, AdminJson.Default.ActorView);
         Ask(_actors.Consensus, nameof(GetChainStatus), GetChainStatus.Instance);
-        if (_turn % TurnsPerSecond == 1)
+        if (_turn % TicksPerSecond == 1)
         {
             Ask(_actors.Net, nameof(GetPeers), new GetPeers());
             Ask(_actors.Shards, nameof(GetShards), new GetShards());
@@ -150,7 +150,7 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
             Ask(_actors.Files, nameof(GetFilesStatus), new GetFilesStatus());
             Ask(_actors.Consensus, nameof(GetMembers), GetMembers.Instance);
         }
-        if (_frameTold is null || _headSeen > _frameTold)
+        if (_lastEmittedFrame is null || _headSeen > _lastEmittedFrame)
             Ask(_actors.Consensus, nameof(ListFrames), new ListFrames(null, FramesPerTurnMax));
         Publish();
     }
@@ -158,7 +158,7 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
     /// <summary>Sends a request unless the previous one is still outstanding and has not timed out.</summary>
     void Ask(IActorRef actor, string name, object question)
     {
-        if (_asked.TryGetValue(name, out var turn) && _turn - turn < PatienceTurns)
+        if (_asked.TryGetValue(name, out var turn) && _turn - turn < RetryAfterTicks)
             return;
         _asked[name] = _turn;
         actor.Tell(question);
@@ -176,10 +176,10 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
         _asked.Remove(nameof(ListFrames));
         if (frames.Items.Count == 0)
             return;
-        foreach (var frame in frames.Items.Reverse().Where(frame => !(frame.Header.Number <= _frameTold)))
+        foreach (var frame in frames.Items.Reverse().Where(frame => !(frame.Header.Number <= _lastEmittedFrame)))
             Emit(AdminEvents.Frame, _views.FrameOf(frame), AdminJson.Default.FrameView);
-        _frameTold = frames.Items[0].Header.Number;
-        _headSeen = _frameTold.Value;
+        _lastEmittedFrame = frames.Items[0].Header.Number;
+        _headSeen = _lastEmittedFrame.Value;
         Ask(_actors.Consensus, nameof(GetEarnings), new GetEarnings(_hour.Missing(FramesPerTurnMax)));
     }
 
@@ -232,7 +232,7 @@ public sealed class AdminActor : ReceiveActor, IWithTimers
     {
         _feed.DeadLetters = _deadLetters.ToList();
         var status = StatusNow();
-        _feed.Vitals = _probes?.OnTurn(status, _shards, _clock) ?? NodeVitals.None;
+        _feed.Vitals = _probes?.OnTick(status, _shards, _clock) ?? NodeVitals.None;
         _feed.Status = status = HealthModel.Apply(status, _feed.Vitals.Facts);
         Emit(AdminEvents.Overview, status, AdminJson.Default.NodeStatus);
     }

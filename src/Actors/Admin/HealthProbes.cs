@@ -38,7 +38,7 @@ sealed class HealthProbes(
     AdminSettings settings, ProbeSettings node, NodeActors actors, AdminFeed feed, ActorSystem system, IActorRef self)
 {
     static readonly TimeSpan Every = TimeSpan.FromSeconds(2), LagEvery = TimeSpan.FromSeconds(10);
-    static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Counting the stored bytes lists every block, so a large store is counted less often.</summary>
     static readonly TimeSpan SpaceEvery = TimeSpan.FromSeconds(30), SpacePerBlock = TimeSpan.FromMilliseconds(5);
@@ -75,7 +75,7 @@ sealed class HealthProbes(
     TimeSpan Now => system.Scheduler.MonotonicClock;
 
     /// <summary>Starts the probes that are due, and sums up what is known.</summary>
-    public NodeVitals OnTurn(NodeStatus status, IReadOnlyList<ShardInfo> shards, ClockVerdict clock)
+    public NodeVitals OnTick(NodeStatus status, IReadOnlyList<ShardInfo> shards, ClockVerdict clock)
     {
         var active = feed.Members?.Items.Where(static one => one.State == nameof(MemberState.Active)).ToArray()
             ?? _founders;
@@ -124,7 +124,7 @@ sealed class HealthProbes(
                 break;
             case (Kind.Read, var failed):
                 _readFailure = (failed as ShardFailed)?.Reason
-                    ?? $"the shards did not answer within {(int)Patience.TotalSeconds} s";
+                    ?? $"the shards did not answer within {(int)ProbeTimeout.TotalSeconds} s";
                 pause = TimeSpan.Zero;
                 break;
             case (Kind.Table, var table):
@@ -160,11 +160,11 @@ sealed class HealthProbes(
 
     void StartDue(IEnumerable<MemberView> peers, IReadOnlyList<ShardInfo> shards)
     {
-        Start(Kind.Read, () => actors.Shards.Ask<object>(new SyncShards(), Patience));
-        Start(Kind.Blocks, () => actors.Shards.Ask<object>(new GetBlockHealth(), Patience));
+        Start(Kind.Read, () => actors.Shards.Ask<object>(new SyncShards(), ProbeTimeout));
+        Start(Kind.Blocks, () => actors.Shards.Ask<object>(new GetBlockHealth(), ProbeTimeout));
         Start(Kind.Space, () => actors.Shards.Ask<object>(new GetDiskSpace(), TimeSpan.FromMinutes(10)));
         if (node.HasServices)
-            Start(Kind.Table, () => actors.Files.Ask<object>(new GetTableHealth(), Patience));
+            Start(Kind.Table, () => actors.Files.Ask<object>(new GetTableHealth(), ProbeTimeout));
         if (shards.Count > 0)
             Start(Kind.Lag, () => VersionsAsync(peers, node.Placement.Around(shards[0].ShardId).Generation));
     }
@@ -181,7 +181,7 @@ sealed class HealthProbes(
     {
         var request = new GetVersions(generation);
         var replies = await Task.WhenAll(peers.Select(peer => _client.AskAsync(peer.PublicKey, request)));
-        return new Versions(await actors.Shards.Ask<ShardList>(new GetShards(), Patience),
+        return new Versions(await actors.Shards.Ask<ShardList>(new GetShards(), ProbeTimeout),
             replies.OfType<VersionsReply>().SelectMany(static reply => reply.Shards)
                 .ToLookup(static one => one.Shard, static one => one.Versions));
     }

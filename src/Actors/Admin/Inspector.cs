@@ -131,7 +131,7 @@ public sealed class Inspector
         queue.Mark();
         try
         {
-            return (await queue.Owner!.Ask<Answer>(new Question(ask), timeout)).Value;
+            return (await queue.Owner!.Ask<InspectionReply>(new InspectionRequest(ask), timeout)).Value;
         }
         catch (AskTimeoutException)
         {

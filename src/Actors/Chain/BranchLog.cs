@@ -87,11 +87,11 @@ sealed class BranchLog : NumberedJournal, IWithTimers, IInspectable
         Command<TrimBranch>(trim =>
         {
             _trim = trim;
-            Look();
+            CheckRetention();
         });
-        Command<LookAgain>(_ => Look());
-        Command<Looked>(looked => OnLooked(looked.Next));
-        Command<DeleteMessagesSuccess>(_ => OnGone());
+        Command<LookAgain>(_ => CheckRetention());
+        Command<PruneCandidateRead>(looked => PruneIfAllowed(looked.Next));
+        Command<DeleteMessagesSuccess>(_ => OnPruned());
         Command<ClearBranch>(_ => Clear());
     }
 
@@ -149,15 +149,15 @@ sealed class BranchLog : NumberedJournal, IWithTimers, IInspectable
     }
 
     /// <summary>Reads the second-oldest part, whose first frame decides whether the oldest may be pruned.</summary>
-    void Look()
+    void CheckRetention()
     {
         if (_settings.Keep.IsAll || _next is not null || _kept is not { } kept || kept.Event >= LastSequenceNr)
             return;
         _ = Reads.PartAsync(kept.Event + 1).PipeTo(
-            Self, success: next => new Looked(next), failure: _ => new Looked(null));
+            Self, success: next => new PruneCandidateRead(next), failure: _ => new PruneCandidateRead(null));
     }
 
-    void OnLooked(PartRead? next)
+    void PruneIfAllowed(PartRead? next)
     {
         if (next?.First is not { } frame || next.Kept.Row > _trim!.Row || next.Event != _kept!.Event + 1)
             return;
@@ -169,7 +169,7 @@ sealed class BranchLog : NumberedJournal, IWithTimers, IInspectable
         DeleteMessages(_kept.Event);
     }
 
-    void OnGone()
+    void OnPruned()
     {
         (_kept, _bytesBefore, _next) = (_next!.Kept, _next.Part.BytesBefore, null);
         _follower!.Value.Chain.Tell(_kept);
@@ -195,7 +195,7 @@ sealed class BranchLog : NumberedJournal, IWithTimers, IInspectable
 
     sealed record Ends(PartRead? Oldest, PartRead? Newest);
 
-    sealed record Looked(PartRead? Next);
+    sealed record PruneCandidateRead(PartRead? Next);
 
     sealed record LookAgain
     {

@@ -19,52 +19,53 @@ sealed class ChainCodecs : IExtension
             persistence.Register(new CanonicalCodec<MasterAppended>("qa.master.appended/1"));
             persistence.Register(new CanonicalCodec<MasterBegun>("qa.master.begun/1"));
             persistence.Register(new CanonicalCodec<MasterSnapshot>("qa.master.snapshot/1"));
-            persistence.Register(new PackedCodec<ChainBegun>("qa.chain.begun/2"));
-            persistence.Register(new PackedCodec<ChainBegun>("qa.chain.begun/1", ChainBegun.ReadFirst));
-            persistence.Register(new PackedCodec<AnchorKept>("qa.anchor.kept/1"));
-            persistence.Register(new PackedCodec<FrameProposed>("qa.frame.proposed/2"));
-            persistence.Register(new OldCodec<FrameProposed>("qa.frame.proposed/1", FrameProposed.Read));
-            persistence.Register(new PackedCodec<FrameAppended>("qa.frame.appended/3"));
-            persistence.Register(new OldCodec<FrameAppended>("qa.frame.appended/2", FrameAppended.ReadSecond));
-            persistence.Register(new OldCodec<FrameAppended>("qa.frame.appended/1", FrameAppended.ReadFirst));
+            persistence.Register(new CompressedCodec<ChainBegun>("qa.chain.begun/2"));
+            persistence.Register(new CompressedCodec<ChainBegun>("qa.chain.begun/1", ChainBegun.ReadFirst));
+            persistence.Register(new CompressedCodec<AnchorKept>("qa.anchor.kept/1"));
+            persistence.Register(new CompressedCodec<FrameProposed>("qa.frame.proposed/2"));
+            persistence.Register(new LegacyEventCodec<FrameProposed>("qa.frame.proposed/1", FrameProposed.Read));
+            persistence.Register(new CompressedCodec<FrameAppended>("qa.frame.appended/3"));
+            persistence.Register(new LegacyEventCodec<FrameAppended>("qa.frame.appended/2", FrameAppended.ReadSecond));
+            persistence.Register(new LegacyEventCodec<FrameAppended>("qa.frame.appended/1", FrameAppended.ReadFirst));
             persistence.Register(new CanonicalCodec<ProposalAppended>("qa.proposal.appended/1"));
             persistence.Register(new CanonicalCodec<HeadChangeStored>("qa.head.moved/1"));
             persistence.Register(new CanonicalCodec<BranchPart>("qa.branch.part/2"));
-            persistence.Register(new OldCodec<BranchPart>("qa.branch.part/1", BranchPart.ReadFirst));
+            persistence.Register(new LegacyEventCodec<BranchPart>("qa.branch.part/1", BranchPart.ReadFirst));
             persistence.Register(new ChainSnapshotCodec());
             persistence.Register(new CanonicalCodec<Vote>("qa.vote.cast/1"));
             persistence.Register(new CanonicalCodec<FinalityCertificate>("qa.checkpoint.justified/1"));
             persistence.Register(new CanonicalCodec<Evidence>("qa.breach.seen/1"));
             persistence.Register(new CanonicalCodec<VoteFloor>("qa.vote.floor/1"));
             persistence.Register(new CanonicalCodec<FinalitySnapshot>("qa.finality.snapshot/1"));
-            persistence.Register(new PackedCodec<VoterTrail>("qa.voters.trail/1"));
+            persistence.Register(new CompressedCodec<VoterTrail>("qa.voters.trail/1"));
             persistence.Register(new CanonicalCodec<AimChanged>("qa.aim.changed/1"));
-            persistence.Register(new PackedCodec<Ledger.ScoresClosed>("qa.scores.closed/2"));
-            persistence.Register(new OldCodec<Ledger.ScoresClosed>("qa.scores.closed/1", Ledger.ScoresClosed.Read));
+            persistence.Register(new CompressedCodec<Ledger.ScoresClosed>("qa.scores.closed/2"));
+            persistence.Register(
+                new LegacyEventCodec<Ledger.ScoresClosed>("qa.scores.closed/1", Ledger.ScoresClosed.Read));
             persistence.Register(new CanonicalCodec<Ledger.ScoresUndone>("qa.scores.undone/1"));
-            persistence.Register(new PackedCodec<Ledger.FramePaid>("qa.frame.paid/1"));
-            persistence.Register(new PackedCodec<Ledger.EmissionComputed>("qa.emission.computed/3"));
+            persistence.Register(new CompressedCodec<Ledger.FramePaid>("qa.frame.paid/1"));
+            persistence.Register(new CompressedCodec<Ledger.EmissionComputed>("qa.emission.computed/3"));
             persistence.Register(new CanonicalCodec<Ledger.RewardReverted>("qa.reward.reverted/2"));
-            persistence.Register(new OldCodec<Ledger.EmissionComputed>(
+            persistence.Register(new LegacyEventCodec<Ledger.EmissionComputed>(
                 "qa.emission.computed/2", Ledger.EmissionComputed.Read));
-            persistence.Register(new OldCodec<Ledger.EmissionComputed>(
+            persistence.Register(new LegacyEventCodec<Ledger.EmissionComputed>(
                 "qa.emission.computed/1", Ledger.EmissionComputed.ReadFirst));
-            persistence.Register(new OldCodec<Ledger.RewardReverted>(
+            persistence.Register(new LegacyEventCodec<Ledger.RewardReverted>(
                 "qa.reward.reverted/1", Ledger.RewardReverted.ReadFirst));
             persistence.Register(new CanonicalCodec<Ledger.RewardsConfirmed>("qa.rewards.confirmed/2"));
-            persistence.Register(new OldCodec<Ledger.RewardsConfirmed>(
+            persistence.Register(new LegacyEventCodec<Ledger.RewardsConfirmed>(
                 "qa.rewards.confirmed/1", Ledger.RewardsConfirmed.ReadFirst));
             persistence.Register(new CanonicalCodec<Ledger.LedgerSnapshot>("qa.ledger.snapshot/3"));
-            persistence.Register(new OldCodec<Ledger.LedgerSnapshot>(
+            persistence.Register(new LegacyEventCodec<Ledger.LedgerSnapshot>(
                 "qa.ledger.snapshot/2", Ledger.LedgerSnapshot.ReadSecond));
-            persistence.Register(new OldCodec<Ledger.LedgerSnapshot>(
+            persistence.Register(new LegacyEventCodec<Ledger.LedgerSnapshot>(
                 "qa.ledger.snapshot/1", Ledger.LedgerSnapshot.ReadFirst));
             persistence.Register(new CanonicalCodec<Ledger.LedgerBegun>("qa.ledger.begun/2"));
-            persistence.Register(new OldCodec<Ledger.LedgerBegun>(
+            persistence.Register(new LegacyEventCodec<Ledger.LedgerBegun>(
                 "qa.ledger.begun/1", Ledger.LedgerBegun.ReadFirst));
             persistence.Register(new CanonicalCodec<Ledger.ScoresBegun>("qa.scores.begun/1"));
             persistence.Register(new CanonicalCodec<Ledger.ScoresSnapshot>("qa.scores.snapshot/2"));
-            persistence.Register(new OldCodec<Ledger.ScoresSnapshot>(
+            persistence.Register(new LegacyEventCodec<Ledger.ScoresSnapshot>(
                 "qa.scores.snapshot/1", Ledger.ScoresSnapshot.ReadFirst));
             return new ChainCodecs();
         }

@@ -100,7 +100,7 @@ public sealed class ConsensusSupervisor : ReceiveActor
             _filter = Context.Watch(Context.ActorOf(
                 NodeProps.Of(() => new RoundCoordinator(_settings, _master)),
                 $"filter-{_settings.Genesis.ShortFilter}"));
-            _filter.Tell(new RequestsLeft(_left));
+            _filter.Tell(new RequeueRequests(_left));
             _left = [];
         }
         _filter.Tell(advanced);

@@ -21,10 +21,10 @@ namespace QuilActors.Actors.Chain;
 /// and counts the members' votes. Its journal holds this node's <see cref="Vote"/>s, each stored before it is sent,
 /// every <see cref="FinalityCertificate"/> that justified a higher checkpoint, <see cref="Evidence"/> of equivocation,
 /// and the <see cref="VoteFloor"/> with which a learner ended its catch-up.</summary>
-sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshotting, IStateHash
+sealed class FinalityActor : CompactingActor, IWithTimers, IInspectable, ISnapshotting, IStateHash
 {
     /// <summary>In slots: how long a frame counts as recent, and how often a vote is resent.</summary>
-    const int NewsSlots = 32, ReminderSlots = 16;
+    const int RecentSlots = 32, ReminderSlots = 16;
 
     /// <summary>Frames by which a node that follows the chain may trail its peers.</summary>
     const ulong BehindMax = 2;
@@ -61,17 +61,17 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
         Recover<FinalityCertificate>(_finality.Apply);
         Recover<VoteFloor>(_finality.Apply);
         Recover<Evidence>(_finality.Apply);
-        Recover<RecoveryCompleted>(_ => Tell());
+        Recover<RecoveryCompleted>(_ => NotifyReel());
         Command<ReelReady>(Begin);
         Command<FollowHead>(head => Follow(head.Change));
         Command<TwinsFound>(twins =>
         {
             _finality.On(twins.Evidence);
-            Store();
+            PersistPending();
         });
         Command<Candidate>(OnCandidate);
         Command<GetFinalProof>(_ => Sender.Tell(new FinalProof(_finality.FinalProof)));
-        Command<Reminder>(_ => Send());
+        Command<Reminder>(_ => PublishVote());
         Command<Published>(_ => { });
         Command<PublishFailed>(_ => { });
         Command<GetVotes>(query => Sender.Tell(new VotesReply(
@@ -103,7 +103,7 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
         Command<StateVerdict>(verdict =>
         {
             OnVerdict(verdict);
-            Store();
+            PersistPending();
         });
         Command<SyncState>(sync => _isBehind = sync.IsStuck || sync.FramesBehind > BehindMax);
         Command<PollDue>(_ => Poll());
@@ -152,9 +152,9 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
     {
         if (_learner is null)
             return;
-        var floor = _learner.Check(_head!, IsNews(_head!), _isBehind, TimeOf(_episodeBegan));
+        var floor = _learner.Check(_head!, IsRecent(_head!), _isBehind, TimeOf(_episodeBegan));
         Context.Parent.Tell(new LearnerWaits(_learner.Reason));
-        Store(floor);
+        PersistPending(floor);
     }
 
     void Begin(ReelReady ready)
@@ -172,8 +172,8 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
         _settings.Topics.Tell(new JoinTopic(_topic, Self));
         _finality.Follow(0, checkpoints, ready.Head.Number, MayVoteOn(ready.Head));
         // Stored, but perhaps not sent before the end of the last process.
-        Send();
-        Store();
+        PublishVote();
+        PersistPending();
     }
 
     void Follow(HeadChange change)
@@ -185,8 +185,8 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
         var joined = change.Applied.Where(IsCheckpoint)
             .Select(node => (new Checkpoint(node.Number, node.Selector), node.State.Ring));
         _finality.Follow(above, joined, change.To.Number, MayVoteOn(change.To));
-        _finality.OnIncluded(change.Applied.Where(IsNews).SelectMany(node => node.Frame.Body.Votes));
-        Store();
+        _finality.OnIncluded(change.Applied.Where(IsRecent).SelectMany(node => node.Frame.Body.Votes));
+        PersistPending();
     }
 
     void OnCandidate(Candidate candidate)
@@ -195,13 +195,13 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
             ? _finality.On(news) : Verdict.Reject;
         Sender.Tell(new Validated(candidate.Ticket, verdict));
         if (verdict == Verdict.Accept)
-            Store();
+            PersistPending();
     }
 
     /// <summary>Persists pending records one by one. Commands are stashed meanwhile, so nothing is decided
     /// twice.</summary>
     /// <param name="floor">Stored last, so that the head is held to every certificate before the node leads.</param>
-    void Store(VoteFloor? floor = null)
+    void PersistPending(VoteFloor? floor = null)
     {
         if ((_finality.Next() ?? floor) is not { } next)
         {
@@ -216,7 +216,7 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
             if (LastSequenceNr % _settings.SnapshotEvents == 0)
                 SaveSnapshot(TakeSnapshot());
             Trim();
-            Store(stored is VoteFloor ? null : floor);
+            PersistPending(stored is VoteFloor ? null : floor);
         });
     }
 
@@ -225,10 +225,10 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
         switch (stored)
         {
             case Vote:
-                Send();
+                PublishVote();
                 break;
             case FinalityCertificate:
-                Tell();
+                NotifyReel();
                 break;
             case VoteFloor floor:
                 ChainLog.VotesResume(Context, floor.Target);
@@ -236,16 +236,16 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
                 Poll();
                 break;
             case Evidence evidence:
-                ChainLog.Breach(Context, evidence.Accused()!.Value, evidence.Kind);
+                ChainLog.Equivocation(Context, evidence.Accused()!.Value, evidence.Kind);
                 break;
         }
     }
 
-    void Tell() => _reel.Tell(new HoldHead(_finality.Justified, _finality.Final));
+    void NotifyReel() => _reel.Tell(new AnchorHead(_finality.Justified, _finality.Final));
 
     /// <summary>Publishes this node's vote, and repeats it until it is superseded: others may have been offline or on
     /// another branch.</summary>
-    void Send()
+    void PublishVote()
     {
         if (_finality.ToTell is not { } vote)
             return;
@@ -257,11 +257,11 @@ sealed class FinalityActor : TrimmedActor, IWithTimers, IInspectable, ISnapshott
 
     bool IsCheckpoint(FrameNode node) => node.Number % (ulong)_settings.Genesis.Profile.CheckpointFrames == 0;
 
-    bool IsNews(FrameNode node) => Clock.Now(Context.System) - node.Header.Timestamp <= NewsSlots * Slot;
+    bool IsRecent(FrameNode node) => Clock.Now(Context.System) - node.Header.Timestamp <= RecentSlots * Slot;
 
     // Without a floor the node may have lost its journal undetected, and have voted on all frames before its start.
     bool MayVoteOn(FrameNode head)
-        => IsNews(head) && (_finality.Floor is not null || head.Header.Timestamp >= TimeOf(_started));
+        => IsRecent(head) && (_finality.Floor is not null || head.Header.Timestamp >= TimeOf(_started));
 
     /// <summary>The timestamp of a steady instant; the clock may have been corrected since.</summary>
     static Instant TimeOf(Instant steady) => Clock.Now(Context.System) - (Clock.Steady(Context.System) - steady);

@@ -25,8 +25,8 @@ sealed class FrameSync : ReceiveActor, IWithTimers, IInspectable
     readonly ChainSync _sync;
     readonly IActorRef _reel;
     readonly IActorRef _chain;
-    readonly IActorRef _finder;
-    readonly IActorRef _judge;
+    readonly IActorRef _snapshotSync;
+    readonly IActorRef _branchValidator;
     Instant? _timer;
 
     public FrameSync(
@@ -37,11 +37,12 @@ sealed class FrameSync : ReceiveActor, IWithTimers, IInspectable
         _sync = new ChainSync(settings.Genesis, settings.ReelFrames, settings.RandomBytes, line);
         (_reel, _chain) = (reel, chain);
         var answers = Context.ActorOf(
-            NodeProps.Of(() => new SyncAnswers(settings.Genesis.Filter, master, chain, work, scores, finality)),
+            NodeProps.Of(() => new SyncRequestHandler(settings.Genesis.Filter, master, chain, work, scores, finality)),
             "answers");
         var coordinator = Context.Parent;
-        _finder = Context.ActorOf(NodeProps.Of(() => new StartFinder(settings, coordinator)), "start");
-        _judge = Context.ActorOf(NodeProps.Of(() => new BranchJudge(settings, line, master, anchor)), "branch");
+        _snapshotSync = Context.ActorOf(NodeProps.Of(() => new SnapshotSyncActor(settings, coordinator)), "start");
+        _branchValidator = Context.ActorOf(
+            NodeProps.Of(() => new BranchValidator(settings, line, master, anchor)), "branch");
         On<ReelReady>(Begin);
         On<FollowHead>(head => _sync.OnHead(head.Change));
         On<MasterAdvanced>(advanced => _sync.OnPulse(advanced.Line));
@@ -72,7 +73,7 @@ sealed class FrameSync : ReceiveActor, IWithTimers, IInspectable
         On<RequestFailed>(failed => _sync.OnFailed(failed.To, failed.Reason));
         On<BranchSelectors>(_sync.OnSelectors);
         On<NotKept>(_ => _sync.OnOwnGone());
-        On<PastKept>(kept => _sync.OnKept(kept.Frame));
+        On<HistoryRetained>(kept => _sync.OnKept(kept.Frame));
         On<StartSought>(_sync.OnSought);
         On<FrameJudged>(_sync.OnJudged);
         On<AllStored>(stored => _sync.OnStored(stored.Number));
@@ -114,7 +115,7 @@ sealed class FrameSync : ReceiveActor, IWithTimers, IInspectable
         input(message);
         while (_sync.TryTake(out var effect))
             CarryOut(effect);
-        Timers.Stand(StepLate.Instance, ref _timer, _sync.Deadline, now);
+        Timers.SetDeadline(StepLate.Instance, ref _timer, _sync.Deadline, now);
     });
 
     void CarryOut(SyncEffect effect)
@@ -143,13 +144,13 @@ sealed class FrameSync : ReceiveActor, IWithTimers, IInspectable
                 Context.Parent.Tell(effect);
                 break;
             case SeekStart:
-                _finder.Tell(effect);
+                _snapshotSync.Tell(effect);
                 break;
             case JudgeBranch:
-                _judge.Tell(effect);
+                _branchValidator.Tell(effect);
                 break;
             case TakeBranch take:
-                Context.Parent.Tell(new BeginAnew(take.Start, take.Fork));
+                Context.Parent.Tell(new InstallChainStart(take.Start, take.Fork));
                 break;
             case SyncFailed failed:
                 ChainLog.SyncFailed(Context, failed.Peer.ToString(), failed.Reason);

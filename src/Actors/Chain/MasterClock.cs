@@ -19,7 +19,7 @@ namespace QuilActors.Actors.Chain;
 /// member may prove the next one: rank k publishes 1 + min(k, 4) pulse intervals after the last. Journal: one
 /// <see cref="MasterAppended"/> per pulse, and <see cref="MasterBegun"/>. Pulses that a frame may still need are in
 /// memory; older ones are read from the journal for peers.</summary>
-sealed class MasterClock : TrimmedActor, IWithTimers, IInspectable, ISnapshotting, IStateHash, IHasPools
+sealed class MasterClock : CompactingActor, IWithTimers, IInspectable, ISnapshotting, IStateHash, IHasPools
 {
     public const string Topic = "qa/master";
 
@@ -30,12 +30,12 @@ sealed class MasterClock : TrimmedActor, IWithTimers, IInspectable, ISnapshottin
     readonly ConsensusProfile _profile;
     readonly VdfProfile _vdf;
     readonly IActorRef _prover;
-    readonly EarlyChecks _early;
-    readonly ParkedPulses _parked = new(ParkedMax);
+    readonly VerificationPipeline _early;
+    readonly PulseBuffer _parked = new(ParkedMax);
     readonly List<VerifyVdf> _open = [];
     MasterLine _line;
     ProverRing _ring;
-    Judged? _judged;
+    PulseInValidation? _validating;
     PulseStretch? _stretch;
     (IActorRef From, ulong UpTo) _import = (ActorRefs.Nobody, 0);
     Bytes32? _proving;
@@ -47,7 +47,7 @@ sealed class MasterClock : TrimmedActor, IWithTimers, IInspectable, ISnapshottin
         _profile = settings.Genesis.Profile;
         _vdf = VdfLink.Profile(_profile);
         _ring = settings.Genesis.Ring();
-        _early = new EarlyChecks(settings.Verifiers);
+        _early = new VerificationPipeline(settings.Verifiers);
         _line = MasterLine.Empty(_profile.MasterDifficulty);
         _prover = Context.ActorOf(settings.Prover, "vdf");
         Recover<SnapshotOffer>(offer =>
@@ -74,9 +74,9 @@ sealed class MasterClock : TrimmedActor, IWithTimers, IInspectable, ISnapshottin
         });
         Command<ReadMasters>(Read);
         Command<ForgetMasters>(forget => Forget(forget.Before));
-        Command<PastKept>(kept => _keptFrom = kept.Pulse);
+        Command<HistoryRetained>(kept => _keptFrom = kept.Pulse);
         Command<BeginMasters>(Begin);
-        Command<MastersReply>(older => Recall(older.Masters));
+        Command<MastersReply>(older => PrependOlder(older.Masters));
         Command<ProvePulses>(prove => _ring = prove.Ring);
         Command<Published>(_ => { });
         Command<PublishFailed>(_ => { });
@@ -197,7 +197,7 @@ sealed class MasterClock : TrimmedActor, IWithTimers, IInspectable, ISnapshottin
         else if (isOwn)
             _settings.Topics.Tell(new Publish(Topic, Canonical.ToArray(frame)));
         Announce();
-        JudgeParked();
+        ValidateBuffered();
         if (_keptFrom <= frame.Number)
             Release(EventOf(_keptFrom) - 1);
         Trim();
@@ -223,7 +223,7 @@ sealed class MasterClock : TrimmedActor, IWithTimers, IInspectable, ISnapshottin
         });
     }
 
-    void Recall(IReadOnlyList<MasterFrame> older)
+    void PrependOlder(IReadOnlyList<MasterFrame> older)
     {
         if (older.Count == 0 || older[^1].Number + 1 != _line.Oldest.Number)
             return;
@@ -265,9 +265,9 @@ sealed class MasterClock : TrimmedActor, IWithTimers, IInspectable, ISnapshottin
             Answer(candidate.Ticket, Sender, Verdict.Reject);
             return;
         }
-        if (frame.Number == _line.Next && _judged is null)
+        if (frame.Number == _line.Next && _validating is null)
         {
-            Judge(new Judged(frame, candidate.Ticket, Sender));
+            Validate(new PulseInValidation(frame, candidate.Ticket, Sender));
             return;
         }
         Answer(candidate.Ticket, Sender, Verdict.Ignore);
@@ -287,7 +287,7 @@ sealed class MasterClock : TrimmedActor, IWithTimers, IInspectable, ISnapshottin
         }
         foreach (var frame in import.Frames.Where(frame => frame.Number >= _line.Next))
             _parked.Add(frame, isImported: true);
-        JudgeParked();
+        ValidateBuffered();
     }
 
     /// <summary>Imports old pulses that two peers agree on, once the sampled ones are verified.</summary>
@@ -329,27 +329,27 @@ sealed class MasterClock : TrimmedActor, IWithTimers, IInspectable, ISnapshottin
         _import.From.Tell(new MastersRefused(_line.Next, isForged));
     }
 
-    void JudgeParked()
+    void ValidateBuffered()
     {
         _parked.ForgetBefore(_line.Next);
-        if (_judged is null && _parked.Take(_line.Next) is var (frame, isImported))
-            Judge(new Judged(frame, null, null, isImported));
+        if (_validating is null && _parked.Take(_line.Next) is var (frame, isImported))
+            Validate(new PulseInValidation(frame, null, null, isImported));
     }
 
-    void Judge(Judged judged)
+    void Validate(PulseInValidation judged)
     {
         if (!_line.Fits(judged.Frame, _profile.VdfOutputBytes))
         {
             Answer(judged.Ticket, judged.Topic, Verdict.Reject);
             RefuseImported(judged);
-            JudgeParked();
+            ValidateBuffered();
             return;
         }
-        _judged = judged with
+        _validating = judged with
         {
             Request = _early.Take(CheckOf(_line.NextInput(_settings.Genesis.Seed), judged.Frame), Self),
         };
-        ExpectParked(judged.Frame);
+        PreverifyBuffered(judged.Frame);
     }
 
     VerifyVdf CheckOf(Bytes32 input, MasterFrame frame)
@@ -357,7 +357,7 @@ sealed class MasterClock : TrimmedActor, IWithTimers, IInspectable, ISnapshottin
 
     /// <summary>Verifies buffered pulses in advance. An input needs only the previous output, verified or
     /// not.</summary>
-    void ExpectParked(MasterFrame before)
+    void PreverifyBuffered(MasterFrame before)
     {
         while (_early.HasRoom && _parked.Peek(before.Number + 1) is { } next
             && next.VdfOutput.Length == _profile.VdfOutputBytes)
@@ -378,12 +378,12 @@ sealed class MasterClock : TrimmedActor, IWithTimers, IInspectable, ISnapshottin
                 Refuse(verified.Verdict.IsInvalid);
             return;
         }
-        if (_judged is not { } judged || !ReferenceEquals(judged.Request, verified.Request))
+        if (_validating is not { } judged || !ReferenceEquals(judged.Request, verified.Request))
         {
             _early.OnVerified(verified);
             return;
         }
-        _judged = null;
+        _validating = null;
         Answer(judged.Ticket, judged.Topic, verified.Verdict.IsValid ? Verdict.Accept
             : verified.Verdict.IsInvalid ? Verdict.Reject : Verdict.LocalFault);
         if (verified.Verdict.IsValid && judged.Frame.Number == _line.Next)
@@ -393,10 +393,10 @@ sealed class MasterClock : TrimmedActor, IWithTimers, IInspectable, ISnapshottin
         }
         if (verified.Verdict.IsInvalid)
             RefuseImported(judged);
-        JudgeParked();
+        ValidateBuffered();
     }
 
-    void RefuseImported(Judged judged)
+    void RefuseImported(PulseInValidation judged)
     {
         if (judged.IsImported && judged.Frame.Number == _line.Next && judged.Frame.Number <= _import.UpTo)
             Refuse(isForged: true);
@@ -408,7 +408,7 @@ sealed class MasterClock : TrimmedActor, IWithTimers, IInspectable, ISnapshottin
             topic!.Tell(new Validated(number, verdict));
     }
 
-    sealed record Judged(MasterFrame Frame, long? Ticket, IActorRef? Topic, bool IsImported = false)
+    sealed record PulseInValidation(MasterFrame Frame, long? Ticket, IActorRef? Topic, bool IsImported = false)
     {
         public VerifyVdf? Request { get; init; }
     }

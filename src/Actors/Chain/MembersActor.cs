@@ -26,13 +26,13 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
     const ulong TellFrames = 64;
 
     /// <summary>The size of the request pool. Further requests are ignored, and their senders repeat them.</summary>
-    const int WishesMax = 2 * ConsensusLimits.MembersMax;
+    const int RequestsMax = 2 * ConsensusLimits.MembersMax;
 
     /// <summary>The limit on requests from unknown nodes without the network's key, against Sybil attacks.</summary>
     const int StrangersMax = 64;
 
     /// <summary>How long, in slots, a frame counts as recent.</summary>
-    const int NewsSlots = 32;
+    const int RecentSlots = 32;
 
     readonly ChainSettings _settings;
     readonly MemberRules _rules;
@@ -72,7 +72,7 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
         Command<GetMembers>(_ => Sender.Tell(Standing()));
         Command<ReplicationProgress>(progress => _barrier?.On(progress));
         Command<MembershipBarrier.TableChecked>(result => _barrier?.On(result));
-        Command<Candidate>(candidate => Sender.Tell(new Validated(candidate.Ticket, Judge(candidate.Data.Span))));
+        Command<Candidate>(candidate => Sender.Tell(new Validated(candidate.Ticket, Validate(candidate.Data.Span))));
         Command<Published>(_ => { });
         Command<PublishFailed>(_ => { });
     }
@@ -80,7 +80,7 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
     public ITimerScheduler Timers { get; set; } = null!;
 
     public void Measure(PoolGauge gauge) => gauge(
-        "wishes of members", _known.Count, WishesMax + Enum.GetValues<MemberWish>().Length);
+        "wishes of members", _known.Count, RequestsMax + Enum.GetValues<MemberWish>().Length);
 
     public override string PersistenceId => $"members/{_settings.Genesis.ShortFilter}";
 
@@ -119,12 +119,13 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
 
     void RenewBarrier()
     {
-        if (_head is not { State: var state } || _barrierFor == (_aim, _state, state.Moves.Changed))
+        if (_head is not { State: var state } || _barrierFor == (_aim, _state, state.PendingChanges.Changed))
             return;
-        (_barrierFor, _asked) = ((_aim, _state, state.Moves.Changed), 0);
+        (_barrierFor, _asked) = ((_aim, _state, state.PendingChanges.Changed), 0);
         var step = MembershipStep.Of(_settings.Identity.PublicKey, _aim, _state,
             [.. state.Ring.Active(Bytes32.Zero).Select(static member => member.Member.PublicKey)],
-            hasJoined: state.Moves.Changed > 0 && state.Ring.Find(Bytes32.Zero, Own)?.Since == state.Moves.Changed);
+            hasJoined: state.PendingChanges.Changed > 0
+                && state.Ring.Find(Bytes32.Zero, Own)?.Since == state.PendingChanges.Changed);
         _barrier = step is null ? null : new MembershipBarrier(_settings, step);
     }
 
@@ -136,17 +137,17 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
         _state = StateOf(Own);
         RenewBarrier();
         TellShards(head);
-        if (IsNews(head))
+        if (IsRecent(head))
         {
             if (ShardPlan.Of(_settings.Genesis, head.State) is { } plan)
                 Shards.Tell(plan);
             if (Rollback.Check == StateCheck.Confirmed)
-                Pursue(head);
+                Reconcile(head);
         }
-        Context.Parent.Tell(new WishesKnown([.. _known.Values]));
+        Context.Parent.Tell(new MemberRequestsKnown([.. _known.Values]));
     }
 
-    void Pursue(FrameNode head)
+    void Reconcile(FrameNode head)
     {
         if (_aimEpisode != Rollback.Episode && _state is { } state)
         {
@@ -194,7 +195,7 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
 
     bool IsStranger(MemberOp op) => StateOf(op.Address) is null && !_admitted.Contains(op.PublicKey) && !IsInvited(op);
 
-    Verdict Judge(ReadOnlySpan<byte> bytes)
+    Verdict Validate(ReadOnlySpan<byte> bytes)
     {
         if (!Canonical.TryRead<MemberOp>(bytes, out var op) || !Enum.IsDefined(op.Wish))
             return Verdict.Reject;
@@ -202,7 +203,7 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
         if (_head is not { } head || op.Frame > head.Number + RepeatFrames
             || op.Frame + (4 * RepeatFrames) < head.Number
             || (_known.TryGetValue((op.Address, op.Wish), out var known) && known.Frame >= op.Frame)
-            || (known is null && _known.Count >= WishesMax))
+            || (known is null && _known.Count >= RequestsMax))
             return Verdict.Ignore;
         if (!_rules.IsSigned(op))
             return Verdict.Reject;
@@ -244,7 +245,7 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
         {
             Filter = _settings.Genesis.Filter,
             IsVoter = head is not null && MemberRules.IsVoter(Own, head.State),
-            Changed = head?.State.Moves.Changed ?? 0,
+            Changed = head?.State.PendingChanges.Changed ?? 0,
             WaitsFor = _barrier?.Obstacle,
         };
     }
@@ -253,8 +254,8 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
 
     ActorSelection Shards => Context.System.ActorSelection(_settings.ShardsPath);
 
-    bool IsNews(FrameNode node) => Clock.Now(Context.System) - node.Header.Timestamp
-        <= NewsSlots * TimeSpan.FromMilliseconds(_settings.Genesis.Profile.SlotMilliseconds);
+    bool IsRecent(FrameNode node) => Clock.Now(Context.System) - node.Header.Timestamp
+        <= RecentSlots * TimeSpan.FromMilliseconds(_settings.Genesis.Profile.SlotMilliseconds);
 }
 
 /// <summary>Membership event: this node's desired state changed.</summary>

@@ -32,7 +32,7 @@ sealed class MeshActor : ReceiveActor, IInspectable
         });
         Receive<FollowHead>(head => OnHead(head.Change.To));
         Receive<ScoreList>(OnScores);
-        Receive<Candidate>(candidate => Sender.Tell(new Validated(candidate.Ticket, Judge(candidate.Data.Span))));
+        Receive<Candidate>(candidate => Sender.Tell(new Validated(candidate.Ticket, Validate(candidate.Data.Span))));
         Receive<Published>(_ => { });
         Receive<PublishFailed>(_ => { });
     }
@@ -82,7 +82,7 @@ sealed class MeshActor : ReceiveActor, IInspectable
     }
 
     /// <summary>The sender may be a frame ahead, so a report on the next epoch is accepted too.</summary>
-    Verdict Judge(ReadOnlySpan<byte> bytes)
+    Verdict Validate(ReadOnlySpan<byte> bytes)
     {
         if (!Canonical.TryRead<MeshReport>(bytes, out var report))
             return Verdict.Reject;

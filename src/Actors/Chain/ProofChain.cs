@@ -15,7 +15,7 @@ namespace QuilActors.Actors.Chain;
 /// <see cref="FrameAppended"/>, <see cref="HeadChangeStored"/>). A head change is published only once it is durable.
 /// Recovery rebuilds the reel from a frame that no reorg can undo, replays the head changes, and hands the reel to the
 /// <see cref="ReelActor"/>.</summary>
-sealed class ProofChain : TrimmedActor, IInspectable, ISnapshotting, IStateHash
+sealed class ProofChain : CompactingActor, IInspectable, ISnapshotting, IStateHash
 {
     readonly ChainSettings _settings;
     readonly IActorRef _reelActor;
@@ -43,12 +43,12 @@ sealed class ProofChain : TrimmedActor, IInspectable, ISnapshotting, IStateHash
             Begin(new SnapshotPoint((ChainSnapshot)offer.Snapshot, offer.Metadata.SequenceNr));
         });
         Recover<FrameProposed>(proposed => _own.Add(proposed.Frame, LastSequenceNr));
-        Recover<FrameAppended>(appended => Rejoin(rules, appended.Pulses.IsEmpty ? line : appended.Pulses,
+        Recover<FrameAppended>(appended => ReplayFrame(rules, appended.Pulses.IsEmpty ? line : appended.Pulses,
             appended.Frame, LastSequenceNr, appended.IsHead));
         Recover<ProposalAppended>(appended =>
         {
             if (_recovering.Find(appended.Parent) is { } parent)
-                Rejoin(rules, appended.Pulses, OwnOn(parent), appended.Row, appended.IsHead);
+                ReplayFrame(rules, appended.Pulses, OwnOn(parent), appended.Row, appended.IsHead);
         });
         Recover<HeadChangeStored>(changed => Follow(changed));
         Recover<ChainBegun>(Apply);
@@ -66,8 +66,8 @@ sealed class ProofChain : TrimmedActor, IInspectable, ISnapshotting, IStateHash
         Command<AnswerFrames>(Answer);
         Command<BranchRead>(OnRead);
         Command<ReadRoot>(_ => Sender.Tell(new RootRead(_points.Newest?.Snapshot.Root)));
-        Command<BeginAnew>(Leave);
-        Command<BranchCleared>(_ => Persist(_begun!, BeginAnew));
+        Command<InstallChainStart>(InstallSnapshot);
+        Command<BranchCleared>(_ => Persist(_begun!, OnSnapshotInstalled));
     }
 
     public override string PersistenceId => IdOf(_settings);
@@ -121,18 +121,18 @@ sealed class ProofChain : TrimmedActor, IInspectable, ISnapshotting, IStateHash
         _firstPulse = root.Header.MasterNumber;
     }
 
-    void Leave(BeginAnew begin)
+    void InstallSnapshot(InstallChainStart begin)
     {
         if (begin.Fork is { } fork)
-            ChainLog.Parted(Context, _branch.Head - fork, fork, begin.Start.Root.Number);
+            ChainLog.SwitchingBranch(Context, _branch.Head - fork, fork, begin.Start.Root.Number);
         else
-            ChainLog.BeginsAnew(Context, begin.Start.Root.Number, _branch.Head);
+            ChainLog.InstallingSnapshot(Context, begin.Start.Root.Number, _branch.Head);
         _begun = new ChainBegun(begin.Start, begin.Fork ?? ulong.MaxValue);
         _log.Tell(ClearBranch.Instance);
     }
 
     /// <summary>Has all of the chain's actors restart from the journal, and ignores commands until then.</summary>
-    void BeginAnew(ChainBegun begun)
+    void OnSnapshotInstalled(ChainBegun begun)
     {
         Apply(begun);
         Become(() => CommandAny(_ => { }));
@@ -142,7 +142,7 @@ sealed class ProofChain : TrimmedActor, IInspectable, ISnapshotting, IStateHash
     /// <summary>Replays a frame. It was validated on arrival, so it only needs to be executed again.</summary>
     /// <param name="row">Number of the event that has it.</param>
     /// <param name="isHead">The head changed to it.</param>
-    void Rejoin(ChainRules rules, IPulses pulses, Frame frame, long row, bool isHead)
+    void ReplayFrame(ChainRules rules, IPulses pulses, Frame frame, long row, bool isHead)
     {
         var parent = _recovering!.Find(frame.Header.ParentSelector);
         // A branch that forked before the reel's oldest frame is of no use any more.
@@ -206,14 +206,14 @@ sealed class ProofChain : TrimmedActor, IInspectable, ISnapshotting, IStateHash
         var isFirst = _kept is null;
         _kept = kept;
         Release(kept.Row - 1);
-        Context.Parent.Tell(new PastKept(kept.First, kept.Pulse));
+        Context.Parent.Tell(new HistoryRetained(kept.First, kept.Pulse));
         // Finish any work that a crash interrupted.
         if (isFirst)
-            Store();
+            Compact();
     }
 
     /// <summary>Takes the next step of compaction: index all frames before the snapshot, save it, then prune.</summary>
-    void Store()
+    void Compact()
     {
         if (_kept is null || _points.Newest is not { } point)
             return;
@@ -234,13 +234,13 @@ sealed class ProofChain : TrimmedActor, IInspectable, ISnapshotting, IStateHash
         if (stored.First != _branch.First)
             return;
         _branch.Drop(_settings.SnapshotFrames);
-        Store();
+        Compact();
     }
 
     protected override void OnSaved(SaveSnapshotSuccess saved)
     {
         base.OnSaved(saved);
-        Store();
+        Compact();
     }
 
     void Propose(StoreProposal proposal)
@@ -283,7 +283,7 @@ sealed class ProofChain : TrimmedActor, IInspectable, ISnapshotting, IStateHash
         Announce(change);
         Trim();
         if (hasPoint)
-            Store();
+            Compact();
     }
 
     void Announce(HeadChange change)
@@ -298,11 +298,11 @@ sealed class ProofChain : TrimmedActor, IInspectable, ISnapshotting, IStateHash
     }
 
     /// <summary>Whether this frame has been pruned. Frame 0 is always known.</summary>
-    bool IsGone(ulong number) => number > 0 && number < (_kept?.First ?? 0);
+    bool IsPruned(ulong number) => number > 0 && number < (_kept?.First ?? 0);
 
     void Read(ReadSelectors read)
     {
-        if (read.Numbers.Any(IsGone))
+        if (read.Numbers.Any(IsPruned))
         {
             Sender.Tell(new NotKept(IsOfPulses: false, _kept!.First));
             return;
@@ -345,7 +345,7 @@ sealed class ProofChain : TrimmedActor, IInspectable, ISnapshotting, IStateHash
             var first = ChainViews.OldFrame(_first.Frame, query.Final);
             query.ReplyTo.Tell(query.IsList ? new ChainFrames([first]) : first);
         }
-        else if (IsGone(last))
+        else if (IsPruned(last))
             query.ReplyTo.Tell(query.IsList ? new ChainFrames([], _kept!.First)
                 : new ChainFrameMissing(last, _kept!.First));
         else

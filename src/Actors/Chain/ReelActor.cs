@@ -21,16 +21,16 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
     readonly ChainRules _rules;
     readonly VdfProfile _vdf;
     readonly IActorRef _work;
-    readonly EarlyChecks _early;
+    readonly VerificationPipeline _early;
     readonly Dictionary<VerifyVdf, Bytes32> _proofs = new(ReferenceEqualityComparer.Instance);
     readonly Dictionary<Bytes32, List<(Frame Copy, Action<FrameJudged> Answer)>> _asked = [];
     (ReelRecovered Message, IActorRef Chain)? _recovered;
-    HoldHead? _held;
+    AnchorHead? _held;
 
     /// <summary>Number of the newest final frame that this node has.</summary>
     ulong _final;
     TimeReel? _reel;
-    FrameJudge? _judge;
+    FrameJudge? _validator;
     MasterLine _line;
     IActorRef _chain = ActorRefs.Nobody;
 
@@ -40,20 +40,20 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         _rules = rules;
         _line = line;
         _work = work;
-        _early = new EarlyChecks(settings.Verifiers);
+        _early = new VerificationPipeline(settings.Verifiers);
         _vdf = VdfLink.Profile(rules.Profile);
         Receive<ReelRecovered>(recovered =>
         {
             _recovered = (recovered, Sender);
             Begin();
         });
-        Receive<HoldHead>(hold =>
+        Receive<AnchorHead>(hold =>
         {
             _held = hold;
             if (_reel is null)
                 Begin();
             else
-                Hold();
+                ApplyFinality();
         });
         Receive<MasterAdvanced>(advanced =>
         {
@@ -64,7 +64,7 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         Receive<JudgeFrame>(judge =>
         {
             var sender = Sender;
-            Judge(judge, sender.Tell);
+            Validate(judge, sender.Tell);
         });
         Receive<ExpectFrame>(expected =>
         {
@@ -72,10 +72,10 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
                 && expected.Header.VdfOutput.Length == _rules.Profile.VdfOutputBytes)
                 _early.Begin(CheckOf(expected.Header));
         });
-        Receive<ResumeJudging>(resume => Decide((judge, now) => judge.Resume(resume.Key, now)));
+        Receive<ResumeValidation>(resume => Decide((judge, now) => judge.Resume(resume.Key, now)));
         Receive<VdfVerified>(OnVerified);
         Receive<WorkRequired>(work => Decide((judge, now) => judge.OnWork(work, now)));
-        Receive<BeginAnew>(Leave);
+        Receive<InstallChainStart>(SwitchToSnapshot);
         Receive<AnswerFrames>(Answer);
         Receive<GetBranch>(query => Sender.Tell(query.Walk(_reel)));
         Receive<GetRound>(_ => Sender.Tell(_reel is null ? ChainRound.None : ChainRound.Of(_reel, _rules.Profile)));
@@ -87,21 +87,21 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
     {
         ["head"] = _reel is null ? "recovering" : $"{_reel.Head.Number} {_reel.Head.Selector.ToShortString()}",
         ["frames"] = $"{_reel?.Count ?? 0}",
-        ["orphans"] = $"{_judge?.Orphans ?? 0}",
-        ["judging"] = $"{_judge?.Count ?? 0}",
+        ["orphans"] = $"{_validator?.Orphans ?? 0}",
+        ["judging"] = $"{_validator?.Count ?? 0}",
     };
 
     /// <summary>Null while the journals are read.</summary>
     public TimeReel? Reel => _reel;
 
     /// <summary>The highest justified and final checkpoints.</summary>
-    public HoldHead? Held => _held;
+    public AnchorHead? Held => _held;
 
     public void Measure(PoolGauge gauge)
     {
-        gauge("orphans", _judge?.Orphans ?? 0, ConsensusLimits.OrphansMax);
-        gauge("bytes of orphans", _judge?.OrphanBytes ?? 0, ConsensusLimits.OrphanBytesMax);
-        gauge("frames under judgement", _judge?.Count ?? 0, FrameJudge.FramesMax);
+        gauge("orphans", _validator?.Orphans ?? 0, ConsensusLimits.OrphansMax);
+        gauge("bytes of orphans", _validator?.OrphanBytes ?? 0, ConsensusLimits.OrphanBytesMax);
+        gauge("frames under judgement", _validator?.Count ?? 0, FrameJudge.FramesMax);
     }
 
     /// <summary>Starts once both the frames and the votes have been recovered.</summary>
@@ -110,10 +110,10 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         if (_recovered is not var (recovered, chain) || _held is null)
             return;
         _reel = recovered.Reel;
-        _judge = new FrameJudge(_rules, _settings.Identity.Address, _reel, _line);
+        _validator = new FrameJudge(_rules, _settings.Identity.Address, _reel, _line);
         _chain = chain;
         Context.Parent.Tell(new ReelReady(_reel.Head, _reel.Snapshot(), recovered.Unsent, recovered.Begun));
-        Hold();
+        ApplyFinality();
         _settings.Topics.Tell(new JoinTopic(TopicNames.Frames(_settings.Genesis), Self)
         {
             MessagesPerSecond = 1_000.0 / _rules.Profile.SlotMilliseconds,
@@ -123,7 +123,7 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
 
     /// <summary>Anchors the head at the justified checkpoint. If that conflicts with the final one, the chain stops: a
     /// wrong chain is worse than a stopped one.</summary>
-    void Hold()
+    void ApplyFinality()
     {
         var (justified, final) = _held!;
         if (!_reel!.MayLead(final.Selector, justified.Selector))
@@ -139,7 +139,7 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
 
     /// <summary>Switches to the snapshot of a validated branch, or to one that a majority of the members
     /// offers.</summary>
-    void Leave(BeginAnew begin)
+    void SwitchToSnapshot(InstallChainStart begin)
     {
         var root = begin.Start.Root;
         if (begin.Fork is null && root.Number <= _reel!.Head.Number)
@@ -149,27 +149,28 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
             begin = begin with { Fork = _final };
         }
         if (begin.Fork is { } fork)
-            Context.Parent.Tell(new RequestsLeft([.. _reel!.RequestsAbove(fork)]));
+            Context.Parent.Tell(new RequeueRequests([.. _reel!.RequestsAbove(fork)]));
         _chain.Tell(begin);
     }
 
     void OnCandidate(Candidate candidate)
     {
         var (ticket, topic) = (candidate.Ticket, Sender);
-        if (_judge is null)
+        if (_validator is null)
             topic.Tell(new Validated(ticket, Verdict.Ignore));
         else if (candidate.Data.Length > FrameLimits.GossipBytesMax
             || Frame.TryRead(candidate.Data.Span, out _) is not { } frame)
             topic.Tell(new Validated(ticket, Verdict.Reject));
         else
-            Judge(new JudgeFrame(frame, candidate.From), judged => topic.Tell(new Validated(ticket, judged.Verdict)));
+            Validate(new JudgeFrame(frame, candidate.From), judged
+                => topic.Tell(new Validated(ticket, judged.Verdict)));
     }
 
-    void Judge(JudgeFrame request, Action<FrameJudged> answer)
+    void Validate(JudgeFrame request, Action<FrameJudged> answer)
     {
         var frame = request.Frame;
         var key = frame.Header.HeaderHash();
-        if (_judge is null)
+        if (_validator is null)
         {
             answer(new FrameJudged(
                 key, frame.Header, Verdict.Ignore, Joined: false, FrameReject.None, "the chain is recovering"));
@@ -191,10 +192,10 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
 
     void Decide(Action<FrameJudge, Instant> input)
     {
-        if (_judge is null)
+        if (_validator is null)
             return;
-        input(_judge, Clock.Now(Context.System));
-        while (_judge.TryTake(out var decision))
+        input(_validator, Clock.Now(Context.System));
+        while (_validator.TryTake(out var decision))
             CarryOut(decision);
     }
 
@@ -212,7 +213,7 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
                 Context.Parent.Tell(decision);
                 break;
             case LookAgain again:
-                Timers.StartSingleTimer(again.HeaderHash, new ResumeJudging(again.HeaderHash), again.After);
+                Timers.StartSingleTimer(again.HeaderHash, new ResumeValidation(again.HeaderHash), again.After);
                 break;
             case AppendFrame append:
                 _chain.Tell(append);
@@ -225,14 +226,14 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
                 Context.Parent.Tell(decision);
                 break;
             case FrameJudged judged:
-                OnJudged(judged);
+                OnValidated(judged);
                 break;
             default:
                 throw new System.Diagnostics.UnreachableException();
         }
     }
 
-    void OnJudged(FrameJudged judged)
+    void OnValidated(FrameJudged judged)
     {
         if (!judged.Waits && judged.BadCopy is null)
             Timers.Cancel(judged.HeaderHash);
@@ -287,5 +288,5 @@ sealed class ReelActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         parent is null ? null : node.Header.TimestampMs - parent.TimestampMs)
     { IsFinal = node.Number <= _final };
 
-    sealed record ResumeJudging(Bytes32 Key);
+    sealed record ResumeValidation(Bytes32 Key);
 }

@@ -28,7 +28,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
     readonly IActorRef _master;
     readonly Round _round;
     readonly Bytes32 _first;
-    readonly CoinBook _coins;
+    readonly CoinIndex _coins;
     Children? _children;
     HashSet<Bytes32> _members = [];
     MasterLine? _line;
@@ -45,7 +45,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
         _master = master;
         _rules = new ChainRules(settings.Genesis, settings.Rewards, settings.Signatures);
         _profile = settings.Genesis.Profile;
-        _coins = new CoinBook(_profile);
+        _coins = new CoinIndex(_profile);
         _first = settings.Genesis.FirstSelector();
         _vdf = VdfLink.Profile(_profile);
         _round = new Round(_rules, settings.Identity.Address,
@@ -116,7 +116,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
         });
         Receive<ParentMissing>(missing => _children?.Sync.Tell(missing));
         On<VotesKnown>(known => _round.OnVotes(known.Votes, known.Breaches));
-        On<WishesKnown>(known => _round.OnWishes(known.Wishes));
+        On<MemberRequestsKnown>(known => _round.OnWishes(known.Wishes));
         On<MeshReportsKnown>(known => _round.OnMesh(known.Reports));
         Receive<ProofRejected>(rejected => _children?.Scores.Tell(rejected));
         On<SyncState>(state =>
@@ -132,13 +132,13 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
         Receive<LearnerWaits>(waits => _learnerWaits = waits.Reason);
         Receive<ImportMasters>(_master.Forward);
         Receive<ForgetMasters>(_master.Forward);
-        Receive<PastKept>(kept =>
+        Receive<HistoryRetained>(kept =>
         {
             _master.Tell(kept);
             _children!.Sync.Tell(kept);
         });
-        Receive<BeginAnew>(begin => _children!.Reel.Tell(begin));
-        Receive<RequestsLeft>(left => AddAll(left.Requests));
+        Receive<InstallChainStart>(begin => _children!.Reel.Tell(begin));
+        Receive<RequeueRequests>(left => AddAll(left.Requests));
         Receive<RestartChain>(_ => Context.Parent.Tell(new RestartChain([.. _round.Requests.All])));
         On<PeerList>(list => _round.OnAround(around =>
         {
@@ -169,7 +169,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
     void CountMembers()
     {
         if (_round.Head is { } head)
-            _round.OnMembers(ExpectedMembers.Beside(_settings.Identity.Address, _settings.Genesis, head).Count());
+            _round.OnMembers(ExpectedMembers.OtherThan(_settings.Identity.Address, _settings.Genesis, head).Count());
     }
 
     void OnMaster(MasterAdvanced advanced)
@@ -189,7 +189,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
         var branch = Child("branch", () => new BranchLog(_settings));
         var chain = Child("chain", () => new ProofChain(_settings, _rules, _line!, reel, branch));
         var ledger = Child("ledger", () => new RewardLedger(_settings));
-        var scores = Child("scores", () => new ScoreKeeper(_settings, ledger));
+        var scores = Child("scores", () => new ProofCountsActor(_settings, ledger));
         var anchor = Child("anchor", () => new AnchorLog(_settings, chain, _master, scores));
         var finality = Child("finality", () => new FinalityActor(_settings, reel));
         return new Children(
@@ -277,7 +277,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
         input(message);
         while (_round.TryTake(out var effect))
             CarryOut(effect);
-        Timers.Stand(TurnDue.Instance, ref _timer, _round.Deadline, now);
+        Timers.SetDeadline(TurnDue.Instance, ref _timer, _round.Deadline, now);
     });
 
     void CarryOut(RoundEffect effect)

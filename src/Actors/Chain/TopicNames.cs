@@ -44,7 +44,7 @@ static class ChainLog
         => context.GetLogger().Info(
             "reorganised to frame {0}: {1} undone, {2} applied", number, undone, applied);
 
-    public static void Breach(IActorContext context, Bytes32 member, EvidenceKind kind)
+    public static void Equivocation(IActorContext context, Bytes32 member, EvidenceKind kind)
         => context.GetLogger().Warning("member {0} equivocated: it signed two conflicting {1}", member.ToShortString(),
             kind == EvidenceKind.Votes ? "votes" : "frames");
 
@@ -56,11 +56,11 @@ static class ChainLog
         => context.GetLogger().Warning(
             "no peer has frame {0} any more (their oldest is {1}); asking the members for a snapshot", next, from);
 
-    public static void BeginsAnew(IActorContext context, ulong number, ulong head)
+    public static void InstallingSnapshot(IActorContext context, ulong number, ulong head)
         => context.GetLogger().Warning(
             "installing the snapshot of frame {0}, on which most members agree; the local head was {1}", number, head);
 
-    public static void Parted(IActorContext context, ulong undone, ulong fork, ulong number)
+    public static void SwitchingBranch(IActorContext context, ulong undone, ulong fork, ulong number)
         => context.GetLogger().Warning("switching to a better branch: {0} frames after frame {1} are undone,"
             + " and the chain continues from the snapshot of frame {2}", undone, fork, number);
 

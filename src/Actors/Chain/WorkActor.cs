@@ -39,7 +39,7 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
     readonly Dictionary<Bytes32, FrameNode> _nodes = [];
     readonly Queue<Bytes32> _nodeOrder = new();
     readonly List<Early> _early = [];
-    readonly Dictionary<Bytes32, Need> _needs = [];
+    readonly Dictionary<Bytes32, PendingBodies> _needs = [];
     readonly SortedSet<PeerId> _peers = [];
     FrameNode? _head;
 
@@ -240,7 +240,7 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
             Sender.Tell(new WorkRequired(require.HeaderHash, WorkReject.Malformed, Missing: false));
             return;
         }
-        var need = new Need(require, Sender);
+        var need = new PendingBodies(require, Sender);
         if (!_needs.ContainsKey(require.HeaderHash) && _needs.Count >= NeedsMax && !need.Settle(_pool))
         {
             Sender.Tell(new WorkRequired(require.HeaderHash, WorkReject.None, Missing: true));
@@ -251,7 +251,7 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
     }
 
     /// <summary>Recomputes the bodies of an old frame one at a time; peers are asked for the rest.</summary>
-    void Audit(Need need)
+    void Audit(PendingBodies need)
     {
         if (Settle(need))
             return;
@@ -297,7 +297,7 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
             Audit(need);
     }
 
-    bool Settle(Need need)
+    bool Settle(PendingBodies need)
     {
         if (!need.Settle(_pool))
             return false;
@@ -354,7 +354,7 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
     }
 
     /// <returns>False if the body that the frame commits to is not a valid proof.</returns>
-    bool TakeBody(Need need, ReadOnlyMemory<byte> body)
+    bool TakeBody(PendingBodies need, ReadOnlyMemory<byte> body)
     {
         var digest = ChainHashes.Work.Of(body.Span);
         foreach (var summary in need.Missing.Where(summary => summary.BodyDigest == digest).ToArray())
@@ -373,7 +373,7 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         return true;
     }
 
-    void End(Need need, WorkReject reject, bool missing)
+    void End(PendingBodies need, WorkReject reject, bool missing)
     {
         _needs.Remove(need.Require.HeaderHash);
         need.ReplyTo.Tell(new WorkRequired(need.Require.HeaderHash, reject, missing) { Audit = need.Audit });
@@ -381,7 +381,7 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
 
     sealed record Early(WorkProof Proof, long Ticket, IActorRef Topic, Instant Until);
 
-    sealed class Need(RequireWork require, IActorRef replyTo)
+    sealed class PendingBodies(RequireWork require, IActorRef replyTo)
     {
         readonly Queue<WorkSummary> _toAudit = new(require.NeedsAudit ? require.Work : []);
 
@@ -424,7 +424,7 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
     sealed record BodyAnswered(Bytes32 Key, Bytes32 Digest, ResponseReceived? Response);
 
     /// <param name="Answer">The shard's answer; null after a timeout.</param>
-    sealed record Recomputed(Need Need, WorkSummary Summary, object? Answer);
+    sealed record Recomputed(PendingBodies Need, WorkSummary Summary, object? Answer);
 
     sealed record DropEarly
     {

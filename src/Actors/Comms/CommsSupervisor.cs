@@ -39,27 +39,27 @@ sealed class CommsSupervisor : Keeper
                 RestartParts(keys);
         });
         Receive<StateVerdict>(OnVerdict);
-        Receive<IdentityLost>(lost => Hand(Chat, _lost = lost));
-        Receive<CardRenewed>(renewed => Hand(Groups, renewed));
+        Receive<IdentityLost>(lost => ForwardTo(Chat, _lost = lost));
+        Receive<CardRenewed>(renewed => ForwardTo(Groups, renewed));
         Receive<ContactList>(contacts =>
         {
             _contacts = contacts;
             foreach (var name in (string[])[Post, Sessions, Chat])
                 Find(name)?.Tell(contacts);
         });
-        Receive<IIdentityMessage>(message => Hand(Identity, message, isAsked: true));
-        Receive<IGroupsMessage>(message => Hand(Groups, message, isAsked: true));
-        Receive<IChatMessage>(message => Hand(Chat, message, isAsked: true));
-        Receive<WantContacts>(message => Hand(Contacts, message));
-        Receive<IPreKeysMessage>(message => Hand(PreKeys, message));
-        Receive<IPostMessage>(message => Hand(Post, message));
-        Receive<ISessionsMessage>(message => Hand(Sessions, message));
-        Receive<PrivateReceived>(message => Hand(message.Reader == Reader.Groups ? Groups : Chat, message));
-        Receive<object>(message => message is GroupInfo or GroupReceived, message => Hand(Chat, message));
+        Receive<IIdentityMessage>(message => ForwardTo(Identity, message, isAsked: true));
+        Receive<IGroupsMessage>(message => ForwardTo(Groups, message, isAsked: true));
+        Receive<IChatMessage>(message => ForwardTo(Chat, message, isAsked: true));
+        Receive<WantContacts>(message => ForwardTo(Contacts, message));
+        Receive<IPreKeysMessage>(message => ForwardTo(PreKeys, message));
+        Receive<IPostMessage>(message => ForwardTo(Post, message));
+        Receive<ISessionsMessage>(message => ForwardTo(Sessions, message));
+        Receive<PrivateReceived>(message => ForwardTo(message.Reader == Reader.Groups ? Groups : Chat, message));
+        Receive<object>(message => message is GroupInfo or GroupReceived, message => ForwardTo(Chat, message));
         Receive<SessionLost>(lost =>
         {
-            Hand(Chat, lost);
-            Hand(Groups, lost);
+            ForwardTo(Chat, lost);
+            ForwardTo(Groups, lost);
         });
     }
 
@@ -86,7 +86,7 @@ sealed class CommsSupervisor : Keeper
     protected override void OnStarted(string name, IActorRef child)
     {
         if (name is Sessions or Chat)
-            child.Tell(new Roll.Load());
+            child.Tell(new ChildRegistry.Load());
         if (name == Chat && _lost is not null)
             child.Tell(_lost);
         if (_contacts is not null && name is Post or Sessions or Chat or Contacts)
@@ -106,7 +106,7 @@ sealed class CommsSupervisor : Keeper
         var (self, settings) = (Self, _ports.Comms);
         foreach (var (name, props) in (ReadOnlySpan<(string, Func<Props>)>)[
             (PreKeys, () => PreKeyActor.Props(keys, _ports.Identity, _vault, _node, Placement)),
-            (Post, () => PostActor.Props(keys, _vault.Entropy, _node.Net, _node.Mix)),
+            (Post, () => PacketTransportActor.Props(keys, _vault.Entropy, _node.Net, _node.Mix)),
             (Sessions, () => SessionSupervisor.Props(keys, _vault, self, settings)),
             (Groups, () => GroupSupervisor.Props(keys, _vault, self, settings.Groups)),
             (Chat, () => ChatSupervisor.Props(new(keys.Address, _ports.Identity.Name), _vault, self, _node.Mix))])
@@ -117,7 +117,7 @@ sealed class CommsSupervisor : Keeper
     }
 
     /// <param name="isAsked">The sender awaits a reply. Other messages are retried by their senders.</param>
-    void Hand(string name, object message, bool isAsked = false)
+    void ForwardTo(string name, object message, bool isAsked = false)
     {
         if (Find(name) is { } child)
             child.Forward(message);

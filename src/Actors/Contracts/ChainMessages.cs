@@ -22,7 +22,7 @@ sealed record ForgetMasters(ulong Before);
 /// <summary>To the master clock and to sync: the start of this node's retained history.</summary>
 /// <param name="Frame">The oldest frame; frame 0 is always known.</param>
 /// <param name="Pulse">The pulse that it names.</param>
-sealed record PastKept(ulong Frame, ulong Pulse);
+sealed record HistoryRetained(ulong Frame, ulong Pulse);
 
 /// <summary>To the master clock: who proves pulses from now on.</summary>
 sealed record ProvePulses(ProverRing Ring);
@@ -38,21 +38,21 @@ sealed record ReelRecovered(TimeReel Reel, Frame? Unsent, ChainBegun? Begun);
 /// recovered.</summary>
 /// <param name="Justified">The highest justified checkpoint.</param>
 /// <param name="Final">The highest final checkpoint.</param>
-sealed record HoldHead(Checkpoint Justified, Checkpoint Final);
+sealed record AnchorHead(Checkpoint Justified, Checkpoint Final);
 
 /// <summary>This frame is final. Delivered after all head changes that led to it.</summary>
 sealed record FrameFinal(FrameNode Node);
 
 /// <summary>To the chain: install this snapshot, replacing the current state.</summary>
 /// <param name="Fork">Number of the common ancestor; null if the snapshot is assumed to descend from the head.</param>
-sealed record BeginAnew(ChainStart Start, ulong? Fork = null);
+sealed record InstallChainStart(ChainStart Start, ulong? Fork = null);
 
 /// <summary>A snapshot was installed, so all of the chain's actors must restart and recover.</summary>
 /// <param name="Requests">The pooled requests, which survive the restart.</param>
 sealed record RestartChain(IReadOnlyList<Request> Requests);
 
 /// <summary>To the coordinator: return these requests to the pool.</summary>
-sealed record RequestsLeft(IReadOnlyList<Request> Requests);
+sealed record RequeueRequests(IReadOnlyList<Request> Requests);
 
 /// <summary>To the chain: the frame that a recovery begins with. Answer: <see cref="RootRead"/>.</summary>
 sealed record ReadRoot
@@ -113,7 +113,7 @@ sealed record VotesKnown(IReadOnlyList<Vote> Votes, IReadOnlyList<Evidence> Brea
 sealed record LearnerWaits(string Reason);
 
 /// <summary>All membership requests that are available for inclusion in frames.</summary>
-sealed record WishesKnown(IReadOnlyList<MemberOp> Wishes);
+sealed record MemberRequestsKnown(IReadOnlyList<MemberOp> Wishes);
 
 /// <summary>To the work pool, from a peer by sync. Answer: <see cref="WorkReply"/>.</summary>
 sealed record FindWork(Bytes32 BodyDigest);

@@ -75,8 +75,8 @@ sealed class FencedWriter(ActorSystem system, ShardClient shards, IActorRef mana
     public async Task<object> RunAsync(
         IntentSubject subject, Func<Task<object>> propose, FilesError overtaken = FilesError.Busy)
     {
-        var claim = await shards.AskAsync(new HoldAtom(subject.Address));
-        if (claim is not AtomHeld held)
+        var claim = await shards.AskAsync(new LockAtom(subject.Address));
+        if (claim is not AtomLocked held)
             return ShardClient.FailureOf(claim);
         try
         {
@@ -89,7 +89,7 @@ sealed class FencedWriter(ActorSystem system, ShardClient shards, IActorRef mana
         }
         finally
         {
-            await shards.AskAsync(new LeaveAtom(held));
+            await shards.AskAsync(new UnlockAtom(held));
         }
     }
 

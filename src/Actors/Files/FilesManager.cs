@@ -22,7 +22,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     public const int WaitingMax = 1024;
 
     /// <summary>A change that was queued for longer is refused, since its client may have gone.</summary>
-    static readonly TimeSpan TurnMax = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan QueueWaitMax = TimeSpan.FromSeconds(10);
 
     /// <summary>The most open uploads and part attempts; more are Busy. Finished ones do not count.</summary>
     public const int UploadsMax = 256;
@@ -33,7 +33,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     readonly SortedDictionary<Bytes32, IActorRef> _uploads = [];
     readonly SortedDictionary<Bytes32, Bytes32> _written = [];
     readonly FinishedUploads _finished = new();
-    readonly NameTurns _turns = new();
+    readonly PerKeyQueue _changeQueue = new();
     readonly TimeGate _timeGate = new(Context.System, Context.Self);
     readonly IntentGate _intents;
 
@@ -91,9 +91,9 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     {
         system.Events().Register(new BatchCodec());
         system.Events().Register(new PlainBatchCodec());
-        system.Events().Register(new ShardPastCodec());
-        system.Events().Register(new PastPartCodec());
-        system.Events().Register(new MergedPastCodec());
+        system.Events().Register(new ShardSnapshotCodec());
+        system.Events().Register(new ShardSnapshotPartCodec());
+        system.Events().Register(new MergedSnapshotCodec());
         system.Events().Register(new CanonicalCodec<ShardsKept>(ShardsKept.Manifest));
         system.Events().Register(new UploadEventCodec());
         system.Events().Register(new UploadsSnapshotCodec());
@@ -106,7 +106,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         ["uploads"] = _uploads.Keys.Select(upload => upload.ToShortString()),
         ["uploads remembered"] = _finished.Count,
         ["requests waiting"] = _waiting.Count,
-        ["changes waiting"] = _turns.Waiting,
+        ["changes waiting"] = _changeQueue.Waiting,
         ["open intents"] = _catalog.Intents.Count,
         ["requests waiting for intents"] = _intents.Count,
         ["settings"] = _settings,
@@ -136,7 +136,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         if (fact.Content.TypeIri == Vocabulary.BucketEvent && (fact.Alive || !Context.Child("events").IsNobody()))
         {
             var services = _settings.Services ?? Context.Parent;
-            Child("events", () => EventCourier.Props(_settings, services)).Tell(fact);
+            Child("events", () => BucketEventSender.Props(_settings, services)).Tell(fact);
         }
         else if (fact.Settings.Count > 0 && fact.Settings.ContainsKey(Vocabulary.Lifecycle))
         {
@@ -325,13 +325,13 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         });
         Receive<FindIntents>(message => AfterSync(
             sender => _intents.When(message.Subject, IntentWait.Readable, sender, intents => sender.Tell(intents))));
-        Receive<ChangeName>(asked => InTurn(
+        Receive<ChangeName>(asked => RunSerially(
             asked.Change.Bucket, NamePlanner.TurnOf(asked.Change, _catalog.RulesOf(asked.Change.Bucket)),
             () => new NameWriter(NewWriter(), asked).RunAsync()));
-        Receive<TurnEnded>(message =>
+        Receive<KeyChangeEnded>(message =>
         {
             message.Sender.Tell(message.Answer);
-            _turns.Leave(message.Bucket, message.Turn);
+            _changeQueue.Leave(message.Bucket, message.Turn);
         });
     }
 
@@ -341,22 +341,23 @@ public sealed class FilesManager : ReceiveActor, IInspectable
 
     FencedWriter NewWriter() => new(Context.System, _shards, Self, NewId());
 
-    void ChangeBucket(string bucket, object request) => InTurn(bucket, "",
+    void ChangeBucket(string bucket, object request) => RunSerially(bucket, "",
         () => BucketWriter.RunAsync(NewWriter(), new PlanBucket(bucket, request, Clock.Now(Context.System))));
 
-    void InTurn(string bucket, string turn, Func<Task<object>> change)
+    void RunSerially(string bucket, string turn, Func<Task<object>> change)
     {
-        var (sender, self, due) = (Sender, Self, Clock.Steady(Context.System) + TurnMax);
-        if (!_turns.Enter(bucket, turn, Run))
-            Fail(FilesError.Busy, $"{NameTurns.WaitingMax} changes are already queued; try again");
+        var (sender, self, due) = (Sender, Self, Clock.Steady(Context.System) + QueueWaitMax);
+        if (!_changeQueue.Enter(bucket, turn, Run))
+            Fail(FilesError.Busy, $"{PerKeyQueue.WaitingMax} changes are already queued; try again");
 
         void Run()
         {
             var isLate = Clock.Steady(Context.System) > due;
             _ = (isLate ? Task.FromResult<object>(new FilesFailed(FilesError.Busy, "the object is busy; try again"))
                 : change()).PipeTo(self,
-                    success: answer => new TurnEnded(bucket, turn, answer, sender),
-                    failure: e => new TurnEnded(bucket, turn, new FilesFailed(FilesError.Busy, e.Message), sender));
+                    success: answer => new KeyChangeEnded(bucket, turn, answer, sender),
+                    failure: e
+                        => new KeyChangeEnded(bucket, turn, new FilesFailed(FilesError.Busy, e.Message), sender));
         }
     }
 
@@ -574,7 +575,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
 
     sealed record SyncEnded(long Ticket, object Answer);
 
-    sealed record TurnEnded(string Bucket, string Turn, object Answer, IActorRef Sender);
+    sealed record KeyChangeEnded(string Bucket, string Turn, object Answer, IActorRef Sender);
 
     sealed record UploadGone(Bytes32 UploadId);
 }

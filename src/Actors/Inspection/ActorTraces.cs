@@ -85,7 +85,7 @@ public sealed class ActorTrace : IDisposable
             Interlocked.Increment(ref _skipped);
             return;
         }
-        message = InspectedQueue.Plain(message);
+        message = InspectedQueue.Unwrap(message);
         _sink(new TraceLine(Clock.Now(_all.System), isIn ? "in" : "out", PathOf(sender), PathOf(receiver),
             message.GetType().Name, TextOf(message), Skipped));
     }

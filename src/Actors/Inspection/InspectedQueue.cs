@@ -83,8 +83,8 @@ public sealed class InspectedQueue : IMessageQueue, IUnboundedDequeBasedMessageQ
     /// <inheritdoc />
     public void Enqueue(IActorRef receiver, Envelope envelope)
     {
-        if (_isFollowed && envelope.Message is not Question)
-            _all.Observer!.OnTold(Owner!, Plain(envelope.Message), envelope.Sender);
+        if (_isFollowed && envelope.Message is not InspectionRequest)
+            _all.Observer!.OnTold(Owner!, Unwrap(envelope.Message), envelope.Sender);
         // The next message to be timed is likely to be this one when the queue is empty.
         if (_untilSample == 1 && _toldAt == 0 && _all.MeasuresTimes)
             _toldAt = _all.Now;
@@ -101,13 +101,13 @@ public sealed class InspectedQueue : IMessageQueue, IUnboundedDequeBasedMessageQ
             Ended();
         while (_first is { Count: > 0 } ? _first.TryPop(out envelope) : TryDequeueNew(out envelope))
         {
-            if (envelope.Message is Question question)
+            if (envelope.Message is InspectionRequest question)
             {
                 question.Run(this, envelope.Sender);
                 continue;
             }
             Processed++;
-            _all.Observer?.OnMessage(Owner!, Number, Plain(envelope.Message), envelope.Sender);
+            _all.Observer?.OnMessage(Owner!, Number, Unwrap(envelope.Message), envelope.Sender);
             _all.Traces.See(Owner!, envelope.Message, envelope.Sender);
             if (_all.MeasuresTimes && --_untilSample == 0)
                 Begin();
@@ -125,7 +125,7 @@ public sealed class InspectedQueue : IMessageQueue, IUnboundedDequeBasedMessageQ
     }
 
     /// <summary>Unwraps a message, such as one sent by a timer.</summary>
-    internal static object Plain(object message)
+    internal static object Unwrap(object message)
     {
         while (message is IWrappedMessage { Message: { } inner } and not AllDeadLetters)
             message = inner;
@@ -142,8 +142,8 @@ public sealed class InspectedQueue : IMessageQueue, IUnboundedDequeBasedMessageQ
     {
         if (!_queue.TryDequeue(out envelope))
             return false;
-        if (_isFollowed && envelope.Message is not Question)
-            _all.Observer!.OnDequeued(Owner!, Plain(envelope.Message), envelope.Sender);
+        if (_isFollowed && envelope.Message is not InspectionRequest)
+            _all.Observer!.OnDequeued(Owner!, Unwrap(envelope.Message), envelope.Sender);
         return true;
     }
 
@@ -175,7 +175,7 @@ public sealed class InspectedQueue : IMessageQueue, IUnboundedDequeBasedMessageQ
 }
 
 /// <summary>An inspection request that the mailbox runs on the actor's thread instead of delivering it.</summary>
-sealed record Question(Func<InspectedQueue, object?> Ask) : INoSerializationVerificationNeeded,
+sealed record InspectionRequest(Func<InspectedQueue, object?> Ask) : INoSerializationVerificationNeeded,
     INotInfluenceReceiveTimeout, IDeadLetterSuppression
 {
     public void Run(InspectedQueue of, IActorRef replyTo)
@@ -183,7 +183,7 @@ sealed record Question(Func<InspectedQueue, object?> Ask) : INoSerializationVeri
         object answer;
         try
         {
-            answer = new Answer(Ask(of));
+            answer = new InspectionReply(Ask(of));
         }
         catch (Exception e)
         {
@@ -193,5 +193,5 @@ sealed record Question(Func<InspectedQueue, object?> Ask) : INoSerializationVeri
     }
 }
 
-/// <summary>The reply to a <see cref="Question"/>.</summary>
-sealed record Answer(object? Value);
+/// <summary>The reply to a <see cref="InspectionRequest"/>.</summary>
+sealed record InspectionReply(object? Value);

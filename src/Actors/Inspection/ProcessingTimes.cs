@@ -16,8 +16,8 @@ sealed class ProcessingTimes
     /// <summary>The target minimum time between samples, in 100 ns ticks.</summary>
     const long GapMin = 100 * TimeSpan.TicksPerMicrosecond;
 
-    readonly TimeSketch _handling = new();
-    readonly TimeSketch _waiting = new();
+    readonly DurationHistogram _handling = new();
+    readonly DurationHistogram _waiting = new();
     long _last;
     long _longest;
     long _certain;
@@ -57,6 +57,6 @@ sealed class ProcessingTimes
         BusyTicks / (double)TimeSpan.TicksPerSecond, Microseconds(_handling, 0.5), Microseconds(_handling, 0.99),
         Microseconds(_waiting, 0.5), Microseconds(_waiting, 0.99));
 
-    static double Microseconds(TimeSketch times, double part)
+    static double Microseconds(DurationHistogram times, double part)
         => times.Quantile(part) / (double)TimeSpan.TicksPerMicrosecond;
 }

@@ -27,7 +27,7 @@ sealed record GetBranch(ulong From, FrameNode? Head = null)
 /// <summary>Finds out what the head's branch has done with a wallet's requests. One read at a time.</summary>
 sealed class BranchReader(IActorRef chain, ConsensusProfile profile, Bytes32 owner)
 {
-    readonly CoinBook _coins = new(profile);
+    readonly CoinIndex _coins = new(profile);
 
     /// <returns>Null before the chain is read.</returns>
     public async Task<BranchView?> ReadAsync(IReadOnlyList<OrderStep> steps)

@@ -48,7 +48,7 @@ public sealed class EarningsDesk
         for (from = Math.Max(1, from); from <= to; from += FramesAtOnce)
         {
             var last = Math.Min(to, from + FramesAtOnce - 1);
-            var pages = new LedgerPages(from, last, final);
+            var pages = new FrameAccountBuilder(from, last, final);
             await foreach (var stored in Ledger(stream).AroundAsync(from, last, cancel))
                 pages.Add(stored);
             var missed = await MissedAsync($"scores/{filter}", from, last, cancel);
@@ -152,7 +152,7 @@ public sealed class EarningsDesk
     }
 
     static FrameAccountView ViewOf(
-        LedgerPage page, Func<Bytes32, string> nameOf, IReadOnlyList<RewardProfile> profiles)
+        FrameAccountEntry page, Func<Bytes32, string> nameOf, IReadOnlyList<RewardProfile> profiles)
     {
         var (emission, paid) = (page.Emission, page.Paid);
         var reward = emission.Reward;

@@ -13,7 +13,7 @@ namespace QuilActors.Actors.Ledger;
 
 /// <summary>An event-sourced projection of the head's branch, with one event for each frame that joins or leaves
 /// it.</summary>
-abstract class HeadFollower : TrimmedActor, IInspectable, ISnapshotting, IStateHash
+abstract class HeadFollower : CompactingActor, IInspectable, ISnapshotting, IStateHash
 {
     Bytes32? _told;
 

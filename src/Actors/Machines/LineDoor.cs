@@ -8,7 +8,7 @@ public sealed record OpenLine(Address Machine, ShardWanted Wanted, LineEvents Ev
 
 /// <summary>To the local <see cref="LineDoor"/>: hand a shard back. The leading machine closes the channel once the
 /// shard's writes have finished. The listener then replies with this same message.</summary>
-sealed record GiveBack(uint Shard);
+sealed record ReturnShard(uint Shard);
 
 /// <summary>The shard channel listener: opens and accepts a machine's channels. A failed channel is stopped, which
 /// restarts its shard.</summary>
@@ -35,7 +35,7 @@ public sealed class LineDoor : ReceiveActor
             _taken.Add(line, wanted.Shard);
             take(wanted, line);
         });
-        Receive<GiveBack>(back =>
+        Receive<ReturnShard>(back =>
         {
             _givers[back.Shard] = Sender;
             foreach (var (line, _) in _taken.Where(one => one.Value == back.Shard))
@@ -55,6 +55,6 @@ public sealed class LineDoor : ReceiveActor
     void AnswerIfGone(uint shard)
     {
         if (_givers.ContainsKey(shard) && !_taken.ContainsValue(shard) && _givers.Remove(shard, out var giver))
-            giver.Tell(new GiveBack(shard));
+            giver.Tell(new ReturnShard(shard));
     }
 }

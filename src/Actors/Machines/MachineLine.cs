@@ -34,15 +34,15 @@ public sealed class MachineLine : ReceiveActor, IWithTimers
     readonly Queue<LineWord> _early = new();
     IActorRef? _peer;
     IActorRef? _owner;
-    ulong _said;
-    ulong _heard;
+    ulong _sent;
+    ulong _received;
     int _silence;
 
     MachineLine(Address machine, LineEvents events)
     {
         (_machine, _events) = (machine, events);
-        Receive<LinePart>(Hear);
-        Receive<LineWord>(word => Say(word.Bytes));
+        Receive<LinePart>(OnFragment);
+        Receive<LineWord>(word => SendFragments(word.Bytes));
         Receive<LineOwner>(owner =>
         {
             _owner = owner.Owner;
@@ -57,7 +57,7 @@ public sealed class MachineLine : ReceiveActor, IWithTimers
             Context.Stop(Self);
         });
         Receive<CloseLine>(_ => Context.Stop(Self));
-        Receive<Beat>(_ => OnBeat());
+        Receive<HeartbeatTick>(_ => OnBeat());
         Receive<AssociationEvent>(changed =>
         {
             if (changed is DisassociatedEvent or AssociationErrorEvent && _machine.Equals(changed.RemoteAddress))
@@ -80,7 +80,7 @@ public sealed class MachineLine : ReceiveActor, IWithTimers
     protected override void PreStart()
     {
         _events.Begun(Self);
-        Timers.StartPeriodicTimer(Beat.Instance, Beat.Instance, BeatEvery);
+        Timers.StartPeriodicTimer(HeartbeatTick.Instance, HeartbeatTick.Instance, BeatEvery);
         Context.System.EventStream.Subscribe(Self, typeof(AssociationEvent));
     }
 
@@ -110,10 +110,10 @@ public sealed class MachineLine : ReceiveActor, IWithTimers
         if (++_silence > SilenceMax)
             Context.Stop(Self);
         else if (_peer is not null)
-            Say(default);
+            SendFragments(default);
     }
 
-    void Say(ReadOnlyMemory<byte> word)
+    void SendFragments(ReadOnlyMemory<byte> word)
     {
         if (_peer is null)
             return;
@@ -121,16 +121,16 @@ public sealed class MachineLine : ReceiveActor, IWithTimers
         {
             var part = word[..Math.Min(word.Length, LinePart.BytesMax)];
             word = word[part.Length..];
-            _peer.Tell(new LinePart(++_said, word.IsEmpty, part));
+            _peer.Tell(new LinePart(++_sent, word.IsEmpty, part));
         }
         while (!word.IsEmpty);
     }
 
-    void Hear(LinePart part)
+    void OnFragment(LinePart part)
     {
         _silence = 0;
         _peer ??= Sender;
-        if (part.Number != ++_heard)
+        if (part.Number != ++_received)
         {
             Context.Stop(Self);
             return;
@@ -158,8 +158,8 @@ public sealed class MachineLine : ReceiveActor, IWithTimers
         return whole;
     }
 
-    sealed class Beat
+    sealed class HeartbeatTick
     {
-        public static readonly Beat Instance = new();
+        public static readonly HeartbeatTick Instance = new();
     }
 }

@@ -36,12 +36,12 @@ public sealed class MachinesActor : ReceiveActor, IWithTimers
     {
         _ports = ports;
         _self = AddressOf(_cluster.SelfAddress);
-        Receive<ClusterEvent.IClusterDomainEvent>(_ => Look());
-        Receive<Turn>(_ => TellOthers());
+        Receive<ClusterEvent.IClusterDomainEvent>(_ => PublishState());
+        Receive<ReportTick>(_ => SendReports());
         Receive<MachineReport>(report =>
         {
             _reports[report.Machine.Address] = report.Machine;
-            Look();
+            PublishState();
         });
         Receive<ActorIdentity>(answer =>
         {
@@ -56,7 +56,7 @@ public sealed class MachinesActor : ReceiveActor, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     /// <summary>The message that triggers an immediate report.</summary>
-    public static object TellNow => Turn.Instance;
+    public static object TellNow => ReportTick.Instance;
 
     static TimeSpan Now => Context.System.Scheduler.HighResMonotonicClock;
 
@@ -64,7 +64,7 @@ public sealed class MachinesActor : ReceiveActor, IWithTimers
     {
         _cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents,
             typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
-        Timers.StartPeriodicTimer(Turn.Instance, Turn.Instance, TimeSpan.Zero, TellEvery);
+        Timers.StartPeriodicTimer(ReportTick.Instance, ReportTick.Instance, TimeSpan.Zero, TellEvery);
     }
 
     protected override void PostStop()
@@ -78,7 +78,7 @@ public sealed class MachinesActor : ReceiveActor, IWithTimers
     static ActorSelection Place(Member member)
         => Context.ActorSelection(new RootActorPath(member.Address) / "user" / Name);
 
-    void TellOthers()
+    void SendReports()
     {
         var report = new MachineReport(_ports.Self());
         foreach (var member in _cluster.State.Members.Where(member => !member.Address.Equals(_cluster.SelfAddress)))
@@ -92,7 +92,7 @@ public sealed class MachinesActor : ReceiveActor, IWithTimers
         Self.Tell(report);
     }
 
-    void Look()
+    void PublishState()
     {
         var state = _cluster.State;
         var members = state.Members.Where(static one => one.Status is MemberStatus.Up).ToList();
@@ -133,9 +133,9 @@ public sealed class MachinesActor : ReceiveActor, IWithTimers
             found(member);
     }
 
-    sealed class Turn
+    sealed class ReportTick
     {
-        public static readonly Turn Instance = new();
+        public static readonly ReportTick Instance = new();
     }
 }
 

@@ -106,8 +106,9 @@ public sealed class ShardHomes(ActorSystem system)
         {
             return await ClusterSharding.Get(system).StartAsync("hypergraph",
                 entity => HomeAt(self, uint.Parse(entity, CultureInfo.InvariantCulture)),
-                ClusterShardingSettings.Create(system), new ShardHome.Numbers(), new EvenHomes(cluster),
-                new ShardHome.HandOff());
+                ClusterShardingSettings.Create(system), new ShardEntity.ShardIdExtractor(),
+                new EvenAllocationStrategy(cluster),
+                new ShardEntity.HandOff());
         }
         catch (Exception fault) when (!_isLeaving && !system.WhenTerminated.IsCompleted && fault.Message != _fault)
         {
@@ -116,6 +117,6 @@ public sealed class ShardHomes(ActorSystem system)
             throw;
         }
 
-        static Props HomeAt(string machine, uint shard) => NodeProps.Of(() => new ShardHome(machine, shard));
+        static Props HomeAt(string machine, uint shard) => NodeProps.Of(() => new ShardEntity(machine, shard));
     }
 }

@@ -20,8 +20,8 @@ sealed class InboundStreams(NetState state, IPeerConnection connection, InboundL
                 return new OneWriteSink(stream, []);
             case IdentifyInfo.PushId:
                 return new IdentifySink(stream, isPush: true, session);
-            case KeyTwin.ProtocolId:
-                return new TwinSink(stream, connection.Remote, session);
+            case DuplicateKeyDetector.ProtocolId:
+                return new DuplicateKeySink(stream, connection.Remote, session);
             case PingProtocol.Id:
                 return limits.TryTakePing() ? new PingEchoSink(stream, limits) : null;
             default:

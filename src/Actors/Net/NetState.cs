@@ -16,7 +16,7 @@ sealed record ProtocolEntry(
 sealed class NetState(ITransport transport, NetSettings settings, NodeIdentity identity)
 {
     static readonly ImmutableArray<string> BuiltIn =
-        [IdentifyInfo.IdentifyId, IdentifyInfo.PushId, PingProtocol.Id, KeyTwin.ProtocolId];
+        [IdentifyInfo.IdentifyId, IdentifyInfo.PushId, PingProtocol.Id, DuplicateKeyDetector.ProtocolId];
 
     volatile ImmutableSortedDictionary<string, ProtocolEntry> _protocols =
         ImmutableSortedDictionary.Create<string, ProtocolEntry>(StringComparer.Ordinal);
@@ -31,7 +31,7 @@ sealed class NetState(ITransport transport, NetSettings settings, NodeIdentity i
 
     internal NodeIdentity Identity { get; } = identity;
 
-    internal DialBook Dials { get; } = new();
+    internal DialScheduler Dials { get; } = new();
 
     internal bool TransportStarted { get; set; }
 

@@ -11,7 +11,7 @@ sealed class PeerConnections
 
     internal IPeerConnection? Oldest => _all.Count > 0 ? _all[0] : null;
 
-    internal IReadOnlyList<IPeerConnection> InDoubt
+    internal IReadOnlyList<IPeerConnection> Suspects
         => [.. _all.Where(connection => connection.RemoteProcess != _all[^1].RemoteProcess)];
 
     /// <summary>False when there are too many.</summary>
@@ -34,7 +34,7 @@ sealed class PeerConnections
     internal void Remove(long id) => _all.RemoveAll(connection => connection.Id == id);
 
     /// <summary>Starts a probe by recording each connection's activity counter.</summary>
-    internal void Listen()
+    internal void StartProbe()
     {
         _heard.Clear();
         foreach (var connection in _all)
@@ -44,14 +44,14 @@ sealed class PeerConnections
     /// <summary>Removes and returns the suspect connections that have been silent since the probe started.</summary>
     internal IReadOnlyList<IPeerConnection> TakeSilent()
     {
-        var silent = InDoubt.Where(connection => !HasSpoken(connection)).ToArray();
+        var silent = Suspects.Where(connection => !HasSpoken(connection)).ToArray();
         _all.RemoveAll(silent.Contains);
         return silent;
     }
 
     /// <summary>Two responsive connections to different processes; null if there is only one process.</summary>
     internal (IPeerConnection One, IPeerConnection Other)? Twins()
-        => InDoubt is [var other, ..] && HasSpoken(_all[^1]) ? (other, _all[^1]) : null;
+        => Suspects is [var other, ..] && HasSpoken(_all[^1]) ? (other, _all[^1]) : null;
 
     bool HasSpoken(IPeerConnection connection)
         => _heard.TryGetValue(connection.Id, out var heard) && heard != connection.Heard;

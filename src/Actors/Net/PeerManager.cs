@@ -18,8 +18,8 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
     readonly Dictionary<PeerId, int> _renewalsAtStart = [];
     readonly ConnectionEnds _ends = new(), _refused = new();
     readonly IRandomSource _random;
-    readonly PeerWatch _watch;
-    readonly KeyTwin _twin = new();
+    readonly PeerLivenessMonitor _watch;
+    readonly DuplicateKeyDetector _duplicateKey = new();
     int _renewals;
     IActorRef _peers = ActorRefs.Nobody;
     IActorRef _discovery = ActorRefs.Nobody;
@@ -28,7 +28,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
     {
         _state = state;
         _random = NodeChance.Of(Context.System).Random.Fork("net");
-        _watch = new PeerWatch(state.Settings.SilentAfter);
+        _watch = new PeerLivenessMonitor(state.Settings.SilentAfter);
         Receive<ConnectionUp>(OnConnectionUp);
         Receive<DialFailed>(OnDialFailed);
         Receive<InboundFailed>(OnInboundFailed);
@@ -36,13 +36,13 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         Receive<RedialDue>(_ => Redial());
         Receive<LookDue>(_ =>
         {
-            if (_watch.Look(Context.System, _state.Dials))
+            if (_watch.Poll(Context.System, _state.Dials))
                 Redial();
         });
         Receive<ListenerBound>(OnListenerBound);
         Receive<InterfacesFound>(OnInterfaces);
-        Receive<TwinTold>(OnTwinTold);
-        Receive<TwinGone>(_ => _twin.OnGone(Context.System));
+        Receive<DuplicateKeyReported>(OnDuplicateKey);
+        Receive<DuplicateKeyGone>(_ => _duplicateKey.OnGone(Context.System));
         Receive<SessionUp>(OnSessionUp);
         Receive<EndSession>(end =>
         {
@@ -109,7 +109,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
     protected override void PreRestart(Exception reason, object? message)
     {
         foreach (var peer in _sessions.Keys)
-            _state.Dials.OnPeerGone(peer, Clock.Steady(Context.System), Chance());
+            _state.Dials.OnPeerGone(peer, Clock.Steady(Context.System), NextJitter());
         base.PreRestart(reason, message);
     }
 
@@ -128,7 +128,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
             connection.Close(Reason);
             if (up.Attempt is null)
                 _refused.Add(Reason);
-            _state.Dials.OnPeerGone(connection.Remote, Clock.Steady(Context.System), Chance());
+            _state.Dials.OnPeerGone(connection.Remote, Clock.Steady(Context.System), NextJitter());
         }
         else
         {
@@ -164,13 +164,13 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         connection.Close(connection.IsOwn ? "that is ourselves" : "another node has this node's key");
         if (connection.IsOwn)
             return;
-        _state.Dials.OnPeerGone(connection.Remote, Clock.Steady(Context.System), Chance());
-        _twin.OnMet(Context.System, connection.RemoteAddress);
-        Timers.StartSingleTimer(nameof(TwinGone), new TwinGone(), NetLimits.TwinGoneAfter);
+        _state.Dials.OnPeerGone(connection.Remote, Clock.Steady(Context.System), NextJitter());
+        _duplicateKey.OnMet(Context.System, connection.RemoteAddress);
+        Timers.StartSingleTimer(nameof(DuplicateKeyGone), new DuplicateKeyGone(), NetLimits.TwinGoneAfter);
     }
 
     /// <summary>Dials the reported duplicate, which confirms it to both nodes.</summary>
-    void OnTwinTold(TwinTold told)
+    void OnDuplicateKey(DuplicateKeyReported told)
     {
         Context.GetLogger().Warning("{0} says that another node has this node's key, at {1}", told.By, told.At.Host);
         var address = told.At.WithPeer(_state.Identity.PeerId);
@@ -192,7 +192,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
     void OnDialFailed(DialFailed failed)
     {
         var now = Clock.Steady(Context.System);
-        if (_state.Dials.OnFailed(failed.Attempt, now, Chance(), failed.Reason) is { } address)
+        if (_state.Dials.OnFailed(failed.Attempt, now, NextJitter(), failed.Reason) is { } address)
         {
             Context.GetLogger().Debug("dial to {0}: {1}", address, failed.Reason);
             _ends.Add(failed.Reason);
@@ -226,7 +226,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         _infos.Remove(gone.Peer);
         _state.Observed.Forget(gone.Peer);
         _renewalsAtStart.Remove(gone.Peer);
-        _state.Dials.OnPeerGone(gone.Peer, Clock.Steady(Context.System), Chance());
+        _state.Dials.OnPeerGone(gone.Peer, Clock.Steady(Context.System), NextJitter());
         Context.System.EventStream.Publish(new PeerDisconnected(gone.Peer));
         Redial();
     }
@@ -309,9 +309,9 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
     void Redial()
     {
         var now = Clock.Steady(Context.System);
-        foreach (var attempt in _state.Dials.TakeUseless())
+        foreach (var attempt in _state.Dials.TakeRedundant())
             _state.Transport.StopDial(attempt);
-        foreach (var (wish, fault) in _state.Dials.TakeOver())
+        foreach (var (wish, fault) in _state.Dials.TakeFinished())
             wish.Asker.Tell(new DialEnded(wish.Address, fault));
         foreach (var (address, attempt) in _state.Dials.TakeDue(now))
             _state.Transport.Dial(address, attempt);
@@ -333,7 +333,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
     IActorRef? SessionOf(PeerId peer) => _sessions.GetValueOrDefault(peer);
 
     /// <summary>A random number in [0, 1).</summary>
-    double Chance() => (_random.Next() >> 11) * (1.0 / (1ul << 53));
+    double NextJitter() => (_random.Next() >> 11) * (1.0 / (1ul << 53));
 
     /// <summary>Called on threads of the transport.</summary>
     sealed class ToManager(IActorRef manager) : ITransportEvents

@@ -16,7 +16,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers
     readonly NetState _state;
     readonly PeerId _peer;
     readonly IActorRef _manager;
-    readonly PeerEar _ear;
+    readonly PeerActivity _activity;
     readonly IRandomSource _random;
     readonly Instant _since;
     readonly PeerConnections _connections = new();
@@ -36,20 +36,20 @@ sealed class PeerSession : ReceiveActor, IWithTimers
     long? _oldestId;
     int _attached, _looks;
 
-    internal PeerSession(NetState state, PeerId peer, IActorRef manager, PeerEar ear)
+    internal PeerSession(NetState state, PeerId peer, IActorRef manager, PeerActivity ear)
     {
         _state = state;
         _peer = peer;
         _manager = manager;
-        _ear = ear;
+        _activity = ear;
         _random = NodeChance.Of(Context.System).Random.Fork("net/" + peer);
         _since = Clock.Now(Context.System);
         Receive<Attach>(OnAttach);
         Receive<ConnectionEnded>(OnConnectionEnded);
         Receive<IdentifyReceived>(OnIdentify);
         Receive<PushIdentify>(_ => Push());
-        Receive<LookAgain>(_ => OnLookAgain());
-        Receive<TwinTold>(OnTwinTold);
+        Receive<ConnectionProbeDue>(_ => OnProbeDeadline());
+        Receive<DuplicateKeyReported>(OnDuplicateKey);
         Receive<PingTick>(_ => Ping());
         Receive<PingReturned>(_ => OnPong());
         Receive<ProbePeer>(_ =>
@@ -78,7 +78,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers
 
     IPeerConnection? Oldest => _connections.Oldest;
 
-    internal static Props Props(NetState state, PeerId peer, IActorRef manager, PeerEar ear)
+    internal static Props Props(NetState state, PeerId peer, IActorRef manager, PeerActivity ear)
         => NodeProps.Of(() => new PeerSession(state, peer, manager, ear));
 
     protected override void PostStop()
@@ -101,16 +101,16 @@ sealed class PeerSession : ReceiveActor, IWithTimers
             return;
         }
         yields?.Close(Elsewhere);
-        _ear.ListenTo(_connections.All);
+        _activity.ListenTo(_connections.All);
         connection.Start(new InboundStreams(_state, connection, _limits, Self));
         // A peer that we dialled keeps that source, even if it dialled us first.
         if (_source == PeerSource.Inbound)
             _source = attach.Source;
         TellInfo();
-        if (_connections.InDoubt.Count > 0)
+        if (_connections.Suspects.Count > 0)
         {
             _looks = 0;
-            Doubt(NetLimits.DoubtedSpeakWithin);
+            ProbeConnections(NetLimits.DoubtedSpeakWithin);
         }
         if (_connections.All.Count > 1)
             return;
@@ -125,7 +125,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers
         Context.GetLogger().Log(level, null, "connection {0} to {1} ended: {2}", ended.Id, _peer, ended.Reason);
         _manager.Tell(new ConnectionOver(ended.Reason));
         _connections.Remove(ended.Id);
-        _ear.ListenTo(_connections.All);
+        _activity.ListenTo(_connections.All);
         if (_connections.All.Count == 0)
             Context.Parent.Tell(new SessionEmpty(_peer, _attached));
         else
@@ -136,37 +136,37 @@ sealed class PeerSession : ReceiveActor, IWithTimers
         [IdentifyInfo.IdentifyId], stream => new IdentifySink(stream, isPush: false, Self));
 
     /// <summary>Probes every connection with identify and schedules a check of the responses.</summary>
-    void Doubt(TimeSpan wait)
+    void ProbeConnections(TimeSpan wait)
     {
-        _connections.Listen();
+        _connections.StartProbe();
         foreach (var connection in _connections.All)
             AskIdentify(connection);
-        Timers.StartSingleTimer(nameof(LookAgain), new LookAgain(), wait);
+        Timers.StartSingleTimer(nameof(ConnectionProbeDue), new ConnectionProbeDue(), wait);
     }
 
     /// <summary>Closes silent connections to a machine that the peer has left. One that answers two probes indicates a
     /// second node with the same key, unless the peer is another implementation, whose single node may look like
     /// several.</summary>
-    void OnLookAgain()
+    void OnProbeDeadline()
     {
         foreach (var silent in _connections.TakeSilent())
             silent.Close(Elsewhere);
-        _ear.ListenTo(_connections.All);
+        _activity.ListenTo(_connections.All);
         TellInfo();
-        if (_connections.InDoubt.Count == 0)
+        if (_connections.Suspects.Count == 0)
             return;
         if (++_looks > 1 && _identified.Agent?.Split('/')[0] == _state.Settings.Agent.Split('/')[0]
             && _connections.Twins() is var (one, other))
         {
             Context.GetLogger().Warning("two nodes have the key of {0}, at {1} and {2}",
                 _peer, one.RemoteAddress.Host, other.RemoteAddress.Host);
-            KeyTwin.Introduce(one, other, _identified.Listening);
+            DuplicateKeyDetector.Introduce(one, other, _identified.Listening);
         }
-        Doubt(_looks > 1 ? NetLimits.TwinsInterval : NetLimits.DoubtedSpeakWithin);
+        ProbeConnections(_looks > 1 ? NetLimits.TwinsInterval : NetLimits.DoubtedSpeakWithin);
     }
 
     /// <summary>Rate-limited, because each report causes a dial.</summary>
-    void OnTwinTold(TwinTold told)
+    void OnDuplicateKey(DuplicateKeyReported told)
     {
         var now = Clock.Steady(Context.System);
         if (now - _twinTold < NetLimits.TwinsInterval / 2 || Oldest is not { } oldest

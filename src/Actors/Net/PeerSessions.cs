@@ -47,7 +47,7 @@ sealed class PeerSessions : ReceiveActor
                 Give(entry, attach);
             return;
         }
-        var ear = new PeerEar();
+        var ear = new PeerActivity();
         var session = Context.ActorOf(PeerSession.Props(_state, peer, _manager, ear), peer.ToString());
         Context.Watch(session);
         entry = new Entry(session);

@@ -37,7 +37,7 @@ sealed record Attach(IPeerConnection Connection, PeerSource Source)
 /// <summary>A session has no connection left, of all that were attached so far.</summary>
 sealed record SessionEmpty(PeerId Peer, int Attached);
 
-sealed record SessionUp(PeerId Peer, IActorRef Session, PeerEar Ear);
+sealed record SessionUp(PeerId Peer, IActorRef Session, PeerActivity Activity);
 
 /// <summary>Asks the manager to stop a session after all messages that it has forwarded there. A request that arrived
 /// after the stop would never be answered.</summary>
@@ -54,13 +54,13 @@ sealed record ConnectionEnded(long Id, string Reason, bool IsOurFault) : IDeadLe
 sealed record IdentifyReceived(byte[] Message, bool IsPush) : IDeadLetterSuppression;
 
 /// <summary>Timer: check whether a peer's older connections have responded.</summary>
-sealed record LookAgain;
+sealed record ConnectionProbeDue;
 
 /// <summary>A peer says where another node with our key is.</summary>
-sealed record TwinTold(PeerId By, Multiaddr At) : IDeadLetterSuppression;
+sealed record DuplicateKeyReported(PeerId By, Multiaddr At) : IDeadLetterSuppression;
 
 /// <summary>The other node with our key was not met for a while.</summary>
-sealed record TwinGone;
+sealed record DuplicateKeyGone;
 
 sealed record PingTick;
 

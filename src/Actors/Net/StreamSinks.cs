@@ -171,8 +171,8 @@ sealed class IdentifySink(IPeerStream stream, bool isPush, IActorRef session) : 
 }
 
 /// <summary>Reads a peer's report of another node with our key.</summary>
-sealed class TwinSink(IPeerStream stream, PeerId by, IActorRef session)
-    : OneMessageSink(stream, KeyTwin.MessageBytesMax)
+sealed class DuplicateKeySink(IPeerStream stream, PeerId by, IActorRef session)
+    : OneMessageSink(stream, DuplicateKeyDetector.MessageBytesMax)
 {
     public override void OnReadClosed()
     {
@@ -182,8 +182,8 @@ sealed class TwinSink(IPeerStream stream, PeerId by, IActorRef session)
 
     protected override void OnMessage(ReadOnlyMemory<byte> message, LentBytes? lent)
     {
-        if (KeyTwin.Read(message.Span) is { } at)
-            session.Tell(new TwinTold(by, at), ActorRefs.NoSender);
+        if (DuplicateKeyDetector.Read(message.Span) is { } at)
+            session.Tell(new DuplicateKeyReported(by, at), ActorRefs.NoSender);
     }
 }
 

@@ -20,7 +20,7 @@ public sealed class VdfProverActor : ReceiveActor, IInspectable
     readonly VdfProverSettings _settings;
     IActorRef? _checkpoints;
     string? _resumeFault;
-    ProverTurn? _active;
+    ActiveVdfRun? _active;
     ulong _runsEnded;
 
     VdfProverActor(VdfArithmetics arithmetics, VdfProverSettings settings)
@@ -122,7 +122,7 @@ public sealed class VdfProverActor : ReceiveActor, IInspectable
         Begin(active, opened.Width, opened.BlockTo);
     }
 
-    void Begin(ProverTurn active, int? width, int resumeTo)
+    void Begin(ActiveVdfRun active, int? width, int resumeTo)
     {
         var start = active.Start;
         active.Run = new(
@@ -188,7 +188,7 @@ public sealed class VdfProverActor : ReceiveActor, IInspectable
     }
 
     /// <summary>Wakes a run that was waiting for forms or shares.</summary>
-    void GoOn(ProverTurn active)
+    void GoOn(ActiveVdfRun active)
     {
         if (!active.IsWaiting)
             return;
@@ -196,10 +196,10 @@ public sealed class VdfProverActor : ReceiveActor, IInspectable
         Self.Tell(new Slice(active.Token));
     }
 
-    VdfProgressed Progressed(ProverTurn active)
+    VdfProgressed Progressed(ActiveVdfRun active)
         => active.Progressed() with { NotResumable = IsLong(active.Start) ? _resumeFault : null };
 
-    void Checkpoint(ProverTurn active, ProverRun run, long now)
+    void Checkpoint(ActiveVdfRun active, ProverRun run, long now)
     {
         if (!active.IsKept || _settings.Resume is not { } resume
             || active.Outstanding == VdfResume.OutstandingMax

@@ -20,7 +20,7 @@ public sealed class VdfVerifierPool : ReceiveActor, IInspectable
     readonly VdfVerifierSettings _settings;
     readonly DiscriminantCache _cache;
     readonly DerivationBudget _budget;
-    readonly FarChecks _far;
+    readonly RemoteVerifications _far;
     readonly Queue<VdfVerifierWorker.Check> _checks = new();
     readonly Queue<string> _derivations = new();
     readonly Dictionary<string, List<VerifyItem>> _waiting = new(StringComparer.Ordinal);
@@ -42,7 +42,7 @@ public sealed class VdfVerifierPool : ReceiveActor, IInspectable
         _budget = new(settings.PeerBurst, settings.Refill);
         _far = new(settings.Elsewhere);
         Receive<VerifyVdf>(OnVerify);
-        Receive<FarChecks.Ended>(OnFarEnded);
+        Receive<RemoteVerifications.Ended>(OnFarEnded);
         Receive<VdfVerifierWorker.Derived>(OnDerived);
         Receive<VdfVerifierWorker.Checked>(OnChecked);
         Receive<Terminated>(OnTerminated);
@@ -87,11 +87,11 @@ public sealed class VdfVerifierPool : ReceiveActor, IInspectable
             request.Profile, request.Challenge.Span, request.Difficulty, request.Proof.Span);
         if (shape.Reason != VdfReject.None)
             Answer(item, shape);
-        else if (_accepted < NearPerWorker * _settings.Workers || !_far.TryGive(item, Self))
+        else if (_accepted < NearPerWorker * _settings.Workers || !_far.TryOffload(item, Self))
             Accept(item);
     }
 
-    void OnFarEnded(FarChecks.Ended ended)
+    void OnFarEnded(RemoteVerifications.Ended ended)
     {
         _far.OnEnded(ended);
         if (ended.Fault is { } fault)

@@ -50,7 +50,7 @@ sealed record ReplicaGone(Bytes32 Key) : IDeadLetterSuppression;
 sealed class ServicesActor : Keeper
 {
     readonly ServicesSettings _settings;
-    readonly Dictionary<PeerId, ReplicaLine> _lines = [];
+    readonly Dictionary<PeerId, ReplicaSendQueue> _sendQueues = [];
 
     /// <summary>Readers that wait until it is known whether the table has a journal; null afterwards.</summary>
     List<IActorRef>? _early = [];
@@ -83,9 +83,9 @@ sealed class ServicesActor : Keeper
         Receive<FindHub>(find => Sender.Tell(new HubFound(Keep("mqtt", () => HubActor.Props(settings, find)))));
         Receive<ToReplica>(Send);
         Receive<FrameReceived>(OnFrame);
-        Receive<ChannelOpened>(opened => _lines.GetValueOrDefault(opened.Peer)?.OnOpened(opened.Channel));
-        Receive<FramesWritten>(written => _lines.GetValueOrDefault(written.To)?.OnLeft(written.FrameBytes));
-        Receive<FrameDropped>(dropped => _lines.GetValueOrDefault(dropped.To)?.OnLeft(dropped.FrameBytes));
+        Receive<ChannelOpened>(opened => _sendQueues.GetValueOrDefault(opened.Peer)?.OnOpened(opened.Channel));
+        Receive<FramesWritten>(written => _sendQueues.GetValueOrDefault(written.To)?.OnLeft(written.FrameBytes));
+        Receive<FrameDropped>(dropped => _sendQueues.GetValueOrDefault(dropped.To)?.OnLeft(dropped.FrameBytes));
         Receive<ChannelFailed>(failed => OnBroken(failed.Peer, isOurs: true));
         Receive<ChannelClosed>(closed => OnBroken(closed.Peer, closed.Outbound));
     }
@@ -128,9 +128,9 @@ sealed class ServicesActor : Keeper
     void Send(ToReplica send)
     {
         var peer = PeerId.FromEd25519(send.Key.ToArray());
-        if (!_lines.TryGetValue(peer, out var line))
+        if (!_sendQueues.TryGetValue(peer, out var line))
         {
-            _lines[peer] = line = new ReplicaLine(peer);
+            _sendQueues[peer] = line = new ReplicaSendQueue(peer);
             _settings.Net.Tell(new OpenChannel(peer, [TableMessage.ProtocolId], Self));
         }
         var frame = _settings.Account.Wrap(
@@ -152,7 +152,7 @@ sealed class ServicesActor : Keeper
 
     void OnBroken(PeerId peer, bool isOurs)
     {
-        if ((isOurs ? _lines.Remove(peer) : _lines.ContainsKey(peer)) && peer.Ed25519Key() is { } key)
+        if ((isOurs ? _sendQueues.Remove(peer) : _sendQueues.ContainsKey(peer)) && peer.Ed25519Key() is { } key)
             Table()?.Tell(new ReplicaGone(key));
     }
 

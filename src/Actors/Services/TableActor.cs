@@ -29,7 +29,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
 
     readonly ServicesSettings _settings;
     readonly TableLog _log;
-    readonly Desk _desk;
+    readonly Desk _router;
     readonly TableReads _reads;
     readonly RollbackStatus _rollback = RollbackStatus.Of(Context.System);
     readonly SortedDictionary<long, (MakeCall Made, IActorRef Sender)> _callers = [];
@@ -38,14 +38,14 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
 
     /// <summary>A verdict is confirmed to the replica only together with members that are at least as new.</summary>
     StateVerdict? _verdict;
-    bool _isFlushAsked, _isTrimming, _isShowing;
+    bool _isFlushAsked, _isTrimming, _isMirroring;
 
     TableActor(ServicesSettings settings)
     {
         var (ports, chance) = (settings.Ports, NodeChance.Of(Context.System).Random);
         _settings = settings;
         _log = new TableLog(settings.Account.JournalKey(), ports.RandomBytes.Invoke);
-        _desk = new Desk(ports.Identity.PublicKey, _log, settings.Account, ports.RandomBytes.Invoke,
+        _router = new Desk(ports.Identity.PublicKey, _log, settings.Account, ports.RandomBytes.Invoke,
             new Random(unchecked((int)chance.Next())), this);
         _reads = new TableReads(_log, settings.Account, Self);
         // A random start keeps responses to an earlier incarnation of this actor from matching a call.
@@ -63,20 +63,20 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         Input<MakeCall>(made =>
         {
             _callers[++_ticket] = (made, Sender);
-            _desk.Submit(_ticket, made.Call);
+            _router.Submit(_ticket, made.Call);
         });
         Input<WithdrawCall>(withdraw
-            => _desk.Withdraw(_callers.FirstOrDefault(caller => caller.Value.Made == withdraw.Made).Key));
+            => _router.Withdraw(_callers.FirstOrDefault(caller => caller.Value.Made == withdraw.Made).Key));
         Input<ReadTable>(_ => _reads.Begin(Sender, Steady));
-        Input<TableReads.Told>(told => _reads.On(told, Steady));
-        Input<FromReplica>(heard => _desk.On(heard.Key, heard.Message));
-        Input<ReplicaGone>(gone => _desk.OnGone(gone.Key));
+        Input<TableReads.ReadIndexResponse>(told => _reads.On(told, Steady));
+        Input<FromReplica>(heard => _router.On(heard.Key, heard.Message));
+        Input<ReplicaGone>(gone => _router.OnGone(gone.Key));
         Input<Tick>(_ => OnTick());
         Input<DeleteMessagesSuccess>(deleted => (_trimmed, _isTrimming) = (deleted.ToSequenceNr, false));
         Command<DeleteMessagesFailure>(_ => _isTrimming = false);
         Input<MemberStanding>(OnMembers);
-        Command<Shown>(_ => _isShowing = false);
-        Command<GetTableHealth>(_ => Sender.Tell(new TableHealth(_desk.Leader is null)));
+        Command<ResourcesMirrored>(_ => _isMirroring = false);
+        Command<GetTableHealth>(_ => Sender.Tell(new TableHealth(_router.Leader is null)));
         Command<FlushDue>(_ => Flush());
     }
 
@@ -91,15 +91,15 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
 
     static TimeSpan Steady => Context.System.Scheduler.MonotonicClock;
 
-    bool Leads => _desk.Leader == _settings.Ports.Identity.PublicKey;
+    bool Leads => _router.Leader == _settings.Ports.Identity.PublicKey;
 
     public static Props Props(ServicesSettings settings) => NodeProps.Of(() => new TableActor(settings));
 
     public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
     {
         ["leads"] = Leads,
-        ["leader"] = _desk.Leader?.ToShortString(),
-        ["voters"] = string.Join(' ', _desk.Voters.Select(key => key.ToShortString())),
+        ["leader"] = _router.Leader?.ToShortString(),
+        ["voters"] = string.Join(' ', _router.Voters.Select(key => key.ToShortString())),
         ["term"] = _log.Term,
         ["entries"] = _log.Position.Index,
         ["rows"] = _log.Rows.Count,
@@ -135,29 +135,29 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
     /// group.</summary>
     void Input<T>(Action<T> take) => Command<T>(message =>
     {
-        SayTime();
+        SetTime();
         if (!_rollback.Verdict.IsTrusted(StateParts.Table) && _verdict != _rollback.Verdict)
-            _desk.OnVerdict(_rollback.Verdict with { Check = StateCheck.Local });
+            _router.OnVerdict(_rollback.Verdict with { Check = StateCheck.Local });
         take(message);
         if (!_isFlushAsked)
             Self.Tell(new FlushDue());
         _isFlushAsked = true;
     });
 
-    void SayTime() => _desk.AtAgreed(Clock.Agreed(Context.System), Steady);
+    void SetTime() => _router.AtAgreed(Clock.Agreed(Context.System), Steady);
 
     void Flush()
     {
         _isFlushAsked = false;
-        SayTime();
-        _desk.Flush();
+        SetTime();
+        _router.Flush();
         _reads.Flush(Steady);
         var events = _log.TakeWrite();
         PersistAllAsync(events, stored =>
         {
             if (!ReferenceEquals(stored, events[^1]))
                 return;
-            SayTime();
+            SetTime();
             _log.OnWritten();
             Self.Tell(new FlushDue());
         });
@@ -169,15 +169,16 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
 
     void OnTick()
     {
-        _desk.OnTick();
-        if (_desk.Recovered is { } episode && _rollback.Verdict.IsLearner(StateParts.Table))
+        _router.OnTick();
+        if (_router.Recovered is { } episode && _rollback.Verdict.IsLearner(StateParts.Table))
             _rollback.CaughtUp(StateParts.Table, episode);
         if (++_ticks % TicksPerMembers == 0 || _verdict != _rollback.Verdict)
             _settings.Consensus.Tell(GetMembers.Instance);
-        if (_isShowing || !Leads || !Resources.ArePending(_log.Rows))
+        if (_isMirroring || !Leads || !Resources.ArePending(_log.Rows))
             return;
-        _isShowing = true;
-        _ = ShowAsync(Self).PipeTo(Self, success: () => new Shown(), failure: _ => new Shown());
+        _isMirroring = true;
+        _ = MirrorResourcesAsync(Self)
+            .PipeTo(Self, success: () => new ResourcesMirrored(), failure: _ => new ResourcesMirrored());
     }
 
     void OnMembers(MemberStanding standing)
@@ -185,16 +186,16 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         if (standing.Members.Count == 0)
             return;
         var active = standing.ActiveKeys;
-        _desk.Members = new TableMembers([.. active], [.. standing.CurrentKeys.Except(active)],
+        _router.Members = new TableMembers([.. active], [.. standing.CurrentKeys.Except(active)],
             active.Order().SequenceEqual(_settings.Ports.Genesis.MemberKeys.Order()))
         {
             Expelled = [.. standing.KeysOf(static state => state is MemberState.Evicted or MemberState.Kicked)],
         };
-        _desk.OnVerdict(_verdict = _rollback.Verdict);
+        _router.OnVerdict(_verdict = _rollback.Verdict);
     }
 
     /// <summary>Writes changed resources to the shards. What fails is still pending at the next tick.</summary>
-    async Task ShowAsync(IActorRef self)
+    async Task MirrorResourcesAsync(IActorRef self)
     {
         var genesis = _settings.Ports.Genesis;
         var shards = new ShardClient(_settings.Shards, genesis.Placement);
@@ -210,5 +211,5 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
 
     sealed record FlushDue : IDeadLetterSuppression;
 
-    sealed record Shown : IDeadLetterSuppression;
+    sealed record ResourcesMirrored : IDeadLetterSuppression;
 }

@@ -21,12 +21,12 @@ public sealed record TableSeen(TableView? View, string? Fault = null) : IDeadLet
 /// </summary>
 sealed class TableReads(TableLog log, Account account, IActorRef table)
 {
-    readonly List<Open> _waiting = [];
+    readonly List<PendingTableRead> _waiting = [];
 
     public void Begin(IActorRef sender, TimeSpan now)
-        => _waiting.Add(new Open(new TableRead(log, account), sender, now + Desk.LeaderWaitMax));
+        => _waiting.Add(new PendingTableRead(new TableRead(log, account), sender, now + Desk.LeaderWaitMax));
 
-    public void On(Told told, TimeSpan now)
+    public void On(ReadIndexResponse told, TimeSpan now)
     {
         var (open, answer) = told;
         if (answer.IsRefusal && (answer.Code != Refusal.Unavailable || now > open.Until))
@@ -48,8 +48,8 @@ sealed class TableReads(TableLog log, Account account, IActorRef table)
             if (now >= open.From && open.Read.TryHold())
             {
                 _ = table.Ask<CallAnswered>(new MakeCall(TableRead.Where), Desk.AnswerWaitMax + Desk.LeaderWaitMax)
-                    .PipeTo(table, success: answered => new Told(open, answered.Answer),
-                        failure: _ => new Told(open, TableActor.Stopped.Answer));
+                    .PipeTo(table, success: answered => new ReadIndexResponse(open, answered.Answer),
+                        failure: _ => new ReadIndexResponse(open, TableActor.Stopped.Answer));
             }
             else if (now >= open.From && now > open.Until)
                 open.Sender.Tell(new TableSeen(null, "this node has not caught up with the others yet"));
@@ -60,8 +60,8 @@ sealed class TableReads(TableLog log, Account account, IActorRef table)
     }
 
     /// <param name="From">The earliest time for a retry after a failure.</param>
-    public sealed record Open(TableRead Read, IActorRef Sender, TimeSpan Until, TimeSpan From = default);
+    public sealed record PendingTableRead(TableRead Read, IActorRef Sender, TimeSpan Until, TimeSpan From = default);
 
     [Secret]
-    public sealed record Told(Open Open, Answer Answer) : IDeadLetterSuppression;
+    public sealed record ReadIndexResponse(PendingTableRead Open, Answer Answer) : IDeadLetterSuppression;
 }

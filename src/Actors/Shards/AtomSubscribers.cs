@@ -21,7 +21,7 @@ sealed class AtomSubscribers(ShardGeneration shards)
             Ask(shard, subscriber);
     }
 
-    public void OnTold(AtomsTold told) => _untold.Remove((told.Shard, told.Subscriber));
+    public void OnTold(InitialAtomsSent told) => _untold.Remove((told.Shard, told.Subscriber));
 
     /// <summary>A stopped shard is not waited for until it restarts.</summary>
     public void OnStopped(uint shard) => _untold.RemoveWhere(one => one.Shard == shard);

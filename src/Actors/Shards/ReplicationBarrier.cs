@@ -15,7 +15,7 @@ sealed record ReplicationProgress(object Ticket, IReadOnlyList<Bytes32> Holders)
 
 /// <summary>Answers <see cref="CheckReplication"/>. The target is fixed by one quorum read, so that it is reached
 /// although writes go on. Part of the region's actor.</summary>
-sealed class ReplicationBarrier(ShardSettings settings, IActorRef region, RegionRounds rounds)
+sealed class ReplicationBarrier(ShardSettings settings, IActorRef region, QuorumReadCoordinator rounds)
 {
     readonly HgClient _client = new(settings.Net, settings.RequestDeadline);
     (object Ticket, ShardPlacement Placement, ulong View)? _current;
@@ -79,7 +79,7 @@ sealed class ReplicationBarrier(ShardSettings settings, IActorRef region, Region
         if (await _client.AskAsync(member, new GetReplicaState(placement.Generation))
             is not ReplicaState { IsTrusted: true } state || !state.Covers(target))
             return false;
-        region.Tell(new VersionsHeard(0, member, state, placement.Generation), ActorRefs.NoSender);
+        region.Tell(new ReplicaStateReceived(0, member, state, placement.Generation), ActorRefs.NoSender);
         var verified = await Task.WhenAll(placement.Numbers.Select(async (shard, index) =>
         {
             LogEnd[] ahead = [.. state.Shards[index].Ends.Except(target.Shards[index].Ends)];

@@ -36,7 +36,7 @@ sealed class ShardGeneration : IDisposable
         _recent = [.. placement.Numbers.Select(static _ => new Queue<LogTips>())];
         _hosts = [.. placement.Numbers.Select(shard => new ShardHost(
             context, settings.Leases, new ShardId((int)shard), $"{shard}", lease => lease is FarLease far
-                ? FarShard.Props(settings, far, blobs)
+                ? ShardProxy.Props(settings, far, blobs)
                 : ShardActor.Props(settings, shard, lease, blobs)))];
         (Entries, Subscribers) = (new CommittedEntries(this), new AtomSubscribers(this));
         foreach (var host in _hosts)

@@ -29,13 +29,13 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
     readonly IActorRef _blobs;
     readonly IActorRef _sweeper;
     readonly IActorRef _claims;
-    readonly RegionRounds _rounds;
+    readonly QuorumReadCoordinator _rounds;
     readonly ReplicationBarrier _barrier;
-    readonly ShardWish _wish;
+    readonly ReshardRequest _reshard;
 
     /// <summary>The hosts of retired shards, until their actors have stopped.</summary>
     readonly Dictionary<uint, ShardHost> _ending = [];
-    IActorRef _changeover = ActorRefs.Nobody;
+    IActorRef _resharding = ActorRefs.Nobody;
     ShardGeneration? _serving;
     ShardGeneration? _next;
     ChangeoverStage _stage = ChangeoverStage.Copying;
@@ -46,19 +46,19 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
     {
         _settings = settings;
         _ring = new ReplicaRing(settings.Signer.PublicKey, settings.CurrentMembers);
-        _blobs = Context.ActorOf(BlobKeeper.Props(settings), "blobs");
+        _blobs = Context.ActorOf(BlobManager.Props(settings), "blobs");
         _sweeper = Context.ActorOf(BlobSweeper.Props(settings.Blobs), "sweeper");
-        _claims = Context.ActorOf(ClaimKeeper.Props(settings), "claims");
-        _rounds = new RegionRounds(settings, Context, () => (Now, _ring),
+        _claims = Context.ActorOf(AtomLockActor.Props(settings), "claims");
+        _rounds = new QuorumReadCoordinator(settings, Context, () => (Serving, _ring),
             time => Timers.StartSingleTimer(nameof(NextRound), new NextRound(), time));
         _barrier = new ReplicationBarrier(settings, Self, _rounds);
-        _wish = new ShardWish(settings);
-        StartChangeover();
-        Changeover();
+        _reshard = new ReshardRequest(settings);
+        StartResharding();
+        HandleResharding();
         Receive<object>(_ => _serving is null, _ => Stash.Stash());
         Requests();
         Reads();
-        Lives();
+        HandleLifecycle();
         Facts();
         Queries();
     }
@@ -68,7 +68,7 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
     public IStash Stash { get; set; } = null!;
 
     /// <summary>The shards that serve.</summary>
-    ShardGeneration Now => _serving!;
+    ShardGeneration Serving => _serving!;
 
     /// <summary>The serving generation and, during resharding, the next one.</summary>
     IEnumerable<ShardGeneration> Both => ((ShardGeneration?[])[_serving, _next]).OfType<ShardGeneration>();
@@ -108,15 +108,15 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
     ShardGeneration? Of(uint shard)
         => _serving?.Placement.Has(shard) == true ? _serving : _next?.Placement.Has(shard) == true ? _next : null;
 
-    void StartChangeover() => _changeover = Context.WatchWith(
-        Context.ActorOf(ChangeoverActor.Props(_settings, _ring.Known), "changeover"), new ChangeoverStopped());
+    void StartResharding() => _resharding = Context.WatchWith(
+        Context.ActorOf(ReshardingActor.Props(_settings, _ring.Known), "changeover"), new ReshardingStopped());
 
     // Resharding.
-    void Changeover()
+    void HandleResharding()
     {
-        Receive<ChangeoverStopped>(_
-            => Timers.StartSingleTimer("changeover", new ChangeoverDue(), ShardGeneration.RestartAfter));
-        Receive<ChangeoverDue>(_ => StartChangeover());
+        Receive<ReshardingStopped>(_
+            => Timers.StartSingleTimer("changeover", new RestartResharding(), ShardGeneration.RestartAfter));
+        Receive<RestartResharding>(_ => StartResharding());
         Receive<ServeShards>(message => Serve(message.Placement));
         Receive<PrepareShards>(message =>
         {
@@ -130,7 +130,7 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         Receive<CloseShards>(message =>
         {
             _rounds.Close();
-            Now.Tell(message);
+            Serving.Tell(message);
         });
         Receive<ToShard>(message =>
         {
@@ -155,9 +155,9 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         var before = _serving;
         (_serving, _next, _stage) = (_next ?? Start(placement), null, ChangeoverStage.Copying);
         foreach (var subscriber in before?.Subscribers.All ?? [])
-            Now.Subscribers.Add(subscriber);
+            Serving.Subscribers.Add(subscriber);
         Retire(before);
-        _rounds.BeginAnew();
+        _rounds.Reopen();
         Stash.UnstashAll();
     }
 
@@ -235,19 +235,19 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         Receive<StoreBlob>(store =>
         {
             if (_ring.IsStranger)
-                Sender.Tell(RegionRounds.Stranger);
+                Sender.Tell(QuorumReadCoordinator.NotMember);
             else
                 _blobs.Forward(store);
         });
         Receive<ReadBlob>(_blobs.Forward);
-        Receive<HoldAtom>(_claims.Forward);
-        Receive<LeaveAtom>(_claims.Forward);
+        Receive<LockAtom>(_claims.Forward);
+        Receive<UnlockAtom>(_claims.Forward);
         Receive<SyncShards>(_ => _rounds.Ask(null, Sender));
         Receive<NextRound>(_ => _rounds.Begin());
-        Receive<VersionsHeard>(_rounds.OnVersions);
+        Receive<ReplicaStateReceived>(_rounds.OnVersions);
         Receive<CaughtUp>(_rounds.OnCaughtUp);
         Receive<BaselineRead>(_rounds.OnBaseline);
-        Receive<CheckReplication>(check => Sender.Tell(_barrier.Check(check.Ticket, Now.Placement, _ring)));
+        Receive<CheckReplication>(check => Sender.Tell(_barrier.Check(check.Ticket, Serving.Placement, _ring)));
         Receive<SnapshotAdopted>(_ => _barrier.Reset());
         Receive<ReplicationBarrier.StepEnded>(_barrier.On);
         Receive<StateVerdict>(_ => CatchUpIfBehind());
@@ -261,7 +261,7 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
     }
 
     // The shards' lifecycle. Messages from retired shards are ignored.
-    void Lives()
+    void HandleLifecycle()
     {
         Receive<ShardStatus>(message => Of(message.Shard)?.OnHeld(message.Shard, message.Tips));
         Receive<ShardRecovered>(message =>
@@ -297,19 +297,19 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         Receive<SetMembers>(message =>
         {
             _ring = new ReplicaRing(_settings.Signer.PublicKey, _settings.CurrentMembers = message);
-            foreach (var child in (IActorRef[])[_blobs, _claims, _changeover])
+            foreach (var child in (IActorRef[])[_blobs, _claims, _resharding])
                 child.Tell(message);
             foreach (var shards in Both)
                 shards.Tell(message);
             CatchUpIfBehind();
         });
-        Receive<ShardPlan>(plan => _changeover.Tell(_wish.Plan = plan));
+        Receive<ShardPlan>(plan => _resharding.Tell(_reshard.Plan = plan));
         Receive<HeadChanged>(OnHead);
-        Receive<ChainRecovered>(message => Now.Entries.Replace(message.Entries));
+        Receive<ChainRecovered>(message => Serving.Entries.Replace(message.Entries));
         Receive<ShardEntryList>(OnEntries);
         Receive<ProveStorage>(message =>
         {
-            if (Now.Entries.Find(message.Entry.ShardId) is { } shard)
+            if (Serving.Entries.Find(message.Entry.ShardId) is { } shard)
                 shard.Tell(message, Sender);
             else
                 Sender.Tell(new StorageMissing(message.Frame, message.Entry.ShardId, "no such shard"));
@@ -320,10 +320,10 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
                 shards[shards.Placement.ShardOf(message.Key.Id.Data)].Tell(message);
         });
         Receive<AtomVisibility>(message => Of(message.Watcher)?[message.Watcher].Tell(message));
-        Receive<SubscribeAtoms>(message => Now.Subscribers.Add(message));
-        Receive<AtomsTold>(message =>
+        Receive<SubscribeAtoms>(message => Serving.Subscribers.Add(message));
+        Receive<InitialAtomsSent>(message =>
         {
-            Now.Subscribers.OnTold(message);
+            Serving.Subscribers.OnTold(message);
             _rounds.Begin();
         });
     }
@@ -332,28 +332,29 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
     {
         // An answer from before the newest head lacks that head's entries, so the next head asks again.
         if (message.Frame < _head)
-            Now.Entries.AreTold = false;
+            Serving.Entries.AreTold = false;
         else
-            Now.Entries.Replace(message.Items.Select(item => item.Committed));
+            Serving.Entries.Replace(message.Items.Select(item => item.Committed));
     }
 
     void OnHead(HeadChanged message)
     {
         _head = message.Head.Number;
         foreach (var committed in message.Applied.SelectMany(frame => frame.Committed))
-            Now.Entries.Add(committed);
+            Serving.Entries.Add(committed);
         // Entries of an abandoned branch are not reverted individually, and recovered ones may have been published
         // before this actor subscribed. In both cases fetch the current entries.
-        if ((message.Undone.Count > 0 || !Now.Entries.AreTold) && _settings.Chain is not null)
+        if ((message.Undone.Count > 0 || !Serving.Entries.AreTold) && _settings.Chain is not null)
             _ = _settings.Chain.Ask<ShardEntryList>(GetShardEntries.Instance, _settings.RequestDeadline)
-                .PipeTo(Self, failure: _ => new VersionsHeard(0, default, null));
+                .PipeTo(Self, failure: _ => new ReplicaStateReceived(0, default, null));
         // A node that is syncing the chain passes through old heads.
         if (Clock.Now(Context.System) - message.Head.Timestamp > HeadAgeMax)
             return;
         // Shards that the chain has replaced are not compacted, because resharding still reads them.
         // A learner proposes no entries and compacts nothing.
-        if (_rounds.IsTrusted && !(_wish.Plan?.Placement.Generation > Now.Placement.Generation))
-            Now.Tell(new FrameReached(_head, _wish.Plan?.Placement == Now.Placement && _wish.Plan.IsClosing));
+        if (_rounds.IsTrusted && !(_reshard.Plan?.Placement.Generation > Serving.Placement.Generation))
+            Serving.Tell(
+                new FrameReached(_head, _reshard.Plan?.Placement == Serving.Placement && _reshard.Plan.IsClosing));
         // Anti-entropy with one replica per frame finds lost messages within a few frames.
         if (_ring.Sources.Count > 0)
             _rounds.AskVersions(_ring.Sources[(int)(_head % (ulong)_ring.Sources.Count)]);
@@ -366,34 +367,37 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
             .PipeTo(Sender));
         Receive<GetDiskSpace>(_blobs.Forward);
         Receive<BlobQuery>(_blobs.Forward);
-        Receive<BlobsUnheld>(message => Now.Tell(message));
+        Receive<BlobsUnheld>(message => Serving.Tell(message));
         Receive<BlobsReleased>(_sweeper.Forward);
         Receive<SweepSoon>(_sweeper.Forward);
         Receive<FindHolders>(message => Read(message.Shard, message));
         Receive<GetAtomMap>(message => Read(message.Shard, message));
-        Receive<GetShards>(message => _ = RegionQueries.InfosAsync(Now.Placement,
-            [.. Now.Placement.Numbers.Select(one => Now.IsThere(one) ? Now[one].Actor : null)]).PipeTo(Sender));
+        Receive<GetShards>(message => _ = RegionQueries.InfosAsync(Serving.Placement,
+            [.. Serving.Placement.Numbers.Select(one => Serving.IsThere(one) ? Serving[one].Actor : null)])
+                .PipeTo(Sender));
         Receive<ListAtoms>(message =>
         {
-            var asked = Now.Placement.Numbers.Where(one => (message.ShardId ?? one) == one && Now.IsThere(one));
-            _ = RegionQueries.AtomsAsync([.. asked.Select(one => Now[one].Actor)], message).PipeTo(Sender);
+            var asked = Serving.Placement.Numbers.Where(one => (message.ShardId ?? one) == one && Serving.IsThere(one));
+            _ = RegionQueries.AtomsAsync([.. asked.Select(one => Serving[one].Actor)], message).PipeTo(Sender);
         });
-        Receive<GetShardChange>(_ => Sender.Tell(_wish.Tell(Now.Placement, _stage, _head)));
-        Receive<ChangeShards>(message => _ = ShardWish.MeasureAsync(Self, message).PipeTo(Self, Sender,
-            failure: _ => new ShardWish.Measured(message.IsSplit, new ShardsStay("the shards are busy", "try again"))));
-        Receive<ShardWish.Measured>(message => _ = _wish.AskAsync(message, _wish.Tell(Now.Placement, _stage, _head),
+        Receive<GetShardChange>(_ => Sender.Tell(_reshard.Progress(Serving.Placement, _stage, _head)));
+        Receive<ChangeShards>(message => _ = ReshardRequest.MeasureAsync(Self, message).PipeTo(Self, Sender,
+            failure: _
+                => new ReshardRequest.Measured(message.IsSplit, new ShardsStay("the shards are busy", "try again"))));
+        Receive<ReshardRequest.Measured>(message
+            => _ = _reshard.AskAsync(message, _reshard.Progress(Serving.Placement, _stage, _head),
             _ring.Members.Contains(_settings.Signer.PublicKey), _head).PipeTo(Sender));
     }
 
     void Read(uint shard, object question)
     {
-        if (Now.Placement.Has(shard)) Now[shard].Tell(question, Sender);
-        else Sender.Tell(new ShardsAre(Now.Placement));
+        if (Serving.Placement.Has(shard)) Serving[shard].Tell(question, Sender);
+        else Sender.Tell(new ShardRedirect(Serving.Placement));
     }
 
     void Pass(uint shard, Bytes32 from, HgRequest request)
     {
-        if (Of(shard) is { } shards && !(shards == Now && _rounds.IsClosed))
+        if (Of(shard) is { } shards && !(shards == Serving && _rounds.IsClosed))
             shards[shard].Tell(new RemoteRequest(from, request), Sender);
         else
             Answer(new HgRefused(HgRefusal.NoSuchShard, ""));
@@ -401,26 +405,27 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
 
     // A recovering shard would report less than it holds.
     HgRefused? Refusal(uint generation)
-        => generation != Now.Placement.Generation || _rounds.IsClosed
+        => generation != Serving.Placement.Generation || _rounds.IsClosed
             ? new HgRefused(HgRefusal.NoSuchShard, "this replica does not serve that generation of shards")
-            : Now.Recovered < Now.Placement.ShardCount ? new HgRefused(HgRefusal.Unavailable, "starting")
+            : Serving.Recovered < Serving.Placement.ShardCount ? new HgRefused(HgRefusal.Unavailable, "starting")
             : null;
 
     HgReply Versions(uint generation)
         => Refusal(generation)
-            ?? (HgReply)new VersionsReply([.. Now.Placement.Numbers.Select(one => (one, Now.HeldBy(one)!))
+            ?? (HgReply)new VersionsReply([.. Serving.Placement.Numbers.Select(one => (one, Serving.HeldBy(one)!))
                 .Where(static pair => !pair.Item2.IsEmpty)]);
 
     HgReply Stage(uint generation, Bytes32 asker)
     {
-        if (generation < Now.Placement.Generation)
+        if (generation < Serving.Placement.Generation)
             return new StageReply(ChangeoverStage.Settled, HasYours: false);
         if (Both.FirstOrDefault(one => one.Placement.Generation == generation) is not { } shards)
             return new StageReply(ChangeoverStage.Copying, HasYours: false);
-        if (_wish.Plan is not { } plan || shards.Recovered < shards.Placement.ShardCount)
+        if (_reshard.Plan is not { } plan || shards.Recovered < shards.Placement.ShardCount)
             return new HgRefused(HgRefusal.Unavailable, "starting");
         return new StageReply(
-            shards != Now ? _stage : plan.HasSettled(generation) ? ChangeoverStage.Settled : ChangeoverStage.Serving,
+            shards != Serving ? _stage : plan.HasSettled(generation)
+                ? ChangeoverStage.Settled : ChangeoverStage.Serving,
             shards.Placement.Numbers.Any(one => shards.HeldBy(one)![asker] > 0));
     }
 
@@ -432,7 +437,7 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
 
     sealed record CatchUpDue;
 
-    sealed record ChangeoverStopped;
+    sealed record ReshardingStopped;
 
-    sealed record ChangeoverDue;
+    sealed record RestartResharding;
 }

@@ -9,7 +9,7 @@ public abstract class Keeper : ReceiveActor, IWithTimers
     static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(200);
     static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(30);
 
-    readonly Dictionary<string, Kept> _kept = [];
+    readonly Dictionary<string, SupervisedChild> _kept = [];
 
     protected Keeper()
     {
@@ -32,7 +32,7 @@ public abstract class Keeper : ReceiveActor, IWithTimers
             kept.Props ??= props;
         else
         {
-            _kept[name] = new Kept { Props = props };
+            _kept[name] = new SupervisedChild { Props = props };
             Start(name);
         }
         return Find(name);
@@ -85,7 +85,7 @@ public abstract class Keeper : ReceiveActor, IWithTimers
 
     sealed record Revive(string Name);
 
-    sealed class Kept
+    sealed class SupervisedChild
     {
         /// <summary>Null once it is released.</summary>
         public Func<Props>? Props { get; set; }

@@ -29,22 +29,22 @@ sealed class LogActor : ReceiveActor, IWithTimers
             if (!_sink.WantsRepeats && !_repeated.LetsThrough(line))
                 return;
             _sink.Write(line);
-            if (!_repeated.IsEmpty && !Timers!.IsTimerActive(nameof(Look)))
-                Timers.StartSingleTimer(nameof(Look), new Look(), RepeatedErrors.Window);
+            if (!_repeated.IsEmpty && !Timers!.IsTimerActive(nameof(FlushRepeats)))
+                Timers.StartSingleTimer(nameof(FlushRepeats), new FlushRepeats(), RepeatedErrors.Window);
         });
-        Receive<Look>(_ =>
+        Receive<FlushRepeats>(_ =>
         {
             var now = Context.System.Scheduler.Now.UtcDateTime;
             foreach (var line in _repeated.EndBefore(now - RepeatedErrors.Window))
                 _sink.Write(line);
             if (!_repeated.IsEmpty)
-                Timers!.StartSingleTimer(nameof(Look), new Look(), RepeatedErrors.Window);
+                Timers!.StartSingleTimer(nameof(FlushRepeats), new FlushRepeats(), RepeatedErrors.Window);
         });
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    sealed record Look;
+    sealed record FlushRepeats;
 }
 
 /// <summary>Formats log sources and levels.</summary>

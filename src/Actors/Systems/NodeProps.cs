@@ -8,9 +8,9 @@ public static class NodeProps
 {
     public static Props Of<T>(Func<T> make)
         where T : ActorBase
-        => Props.CreateBy(new Maker<T>(make));
+        => Props.CreateBy(new FactoryProducer<T>(make));
 
-    sealed class Maker<T>(Func<T> make) : IIndirectActorProducer
+    sealed class FactoryProducer<T>(Func<T> make) : IIndirectActorProducer
         where T : ActorBase
     {
         public Type ActorType => typeof(T);

@@ -16,9 +16,9 @@ sealed class RouterActor : ReceiveActor, IWithTimers
     const string DeadlineTimer = "deadline", HeldTimer = "held";
 
     readonly JoinedKeys _joined = new();
-    readonly RouterAskers _askers = new();
+    readonly PendingRouterRequests _askers = new();
     readonly Dictionary<(PeerId, KeyFamily), IActorRef> _open = [];
-    readonly ChannelKeeper _channels = new();
+    readonly ChannelTracker _channels = new();
     readonly ILoggingAdapter _log = Context.GetLogger();
     readonly TopicsSettings _settings;
     readonly IActorRef _net;
@@ -323,7 +323,7 @@ sealed class RouterActor : ReceiveActor, IWithTimers
                 break;
             case RouterEffect.Exchange exchange: DialExchanged(exchange); break;
             case RouterEffect.DialDirect dial: DialDirect(dial.Peer); break;
-            case RouterEffect.Noted noted: RouterNotes.Tell(Context.System.EventStream, _log, noted); break;
+            case RouterEffect.Noted noted: RouterEventLog.Tell(Context.System.EventStream, _log, noted); break;
             default: throw new System.Diagnostics.UnreachableException();
         }
     }

@@ -17,11 +17,11 @@ static class ActorTop
             using var tick = new PeriodicTimer(TimeSpan.FromSeconds(parsed.GetValue(every)));
             var live = !parsed.GetValue(once) && print.IsTable && !Console.IsOutputRedirected
                 && context.Output == Console.Out;
-            var before = await Look.TakeAsync(admin, cancel);
+            var before = await ActorSample.TakeAsync(admin, cancel);
             do
             {
                 await tick.WaitForNextTickAsync(cancel);
-                var now = await Look.TakeAsync(admin, cancel);
+                var now = await ActorSample.TakeAsync(admin, cancel);
                 if (live)
                     await context.Output.WriteAsync("\u001b[H\u001b[2J");
                 print.List(
@@ -32,7 +32,7 @@ static class ActorTop
         }, every, top, once);
     }
 
-    static IEnumerable<ActorRate> Rates(Look before, Look now)
+    static IEnumerable<ActorRate> Rates(ActorSample before, ActorSample now)
     {
         var seconds = (now.At - before.At).TotalSeconds;
         var known = before.Actors.ToDictionary(a => a.Path, StringComparer.Ordinal);
@@ -60,12 +60,12 @@ static class ActorTop
     static Column<ActorRate> Number(string title, Func<ActorRate, double?> value)
         => new(title, rate => value(rate)?.ToString("0.0", CultureInfo.InvariantCulture) ?? "", Right: true);
 
-    sealed record Look(TimeSpan At, IReadOnlyList<ActorView> Actors)
+    sealed record ActorSample(TimeSpan At, IReadOnlyList<ActorView> Actors)
     {
-        public static async Task<Look> TakeAsync(AdminClient admin, CancellationToken cancel)
+        public static async Task<ActorSample> TakeAsync(AdminClient admin, CancellationToken cancel)
         {
             var actors = await ActorList.FetchAsync(admin, "/user", "tree", null, int.MaxValue, cancel);
-            return new Look(Stopwatch.GetElapsedTime(0), actors);
+            return new ActorSample(Stopwatch.GetElapsedTime(0), actors);
         }
     }
 }

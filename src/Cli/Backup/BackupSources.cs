@@ -6,7 +6,7 @@ namespace QuilActors.Cli.Backup;
 /// <summary>Finds the nodes that a command line asks to back up.</summary>
 static class BackupSources
 {
-    static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
 
     public static async Task<IReadOnlyList<BackupSource>> FindAsync(
         CliContext context, ParseResult parsed, ConfigOptions config, CancellationToken cancel)
@@ -40,7 +40,7 @@ static class BackupSources
     {
         if (!File.Exists(source.Settings.Admin.Socket))
             return;
-        using var admin = AdminClient.ForSocket(source.Settings.Admin.Socket, Patience);
+        using var admin = AdminClient.ForSocket(source.Settings.Admin.Socket, RequestTimeout);
         IReadOnlyList<ConfigEntryView> running;
         try
         {

@@ -11,7 +11,7 @@ sealed class ChatClient(AdminClient admin, string with)
     const int PageLines = 500;
 
     /// <summary>How often the node is polled for new messages.</summary>
-    public static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(250);
+    public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
     string Query => $"?with={Uri.EscapeDataString(with)}";
 

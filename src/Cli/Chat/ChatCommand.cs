@@ -83,7 +83,7 @@ sealed class ChatCommand(CliContext context)
             if (await chat.LinesAsync(line.Number - 1, cancel).FirstOrDefaultAsync(cancel) is { IsWaiting: false } now
                 && now.Number == line.Number)
                 return now;
-            await Task.Delay(ChatClient.LookInterval, cancel);
+            await Task.Delay(ChatClient.PollInterval, cancel);
         }
         throw new CliException(ExitCode.Timeout, "Timeout", $"the message has not arrived within {seconds} s",
             "the node keeps trying, so do not send it again; `quil chat ls` counts undelivered messages");

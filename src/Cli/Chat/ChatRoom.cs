@@ -58,8 +58,8 @@ sealed class ChatRoom
         var typed = _prompt.Typed.WaitToReadAsync(cancel).AsTask();
         while (true)
         {
-            await LookAsync(cancel);
-            if (await Task.WhenAny(typed, Task.Delay(ChatClient.LookInterval, cancel)) != typed)
+            await PollAsync(cancel);
+            if (await Task.WhenAny(typed, Task.Delay(ChatClient.PollInterval, cancel)) != typed)
                 continue;
             if (!await typed)
                 break;
@@ -113,7 +113,7 @@ sealed class ChatRoom
             Note($"ask them to read out their number, then type: /verify {open.Name} NUMBER");
     }
 
-    async Task LookAsync(CancellationToken cancel)
+    async Task PollAsync(CancellationToken cancel)
     {
         try
         {

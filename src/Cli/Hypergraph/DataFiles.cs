@@ -39,7 +39,7 @@ sealed class DataFiles(CliContext context)
                     context.Complain($"{file}: {doubt}; if this is intended, use a typed header like name:string");
             }),
             "jsonl" or "ndjson" => new Documents(ShapeOf(parsed, file), blanks).ReadLines(bytes),
-            "json" when !IsLinked(bytes) => new Documents(ShapeOf(parsed, file), blanks).Read(bytes),
+            "json" when !IsJsonLd(bytes) => new Documents(ShapeOf(parsed, file), blanks).Read(bytes),
             _ => null,
         };
 
@@ -59,7 +59,7 @@ sealed class DataFiles(CliContext context)
                 + (_columns.Count > NamesShown ? $" and {_columns.Count - NamesShown} more" : ""));
     }
 
-    static bool IsLinked(Stream bytes)
+    static bool IsJsonLd(Stream bytes)
     {
         var sample = new byte[SampleBytes];
         var read = bytes.ReadAtLeast(sample, SampleBytes, throwOnEndOfStream: false);

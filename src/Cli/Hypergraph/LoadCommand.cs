@@ -15,7 +15,7 @@ sealed class LoadCommand(CliContext context, ParseResult parsed)
 
     /// <summary>Prefixes of buffered lines: a plain insert, the first line of a replacing record, and a later line of
     /// one.</summary>
-    const char Added = '+', Begins = '=', GoesOn = '.';
+    const char Added = '+', Begins = '=', Continues = '.';
 
     static readonly TimeSpan OnTerminal = TimeSpan.FromMilliseconds(200);
     static readonly TimeSpan InFile = TimeSpan.FromSeconds(5);
@@ -61,12 +61,12 @@ sealed class LoadCommand(CliContext context, ParseResult parsed)
         {
             if (skip-- > 0)
                 continue;
-            if (skip == -1 && line[0] == GoesOn)
+            if (skip == -1 && line[0] == Continues)
             {
                 throw new CliException(ExitCode.Usage, "Usage", "--skip ends inside a record",
                     "use the number that the interrupted load printed, or omit --skip");
             }
-            if (count > 0 && line[0] != GoesOn && (part.Length >= PartCharsMax || replaces != (line[0] == Begins)))
+            if (count > 0 && line[0] != Continues && (part.Length >= PartCharsMax || replaces != (line[0] == Begins)))
             {
                 yield return (part.ToString(), count, replaces);
                 (part.Length, count) = (0, 0);
@@ -83,7 +83,7 @@ sealed class LoadCommand(CliContext context, ParseResult parsed)
         foreach (var (index, quad) in record.Quads.Index())
         {
             Statements.RequireStorable(quad);
-            lines.Write(!record.Replaces ? Added : index == 0 ? Begins : GoesOn);
+            lines.Write(!record.Replaces ? Added : index == 0 ? Begins : Continues);
             lines.WriteLine(quad.ToString());
             if (++_total % 1000 == 0)
                 Show($"reading: {_total} statements");

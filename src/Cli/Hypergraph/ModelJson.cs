@@ -9,10 +9,10 @@ sealed record KeyView(string Key, string? Value = null);
 sealed record AppendedView(long Position);
 
 /// <param name="Graph">Null for the default graph.</param>
-sealed record MisfitView(string? Graph, string Record, string Field, string Message);
+sealed record SchemaViolationView(string? Graph, string Record, string Field, string Message);
 
 /// <param name="Items">The first schema violations.</param>
-sealed record CheckView(int Records, int Misfits, IReadOnlyList<MisfitView> Items);
+sealed record CheckView(int Records, int Misfits, IReadOnlyList<SchemaViolationView> Items);
 
 /// <summary>What <c>quil hg kv</c>, <c>log</c> and <c>schema</c> print.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,

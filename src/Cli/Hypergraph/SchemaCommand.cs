@@ -107,7 +107,7 @@ sealed class SchemaCommand(CliContext context)
             _files.End(parsed);
             return check;
         }
-        await using var answer = new Answer(context);
+        await using var answer = new BufferedQueryResult(context);
         await answer.FetchAsync(parsed, "graphs?format=nq" + (graph is null ? ""
             : graph.IsDefaultGraph ? "&default" : "&graph=" + Uri.EscapeDataString(graph.Text)), null, cancel);
         await LocalGraphs.ReadAsync(answer.Rewound(), RdfFormat.NQuads, null, "",
@@ -125,7 +125,7 @@ sealed class SchemaCommand(CliContext context)
                 + (one.Graph.IsDefaultGraph ? "" : $" in {TermText.Prefixed(one.Graph)}")
                 + $": {TermText.Prefixed(one.Field)} {one.Message}")));
         }
-        print.One(new CheckView(check.Records, misfits.Count, shown.ConvertAll(static one => new MisfitView(
+        print.One(new CheckView(check.Records, misfits.Count, shown.ConvertAll(static one => new SchemaViolationView(
                 one.Graph.IsDefaultGraph ? null : Name(one.Graph), Name(one.Record), one.Field.Text, one.Message))),
             ModelJson.Default.CheckView, ("records", $"{check.Records}"), ("misfits", $"{misfits.Count}"));
         if (misfits.Count > 0)

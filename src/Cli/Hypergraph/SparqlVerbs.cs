@@ -30,7 +30,7 @@ sealed class SparqlVerbs(CliContext context)
     {
         var (text, print, asked) = (await TextAsync(parsed, cancel), context.Printer(parsed), parsed.GetValue(_format));
         string[] formats = asked is not null ? [asked] : print.IsTable ? ["ttl", "json"] : ["json"];
-        await using var answer = new Answer(context);
+        await using var answer = new BufferedQueryResult(context);
         if (await DataAsync(parsed, cancel) is { } data)
         {
             await LocalGraphs.QueryAsync(
@@ -51,7 +51,7 @@ sealed class SparqlVerbs(CliContext context)
         return RdfFiles.VerbOf("explain", "Show the plan of a SPARQL query", async (parsed, cancel) =>
         {
             var (text, runs) = (await TextAsync(parsed, cancel), parsed.GetValue(analyze));
-            await using var answer = new Answer(context);
+            await using var answer = new BufferedQueryResult(context);
             if (await DataAsync(parsed, cancel) is { } data)
                 await LocalGraphs.ExplainAsync(data, text, BaseOf(parsed), runs, answer.Text).WaitAsync(cancel);
             else
@@ -87,7 +87,7 @@ sealed class SparqlVerbs(CliContext context)
                 "default" or "DEFAULT" => "&default",
                 var iri => "&graph=" + Uri.EscapeDataString(iri),
             };
-            await using var answer = new Answer(context);
+            await using var answer = new BufferedQueryResult(context);
             await answer.FetchAsync(
                 parsed, $"graphs?format={Uri.EscapeDataString(FormatOf(parsed))}{which}", null, cancel);
             answer.Copy();
@@ -119,13 +119,14 @@ sealed class SparqlVerbs(CliContext context)
 
     string BaseParameter(ParseResult parsed) => "base=" + Uri.EscapeDataString(BaseOf(parsed) ?? "");
 
-    Task AskAsync(ParseResult parsed, string text, string parameters, Answer answer, CancellationToken cancel)
+    Task AskAsync(
+        ParseResult parsed, string text, string parameters, BufferedQueryResult answer, CancellationToken cancel)
         => answer.FetchAsync(parsed, $"sparql?{parameters}&{BaseParameter(parsed)}",
             new StringContent(text, null, "application/sparql-query"), cancel);
 
     async Task PrintAsync(ParseResult parsed, IQuadSource quads)
     {
-        await using var answer = new Answer(context);
+        await using var answer = new BufferedQueryResult(context);
         var format = RdfFiles.Choose(quads.Graphs().Any() ? RdfFormat.OfQuads : RdfFormat.OfTriples, FormatOf(parsed));
         LocalGraphs.Write(quads.All(), format, answer.Text);
         answer.Copy();

@@ -19,7 +19,7 @@ static class JournalCopy
                 var stream = parsed.GetValue(id);
                 if (stream is not null && await journal.EventsAsync(stream, 1, 1, cancel) is null)
                     throw JournalCommand.NoStream(stream);
-                CloseOutput(context);
+                RestrictOutputFile(context);
                 await foreach (var record in journal.ExportAsync(stream, cancel))
                     context.Print(JsonSerializer.Serialize(record, AdminJson.Default.JournalRecord));
                 return ExitCode.Ok;
@@ -48,7 +48,7 @@ static class JournalCopy
 
     /// <summary>Restricts a redirected output file to its owner: an export names every object, and the shell creates
     /// <c>&gt; FILE</c> world-readable. Devices and pipes are left alone.</summary>
-    static void CloseOutput(CliContext context)
+    static void RestrictOutputFile(CliContext context)
     {
         if (OperatingSystem.IsLinux() && ReferenceEquals(context.Output, Console.Out)
             && File.ResolveLinkTarget("/proc/self/fd/1", returnFinalTarget: false)?.FullName is { } file

@@ -10,7 +10,7 @@ sealed class BackupFile(CliContext context)
 {
     const int BytesMax = 64 << 10;
     const string Variable = "QUIL_PASSPHRASE";
-    const string Mend = "name a file that `quil key backup` wrote";
+    const string Remedy = "name a file that `quil key backup` wrote";
 
     readonly Argument<string> _file = new("file") { Description = "identity backup file" };
     readonly Option<string?> _passphraseFile = new("--passphrase-file")
@@ -54,11 +54,11 @@ sealed class BackupFile(CliContext context)
 
     public async Task<HeldIdentity> OpenAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var path = NamedFile.Require(PathOf(parsed), Mend);
+        var path = NamedFile.Require(PathOf(parsed), Remedy);
         var bytes = new FileInfo(path).Length > BytesMax ? [] : await NamedFile.ReadAsync(path, BytesMax, cancel);
         using var text = new StreamReader(new MemoryStream(bytes), detectEncodingFromByteOrderMarks: true);
         if (!IdentityBackup.TryParse(await text.ReadToEndAsync(cancel), out var backup, out var fault))
-            throw new CliException(ExitCode.Integrity, "BadBackup", $"{path} is not a usable backup: {fault}", Mend);
+            throw new CliException(ExitCode.Integrity, "BadBackup", $"{path} is not a usable backup: {fault}", Remedy);
         return backup.Open(Passphrase(parsed, isNew: false))
             ?? throw new CliException(ExitCode.Denied, "WrongPassphrase", $"the passphrase does not open {path}",
                 "the file is intact; give the passphrase that it was written with");

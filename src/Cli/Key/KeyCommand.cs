@@ -10,7 +10,7 @@ namespace QuilActors.Cli.Key;
 /// <summary><c>quil key</c>: manages a node's identities for private messaging.</summary>
 static class KeyCommand
 {
-    static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(500);
+    static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     public static Command Build(CliContext context) => Verb.Group("key", "Manage chat identities (experimental)",
         List(context), Show(context), Create(context), Backup(context), Verify(context), Restore(context),
@@ -21,7 +21,7 @@ static class KeyCommand
 
     static Command Show(CliContext context)
     {
-        var whose = Whose();
+        var whose = AddressArgument();
         return Ask(context, "show", "Show any identity's status and successor", async call
             => KeyText.One(call.Print, await call.ShowAsync(call.Parsed.GetValue(whose))), whose);
     }
@@ -41,7 +41,7 @@ static class KeyCommand
 
     static Command Backup(CliContext context)
     {
-        var (file, whose) = (new BackupFile(context), Whose());
+        var (file, whose) = (new BackupFile(context), AddressArgument());
         var only = new Option<bool>("--recovery-only")
         {
             Description = "back up only the recovery key, which can name a successor but cannot decrypt or sign",
@@ -62,7 +62,8 @@ static class KeyCommand
     static Command Verify(CliContext context)
     {
         var file = new BackupFile(context);
-        return Noticed(context, "verify", "Open a backup and check its keys; needs no node", async (parsed, cancel)
+        return WithExperimentalNotice(
+            context, "verify", "Open a backup and check its keys; needs no node", async (parsed, cancel)
             => KeyText.Backup(context.Printer(parsed), file.PathOf(parsed), await file.OpenAsync(parsed, cancel)),
             file.Parameters);
     }
@@ -105,7 +106,7 @@ static class KeyCommand
 
     static Command Veto(CliContext context)
     {
-        var whose = Whose();
+        var whose = AddressArgument();
         return Ask(context, "veto", "Refuse a successor that a recovery key has named", async call =>
         {
             var key = await call.FollowAsync(await call.PostAsync("veto" + Of(call.Parsed.GetValue(whose))));
@@ -123,7 +124,7 @@ static class KeyCommand
             => KeyText.One(call.Print, await call.PostAsync("rm" + Of(call.Parsed.GetValue(whose)))), whose);
     }
 
-    static Argument<string?> Whose() => new("address")
+    static Argument<string?> AddressArgument() => new("address")
     {
         Description = "identity address; defaults to the identity in use",
         Arity = ArgumentArity.ZeroOrOne,
@@ -141,13 +142,13 @@ static class KeyCommand
 
     static Command Ask(
         CliContext context, string name, string description, Func<Call, Task> run, params Symbol[] parameters)
-        => Noticed(context, name, description, async (parsed, cancel) =>
+        => WithExperimentalNotice(context, name, description, async (parsed, cancel) =>
         {
             using var admin = context.Admin(parsed);
             await run(new Call(context, parsed, admin, cancel));
         }, parameters);
 
-    static Command Noticed(
+    static Command WithExperimentalNotice(
         CliContext context, string name, string description, Func<ParseResult, CancellationToken, Task> run,
         Symbol[] parameters) => Verb.Plain(name, description, async (parsed, cancel) =>
         {
@@ -189,7 +190,7 @@ static class KeyCommand
                 if (step != said)
                     Say($"{step} ...");
                 said = step;
-                await Task.Delay(LookEvery, Cancel);
+                await Task.Delay(PollInterval, Cancel);
                 key = await ShowAsync(key.Address);
             }
             return key;

@@ -35,7 +35,8 @@ sealed class ScheduleCommand(CliContext context) : ServiceCommand(context, "sche
                 Column("LAST FAULT", "LastFault"))),
             Of("show", "Show a schedule",
                 async run => run.Show(await run.CallAsync("GetSchedule", In(run, []))), _name),
-            Turn("disable", "Disable a schedule", "DISABLED"), Turn("enable", "Enable a schedule", "ENABLED"),
+            SetStateCommand("disable", "Disable a schedule", "DISABLED"),
+            SetStateCommand("enable", "Enable a schedule", "ENABLED"),
             Of("rm", "Delete a schedule", run => run.DoAsync("DeleteSchedule", In(run, []), "deleted"), _name), Next());
     }
 
@@ -57,7 +58,7 @@ sealed class ScheduleCommand(CliContext context) : ServiceCommand(context, "sche
         return input;
     }
 
-    Command Turn(string name, string description, string state) => Of(name, description, async run =>
+    Command SetStateCommand(string name, string description, string state) => Of(name, description, async run =>
     {
         var schedule = await run.CallAsync("GetSchedule", In(run, []));
         schedule["State"] = state;

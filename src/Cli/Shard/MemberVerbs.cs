@@ -10,7 +10,7 @@ namespace QuilActors.Cli.Shard;
 /// <summary><c>quil shard members|join|leave|pause|resume|admit|recover</c>: manages network membership.</summary>
 static class MemberVerbs
 {
-    static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     public static Command Members(CliContext context)
         => Verb.Ask(context, "members", "List the network's members", async (_, admin, print, cancel) =>
@@ -27,16 +27,16 @@ static class MemberVerbs
                 new("KEY", m => m.PublicKey.ToString(), WideOnly: true));
         });
 
-    public static Command Join(CliContext context) => Aim(context, "join",
+    public static Command Join(CliContext context) => StateChangeCommand(context, "join",
         "Make the node a member, which holds shards, leads and votes", nameof(MemberState.Active));
 
-    public static Command Resume(CliContext context) => Aim(context, "resume",
+    public static Command Resume(CliContext context) => StateChangeCommand(context, "resume",
         "Resume the node's paused membership", nameof(MemberState.Active));
 
-    public static Command Pause(CliContext context) => Aim(context, "pause",
+    public static Command Pause(CliContext context) => StateChangeCommand(context, "pause",
         "Pause the node's membership; the others continue without it", nameof(MemberState.Paused));
 
-    public static Command Leave(CliContext context) => Aim(context, "leave",
+    public static Command Leave(CliContext context) => StateChangeCommand(context, "leave",
         "End the node's membership", nameof(MemberState.Left));
 
     public static Command Admit(CliContext context)
@@ -97,7 +97,7 @@ static class MemberVerbs
 
     /// <summary>Builds a command that requests a membership state and waits for it. The node continues even if the
     /// command exits.</summary>
-    static Command Aim(CliContext context, string name, string description, string state)
+    static Command StateChangeCommand(CliContext context, string name, string description, string state)
     {
         var noWait = new Option<bool>("--no-wait")
         { Description = "return at once; the change continues in the background" };
@@ -110,11 +110,11 @@ static class MemberVerbs
     {
         var members = await admin.PostAsync("members/" + name, null, AdminJson.Default.MembersView, cancel);
         var told = "";
-        while (wait && !IsThere(members, state))
+        while (wait && !HasReached(members, state))
         {
             if (Step(members) is var step && step != told)
                 context.Say(parsed, told = step);
-            await Task.Delay(LookEvery, cancel);
+            await Task.Delay(PollInterval, cancel);
             members = await admin.GetAsync("members", AdminJson.Default.MembersView, cancel);
         }
         context.Printer(parsed).One(members, AdminJson.Default.MembersView,
@@ -124,7 +124,7 @@ static class MemberVerbs
     }
 
     // A node that never joined or was evicted counts as having left.
-    static bool IsThere(MembersView members, string state) => members.State == state
+    static bool HasReached(MembersView members, string state) => members.State == state
         ? members.WaitsFor is null && (state == nameof(MemberState.Active) || !members.IsVoter)
         : state == nameof(MemberState.Left) && members.State is "None" or nameof(MemberState.Evicted);
 

@@ -5,7 +5,7 @@ static class PlanVerbs
 {
     const string Steady = "steady";
 
-    static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(500);
+    static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     public static Command Plan(CliContext context)
         => Verb.Ask(context, "plan", "Show the shard count and the progress of a split or merge",
@@ -32,7 +32,7 @@ static class PlanVerbs
                 if (plan.Step != told)
                     context.Say(parsed, $"{plan.Text} ...");
                 told = plan.Step;
-                await Task.Delay(LookEvery, cancel);
+                await Task.Delay(PollInterval, cancel);
                 plan = await GetAsync(admin, cancel);
             }
             if (plan.Step == Steady && plan.Shards != asked.Goal)

@@ -8,21 +8,21 @@ namespace QuilActors.Cli.Shell;
 /// keeps its meaning.</summary>
 static class Plain
 {
-    static readonly SearchValues<char> Steering = SearchValues.Create([.. All(
+    static readonly SearchValues<char> Controls = SearchValues.Create([.. All(
         // C0 controls (including ESC), DEL and C1 controls (U+009B is equivalent to "ESC [").
         ('\0', '\x1f'), ('\x7f', '\x9f'),
         // Bidirectional controls, line separators and zero-width characters.
         ('\u061c', '\u061c'), ('\u200b', '\u200b'), ('\u200e', '\u200f'), ('\u2028', '\u202e'), ('\u2060', '\u206f'),
         ('\ufeff', '\ufeff'))]);
 
-    static readonly SearchValues<char> SteeringLines = SearchValues.Create([.. Enumerable.Range(0, char.MaxValue)
-        .Select(code => (char)code).Where(c => c is not ('\n' or '\t') && Steering.Contains(c))]);
+    static readonly SearchValues<char> ControlsExceptLayout = SearchValues.Create([.. Enumerable.Range(0, char.MaxValue)
+        .Select(code => (char)code).Where(c => c is not ('\n' or '\t') && Controls.Contains(c))]);
 
     /// <summary>One line: line breaks and tabs are escaped too.</summary>
-    public static string Line(string text) => Escape(text, Steering);
+    public static string Line(string text) => Escape(text, Controls);
 
     /// <summary>Keeps line feeds and tabs.</summary>
-    public static string Lines(string text) => Escape(text, SteeringLines);
+    public static string Lines(string text) => Escape(text, ControlsExceptLayout);
 
     static string Escape(string text, SearchValues<char> steering)
     {

@@ -6,7 +6,7 @@ namespace QuilActors.Cli.Shell;
 /// not finished 30 s later.</summary>
 sealed class StopSignals : IDisposable
 {
-    static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(30);
 
     readonly CancellationTokenSource _stop = new();
     readonly List<PosixSignalRegistration> _registrations = [];
@@ -43,7 +43,7 @@ sealed class StopSignals : IDisposable
     {
         if (_stop.IsCancellationRequested)
             return;
-        _limit.Change(Patience, Timeout.InfiniteTimeSpan);
+        _limit.Change(GracePeriod, Timeout.InfiniteTimeSpan);
         _stop.Cancel();
     }
 }

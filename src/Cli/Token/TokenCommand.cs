@@ -13,7 +13,7 @@ static class TokenCommand
         Balance(context), Coins(context), Transfer(context), Claim(context), Split(context), Merge(context),
         OrderVerbs.List(context), OrderVerbs.Wait(context), VerifiedBalance.Build(context));
 
-    static Argument<string?> Whose() => new("address")
+    static Argument<string?> AddressArgument() => new("address")
     {
         Description = "owner's address; defaults to the node's own",
         Arity = ArgumentArity.ZeroOrOne,
@@ -23,7 +23,7 @@ static class TokenCommand
 
     static Command Balance(CliContext context)
     {
-        var whose = Whose();
+        var whose = AddressArgument();
         return Verb.Ask(context, "balance", "Show the balance and claimable earnings", async (parsed, admin, print,
             cancel) =>
         {
@@ -41,7 +41,7 @@ static class TokenCommand
 
     static Command Coins(CliContext context)
     {
-        var whose = Whose();
+        var whose = AddressArgument();
         return Verb.Ask(context, "coins", "List coins, largest first", async (parsed, admin, print, cancel)
             => print.List(
                 (await admin.GetAsync(

@@ -13,10 +13,10 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
 {
     /// <summary>Memory settings that must be in place before the process starts: two malloc arenas instead of eight per
     /// core.</summary>
-    static readonly (string Name, string Value)[] Thrift = [("MALLOC_ARENA_MAX", "2")];
+    static readonly (string Name, string Value)[] MemorySettings = [("MALLOC_ARENA_MAX", "2")];
 
     const int ErrorLinesKept = 20;
-    static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(250);
+    static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
     readonly Lock _gate = new();
     readonly Queue<string> _errors = new();
@@ -57,13 +57,13 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
     }
 
     /// <summary>The message of the newest log line; empty if there is none.</summary>
-    public string LastWords
+    public string LastLogMessage
     {
         get { lock (_gate) return MessageOf(_lastLine); }
     }
 
     /// <summary>Processor time of the running process.</summary>
-    public TimeSpan Worked
+    public TimeSpan ProcessorTime
     {
         get
         {
@@ -152,7 +152,7 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
             .. (sets ?? []).SelectMany(set => (string[])["--set", set])])
             start.ArgumentList.Add(argument);
         // Several nodes share one computer. Variables that the user has set take precedence.
-        foreach (var (name, value) in Thrift)
+        foreach (var (name, value) in MemorySettings)
             start.Environment.TryAdd(name, value);
         var process = Process.Start(start)!;
         process.OutputDataReceived += (_, e) => Keep(e.Data, isError: false);
@@ -202,11 +202,11 @@ sealed class ChildNode(NodeLayout layout, bool allowWrite, IReadOnlyList<string>
             return true;
         running.StandardInput.Close();
         var clock = Stopwatch.StartNew();
-        var watch = new Silence(silence, clock.Elapsed);
+        var watch = new StallDetector(silence, clock.Elapsed);
         var ended = running.WaitForExitAsync();
-        while (clock.Elapsed < most && !watch.IsOver(new LifeSigns(Lines, 0, Worked), clock.Elapsed))
+        while (clock.Elapsed < most && !watch.IsStalled(new ProgressCounters(Lines, 0, ProcessorTime), clock.Elapsed))
         {
-            if (await Task.WhenAny(ended, Task.Delay(LookInterval)) == ended)
+            if (await Task.WhenAny(ended, Task.Delay(PollInterval)) == ended)
                 return true;
         }
         await KillAsync(CancellationToken.None);

@@ -7,10 +7,10 @@ namespace QuilActors.Cli.Up;
 sealed class ControlClient(string socketPath) : IDisposable
 {
     /// <summary>Longer than a network can take to stop.</summary>
-    static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(60);
 
     readonly HttpClient _http = new(UnixSocketHandler.To(socketPath))
-    { BaseAddress = new Uri("http://up"), Timeout = Patience };
+    { BaseAddress = new Uri("http://up"), Timeout = RequestTimeout };
 
     /// <summary>The status of the answer, or null when no <c>quil up</c> listens.</summary>
     /// <exception cref="CliException">The request failed or timed out.</exception>
@@ -30,7 +30,7 @@ sealed class ControlClient(string socketPath) : IDisposable
         catch (TaskCanceledException) when (!cancel.IsCancellationRequested)
         {
             throw new CliException(ExitCode.Timeout, "Timeout",
-                $"`quil up` did not complete the request within {Patience.TotalSeconds:0} s",
+                $"`quil up` did not complete the request within {RequestTimeout.TotalSeconds:0} s",
                 "the machine may be busy: see `quil status`, and what `quil up` prints");
         }
     }

@@ -13,7 +13,7 @@ sealed class Devnet(DevnetLayout layout, bool allowWrite, IReadOnlyList<string>?
 {
     /// <summary>Shutdown timeouts for a stalled node and for any node. Both are shorter than the deadline of
     /// <see cref="StopSignals"/>.</summary>
-    static readonly TimeSpan StopSilence = TimeSpan.FromSeconds(10), StopPatience = TimeSpan.FromSeconds(20);
+    static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(10), StopTimeout = TimeSpan.FromSeconds(20);
 
     readonly SemaphoreSlim _oneOrder = new(1, 1);
     readonly HashSet<ChildNode> _downOnPurpose = [];
@@ -25,7 +25,7 @@ sealed class Devnet(DevnetLayout layout, bool allowWrite, IReadOnlyList<string>?
 
     /// <summary>How long a restart waits. By then the node responds, has exited, or is replaying a long
     /// journal.</summary>
-    public TimeSpan StartPatience { get; init; } = TimeSpan.FromSeconds(20);
+    public TimeSpan StartTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <exception cref="SetupException">A port of the layout is taken.</exception>
     public static void RequireFreePorts(DevnetLayout layout)
@@ -82,7 +82,7 @@ sealed class Devnet(DevnetLayout layout, bool allowWrite, IReadOnlyList<string>?
     }
 
     /// <summary>Starts a node, killing it first if it is running. Completes when it responds or after
-    /// <see cref="StartPatience"/>.</summary>
+    /// <see cref="StartTimeout"/>.</summary>
     /// <exception cref="CliException">A port is taken, or it ended at once. It stays down, and the others go on.
     /// </exception>
     public async Task RestartAsync(ChildNode node, CancellationToken cancel)
@@ -119,7 +119,7 @@ sealed class Devnet(DevnetLayout layout, bool allowWrite, IReadOnlyList<string>?
 
     async Task WhileItStartsAsync(ChildNode node)
     {
-        using var enough = new CancellationTokenSource(StartPatience);
+        using var enough = new CancellationTokenSource(StartTimeout);
         using var tick = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
         using var admin = new ControlClient(node.Layout.AdminSocket);
         try
@@ -138,7 +138,7 @@ sealed class Devnet(DevnetLayout layout, bool allowWrite, IReadOnlyList<string>?
     {
         lock (_downOnPurpose)
             _downOnPurpose.UnionWith(Nodes);
-        var clean = await Task.WhenAll(Nodes.Select(n => n.StopAsync(StopSilence, StopPatience)));
+        var clean = await Task.WhenAll(Nodes.Select(n => n.StopAsync(StallTimeout, StopTimeout)));
         return [.. Nodes.Where((_, i) => !clean[i]).Select(n => n.Layout.Name)];
     }
 

@@ -27,9 +27,9 @@ sealed record LabLinks(IReadOnlyList<IReadOnlyList<string>> Sides, int DelayMill
 
     /// <summary>One node's faults in the format that <see cref="Host.Net.LinkFaults"/> parses.</summary>
     public string For(string node, IReadOnlyDictionary<string, PeerId> peers) => string.Join(' ', peers
-        .Where(peer => peer.Key != node && (IsCut(node, peer.Key) || DelayMilliseconds > 0 || LossPercent > 0))
+        .Where(peer => peer.Key != node && (IsPartitioned(node, peer.Key) || DelayMilliseconds > 0 || LossPercent > 0))
         .Select(peer => string.Create(CultureInfo.InvariantCulture,
-            $"{peer.Value}={(IsCut(node, peer.Key) ? "cut" : "open")},{DelayMilliseconds},{LossPercent}")));
+            $"{peer.Value}={(IsPartitioned(node, peer.Key) ? "cut" : "open")},{DelayMilliseconds},{LossPercent}")));
 
-    bool IsCut(string one, string other) => Sides.Any(side => side.Contains(one) && !side.Contains(other));
+    bool IsPartitioned(string one, string other) => Sides.Any(side => side.Contains(one) && !side.Contains(other));
 }

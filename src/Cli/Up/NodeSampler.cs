@@ -7,43 +7,43 @@ namespace QuilActors.Cli.Up;
 sealed class NodeSampler(IReadOnlyList<ChildNode> nodes) : IDisposable
 {
     /// <summary>A node that takes longer to respond is reported as slow.</summary>
-    static readonly TimeSpan Prompt = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan SlowAfter = TimeSpan.FromSeconds(2);
 
     /// <summary>After this time a request is abandoned and sent again.</summary>
-    static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(60);
 
-    readonly Line[] _lines = [.. nodes.Select(n => new Line(n))];
+    readonly StatusPoller[] _pollers = [.. nodes.Select(n => new StatusPoller(n))];
 
     /// <summary>Samples each node, in order. Waits only for nodes whose last response was on time.</summary>
     public async Task<IReadOnlyList<NodeSample>> TakeAsync(CancellationToken cancel)
     {
-        foreach (var line in _lines)
+        foreach (var line in _pollers)
             line.Ask();
         using var enough = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        var prompt = Task.WhenAll(_lines.Where(line => !line.IsLate).Select(line => line.Asked));
-        await Task.WhenAny(prompt, Task.Delay(Prompt, enough.Token));
+        var prompt = Task.WhenAll(_pollers.Where(line => !line.IsLate).Select(line => line.Asked));
+        await Task.WhenAny(prompt, Task.Delay(SlowAfter, enough.Token));
         await enough.CancelAsync();
         cancel.ThrowIfCancellationRequested();
         var samples = new List<NodeSample>();
-        foreach (var line in _lines)
+        foreach (var line in _pollers)
             samples.Add(await line.TakeAsync());
         return samples;
     }
 
     /// <summary>Answers that the node gave so far.</summary>
-    public long AnswersOf(ChildNode node) => _lines.Single(line => line.Node == node).Answers;
+    public long AnswersOf(ChildNode node) => _pollers.Single(line => line.Node == node).Answers;
 
     public void Dispose()
     {
-        foreach (var line in _lines)
+        foreach (var line in _pollers)
             line.Dispose();
     }
 
     /// <summary>Polls one node, with at most one request in flight.</summary>
-    sealed class Line(ChildNode node) : IDisposable
+    sealed class StatusPoller(ChildNode node) : IDisposable
     {
-        readonly AdminClient _admin = AdminClient.ForSocket(node.Layout.AdminSocket, Patience);
-        readonly NodeTrack _track = new(node.Layout.Name);
+        readonly AdminClient _admin = AdminClient.ForSocket(node.Layout.AdminSocket, RequestTimeout);
+        readonly NodeStatusTracker _track = new(node.Layout.Name);
         Task<Reply>? _asked;
         long _askedAt;
 
@@ -71,10 +71,10 @@ sealed class NodeSampler(IReadOnlyList<ChildNode> nodes) : IDisposable
                 var reply = await _asked;
                 _asked = null;
                 Answers += reply.IsAnswer ? 1 : 0;
-                IsLate = reply.Took >= Prompt;
+                IsLate = reply.Took >= SlowAfter;
                 _track.OnAsked(reply.Status, reply.Start, IsLate);
             }
-            else if (Stopwatch.GetElapsedTime(_askedAt) >= Prompt)
+            else if (Stopwatch.GetElapsedTime(_askedAt) >= SlowAfter)
             {
                 IsLate = true;
                 _track.OnWaiting();

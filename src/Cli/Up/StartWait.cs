@@ -7,7 +7,8 @@ sealed class StartWait(IReadOnlyList<ChildNode> nodes, Func<ChildNode, long> ans
 {
     static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(60);
 
-    readonly (ChildNode Node, Silence Silence)[] _nodes = [.. nodes.Select(n => (n, new Silence(SilenceMax, now)))];
+    readonly (ChildNode Node, StallDetector Silence)[] _nodes
+        = [.. nodes.Select(n => (n, new StallDetector(SilenceMax, now)))];
     readonly HashSet<ChildNode> _silent = [];
     IReadOnlyList<ChildNode> _awaited = nodes;
 
@@ -18,21 +19,23 @@ sealed class StartWait(IReadOnlyList<ChildNode> nodes, Func<ChildNode, long> ans
 
     /// <summary>Lists the nodes that are still starting, each with its last log message.</summary>
     public string Text => "waiting for " + string.Join(", ", _awaited.Select(
-        node => Said(node.LastWords) is { Length: > 0 } words ? $"{node.Layout.Name} ({words})" : node.Layout.Name));
+        node => Said(node.LastLogMessage) is { Length: > 0 } words ? $"{node.Layout.Name} ({words})"
+            : node.Layout.Name));
 
     /// <returns>The nodes that were silent for too long and are no longer waited for, each once.</returns>
     /// <exception cref="CliException">No other node is running.</exception>
-    public List<CliException> Look(IReadOnlyList<NodeSample> samples, TimeSpan now)
+    public List<CliException> Poll(IReadOnlyList<NodeSample> samples, TimeSpan now)
     {
         Elapsed = now;
         var timeouts = new List<CliException>();
         var starting = _nodes.Where((_, i) => samples[i].State == NodeState.Starting).Select(one => one.Node).ToList();
         foreach (var (node, silence) in _nodes)
         {
-            if (silence.IsOver(new LifeSigns(node.Lines, answersOf(node), node.Worked), now) && starting.Contains(node)
+            if (silence.IsStalled(new ProgressCounters(node.Lines, answersOf(node), node.ProcessorTime), now)
+                && starting.Contains(node)
                 && _silent.Add(node))
             {
-                var words = Said(node.LastWords);
+                var words = Said(node.LastLogMessage);
                 timeouts.Add(new CliException(ExitCode.Timeout, "StartTimeout",
                     $"{node.Layout.Name} made no progress for {SilenceMax.TotalSeconds:0} s; "
                     + (words.Length > 0 ? $"its last log message: {words}" : "it has logged nothing"),

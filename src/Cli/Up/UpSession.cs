@@ -10,7 +10,7 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
 {
     static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
     /// <summary>Heads differ while a frame propagates; the summary waits this long for them to converge.</summary>
-    static readonly TimeSpan SettlePatience = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(5);
 
     readonly Stopwatch _clock = Stopwatch.StartNew();
     readonly bool _jsonl = parsed.GetValue(context.Options.Output) is OutputFormat.Jsonl or OutputFormat.Json;
@@ -84,7 +84,7 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
         do
         {
             await tick.WaitForNextTickAsync(stop);
-            foreach (var silent in wait.Look(await Take(sampler, stop), _clock.Elapsed))
+            foreach (var silent in wait.Poll(await Take(sampler, stop), _clock.Elapsed))
             {
                 screen.ClearLine();
                 context.Complain($"quil: {silent.Message}\nhint: {silent.Hint}");
@@ -134,7 +134,7 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
     /// <summary>Samples until all running nodes have the same head; on timeout, returns the last samples.</summary>
     async Task<IReadOnlyList<NodeSample>> Settle(NodeSampler sampler)
     {
-        using var limit = new CancellationTokenSource(SettlePatience);
+        using var limit = new CancellationTokenSource(SettleTimeout);
         using var tick = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
         var samples = await Take(sampler, CancellationToken.None);
         try

@@ -75,7 +75,7 @@ static class VdfProve
         CliContext context, ParseResult parsed, WesolowskiProver prover, byte[] challenge, uint difficulty,
         CancellationToken cancel)
     {
-        var bar = new ProofBar(context, parsed, difficulty);
+        var bar = new ProofProgressBar(context, parsed, difficulty);
         try
         {
             return prover.Prove(challenge, difficulty, position: bar.Show, cancellation: cancel);

@@ -11,7 +11,7 @@ namespace QuilActors.Client.Endpoints;
 sealed class HttpEndpoint : ISparqlEndpoint
 {
     /// <summary>The HTTP timeout. A node enforces its own time limit; this covers one that never responds.</summary>
-    static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
+    static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(10);
 
     readonly HttpClient _http;
     readonly string _where;
@@ -25,7 +25,7 @@ sealed class HttpEndpoint : ISparqlEndpoint
             throw new ArgumentException("invalid token: pass the content of the node's admin.token", nameof(token));
         _where = $"{node.Scheme}://{node.Authority}";
         _http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = !node.IsLoopback })
-        { BaseAddress = new Uri(_where), Timeout = Patience };
+        { BaseAddress = new Uri(_where), Timeout = RequestTimeout };
         _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
     }
 

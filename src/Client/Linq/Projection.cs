@@ -8,11 +8,11 @@ sealed class Projection : ExpressionVisitor
 {
     readonly ParameterExpression _row = Expression.Parameter(typeof(Term[]));
     readonly List<string> _columns = [];
-    readonly Reached _matched;
+    readonly RecordBinding _matched;
     readonly ParameterExpression? _self;
 
     /// <param name="result">Null for the record itself.</param>
-    public Projection(Reached matched, LambdaExpression? result)
+    public Projection(RecordBinding matched, LambdaExpression? result)
     {
         (_matched, _self) = (matched, result?.Parameters[0]);
         ColumnOf(matched.Variable);
@@ -38,13 +38,13 @@ sealed class Projection : ExpressionVisitor
             : Expression.Convert(Expression.Invoke(Expression.Constant(read), _row), node!.Type);
     }
 
-    Func<Term?[], object?> Name(Reached record)
+    Func<Term?[], object?> Name(RecordBinding record)
     {
         var column = ColumnOf(record.Variable);
         return row => row[column] is { } iri ? RecordShape.NameOf(iri) : null;
     }
 
-    Func<Term?[], object?> Record(Reached record)
+    Func<Term?[], object?> Record(RecordBinding record)
     {
         var name = Name(record);
         var fields = record.Shape.Fields.ConvertAll(field => (field.Property, Field(record, field, typeof(object))));
@@ -59,7 +59,7 @@ sealed class Projection : ExpressionVisitor
         };
     }
 
-    Func<Term?[], object?> Field(Reached owner, FieldShape field, Type wanted)
+    Func<Term?[], object?> Field(RecordBinding owner, FieldShape field, Type wanted)
     {
         var (subject, column) = (ColumnOf(owner.Variable), ColumnOf(owner.Use(field)));
         var mayBeNull = !wanted.IsValueType || Nullable.GetUnderlyingType(wanted) is not null;

@@ -8,7 +8,7 @@ namespace QuilActors.Client.Linq;
 /// <summary>Translates a Where or OrderBy expression to SPARQL. Subexpressions that do not depend on the record become
 /// constants. Null maps to a SPARQL error, which a filter treats as false; only negations and booleans used as values
 /// need extra handling.</summary>
-sealed class Translator(Reached matched, LambdaExpression lambda)
+sealed class Translator(RecordBinding matched, LambdaExpression lambda)
 {
     const string Null = "?null";
 
@@ -78,7 +78,7 @@ sealed class Translator(Reached matched, LambdaExpression lambda)
             if (both.NodeType == ExpressionType.AndAlso)
                 NoteNeeds(one);
             else if (matched.FieldAt(Uncast(one), Self) is var (owner, _) && IsConstant(other) && Value(other) != Null)
-                owner.Need();
+                owner.MarkRequired();
         }
     }
 

@@ -10,7 +10,7 @@ sealed class ActorEndpoints(AdminContext context) : ICommandPalette
     const int DepthMax = 32;
     const int TellBytesMax = 64 << 10;
     static readonly TimeSpan _stateTimeout = TimeSpan.FromSeconds(1);
-    static readonly TimeSpan _stopPatience = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan _stopTimeout = TimeSpan.FromSeconds(5);
 
     public string Name => "actor";
 
@@ -70,7 +70,7 @@ sealed class ActorEndpoints(AdminContext context) : ICommandPalette
         var inspector = Inspector.Of(context.System);
         if (!inspector.Stop(path))
             throw NoActor(path);
-        await DoneAsync(http, path, "stop", await Inspector.Gone(actor, _stopPatience));
+        await DoneAsync(http, path, "stop", await Inspector.Gone(actor, _stopTimeout));
     }
 
     public Task RestartAsync(HttpContext http) => DoAsync(http, "restart", static (on, path) => on.Restart(path));

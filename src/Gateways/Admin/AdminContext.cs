@@ -83,6 +83,6 @@ public sealed record AdminContext
     public void RequireWrite(string what)
     {
         if (!AllowWrite)
-            throw AdminException.NoChange(what);
+            throw AdminException.WriteDisabled(what);
     }
 }

@@ -16,15 +16,15 @@ public sealed class AdminGateway
     /// <paramref name="app"/> then requires authentication unless it is marked <c>AllowAnonymous</c>.</summary>
     public static void MapQuilAdmin(WebApplication app, AdminContext context, ILogger<AdminGateway> log)
     {
-        var pipeline = new AdminDoor(context.Token, context.AllowWrite, context.Cluster is not null,
+        var pipeline = new AdminPipeline(context.Token, context.AllowWrite, context.Cluster is not null,
             context.IsOpenToOthers, context.Time, log)
-        { AdmitKey = (http, id, secret) => KeyHolder.AdmitAsync(context, http, id, secret) };
-        pipeline.Open(app);
+        { AdmitKey = (http, id, secret) => GraphPrincipal.AdmitAsync(context, http, id, secret) };
+        pipeline.UseMiddleware(app);
         var probes = new ProbeEndpoints(context);
         foreach (var (path, answer) in (ReadOnlySpan<(string, RequestDelegate)>)[
             ("/livez", ProbeEndpoints.LiveAsync), ("/readyz", probes.ReadyAsync), ("/healthz", probes.HealthAsync),
             ("/metrics", probes.MetricsAsync)])
-            app.MapGet(path, answer).AllowAnonymous().WithMetadata(new ForOtherMachines());
+            app.MapGet(path, answer).AllowAnonymous().WithMetadata(new AllowAnyHost());
         var mqtt = new Mqtt.MqttEndpoints(context.Mqtt);
         mqtt.Map(app);
         pipeline.Map(app, context.DashboardUrl,
@@ -45,19 +45,19 @@ public sealed class AdminGateway
     /// <summary>Maps the admin port of a standby machine: only probes, metrics, sessions and cluster routes.</summary>
     public static void MapStandBy(WebApplication app, StandByContext context, ILogger<AdminGateway> log)
     {
-        var pipeline = new AdminDoor(context.Token, context.AllowWrite, hasCluster: true,
+        var pipeline = new AdminPipeline(context.Token, context.AllowWrite, hasCluster: true,
             context.IsOpenToOthers, TimeProvider.System, log);
-        pipeline.Open(app);
-        app.MapGet("/livez", ProbeEndpoints.LiveAsync).AllowAnonymous().WithMetadata(new ForOtherMachines());
+        pipeline.UseMiddleware(app);
+        app.MapGet("/livez", ProbeEndpoints.LiveAsync).AllowAnonymous().WithMetadata(new AllowAnyHost());
         // A standby's S3 gateway relays requests, so it is ready whenever some machine leads.
         app.MapGet("/readyz", http =>
         {
             var isReady = context.Cluster.State().Leader is not null;
             http.Response.StatusCode = isReady ? 200 : 503;
             return http.Response.WriteAsync(isReady ? "ok\n" : context.Why() + "\n", http.RequestAborted);
-        }).AllowAnonymous().WithMetadata(new ForOtherMachines());
+        }).AllowAnonymous().WithMetadata(new AllowAnyHost());
         app.MapGet("/metrics", http => ProbeEndpoints.MetricsAsync(http, context.Metrics))
-            .AllowAnonymous().WithMetadata(new ForOtherMachines());
+            .AllowAnonymous().WithMetadata(new AllowAnyHost());
         pipeline.Map(app, context.DashboardUrl, [new ClusterEndpoints(context.Cluster, context.AllowWrite)],
             _ => throw new AdminException(503, AdminErrors.Unavailable, context.Why(),
                 "send the request to the leading machine; see `quil cluster ls`"));

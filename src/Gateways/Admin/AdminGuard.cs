@@ -66,7 +66,7 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
         => BasicIn(http) is var (name, password) && !IsToken(password) ? (name.Trim(), password.Trim()) : null;
 
     /// <summary>Whether the request may use Basic authentication and has no credentials yet.</summary>
-    public static bool WaitsToBeAsked(HttpContext http)
+    public static bool NeedsBasicChallenge(HttpContext http)
         => TakesBasic(http) && http.Request.Headers is { Authorization.Count: 0, Cookie.Count: 0 };
 
     public static AdminException AskForPassword(HttpContext http, string why)

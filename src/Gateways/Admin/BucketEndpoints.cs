@@ -41,7 +41,7 @@ sealed class BucketEndpoints(AdminContext context) : ICommandPalette
         try
         {
             text = await BucketPolicies.PrepareAsync(
-                text, NamedInRequest.Bucket(http), context.Services, http.RequestAborted);
+                text, ObjectRequestNames.Bucket(http), context.Services, http.RequestAborted);
         }
         catch (Refusal refusal) when (refusal.Code == Refusal.Unavailable)
         {
@@ -74,12 +74,12 @@ sealed class BucketEndpoints(AdminContext context) : ICommandPalette
     }
 
     Task<BucketInfo> FindAsync(HttpContext http)
-        => context.Files.AskAsync<BucketInfo>(new HeadBucket(NamedInRequest.Bucket(http)), http.RequestAborted);
+        => context.Files.AskAsync<BucketInfo>(new HeadBucket(ObjectRequestNames.Bucket(http)), http.RequestAborted);
 
     async Task SetAsync(HttpContext http, BucketSetting setting, string? text)
     {
         await context.Files.AskAsync<BucketSet>(
-            new SetBucket(NamedInRequest.Bucket(http), setting, text), http.RequestAborted);
+            new SetBucket(ObjectRequestNames.Bucket(http), setting, text), http.RequestAborted);
         http.Response.StatusCode = 204;
     }
 }

@@ -12,7 +12,7 @@ sealed class ChatEndpoints(AdminContext context) : ICommandPalette
     /// <summary>Fits the longest message with every byte escaped.</summary>
     const int BodyBytesMax = 128 << 10;
 
-    const int LinesUsual = 50;
+    const int DefaultLimit = 50;
 
     public string Name => "chat";
 
@@ -46,7 +46,7 @@ sealed class ChatEndpoints(AdminContext context) : ICommandPalette
 
     async Task LinesAsync(HttpContext http)
     {
-        var limit = NumberIn(http, "limit") ?? LinesUsual;
+        var limit = NumberIn(http, "limit") ?? DefaultLimit;
         if (limit is < 1 or > ReadLines.LimitMax)
             throw AdminException.BadRequest($"limit must be 1 to {ReadLines.LimitMax}");
         var lines = await AskAsync<ChatLines>(new ReadLines(WithIn(http), NumberIn(http, "after"), (int)limit));

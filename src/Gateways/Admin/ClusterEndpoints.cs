@@ -77,7 +77,7 @@ sealed class ClusterEndpoints(ClusterAccess? cluster, bool allowWrite) : IComman
     async Task<MachineState> FindAsync(HttpContext http, ClusterState state)
     {
         if (!allowWrite)
-            throw AdminException.NoChange("change its machines");
+            throw AdminException.WriteDisabled("change its machines");
         var asked = await AdminReply.ReadAsync(http, AdminJson.Default.MachineRequest, BodyBytesMax);
         var name = asked?.Machine is { Length: > 0 } given
             ? given

@@ -10,14 +10,14 @@ namespace QuilActors.Gateways.Admin;
 /// <summary>Streams the reward calculation of each frame as JSON Lines.</summary>
 sealed class ExplainEndpoint(AdminContext context)
 {
-    readonly EarningsDesk? _desk = EarningsDesk.Of(context.System);
+    readonly EarningsDesk? _audit = EarningsDesk.Of(context.System);
 
     public async Task HandleAsync(HttpContext http)
     {
         var query = new AccountQuery(Number(http, "from"), Number(http, "to"), Number(http, "epoch"), Profiles(http));
         if (query.From > query.To)
             throw AdminException.BadRequest($"from ({query.From}) must not be greater than to ({query.To})");
-        var audit = _desk ?? throw AdminException.NotFound("this node has no journal");
+        var audit = _audit ?? throw AdminException.NotFound("this node has no journal");
         var known = await context.Actors.Consensus.Ask<ChainEarnings>(new GetEarnings(0), context.AskTimeout);
         await JsonLines.AllAsync(
             http, audit.ExplainAsync(query, context.Views.NameOf, known.Rejected), AdminJson.Default.FrameAccountView);

@@ -12,12 +12,12 @@ sealed class JournalEndpoints(AdminContext context) : ICommandPalette
 
     const string ChangeJournal = "change its journal";
 
-    readonly JournalDesk? _desk = JournalDesk.Of(context.System);
-    readonly SnapshotShelf? _shelf = SnapshotShelf.Of(context.System);
+    readonly JournalDesk? _journal = JournalDesk.Of(context.System);
+    readonly SnapshotShelf? _snapshots = SnapshotShelf.Of(context.System);
 
-    JournalDesk Desk => _desk ?? throw AdminException.NotFound("this node has no journal");
+    JournalDesk Journal => _journal ?? throw AdminException.NotFound("this node has no journal");
 
-    SnapshotShelf Shelf => _shelf ?? throw AdminException.NotFound("this node keeps no snapshots");
+    SnapshotShelf Snapshots => _snapshots ?? throw AdminException.NotFound("this node keeps no snapshots");
 
     public string Name => "journal";
 
@@ -35,14 +35,14 @@ sealed class JournalEndpoints(AdminContext context) : ICommandPalette
     ];
 
     public async Task ListAsync(HttpContext http) => await AdminReply.JsonAsync(http,
-        await Desk.ListAsync(http.Request.Query["after"].ToString(), Limit(http)), AdminJson.Default.JournalView);
+        await Journal.ListAsync(http.Request.Query["after"].ToString(), Limit(http)), AdminJson.Default.JournalView);
 
     public async Task EventsAsync(HttpContext http)
     {
         var id = Id(http);
         var from = NodeEndpoints.Number(http, "from", 1, long.MaxValue, 1);
         var to = NodeEndpoints.Number(http, "to", 1, long.MaxValue, long.MaxValue);
-        var page = await Desk.EventsAsync(id, from, to, Limit(http)) ?? throw NoStream(id);
+        var page = await Journal.EventsAsync(id, from, to, Limit(http)) ?? throw NoStream(id);
         await AdminReply.JsonAsync(http, page, AdminJson.Default.JournalPageView);
     }
 
@@ -52,7 +52,7 @@ sealed class JournalEndpoints(AdminContext context) : ICommandPalette
         var at = NodeEndpoints.Number(http, "at", 0, long.MaxValue, long.MaxValue);
         try
         {
-            var state = await Desk.ReplayAsync(id, at) ?? throw NoActor(id);
+            var state = await Journal.ReplayAsync(id, at) ?? throw NoActor(id);
             await AdminReply.JsonAsync(http, state, AdminJson.Default.ReplayedStateView);
         }
         catch (JournalFailedException e)
@@ -62,15 +62,15 @@ sealed class JournalEndpoints(AdminContext context) : ICommandPalette
     }
 
     public Task VerifyAsync(HttpContext http)
-        => JsonLines.AllAsync(http, Desk.CheckAsync(), AdminJson.Default.JournalCheckView);
+        => JsonLines.AllAsync(http, Journal.CheckAsync(), AdminJson.Default.JournalCheckView);
 
     public async Task ExportAsync(HttpContext http)
     {
         var id = http.Request.Query["id"].ToString() is { Length: > 0 } one ? one : null;
-        if (id is not null && await Desk.EventsAsync(id, 1, long.MaxValue, 1) is null)
+        if (id is not null && await Journal.EventsAsync(id, 1, long.MaxValue, 1) is null)
             throw NoStream(id);
         await JsonLines.AllAsync(
-            http, new JournalExport(context.System, Desk).RunAsync(id), AdminJson.Default.JournalRecord);
+            http, new JournalExport(context.System, Journal).RunAsync(id), AdminJson.Default.JournalRecord);
     }
 
     public async Task ImportAsync(HttpContext http)
@@ -80,7 +80,7 @@ sealed class JournalEndpoints(AdminContext context) : ICommandPalette
         http.Request.EnableBuffering();
         try
         {
-            var imported = await Desk.ImportAsync(
+            var imported = await Journal.ImportAsync(
                 JsonLines.ReadAsync(http, AdminJson.Default.JournalRecord, LineBytesMax, http.RequestAborted));
             await AdminReply.JsonAsync(http, imported, AdminJson.Default.ImportedView);
         }
@@ -94,10 +94,10 @@ sealed class JournalEndpoints(AdminContext context) : ICommandPalette
     {
         var items = new List<SnapshotView>();
         if (http.Request.Query["id"].ToString() is { Length: > 0 } id)
-            items.AddRange(await Shelf.ListAsync(id));
+            items.AddRange(await Snapshots.ListAsync(id));
         else
-            await foreach (var stream in Desk.StreamsAsync())
-                items.AddRange(await Shelf.ListAsync(stream.Id));
+            await foreach (var stream in Journal.StreamsAsync())
+                items.AddRange(await Snapshots.ListAsync(stream.Id));
         await AdminReply.JsonAsync(http, new ItemList<SnapshotView>(items), AdminJson.Default.Snapshots);
     }
 
@@ -107,7 +107,7 @@ sealed class JournalEndpoints(AdminContext context) : ICommandPalette
         var id = Id(http);
         try
         {
-            var made = await Shelf.CreateAsync(id, context.AskTimeout) ?? throw NoActor(id);
+            var made = await Snapshots.CreateAsync(id, context.AskTimeout) ?? throw NoActor(id);
             await AdminReply.JsonAsync(http, made, AdminJson.Default.SnapshotView, 201);
         }
         catch (NotSupportedException e)
@@ -125,7 +125,7 @@ sealed class JournalEndpoints(AdminContext context) : ICommandPalette
             throw AdminException.BadRequest("the query parameter 'number' is required");
         try
         {
-            if (!await Shelf.DeleteAsync(id, number))
+            if (!await Snapshots.DeleteAsync(id, number))
                 throw AdminException.NotFound($"no snapshot {number} of {id}", "see `quil snapshot ls`");
         }
         catch (InvalidOperationException e)

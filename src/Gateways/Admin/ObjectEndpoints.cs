@@ -40,7 +40,7 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
 
     public async Task MakeBucketAsync(HttpContext http)
     {
-        var bucket = NamedInRequest.Bucket(http);
+        var bucket = ObjectRequestNames.Bucket(http);
         var made = await context.Files.AskAsync<BucketCreated>(new CreateBucket(bucket), http.RequestAborted);
         await AdminReply.JsonAsync(
             http, new BucketView(made.Bucket, made.Created), AdminJson.Default.BucketView, 201);
@@ -48,7 +48,7 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
 
     public async Task DeleteBucketAsync(HttpContext http)
     {
-        var bucket = NamedInRequest.Bucket(http);
+        var bucket = ObjectRequestNames.Bucket(http);
         await context.Files.AskAsync<BucketDeleted>(new DeleteBucket(bucket), http.RequestAborted);
         http.Response.StatusCode = 204;
     }
@@ -65,7 +65,7 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
 
     public async Task GetAsync(HttpContext http)
     {
-        var (bucket, key) = NamedInRequest.Object(http);
+        var (bucket, key) = ObjectRequestNames.Object(http);
         if (http.Request.Query.ContainsKey("stat"))
         {
             var stat = await context.Files.AskAsync<ObjectStat>(
@@ -75,7 +75,7 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
         }
         var info = await context.Files.AskAsync<ObjectInfo>(
             new HeadObject(bucket, key) { Version = VersionOf(http) }, http.RequestAborted);
-        if (NamedKey.Of(info.Metadata) is { } named)
+        if (KmsEnvelope.Of(info.Metadata) is { } named)
             info = info with
             {
                 DataKey = await _keys.OpenAsync(DataKeys.Root, named, (bucket, key), http.RequestAborted),
@@ -90,7 +90,7 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
 
     public async Task PutAsync(HttpContext http)
     {
-        var (bucket, key) = NamedInRequest.Object(http);
+        var (bucket, key) = ObjectRequestNames.Object(http);
         var type = http.Request.ContentType is { Length: > 0 } given ? given : "application/octet-stream";
         if (!S3Headers.CanCarry(type))
             throw AdminException.BadRequest("the content type must not contain a control character");
@@ -115,7 +115,7 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
 
     public async Task DeleteAsync(HttpContext http)
     {
-        var (bucket, key) = NamedInRequest.Object(http);
+        var (bucket, key) = ObjectRequestNames.Object(http);
         await context.Files.AskAsync<ObjectDeleted>(new DeleteObject(bucket, key)
         {
             Condition = ConditionHeaders.Read(http.Request.Headers),

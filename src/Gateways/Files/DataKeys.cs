@@ -10,14 +10,14 @@ namespace QuilActors.Gateways.Files;
 /// <param name="Arn">The ARN of the KMS key.</param>
 /// <param name="Blob">The data key, encrypted with the KMS key, in base64.</param>
 /// <param name="Context">The encryption context that the client gave, JSON in base64; may be empty.</param>
-sealed record NamedKey(string Arn, string Blob, string Context)
+sealed record KmsEnvelope(string Arn, string Blob, string Context)
 {
     public KeyValuePair<string, string> Note => new(ObjectKey.NamedNote, $"{Arn} {Blob} {Context}");
 
     /// <summary>Null for an object under the cluster key alone.</summary>
-    public static NamedKey? Of(IReadOnlyDictionary<string, string> metadata)
+    public static KmsEnvelope? Of(IReadOnlyDictionary<string, string> metadata)
         => metadata.GetValueOrDefault(ObjectKey.NamedNote)?.Split(' ') is [var arn, var blob, var context]
-            ? new NamedKey(arn, blob, context) : null;
+            ? new KmsEnvelope(arn, blob, context) : null;
 }
 
 /// <summary>Gets data keys for SSE-KMS objects from the key service, with the caller's permissions. None is cached, so
@@ -41,13 +41,13 @@ sealed class DataKeys(Func<ServicesClient?> services)
             ["KeySpec"] = "AES_256",
             ["EncryptionContext"] = ContextOf((begin.Bucket, begin.Key), context),
         }, cancel);
-        var named = new NamedKey((string)made["KeyId"]!, (string)made["CiphertextBlob"]!, context);
+        var named = new KmsEnvelope((string)made["KeyId"]!, (string)made["CiphertextBlob"]!, context);
         return begin with { Metadata = begin.Metadata.Append(named.Note).ToDictionary(), DataKey = KeyIn(made) };
     }
 
     /// <exception cref="Refusal">The key service refused to decrypt the data key.</exception>
     public async Task<DataKey> OpenAsync(
-        Signer user, NamedKey named, (string Bucket, string Key) target, CancellationToken cancel)
+        Signer user, KmsEnvelope named, (string Bucket, string Key) target, CancellationToken cancel)
         => KeyIn(await CallAsync(user, "Decrypt", new()
         {
             ["KeyId"] = named.Arn,

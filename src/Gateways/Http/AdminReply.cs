@@ -25,7 +25,7 @@ sealed class AdminException(int status, string code, string message, string hint
         => new(404, AdminErrors.NotFound, message, hint);
 
     /// <summary>The error for an operation that needs <c>allow-write</c>.</summary>
-    public static AdminException NoChange(string what) => new(403, AdminErrors.Denied,
+    public static AdminException WriteDisabled(string what) => new(403, AdminErrors.Denied,
         $"this node does not allow clients to {what}",
         "start it with --allow-write, or set quil.admin.allow-write = on");
 

@@ -25,7 +25,7 @@ sealed class MqttEndpoints(MqttGateway? gateway) : ICommandPalette
         if (gateway is not null)
         {
             app.MapGet("/mqtt", http => UpgradeAsync(http, isAdmin: false))
-                .AllowAnonymous().WithMetadata(new ForOtherMachines());
+                .AllowAnonymous().WithMetadata(new AllowAnyHost());
         }
     }
 

@@ -34,7 +34,7 @@ public sealed class MqttGateway(IActorRef os, IAccessKeys rootKeys, Meter meter,
     {
         if (await TryAskAsync<HubFound>(os, _find, stop) is not { Hub: { } hub })
             return;
-        var line = new ClientLine(stream, hub, isAdmin);
+        var line = new MqttTransport(stream, hub, isAdmin);
         if (await TryAskAsync<LineOpened>(hub, new LineOpened(line), stop) is null)
             line.Close();
         await line.RunAsync(finish, stop);

@@ -5,7 +5,7 @@ namespace QuilActors.Gateways.S3;
 
 /// <summary>CopyObject and UploadPartCopy.</summary>
 sealed class S3Copies(
-    FilesClient files, BlockWriter writer, SlowAnswer slow, S3Rights rights, S3Encryption encryption)
+    FilesClient files, BlockWriter writer, KeepAliveResponse slow, S3Rights rights, S3Encryption encryption)
 {
     const string SourceHeader = "x-amz-copy-source";
     const string RangeHeader = "x-amz-copy-source-range";

@@ -14,7 +14,7 @@ sealed class S3Encryption(DataKeys keys)
 
     /// <summary>The headers that describe an object's encryption.</summary>
     public static (string Name, string Value)[] HeadersOf(IReadOnlyDictionary<string, string> metadata)
-        => NamedKey.Of(metadata) is { } named
+        => KmsEnvelope.Of(metadata) is { } named
             ? [(Header, DefaultEncryption.Named), (KeyHeader, named.Arn)]
             : [(Header, DefaultEncryption.Plain)];
 
@@ -44,14 +44,14 @@ sealed class S3Encryption(DataKeys keys)
 
     /// <summary>Adds the data key needed to read an SSE-KMS object.</summary>
     public async ValueTask<ObjectInfo> OpenAsync(S3Request request, ObjectInfo info)
-        => NamedKey.Of(info.Metadata) is not { } named ? info : info with
+        => KmsEnvelope.Of(info.Metadata) is not { } named ? info : info with
         {
             DataKey = await keys.OpenAsync(UserOf(request), named, (info.Bucket, info.Key), request.Aborted),
         };
 
     /// <summary>Adds the data key needed to write a part of an SSE-KMS upload.</summary>
     public async ValueTask<BeginPart> OpenAsync(S3Request request, BeginPart part, PartList upload)
-        => NamedKey.Of(upload.Metadata) is not { } named ? part : part with
+        => KmsEnvelope.Of(upload.Metadata) is not { } named ? part : part with
         {
             DataKey = await keys.OpenAsync(UserOf(request), named, (upload.Bucket, upload.Key), request.Aborted),
         };

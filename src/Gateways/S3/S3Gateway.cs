@@ -35,8 +35,8 @@ public sealed class S3Gateway
 
     /// <summary>Anonymous requests have their own queue, and so do those whose body is read before authorisation.
     /// Neither can starve signed requests, and the latter cannot starve the readers of a public bucket.</summary>
-    readonly Admission _strangers;
-    readonly Admission _unproven;
+    readonly Admission _anonymous;
+    readonly Admission _beforeAuthorization;
     readonly S3Operations _operations;
     ServiceGateway? _others;
 
@@ -54,11 +54,11 @@ public sealed class S3Gateway
         (_settings, _files, _keys, _time, _metrics, _log) = (settings, files, keys, time, metrics, log);
         _reads = new Admission(settings.Limits, isLagging, time);
         _writes = new Admission(settings.WriteLimits, isLagging, time);
-        _strangers = new Admission(settings.Limits, isLagging, time);
-        _unproven = new Admission(settings.Limits, isLagging, time);
+        _anonymous = new Admission(settings.Limits, isLagging, time);
+        _beforeAuthorization = new Admission(settings.Limits, isLagging, time);
         var buffers = new BlockBuffers(settings.Limits.BodyBlocksMax, time);
         _operations = new S3Operations(settings, files, new BlockWriter(files, buffers, time),
-            new SlowAnswer(settings.WordEvery, time), () => Services);
+            new KeepAliveResponse(settings.WordEvery, time), () => Services);
     }
 
     /// <summary>The services that share this port, which also hold users' access keys; null for none.</summary>
@@ -100,7 +100,7 @@ public sealed class S3Gateway
             if (HttpMethods.IsOptions(request.Method))
             {
                 operation = "Preflight";
-                using var turn = await EnterAsync(_strangers, Nobody, request);
+                using var turn = await EnterAsync(_anonymous, Nobody, request);
                 await _operations.Cors.PreflightAsync(request);
                 return;
             }
@@ -143,7 +143,7 @@ public sealed class S3Gateway
         {
             if (S3Cors.IsOfPage(request))
             {
-                using var turn = await EnterAsync(_strangers, Nobody, request);
+                using var turn = await EnterAsync(_anonymous, Nobody, request);
                 await _operations.Cors.AllowAsync(request);
             }
             throw new S3Exception(S3Error.From(refused));
@@ -161,7 +161,7 @@ public sealed class S3Gateway
     {
         var unsigned = Authenticator.Unsigned(request.Signed)
             ?? throw new S3Exception(S3Error.Denied("the request is not signed"));
-        using var turn = await EnterAsync(_strangers, Nobody, request);
+        using var turn = await EnterAsync(_anonymous, Nobody, request);
         await _operations.Cors.AllowAsync(request);
         request = await _operations.Rights.AdmitAsync(request, found.Name);
         if (request.Method is "GET" or "HEAD")
@@ -170,13 +170,14 @@ public sealed class S3Gateway
             return;
         }
         turn.Dispose();
-        using var pass = await EnterAsync(found.Name == "DeleteObjects" ? _unproven : _writes, Nobody, request);
+        using var pass = await EnterAsync(
+            found.Name == "DeleteObjects" ? _beforeAuthorization : _writes, Nobody, request);
         await found.Run(_operations, request, unsigned);
     }
 
     async Task RunFormAsync(S3Request request, S3Operation found)
     {
-        using var turn = await EnterAsync(_unproven, Nobody, request);
+        using var turn = await EnterAsync(_beforeAuthorization, Nobody, request);
         await _operations.Cors.AllowAsync(request);
         var form = await ReadFormAsync(request);
         var refused = Claim.TryReadForm(form.Fields, out var claim);

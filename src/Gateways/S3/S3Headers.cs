@@ -82,7 +82,7 @@ static class S3Headers
         if (S3Tags.Of(info).Count is > 0 and var tags)
             response.Headers["x-amz-tagging-count"] = tags.ToString(CultureInfo.InvariantCulture);
         WriteVersion(response, info.Version);
-        WriteFate(response, info);
+        WriteEncryptionAndExpiry(response, info);
     }
 
     /// <summary>Writes the headers for a newly stored object, unless the response has started.</summary>
@@ -91,7 +91,7 @@ static class S3Headers
         if (response.HasStarted)
             return;
         WriteVersion(response, info.Version is VersionIds.Null ? null : info.Version);
-        WriteFate(response, info);
+        WriteEncryptionAndExpiry(response, info);
     }
 
     public static void WriteVersion(HttpResponse response, string? version)
@@ -141,7 +141,7 @@ static class S3Headers
     public static string HttpTime(Instant time)
         => new DateTime(time.Ticks, DateTimeKind.Utc).ToString("r", CultureInfo.InvariantCulture);
 
-    static void WriteFate(HttpResponse response, ObjectInfo info)
+    static void WriteEncryptionAndExpiry(HttpResponse response, ObjectInfo info)
     {
         S3Encryption.Write(response, info.Metadata);
         if (info.Expiry is { } expiry)

@@ -6,7 +6,7 @@ namespace QuilActors.Gateways.S3;
 
 /// <summary>Multipart uploads. Each part is an upload of its own inside the upload.</summary>
 sealed class S3Multipart(
-    S3Settings settings, FilesClient files, BlockWriter writer, SlowAnswer slow, S3Encryption encryption)
+    S3Settings settings, FilesClient files, BlockWriter writer, KeepAliveResponse slow, S3Encryption encryption)
 {
     public async Task CreateAsync(S3Request request)
     {

@@ -6,7 +6,7 @@ namespace QuilActors.Gateways.S3;
 
 /// <summary>The bucket operations, and access to the handlers for objects, listings and uploads.</summary>
 sealed class S3Operations(
-    S3Settings settings, FilesClient files, BlockWriter writer, SlowAnswer slow, Func<ServicesClient?> services)
+    S3Settings settings, FilesClient files, BlockWriter writer, KeepAliveResponse slow, Func<ServicesClient?> services)
 {
     readonly S3Encryption _encryption = new(new DataKeys(services));
 

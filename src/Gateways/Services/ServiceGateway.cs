@@ -39,19 +39,19 @@ sealed class ServiceGateway(
     public async Task HandleAsync(AwsRequest request, Claim claim, string requestId)
     {
         var (http, service, started) = (request.Http, claim.Scope.Service, time.GetTimestamp());
-        var (dialect, action) = (new Dialect(request, service, requestId), "Unknown");
+        var (dialect, action) = (new AwsProtocol(request, service, requestId), "Unknown");
         try
         {
             var signer = rootKeys.Secret(claim.AccessKeyId) is { } secret ? Signer.Root(secret)
                 : await services.FindAsync(claim.AccessKeyId, request.Aborted)
-                    ?? throw new Refusal(Dialect.UnknownKey, "no such access key is known here");
+                    ?? throw new Refusal(AwsProtocol.UnknownKey, "no such access key is known here");
             var isLarge = http.Request.ContentLength > SmallBytesMax || http.Request.Headers.TransferEncoding.Count > 0;
             using var pass = await (isLarge ? _large : _small).EnterAsync(claim.AccessKeyId, request.Aborted)
                 ?? throw new Refusal(Refusal.Unavailable, "too many requests are waiting; try again");
             var body = await ReadAsync(http.Request, request.Aborted);
             if (Authenticator.CheckWhole(request.Signed, claim, signer.Secret,
                 Convert.ToHexStringLower(SHA256.HashData(body)), new Instant(time.GetUtcNow().UtcTicks)) is { } wrong)
-                throw new Refusal(Dialect.WrongSignature, wrong.Message);
+                throw new Refusal(AwsProtocol.WrongSignature, wrong.Message);
             (action, var input) = dialect.Read(body);
             await dialect.AnswerAsync(action, await services.RunAsync(
                 signer, service, action, request.Origin, input, request.Aborted));

@@ -20,7 +20,7 @@ static class GraphStore
         var call = new SparqlCall(http);
         var (graph, budget) = (GraphOf(call), call.Begin(turn).Budget);
         var format = call.Choose(graph is null ? RdfFormat.OfQuads : RdfFormat.OfTriples);
-        var answer = await turn.ReadAsync(source => HeldAnswer.Of(graphs.Folder, format.MediaTypes[0],
+        var answer = await turn.ReadAsync(source => BufferedResponse.Of(graphs.Folder, format.MediaTypes[0],
             output => AnswerWriter.Write(Quads(source), format, output)));
         return answer.SendAsync;
 

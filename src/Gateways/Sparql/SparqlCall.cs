@@ -87,15 +87,15 @@ sealed class SparqlCall
         var accepted = _http.Request.GetTypedHeaders().Accept;
         if (accepted.Count == 0 && !All("format").Any())
             return formats[0];
-        var best = formats.MaxBy(format => Wish(format, accepted))!;
-        return Wish(best, accepted) is ( > 0, var exactness) && (exactness > 0 || !All("format").Any())
+        var best = formats.MaxBy(format => Preference(format, accepted))!;
+        return Preference(best, accepted) is ( > 0, var exactness) && (exactness > 0 || !All("format").Any())
             ? best
             : throw new GraphException(GraphFault.Format, "this result cannot be written in the requested format",
                 $"use one of {string.Join(", ", formats.Select(format => $"{format} ({format.MediaTypes[0]})"))}");
     }
 
     /// <summary>The most specific matching media range decides.</summary>
-    static (double Quality, int Exactness) Wish(RdfFormat format, IList<MediaTypeHeaderValue> accepted)
+    static (double Quality, int Exactness) Preference(RdfFormat format, IList<MediaTypeHeaderValue> accepted)
         => accepted.Select(range => (Quality: range.Quality ?? 1, Exactness: range.MatchesAllTypes ? 0
             : range.MatchesAllSubTypes
                 && format.MediaTypes[0].StartsWith($"{range.Type}/", StringComparison.OrdinalIgnoreCase) ? 1

@@ -54,7 +54,7 @@ sealed class SparqlEndpoints(GraphDatabase? database) : ICommandPalette
         };
     }
 
-    static async Task<HeldAnswer> QueryAsync(string text, SparqlCall call, GraphDatabase graphs, GraphTurn turn)
+    static async Task<BufferedResponse> QueryAsync(string text, SparqlCall call, GraphDatabase graphs, GraphTurn turn)
     {
         var request = call.Begin(turn, call.DatasetBy("default-graph-uri", "named-graph-uri"));
         var query = await turn.ComputeAsync(() => new Query(text, request));
@@ -62,9 +62,10 @@ sealed class SparqlEndpoints(GraphDatabase? database) : ICommandPalette
         var format = explain is null or "0" or "false" ? call.Choose(query.Formats) : null;
         return await turn.ReadAsync(stored => Answer(ServiceSource.Beside(stored, graphs.Services, request.Budget)));
 
-        HeldAnswer Answer(IQuadSource source) => format is null
-            ? HeldAnswer.Of(graphs.Folder, "text/plain", output => query.Explain(source, explain == "analyze", output))
-            : HeldAnswer.Of(graphs.Folder, format.MediaTypes[0], output => query.Write(source, format, output));
+        BufferedResponse Answer(IQuadSource source) => format is null
+            ? BufferedResponse.Of(graphs.Folder, "text/plain", output
+                => query.Explain(source, explain == "analyze", output))
+            : BufferedResponse.Of(graphs.Folder, format.MediaTypes[0], output => query.Write(source, format, output));
     }
 
     static async Task<Stored> UpdateAsync(string text, SparqlCall call, GraphTurn turn)
@@ -76,12 +77,12 @@ sealed class SparqlEndpoints(GraphDatabase? database) : ICommandPalette
         return await turn.ChangeAsync(update.Run, update.Reads);
     }
 
-    static HeldAnswer Describe(HttpContext http, SparqlCall call, GraphDatabase graphs)
+    static BufferedResponse Describe(HttpContext http, SparqlCall call, GraphDatabase graphs)
     {
         var (service, format) = (Term.Blank("service"), call.Choose(RdfFormat.OfTriples));
         string[] formats = ["SPARQL_Results_JSON", "SPARQL_Results_XML", "SPARQL_Results_CSV", "SPARQL_Results_TSV",
             "Turtle", "TriG", "N-Triples", "N-Quads", "JSON-LD", "RDF_XML"];
-        return HeldAnswer.Of(graphs.Folder, format.MediaTypes[0], output => AnswerWriter.Write(
+        return BufferedResponse.Of(graphs.Folder, format.MediaTypes[0], output => AnswerWriter.Write(
         [
             new(service, RdfNames.Type, Term.Iri(Described + "Service")),
             Has("endpoint", $"http://{http.Request.Host}/api/v1/sparql"),

@@ -63,7 +63,7 @@ sealed class BackupReader(string folder)
             yield return (hash, ReadIntact(hash, place));
     }
 
-    static byte[]? ReadIntact(Bytes32 hash, BlobPlace place)
+    static byte[]? ReadIntact(Bytes32 hash, BlobLocation place)
     {
         try
         {

@@ -46,7 +46,7 @@ public sealed class MachineCluster : IAsyncDisposable
     readonly bool _hasDatabase;
     readonly Akka.Actor.Setup.Setup[] _setups;
     readonly Config _strategy;
-    readonly (string Name, Props Props)[] _servants;
+    readonly (string Name, Props Props)[] _workerActors;
     readonly Stack<Func<ValueTask>> _ends;
     readonly CancellationTokenSource _end = new();
     readonly TaskCompletionSource _told = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -57,13 +57,13 @@ public sealed class MachineCluster : IAsyncDisposable
     long _refused = -RefusalsEvery;
 
     MachineCluster(
-        ClusterSettings settings, ClusterCertificate certificate, NodeLog log, SideLeaseSetup? side,
+        ClusterSettings settings, ClusterCertificate certificate, NodeLog log, SplitBrainLeaseSetup? side,
         MachineRegister? register, (string, Props)[] servants, Stack<Func<ValueTask>> ends)
     {
-        (Certificate, _log, _servants, _ends) = (certificate, log, servants, ends);
+        (Certificate, _log, _workerActors, _ends) = (certificate, log, servants, ends);
         _self = new MachineSelf(settings);
         _finder = new MachineFinder(settings, _self.Now().Address, register);
-        _checks = new WorkerChecks(ServantOf);
+        _checks = new WorkerChecks(VerifierOf);
         _listen = settings.Listen.Address.ToString();
         var ssl = new DotNettySslSetup(certificate.Own, suppressValidation: false, requireMutualAuthentication: true,
             (shown, _, peer, _, _) => certificate.IsOurs(shown) || IsRefused(peer));
@@ -121,7 +121,7 @@ public sealed class MachineCluster : IAsyncDisposable
                 return ValueTask.CompletedTask;
             });
             var output = new NodeLog(log);
-            var servants = cluster.Roles.HasFlag(MachineRoles.Worker) ? VdfSetup.Servants(settings.Vdf) : [];
+            var servants = cluster.Roles.HasFlag(MachineRoles.Worker) ? VdfSetup.WorkerProps(settings.Vdf) : [];
             if (settings.Journal.Store != JournalStoreSetting.Postgres)
                 return await new MachineCluster(cluster, certificate, output, null, null, servants, ends)
                     .ListenAsync(settings);
@@ -133,7 +133,7 @@ public sealed class MachineCluster : IAsyncDisposable
             var leases = await PostgresPlacement.Open(store, self.Name, standsBy: false);
             ends.Push(leases.DisposeAsync);
             return await new MachineCluster(
-                cluster, certificate, output, new SideLeaseSetup(leases, register, self.Address), register,
+                cluster, certificate, output, new SplitBrainLeaseSetup(leases, register, self.Address), register,
                 servants, ends).ListenAsync(settings);
         }
         catch (Exception e)
@@ -172,7 +172,7 @@ public sealed class MachineCluster : IAsyncDisposable
     /// <param name="shards">The genesis placement.</param>
     /// <param name="epoch">The epoch of the node's lease.</param>
     internal SpreadPlacement Spread(IShardPlacement leases, ShardPlacement shards, long epoch)
-        => new(new ToldLeases(leases, _self), View, shards, epoch, () => _homes);
+        => new(new ReportedLeases(leases, _self), View, shards, epoch, () => _homes);
 
     /// <summary>Leaves the cluster gracefully, so that the others need not detect a failure.</summary>
     public async ValueTask DisposeAsync()
@@ -192,7 +192,7 @@ public sealed class MachineCluster : IAsyncDisposable
         _end.Dispose();
     }
 
-    ActorSelection ServantOf(Machine worker)
+    ActorSelection VerifierOf(Machine worker)
     {
         var system = _system;
         return system.ActorSelection(
@@ -255,7 +255,8 @@ public sealed class MachineCluster : IAsyncDisposable
             active-strategy = lease-majority
             lease-majority { lease-implementation = quil.side-lease, release-after = 10 s }
           }
-          quil.side-lease.lease-class = "{{typeof(SideLease).FullName}}, {{typeof(SideLease).Assembly.GetName().Name}}"
+          quil.side-lease.lease-class = "{{typeof(SplitBrainLease).FullName}}, {{typeof(SplitBrainLease)
+              .Assembly.GetName().Name}}"
           """
         : "akka.cluster.split-brain-resolver.active-strategy = keep-majority");
 
@@ -301,7 +302,7 @@ public sealed class MachineCluster : IAsyncDisposable
         var ports = new MachinePorts { Self = _self.Now, Tell = Tell, Leave = () => _told.TrySetResult() };
         system.ActorOf(NodeProps.Of(() => new MachinesActor(ports)), MachinesActor.Name);
         system.ActorOf(NodeProps.Of(() => new LineDoor(Take)), LineDoor.Name);
-        foreach (var (name, props) in _servants)
+        foreach (var (name, props) in _workerActors)
             system.ActorOf(props, name);
         return system;
     }

@@ -24,13 +24,13 @@ sealed class MachineGateway : IAsyncDisposable
     static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(20);
 
     readonly Meter _meter = new("quil.relay");
-    readonly NodePlace _node;
+    readonly LeaderRouter _node;
     readonly List<WebApplication> _servers = [];
 
     MachineGateway(ClusterView view, ClusterCertificate certificate)
     {
         Metrics = new MetricsText(meter => meter == _meter);
-        _node = new NodePlace(view, leader => new MachineLink(leader, certificate));
+        _node = new LeaderRouter(view, leader => new MachineLink(leader, certificate));
     }
 
     /// <summary>The relay's metrics, served while this machine is on standby.</summary>
@@ -46,7 +46,7 @@ sealed class MachineGateway : IAsyncDisposable
         try
         {
             var edge = GatewayServer.BuildEdge(
-                logs, clients, https, static services => services.AddHttpForwarder(), NodeStay.FarewellMax);
+                logs, clients, https, static services => services.AddHttpForwarder(), LocalNodeHandler.DrainTimeout);
             var relay = new S3Relay(
                 gateway._node.FindAsync, edge.Services.GetRequiredService<IHttpForwarder>(),
                 new GatewayMetrics(gateway._meter), WaitMax);
@@ -78,7 +78,7 @@ sealed class MachineGateway : IAsyncDisposable
     /// <param name="answer">Answers a request.</param>
     /// <param name="hurry">Cancelled when another machine may already lead.</param>
     public IAsyncDisposable Serve(RequestDelegate answer, CancellationToken hurry = default)
-        => _node.Stay(answer, hurry);
+        => _node.ServeLocally(answer, hurry);
 
     public async ValueTask DisposeAsync()
     {

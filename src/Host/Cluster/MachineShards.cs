@@ -27,7 +27,7 @@ sealed class MachineShards(NodeSettings settings, MachineSelf self, IBlobStore b
 
     readonly Lock _gate = new();
     readonly Stack<Func<ValueTask>> _ends = new();
-    Task<IActorRef>? _hall;
+    Task<IActorRef>? _supervisor;
     long _epoch;
     bool _isLeaving;
 
@@ -40,15 +40,15 @@ sealed class MachineShards(NodeSettings settings, MachineSelf self, IBlobStore b
             if (!_isLeaving && wanted.Words == ShardHall.Words && wanted.Epoch >= _epoch)
             {
                 Follow(wanted.Epoch);
-                if (_hall is null or { IsFaulted: true })
-                    _hall = StartAsync();
-                hall = _hall;
+                if (_supervisor is null or { IsFaulted: true })
+                    _supervisor = StartAsync();
+                hall = _supervisor;
             }
         }
         if (hall is null)
             line.Tell(new CloseLine());
         else
-            _ = SeatAsync(hall, wanted.Shard, line);
+            _ = RunShardAsync(hall, wanted.Shard, line);
     }
 
     /// <summary>Stops the previous leader's shards when the epoch increases.</summary>
@@ -64,7 +64,7 @@ sealed class MachineShards(NodeSettings settings, MachineSelf self, IBlobStore b
     {
         Task<IActorRef>? starting;
         lock (_gate)
-            (_isLeaving, starting) = (true, _hall);
+            (_isLeaving, starting) = (true, _supervisor);
         if (starting is null)
             return;
         try
@@ -85,13 +85,13 @@ sealed class MachineShards(NodeSettings settings, MachineSelf self, IBlobStore b
         if (epoch <= _epoch)
             return;
         _epoch = epoch;
-        if (_hall is { IsCompletedSuccessfully: true } hall)
+        if (_supervisor is { IsCompletedSuccessfully: true } hall)
             _ = ClearAsync(hall);
     }
 
     static async Task ClearAsync(Task<IActorRef> hall) => (await hall).Tell(new ClearHall());
 
-    async Task SeatAsync(Task<IActorRef> starting, uint shard, IActorRef line)
+    async Task RunShardAsync(Task<IActorRef> starting, uint shard, IActorRef line)
     {
         try
         {
@@ -120,7 +120,7 @@ sealed class MachineShards(NodeSettings settings, MachineSelf self, IBlobStore b
         _ends.Push(async () => await system.Terminate());
         system.LogTo(new MachineLog(log));
         NodeSupervisor.RegisterCodecs(system);
-        var shards = ShardSettings.Of(identity, genesis, blobs, new ToldLeases(leases, self));
+        var shards = ShardSettings.Of(identity, genesis, blobs, new ReportedLeases(leases, self));
         return system.ActorOf(ShardHall.Props(shards with { Shelves = ShelfFolder.In(settings.Node.Data) }), "shards");
     }
 
@@ -132,7 +132,7 @@ sealed class MachineShards(NodeSettings settings, MachineSelf self, IBlobStore b
 }
 
 /// <summary>Adds each acquired shard lease to this machine's status report.</summary>
-sealed class ToldLeases(IShardPlacement leases, MachineSelf self) : IShardPlacement
+sealed class ReportedLeases(IShardPlacement leases, MachineSelf self) : IShardPlacement
 {
     public async ValueTask<Lease> Acquire(ShardId shard, CancellationToken cancel)
     {

@@ -22,7 +22,7 @@ sealed record StoreSetup(EventStoresSetup Actors, IShardPlacement Leases, Lease 
 
     const int SchemaDigits = 16;
 
-    static readonly TimeSpan PatienceWithoutWord = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan StandbyNoticeDelay = TimeSpan.FromSeconds(1);
 
     /// <summary>Opens the stores and waits for the node's lease.</summary>
     /// <param name="settings">The node's settings.</param>
@@ -43,7 +43,7 @@ sealed record StoreSetup(EventStoresSetup Actors, IShardPlacement Leases, Lease 
         if (cluster is not null)
             await cluster.WaitFor(static state => state.MayLead, cancel);
         var taking = TakeNodeAsync(leases, cluster, cancel);
-        if (await Task.WhenAny(taking, Task.Delay(PatienceWithoutWord, cancel)) != taking)
+        if (await Task.WhenAny(taking, Task.Delay(StandbyNoticeDelay, cancel)) != taking)
             say($"{identity.Name} runs on another machine; this one stands by and takes over when that one ends");
         var node = await taking;
         database.WriteUnder(node.Epoch);

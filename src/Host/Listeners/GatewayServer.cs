@@ -83,7 +83,7 @@ public sealed class GatewayServer : IAsyncDisposable
             tls?.AddTo(options);
         }, add, farewell);
         if (tls is not null)
-            GatewayTls.TellScheme(app);
+            GatewayTls.ForwardScheme(app);
         return app;
     }
 

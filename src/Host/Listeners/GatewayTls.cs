@@ -34,7 +34,7 @@ public sealed class GatewayTls
         ? new GatewayTls(tls, Path.GetDirectoryName(settings.Node.ClusterKeyFile)!) : null;
 
     /// <summary>Sets X-Forwarded-Proto, so that the scheme survives forwarding to another machine.</summary>
-    internal static void TellScheme(WebApplication app) => app.Use((http, next) =>
+    internal static void ForwardScheme(WebApplication app) => app.Use((http, next) =>
     {
         if (http.Request.IsHttps)
             http.Request.Headers["X-Forwarded-Proto"] = Uri.UriSchemeHttps;

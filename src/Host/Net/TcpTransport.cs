@@ -208,7 +208,7 @@ public sealed class TcpTransport : ITransport
             using var deadline = new CancellationTokenSource(Settings.ConnectDeadline, Time);
             using var any = CancellationTokenSource.CreateLinkedTokenSource(
                 deadline.Token, _stopping.Token, stop.Token);
-            socket = await FirstToAnswer.ConnectAsync(
+            socket = await HappyEyeballs.ConnectAsync(
                 await EndPointsAsync(address, any.Token), Settings.HeadStart, Time, any.Token);
             remote = (IPEndPoint)socket.RemoteEndPoint!;
         }
@@ -236,7 +236,7 @@ public sealed class TcpTransport : ITransport
         };
         var found = await Dns.GetHostAddressesAsync(address.Host, family, cancel);
         return found.Length > 0
-            ? [.. FirstToAnswer.InTurn(found).Select(one => new IPEndPoint(one, address.Port))]
+            ? [.. HappyEyeballs.Interleave(found).Select(one => new IPEndPoint(one, address.Port))]
             : throw new SocketException((int)SocketError.HostNotFound);
     }
 

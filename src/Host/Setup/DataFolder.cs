@@ -24,12 +24,12 @@ static class DataFolder
     /// <summary>Restricts the folder and its contents to the owner, since contents may be copied or mounted
     /// elsewhere.</summary>
     /// <returns>False if other users still have access to any of it.</returns>
-    public static bool TryClose(string data)
-        => OwnerOnly.TryClose(data) & TryCloseJournal(Path.Combine(data, JournalFile))
-            & TryCloseJournal(Path.Combine(data, KeySlotFile.Name)) & OwnerOnly.TryCloseFolders(BlobsOf(data));
+    public static bool TryRestrict(string data)
+        => OwnerOnly.TryClose(data) & TryRestrictJournal(Path.Combine(data, JournalFile))
+            & TryRestrictJournal(Path.Combine(data, KeySlotFile.Name)) & OwnerOnly.TryCloseFolders(BlobsOf(data));
 
     /// <summary>Restricts a SQLite file and its companion files to the owner.</summary>
-    public static bool TryCloseJournal(string file)
+    public static bool TryRestrictJournal(string file)
         => Directory.GetFiles(Path.GetDirectoryName(Path.GetFullPath(file))!, Path.GetFileName(file) + "*")
             .Aggregate(true, (closed, path) => OwnerOnly.TryClose(path) & closed);
 }

@@ -24,7 +24,7 @@ public static class DevnetSetup
         try
         {
             OwnerOnly.MakeFolder(layout.Home);
-            Close(layout);
+            RestrictToOwner(layout);
             var keys = HomeKeys.Prepare(layout, profile).Nodes;
             if (layout.HasTls)
                 LocalAuthority.Prepare(layout.KeysFolder);
@@ -64,7 +64,7 @@ public static class DevnetSetup
 
     /// <summary>Restricts the network's folders to their owner. The home itself is left alone if it has unrelated
     /// contents, since it may be shared.</summary>
-    static void Close(DevnetLayout layout)
+    static void RestrictToOwner(DevnetLayout layout)
     {
         var own = new DevnetLayout(layout.Home, DevnetLayout.NodesMax, layout.BasePort).Nodes
             .Select(node => node.Name).Append("keys").ToArray();

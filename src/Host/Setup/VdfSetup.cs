@@ -34,7 +34,7 @@ static class VdfSetup
     /// <summary>The worker actors that prove and verify for another machine. The requesting machine stores whatever
     /// must survive a crash.</summary>
     /// <exception cref="SetupException">The requested arithmetic implementation is unavailable.</exception>
-    public static (string Name, Props Props)[] Servants(VdfSettings settings)
+    public static (string Name, Props Props)[] WorkerProps(VdfSettings settings)
     {
         var arithmetics = Arithmetics(settings);
         var prover = VdfProverActor.Props(arithmetics, new(settings.Slice, settings.ProofWorkers));

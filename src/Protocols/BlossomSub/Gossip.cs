@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.BlossomSub;
 
 /// <summary>Sends and handles IHAVE and IWANT, which recover lost messages, and IDONTWANT, which avoids
 /// duplicates.</summary>
-sealed class Gossip(RouterState state, SeenCache seen, MessageCache cache, Spread spread)
+sealed class Gossip(RouterState state, SeenCache seen, MessageCache cache, TargetSelector spread)
 {
     /// <summary>Longest id taken from a peer; ours have at most 52 bytes.</summary>
     public const int IdBytesMax = 256;
@@ -126,7 +126,7 @@ sealed class Gossip(RouterState state, SeenCache seen, MessageCache cache, Sprea
             if (peers.Count == 0)
                 continue;
             var count = Math.Max(Settings.Dlazy, (int)(Settings.GossipFactor * peers.Count));
-            Offer(state.ChooseEarned(peers, count), key, cache.GossipIds(key));
+            Offer(state.ChooseByScore(peers, count), key, cache.GossipIds(key));
         }
     }
 

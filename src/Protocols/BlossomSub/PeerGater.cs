@@ -61,7 +61,7 @@ sealed class PeerGater(PeerGaterSettings settings, Random random)
             || (_validated > 0 && _throttled / _validated < settings.Threshold)
             || !_byPeer.TryGetValue(from, out var source))
             return true;
-        return random.NextDouble() < Chance(source);
+        return random.NextDouble() < Probability(source);
     }
 
     /// <summary>Once a second: everything decays, and sources that are gone for long are forgotten.</summary>
@@ -81,9 +81,9 @@ sealed class PeerGater(PeerGaterSettings settings, Random random)
     }
 
     /// <summary>The probability with which messages of the peer are taken under overload.</summary>
-    internal double ChanceOf(PeerId peer) => _byPeer.TryGetValue(peer, out var source) ? Chance(source) : 1;
+    internal double ProbabilityOf(PeerId peer) => _byPeer.TryGetValue(peer, out var source) ? Probability(source) : 1;
 
-    double Chance(Source source)
+    double Probability(Source source)
     {
         var others = settings.DuplicateWeight * source.Duplicates + settings.IgnoreWeight * source.Ignored
             + settings.RejectWeight * source.Rejected;

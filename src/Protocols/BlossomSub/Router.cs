@@ -11,10 +11,10 @@ namespace QuilActors.Protocols.BlossomSub;
 public sealed class Router
 {
     readonly RouterState _state;
-    readonly MeshKeeper _mesh;
-    readonly Spread _spread;
+    readonly MeshManager _mesh;
+    readonly TargetSelector _spread;
     readonly Gossip _gossip;
-    readonly MessagePath _path;
+    readonly MessagePipeline _path;
     readonly SeenCache _seen;
     readonly MessageCache _cache;
     readonly List<Key> _joined = [];
@@ -31,10 +31,10 @@ public sealed class Router
         _state = new RouterState(settings, signer.Self, random);
         _seen = new SeenCache(settings.SeenTtl, settings.SeenMax);
         _cache = new MessageCache(settings.HistoryLength, settings.HistoryGossip, settings.HistoryBytesMax);
-        _spread = new Spread(_state);
+        _spread = new TargetSelector(_state);
         _gossip = new Gossip(_state, _seen, _cache, _spread);
-        _mesh = new MeshKeeper(_state, _gossip);
-        _path = new MessagePath(_state, signer, _seen, _cache, _spread, _gossip, now);
+        _mesh = new MeshManager(_state, _gossip);
+        _path = new MessagePipeline(_state, signer, _seen, _cache, _spread, _gossip, now);
         _nextHeartbeat = now + settings.HeartbeatFirst;
         _nextDirectDial = now + settings.DirectConnectFirst;
     }

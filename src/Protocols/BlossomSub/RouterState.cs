@@ -72,7 +72,7 @@ sealed class RouterState(RouterSettings settings, PeerId self, Random random)
 
     /// <summary>Picks up to <paramref name="count"/> peers: up to Dscore with the best positive scores, then random
     /// ones. A purely random choice would allow an eclipse when most subscribers are sybils.</summary>
-    public List<Peer> ChooseEarned(List<Peer> peers, int count)
+    public List<Peer> ChooseByScore(List<Peer> peers, int count)
     {
         Random.Shuffle(CollectionsMarshal.AsSpan(peers));
         var chosen = new List<Peer>(Math.Min(count, peers.Count));

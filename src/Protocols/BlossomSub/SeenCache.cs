@@ -43,7 +43,7 @@ sealed class SeenCache(TimeSpan ttl, int max)
     public Seen? Find(MessageId id) => _entries.GetValueOrDefault(id);
 
     /// <summary>Renews and returns the entry; null for an unknown id.</summary>
-    public Seen? Sight(MessageId id, Instant now)
+    public Seen? Touch(MessageId id, Instant now)
     {
         if (!_entries.TryGetValue(id, out var seen))
             return null;

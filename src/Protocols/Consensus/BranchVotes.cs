@@ -10,13 +10,13 @@ namespace QuilActors.Protocols.Consensus;
 /// <param name="Earned">Total earnings up to it, by prover. They can be claimed once it is final.</param>
 /// <param name="Voters">The voters for votes that have it as their source.</param>
 /// <param name="Voted">Indices of the voters whose vote for the next checkpoint is included in the branch.</param>
-sealed record PastCheckpoint(
+sealed record RecordedCheckpoint(
     Checkpoint At, ImmutableSortedDictionary<Bytes32, UInt128> Earned, ImmutableArray<Voter> Voters,
     ImmutableSortedSet<int> Voted)
 {
     /// <summary>More than two thirds voted from here to the next checkpoint. Honest members vote only from a justified
     /// checkpoint, so this one is justified, and therefore final.</summary>
-    public bool IsFinal => Voted.Count >= Voter.Needed(Voters.Length);
+    public bool IsFinal => Voted.Count >= Voter.QuorumSize(Voters.Length);
 }
 
 /// <summary>On-chain finality: counts the votes included in a branch's frames, so that all nodes with the branch agree
@@ -29,7 +29,7 @@ public sealed class BranchVotes(Genesis genesis, SignatureScheme signatures)
     /// <param name="known">Votes that have been verified.</param>
     public IReadOnlyList<Vote> Cut(FrameNode parent, IEnumerable<Vote> known)
     {
-        var state = parent.StateBehind(genesis.Profile);
+        var state = parent.StateForChild(genesis.Profile);
         return [.. known.Where(vote => Find(state, vote) is not null).OrderBy(vote => vote.Source.Number)
             .ThenBy(vote => vote.Voter).DistinctBy(vote => (vote.Source.Number, vote.Voter))
             .Take(FrameLimits.VotesMax)];
@@ -53,17 +53,17 @@ public sealed class BranchVotes(Genesis genesis, SignatureScheme signatures)
             past = checkpoints[vote.Source.Number];
             checkpoints[vote.Source.Number] = past with { Voted = past.Voted.Add(place) };
         }
-        return state.Voted([.. state.Checkpoints.Select(past => checkpoints[past.At.Number])]);
+        return state.WithVotes([.. state.Checkpoints.Select(past => checkpoints[past.At.Number])]);
     }
 
-    (PastCheckpoint Past, int Place)? Find(ChainState state, Vote vote)
+    (RecordedCheckpoint Past, int Place)? Find(ChainState state, Vote vote)
     {
         if (vote.Filter != genesis.Filter || vote.Target.Number != vote.Source.Number + _frames)
             return null;
         var source = state.Checkpoints.FirstOrDefault(past => past.At == vote.Source);
         if (source is null || !state.Checkpoints.Any(past => past.At == vote.Target))
             return null;
-        var place = Voter.PlaceOf(source.Voters, vote.Voter);
+        var place = Voter.IndexOf(source.Voters, vote.Voter);
         return place < 0 || source.Voted.Contains(place) ? null : (source, place);
     }
 }

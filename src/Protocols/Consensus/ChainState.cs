@@ -49,13 +49,13 @@ public sealed class ChainState
     public MerkleMap<Coin> Coins { get; }
 
     /// <summary>The branch's most recent checkpoints, oldest first.</summary>
-    internal ImmutableQueue<PastCheckpoint> Checkpoints { get; private set; } = [];
+    internal ImmutableQueue<RecordedCheckpoint> Checkpoints { get; private set; } = [];
 
     /// <summary>The newest checkpoint that is final by the votes in the branch's frames.</summary>
     public ulong Final { get; private set; }
 
     /// <summary>The pending membership changes.</summary>
-    internal RingMoves Moves { get; private set; } = RingMoves.None;
+    internal PendingRingChanges PendingChanges { get; private set; } = PendingRingChanges.None;
 
     /// <summary>Which identity follows which.</summary>
     public Successions Successions { get; private set; } = Successions.None;
@@ -93,7 +93,7 @@ public sealed class ChainState
         {
             Checkpoints = Checkpoints,
             Final = Final,
-            Moves = Moves,
+            PendingChanges = PendingChanges,
             Successions = Successions,
             Resharding = Resharding,
             _stateRoot = ReferenceEquals(shards, Shards) && ReferenceEquals(coins, Coins) ? _stateRoot : null,
@@ -117,18 +117,18 @@ public sealed class ChainState
     }
 
     /// <summary>Records this state as a checkpoint, for the frames after it.</summary>
-    internal ChainState Behind(Checkpoint at)
+    internal ChainState WithCheckpoints(Checkpoint at)
     {
         // The voters rarely change, so share the previous checkpoint's array.
         var voters = Voter.Of(Ring);
         if (!Checkpoints.IsEmpty && Checkpoints.Last().Voters is var last && last.SequenceEqual(voters))
             voters = last;
-        return Behind([.. Checkpoints.Append(new PastCheckpoint(at, Scores.ToImmutableSortedDictionary(
+        return WithCheckpoints([.. Checkpoints.Append(new RecordedCheckpoint(at, Scores.ToImmutableSortedDictionary(
             static pair => pair.Key, static pair => checked(pair.Value.Accrued + pair.Value.Confirmed)), voters, []))
             .TakeLast(CheckpointsMax)]);
     }
 
-    internal ChainState Behind(ImmutableQueue<PastCheckpoint> checkpoints)
+    internal ChainState WithCheckpoints(ImmutableQueue<RecordedCheckpoint> checkpoints)
     {
         var next = Copy();
         next.Checkpoints = checkpoints;
@@ -136,26 +136,26 @@ public sealed class ChainState
     }
 
     /// <summary>Replaces the checkpoints after votes were counted, and advances finality.</summary>
-    internal ChainState Voted(ImmutableQueue<PastCheckpoint> checkpoints)
+    internal ChainState WithVotes(ImmutableQueue<RecordedCheckpoint> checkpoints)
     {
-        var next = Behind(checkpoints);
+        var next = WithCheckpoints(checkpoints);
         next.Final = Math.Max(Final, checkpoints.LastOrDefault(static past => past.IsFinal)?.At.Number ?? 0);
         return next;
     }
 
-    internal ChainState Moved(ProverRing ring, RingMoves moves)
+    internal ChainState WithMembership(ProverRing ring, PendingRingChanges moves)
     {
         var next = Copy();
-        (next.Ring, next.Moves) = (ring, moves);
+        (next.Ring, next.PendingChanges) = (ring, moves);
         return next;
     }
 
-    internal ChainState Moved(RingMoves moves) => Moved(Ring, moves);
+    internal ChainState WithMembership(PendingRingChanges moves) => WithMembership(Ring, moves);
 
     /// <summary>Restores the stored finality and membership changes.</summary>
-    internal ChainState Settled(ulong final, RingMoves moves)
+    internal ChainState WithFinality(ulong final, PendingRingChanges moves)
     {
-        var next = Moved(moves);
+        var next = WithMembership(moves);
         next.Final = final;
         return next;
     }

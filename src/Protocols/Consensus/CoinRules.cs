@@ -48,9 +48,9 @@ sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
         var owner = ChainHashes.AddressOf(request.PublicKey);
         return Read(request) switch
         {
-            Transfer transfer => Give(transfer with { Coin = Left(transfer.Coin) }, hash, owner),
-            Split split => Divide(split with { Coin = Left(split.Coin) }, hash, owner),
-            Merge merge => Join(new Merge([.. merge.Coins.Select(Left)]), hash, owner),
+            Transfer transfer => ExecuteTransfer(transfer with { Coin = Left(transfer.Coin) }, hash, owner),
+            Split split => ExecuteSplit(split with { Coin = Left(split.Coin) }, hash, owner),
+            Merge merge => ExecuteMerge(new Merge([.. merge.Coins.Select(Left)]), hash, owner),
             Claim claim => Mint(claim.Proof.Source, owner),
             _ => RequestResult.BadBody,
         };
@@ -61,7 +61,8 @@ sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
 
     /// <summary>Whether a request offers the required fee from a coin that its signer owns.</summary>
     public bool CanPay(Request request) => (request.Fee == 0
-        || (Take(request.FeeCoin, ChainHashes.AddressOf(request.PublicKey), out var coin) == RequestResult.Applied
+        || (FindSpendable(
+            request.FeeCoin, ChainHashes.AddressOf(request.PublicKey), out var coin) == RequestResult.Applied
             && coin!.Amount >= request.Fee)) && request.Fee >= fees.Of(request);
 
     /// <param name="change">The id of the change coin, if there is one.</param>
@@ -79,9 +80,9 @@ sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
         return true;
     }
 
-    RequestResult Give(Transfer transfer, Bytes32 hash, Bytes32 owner)
+    RequestResult ExecuteTransfer(Transfer transfer, Bytes32 hash, Bytes32 owner)
     {
-        var result = Take(transfer.Coin, owner, out var coin);
+        var result = FindSpendable(transfer.Coin, owner, out var coin);
         if (result != RequestResult.Applied)
             return result;
         Spend([coin!]);
@@ -89,9 +90,9 @@ sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
         return result;
     }
 
-    RequestResult Divide(Split split, Bytes32 hash, Bytes32 owner)
+    RequestResult ExecuteSplit(Split split, Bytes32 hash, Bytes32 owner)
     {
-        var result = Take(split.Coin, owner, out var coin);
+        var result = FindSpendable(split.Coin, owner, out var coin);
         if (result != RequestResult.Applied)
             return result;
         var left = coin!.Amount;
@@ -109,12 +110,12 @@ sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
         return result;
     }
 
-    RequestResult Join(Merge merge, Bytes32 hash, Bytes32 owner)
+    RequestResult ExecuteMerge(Merge merge, Bytes32 hash, Bytes32 owner)
     {
         var parts = new List<Coin>();
         foreach (var id in merge.Coins)
         {
-            var result = Take(id, owner, out var coin);
+            var result = FindSpendable(id, owner, out var coin);
             if (result != RequestResult.Applied)
                 return result;
             parts.Add(coin!);
@@ -149,7 +150,7 @@ sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
         return RequestResult.Applied;
     }
 
-    RequestResult Take(Bytes32 id, Bytes32 owner, out Coin? coin)
+    RequestResult FindSpendable(Bytes32 id, Bytes32 owner, out Coin? coin)
     {
         coin = Coins.Find(id);
         return _locked.Contains(id) ? RequestResult.CoinLocked

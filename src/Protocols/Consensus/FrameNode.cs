@@ -132,9 +132,9 @@ public sealed class FrameNode : ICanonical<FrameNode>
     internal ListRootAccumulator Headers { get; init; } = new();
 
     /// <summary>The state that a child starts from, which records this frame if it is a checkpoint.</summary>
-    internal ChainState StateBehind(ConsensusProfile profile)
+    internal ChainState StateForChild(ConsensusProfile profile)
         => Number > 0 && Number % (ulong)profile.CheckpointFrames == 0
-            ? State.Behind(new Checkpoint(Number, Selector)) : State;
+            ? State.WithCheckpoints(new Checkpoint(Number, Selector)) : State;
 
     /// <summary>What each prover earned on its branch, itself included, by address.</summary>
     public IReadOnlyDictionary<Bytes32, UInt128> Earned()

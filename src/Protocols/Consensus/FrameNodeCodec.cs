@@ -152,16 +152,16 @@ static class FrameNodeCodec
             var at = Checkpoint.Read(ref r);
             var earned = r.List(ConsensusLimits.MembersMax, Bytes32.Length + 16,
                 static (ref r) => KeyValuePair.Create(r.B32(), r.U128()));
-            return new PastCheckpoint(at, earned.ToImmutableSortedDictionary(), voters, []);
+            return new RecordedCheckpoint(at, earned.ToImmutableSortedDictionary(), voters, []);
         });
         return state.With(state.ExecutedUpTo, state.Shards, state.Ring, state.Scores, state.Seen, coins)
-            .Behind([.. checkpoints]);
+            .WithCheckpoints([.. checkpoints]);
     }
 
     static void WriteVotes(CanonicalWriter writer, ChainState state)
     {
         writer.U64(state.Final);
-        PastCheckpoint? last = null;
+        RecordedCheckpoint? last = null;
         foreach (var past in state.Checkpoints)
         {
             // An empty list means the same voters as at the previous checkpoint, which is the usual case.
@@ -179,7 +179,7 @@ static class FrameNodeCodec
             writer.U64(member.Asked);
             writer.U64(member.Silence);
         }
-        var (tallied, changed, waiting, admitted) = state.Moves;
+        var (tallied, changed, waiting, admitted) = state.PendingChanges;
         writer.U64(tallied);
         writer.U64(changed);
         writer.Count(waiting.Count());
@@ -197,7 +197,7 @@ static class FrameNodeCodec
     {
         var final = reader.U64();
         ImmutableArray<Voter> voters = [];
-        var checkpoints = new List<PastCheckpoint>();
+        var checkpoints = new List<RecordedCheckpoint>();
         foreach (var past in state.Checkpoints)
         {
             var keys = reader.List(FrameLimits.VotersMax, Bytes32.Length, static (ref r) => r.B32());
@@ -212,7 +212,7 @@ static class FrameNodeCodec
             var (since, asked, silence) = (reader.U64(), reader.U64(), reader.U64());
             if ((since, asked, silence) == default)
                 continue;
-            ring = ring.Noting(
+            ring = ring.WithFilterMember(
                 member.Address, known => known with { Since = since, Asked = asked, Silence = silence });
         }
         var (tallied, changed) = (reader.U64(), reader.U64());
@@ -220,8 +220,9 @@ static class FrameNodeCodec
             RingChange.BytesExact, static (ref r) => RingChange.Read(ref r));
         var admitted = reader.List(ConsensusLimits.MembersMax, 2 * Bytes32.Length,
             static (ref r) => KeyValuePair.Create(r.B32(), r.B32()));
-        return state.Behind([.. checkpoints]).Moved(ring, RingMoves.None)
-            .Settled(final, new RingMoves(tallied, changed, [.. waiting], admitted.ToImmutableSortedDictionary()));
+        return state.WithCheckpoints([.. checkpoints]).WithMembership(ring, PendingRingChanges.None)
+            .WithFinality(
+                final, new PendingRingChanges(tallied, changed, [.. waiting], admitted.ToImmutableSortedDictionary()));
     }
 
     static void WriteMesh(CanonicalWriter writer, MeshEpoch mesh)

@@ -17,7 +17,7 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
     readonly ulong _checkpoint = (ulong)genesis.Profile.CheckpointFrames;
 
     /// <summary>Whether a child of the parent may include this membership request.</summary>
-    public bool IsValid(MemberOp op, FrameNode parent) => IsSigned(op) && MayHave(op, parent.State, parent.Number);
+    public bool IsValid(MemberOp op, FrameNode parent) => IsSigned(op) && IsAllowed(op, parent.State, parent.Number);
 
     /// <summary>Whether the request is well-formed and signed, regardless of the chain's state.</summary>
     public bool IsSigned(MemberOp op) => op.Filter == genesis.Filter
@@ -30,13 +30,15 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
     /// <summary>Sponsors are counted only when one is added. If they became a quorum because another member left, one
     /// of them must repeat its admission.</summary>
     static bool IsWanted(Bytes32 sponsor, Bytes32 key, ChainState state)
-        => IsStranger(state.Ring.Find(Bytes32.Zero, ChainHashes.AddressOf(key)))
-            && (state.Moves.Admitted.GetValueOrDefault(sponsor) != key || HasQuorum(state.Ring, state.Moves, key));
+        => NeedsAdmission(state.Ring.Find(Bytes32.Zero, ChainHashes.AddressOf(key)))
+            && (state.PendingChanges.Admitted.GetValueOrDefault(sponsor) != key
+                || HasQuorum(state.Ring, state.PendingChanges, key));
 
-    static bool HasQuorum(ProverRing ring, RingMoves moves, Bytes32 key)
+    static bool HasQuorum(ProverRing ring, PendingRingChanges moves, Bytes32 key)
     {
         var active = ring.Active(Bytes32.Zero);
-        return active.Count(one => moves.Admitted.GetValueOrDefault(one.Address) == key) >= Voter.Needed(active.Count);
+        return active.Count(one => moves.Admitted.GetValueOrDefault(one.Address) == key) >= Voter.QuorumSize(
+            active.Count);
     }
 
     /// <summary>Whether finality may still need this member's votes. The voters are those of a vote's source, so a
@@ -52,7 +54,7 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
     /// <summary>Selects the membership requests that a child of the parent includes.</summary>
     /// <param name="known">Requests whose signatures have been verified.</param>
     public IReadOnlyList<MemberOp> Cut(FrameNode parent, IEnumerable<MemberOp> known)
-        => [.. known.Where(op => MayHave(op, parent.State, parent.Number)).OrderBy(op => op.Address)
+        => [.. known.Where(op => IsAllowed(op, parent.State, parent.Number)).OrderBy(op => op.Address)
             .ThenByDescending(op => op.Frame).DistinctBy(op => op.Address).Take(FrameLimits.MemberOpsMax)];
 
     /// <summary>Selects the evidence of equivocation that a child of the parent includes.</summary>
@@ -63,17 +65,18 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
     /// <summary>Validates a frame's membership requests and evidence, and queues the resulting changes.</summary>
     /// <param name="parent">Its state determines which requests are allowed.</param>
     /// <param name="state">The frame's state.</param>
-    internal FrameReject TryTake(FrameNode parent, FrameBody body, ref ChainState state)
+    internal FrameReject QueueChanges(FrameNode parent, FrameBody body, ref ChainState state)
     {
         var frame = parent.Number + 1;
-        var waiting = state.Moves.Waiting;
+        var waiting = state.PendingChanges.Waiting;
         Bytes32? last = null;
         foreach (var op in body.Members)
         {
             if (op.Address <= last || !IsValid(op, parent))
                 return FrameReject.BadMembers;
             last = op.Address;
-            waiting = waiting.Enqueue(new RingChange(frame, (RingStep)op.Wish, op.PublicKey, op.Subject, op.Frame));
+            waiting = waiting.Enqueue(
+                new RingChange(frame, (RingChangeKind)op.Wish, op.PublicKey, op.Subject, op.Frame));
         }
         last = null;
         foreach (var evidence in body.Evidence)
@@ -82,29 +85,30 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
                 return FrameReject.BadEvidence;
             last = accused;
             waiting = waiting.Enqueue(new RingChange(
-                frame, RingStep.Kick, parent.State.Ring.Find(Bytes32.Zero, accused)!.Member.PublicKey, default, 0));
+                frame, RingChangeKind.Kick, parent.State.Ring.Find(Bytes32.Zero, accused)!.Member.PublicKey, default,
+                0));
         }
-        if (waiting != state.Moves.Waiting)
-            state = state.Moved(state.Moves with { Waiting = waiting });
+        if (waiting != state.PendingChanges.Waiting)
+            state = state.WithMembership(state.PendingChanges with { Waiting = waiting });
         return FrameReject.None;
     }
 
     /// <summary>Applies the timeouts, recoveries and finalized changes that are due at this frame.</summary>
-    internal ChainState Settle(ChainState state, ulong frame)
+    internal ChainState ApplyDueChanges(ChainState state, ulong frame)
     {
         var (ring, moves) = Expire(state.Ring, frame) is var left && left != state.Ring
-            ? (left, state.Moves) : (state.Ring, state.Moves);
+            ? (left, state.PendingChanges) : (state.Ring, state.PendingChanges);
         if (genesis.Recoveries.FirstOrDefault(one => one.From == frame) is { } recovery)
             (ring, moves) = (Recover(ring, recovery, frame), moves with { Changed = frame });
-        foreach (var past in state.Checkpoints.Where(past => past.At.Number > state.Moves.Tallied
+        foreach (var past in state.Checkpoints.Where(past => past.At.Number > state.PendingChanges.Tallied
             && past.At.Number + (2 * _checkpoint) <= state.Final && past.IsFinal))
         {
             (ring, moves) = Tally(ring, moves with { Tallied = past.At.Number }, past, frame);
         }
         while (!moves.Waiting.IsEmpty && moves.Waiting.Peek() is var change && change.Frame <= state.Final)
         {
-            var next = Take(ring, ref moves, change, frame);
-            if (next is not null && HasOthers(ring, next))
+            var next = ApplyChange(ring, ref moves, change, frame);
+            if (next is not null && ActiveMembersDiffer(ring, next))
             {
                 if (moves.Changed > 0 && frame < moves.Changed + _checkpoint)
                     break;
@@ -116,10 +120,10 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
             moves = moves with { Waiting = moves.Waiting.Dequeue() };
             ring = next ?? ring;
         }
-        return ring == state.Ring && moves == state.Moves ? state : state.Moved(ring, moves);
+        return ring == state.Ring && moves == state.PendingChanges ? state : state.WithMembership(ring, moves);
     }
 
-    static bool HasOthers(ProverRing left, ProverRing right)
+    static bool ActiveMembersDiffer(ProverRing left, ProverRing right)
         => !left.Active(Bytes32.Zero).Select(member => member.Address).ToHashSet()
             .SetEquals(right.Active(Bytes32.Zero).Select(member => member.Address));
 
@@ -131,7 +135,7 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
         if (!active.Exists(kept.Contains))
             return ring;
         foreach (var gone in active.Where(address => !kept.Contains(address)))
-            ring = Into(ring, gone, MemberState.Evicted, frame);
+            ring = WithState(ring, gone, MemberState.Evicted, frame);
         return ring;
     }
 
@@ -149,13 +153,14 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
                 var same => same,
             };
             if (state != member.Member.State)
-                ring = Into(ring, member.Address, state, frame);
+                ring = WithState(ring, member.Address, state, frame);
         }
         return ring;
     }
 
     /// <summary>Records who did not vote on a final checkpoint, and queues evictions for long silence.</summary>
-    (ProverRing Ring, RingMoves Moves) Tally(ProverRing ring, RingMoves moves, PastCheckpoint past, ulong frame)
+    (ProverRing Ring, PendingRingChanges Moves) Tally(
+        ProverRing ring, PendingRingChanges moves, RecordedCheckpoint past, ulong frame)
     {
         for (var place = 0; place < past.Voters.Length; place++)
         {
@@ -164,12 +169,12 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
                 continue;
             var silence = past.Voted.Contains(place) ? 0 : member.Silence + 1;
             if (silence != member.Silence)
-                ring = ring.Noting(address, known => known with { Silence = silence });
+                ring = ring.WithFilterMember(address, known => known with { Silence = silence });
             if (silence * _checkpoint >= genesis.Profile.IdleFramesMax && !moves.IsWaiting(key))
             {
                 moves = moves with
                 {
-                    Waiting = moves.Waiting.Enqueue(new RingChange(frame, RingStep.Evict, key, default, 0)),
+                    Waiting = moves.Waiting.Enqueue(new RingChange(frame, RingChangeKind.Evict, key, default, 0)),
                 };
             }
         }
@@ -177,39 +182,41 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
     }
 
     /// <summary>Applies one change. Returns null if it has no effect on the ring.</summary>
-    ProverRing? Take(ProverRing ring, ref RingMoves moves, RingChange change, ulong frame)
+    ProverRing? ApplyChange(ProverRing ring, ref PendingRingChanges moves, RingChange change, ulong frame)
     {
         var address = ChainHashes.AddressOf(change.PublicKey);
         var member = ring.Find(Bytes32.Zero, address);
-        if (change.Step == RingStep.Admit)
+        if (change.Step == RingChangeKind.Admit)
             return Admit(ring, ref moves, address, change.Subject, frame);
-        if (member is null || (change.Step <= RingStep.Admit && change.Asked <= member.Asked && member.Asked > 0))
+        if (member is null || (change.Step <= RingChangeKind.Admit && change.Asked <= member.Asked && member.Asked > 0))
             return null;
         var state = member.Member.State;
         MemberState? next = change.Step switch
         {
-            RingStep.Join when state == MemberState.Evicted => MemberState.Joining,
-            RingStep.ConfirmJoin when state == MemberState.Joining && IsHeard(member, frame) => MemberState.Active,
-            RingStep.Leave when state == MemberState.Joining => MemberState.Left,
-            RingStep.Leave when state is MemberState.Active or MemberState.Paused => MemberState.Leaving,
-            RingStep.ConfirmLeave when state == MemberState.Leaving && IsHeard(member, frame) => MemberState.Left,
-            RingStep.Pause when state == MemberState.Active => MemberState.Paused,
-            RingStep.Resume when state == MemberState.Paused => MemberState.Active,
-            RingStep.Evict when state == MemberState.Active && member.Silence > 0 => MemberState.Evicted,
-            RingStep.Kick when state != MemberState.Kicked => MemberState.Kicked,
+            RingChangeKind.Join when state == MemberState.Evicted => MemberState.Joining,
+            RingChangeKind.ConfirmJoin when state == MemberState.Joining && MayConfirm(member, frame)
+                => MemberState.Active,
+            RingChangeKind.Leave when state == MemberState.Joining => MemberState.Left,
+            RingChangeKind.Leave when state is MemberState.Active or MemberState.Paused => MemberState.Leaving,
+            RingChangeKind.ConfirmLeave when state == MemberState.Leaving && MayConfirm(member, frame)
+                => MemberState.Left,
+            RingChangeKind.Pause when state == MemberState.Active => MemberState.Paused,
+            RingChangeKind.Resume when state == MemberState.Paused => MemberState.Active,
+            RingChangeKind.Evict when state == MemberState.Active && member.Silence > 0 => MemberState.Evicted,
+            RingChangeKind.Kick when state != MemberState.Kicked => MemberState.Kicked,
             _ => null,
         };
-        return next is null ? null : Into(ring, address, next.Value, frame, change.Asked);
+        return next is null ? null : WithState(ring, address, next.Value, frame, change.Asked);
     }
 
-    bool IsHeard(RingMember member, ulong frame) => frame - member.Since >= genesis.Profile.ConfirmFramesMin;
+    bool MayConfirm(RingMember member, ulong frame) => frame - member.Since >= genesis.Profile.ConfirmFramesMin;
 
     /// <summary>Records a sponsor's admission. The key may join once more than two thirds have admitted it.</summary>
-    static ProverRing? Admit(ProverRing ring, ref RingMoves moves, Bytes32 sponsor, Bytes32 key, ulong frame)
+    static ProverRing? Admit(ProverRing ring, ref PendingRingChanges moves, Bytes32 sponsor, Bytes32 key, ulong frame)
     {
         moves = moves with { Admitted = moves.Admitted.SetItem(sponsor, key) };
         var admitted = moves.Admitted;
-        if (!IsStranger(ring.Find(Bytes32.Zero, ChainHashes.AddressOf(key))) || !HasQuorum(ring, moves, key))
+        if (!NeedsAdmission(ring.Find(Bytes32.Zero, ChainHashes.AddressOf(key))) || !HasQuorum(ring, moves, key))
             return null;
         if (ring.All.Count >= ConsensusLimits.MembersMax)
         {
@@ -231,10 +238,10 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
         });
     }
 
-    internal static bool IsStranger(RingMember? member)
+    internal static bool NeedsAdmission(RingMember? member)
         => member is null or { Member.State: MemberState.Left or MemberState.Kicked };
 
-    static ProverRing Into(ProverRing ring, Bytes32 address, MemberState state, ulong frame, ulong asked = 0)
+    static ProverRing WithState(ProverRing ring, Bytes32 address, MemberState state, ulong frame, ulong asked = 0)
         => ring.With(address, (_, known) => known!.Having(known.Member with
         {
             State = state,
@@ -246,10 +253,10 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
         { Since = frame, Silence = 0, MissRun = 0, Asked = Math.Max(asked, known.Asked) });
 
     /// <param name="head">The newest frame that is known.</param>
-    bool MayHave(MemberOp op, ChainState state, ulong head)
+    bool IsAllowed(MemberOp op, ChainState state, ulong head)
     {
         if (op.Filter != genesis.Filter || op.Frame > head || head - op.Frame > FrameLimits.ExpiryFramesMax
-            || state.Moves.IsWaiting(op.PublicKey) || state.Moves.Waiting.Count() >= WaitingMax)
+            || state.PendingChanges.IsWaiting(op.PublicKey) || state.PendingChanges.Waiting.Count() >= WaitingMax)
             return false;
         var member = state.Ring.Find(Bytes32.Zero, op.Address);
         if (member is null || (op.Frame <= member.Asked && member.Asked > 0))
@@ -271,14 +278,14 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
     {
         if (evidence.Accused() is not { } accused
             || state.Ring.Find(Bytes32.Zero, accused) is not { Member.State: not MemberState.Kicked } member
-            || state.Moves.Waiting.Any(change => change.Step == RingStep.Kick
+            || state.PendingChanges.Waiting.Any(change => change.Step == RingChangeKind.Kick
                 && change.PublicKey == member.Member.PublicKey))
             return false;
-        return IsOf(evidence.A, member.Member) && IsOf(evidence.B, member.Member);
+        return IsSignedBy(evidence.A, member.Member) && IsSignedBy(evidence.B, member.Member);
     }
 
     /// <summary>Whether this member signed the vote or header since it joined.</summary>
-    bool IsOf(ReadOnlyMemory<byte> record, Member member)
+    bool IsSignedBy(ReadOnlyMemory<byte> record, Member member)
     {
         var (filter, number, hash, signature) = Canonical.TryRead<Vote>(record.Span, out var vote)
             ? (vote.Filter, vote.Target.Number, vote.SignedHash(), vote.Signature)

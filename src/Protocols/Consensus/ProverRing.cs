@@ -106,7 +106,7 @@ public sealed class ProverRing
 
     /// <summary>Counts the answers to one frame's challenges: those who proved, those who did not. A member of the
     /// filter answered when it answered for any shard.</summary>
-    internal ProverRing Counted(
+    internal ProverRing WithProofResults(
         ulong frame, IReadOnlyList<AcceptedProof> accepted, IReadOnlyList<MissedProof> missed)
     {
         if (accepted.Count == 0 && missed.Count == 0)
@@ -143,7 +143,7 @@ public sealed class ProverRing
     }
 
     /// <summary>Replaces the shards by these, each with all members of the filter.</summary>
-    internal ProverRing In(IEnumerable<Bytes32> shards) => Of(All.Concat(shards.SelectMany(
+    internal ProverRing WithShards(IEnumerable<Bytes32> shards) => Of(All.Concat(shards.SelectMany(
         shard => All.Select(member => RingMember.Of(member.Member with { Shard = shard })))));
 
     internal ProverRing Without(Bytes32 address) => new(_byShard.ToImmutableSortedDictionary(
@@ -153,7 +153,7 @@ public sealed class ProverRing
     public IReadOnlyList<RingMember> All => _byShard.TryGetValue(Bytes32.Zero, out var members) ? members : [];
 
     /// <summary>Updates a member's record in the filter only.</summary>
-    internal ProverRing Noting(Bytes32 address, Func<RingMember, RingMember> change)
+    internal ProverRing WithFilterMember(Bytes32 address, Func<RingMember, RingMember> change)
     {
         var next = _byShard.ToBuilder();
         Change(next, Bytes32.Zero, address, change);

@@ -53,7 +53,7 @@ public sealed record Resharding(
             return state;
         var next = new ShardPlacement(app, bits, Generation + 1);
         return state.With(state.ExecutedUpTo, state.Shards.Clear(),
-                state.Ring.In(next.Numbers.Select(next.ShardAddress)), state.Scores, state.Seen, state.Coins)
+                state.Ring.WithShards(next.Numbers.Select(next.ShardAddress)), state.Scores, state.Seen, state.Coins)
             .With(new Resharding(next.Generation, bits, null, frame, state.Shards));
     }
 

@@ -53,7 +53,7 @@ public sealed class TimeReel(FrameNode root, int frames = ConsensusLimits.ReelFr
     FrameNode _anchor = root;
 
     /// <summary>The selector of the next anchor, until its frame arrives.</summary>
-    Bytes32? _awaited;
+    Bytes32? _pendingAnchor;
 
     public FrameNode Head { get; private set; } = root;
 
@@ -103,9 +103,9 @@ public sealed class TimeReel(FrameNode root, int frames = ConsensusLimits.ReelFr
     {
         if (!Add(node))
             return null;
-        if (node.Selector == _awaited)
+        if (node.Selector == _pendingAnchor)
             return HoldTo(node.Selector);
-        return ForkChoice.IsBetter(node, Head) && IsBehindAnchor(node) ? MoveTo(node) : null;
+        return ForkChoice.IsBetter(node, Head) && DescendsFromAnchor(node) ? MoveTo(node) : null;
     }
 
     /// <summary>Adds a frame without running the fork choice.</summary>
@@ -125,7 +125,7 @@ public sealed class TimeReel(FrameNode root, int frames = ConsensusLimits.ReelFr
     public HeadChange MoveTo(FrameNode node)
     {
         var change = ChangeTo(node);
-        Forget();
+        Prune();
         return change;
     }
 
@@ -135,16 +135,16 @@ public sealed class TimeReel(FrameNode root, int frames = ConsensusLimits.ReelFr
     /// <returns>The change of the head, or null when it stays.</returns>
     public HeadChange? HoldTo(Bytes32 selector, Bytes32 final = default)
     {
-        _awaited = null;
+        _pendingAnchor = null;
         if (Find(selector) is not { } anchor)
         {
-            _awaited = selector;
+            _pendingAnchor = selector;
             if (Find(final) is not { } older || older.Number <= _anchor.Number)
                 return null;
             anchor = older;
         }
         _anchor = anchor;
-        return OnBranch(anchor.Number) == anchor ? null : MoveTo(BestBehind(anchor));
+        return OnBranch(anchor.Number) == anchor ? null : MoveTo(BestDescendant(anchor));
     }
 
     /// <summary>Whether the first frame may be an ancestor of the second: false only if both are held and it is
@@ -162,7 +162,7 @@ public sealed class TimeReel(FrameNode root, int frames = ConsensusLimits.ReelFr
     public FrameNode? TwinOf(FrameNode node) => _byNumber.GetValueOrDefault(node.Number)?.Find(other
         => other != node && Evidence.AreTwins(other.Header, node.Header));
 
-    bool IsBehindAnchor(FrameNode node)
+    bool DescendsFromAnchor(FrameNode node)
     {
         // Every held frame descends from the oldest one, which descends from any older anchor.
         while (node.Number > _anchor.Number && node.Number > Oldest)
@@ -174,7 +174,7 @@ public sealed class TimeReel(FrameNode root, int frames = ConsensusLimits.ReelFr
         return node.Number > _anchor.Number || node == _anchor;
     }
 
-    FrameNode BestBehind(FrameNode anchor)
+    FrameNode BestDescendant(FrameNode anchor)
     {
         var best = anchor;
         var behind = new HashSet<Bytes32> { anchor.Selector };
@@ -211,7 +211,7 @@ public sealed class TimeReel(FrameNode root, int frames = ConsensusLimits.ReelFr
         return new HeadChange(from, node, undone, applied);
     }
 
-    void Forget()
+    void Prune()
     {
         if (Head.Number < (ulong)frames || Head.Number - (ulong)frames <= Oldest)
             return;

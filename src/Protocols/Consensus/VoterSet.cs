@@ -26,19 +26,19 @@ public sealed class VoterSet
     public int Count => _voters.Length;
 
     /// <summary>The quorum size: more than two thirds.</summary>
-    public int Needed => Voter.Needed(Count);
+    public int Needed => Voter.QuorumSize(Count);
 
-    public bool Has(Bytes32 address) => Voter.PlaceOf(_voters, address) >= 0;
+    public bool Has(Bytes32 address) => Voter.IndexOf(_voters, address) >= 0;
 
     internal bool Equals(ImmutableArray<Voter> voters) => _voters == voters || _voters.SequenceEqual(voters);
 
     /// <summary>Whether the vote is well-formed and signed by one of these voters.</summary>
-    public bool IsValid(Vote vote) => IsWay(vote.Filter, vote.Source, vote.Target)
-        && Voter.PlaceOf(_voters, vote.Voter) is >= 0 and var place && IsSigned(vote, place);
+    public bool IsValid(Vote vote) => IsWellFormedLink(vote.Filter, vote.Source, vote.Target)
+        && Voter.IndexOf(_voters, vote.Voter) is >= 0 and var place && IsSigned(vote, place);
 
     /// <summary>Whether the certificate is well-formed and signed by a quorum.</summary>
     public bool IsValid(FinalityCertificate certificate)
-        => IsWay(certificate.Filter, certificate.Source, certificate.Target)
+        => IsWellFormedLink(certificate.Filter, certificate.Source, certificate.Target)
             && certificate.Ranks(Count) is { } places && places.Count >= Needed
             && Votes(certificate).Zip(places).All(pair => IsSigned(pair.First, pair.Second));
 
@@ -54,14 +54,14 @@ public sealed class VoterSet
         if (votes.Count < Needed)
             return null;
         var bitmask = new byte[(Count + 7) / 8];
-        foreach (var place in votes.Select(vote => Voter.PlaceOf(_voters, vote.Voter)))
+        foreach (var place in votes.Select(vote => Voter.IndexOf(_voters, vote.Voter)))
             bitmask[place >> 3] |= (byte)(0x80 >> (place & 7));
         var first = votes.First();
         return new FinalityCertificate(first.Filter, first.Source, first.Target, bitmask,
             [.. votes.OrderBy(vote => vote.Voter).Select(vote => vote.Signature)]);
     }
 
-    bool IsWay(Bytes32 filter, Checkpoint source, Checkpoint target)
+    bool IsWellFormedLink(Bytes32 filter, Checkpoint source, Checkpoint target)
     {
         var frames = (ulong)_genesis.Profile.CheckpointFrames;
         return filter == _genesis.Filter && source.Number < target.Number
@@ -80,10 +80,10 @@ readonly record struct Voter(Bytes32 Address, Bytes32 PublicKey)
     public static ImmutableArray<Voter> Of(ProverRing ring) => [.. ring.Active(Bytes32.Zero).Take(FrameLimits.VotersMax)
         .Select(member => new Voter(member.Address, member.Member.PublicKey)).OrderBy(voter => voter.Address)];
 
-    public static int Needed(int voters) => (2 * voters / 3) + 1;
+    public static int QuorumSize(int voters) => (2 * voters / 3) + 1;
 
     /// <summary>The index of a voter; negative if the address is not one.</summary>
-    public static int PlaceOf(ImmutableArray<Voter> voters, Bytes32 address)
+    public static int IndexOf(ImmutableArray<Voter> voters, Bytes32 address)
         => voters.BinarySearch(new Voter(address, default), ByAddress);
 
     static IComparer<Voter> ByAddress { get; } = Comparer<Voter>.Create(

@@ -48,8 +48,8 @@ public sealed class FileGarbage(
     const int SpareMax = 4096;
 
     // Only looked up and summed, so order does not matter. Nearly all files are settled and need no entry here.
-    readonly Dictionary<Bytes32, FileTrace> _files = [];
-    readonly Dictionary<Bytes32, Suspicion> _suspects = [];
+    readonly Dictionary<Bytes32, TrackedFile> _files = [];
+    readonly Dictionary<Bytes32, GarbageCandidate> _suspects = [];
     readonly HashSet<Bytes32> _changed = [];
     (long Blocks, long Bytes) _settled;
 
@@ -80,7 +80,7 @@ public sealed class FileGarbage(
                 break;
             case Vocabulary.Block when BlockBody.TryRead(fact.Content.Body.Span, out var block):
                 if (fact.Alive)
-                    Suspect(block.FileParent.Data, now).Add(address, new BlockTrace(fact.Author, block.Size));
+                    Suspect(block.FileParent.Data, now).Add(address, new TrackedBlock(fact.Author, block.Size));
                 else
                     Drop(block.FileParent.Data, address);
                 break;
@@ -140,7 +140,7 @@ public sealed class FileGarbage(
             if (!HasGarbage(trace))
                 _suspects.Remove(file);
             else if (trace.State != FileState.Removed && (open.Contains(file) || !suspicion.IsClosed))
-                _suspects[file] = new Suspicion(now, IsClosed: !open.Contains(file));
+                _suspects[file] = new GarbageCandidate(now, IsClosed: !open.Contains(file));
             else if (now - suspicion.Since >= WaitOf(trace, suspicion)
                 || (atOnce && trace.State == FileState.Removed))
                 due.AddRange(GarbageOf(file, trace));
@@ -156,7 +156,7 @@ public sealed class FileGarbage(
             var only = trace.State == FileState.Alive ? trace.OnlyBlock : 0;
             var blocks = trace.Blocks.Count + (only > 0 ? 1 : 0);
             var bytes = trace.Blocks.Values.Sum(block => (long)block.Size) + only;
-            totals = trace is { State: FileState.Alive, IsMeant: true }
+            totals = trace is { State: FileState.Alive, IsReferenced: true }
                 ? totals with { LiveBlocks = totals.LiveBlocks + blocks, LiveBytes = totals.LiveBytes + bytes }
                 : totals with { OtherBlocks = totals.OtherBlocks + blocks, OtherBytes = totals.OtherBytes + bytes };
         }
@@ -202,14 +202,14 @@ public sealed class FileGarbage(
     }
 
     // Restarts the file's grace period.
-    FileTrace Begin(Bytes32 file, Instant now)
+    TrackedFile Begin(Bytes32 file, Instant now)
     {
         var trace = Suspect(file, now);
-        _suspects[file] = new Suspicion(now, IsClosed: false);
+        _suspects[file] = new GarbageCandidate(now, IsClosed: false);
         return trace;
     }
 
-    FileTrace Suspect(Bytes32 file, Instant now)
+    TrackedFile Suspect(Bytes32 file, Instant now)
     {
         if (!_files.TryGetValue(file, out var trace))
         {
@@ -218,16 +218,16 @@ public sealed class FileGarbage(
             _files.Add(file, trace);
         }
         _changed.Add(file);
-        _suspects.TryAdd(file, new Suspicion(now, IsClosed: false));
+        _suspects.TryAdd(file, new GarbageCandidate(now, IsClosed: false));
         return trace;
     }
 
     // Derives the state of an untracked file from its atom.
-    FileTrace Settled(Bytes32 file)
+    TrackedFile Settled(Bytes32 file)
         => known(AtomKey.Vertex(Vocabulary.App, file)) is not { Content: { TypeIri: Vocabulary.File } content } fact
-            ? new FileTrace()
-            : !fact.Alive ? new FileTrace { State = FileState.Removed, Author = fact.Author }
-            : FileBody.BlobOf(content.Body.Span) is { } blob ? new FileTrace
+            ? new TrackedFile()
+            : !fact.Alive ? new TrackedFile { State = FileState.Removed, Author = fact.Author }
+            : FileBody.BlobOf(content.Body.Span) is { } blob ? new TrackedFile
             {
                 State = FileState.Alive,
                 Author = fact.Author,
@@ -235,15 +235,15 @@ public sealed class FileGarbage(
                 Names = IsVersion(fact) ? 0 : 1,
                 IsVersion = IsVersion(fact),
             }
-            : new FileTrace();
+            : new TrackedFile();
 
-    void Sum(FileTrace settled, int sign)
+    void Sum(TrackedFile settled, int sign)
     {
         if (settled.State == FileState.Alive)
             _settled = (_settled.Blocks + sign, _settled.Bytes + sign * settled.OnlyBlock);
     }
 
-    TimeSpan WaitOf(FileTrace trace, Suspicion suspicion)
+    TimeSpan WaitOf(TrackedFile trace, GarbageCandidate suspicion)
         => trace.State == FileState.Removed ? grace + Turn * TurnsAfter(trace.Author)
             : !suspicion.IsClosed ? LookAgain
             : grace > LateOps ? grace : LateOps;
@@ -254,26 +254,26 @@ public sealed class FileGarbage(
         return own < 0 || first < 0 ? 0 : (own - first + _members.Length) % _members.Length;
     }
 
-    bool HasGarbage(FileTrace trace) => GarbageOf(default, trace).Any();
+    bool HasGarbage(TrackedFile trace) => GarbageOf(default, trace).Any();
 
-    IEnumerable<GarbageAtom> GarbageOf(Bytes32 file, FileTrace trace) => trace switch
+    IEnumerable<GarbageAtom> GarbageOf(Bytes32 file, TrackedFile trace) => trace switch
     {
         { State: FileState.Removed } => Parts(trace, static _ => true),
         { State: FileState.Unknown } => Parts(trace, author => author == self),
         // Its parts are collected once the File is removed.
-        { IsMeant: false } => trace.Author == self
+        { IsReferenced: false } => trace.Author == self
             ? [new GarbageAtom(AtomKey.Vertex(Vocabulary.App, file), trace.OnlyBlock)]
             : [],
         _ => trace.Author == self ? Dropped(trace) : [],
     };
 
-    static IEnumerable<GarbageAtom> Parts(FileTrace trace, Func<Bytes32, bool> isMine)
+    static IEnumerable<GarbageAtom> Parts(TrackedFile trace, Func<Bytes32, bool> isMine)
         => trace.Blocks.Where(block => isMine(block.Value.Author)).Select(OfBlock)
             .Concat(trace.Edges.Where(edge => isMine(edge.Value.Author))
                 .Select(edge => new GarbageAtom(edge.Value.Content.Key, 0)));
 
     // Blocks of parts that were stored again or not listed in the end.
-    static IEnumerable<GarbageAtom> Dropped(FileTrace trace)
+    static IEnumerable<GarbageAtom> Dropped(TrackedFile trace)
     {
         if (trace.Blocks.Count <= trace.BlockCount)
             return [];
@@ -284,19 +284,19 @@ public sealed class FileGarbage(
             : trace.Blocks.Where(block => !used.Contains(block.Key)).Select(OfBlock);
     }
 
-    static GarbageAtom OfBlock(KeyValuePair<Bytes32, BlockTrace> block)
+    static GarbageAtom OfBlock(KeyValuePair<Bytes32, TrackedBlock> block)
         => new(AtomKey.Vertex(Vocabulary.App, block.Key), block.Value.Size);
 
     /// <param name="Since">When it may have become garbage, or when its upload was last looked for.</param>
     /// <param name="IsClosed">Whether no such upload was open then.</param>
-    readonly record struct Suspicion(Instant Since, bool IsClosed);
+    readonly record struct GarbageCandidate(Instant Since, bool IsClosed);
 
-    readonly record struct BlockTrace(Bytes32 Author, uint Size);
+    readonly record struct TrackedBlock(Bytes32 Author, uint Size);
 
     /// <summary>The tracked state of a file. The maps are lazy, since most files have no block or edge atoms.</summary>
-    sealed class FileTrace
+    sealed class TrackedFile
     {
-        SortedDictionary<Bytes32, BlockTrace>? _blocks;
+        SortedDictionary<Bytes32, TrackedBlock>? _blocks;
         SortedDictionary<Bytes32, (Bytes32 Author, AtomContent Content)>? _edges;
 
         public FileState State { get; set; }
@@ -315,22 +315,22 @@ public sealed class FileGarbage(
         /// <summary>It is a version with an id, which needs no name.</summary>
         public bool IsVersion { get; set; }
 
-        public bool IsMeant => IsVersion || Names > 0;
+        public bool IsReferenced => IsVersion || Names > 0;
 
-        public IReadOnlyDictionary<Bytes32, BlockTrace> Blocks
-            => (IReadOnlyDictionary<Bytes32, BlockTrace>?)_blocks ?? ReadOnlyDictionary<Bytes32, BlockTrace>.Empty;
+        public IReadOnlyDictionary<Bytes32, TrackedBlock> Blocks
+            => (IReadOnlyDictionary<Bytes32, TrackedBlock>?)_blocks ?? ReadOnlyDictionary<Bytes32, TrackedBlock>.Empty;
 
         public IReadOnlyDictionary<Bytes32, (Bytes32 Author, AtomContent Content)> Edges
             => (IReadOnlyDictionary<Bytes32, (Bytes32, AtomContent)>?)_edges
                 ?? ReadOnlyDictionary<Bytes32, (Bytes32, AtomContent)>.Empty;
 
         /// <summary>Whether it has no blocks or edges and otherwise equals the other state.</summary>
-        public bool IsLike(FileTrace other)
+        public bool IsLike(TrackedFile other)
             => State != FileState.Unknown && State == other.State && Names == other.Names && Author == other.Author
                 && IsVersion == other.IsVersion
                 && (State == FileState.Removed || OnlyBlock == other.OnlyBlock) && Blocks.Count + Edges.Count == 0;
 
-        public void Add(Bytes32 address, BlockTrace block) => (_blocks ??= [])[address] = block;
+        public void Add(Bytes32 address, TrackedBlock block) => (_blocks ??= [])[address] = block;
 
         public void Add(Bytes32 address, Bytes32 author, AtomContent edge)
             => (_edges ??= [])[address] = (author, edge);

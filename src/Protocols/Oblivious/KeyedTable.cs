@@ -74,7 +74,7 @@ sealed class KeyedTable(Manifest manifest, byte[] key, byte[] matrix, byte[] dow
             SortByTag(slots, column);
             digests[number] = Manifest.DigestOf(column);
             if (place == TableLayout.ColumnStep - 1)
-                StandUp(band, matrix.AsSpan(number - place), layout.Rows, layout.Columns);
+                Transpose(band, matrix.AsSpan(number - place), layout.Rows, layout.Columns);
         }
         var download = layout.IsScanned ? new byte[layout.HintBytes] : matrix;
         for (var first = 0; layout.IsScanned && first < SimplePir.Dimension; first += HintColumnsPerStep)
@@ -110,7 +110,7 @@ sealed class KeyedTable(Manifest manifest, byte[] key, byte[] matrix, byte[] dow
     }
 
     // Transposing 64 columns at once fills one cache line in each row.
-    static void StandUp(byte[] band, Span<byte> matrix, int rows, int columns)
+    static void Transpose(byte[] band, Span<byte> matrix, int rows, int columns)
     {
         for (var row = 0; row < rows; row++)
             for (var column = 0; column < TableLayout.ColumnStep; column++)

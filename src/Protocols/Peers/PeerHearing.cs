@@ -29,7 +29,7 @@ public sealed class PeerHearing(TimeSpan limit)
 
     static readonly TimeSpan _limitMin = TimeSpan.FromSeconds(10), _limitMax = TimeSpan.FromSeconds(20);
 
-    readonly Dictionary<PeerId, Ear> _ears = [];
+    readonly Dictionary<PeerId, PeerLiveness> _ears = [];
     TimeSpan _looked;
 
     /// <summary>The time between polls.</summary>
@@ -57,7 +57,7 @@ public sealed class PeerHearing(TimeSpan limit)
     {
         if (!_ears.TryGetValue(peer, out var ear))
         {
-            _ears.Add(peer, new Ear { Count = count, Since = _looked });
+            _ears.Add(peer, new PeerLiveness { Count = count, Since = _looked });
             return Heard.Same;
         }
         if (ear.Count != count)
@@ -77,7 +77,7 @@ public sealed class PeerHearing(TimeSpan limit)
     /// <summary>Stops tracking a disconnected peer.</summary>
     public void Forget(PeerId peer) => _ears.Remove(peer);
 
-    sealed class Ear
+    sealed class PeerLiveness
     {
         public long Count { get; set; }
 

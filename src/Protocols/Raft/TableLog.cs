@@ -24,20 +24,20 @@ public sealed class TableLog(ReadOnlyMemory<byte> key, Entropy entropy)
     const int EventOverheadBytes = 256;
     const int SlackBytes = 2 << 20;
 
-    readonly Dictionary<long, Entry> _tail = [];
+    readonly Dictionary<long, RaftEntry> _tail = [];
     List<TableEvent> _unwritten = [];
     List<Action> _waiting = [];
     List<Action>? _writing;
-    (Position Of, Rows Rows)? _copy;
-    (long After, string From)? _sweep;
+    (Position Of, Rows Rows)? _snapshot;
+    (long After, string From)? _compaction;
     long _events, _journalBytes, _tailBytes;
 
     enum Kind : byte
     {
         Changes,
-        CopyBegun,
-        CopyPart,
-        CopyEnded,
+        SnapshotBegun,
+        SnapshotChunk,
+        SnapshotEnded,
     }
 
     public long Term { get; private set; }
@@ -51,12 +51,12 @@ public sealed class TableLog(ReadOnlyMemory<byte> key, Entropy entropy)
 
     internal Bytes32 VotedFor { get; private set; }
 
-    internal int CopiedRows => _copy?.Rows.Count ?? 0;
+    internal int SnapshotOffset => _snapshot?.Rows.Count ?? 0;
 
     /// <exception cref="InvalidDataException">The key, sequence number or format version is wrong.</exception>
     public void Replay(long number, TableEvent stored)
     {
-        var reader = new CanonicalReader(Seal.Unwrap(key.Span, stored.Box, PlaceOf(number))
+        var reader = new CanonicalReader(Seal.Unwrap(key.Span, stored.Box, AssociatedData(number))
             ?? throw new InvalidDataException($"cannot decrypt service table event {number} with this cluster key"));
         reader.Version(Version);
         var kind = (Kind)reader.U8();
@@ -73,7 +73,7 @@ public sealed class TableLog(ReadOnlyMemory<byte> key, Entropy entropy)
     {
         if (_writing is not null)
             return [];
-        Sweep();
+        Compact();
         if (_unwritten.Count == 0)
             return [];
         (var events, _unwritten, _writing, _waiting) = (_unwritten, [], _waiting, []);
@@ -95,18 +95,18 @@ public sealed class TableLog(ReadOnlyMemory<byte> key, Entropy entropy)
             action();
     }
 
-    internal void Promise(long term, Bytes32 votedFor)
+    internal void SaveTermAndVote(long term, Bytes32 votedFor)
     {
         (Term, VotedFor) = (term, votedFor);
         Store(Kind.Changes, Position, []);
     }
 
     /// <param name="result">The rows with the entry applied, if the caller already has them.</param>
-    internal void Append(Entry entry, Rows? result = null, int tailBytesMax = TableLimits.TailBytesMax)
+    internal void Append(RaftEntry entry, Rows? result = null, int tailBytesMax = TableLimits.TailBytesMax)
     {
-        Invariant.Require(entry.After == Position, "an entry follows the newest one");
+        Invariant.Require(entry.Previous == Position, "an entry follows the newest one");
         Store(Kind.Changes, entry.Position, entry.Changes, result);
-        _tail[entry.After.Index] = entry;
+        _tail[entry.Previous.Index] = entry;
         _tailBytes += entry.Bytes;
         while (_tailBytes > tailBytesMax && _tail.Remove(Position.Index - _tail.Count, out var oldest))
             _tailBytes -= oldest.Bytes;
@@ -114,35 +114,35 @@ public sealed class TableLog(ReadOnlyMemory<byte> key, Entropy entropy)
 
     /// <summary>The entries after a follower's position. Null if it needs a snapshot, because it is too far behind or
     /// its log has diverged.</summary>
-    internal List<Entry>? After(Position held) => held == Position ? []
-        : _tail.GetValueOrDefault(held.Index)?.After != held ? null
+    internal List<RaftEntry>? EntriesAfter(Position held) => held == Position ? []
+        : _tail.GetValueOrDefault(held.Index)?.Previous != held ? null
         : TableLimits.OnePart(
             Enumerable.Range(0, (int)(Position.Index - held.Index)).Select(step => _tail[held.Index + step]),
             entry => entry.Bytes);
 
     /// <summary>Stores a snapshot chunk. The current rows stay until the last chunk arrives, so a replica never holds
     /// less than it has acknowledged.</summary>
-    internal void Take(TableMessage.Copy part)
+    internal void InstallSnapshotChunk(TableMessage.InstallSnapshot part)
     {
-        if (!Position.IsBehind(part.Of))
+        if (!Position.IsBehind(part.LastIncluded))
             return;
-        if (part.Place == 0)
-            Store(Kind.CopyBegun, part.Of, []);
-        if (_copy?.Of == part.Of && CopiedRows == part.Place)
-            Store(part.IsLast ? Kind.CopyEnded : Kind.CopyPart, part.Of, part.Rows);
+        if (part.Offset == 0)
+            Store(Kind.SnapshotBegun, part.LastIncluded, []);
+        if (_snapshot?.Of == part.LastIncluded && SnapshotOffset == part.Offset)
+            Store(part.IsLast ? Kind.SnapshotEnded : Kind.SnapshotChunk, part.LastIncluded, part.Rows);
     }
 
-    void Sweep()
+    void Compact()
     {
-        if (_sweep is null && _copy is null && _journalBytes > (2 * Rows.Bytes) + SlackBytes)
-            (_sweep, _journalBytes) = ((_events, ""), 0);
-        if (_sweep is not var (after, from) || _copy is not null)
+        if (_compaction is null && _snapshot is null && _journalBytes > (2 * Rows.Bytes) + SlackBytes)
+            (_compaction, _journalBytes) = ((_events, ""), 0);
+        if (_compaction is not var (after, from) || _snapshot is not null)
             return;
         var place = Rows.PlaceOf(from);
         var part = Rows.PartAt(place);
         Store(Kind.Changes, Position, part, Rows);
-        _sweep = place + part.Count < Rows.Count ? (after, part[^1].Key + '\0') : null;
-        if (_sweep is null)
+        _compaction = place + part.Count < Rows.Count ? (after, part[^1].Key + '\0') : null;
+        if (_compaction is null)
             WhenStored(() => Needless = after);
     }
 
@@ -157,7 +157,7 @@ public sealed class TableLog(ReadOnlyMemory<byte> key, Entropy entropy)
             writer.B32(VotedFor);
             position.Write(writer);
             Row.WriteAll(writer, rows);
-        }), PlaceOf(++_events), entropy)));
+        }), AssociatedData(++_events), entropy)));
     }
 
     void Apply(Kind kind, Position position, IReadOnlyList<Row> rows, Rows? result)
@@ -165,17 +165,17 @@ public sealed class TableLog(ReadOnlyMemory<byte> key, Entropy entropy)
         _journalBytes += EventOverheadBytes + rows.Sum(row => row.Bytes);
         if (kind == Kind.Changes)
         {
-            (Rows, Position, _copy) = (result ?? Rows.With(rows), position, null);
+            (Rows, Position, _snapshot) = (result ?? Rows.With(rows), position, null);
             return;
         }
         // Compaction may have deleted the start of a snapshot; a full rewrite of the rows then follows in the journal.
-        var copied = (kind == Kind.CopyBegun ? Rows.Empty : _copy?.Rows ?? Rows.Empty).With(rows);
-        _copy = (position, copied);
-        if (kind != Kind.CopyEnded)
+        var copied = (kind == Kind.SnapshotBegun ? Rows.Empty : _snapshot?.Rows ?? Rows.Empty).With(rows);
+        _snapshot = (position, copied);
+        if (kind != Kind.SnapshotEnded)
             return;
-        (Rows, Position, _copy, _tailBytes) = (copied, position, null, 0);
+        (Rows, Position, _snapshot, _tailBytes) = (copied, position, null, 0);
         _tail.Clear();
     }
 
-    static byte[] PlaceOf(long number) => Fields.Join(writer => writer.I64(number));
+    static byte[] AssociatedData(long number) => Fields.Join(writer => writer.I64(number));
 }

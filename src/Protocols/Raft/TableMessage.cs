@@ -22,9 +22,9 @@ public readonly record struct Position(long Term, long Index)
 
 /// <summary>A Raft log entry: the row changes of calls that commit together. It names the position before it
 /// (prevLogTerm and prevLogIndex).</summary>
-sealed record Entry(Position After, long Term, IReadOnlyList<Row> Changes)
+sealed record RaftEntry(Position Previous, long Term, IReadOnlyList<Row> Changes)
 {
-    public Position Position => new(Term, After.Index + 1);
+    public Position Position => new(Term, Previous.Index + 1);
 
     public int Bytes { get; } = 128 + Changes.Sum(change => change.Bytes);
 }
@@ -35,18 +35,18 @@ public abstract record TableMessage(long Term)
     public const string ProtocolId = "/quilactors/table/1.0.0";
 
     /// <summary>Whether it belongs to a client call. Those have lower priority than Raft messages.</summary>
-    public bool IsOfCall => this is Forward or Withdraw or Answered;
+    public bool IsOfCall => this is ForwardRequest or CancelRequest or ForwardResponse;
 
     /// <summary>Whether it must immediately precede the next message to the same replica.</summary>
-    public bool AnnouncesNext => this is Busy { IsOfNext: true };
+    public bool AnnouncesNext => this is ExtendTimeout { IsForNextMessage: true };
 
     /// <summary>The approximate size of the rows, call or response that it carries.</summary>
-    internal int LoadBytes => this switch
+    internal int PayloadBytes => this switch
     {
-        Append append => append.Entries.Sum(entry => entry.Bytes),
-        Copy copy => copy.Rows.Sum(row => row.Bytes),
-        Forward forward => forward.Call.Length,
-        Answered answered => answered.Answer.Length,
+        AppendEntries append => append.Entries.Sum(entry => entry.Bytes),
+        InstallSnapshot copy => copy.Rows.Sum(row => row.Bytes),
+        ForwardRequest forward => forward.Call.Length,
+        ForwardResponse answered => answered.Answer.Length,
         _ => 0,
     };
 
@@ -63,17 +63,17 @@ public abstract record TableMessage(long Term)
         var term = r.I64();
         TableMessage? message = r.U8() switch
         {
-            1 => new Ballot(term, Position.Read(ref r), r.Flag()),
-            2 => new Vote(term, r.Flag()),
-            3 => new Append(term, r.I64(), r.List(int.MaxValue, 28, static (ref one)
-                => new Entry(Position.Read(ref one), one.I64(), Row.ReadAll(ref one)))),
-            4 => new Copy(term, r.I64(), Position.Read(ref r), (int)r.U32(), r.Flag(), Row.ReadAll(ref r)),
-            5 => new Holds(term, r.I64(), Position.Read(ref r), (int)r.U32()),
-            6 => new Forward(term, r.I64(), r.I64(), r.Raw(r.Remaining).ToArray()),
-            7 => new Withdraw(term, r.I64()),
-            8 => new Answered(term, r.I64(), r.Raw(r.Remaining).ToArray()),
-            9 => new Resigned(term),
-            10 => new Busy(term, (int)Math.Min(r.U32(), TableLimits.MessageBytesMax), r.Flag()),
+            1 => new RequestVote(term, Position.Read(ref r), r.Flag()),
+            2 => new VoteGranted(term, r.Flag()),
+            3 => new AppendEntries(term, r.I64(), r.List(int.MaxValue, 28, static (ref one)
+                => new RaftEntry(Position.Read(ref one), one.I64(), Row.ReadAll(ref one)))),
+            4 => new InstallSnapshot(term, r.I64(), Position.Read(ref r), (int)r.U32(), r.Flag(), Row.ReadAll(ref r)),
+            5 => new AppendResponse(term, r.I64(), Position.Read(ref r), (int)r.U32()),
+            6 => new ForwardRequest(term, r.I64(), r.I64(), r.Raw(r.Remaining).ToArray()),
+            7 => new CancelRequest(term, r.I64()),
+            8 => new ForwardResponse(term, r.I64(), r.Raw(r.Remaining).ToArray()),
+            9 => new LeaderSteppedDown(term),
+            10 => new ExtendTimeout(term, (int)Math.Min(r.U32(), TableLimits.MessageBytesMax), r.Flag()),
             11 => new RecoveryRequest(term, r.I64()),
             12 => new RecoveryReply(term, r.I64(), r.Flag(), Position.Read(ref r),
                 r.List(int.MaxValue, Bytes32.Length, static (ref one) => one.B32())),
@@ -85,40 +85,41 @@ public abstract record TableMessage(long Term)
     private protected abstract void Write(CanonicalWriter writer);
 
     /// <summary>Raft's RequestVote, with the candidate's last log position.</summary>
-    /// <param name="IsTrial">A pre-vote: it only asks whether the candidate would win, so that a replica returning from
-    /// a partition does not depose the leader.</param>
-    internal sealed record Ballot(long Term, Position Position, bool IsTrial) : TableMessage(Term)
+    /// <param name="IsPreVote">A pre-vote: it only asks whether the candidate would win, so that a replica returning
+    /// from a partition does not depose the leader.</param>
+    internal sealed record RequestVote(long Term, Position Position, bool IsPreVote) : TableMessage(Term)
     {
         private protected override void Write(CanonicalWriter writer)
         {
             writer.U8(1);
             Position.Write(writer);
-            writer.Flag(IsTrial);
+            writer.Flag(IsPreVote);
         }
     }
 
     /// <summary>A granted vote or pre-vote. A rejection is not sent.</summary>
-    internal sealed record Vote(long Term, bool IsTrial) : TableMessage(Term)
+    internal sealed record VoteGranted(long Term, bool IsPreVote) : TableMessage(Term)
     {
         private protected override void Write(CanonicalWriter writer)
         {
             writer.U8(2);
-            writer.Flag(IsTrial);
+            writer.Flag(IsPreVote);
         }
     }
 
     /// <summary>Raft's AppendEntries; a heartbeat if it has no entries.</summary>
-    /// <param name="Stamp">Ticks of the leader's monotonic clock; increases with every message.</param>
-    internal sealed record Append(long Term, long Stamp, IReadOnlyList<Entry> Entries) : TableMessage(Term)
+    /// <param name="Timestamp">Ticks of the leader's monotonic clock; increases with every message.</param>
+    internal sealed record AppendEntries(long Term, long Timestamp, IReadOnlyList<RaftEntry> Entries)
+        : TableMessage(Term)
     {
         private protected override void Write(CanonicalWriter writer)
         {
             writer.U8(3);
-            writer.I64(Stamp);
+            writer.I64(Timestamp);
             writer.Count(Entries.Count);
             foreach (var entry in Entries)
             {
-                entry.After.Write(writer);
+                entry.Previous.Write(writer);
                 writer.I64(entry.Term);
                 Row.WriteAll(writer, entry.Changes);
             }
@@ -152,34 +153,35 @@ public abstract record TableMessage(long Term)
     }
 
     /// <summary>The leader has stepped down, so followers need not wait for the election timeout.</summary>
-    internal sealed record Resigned(long Term) : TableMessage(Term)
+    internal sealed record LeaderSteppedDown(long Term) : TableMessage(Term)
     {
         private protected override void Write(CanonicalWriter writer) => writer.U8(9);
     }
 
     /// <summary>Extends the receiver's timeout: the sender is about to send or process this many bytes and may be
     /// silent meanwhile. A replica that does not know this message drops it.</summary>
-    /// <param name="IsOfNext">The bytes are those of the sender's next message.</param>
-    internal sealed record Busy(long Term, int Bytes, bool IsOfNext) : TableMessage(Term)
+    /// <param name="IsForNextMessage">The bytes are those of the sender's next message.</param>
+    internal sealed record ExtendTimeout(long Term, int Bytes, bool IsForNextMessage) : TableMessage(Term)
     {
         private protected override void Write(CanonicalWriter writer)
         {
             writer.U8(10);
             writer.Count(Bytes);
-            writer.Flag(IsOfNext);
+            writer.Flag(IsForNextMessage);
         }
     }
 
     /// <summary>Raft's InstallSnapshot: one chunk of the rows as of a log position. The offset counts rows.</summary>
-    internal sealed record Copy(long Term, long Stamp, Position Of, int Place, bool IsLast, IReadOnlyList<Row> Rows)
+    internal sealed record InstallSnapshot(
+        long Term, long Timestamp, Position LastIncluded, int Offset, bool IsLast, IReadOnlyList<Row> Rows)
         : TableMessage(Term)
     {
         private protected override void Write(CanonicalWriter writer)
         {
             writer.U8(4);
-            writer.I64(Stamp);
-            Of.Write(writer);
-            writer.Count(Place);
+            writer.I64(Timestamp);
+            LastIncluded.Write(writer);
+            writer.Count(Offset);
             writer.Flag(IsLast);
             Row.WriteAll(writer, Rows);
         }
@@ -187,33 +189,34 @@ public abstract record TableMessage(long Term)
 
     /// <summary>The response to AppendEntries and InstallSnapshot: what the follower has on disk after the message with
     /// this timestamp.</summary>
-    internal sealed record Holds(long Term, long Stamp, Position Position, int CopiedRows) : TableMessage(Term)
+    internal sealed record AppendResponse(long Term, long Timestamp, Position Position, int SnapshotOffset)
+        : TableMessage(Term)
     {
         private protected override void Write(CanonicalWriter writer)
         {
             writer.U8(5);
-            writer.I64(Stamp);
+            writer.I64(Timestamp);
             Position.Write(writer);
-            writer.Count(CopiedRows);
+            writer.Count(SnapshotOffset);
         }
     }
 
     /// <summary>A client call that a follower forwards to the leader.</summary>
-    /// <param name="Stamp">The newest leader timestamp that the sender had seen. It lets the leader reject a call that
-    /// was delayed by a partition.</param>
-    internal sealed record Forward(long Term, long Stamp, long Ticket, byte[] Call) : TableMessage(Term)
+    /// <param name="Timestamp">The newest leader timestamp that the sender had seen. It lets the leader reject a call
+    /// that was delayed by a partition.</param>
+    internal sealed record ForwardRequest(long Term, long Timestamp, long Ticket, byte[] Call) : TableMessage(Term)
     {
         private protected override void Write(CanonicalWriter writer)
         {
             writer.U8(6);
-            writer.I64(Stamp);
+            writer.I64(Timestamp);
             writer.I64(Ticket);
             writer.Raw(Call);
         }
     }
 
     /// <summary>Cancels a forwarded call whose client has disconnected.</summary>
-    internal sealed record Withdraw(long Term, long Ticket) : TableMessage(Term)
+    internal sealed record CancelRequest(long Term, long Ticket) : TableMessage(Term)
     {
         private protected override void Write(CanonicalWriter writer)
         {
@@ -223,7 +226,7 @@ public abstract record TableMessage(long Term)
     }
 
     /// <summary>The leader's response to a forwarded call.</summary>
-    internal sealed record Answered(long Term, long Ticket, byte[] Answer) : TableMessage(Term)
+    internal sealed record ForwardResponse(long Term, long Ticket, byte[] Answer) : TableMessage(Term)
     {
         private protected override void Write(CanonicalWriter writer)
         {

@@ -10,7 +10,7 @@ public sealed class PeerScores(PeerScoreSettings settings)
 {
     readonly Dictionary<PeerId, PeerRecord> _peers = [];
     readonly Dictionary<string, KeyScoreSettings> _keys = [];
-    readonly AddressBook _addresses = new();
+    readonly IpColocation _addresses = new();
     Instant? _nextTick;
     int _retained;
 
@@ -86,7 +86,7 @@ public sealed class PeerScores(PeerScoreSettings settings)
         if (!_peers.TryGetValue(id, out var peer))
             return;
         IPNetwork[] nets = [.. addresses.Distinct()
-            .SelectMany(ip => AddressBook.NetsOf(ip, Settings.AddressWhitelist)).Distinct()];
+            .SelectMany(ip => IpColocation.NetsOf(ip, Settings.AddressWhitelist)).Distinct()];
         LeaveAddresses(peer);
         peer.Nets = [.. nets.Select(_addresses.Enter)];
     }

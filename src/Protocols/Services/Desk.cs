@@ -45,17 +45,17 @@ public sealed class Desk
     readonly Account _account;
     readonly Entropy _entropy;
     readonly IDeskOutput _output;
-    readonly Replica _replica;
-    readonly SortedDictionary<long, (Call Call, TimeSpan Since)> _held = [];
+    readonly RaftReplica _replica;
+    readonly SortedDictionary<long, (Call Call, TimeSpan Since)> _awaitingLeader = [];
     readonly SortedDictionary<long, TimeSpan> _sent = [];
     (Bytes32 Leader, long Term)? _route;
-    Clerk? _clerk;
+    RequestExecutor? _executor;
     Instant? _now;
 
     public Desk(Bytes32 self, TableLog log, Account account, Entropy entropy, Random random, IDeskOutput output)
     {
         (_log, _account, _entropy, _output) = (log, account, entropy, output);
-        _replica = new Replica(self, log, random, output.Send);
+        _replica = new RaftReplica(self, log, random, output.Send);
     }
 
     public TableMembers Members
@@ -66,11 +66,11 @@ public sealed class Desk
 
     public IReadOnlyList<Bytes32> Voters => _replica.Voters;
 
-    /// <inheritdoc cref="Replica.Recovered"/>
+    /// <inheritdoc cref="RaftReplica.Recovered"/>
     internal ulong? Recovered => _replica.Recovered;
 
     /// <summary>The Raft leader; null while none is known.</summary>
-    public Bytes32? Leader => _replica.Lead is null ? _replica.Leader?.Key : _replica.Self;
+    public Bytes32? Leader => _replica.LeaderState is null ? _replica.Leader?.Key : _replica.Self;
 
     /// <param name="now">Wall-clock time, for the services.</param>
     /// <param name="steady">Monotonic time, for timeouts.</param>
@@ -82,19 +82,19 @@ public sealed class Desk
     /// <param name="ticket">A request id that this node has never used before.</param>
     public void Submit(long ticket, Call call)
     {
-        if (_held.Count + _sent.Count >= CallsMax)
+        if (_awaitingLeader.Count + _sent.Count >= CallsMax)
             _output.Reply(ticket, Answer.Unavailable("too many requests are waiting; try again"));
         else
-            _held[ticket] = (call, _replica.Now);
+            _awaitingLeader[ticket] = (call, _replica.Now);
     }
 
     /// <summary>Cancels a call whose client has disconnected, so that a long poll does not consume a message.</summary>
     public void Withdraw(long ticket)
     {
-        if (_clerk is not null)
-            _clerk.Withdraw(_replica.Self, ticket);
+        if (_executor is not null)
+            _executor.Cancel(_replica.Self, ticket);
         else if (_route is var (leader, term) && _sent.ContainsKey(ticket))
-            _replica.Send(leader, new TableMessage.Withdraw(term, ticket));
+            _replica.Send(leader, new TableMessage.CancelRequest(term, ticket));
         Reply(ticket, Answer.Unavailable("the request was cancelled"));
     }
 
@@ -104,19 +104,19 @@ public sealed class Desk
             return;
         switch (message)
         {
-            case TableMessage.Forward forward when _clerk is not null && forward.Term == _log.Term
-                && _replica.Now.Ticks - forward.Stamp
-                    < (TableLimits.Silence + TableLimits.TimeFor(forward.LoadBytes)).Ticks:
+            case TableMessage.ForwardRequest forward when _executor is not null && forward.Term == _log.Term
+                && _replica.Now.Ticks - forward.Timestamp
+                    < (TableLimits.Silence + TableLimits.TimeFor(forward.PayloadBytes)).Ticks:
                 if (Decode(forward.Call, Call.Read) is { } call)
-                    _clerk.Take(from, forward.Ticket, call);
+                    _executor.Enqueue(from, forward.Ticket, call);
                 break;
-            case TableMessage.Forward late:
+            case TableMessage.ForwardRequest late:
                 Reply(from, late.Ticket, Answer.Unavailable("the request did not reach the leader in time; try again"));
                 break;
-            case TableMessage.Withdraw withdraw:
-                _clerk?.Withdraw(from, withdraw.Ticket);
+            case TableMessage.CancelRequest withdraw:
+                _executor?.Cancel(from, withdraw.Ticket);
                 break;
-            case TableMessage.Answered answered:
+            case TableMessage.ForwardResponse answered:
                 if (Decode(answered.Answer, Answer.Read) is { } answer)
                     Reply(answered.Ticket, answer);
                 break;
@@ -136,8 +136,8 @@ public sealed class Desk
     /// <summary>The connection to a peer broke; messages in flight may be lost.</summary>
     public void OnGone(Bytes32 peer)
     {
-        _replica.OnGone(peer);
-        _clerk?.Withdraw(peer, null);
+        _replica.OnDisconnected(peer);
+        _executor?.Cancel(peer, null);
         Reroute();
     }
 
@@ -146,8 +146,9 @@ public sealed class Desk
     {
         _replica.OnTick();
         Reroute();
-        _clerk?.OnTick(_now, _replica.Now);
-        foreach (var (ticket, _) in _held.Where(one => _replica.Now - one.Value.Since > LeaderWaitMax).ToList())
+        _executor?.OnTick(_now, _replica.Now);
+        foreach (var (ticket, _) in _awaitingLeader.Where(one => _replica.Now - one.Value.Since > LeaderWaitMax)
+            .ToList())
         {
             Reply(ticket, Answer.Unavailable(Members.Active.Count > 0 && !_replica.Knows(_replica.Self)
                 ? "this node is not a member of its network; send the request to a member"
@@ -158,26 +159,26 @@ public sealed class Desk
                     : "no majority of the members is reachable; try again"));
         }
         foreach (var (ticket, _) in _sent.Where(one => _replica.Now - one.Value > AnswerWaitMax).ToList())
-            Reply(ticket, Clerk.InDoubt);
+            Reply(ticket, RequestExecutor.OutcomeUnknown);
     }
 
     public void Flush()
     {
         Reroute();
-        if (_route is var (leader, term) && _held.Count > 0 && !_replica.Doubts)
+        if (_route is var (leader, term) && _awaitingLeader.Count > 0 && !_replica.SuspectsLeader)
         {
-            foreach (var (ticket, (call, since)) in _held.ToList())
+            foreach (var (ticket, (call, since)) in _awaitingLeader.ToList())
             {
-                _held.Remove(ticket);
+                _awaitingLeader.Remove(ticket);
                 _sent[ticket] = since;
-                if (_clerk is not null)
-                    _clerk.Take(leader, ticket, call);
+                if (_executor is not null)
+                    _executor.Enqueue(leader, ticket, call);
                 else
-                    _replica.Send(leader,
-                        new TableMessage.Forward(term, _replica.Leader!.Value.Stamp, ticket, Fields.Join(call.Write)));
+                    _replica.Send(leader, new TableMessage.ForwardRequest(
+                        term, _replica.Leader!.Value.Timestamp, ticket, Fields.Join(call.Write)));
             }
         }
-        _clerk?.Work(_now, _replica.Now);
+        _executor?.Work(_now, _replica.Now);
     }
 
     /// <summary>On a leader change, fails the calls in flight. They are never resent: only the client knows whether a
@@ -187,15 +188,16 @@ public sealed class Desk
         (Bytes32, long)? route = Leader is { } leader ? (leader, _log.Term) : null;
         if (route == _route)
             return;
-        _clerk?.End();
+        _executor?.End();
         foreach (var ticket in _sent.Keys.ToList())
         {
-            if (_clerk is null && _route is var (former, term))
-                _replica.Send(former, new TableMessage.Withdraw(term, ticket));
-            Reply(ticket, Clerk.InDoubt);
+            if (_executor is null && _route is var (former, term))
+                _replica.Send(former, new TableMessage.CancelRequest(term, ticket));
+            Reply(ticket, RequestExecutor.OutcomeUnknown);
         }
         _route = route;
-        _clerk = _replica.Lead is { } lead ? new Clerk(lead, _account, _entropy, Reply, _output.Failed) : null;
+        _executor = _replica.LeaderState is { } lead
+            ? new RequestExecutor(lead, _account, _entropy, Reply, _output.Failed) : null;
     }
 
     void Reply(Bytes32 node, long ticket, Answer answer)
@@ -203,12 +205,12 @@ public sealed class Desk
         if (node == _replica.Self)
             Reply(ticket, answer);
         else
-            _replica.Send(node, new TableMessage.Answered(_log.Term, ticket, Fields.Join(answer.Write)));
+            _replica.Send(node, new TableMessage.ForwardResponse(_log.Term, ticket, Fields.Join(answer.Write)));
     }
 
     void Reply(long ticket, Answer answer)
     {
-        if (_sent.Remove(ticket) || _held.Remove(ticket))
+        if (_sent.Remove(ticket) || _awaitingLeader.Remove(ticket))
             _output.Reply(ticket, answer);
     }
 }

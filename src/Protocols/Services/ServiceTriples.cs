@@ -19,7 +19,7 @@ static class ServiceTriples
 {
     const string Queue = "queue", Node = "message";
 
-    public static ImmutableArray<Shown> Kinds { get; } =
+    public static ImmutableArray<ResourceMapping> Kinds { get; } =
     [
         OfRows<QueueRow>(Queue, "os:Queue", QueueRow.Prefix, queue => queue.Name,
             ("osx:queueName", (_, queue) => queue.Name),
@@ -27,30 +27,30 @@ static class ServiceTriples
             ("osx:created", (_, queue) => Term.OfTime(queue.Created)),
             ("osx:attributes", (_, queue) => queue.InForce().ToJson().ToJsonString()),
             ("osx:deadLetterQueue", (_, queue) => QueueOf(queue.DeadLetters?.Arn)),
-            ("os:HeadNode", (turn, queue) => Queued.From(turn, queue, 0).FirstOrDefault()?.Iri)),
-        new Shown<Queued>(Node, "os:QueueNode",
-            ("osx:inQueue", (_, one) => Shown.IriOf(Queue, one.Queue.Name)),
+            ("os:HeadNode", (tx, queue) => Queued.From(tx, queue, 0).FirstOrDefault()?.Iri)),
+        new ResourceMapping<Queued>(Node, "os:QueueNode",
+            ("osx:inQueue", (_, one) => ResourceMapping.IriOf(Queue, one.Queue.Name)),
             ("osx:messageId", (_, one) => one.Message.Id),
             ("osx:sequence", (_, one) => one.Message.Sequence),
             ("osx:groupId", (_, one) => one.Message.Group),
             ("osx:created", (_, one) => Term.OfTime(one.Message.Sent)),
             ("osx:receiveCount", (_, one) => one.Message.Receives),
-            ("osx:state", (turn, one) => one.Message.HiddenUntil <= turn.Now ? "Visible"
+            ("osx:state", (tx, one) => one.Message.HiddenUntil <= tx.Now ? "Visible"
                 : one.Message.IsInFlight ? "InFlight" : "Delayed"),
-            ("osx:visibleAt", (turn, one) => one.Message.HiddenUntil > turn.Now ? Time(one.Message.HiddenUntil) : null),
-            ("os:NextNode", (turn, one)
-                => Queued.From(turn, one.Queue, one.Message.Sequence + 1).FirstOrDefault()?.Iri))
+            ("osx:visibleAt", (tx, one) => one.Message.HiddenUntil > tx.Now ? Time(one.Message.HiddenUntil) : null),
+            ("os:NextNode", (tx, one)
+                => Queued.From(tx, one.Queue, one.Message.Sequence + 1).FirstOrDefault()?.Iri))
         {
-            Count = turn => turn.All<QueueRow>(QueueRow.Prefix).Sum(queue => (long)new Messages(turn, queue).Count),
-            All = turn => turn.All<QueueRow>(QueueRow.Prefix).SelectMany(queue => Queued.From(turn, queue, 0)),
-            Find = (turn, name) => name.Split('/') is [var queueName, var sequence]
-                && turn.Get<QueueRow>(QueueRow.Prefix + queueName) is { } queue
-                ? Queued.From(turn, queue, NumberIn(sequence)).FirstOrDefault() : null,
+            Count = tx => tx.All<QueueRow>(QueueRow.Prefix).Sum(queue => (long)new Messages(tx, queue).Count),
+            All = tx => tx.All<QueueRow>(QueueRow.Prefix).SelectMany(queue => Queued.From(tx, queue, 0)),
+            Find = (tx, name) => name.Split('/') is [var queueName, var sequence]
+                && tx.Get<QueueRow>(QueueRow.Prefix + queueName) is { } queue
+                ? Queued.From(tx, queue, NumberIn(sequence)).FirstOrDefault() : null,
             Name = one => one.Name,
         },
         OfRows<KeyRow>("key", "os:Key", KeyService.Prefix, key => key.Id,
             ("osx:keyId", (_, key) => key.Id),
-            ("osx:alias", (turn, key) => new KeyService(turn, default).AliasesOf(key)),
+            ("osx:alias", (tx, key) => new KeyService(tx, default).AliasesOf(key)),
             ("os:Format", (_, key) => key.Spec),
             ("os:Protocol", (_, key) => key.Usage),
             ("osx:keyState", (_, key) => key.State),
@@ -69,7 +69,7 @@ static class ServiceTriples
             ("osx:userName", (_, key) => key.User),
             ("osx:state", (_, key) => key.Status),
             ("osx:created", (_, key) => Term.OfTime(key.Created))),
-        new Shown<TaskRow>("task", "os:Task",
+        new ResourceMapping<TaskRow>("task", "os:Task",
             ("osx:taskId", (_, task) => task.Id),
             ("os:TaskPriority", (_, task) => task.Priority),
             ("osx:state", (_, task) => task.State),
@@ -77,21 +77,21 @@ static class ServiceTriples
             ("osx:owner", (_, task) => task.State == TaskService.Queued ? null : task.Hold?.Owner),
             ("osx:created", (_, task) => Term.OfTime(task.Submitted)))
         {
-            Count = turn => turn.Rows.CountUnder(TaskService.Prefix),
-            All = turn => turn.All<TaskRow>(TaskService.Prefix),
-            Find = (turn, id) => turn.Get<TaskRow>(TaskService.Prefix + Turn.Sorted(NumberIn(id))),
+            Count = tx => tx.Rows.CountUnder(TaskService.Prefix),
+            All = tx => tx.All<TaskRow>(TaskService.Prefix),
+            Find = (tx, id) => tx.Get<TaskRow>(TaskService.Prefix + TableTransaction.Sorted(NumberIn(id))),
             Name = task => task.Id.ToString(CultureInfo.InvariantCulture),
         },
-        new Shown<LeaseRow>("lease", "osx:Lease",
+        new ResourceMapping<LeaseRow>("lease", "osx:Lease",
             ("osx:leaseName", (_, lease) => lease.Name),
             ("osx:owner", (_, lease) => lease.Hold.Owner),
             ("osx:token", (_, lease) => lease.Hold.Token),
-            ("osx:expires", (turn, lease) => Time(lease.Hold.Timed(turn).Due)))
+            ("osx:expires", (tx, lease) => Time(lease.Hold.Timed(tx).Due)))
         {
-            Count = turn => turn.Rows.CountUnder(LeaseService.Prefix),
-            All = turn => turn.All<LeaseRow>(LeaseService.Prefix).Where(lease => lease.Hold.MillisecondsLeft(turn) > 0),
-            Find = (turn, name) => turn.Get<LeaseRow>(LeaseService.Prefix + name) is { } lease
-                && lease.Hold.MillisecondsLeft(turn) > 0 ? lease : null,
+            Count = tx => tx.Rows.CountUnder(LeaseService.Prefix),
+            All = tx => tx.All<LeaseRow>(LeaseService.Prefix).Where(lease => lease.Hold.MillisecondsLeft(tx) > 0),
+            Find = (tx, name) => tx.Get<LeaseRow>(LeaseService.Prefix + name) is { } lease
+                && lease.Hold.MillisecondsLeft(tx) > 0 ? lease : null,
             Name = lease => lease.Name,
         },
         OfPosts("retained", BrokerRows.Retained, "Retained"),
@@ -103,61 +103,63 @@ static class ServiceTriples
 
     public static FrozenSet<Term> Properties { get; } = Kinds.SelectMany(static kind => kind.Properties).ToFrozenSet();
 
-    static Shown<T> OfRows<T>(
-        string kind, string type, string prefix, Func<T, string> name, params (string, Func<Turn, T, object?>)[] fields)
+    static ResourceMapping<T> OfRows<T>(
+        string kind, string type, string prefix, Func<T, string> name,
+        params (string, Func<TableTransaction, T, object?>)[] fields)
         where T : class => new(kind, type, fields)
         {
-            Count = turn => turn.Rows.CountUnder(prefix),
-            All = turn => turn.All<T>(prefix),
-            Find = (turn, text) => turn.Get<T>(prefix + text),
+            Count = tx => tx.Rows.CountUnder(prefix),
+            All = tx => tx.All<T>(prefix),
+            Find = (tx, text) => tx.Get<T>(prefix + text),
             Name = name,
         };
 
     /// <summary>After the prefix, a row key has the topic for a retained message, otherwise the session or
     /// group.</summary>
-    static Shown<Posted> OfPosts(string kind, string prefix, string state)
+    static ResourceMapping<Posted> OfPosts(string kind, string prefix, string state)
     {
         var isRetained = prefix == BrokerRows.Retained;
         return new(kind, "os:IPCMessage",
             ("osx:topic", TopicOf),
-            ("os:ToAddress", (turn, one) => TopicOf(turn, one).Split('/') is ["ipc", { Length: 64 } address]
+            ("os:ToAddress", (tx, one) => TopicOf(tx, one).Split('/') is ["ipc", { Length: 64 } address]
                 && address.All(char.IsAsciiHexDigit) ? address.ToLowerInvariant() : null),
             ("osx:state", (_, _) => state),
             ("osx:qos", (_, one) => one.Post.Qos),
-            ("osx:clientId", (turn, one) => isRetained ? null
-                : turn.Get<Session>(BrokerRows.Session(Turn.NumberAt(one.Name, 0)))?.ClientId),
+            ("osx:clientId", (tx, one) => isRetained ? null
+                : tx.Get<Session>(BrokerRows.Session(TableTransaction.NumberAt(one.Name, 0)))?.ClientId),
             ("osx:expires", (_, one) => Time(one.Post.Expires)))
         {
-            Count = turn => turn.Rows.CountUnder(prefix),
-            All = turn => turn.Rows.Under(prefix).Select(row => Read(turn, row)).OfType<Posted>(),
-            Find = (turn, name) => turn.Rows[prefix + name] is { } value ? Read(turn, new(prefix + name, value)) : null,
+            Count = tx => tx.Rows.CountUnder(prefix),
+            All = tx => tx.Rows.Under(prefix).Select(row => Read(tx, row)).OfType<Posted>(),
+            Find = (tx, name) => tx.Rows[prefix + name] is { } value ? Read(tx, new(prefix + name, value)) : null,
             Name = one => one.Name,
         };
 
-        Posted? Read(Turn turn, Row row) => turn.Read<Post>(row) is var post && !post.HasExpired(turn.Now)
+        Posted? Read(TableTransaction tx, Row row)
+            => tx.Read<StoredPublication>(row) is var post && !post.HasExpired(tx.Now)
             ? new Posted(row.Key[prefix.Length..], post) : null;
 
-        string TopicOf(Turn turn, Posted one)
-            => isRetained ? one.Name : Publication.Decode(new Broker(turn).BytesOf(one.Post)).Topic;
+        string TopicOf(TableTransaction tx, Posted one)
+            => isRetained ? one.Name : Publication.Decode(new Broker(tx).BytesOf(one.Post)).Topic;
     }
 
     static Term? QueueOf(string? arn)
-        => arn is null || Target.TopicOf(arn) is not null ? null : Shown.IriOf(Queue, arn.Split(':')[^1]);
+        => arn is null || Target.TopicOf(arn) is not null ? null : ResourceMapping.IriOf(Queue, arn.Split(':')[^1]);
 
     static Term? Time(long at) => at == 0 ? null : Term.OfTime(at);
 
     static long NumberIn(string text)
         => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 0;
 
-    sealed record Posted(string Name, Post Post);
+    sealed record Posted(string Name, StoredPublication Post);
 
     sealed record Queued(QueueRow Queue, Message Message)
     {
         public string Name => string.Create(CultureInfo.InvariantCulture, $"{Queue.Name}/{Message.Sequence}");
 
-        public Term Iri => Shown.IriOf(Node, Name);
+        public Term Iri => ResourceMapping.IriOf(Node, Name);
 
-        public static IEnumerable<Queued> From(Turn turn, QueueRow queue, long sequence)
-            => new Messages(turn, queue).Oldest(sequence).Select(message => new Queued(queue, message));
+        public static IEnumerable<Queued> From(TableTransaction tx, QueueRow queue, long sequence)
+            => new Messages(tx, queue).Oldest(sequence).Select(message => new Queued(queue, message));
     }
 }

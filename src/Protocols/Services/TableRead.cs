@@ -36,16 +36,16 @@ public sealed class TableRead(TableLog log, Account account)
             _first = first = (at, (long)said["Now"]!, (long)said["Elapsed"]!);
         _awaited = first.At;
         return _held.At.Term != at.Term || _held.At.IsBehind(first.At) ? null : new TableView(
-            new Turn(_held.Rows, account, first.Now,
+            new TableTransaction(_held.Rows, account, first.Now,
                 static _ => throw new NotSupportedException("a view only reads"), RowJson.Of)
-            { Lead = (at.Term, first.Elapsed) });
+            { LeaderClock = (at.Term, first.Elapsed) });
     }
 
-    internal static JsonObject Tell(Turn turn) => new()
+    internal static JsonObject Tell(TableTransaction tx) => new()
     {
-        ["Term"] = turn.Position.Term,
-        ["Index"] = turn.Position.Index,
-        ["Now"] = turn.Now,
-        ["Elapsed"] = turn.Lead.Elapsed,
+        ["Term"] = tx.Position.Term,
+        ["Index"] = tx.Position.Index,
+        ["Now"] = tx.Now,
+        ["Elapsed"] = tx.LeaderClock.Elapsed,
     };
 }

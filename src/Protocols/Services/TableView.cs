@@ -11,19 +11,19 @@ public sealed class TableView
     /// <summary>Estimates assume that one in this many resources has a given property value.</summary>
     const int Selectivity = 10;
 
-    readonly Turn _turn;
+    readonly TableTransaction _turn;
 
-    internal TableView(Turn turn) => _turn = turn;
+    internal TableView(TableTransaction tx) => _turn = tx;
 
-    internal IReadOnlyList<Bytes32> Voters => Replica.VotersOf(_turn.Rows) ?? [];
+    internal IReadOnlyList<Bytes32> Voters => RaftReplica.VotersOf(_turn.Rows) ?? [];
 
     /// <summary>False if no table contents could match the pattern. The subject is checked last, since a term from an
     /// index must be loaded first.</summary>
     public static bool MayMatch(Term? subject, Term? predicate, Term? value)
         => (predicate is null || ServiceTriples.Properties.Contains(predicate))
             && (value is null || ServiceTriples.Classes.Contains(value) || (!RdfNames.Type.Equals(predicate)
-                && (value.Kind == TermKind.Literal || Shown.IsOne(value))))
-            && (subject is null || Shown.IsOne(subject));
+                && (value.Kind == TermKind.Literal || ResourceMapping.IsOne(value))))
+            && (subject is null || ResourceMapping.IsOne(subject));
 
     /// <param name="step">Called for each resource visited; it may throw.</param>
     public IEnumerable<Quad> Match(Term? subject, Term? predicate, Term? value, Action step)
@@ -40,7 +40,7 @@ public sealed class TableView
             : (things + Selectivity - 1) / Selectivity;
     }
 
-    static IEnumerable<Shown> KindsOf(Term? predicate, Term? value) => ServiceTriples.Kinds.Where(kind
+    static IEnumerable<ResourceMapping> KindsOf(Term? predicate, Term? value) => ServiceTriples.Kinds.Where(kind
         => (predicate is null || kind.Properties.Contains(predicate))
             && (value is null || kind.Class.Equals(value) || !ServiceTriples.Classes.Contains(value)));
 }

@@ -137,7 +137,7 @@ public sealed class ProverRun : IDisposable
         if (!_lent.Remove(share))
             return;
         if (share.IsFaulty)
-            BeginAgain();
+            Restart();
     }
 
     /// <summary>Exports an incremental checkpoint of at most this many forms; null if nothing is new.</summary>
@@ -274,7 +274,7 @@ public sealed class ProverRun : IDisposable
             var done = _own[0];
             _own.RemoveAt(0);
             if (done.IsFaulty)
-                BeginAgain();
+                Restart();
             return;
         }
         if (_lent.Count != 0)
@@ -294,7 +294,7 @@ public sealed class ProverRun : IDisposable
     {
         if (!_product.IsReduced || !_product.IsOn(_discriminant!) || !IsValid(_product, out var proof))
         {
-            BeginAgain();
+            Restart();
             return;
         }
         _proof = proof;
@@ -305,7 +305,7 @@ public sealed class ProverRun : IDisposable
 
     /// <summary>Restarts the squarings. A stride form can be damaged yet keep its discriminant, or be lost on disk, so
     /// none is trusted and the new ones stay in memory. Other threads may still read the old table.</summary>
-    void BeginAgain()
+    void Restart()
     {
         _checkedPosition = 0;
         _strides = new(_profile, _discriminant!, Difficulty, _width, long.MaxValue);

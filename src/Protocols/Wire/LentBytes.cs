@@ -15,7 +15,7 @@ public sealed class LentBytes
     /// <summary>The most idle buffers in the pool.</summary>
     const int IdleMax = 48;
 
-    static readonly Shelf Idle = new();
+    static readonly IdleBuffers Idle = new();
 
     byte[]? _bytes;
     int _readers = 1;
@@ -63,7 +63,7 @@ public sealed class LentBytes
     }
 
     /// <summary>The idle buffers. They are cleared, so all nodes of a process can share them.</summary>
-    sealed class Shelf
+    sealed class IdleBuffers
     {
         public readonly ConcurrentStack<byte[]> Bytes = new();
         public long Lent;

@@ -22,7 +22,7 @@ public static class Packing
     {
         Invariant.Require(known.Length < Window / 2, "the dictionary is smaller than half of the window");
         byte[] all = [.. known, .. data];
-        var places = new Places(all);
+        var places = new HashChains(all);
         for (var i = 0; i < known.Length; i++)
             places.Add(i);
         var output = new List<byte>(data.Length / 2 + 16);
@@ -116,7 +116,7 @@ public static class Packing
     }
 
     /// <summary>Hash chains of the earlier positions of each four-byte sequence, newest first.</summary>
-    readonly ref struct Places(ReadOnlySpan<byte> all)
+    readonly ref struct HashChains(ReadOnlySpan<byte> all)
     {
         readonly ReadOnlySpan<byte> _all = all;
         readonly int[] _newest = NoPlaces();

@@ -36,7 +36,7 @@ sealed class JsonLdStatements(BlankNodes blanks, Action<Quad> take, Spend spend)
             value["@type"] = Nodes.Safe(Iris.Named(type).Text);
         Term? literal = null;
         new JsonLdParser().Load(
-            new RdfDocuments.Taker(Term.Blank, quad => literal = quad.Object),
+            new RdfDocuments.QuadHandler(Term.Blank, quad => literal = quad.Object),
             new StringReader($$"""{"@id":"urn:s","urn:p":{{value.ToString(Formatting.None)}}}"""));
         return literal ?? throw new JsonReaderException("a value is not a valid RDF literal");
     }

@@ -19,7 +19,7 @@ public static class PlacedTurtle
         using var saved = SavedText.Open(new MemoryStream(bytes));
         using var text = new Numbered(saved, baseIri);
         var (placed, last) = (new List<PlacedQuad>(), new TextPlace(1, 1));
-        var taker = new RdfDocuments.Taker(RdfDocuments.Relabelled(new BlankNodes("")), quad =>
+        var taker = new RdfDocuments.QuadHandler(RdfDocuments.Relabelled(new BlankNodes("")), quad =>
         {
             var (subject, predicate, value) = (text[quad.Subject], text[quad.Predicate], text[quad.Object]);
             last = predicate.At ?? value.At ?? last;

@@ -53,7 +53,7 @@ public static class RdfDocuments
     {
         // The library numbers unlabelled nodes with a process-wide counter.
         var unlabelled = Relabelled(blanks);
-        var taker = new Taker(
+        var taker = new QuadHandler(
             label => label[0] == PreparedText.UsersLabel ? blanks.Labelled(label[1..]) : unlabelled(label), take);
         using var saved = SavedText.Open(bytes);
         using var text = new PreparedText(saved, baseIri, format.IsLines);
@@ -67,7 +67,7 @@ public static class RdfDocuments
         });
     }
 
-    internal sealed class Taker(Func<string, Term> blank, Action<Quad> take) : BaseRdfHandler
+    internal sealed class QuadHandler(Func<string, Term> blank, Action<Quad> take) : BaseRdfHandler
     {
         public override bool AcceptsAll => true;
 

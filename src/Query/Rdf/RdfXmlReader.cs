@@ -21,9 +21,10 @@ static class RdfXmlReader
     public static void Read(Stream bytes, string? baseIri, BlankNodes blanks, Action<Quad> take, Spend spend)
         => RdfDocuments.Parse("RDF/XML", () =>
         {
-            var taker = new RdfDocuments.Taker(RdfDocuments.Relabelled(blanks), take);
+            var taker = new RdfDocuments.QuadHandler(RdfDocuments.Relabelled(blanks), take);
             taker.StartRdf();
-            using var graph = new Passage(taker, spend) { BaseUri = baseIri is null ? null : new Uri(baseIri) };
+            using var graph = new PassThroughGraph(
+                taker, spend) { BaseUri = baseIri is null ? null : new Uri(baseIri) };
             try
             {
                 new RdfXmlParser().Load(graph, new StringReader(Checked(bytes, spend)));
@@ -72,7 +73,7 @@ static class RdfXmlReader
 
     /// <summary>A pass-through graph, needed because the parser takes its base IRI only from a graph. It stores nothing
     /// and charges pending nodes to the budget.</summary>
-    sealed class Passage(RdfDocuments.Taker taker, Spend spend) : Graph
+    sealed class PassThroughGraph(RdfDocuments.QuadHandler taker, Spend spend) : Graph
     {
         long _waitingBytes;
 

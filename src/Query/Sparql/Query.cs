@@ -28,7 +28,7 @@ public sealed class Query
     readonly SelectPattern _select;
     readonly Dataset? _dataset;
     readonly List<QuadTemplate>? _template;
-    readonly List<Place> _described;
+    readonly List<TermOrVariable> _described;
 
     /// <exception cref="GraphException">A syntax error, with line and column.</exception>
     public Query(string text, SparqlRequest request)
@@ -46,7 +46,8 @@ public sealed class Query
         (_request, _names, _base, _select) = (request, binder.Names, prepared.Base, binder.Select(parsed));
         _dataset = Dataset.Of(
             parsed.DefaultGraphNames.Select(Nodes.TermOf), parsed.NamedGraphNames.Select(Nodes.TermOf));
-        _template = parsed.ConstructTemplate is { } made ? binder.Template(made, new Place(Term.DefaultGraph)) : null;
+        _template = parsed.ConstructTemplate is { } made
+            ? binder.Template(made, new TermOrVariable(Term.DefaultGraph)) : null;
         _described = [.. parsed.DescribeVariables.Select(binder.Of)];
     }
 
@@ -108,7 +109,7 @@ public sealed class Query
 
     IEnumerable<Quad> Constructed(QueryRun run)
     {
-        using var memory = new Holding(run.Budget);
+        using var memory = new MemoryReservation(run.Budget);
         foreach (var quad in Solutions(run).SelectMany(row => run.Fill(_template!, row)).Distinct())
         {
             memory.Add(quad.Bytes);

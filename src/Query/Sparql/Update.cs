@@ -103,7 +103,8 @@ public sealed class Update
                 changes.Insert(quad);
         };
 
-        List<QuadTemplate> Template(Parsed? quads) => quads is null ? [] : _binder.Template(quads, new Place(with));
+        List<QuadTemplate> Template(Parsed? quads)
+            => quads is null ? [] : _binder.Template(quads, new TermOrVariable(with));
     }
 
     void Transfer(BaseTransferCommand transfer, Changes changes)
@@ -122,7 +123,7 @@ public sealed class Update
     // Materialises all matches before anything changes. Their memory is released, as the write set charges it again.
     List<T> Gathered<T>(IEnumerable<T> found, Func<T, long> bytes)
     {
-        using var memory = new Holding(_request.Budget);
+        using var memory = new MemoryReservation(_request.Budget);
         var all = new List<T>();
         foreach (var one in found)
         {

@@ -49,7 +49,7 @@ sealed class BlobCollector(Func<string, SafeFileHandle> open, BlobPack.ReadAt? r
 
     // Compaction appends a blob to a pack with a higher number before it removes the old record. So a scan in ascending
     // order that continues with the packs created meanwhile meets every blob at least once.
-    IEnumerable<(Bytes32 Hash, BlobPlace Place)> Packed(string root)
+    IEnumerable<(Bytes32 Hash, BlobLocation Place)> Packed(string root)
     {
         var folder = Path.Combine(root, "packs");
         for (var last = ""; FilesBelow(folder).Where(path => path.EndsWith(".pack", StringComparison.Ordinal)

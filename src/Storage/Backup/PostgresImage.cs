@@ -54,7 +54,7 @@ sealed class PostgresImage(PostgresSessions sessions) : JournalImage
 
     protected override async Task CopyAsync(SqliteConnection copy, CancellationToken cancel)
     {
-        SqliteSchema.Bring(copy, copy.DataSource, isClosedProperly: true);
+        SqliteSchema.Migrate(copy, copy.DataSource, isClosedProperly: true);
         await copy.Execute("PRAGMA journal_mode=DELETE; BEGIN");
         try
         {
@@ -84,7 +84,7 @@ sealed class PostgresImage(PostgresSessions sessions) : JournalImage
 
     async Task<bool> BeginAsync()
     {
-        _source = await sessions.OpenAlone("quil backup");
+        _source = await sessions.OpenUnpooled("quil backup");
         try
         {
             await _source.Execute(NoTimeouts);

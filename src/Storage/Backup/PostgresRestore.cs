@@ -20,7 +20,7 @@ sealed class PostgresRestore(PostgresAddress address) : IAsyncDisposable
     public async Task<bool> LoadAsync(string journalFile, string slotsFile, RestoreMark mark, CancellationToken cancel)
     {
         await (await PostgresStore.Open(address)).DisposeAsync();
-        _target = await _sessions.OpenAlone("quil restore");
+        _target = await _sessions.OpenUnpooled("quil restore");
         try
         {
             await _target.Execute(PostgresImage.NoTimeouts);

@@ -10,7 +10,7 @@ namespace QuilActors.Storage.Blobs;
 /// <param name="Pack">The pack.</param>
 /// <param name="Offset">The record's offset.</param>
 /// <param name="Length">The blob's length.</param>
-readonly record struct BlobPlace(BlobPack Pack, long Offset, int Length)
+readonly record struct BlobLocation(BlobPack Pack, long Offset, int Length)
 {
     public long RecordBytes => BlobPack.RecordBytes(Length);
 }
@@ -21,7 +21,7 @@ readonly record struct BlobPlace(BlobPack Pack, long Offset, int Length)
 sealed class BlobPack : IDisposable
 {
     const int HeaderBytes = 48;
-    const int GivenOffset = 8;
+    const int TimestampOffset = 8;
     const int Alignment = 8;
     const int SectorBytes = 512;
 
@@ -44,7 +44,7 @@ sealed class BlobPack : IDisposable
     public long LiveBytes { get; set; }
 
     /// <summary>Whether the pack is being compacted and accepts no more records.</summary>
-    public bool IsGivenUp { get; set; }
+    public bool IsRetired { get; set; }
 
     /// <summary>Opens or creates a pack for exclusive writing.</summary>
     /// <exception cref="IOException">Another process has it open.</exception>
@@ -62,7 +62,7 @@ sealed class BlobPack : IDisposable
     {
         var header = new byte[HeaderBytes];
         BinaryPrimitives.WriteInt32LittleEndian(header.AsSpan(4), data.Length);
-        BinaryPrimitives.WriteInt64LittleEndian(header.AsSpan(GivenOffset), givenMs);
+        BinaryPrimitives.WriteInt64LittleEndian(header.AsSpan(TimestampOffset), givenMs);
         hash.CopyTo(header.AsSpan(16));
         BinaryPrimitives.WriteUInt32LittleEndian(header, CheckOf(header));
         yield return header;
@@ -76,7 +76,7 @@ sealed class BlobPack : IDisposable
     /// one.</param>
     /// <param name="onUnreadable">Called for each unreadable sector, which is skipped. If null, the error is
     /// thrown.</param>
-    public IEnumerable<(Bytes32 Hash, BlobPlace Place, long GivenMs)> Scan(bool isTail, Action? onUnreadable = null)
+    public IEnumerable<(Bytes32 Hash, BlobLocation Place, long GivenMs)> Scan(bool isTail, Action? onUnreadable = null)
     {
         var length = RandomAccess.GetLength(_file);
         var header = new byte[HeaderBytes];
@@ -96,14 +96,14 @@ sealed class BlobPack : IDisposable
             var hash = new Bytes32(header.AsSpan(16));
             if (BinaryPrimitives.ReadUInt32LittleEndian(header) != CheckOf(header) || size <= 0
                 || offset + RecordBytes(size) > length
-                || (isTail && !HasHash(hash, Read(new BlobPlace(this, offset, size)))))
+                || (isTail && !HasHash(hash, Read(new BlobLocation(this, offset, size)))))
             {
                 offset += Alignment;
                 continue;
             }
-            var place = new BlobPlace(this, offset, size);
+            var place = new BlobLocation(this, offset, size);
             End = offset += place.RecordBytes;
-            yield return (hash, place, BinaryPrimitives.ReadInt64LittleEndian(header.AsSpan(GivenOffset)));
+            yield return (hash, place, BinaryPrimitives.ReadInt64LittleEndian(header.AsSpan(TimestampOffset)));
         }
         if (isTail) RandomAccess.SetLength(_file, End);
         else End = length;
@@ -127,11 +127,11 @@ sealed class BlobPack : IDisposable
 
     /// <summary>Marks a blob as deleted without syncing. At worst it reappears after a crash and is deleted
     /// again.</summary>
-    public void MarkDeleted(BlobPlace place)
+    public void MarkDeleted(BlobLocation place)
     {
         try
         {
-            RandomAccess.Write(_file, Never, place.Offset + GivenOffset);
+            RandomAccess.Write(_file, Never, place.Offset + TimestampOffset);
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException)
         {
@@ -140,13 +140,13 @@ sealed class BlobPack : IDisposable
     }
 
     /// <summary>Reads part of a blob, starting at an offset.</summary>
-    public ValueTask<int> ReadAsync(BlobPlace place, long from, Memory<byte> destination)
+    public ValueTask<int> ReadAsync(BlobLocation place, long from, Memory<byte> destination)
     {
         var count = (int)Math.Clamp(place.Length - from, 0, destination.Length);
         return RandomAccess.ReadAsync(_file, destination[..count], place.Offset + HeaderBytes + from);
     }
 
-    public byte[] Read(BlobPlace place)
+    public byte[] Read(BlobLocation place)
     {
         var data = new byte[place.Length];
         _read(_file, data, place.Offset + HeaderBytes);

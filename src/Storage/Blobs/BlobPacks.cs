@@ -13,7 +13,7 @@ sealed class BlobPacks : IDisposable
     public const long PackBytesMax = 32 << 20;
 
     /// <summary>The delay before compaction, because deletions come in bursts.</summary>
-    public static readonly TimeSpan TidyAfter = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan CompactionDelay = TimeSpan.FromSeconds(10);
 
     /// <summary>Less garbage than this is not worth compacting, unless it is the whole pack.</summary>
     const long DeletedBytesMin = 256 << 10;
@@ -22,15 +22,15 @@ sealed class BlobPacks : IDisposable
     readonly string _folder;
     readonly Func<long, Exception?> _lackOfRoom;
     readonly TimeProvider _time;
-    readonly ITimer _tidying;
+    readonly ITimer _compactionTimer;
     readonly Lock _gate = new();
     readonly SemaphoreSlim _writing = new(1);
-    readonly List<Arrival> _waiting = [];
+    readonly List<PendingBlobWrite> _waiting = [];
     readonly List<BlobPack> _packs = [];
     readonly Dictionary<Bytes32, Entry>[] _blobs = [.. Enumerable.Range(0, byte.MaxValue + 1)
         .Select(static _ => new Dictionary<Bytes32, Entry>())];
     int _number;
-    bool _isTidySoon;
+    bool _isCompactionScheduled;
     bool _isClosed;
 
     /// <param name="folder">Created if missing.</param>
@@ -39,19 +39,19 @@ sealed class BlobPacks : IDisposable
     public BlobPacks(string folder, Func<long, Exception?> lackOfRoom, TimeProvider time)
     {
         (_folder, _lackOfRoom, _time) = (folder, lackOfRoom, time);
-        _tidying = time.CreateTimer(
-            _ => _ = TidyAsync(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _compactionTimer = time.CreateTimer(
+            _ => _ = CompactAsync(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         Directory.CreateDirectory(folder);
         var paths = Directory.GetFiles(folder, "*.pack").Order(StringComparer.Ordinal).ToList();
         foreach (var path in paths)
             Load(path, isNewest: path == paths[^1]);
-        if (_packs.Exists(IsWorthless))
-            TidySoon();
+        if (_packs.Exists(NeedsCompaction))
+            ScheduleCompaction();
     }
 
     long Now => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    public BlobPlace? Find(Bytes32 hash)
+    public BlobLocation? Find(Bytes32 hash)
     {
         lock (_gate)
             return BlobsLike(hash).TryGetValue(hash, out var blob) ? blob.Place : null;
@@ -70,7 +70,7 @@ sealed class BlobPacks : IDisposable
         {
             // A new record takes the place of one that cannot be read.
         }
-        return isWhole && Touch(hash) ? null : await StoreAsync(new Arrival(hash, data, Now, From: null));
+        return isWhole && Touch(hash) ? null : await StoreAsync(new PendingBlobWrite(hash, data, Now, From: null));
     }
 
     /// <summary>The whole blob, unchecked; null when it is not here.</summary>
@@ -102,15 +102,15 @@ sealed class BlobPacks : IDisposable
     /// <returns>Whether it was here.</returns>
     public bool Delete(Bytes32 hash)
     {
-        BlobPlace place;
+        BlobLocation place;
         lock (_gate)
         {
             if (!BlobsLike(hash).Remove(hash, out var blob))
                 return false;
             place = blob.Place;
             place.Pack.LiveBytes -= place.RecordBytes;
-            if (IsWorthless(place.Pack))
-                TidySoon();
+            if (NeedsCompaction(place.Pack))
+                ScheduleCompaction();
         }
         place.Pack.MarkDeleted(place);
         return true;
@@ -127,16 +127,16 @@ sealed class BlobPacks : IDisposable
     }
 
     /// <summary>Compacts packs with too much garbage. Retries later if their live blobs cannot be moved.</summary>
-    public async Task TidyAsync()
+    public async Task CompactAsync()
     {
-        while (await GiveUpOneAsync() is { } pack)
+        while (await RetireOneAsync() is { } pack)
         {
             foreach (var some in BlobsIn(pack).Chunk(MovedAtOnce))
             {
                 var faults = await Task.WhenAll(some.Select(blob => MoveAsync(blob.Key, blob.Value)));
                 if (!Array.Exists(faults, static fault => fault is not null))
                     continue;
-                _tidying.Change(TidyAfter, Timeout.InfiniteTimeSpan);
+                _compactionTimer.Change(CompactionDelay, Timeout.InfiniteTimeSpan);
                 return;
             }
             Remove(pack);
@@ -145,7 +145,7 @@ sealed class BlobPacks : IDisposable
 
     public void Dispose()
     {
-        _tidying.Dispose();
+        _compactionTimer.Dispose();
         _writing.Wait();
         lock (_gate)
         {
@@ -187,10 +187,10 @@ sealed class BlobPacks : IDisposable
     }
 
     // Indexes the blob's new location and returns the obsolete one.
-    BlobPlace? Place(Bytes32 hash, Entry blob)
+    BlobLocation? Place(Bytes32 hash, Entry blob)
     {
         var blobs = BlobsLike(hash);
-        var before = blobs.TryGetValue(hash, out var known) ? known.Place : (BlobPlace?)null;
+        var before = blobs.TryGetValue(hash, out var known) ? known.Place : (BlobLocation?)null;
         if (before is { } old)
             old.Pack.LiveBytes -= old.RecordBytes;
         blobs[hash] = blob with { GivenMs = Math.Max(blob.GivenMs, known.GivenMs) };
@@ -198,7 +198,7 @@ sealed class BlobPacks : IDisposable
         return before;
     }
 
-    async Task<Exception?> StoreAsync(Arrival arrival)
+    async Task<Exception?> StoreAsync(PendingBlobWrite arrival)
     {
         lock (_gate)
             _waiting.Add(arrival);
@@ -218,7 +218,7 @@ sealed class BlobPacks : IDisposable
 
     void StoreWaiting()
     {
-        List<Arrival> arrivals;
+        List<PendingBlobWrite> arrivals;
         lock (_gate)
         {
             arrivals = [.. _waiting];
@@ -243,18 +243,18 @@ sealed class BlobPacks : IDisposable
         }
     }
 
-    void Append(List<Arrival> arrivals)
+    void Append(List<PendingBlobWrite> arrivals)
     {
         var pack = Newest();
         var offset = pack.End;
         pack.Append([.. arrivals.SelectMany(static arrival
             => BlobPack.Record(arrival.Hash, arrival.Data, arrival.GivenMs))]);
-        var deleted = new List<BlobPlace>();
+        var deleted = new List<BlobLocation>();
         lock (_gate)
         {
             foreach (var arrival in arrivals)
             {
-                var place = new BlobPlace(pack, offset, arrival.Data.Length);
+                var place = new BlobLocation(pack, offset, arrival.Data.Length);
                 offset += place.RecordBytes;
                 // The blob was deleted or stored again while compaction was moving it.
                 if (arrival.From is { } from && Find(arrival.Hash) != from)
@@ -271,7 +271,7 @@ sealed class BlobPacks : IDisposable
         ObjectDisposedException.ThrowIf(_isClosed, this);
         lock (_gate)
         {
-            if (_packs.Count > 0 && _packs[^1] is { IsGivenUp: false, End: < PackBytesMax } newest)
+            if (_packs.Count > 0 && _packs[^1] is { IsRetired: false, End: < PackBytesMax } newest)
                 return newest;
         }
         var pack = BlobPack.Open(Path.Combine(_folder, $"{++_number:D8}.pack"));
@@ -280,31 +280,31 @@ sealed class BlobPacks : IDisposable
         return pack;
     }
 
-    void TidySoon()
+    void ScheduleCompaction()
     {
-        if (_isTidySoon)
+        if (_isCompactionScheduled)
             return;
-        _isTidySoon = true;
-        _tidying.Change(TidyAfter, Timeout.InfiniteTimeSpan);
+        _isCompactionScheduled = true;
+        _compactionTimer.Change(CompactionDelay, Timeout.InfiniteTimeSpan);
     }
 
-    static bool IsWorthless(BlobPack pack)
+    static bool NeedsCompaction(BlobPack pack)
     {
         var deleted = pack.End - pack.LiveBytes;
         return deleted > 0 && (pack.LiveBytes == 0 || (deleted >= DeletedBytesMin && deleted >= pack.End / 4));
     }
 
     // Holds the write lock, so nothing is appended afterwards. The emptiest pack goes first to free space for the rest.
-    async Task<BlobPack?> GiveUpOneAsync()
+    async Task<BlobPack?> RetireOneAsync()
     {
         await _writing.WaitAsync();
         try
         {
             lock (_gate)
             {
-                var pack = _isClosed ? null : _packs.Where(IsWorthless).MinBy(static pack => pack.LiveBytes);
-                _isTidySoon = pack is not null;
-                pack?.IsGivenUp = true;
+                var pack = _isClosed ? null : _packs.Where(NeedsCompaction).MinBy(static pack => pack.LiveBytes);
+                _isCompactionScheduled = pack is not null;
+                pack?.IsRetired = true;
                 return pack;
             }
         }
@@ -332,7 +332,7 @@ sealed class BlobPacks : IDisposable
             return e;
         }
         if (BlobPack.HasHash(hash, data))
-            return await StoreAsync(new Arrival(hash, data, blob.GivenMs, blob.Place));
+            return await StoreAsync(new PendingBlobWrite(hash, data, blob.GivenMs, blob.Place));
         // The blob is corrupt. Readers will fetch it from another replica.
         if (Find(hash) == blob.Place)
             Delete(hash);
@@ -349,14 +349,14 @@ sealed class BlobPacks : IDisposable
         pack.Delete();
     }
 
-    readonly record struct Entry(BlobPlace Place, long GivenMs);
+    readonly record struct Entry(BlobLocation Place, long GivenMs);
 
     /// <summary>A pending write to a pack.</summary>
     /// <param name="Hash">Its name.</param>
     /// <param name="Data">Its bytes.</param>
     /// <param name="GivenMs">When it was put, in Unix milliseconds.</param>
     /// <param name="From">Its current location, if compaction is moving it.</param>
-    sealed record Arrival(Bytes32 Hash, ReadOnlyMemory<byte> Data, long GivenMs, BlobPlace? From)
+    sealed record PendingBlobWrite(Bytes32 Hash, ReadOnlyMemory<byte> Data, long GivenMs, BlobLocation? From)
     {
         public bool IsOver { get; private set; }
 

@@ -35,14 +35,14 @@ public sealed class GraphDatabase : IAsyncDisposable
     const int RoundBytesMax = 1 << 20;
 
     readonly IShardAtoms _shards;
-    readonly IndexKeeper _index;
-    readonly Gate _turns;
+    readonly IndexManager _index;
+    readonly FifoSemaphore _turns;
 
     /// <summary>Serializes this node's updates, so each sees all of the previous one.</summary>
-    readonly Gate _updating = new();
+    readonly FifoSemaphore _updating = new();
 
     /// <summary>Keeps this node's queries from seeing half of a write batch.</summary>
-    readonly Gate _writing = new();
+    readonly FifoSemaphore _writing = new();
 
     int _waiting;
 
@@ -52,9 +52,9 @@ public sealed class GraphDatabase : IAsyncDisposable
         string folder, IShardAtoms shards, GraphSettings settings, TimeProvider time, Action<string> warn)
     {
         (Folder, Limits, Time) = (Path.GetFullPath(folder), settings.Limits, time);
-        (_shards, _turns) = (shards, new Gate(settings.AtOnce));
+        (_shards, _turns) = (shards, new FifoSemaphore(settings.AtOnce));
         Shares = new UserShares(Math.Max(1, settings.AtOnce / 2));
-        _index = new IndexKeeper(Folder, ViewAsync, time, warn, settings.Salt);
+        _index = new IndexManager(Folder, ViewAsync, time, warn, settings.Salt);
     }
 
     public string Folder { get; }

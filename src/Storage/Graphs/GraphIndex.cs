@@ -58,7 +58,7 @@ public sealed class GraphIndex(string folder) : IDisposable
         var earlier = _shown?.Placement == view.Placement ? _shown : null;
         var changed = earlier is null ? Open(view, cancel) : Change(view, earlier, cancel);
         if (changed > 0 && !IsRead)
-            Close(static file => file.IsHollow);
+            Close(static file => file.IsMostlyFree);
         _shown = view;
         return changed + Build(view, cancel);
     }
@@ -90,7 +90,7 @@ public sealed class GraphIndex(string folder) : IDisposable
         var comparison = new IndexComparison(Numbers, writer, cancel);
         for (var shard = 0; shard < _files.Length; shard++)
         {
-            if (_files[shard] is { } file && !comparison.TryMend(file, view.All(shard)))
+            if (_files[shard] is { } file && !comparison.TryRepair(file, view.All(shard)))
                 Close(shard);
         }
         writer.Commit();

@@ -14,12 +14,12 @@ sealed class IndexBuilder(string folder, int shards, TermNumbers numbers, Cancel
     /// <summary>The write buffer in pages: the total for all files, and the minimum for one.</summary>
     const int WaitingPages = 256, WaitingPagesMin = 8;
 
-    readonly SortedSpill<TermKey> _terms = new(Path.Combine(folder, "shard-terms"), runBytes: 8 << 20);
-    readonly SortedSpill<IndexRow> _bySubject = new(Path.Combine(folder, "shard-s"));
-    readonly SortedSpill<IndexRow> _byPredicate = new(Path.Combine(folder, "shard-p"));
-    readonly SortedSpill<IndexRow> _byObject = new(Path.Combine(folder, "shard-o"));
-    readonly SortedSpill<IndexRow> _byGraph = new(Path.Combine(folder, "shard-g"));
-    readonly List<Begun> _files = [];
+    readonly ExternalSorter<TermKey> _terms = new(Path.Combine(folder, "shard-terms"), runBytes: 8 << 20);
+    readonly ExternalSorter<IndexRow> _bySubject = new(Path.Combine(folder, "shard-s"));
+    readonly ExternalSorter<IndexRow> _byPredicate = new(Path.Combine(folder, "shard-p"));
+    readonly ExternalSorter<IndexRow> _byObject = new(Path.Combine(folder, "shard-o"));
+    readonly ExternalSorter<IndexRow> _byGraph = new(Path.Combine(folder, "shard-g"));
+    readonly List<PendingIndexFile> _files = [];
 
     /// <summary>A direct-mapped cache of recent term numbers, since most statements repeat some terms.</summary>
     readonly long[] _met = new long[4096];
@@ -46,7 +46,7 @@ sealed class IndexBuilder(string folder, int shards, TermNumbers numbers, Cancel
             roots = IndexSchema.Begin(empty);
         var rows = Gather(statements);
         var pages = new PageFile(path, Math.Max(WaitingPagesMin, WaitingPages / shards));
-        var file = new Begun(path, pages, new PageTree(pages, roots["terms"], hasRowids: true),
+        var file = new PendingIndexFile(path, pages, new PageTree(pages, roots["terms"], hasRowids: true),
             IndexFile.NewFilter(rows, shards), rows);
         _files.Add(file);
         Write(_bySubject, "quads", row =>
@@ -61,7 +61,7 @@ sealed class IndexBuilder(string folder, int shards, TermNumbers numbers, Cancel
         Write(_byObject, "by_object");
         Write(_byGraph, "by_graph");
 
-        void Write(SortedSpill<IndexRow> order, string name, Action<IndexRow>? also = null)
+        void Write(ExternalSorter<IndexRow> order, string name, Action<IndexRow>? also = null)
         {
             var (tree, last) = (new PageTree(pages, roots[name], hasRowids: false), default(IndexRow));
             order.Drain((row, literal) =>
@@ -129,7 +129,7 @@ sealed class IndexBuilder(string folder, int shards, TermNumbers numbers, Cancel
         });
     }
 
-    sealed record Begun(string Path, PageFile Pages, PageTree Terms, TermFilter Filter, long Rows);
+    sealed record PendingIndexFile(string Path, PageFile Pages, PageTree Terms, TermFilter Filter, long Rows);
 
     [StructLayout(LayoutKind.Sequential, Pack = sizeof(int))]
     readonly record struct TermKey(long Number, int File) : IComparable<TermKey>

@@ -11,11 +11,11 @@ sealed class IndexComparison(TermNumbers numbers, IndexWriter writer, Cancellati
     /// <summary>The most rows held in memory for comparison, about 50 bytes each.</summary>
     const int ComparedMax = 400_000;
 
-    readonly Dictionary<int, Tally> _ranges = [];
+    readonly Dictionary<int, RangeChecksum> _ranges = [];
 
     /// <param name="statements">The shard's statements; enumerated once or twice.</param>
     /// <returns>False, with the file unchanged, if a rebuild would be faster.</returns>
-    public bool TryMend(IndexFile file, IEnumerable<ReadOnlyMemory<byte>> statements)
+    public bool TryRepair(IndexFile file, IEnumerable<ReadOnlyMemory<byte>> statements)
     {
         var wrong = WrongRanges(file, statements);
         if (wrong.Count == 0)
@@ -47,25 +47,25 @@ sealed class IndexComparison(TermNumbers numbers, IndexWriter writer, Cancellati
             yield return IndexRow.At(rows);
     }
 
-    Dictionary<int, Tally> WrongRanges(IndexFile file, IEnumerable<ReadOnlyMemory<byte>> statements)
+    Dictionary<int, RangeChecksum> WrongRanges(IndexFile file, IEnumerable<ReadOnlyMemory<byte>> statements)
     {
         _ranges.Clear();
         foreach (var statement in statements)
         {
             var row = numbers.RowOf(statement.Span);
-            Count(row, new Tally(row.Sum, Wanted: 1, Stored: 0));
+            Count(row, new RangeChecksum(row.Sum, Wanted: 1, Stored: 0));
             file.Rows++;
         }
-        file.Scan(row => Count(row, new Tally(0 - row.Sum, Wanted: 0, Stored: 1)));
+        file.Scan(row => Count(row, new RangeChecksum(0 - row.Sum, Wanted: 0, Stored: 1)));
         return _ranges.Where(static range => range.Value.Sum != 0).ToDictionary();
 
-        void Count(IndexRow row, Tally more)
+        void Count(IndexRow row, RangeChecksum more)
         {
             cancel.ThrowIfCancellationRequested();
             ref var range = ref CollectionsMarshal.GetValueRefOrAddDefault(_ranges, RangeOf(row), out _);
-            range = new Tally(range.Sum + more.Sum, range.Wanted + more.Wanted, range.Stored + more.Stored);
+            range = new RangeChecksum(range.Sum + more.Sum, range.Wanted + more.Wanted, range.Stored + more.Stored);
         }
     }
 
-    readonly record struct Tally(ulong Sum, int Wanted, int Stored);
+    readonly record struct RangeChecksum(ulong Sum, int Wanted, int Stored);
 }

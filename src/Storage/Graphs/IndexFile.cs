@@ -36,7 +36,7 @@ sealed class IndexFile(string path, int shards) : IDisposable
     public long Rows { get; set; }
 
     /// <summary>Most of its pages are free.</summary>
-    public bool IsHollow => Writer.Run("PRAGMA freelist_count") is > FreePagesMax and var free
+    public bool IsMostlyFree => Writer.Run("PRAGMA freelist_count") is > FreePagesMax and var free
         && 2 * free > Writer.Run("PRAGMA page_count");
 
     public static TermFilter NewFilter(long rows, int shards) => new(rows, FilterBytes / shards);

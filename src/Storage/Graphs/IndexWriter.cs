@@ -13,7 +13,7 @@ sealed class IndexWriter(IReadOnlyList<IndexFile?> files, TermNumbers numbers, C
     /// <summary>How many other files are checked for a hash collision with a new term.</summary>
     const int FilesAskedMax = 8;
 
-    static readonly IndexRows.Table Terms = new("terms", 2), Quads = new("quads", 5);
+    static readonly BatchInserter.Table Terms = new("terms", 2), Quads = new("quads", 5);
 
     readonly Dictionary<IndexFile, Batch> _batches = [];
     int _bytes;
@@ -45,7 +45,7 @@ sealed class IndexWriter(IReadOnlyList<IndexFile?> files, TermNumbers numbers, C
         {
             using var interrupt = cancel.Register(file.Writer.Interrupt);
             Write(file, batch);
-            if (file.Filter.IsWorn)
+            if (file.Filter.NeedsRebuild)
                 file.Scan();
             file.Writer.Execute("PRAGMA shrink_memory");
         }
@@ -82,7 +82,7 @@ sealed class IndexWriter(IReadOnlyList<IndexFile?> files, TermNumbers numbers, C
             connection.Run("DELETE FROM quads WHERE s = ? AND p = ? AND o = ? AND g = ?", s, p, o, g);
         }
         WriteTerms(file, batch);
-        var rows = new IndexRows(connection, Quads);
+        var rows = new BatchInserter(connection, Quads);
         foreach (var (row, hasLiteral) in batch.Added.Order())
         {
             cancel.ThrowIfCancellationRequested();
@@ -97,7 +97,7 @@ sealed class IndexWriter(IReadOnlyList<IndexFile?> files, TermNumbers numbers, C
 
     void WriteTerms(IndexFile file, Batch batch)
     {
-        var rows = new IndexRows(file.Writer, Terms);
+        var rows = new BatchInserter(file.Writer, Terms);
         foreach (var (number, packed) in batch.Terms.OrderBy(static term => term.Key))
         {
             cancel.ThrowIfCancellationRequested();

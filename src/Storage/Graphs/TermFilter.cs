@@ -22,7 +22,7 @@ sealed class TermFilter(long rows, int bytesMax)
     }
 
     /// <summary>Whether to rebuild the filter, to enlarge it or to drop deleted rows.</summary>
-    public bool IsWorn => _added > 2 * Math.Max(WordsMin, rows);
+    public bool NeedsRebuild => _added > 2 * Math.Max(WordsMin, rows);
 
     public void Add(IndexRow row)
     {

@@ -6,7 +6,7 @@ namespace QuilActors.Storage.Graphs;
 /// shared slots or the shared queue.</summary>
 public sealed class UserShares(int placesEach)
 {
-    readonly Dictionary<string, (Gate Gate, int Requests)> _users = [];
+    readonly Dictionary<string, (FifoSemaphore Gate, int Requests)> _users = [];
 
     /// <returns>To be disposed once.</returns>
     /// <exception cref="GraphException">The user's queue is full.</exception>
@@ -24,11 +24,11 @@ public sealed class UserShares(int placesEach)
         }
     }
 
-    Gate Count(string user, int more)
+    FifoSemaphore Count(string user, int more)
     {
         lock (_users)
         {
-            var (gate, requests) = _users.TryGetValue(user, out var known) ? known : (new Gate(placesEach), 0);
+            var (gate, requests) = _users.TryGetValue(user, out var known) ? known : (new FifoSemaphore(placesEach), 0);
             if ((requests += more) > placesEach + GraphDatabase.WaitingMax)
             {
                 throw new GraphException(GraphFault.Unavailable,

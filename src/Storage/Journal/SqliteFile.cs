@@ -28,7 +28,7 @@ sealed class SqliteFile : JournalDatabase, IDisposable
     /// <summary>The minimum interval between vacuums, since a busy journal reuses free pages at once.</summary>
     static readonly TimeSpan ShrinkEvery = TimeSpan.FromSeconds(10);
 
-    readonly SemaphoreSlim _turn = new(1, 1), _deleting = new(1, 1);
+    readonly SemaphoreSlim _writeLock = new(1, 1), _deleting = new(1, 1);
     readonly List<(string Id, long To, TaskCompletionSource Done)> _deletions = [];
     readonly Timer _shrinkLater;
     readonly SqliteConnection _keeper;
@@ -48,13 +48,14 @@ sealed class SqliteFile : JournalDatabase, IDisposable
         var address = new SqliteConnectionStringBuilder { DataSource = path, Mode = SqliteOpenMode.ReadWrite };
         _address = address.ToString();
         Options = new DataOptions().UseProvider(ProviderName.SQLiteMS).UseConnectionFactory(
-            SQLiteTools.GetDataProvider(SQLiteProvider.Microsoft), _ => new TurnConnection(_address, _turn, _pagesMax));
+            SQLiteTools.GetDataProvider(SQLiteProvider.Microsoft), _
+                => new WriteLockConnection(_address, _writeLock, _pagesMax));
         (address.Mode, address.Pooling) = (SqliteOpenMode.ReadWriteCreate, false);
-        _keeper = new TurnConnection(address.ToString(), _turn, _pagesMax);
+        _keeper = new WriteLockConnection(address.ToString(), _writeLock, _pagesMax);
         try
         {
             _keeper.Open();
-            SqliteSchema.Bring(_keeper, path, isClosedProperly);
+            SqliteSchema.Migrate(_keeper, path, isClosedProperly);
             Rewrite();
         }
         catch (SqliteException e)
@@ -154,8 +155,8 @@ sealed class SqliteFile : JournalDatabase, IDisposable
             _shrunk = Stopwatch.GetTimestamp();
             await Use(static async connection =>
             {
-                var own = (TurnConnection)connection;
-                await own.TakeTurnAsync();
+                var own = (WriteLockConnection)connection;
+                await own.AcquireWriteLockAsync();
                 own.WaitAtMost(TruncateMillisecondsMax);
                 await own.Read(static _ => true, "PRAGMA wal_checkpoint(TRUNCATE)");
                 return true;
@@ -170,7 +171,7 @@ sealed class SqliteFile : JournalDatabase, IDisposable
         var pages = await connection.Scalar("PRAGMA page_count") as long? ?? 0;
         if (unused <= Math.Clamp(pages / 8, SparePages, ShrinkPages))
             return false;
-        await ((TurnConnection)connection).TakeTurnAsync();
+        await ((WriteLockConnection)connection).AcquireWriteLockAsync();
         await connection.Read(
             static _ => true, $"PRAGMA incremental_vacuum({Text(Math.Min(unused - SparePages / 2, ShrinkPages))})");
         // A file that cannot shrink stays as it is.
@@ -190,7 +191,7 @@ sealed class SqliteFile : JournalDatabase, IDisposable
     protected override async Task<DbConnection> Connect()
     {
         ObjectDisposedException.ThrowIf(_isClosed, this);
-        var connection = new TurnConnection(_address, _turn, _pagesMax);
+        var connection = new WriteLockConnection(_address, _writeLock, _pagesMax);
         try
         {
             await connection.OpenAsync();

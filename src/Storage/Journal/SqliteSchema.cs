@@ -78,7 +78,7 @@ static class SqliteSchema
 
     /// <summary>Creates or migrates the schema, after an integrity check if the file was not closed cleanly.</summary>
     /// <exception cref="JournalFaultException">Damaged, or of a newer version.</exception>
-    public static void Bring(SqliteConnection connection, string path, bool isClosedProperly)
+    public static void Migrate(SqliteConnection connection, string path, bool isClosedProperly)
     {
         // auto_vacuum takes effect only before the first table exists.
         Execute(connection, "PRAGMA auto_vacuum=INCREMENTAL; PRAGMA journal_mode=WAL");

@@ -11,11 +11,11 @@ public sealed class ShelfFolder(string root) : IShelfStore
     /// <summary>The store in the data folder of a node or machine.</summary>
     public static ShelfFolder In(string data) => new(Path.Combine(data, "index", "shelves"));
 
-    public IShelfFiles Open(uint shard, Action onDamage) => new ShelfFiles(PathOf(shard), onDamage);
+    public IShelfFiles Open(uint shard, Action onDamage) => new LsmDirectory(PathOf(shard), onDamage);
 
-    public void Remove(uint shard) => ShelfFiles.Try(() => Directory.Delete(PathOf(shard), recursive: true));
+    public void Remove(uint shard) => LsmDirectory.Try(() => Directory.Delete(PathOf(shard), recursive: true));
 
-    public void RemoveBefore(uint shard) => ShelfFiles.Try(() =>
+    public void RemoveBefore(uint shard) => LsmDirectory.Try(() =>
     {
         foreach (var folder in Directory.Exists(root) ? Directory.GetDirectories(root) : [])
         {

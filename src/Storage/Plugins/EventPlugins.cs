@@ -42,7 +42,7 @@ public static class EventPlugins
         }
         quil {
           journal {
-            class = "{{NameOf<SqlEvents>()}}"
+            class = "{{NameOf<SqlJournalPlugin>()}}"
             serializer = quil-events
             auto-initialize = off
             prefer-parameters-on-multirow-insert = on
@@ -50,7 +50,7 @@ public static class EventPlugins
             recovery-event-timeout = 300s
           }
           snapshots {
-            class = "{{NameOf<SqlStates>()}}"
+            class = "{{NameOf<SqlSnapshotPlugin>()}}"
             serializer = quil-events
             auto-initialize = off
             circuit-breaker { call-timeout = 60s, reset-timeout = 5s }

@@ -64,7 +64,7 @@ sealed class LeaseSession : IAsyncDisposable
 
     static async Task<NpgsqlConnection> Connect(PostgresSessions sessions, string owner, bool isShown)
     {
-        var connection = await sessions.OpenAlone(isShown ? Prefix(sessions) + owner : "quil");
+        var connection = await sessions.OpenUnpooled(isShown ? Prefix(sessions) + owner : "quil");
         try
         {
             await using var command = PostgresSessions.Command(

@@ -19,7 +19,7 @@ public sealed class MachineRegister(PostgresStore store)
 
     const string Sign = $"""
         WITH signed AS (
-          INSERT INTO machine(address, is_member, seen) SELECT $1, $2, {Now} FROM {PostgresSessions.WithoutDisk}
+          INSERT INTO machine(address, is_member, seen) SELECT $1, $2, {Now} FROM {PostgresSessions.AsyncCommit}
           ON CONFLICT(address) DO UPDATE SET is_member = excluded.is_member, seen = excluded.seen)
         SELECT coalesce(array_agg(address ORDER BY address), ARRAY[]::text[]) FROM machine
         WHERE is_member AND address <> $1 AND seen > {Now} - $3

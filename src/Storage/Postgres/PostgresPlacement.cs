@@ -38,7 +38,7 @@ public sealed class PostgresPlacement : IShardPlacement, IAsyncDisposable
     // the leases with them.
     const string Prolong = $"""
         UPDATE shard_lease AS l SET expires = {Now} + $3
-        FROM unnest($1::integer[], $2::bigint[]) AS held(shard_id, epoch), {PostgresSessions.WithoutDisk}
+        FROM unnest($1::integer[], $2::bigint[]) AS held(shard_id, epoch), {PostgresSessions.AsyncCommit}
         WHERE l.shard_id = held.shard_id AND l.epoch = held.epoch RETURNING l.shard_id
         """;
 
@@ -57,17 +57,18 @@ public sealed class PostgresPlacement : IShardPlacement, IAsyncDisposable
     readonly LeaseSession _session;
     readonly string _owner;
     readonly HeldLeases _held = new();
-    readonly Timer _silence;
-    readonly Timer _turn;
+    readonly Timer _expiryTimer;
+    readonly Timer _renewalTimer;
     Task _renewal = Task.CompletedTask;
-    string _heir;
+    string _successor;
 
     PostgresPlacement(PostgresSessions sessions, LeaseSession session, string owner)
     {
-        (_sessions, _session, _owner, _heir) = (sessions, session, owner, owner);
-        _silence = new Timer(static self => ((PostgresPlacement)self!).OnSilence(), this, -1, -1);
-        _turn = new Timer(
-            static self => ((PostgresPlacement)self!).OnTurn(), this, LeaseTimes.RenewEvery, LeaseTimes.RenewEvery);
+        (_sessions, _session, _owner, _successor) = (sessions, session, owner, owner);
+        _expiryTimer = new Timer(static self => ((PostgresPlacement)self!).OnExpiryTimer(), this, -1, -1);
+        _renewalTimer = new Timer(
+            static self
+                => ((PostgresPlacement)self!).OnRenewalTimer(), this, LeaseTimes.RenewEvery, LeaseTimes.RenewEvery);
     }
 
     static TimeSpan Clock => Stopwatch.GetElapsedTime(0);
@@ -98,7 +99,7 @@ public sealed class PostgresPlacement : IShardPlacement, IAsyncDisposable
             if (epoch is { } taken)
             {
                 var lease = _held.Add(shard, taken, _owner, begun);
-                WatchSilence();
+                ArmExpiryTimer();
                 return lease;
             }
             await _session.Wait(LeaseTimes.RetryEvery, cancel);
@@ -120,7 +121,7 @@ public sealed class PostgresPlacement : IShardPlacement, IAsyncDisposable
                 held.Select(static l => l.Shard.Number).ToArray(), held.Select(static l => l.Epoch).ToArray(),
                 _length));
             _held.Renewed(held, prolonged.Select(static shard => new ShardId(shard)).ToHashSet(), begun);
-            WatchSilence();
+            ArmExpiryTimer();
             return prolonged.Count == held.Count;
         }
         catch (JournalFaultException)
@@ -150,15 +151,15 @@ public sealed class PostgresPlacement : IShardPlacement, IAsyncDisposable
 
     /// <summary>Names a successor. It may take the released lease at once; others must wait one lease
     /// duration.</summary>
-    public void LeaveTo(string machine) => _heir = machine + "/";
+    public void LeaveTo(string machine) => _successor = machine + "/";
 
     /// <summary>Releases all leases.</summary>
     public async ValueTask DisposeAsync()
     {
         int[] held = [.. _held.All.Select(static lease => lease.Shard.Number)];
         _held.LoseAll();
-        await _turn.DisposeAsync();
-        await _silence.DisposeAsync();
+        await _renewalTimer.DisposeAsync();
+        await _expiryTimer.DisposeAsync();
         if (held.Length > 0)
             await Return(held);
         await _session.DisposeAsync();
@@ -168,7 +169,7 @@ public sealed class PostgresPlacement : IShardPlacement, IAsyncDisposable
     {
         try
         {
-            await _sessions.Run(connection => Run(connection, GiveBack, _owner, shards, _heir, _length));
+            await _sessions.Run(connection => Run(connection, GiveBack, _owner, shards, _successor, _length));
         }
         catch (JournalFaultException)
         {
@@ -192,23 +193,23 @@ public sealed class PostgresPlacement : IShardPlacement, IAsyncDisposable
     Task<long?> Try(string sql, ShardId shard)
         => _sessions.Run(async connection => await Run(connection, sql, shard.Number, _owner, _length) as long?);
 
-    void WatchSilence()
+    void ArmExpiryTimer()
     {
         if (_held.LostAt is { } at)
-            _silence.Change(at > Clock ? at - Clock : TimeSpan.Zero, Timeout.InfiniteTimeSpan);
+            _expiryTimer.Change(at > Clock ? at - Clock : TimeSpan.Zero, Timeout.InfiniteTimeSpan);
     }
 
-    void OnTurn()
+    void OnRenewalTimer()
     {
         // Keep at most one renewal in flight.
         if (_renewal.IsCompleted)
             _renewal = Renew().AsTask();
     }
 
-    void OnSilence()
+    void OnExpiryTimer()
     {
         _held.Expire(Clock);
-        WatchSilence();
+        ArmExpiryTimer();
     }
 
     static async Task<object?> Run(NpgsqlConnection connection, string sql, params object[] values)

@@ -18,7 +18,7 @@ sealed class PostgresSessions : JournalDatabase, IAsyncDisposable
     const int StatementMilliseconds = 10_000;
 
     /// <summary>Add this to a FROM clause to make the transaction commit asynchronously.</summary>
-    public const string WithoutDisk = "set_config('synchronous_commit', 'off', true)";
+    public const string AsyncCommit = "set_config('synchronous_commit', 'off', true)";
 
     /// <summary>A separate pool for leases and the schema, so journal traffic cannot delay a renewal.</summary>
     readonly NpgsqlDataSource _own;
@@ -85,7 +85,7 @@ sealed class PostgresSessions : JournalDatabase, IAsyncDisposable
     /// <summary>Opens an unpooled connection, whose session ends when it is closed.</summary>
     /// <param name="name">Shown in <c>pg_stat_activity</c>.</param>
     /// <exception cref="JournalFaultException">The server cannot be reached or refuses.</exception>
-    public async Task<NpgsqlConnection> OpenAlone(string name)
+    public async Task<NpgsqlConnection> OpenUnpooled(string name)
     {
         var connection = new NpgsqlConnection(
             new NpgsqlConnectionStringBuilder(_alone.ConnectionString) { ApplicationName = name }.ConnectionString);
@@ -109,7 +109,8 @@ sealed class PostgresSessions : JournalDatabase, IAsyncDisposable
     internal override JournalFaultException Typed(DbException e)
     {
         var text = e is PostgresException known ? $"{known.MessageText} ({known.SqlState})" : e.Message;
-        return new JournalFaultException(Name, text.ReplaceLineEndings(" ").Trim(), Mend(e), e) { IsAway = IsAway(e) };
+        return new JournalFaultException(
+            Name, text.ReplaceLineEndings(" ").Trim(), RemedyFor(e), e) { IsAway = IsAway(e) };
     }
 
     static bool IsAway(DbException e) => e is PostgresException known
@@ -120,7 +121,7 @@ sealed class PostgresSessions : JournalDatabase, IAsyncDisposable
             InnerException: IOException or TimeoutException or System.Net.Sockets.SocketException
         };
 
-    static string? Mend(DbException e) => e switch
+    static string? RemedyFor(DbException e) => e switch
     {
         PostgresException
         {

@@ -23,7 +23,7 @@ sealed class Checks(World world)
     public void Hit(string name) => _hits.Add(name);
 
     /// <summary>Evaluates all invariants and coverage conditions.</summary>
-    public void Look()
+    public void Evaluate()
     {
         if (_isLooking)
             return;

@@ -27,7 +27,7 @@ sealed class FaultRunner(World world)
         world.Net.Heal(nodes);
         foreach (var node in nodes)
         {
-            node.Disk.Mend();
+            node.Disk.ClearFaults();
             node.Resume();
             node.Start();
         }
@@ -41,10 +41,10 @@ sealed class FaultRunner(World world)
         switch (action.Verb)
         {
             case FaultVerb.Partition:
-                Lasting(action, world.Net.Cut(action.Nodes, action.Others, action.OneWay));
+                Lasting(action, world.Net.AddPartition(action.Nodes, action.Others, action.OneWay));
                 break;
             case FaultVerb.Isolate or FaultVerb.Blackhole:
-                Lasting(action, world.Net.Cut(action.Nodes, [], action.OneWay));
+                Lasting(action, world.Net.AddPartition(action.Nodes, [], action.OneWay));
                 break;
             case FaultVerb.Heal: world.Net.Heal(); break;
             case FaultVerb.Throttle: Lasting(action, world.Net.Throttle(action.Nodes, action.BytesPerSecond)); break;
@@ -52,14 +52,14 @@ sealed class FaultRunner(World world)
             case FaultVerb.Flap:
                 // Isolate each node separately, so that links between two of them flap too.
                 foreach (var node in action.Nodes)
-                    Lasting(action, world.Net.Cut([node], [], action.OneWay, action.Every));
+                    Lasting(action, world.Net.AddPartition([node], [], action.OneWay, action.Every));
                 break;
             case FaultVerb.Clog:
                 world.Net.Clog(action.Nodes, world.Now + (action.For ?? TimeSpan.FromSeconds(10)));
                 break;
             case FaultVerb.Disconnect: world.Net.Disconnect(action.Nodes); break;
             case FaultVerb.AddNode: world.AddNodes(action.Nodes.Count, world.Nodes[0].Build); break;
-            case FaultVerb.Check: world.Checks.Look(); break;
+            case FaultVerb.Check: world.Checks.Evaluate(); break;
             case FaultVerb.Note: world.Note(action.Text); break;
             default:
                 foreach (var node in nodes)

@@ -37,7 +37,7 @@ public sealed class SimDatabase
     internal IJournal JournalFor() => new Session(this);
 
     /// <summary>Waits for one network hop.</summary>
-    internal Task Way() => _server.Disk.DelayAsync(_random.Exp(WayMin, WayMean));
+    internal Task NetworkHop() => _server.Disk.DelayAsync(_random.Exp(WayMin, WayMean));
 
     /// <summary>Takes the lease and returns its epoch if it is new, released, expired or its holder is dead.</summary>
     internal long? TryTake(ShardId shard, SimProcess holder, TimeSpan length)
@@ -79,29 +79,29 @@ public sealed class SimDatabase
     {
         public async ValueTask<WriteResult[]> Write(IReadOnlyList<StoredWrite> batch)
         {
-            await database.Way();
+            await database.NetworkHop();
             var results = await database.Journal.Write(batch);
             database.WritesFenced += results.Count(static result => result.Outcome == WriteOutcome.Fenced);
-            await database.Way();
+            await database.NetworkHop();
             return results;
         }
 
         public async IAsyncEnumerable<JournalRow> Replay(string id, long from, long to, long max)
         {
-            await database.Way();
+            await database.NetworkHop();
             await foreach (var row in database.Journal.Replay(id, from, to, max))
                 yield return row;
         }
 
         public async ValueTask<long> Highest(string id)
         {
-            await database.Way();
+            await database.NetworkHop();
             return await database.Journal.Highest(id);
         }
 
         public async ValueTask DeleteTo(string id, long n)
         {
-            await database.Way();
+            await database.NetworkHop();
             await database.Journal.DeleteTo(id, n);
         }
     }

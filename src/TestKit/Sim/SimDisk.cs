@@ -132,7 +132,7 @@ public sealed class SimDisk
 
     internal bool Has(DiskFaultKind kind) => _faults[(int)kind] > 0;
 
-    internal void Mend() => Array.Clear(_faults);
+    internal void ClearFaults() => Array.Clear(_faults);
 
     internal TimeSpan Latency() => Random.Exp(LatencyMin, LatencyMean);
 

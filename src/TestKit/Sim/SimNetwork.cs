@@ -16,7 +16,7 @@ public sealed class SimNetwork
 
     readonly World _world;
     readonly Dictionary<long, LinkState> _links = [];
-    readonly List<CutLine> _cuts = [];
+    readonly List<ActivePartition> _partitions = [];
     readonly List<SimTransport> _transports = [];
 
     internal SimNetwork(World world) => _world = world;
@@ -40,10 +40,10 @@ public sealed class SimNetwork
 
     /// <summary>Partitions two groups until the returned action is called or the network is healed.</summary>
     public Action Partition(IEnumerable<SimNode> a, IEnumerable<SimNode> b, bool oneWay = false)
-        => Cut([.. a.Select(n => n.Index)], [.. b.Select(n => n.Index)], oneWay);
+        => AddPartition([.. a.Select(n => n.Index)], [.. b.Select(n => n.Index)], oneWay);
 
     /// <summary>Partitions a node from all others.</summary>
-    public Action Isolate(SimNode node) => Cut([node.Index], [], false);
+    public Action Isolate(SimNode node) => AddPartition([node.Index], [], false);
 
     /// <summary>Whether a partition currently blocks this link.</summary>
     public bool IsBlocked(SimNode from, SimNode to) => IsBlocked(from.Index, to.Index);
@@ -55,7 +55,7 @@ public sealed class SimNetwork
     public void Heal(IReadOnlyCollection<SimNode> nodes)
     {
         var among = nodes.Select(node => node.Index).ToHashSet();
-        _cuts.RemoveAll(cut => among.Any(from => among.Any(to => from != to && cut.Parts(from, to))));
+        _partitions.RemoveAll(cut => among.Any(from => among.Any(to => from != to && cut.Parts(from, to))));
         foreach (var link in _links.Values.Where(link => among.Contains(link.From) && among.Contains(link.To)))
             (link.Throttle, link.ClogUntil, link.Loss) = (0, 0, 0);
     }
@@ -99,7 +99,7 @@ public sealed class SimNetwork
 
     internal bool IsBlocked(int from, int to)
     {
-        foreach (var cut in _cuts)
+        foreach (var cut in _partitions)
         {
             if (cut.Blocks(from, to))
                 return true;
@@ -119,11 +119,11 @@ public sealed class SimNetwork
     /// <param name="b">The second one; empty: all others.</param>
     /// <param name="oneWay">Blocks only traffic from the first group to the second.</param>
     /// <param name="every">The flapping period (half down, half up); 0 for always down.</param>
-    internal Action Cut(IReadOnlyList<int> a, IReadOnlyList<int> b, bool oneWay, TimeSpan every = default)
+    internal Action AddPartition(IReadOnlyList<int> a, IReadOnlyList<int> b, bool oneWay, TimeSpan every = default)
     {
-        var cut = new CutLine(a, b, oneWay, _world, every.Ticks / 2);
-        _cuts.Add(cut);
-        return () => _cuts.Remove(cut);
+        var cut = new ActivePartition(a, b, oneWay, _world, every.Ticks / 2);
+        _partitions.Add(cut);
+        return () => _partitions.Remove(cut);
     }
 
     internal Action Throttle(IReadOnlyList<int> nodes, long bytesPerSecond)
@@ -241,7 +241,7 @@ public sealed class SimNetwork
     }
 
     /// <summary>An active partition between two groups.</summary>
-    sealed class CutLine
+    sealed class ActivePartition
     {
         readonly byte[] _sides;
         readonly bool _isFromOthers;
@@ -250,7 +250,7 @@ public sealed class SimNetwork
         readonly long _since;
         readonly long _turnTicks;
 
-        public CutLine(IReadOnlyList<int> a, IReadOnlyList<int> b, bool oneWay, World world, long turnTicks)
+        public ActivePartition(IReadOnlyList<int> a, IReadOnlyList<int> b, bool oneWay, World world, long turnTicks)
         {
             (_world, _since, _turnTicks) = (world, world.Ticks, turnTicks);
             _sides = new byte[a.Concat(b).DefaultIfEmpty(-1).Max() + 1];

@@ -53,7 +53,7 @@ public sealed class SimNode
         _leases = NewLeases();
         Snapshots = new SimSnapshots(Disk, Journal);
         Blobs = new SimBlobStore(Disk);
-        Shelves = new SimShelfStore(world, Disk);
+        Shelves = new SimLsmStore(world, Disk);
         States = new RecoveredStates(world, this);
         Key = KeyOf(world, index);
     }
@@ -103,7 +103,7 @@ public sealed class SimNode
     /// <summary>Starts its actors.</summary>
     internal Action<SimNodeContext> Build { get; }
 
-    internal SimShelfStore Shelves { get; }
+    internal SimLsmStore Shelves { get; }
 
     internal SimStateMarker StateMarker => field ??= new SimStateMarker(this);
 

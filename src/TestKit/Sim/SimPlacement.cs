@@ -26,7 +26,7 @@ sealed class SimPlacement : IShardPlacement
         {
             cancel.ThrowIfCancellationRequested();
             var begun = Clock;
-            await _database.Way();
+            await _database.NetworkHop();
             var epoch = _database.TryTake(shard, _process, LeaseTimes.Length);
             await Back();
             if (epoch is { } taken)
@@ -46,7 +46,7 @@ sealed class SimPlacement : IShardPlacement
         var held = _held.All;
         if (held.Count == 0)
             return true;
-        await _database.Way();
+        await _database.NetworkHop();
         var prolonged = held.Where(lease => _database.TryProlong(lease, LeaseTimes.Length))
             .Select(lease => lease.Shard).ToHashSet();
         await Back();
@@ -59,7 +59,7 @@ sealed class SimPlacement : IShardPlacement
     {
         if (!_held.Lose(lease))
             return;
-        await _database.Way();
+        await _database.NetworkHop();
         _database.GiveBack(lease);
         await Back();
     }
@@ -88,7 +88,7 @@ sealed class SimPlacement : IShardPlacement
     /// <summary>Waits for a reply. A frozen process gets it on waking; a dead one never does.</summary>
     async Task Back()
     {
-        await _database.Way();
+        await _database.NetworkHop();
         await Awake();
     }
 

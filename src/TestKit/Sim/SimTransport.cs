@@ -47,7 +47,7 @@ public sealed class SimTransport : ITransport
     public void Dial(Multiaddr address, long attempt)
     {
         if (Net.IndexOf(address) is { } index)
-            Knock(index, address.Peer, attempt, Process.World.Ticks + DialDeadline.Ticks);
+            TryConnect(index, address.Peer, attempt, Process.World.Ticks + DialDeadline.Ticks);
         else
             After(TimeSpan.Zero, () => _events?.OnDialFailed(attempt, "no such address"));
     }
@@ -69,7 +69,7 @@ public sealed class SimTransport : ITransport
     internal void Forget(SimConnection connection) => _connections.Remove(connection);
 
     /// <summary>One connection attempt, which takes a round trip.</summary>
-    void Knock(int index, PeerId? expected, long attempt, long deadline)
+    void TryConnect(int index, PeerId? expected, long attempt, long deadline)
     {
         var (own, world) = (Process.Node.Index, Process.World);
         var there = Net.LinkOf(own, index).ArrivalOf(0, world.Ticks);
@@ -83,7 +83,7 @@ public sealed class SimTransport : ITransport
                 if (world.Ticks >= deadline)
                     Fail(attempt, "no answer");
                 else
-                    After(DialRetry, () => Knock(index, expected, attempt, deadline));
+                    After(DialRetry, () => TryConnect(index, expected, attempt, deadline));
                 return;
             }
             var back = Net.LinkOf(index, own).ArrivalOf(0, world.Ticks) - world.Ticks;

@@ -357,7 +357,7 @@ public sealed class World : IDisposable
             _loop.SkipTo(end);
             break;
         }
-        Checks.Look();
+        Checks.Evaluate();
         ThrowIfBroken();
         return condition is null || condition();
     });
@@ -384,7 +384,7 @@ public sealed class World : IDisposable
         if (!_loop.Step(end))
             return false;
         if (Events % CheckInterval == 0)
-            Checks.Look();
+            Checks.Evaluate();
         if (Events > Options.EventsMax)
             Throw(SimFailureKind.LimitReached, "events-max", $"over {Options.EventsMax} events");
         ThrowIfBroken();

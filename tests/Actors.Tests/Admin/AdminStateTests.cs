@@ -123,7 +123,7 @@ public class DeadLetterLogTests
     }
 }
 
-public class HourOfRewardsTests
+public class RecentRewardsCacheTests
 {
     static FrameRewardEntry Entry(ulong frame, long ms, UInt128 units, string state = "accrued")
         => new(frame, default, ms, state, units, 0, 0, 0, 0);
@@ -131,7 +131,7 @@ public class HourOfRewardsTests
     [Fact]
     public void Only_the_last_hour_counts_and_no_reverted_frame()
     {
-        var hour = new HourOfRewards();
+        var hour = new RecentRewardsCache();
         hour.Take([Entry(1, 0, 1), Entry(2, 1000, 2), Entry(3, 2000, 4), Entry(4, 3000, 8, "reverted")]);
         Assert.Equal(6u, hour.Sum(Instant.FromUnixMilliseconds(3_601_000)));
         hour.Take([Entry(4, 3000, 16)]);
@@ -141,8 +141,8 @@ public class HourOfRewardsTests
     [Fact]
     public void The_whole_history_is_asked_for_once()
     {
-        var hour = new HourOfRewards();
-        Assert.Equal(HourOfRewards.FramesMax, hour.Missing(16));
+        var hour = new RecentRewardsCache();
+        Assert.Equal(RecentRewardsCache.FramesMax, hour.Missing(16));
         hour.Take([Entry(1, 0, 1)]);
         Assert.Equal(16, hour.Missing(16));
         hour.Take([Entry(1, 0, 1), Entry(2, 0, 1)]);
@@ -152,11 +152,11 @@ public class HourOfRewardsTests
     [Fact]
     public void Rewards_of_a_branch_that_was_left_do_not_count_once_the_history_is_read_again()
     {
-        var hour = new HourOfRewards();
+        var hour = new RecentRewardsCache();
         hour.Take([Entry(1, 0, 1), Entry(2, 0, 1), Entry(3, 0, 1)]);
         // The lines that say so of frames 2 and 3 are not among the newest two.
         hour.Take([Entry(1, 0, 1, "reverted"), Entry(1, 1, 1)]);
-        Assert.Equal(HourOfRewards.FramesMax, hour.Missing(2));
+        Assert.Equal(RecentRewardsCache.FramesMax, hour.Missing(2));
         hour.Take([Entry(1, 0, 1), Entry(2, 0, 1), Entry(3, 0, 1), Entry(3, 0, 1, "reverted"),
             Entry(2, 0, 1, "reverted"), Entry(1, 0, 1, "reverted"), Entry(1, 1, 1)]);
         Assert.Equal(1u, hour.Sum(Instant.FromUnixMilliseconds(0)));
@@ -166,8 +166,8 @@ public class HourOfRewardsTests
     [Fact]
     public void The_oldest_frame_goes_beyond_the_limit()
     {
-        var hour = new HourOfRewards();
-        hour.Take([.. Enumerable.Range(0, HourOfRewards.FramesMax + 1).Select(i => Entry((ulong)i, 0, 1))]);
-        Assert.Equal((UInt128)HourOfRewards.FramesMax, hour.Sum(Instant.FromUnixMilliseconds(0)));
+        var hour = new RecentRewardsCache();
+        hour.Take([.. Enumerable.Range(0, RecentRewardsCache.FramesMax + 1).Select(i => Entry((ulong)i, 0, 1))]);
+        Assert.Equal((UInt128)RecentRewardsCache.FramesMax, hour.Sum(Instant.FromUnixMilliseconds(0)));
     }
 }

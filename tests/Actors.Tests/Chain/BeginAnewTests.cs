@@ -110,8 +110,8 @@ public class BeginAnewTests
             var earlier = row.Manifest switch
             {
                 // An anchor has what the first version had: the start alone.
-                "qa.chain.begun/2" => new PackedCodec<AnchorKept>("").Encode(new AnchorKept(
-                    ((ChainBegun)new PackedCodec<ChainBegun>("").Decode(row.Message)).Start)),
+                "qa.chain.begun/2" => new CompressedCodec<AnchorKept>("").Encode(new AnchorKept(
+                    ((ChainBegun)new CompressedCodec<ChainBegun>("").Decode(row.Message)).Start)),
                 "qa.ledger.begun/2" => row.Message[..^sizeof(ulong)],
                 _ => null,
             };

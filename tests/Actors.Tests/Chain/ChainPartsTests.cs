@@ -178,7 +178,7 @@ public sealed class ChainPartsTests
         writer.U64(8);
         writer.U32(9);
         writer.U128(10);
-        var codec = new OldCodec<EmissionComputed>("old", EmissionComputed.ReadFirst);
+        var codec = new LegacyEventCodec<EmissionComputed>("old", EmissionComputed.ReadFirst);
         var read = (EmissionComputed)codec.Decode(output.WrittenSpan);
         Assert.Equal(new ProverReward(Fill(1), 6, 7, 8, 9, 10), read.Reward.Provers.Single());
         Assert.False(codec.Handles(read));

@@ -61,7 +61,7 @@ sealed class FirstRelease
     static T Read<T>(JournalRow row) where T : class, ICanonical<T> => Read<T>(row.Message);
 
     static T Unpack<T>(JournalRow row) where T : class, ICanonical<T>
-        => (T)new PackedCodec<T>(row.Manifest).Decode(row.Message);
+        => (T)new CompressedCodec<T>(row.Manifest).Decode(row.Message);
 
     void Copy(string id, Func<JournalRow, IEnumerable<(string Manifest, byte[] Message)>> rewrite)
     {

@@ -105,7 +105,7 @@ public sealed class VotingTests
         Checkpoint At(int number) => new((ulong)number, frames.First(
             frame => frame.Header.Number == (ulong)number).Selector);
         node.System!.ActorSelection($"{node.Consensus.Path}/filter-{world.Genesis.ShortFilter}/reel")
-            .Tell(new HoldHead(Justified: At(7), Final: At(8)), Akka.Actor.ActorRefs.NoSender);
+            .Tell(new AnchorHead(Justified: At(7), Final: At(8)), Akka.Actor.ActorRefs.NoSender);
         Assert.True(world.Run(2, () => node.Facts.OfType<ChainStopped>().Any()));
         Assert.True(node.Facts.OfType<ChainStopped>().Single().IsForked);
     }

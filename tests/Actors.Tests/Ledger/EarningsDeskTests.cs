@@ -90,7 +90,7 @@ public sealed class EarningsDeskTests
         var claimed = new Bytes32([.. Enumerable.Repeat((byte)1, 32)]);
         var waits = new Bytes32([.. Enumerable.Repeat((byte)2, 32)]);
         var final = new RewardsConfirmed(4, [new(claimed, 40), new(waits, 40)], [new(claimed, 30)]);
-        var pages = new LedgerPages(3, 5, final);
+        var pages = new FrameAccountBuilder(3, 5, final);
         pages.Add(new RewardsConfirmed(2, [new(claimed, 20), new(waits, 20)], []));
         for (ulong frame = 3; frame <= 5; frame++)
             pages.Add(new EmissionComputed(frame, new Bytes32([.. Enumerable.Repeat((byte)frame, 32)]), 0,

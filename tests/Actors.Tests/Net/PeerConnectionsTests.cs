@@ -14,8 +14,8 @@ public sealed class PeerConnectionsTests
     {
         Add(1, process: 1);
         Add(2, process: 1);
-        _connections.Listen();
-        Assert.Empty(_connections.InDoubt);
+        _connections.StartProbe();
+        Assert.Empty(_connections.Suspects);
         Assert.Empty(_connections.TakeSilent());
         Assert.Equal(1, _connections.Oldest!.Id);
     }
@@ -24,7 +24,7 @@ public sealed class PeerConnectionsTests
     public void An_older_connection_that_is_silent_gives_way_to_a_newer_one_elsewhere()
     {
         var (old, moved) = (Add(1, process: 1), Add(2, process: 2));
-        _connections.Listen();
+        _connections.StartProbe();
         moved.Heard++;
         Assert.Equal([old], _connections.TakeSilent());
         Assert.Equal(moved, Assert.Single(_connections.All));
@@ -35,13 +35,13 @@ public sealed class PeerConnectionsTests
     public void Two_processes_that_both_speak_are_twins()
     {
         var (old, other) = (Add(1, process: 1), Add(2, process: 2));
-        _connections.Listen();
+        _connections.StartProbe();
         old.Heard++;
         Assert.Empty(_connections.TakeSilent());
         Assert.Null(_connections.Twins());
         other.Heard++;
         Assert.Equal((old, other), _connections.Twins());
-        _connections.Listen();
+        _connections.StartProbe();
         Assert.Null(_connections.Twins());
     }
 

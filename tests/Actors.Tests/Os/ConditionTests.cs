@@ -75,7 +75,7 @@ public sealed class ConditionTests
     [Fact]
     public void Changes_of_a_name_wait_for_each_other_and_not_for_those_of_other_names()
     {
-        var turns = new NameTurns();
+        var turns = new PerKeyQueue();
         var ran = new List<string>();
         Assert.True(turns.Enter("b", "one", () => ran.Add("first")));
         Assert.True(turns.Enter("b", "one", () => ran.Add("second")));
@@ -83,7 +83,7 @@ public sealed class ConditionTests
         Assert.Equal(["first", "other"], ran);
         turns.Leave("b", "one");
         Assert.Equal(["first", "other", "second"], ran);
-        for (var i = 0; i < NameTurns.WaitingMax; i++)
+        for (var i = 0; i < PerKeyQueue.WaitingMax; i++)
             Assert.True(turns.Enter("b", "two", () => { }));
         Assert.False(turns.Enter("b", "one", () => { }));
         Assert.True(turns.Enter("b", "three", () => { }));

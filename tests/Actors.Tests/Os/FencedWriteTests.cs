@@ -225,12 +225,12 @@ public sealed class FencedWriteTests
         var net = new VirtualFiles();
         net.Run(async () =>
         {
-            Assert.IsType<AtomHeld>(await HoldAsync(net[2]));
+            Assert.IsType<AtomLocked>(await HoldAsync(net[2]));
             net[0].ClockOffset = net[1].ClockOffset = TimeSpan.FromDays(1);
             Assert.IsType<ShardFailed>(await HoldAsync(net[1]));
             net[2].Restart();
             var start = net.Now;
-            Assert.IsType<AtomHeld>(await HoldAsync(net[1]));
+            Assert.IsType<AtomLocked>(await HoldAsync(net[1]));
             Assert.InRange((net.Now - start).TotalSeconds, 0, 6);
         });
     }
@@ -248,7 +248,7 @@ public sealed class FencedWriteTests
     }
 
     static Task<object> HoldAsync(VirtualFiles.Node node)
-        => node.Shards.Ask<object>(new HoldAtom(Vocabulary.App), Deadlines.Shards);
+        => node.Shards.Ask<object>(new LockAtom(Vocabulary.App), Deadlines.Shards);
 
     static ObjectCondition Is(string text)
         => new() { Match = [Convert.ToHexStringLower(MD5.HashData(Encoding.UTF8.GetBytes(text)))] };

@@ -151,7 +151,7 @@ sealed class VirtualFiles
             }), "shards");
             _files = system.ActorOf(FilesManager.Props(new FilesSettings
             {
-                Shards = system.ActorOf(NodeProps.Of(() => new ShardProxy(world, this))),
+                Shards = system.ActorOf(NodeProps.Of(() => new ShardInterceptor(world, this))),
                 Placement = new ShardPlacement(Vocabulary.App, 2),
                 ClusterKey = new byte[32],
                 RandomBytes = count => [.. Enumerable.Range(0, count).Select(_ => (byte)world.Random.Next(256))],
@@ -234,11 +234,11 @@ sealed class VirtualFiles
         }
     }
 
-    sealed class ShardProxy : ReceiveActor
+    sealed class ShardInterceptor : ReceiveActor
     {
-        public ShardProxy(VirtualFiles world, Node node)
+        public ShardInterceptor(VirtualFiles world, Node node)
         {
-            Receive<HoldAtom>(_ => world.GrantsAllClaims, hold => Sender.Tell(new AtomHeld(hold.Atom, 0)));
+            Receive<LockAtom>(_ => world.GrantsAllClaims, hold => Sender.Tell(new AtomLocked(hold.Atom, 0)));
             Receive<WriteOps>(write => Context.System.Scheduler.ScheduleTellOnce(
                 TimeSpan.FromMilliseconds(node.StallMs(write)), node.Shards, write, Sender));
             ReceiveAny(message => node.Shards.Forward(message));

@@ -78,14 +78,14 @@ public sealed class VdfVerifierPoolTests : ProvingTest
     [Fact]
     public void Other_machines_get_a_bounded_number_and_none_that_a_peer_claims()
     {
-        var far = new FarChecks(static _ => new TaskCompletionSource<bool>().Task);
+        var far = new RemoteVerifications(static _ => new TaskCompletionSource<bool>().Task);
         var item = new VerifyItem(new(Challenge, Difficulty, Shaped(Profile), Profile), ActorRefs.Nobody);
         Assert.False(Give(item with { Request = item.Request with { From = Peer } }));
-        Assert.Equal(FarChecks.OutMax, Enumerable.Range(0, 100).Count(_ => Give(item)));
+        Assert.Equal(RemoteVerifications.OutMax, Enumerable.Range(0, 100).Count(_ => Give(item)));
         far.OnEnded(new(item, IsValid: false));
         Assert.Equal((true, false), (Give(item), Give(item)));
 
-        bool Give(VerifyItem one) => far.TryGive(one, ActorRefs.Nobody);
+        bool Give(VerifyItem one) => far.TryOffload(one, ActorRefs.Nobody);
     }
 
     [Fact]

@@ -41,7 +41,7 @@ public sealed class BatchCodecTests
     [Fact]
     public void The_words_that_journals_are_packed_with_never_change()
         => Assert.StartsWith(
-            "dbb9cfa9de30b72ee89a850152e083f2", Convert.ToHexStringLower(SHA256.HashData(BatchWords.All)));
+            "dbb9cfa9de30b72ee89a850152e083f2", Convert.ToHexStringLower(SHA256.HashData(BatchDictionary.All)));
 
     static Batch Batch()
     {

@@ -242,7 +242,7 @@ public sealed class BlobRepairTests : VirtualTest
         public Region(BlobRepairTests test, int node)
         {
             var system = Context.System;
-            var keeper = Context.ActorOf(BlobKeeper.Props(new ShardSettings
+            var keeper = Context.ActorOf(BlobManager.Props(new ShardSettings
             {
                 Signer = Signers[node],
                 Blobs = test._disks[node],

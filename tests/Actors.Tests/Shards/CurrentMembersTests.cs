@@ -56,8 +56,8 @@ public sealed class CurrentMembersTests
                 "shard" => (ShardActor.Props(
                         settings, 0, await settings.Leases.Acquire(new ShardId(0), default), ActorRefs.Nobody),
                     new WriteOps(0, [new RemoveAtom(AtomKey.Vertex(Vocabulary.App, Vocabulary.App), 0)], [])),
-                "blobs" => (BlobKeeper.Props(settings), new StoreBlob(new(SHA256.HashData(data)), data)),
-                _ => (ClaimKeeper.Props(settings), new HoldAtom(Vocabulary.App)),
+                "blobs" => (BlobManager.Props(settings), new StoreBlob(new(SHA256.HashData(data)), data)),
+                _ => (AtomLockActor.Props(settings), new LockAtom(Vocabulary.App)),
             };
             return await system.ActorOf(restarted.Props).Ask<object>(restarted.Request, Deadlines.Files);
         }, TimeSpan.FromMinutes(5));

@@ -19,7 +19,7 @@ public sealed class FullDiskTests : VirtualTest
     public FullDiskTests()
     {
         var signer = new OpSigner(new byte[32]);
-        _keeper = Sys.ActorOf(BlobKeeper.Props(new ShardSettings
+        _keeper = Sys.ActorOf(BlobManager.Props(new ShardSettings
         {
             Signer = signer,
             Blobs = _blobs,
@@ -40,10 +40,10 @@ public sealed class FullDiskTests : VirtualTest
         Store(isRemote);
         Assert.Equal("the disk is full", Find<SubjectDegraded>().Reason);
         var refused = Sys.Scheduler.Now;
-        Run(BlobKeeper.DiskFullFor / 2);
+        Run(BlobManager.DiskFullFor / 2);
         Store(isRemote);
         Find<SubjectRestored>(TimeSpan.FromMinutes(2));
-        Assert.Equal(BlobKeeper.DiskFullFor * 1.5, Sys.Scheduler.Now - refused);
+        Assert.Equal(BlobManager.DiskFullFor * 1.5, Sys.Scheduler.Now - refused);
     }
 
     void Store(bool isRemote)

@@ -16,8 +16,8 @@ public sealed class ReleasedShardMessageTests
     {
         using var file = new StreamReader(GetType().Assembly.GetManifestResourceStream("ReleasedShardMessages")!);
         var released = file.ReadToEnd().TrimEnd().Split('\n');
-        Assert.Equal(ReleasedHash, ShardWords.HashOf(released));
-        var current = ShardWords.Layouts.IntersectBy(released.Select(LabelOf), LabelOf).ToList();
+        Assert.Equal(ReleasedHash, ShardRpcCodec.HashOf(released));
+        var current = ShardRpcCodec.Layouts.IntersectBy(released.Select(LabelOf), LabelOf).ToList();
         Assert.Equal(released.Select(LabelOf), current.Select(LabelOf));
         Assert.Equal(Changed.Order(), current.Except(released).Select(LabelOf).Order());
     }

@@ -21,14 +21,14 @@ public sealed class ReshardRequestTests : VirtualTest
             Chain = Sys.ActorOf(NodeProps.Of(static () => new RefusesOnce())),
             Members = [],
         };
-        var request = new ShardWish(settings);
+        var request = new ReshardRequest(settings);
 
         Assert.IsType<ShardsStay>(Split());
         Assert.Equal(ShardChangeStep.Steady, State().Step);
         Assert.IsType<ShardChange>(Split());
         Assert.Equal(ShardChangeStep.Asked, State().Step);
 
-        ShardChange State() => request.Tell(settings.Placement(), default, head: 1);
+        ShardChange State() => request.Progress(settings.Placement(), default, head: 1);
 
         object Split() => Await<object>(() => request.AskAsync(new(true, null), State(), isMember: true, head: 1));
     }

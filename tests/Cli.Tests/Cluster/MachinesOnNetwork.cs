@@ -124,7 +124,7 @@ sealed class MachinesOnNetwork : IAsyncDisposable
 
     /// <summary>What the logs have, for whom a test fails.</summary>
     public string LastWords() => string.Join('\n', Machines.Concat(Others)
-        .Select(one => $"{one.Layout.Name}: {one.LastWords}").Concat(_ended));
+        .Select(one => $"{one.Layout.Name}: {one.LastLogMessage}").Concat(_ended));
 
     public async ValueTask DisposeAsync()
     {

@@ -26,7 +26,7 @@ public sealed class ChildRestartTests : IDisposable
         while (!starting.IsCompleted)
         {
             Assert.Contains(node.ExitCode, (int?[])[null, 0]);
-            _ = (node.IsRunning, node.ProcessId, node.Worked);
+            _ = (node.IsRunning, node.ProcessId, node.ProcessorTime);
         }
         await starting;
         Assert.Equal((Starts, Starts), (node.Starts, (await File.ReadAllLinesAsync(node.Layout.LogFile)).Length));

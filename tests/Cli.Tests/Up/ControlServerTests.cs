@@ -68,7 +68,7 @@ public sealed class ControlServerTests : IDisposable
         var layout = RealNodes.FreeLayout(_home, 1);
         DevnetSetup.Prepare(layout);
         await File.AppendAllTextAsync(layout.Nodes[0].ConfigFile, "\nquil.gateway.listen = nowhere\n");
-        using var devnet = new Devnet(layout, allowWrite: false) { StartPatience = RunningNetwork.Patience };
+        using var devnet = new Devnet(layout, allowWrite: false) { StartTimeout = RunningNetwork.Patience };
         var ended = await Assert.ThrowsAsync<CliException>(
             () => devnet.RestartAsync(devnet.Nodes[0], CancellationToken.None));
         Assert.StartsWith("n1 ended with exit code 2: ", ended.Message, StringComparison.Ordinal);

@@ -97,7 +97,7 @@ public sealed class SecondReleaseTests
         Assert.NotEmpty(manifests);
         foreach (var manifest in manifests)
         {
-            using var files = new ShelfFiles(manifest.DirectoryName!, () => Assert.Fail($"{manifest} is damaged"));
+            using var files = new LsmDirectory(manifest.DirectoryName!, () => Assert.Fail($"{manifest} is damaged"));
             var atoms = files.TakeFound()!.Atoms;
             Assert.NotEqual(0, atoms.StatementCount);
             Assert.Equal(atoms.Count, atoms.All().Count());
@@ -151,16 +151,17 @@ public sealed class SecondReleaseTests
         // The stored alarms fire, and the schedule still has the rights of its user.
         var later = After(hours: 25);
         while (Alarms.TakeDue(later) is var (kind, name))
-            Catalog.Ring(later, kind, name);
+            ServiceDispatcher.FireAlarm(later, kind, name);
         var received = Run(later, "sqs/ReceiveMessage", new() { ["QueueUrl"] = "ticks" });
         Assert.Equal("tick", (string?)received["Messages"]?[0]?["Body"]);
 
-        Turn After(int hours) => new(
+        TableTransaction After(int hours) => new(
             log.Rows, account, (long)home.Expected["time"]! + (hours * 3_600_000L), RandomNumberGenerator.GetBytes,
             RowJson.Of);
 
-        static JsonObject Run(Turn turn, string operation, JsonObject input)
-            => Answer.Of(Catalog.Run(turn, Call.Of(operation.Split('/')[0], operation.Split('/')[1], input))).Open();
+        static JsonObject Run(TableTransaction turn, string operation, JsonObject input)
+            => Answer.Of(ServiceDispatcher.Run(turn, Call.Of(operation.Split('/')[0], operation.Split('/')[1], input)))
+                .Open();
     }
 
     static void CheckUpload(ReleasedHome home, List<JournalRecord> records)

@@ -54,7 +54,7 @@ public sealed class BackupTests : BackupFixture
         foreach (var (hash, _) in new BlobCollector(NativeFiles.OpenUnlocked).Read(At("blobs")))
         {
             found.Add(hash);
-            await packs.TidyAsync();
+            await packs.CompactAsync();
         }
         Assert.False(File.Exists(At("blobs/packs/00000001.pack")));
         Assert.Equal(blocks[..10].Select(Hash).Order(), found.Order());

@@ -22,13 +22,13 @@ public sealed class PeerGaterTests
     [Fact]
     public void S36_the_chance_is_one_plus_delivered_over_one_plus_delivered_and_weighted_others()
     {
-        Assert.Equal(1, _gater.ChanceOf(_peer));
+        Assert.Equal(1, _gater.ProbabilityOf(_peer));
         Repeat(3, () => _gater.Delivered(_peer));
-        Assert.Equal(1, _gater.ChanceOf(_peer));
+        Assert.Equal(1, _gater.ProbabilityOf(_peer));
         Repeat(2, () => _gater.Rejected(_peer));
         Repeat(5, () => _gater.Ignored(_peer));
         Repeat(8, () => _gater.Duplicate(_peer));
-        Assert.Equal(4.0 / (4 + 32 + 5 + 1), _gater.ChanceOf(_peer), 1e-9);
+        Assert.Equal(4.0 / (4 + 32 + 5 + 1), _gater.ProbabilityOf(_peer), 1e-9);
     }
 
     [Fact]
@@ -51,10 +51,10 @@ public sealed class PeerGaterTests
     {
         var now = RouterNetwork.Start;
         Repeat(10, () => _gater.Rejected(_peer));
-        var before = _gater.ChanceOf(_peer);
+        var before = _gater.ProbabilityOf(_peer);
         _gater.Tick(now);
-        Assert.Equal(1 / (1 + 160 * _settings.SourceDecay), _gater.ChanceOf(_peer), 1e-9);
-        Assert.True(_gater.ChanceOf(_peer) > before);
+        Assert.Equal(1 / (1 + 160 * _settings.SourceDecay), _gater.ProbabilityOf(_peer), 1e-9);
+        Assert.True(_gater.ProbabilityOf(_peer) > before);
         Assert.Equal(0.01, Math.Pow(_settings.GlobalDecay, 120), 1e-9);
         Assert.Equal(0.01, Math.Pow(_settings.SourceDecay, 3600), 1e-9);
         _gater.Disconnected(_peer, now);

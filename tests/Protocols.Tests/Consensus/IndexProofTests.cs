@@ -13,7 +13,7 @@ public sealed class IndexProofTests
     /// <param name="every">One atom in so many is there, the others were removed.</param>
     static (IndexProof Index, ShardEntry Entry) Of(int count, int every = 1)
     {
-        var words = new AtomWords();
+        var words = new AtomDictionary();
         var atoms = Enumerable.Range(0, count).Select(i =>
         {
             var atom = AtomHistory.Of(Op.Cover(

@@ -131,7 +131,7 @@ sealed class TestChain
     /// <summary>What the members of the frame's branch say when they vote on its newest checkpoints.</summary>
     public IReadOnlyList<Vote> Votes(FrameNode head, IEnumerable<Bytes32>? silent = null)
     {
-        var checkpoints = head.StateBehind(Genesis.Profile).Checkpoints.Select(past => past.At).ToArray();
+        var checkpoints = head.StateForChild(Genesis.Profile).Checkpoints.Select(past => past.At).ToArray();
         return Rules.Votes.Cut(head, checkpoints.Zip(checkpoints.Skip(1)).TakeLast(2).SelectMany(pair
             => head.State.Ring.Active(default).Select(member => member.Address).Except(silent ?? []).Select(
                 voter => new Vote(Genesis.Filter, pair.First, pair.Second, voter, default).Signed(SeedOf(voter)))));

@@ -14,7 +14,7 @@ public sealed class AtomMapTests
     [Fact]
     public void The_empty_map_is_zero()
     {
-        var empty = AtomMap.Empty(new AtomWords());
+        var empty = AtomMap.Empty(new AtomDictionary());
         Assert.Equal(Bytes32.Zero, empty.Root(Rules));
         Assert.Same(empty, empty.With(KeyOf(1), null));
         Assert.Null(empty.Find(KeyOf(1)));
@@ -41,7 +41,7 @@ public sealed class AtomMapTests
             int[] keys = [.. Enumerable.Range(0, 120)];
             new Random(seed).Shuffle(keys);
             var (kept, gone) = (keys[..60], keys[60..]);
-            var words = new AtomWords();
+            var words = new AtomDictionary();
             var all = Of(keys, words);
             var less = gone.Aggregate(all, static (map, i) => map.With(KeyOf(i), null));
             var direct = Of(kept.Order(), words);
@@ -57,7 +57,7 @@ public sealed class AtomMapTests
     public void Ops_come_back_from_their_bytes_as_they_were()
         => Prop.ForAll(ArbMap.Default.ArbFor<int>(), seed =>
         {
-            var words = new AtomWords();
+            var words = new AtomDictionary();
             foreach (var atom in Samples.Random(new Random(seed), 40).GroupBy(static op => op.Key))
             {
                 var history = atom.Skip(1).Aggregate(AtomHistory.Of(atom.First()), static (all, op) => all.With(op));
@@ -71,7 +71,7 @@ public sealed class AtomMapTests
     [Fact]
     public void Words_beyond_the_numbered_ones_are_written_out()
     {
-        var words = new AtomWords();
+        var words = new AtomDictionary();
         var map = AtomMap.Empty(words);
         AtomHistory[] atoms = [.. Enumerable.Range(0, 600).Select(static i => AtomHistory.Of(Op.Cover(new AddAtom(
             AtomContent.ChosenVertex(Names.TypeId($"app {i}"), Names.TypeId($"{i}"), 0, $"t:{i}", new byte[] { 1 })),
@@ -81,8 +81,9 @@ public sealed class AtomMapTests
             atom.Record!.Hash, map.Find(atom.Key)!.Record!.Hash));
     }
 
-    static AtomMap Of(IEnumerable<int> atoms, AtomWords? words = null)
-        => atoms.Aggregate(AtomMap.Empty(words ?? new AtomWords()), static (map, i) => map.With(KeyOf(i), Atom(i)));
+    static AtomMap Of(IEnumerable<int> atoms, AtomDictionary? words = null)
+        => atoms.Aggregate(AtomMap.Empty(words ?? new AtomDictionary()), static (map, i)
+            => map.With(KeyOf(i), Atom(i)));
 
     static AtomHistory Atom(int i) => AtomHistory.Of(Op.Cover(new AddAtom(AtomContent.ChosenVertex(
         Samples.App, Names.TypeId($"{i}"), 0, "t:v", new byte[i % 50])), (ulong)i, Samples.Authors[i % 3].PublicKey));

@@ -22,20 +22,20 @@ public sealed class ReleasedRowTests
     [InlineData("AliasRow", typeof(AliasRow))]
     [InlineData("GrantRow", typeof(GrantRow))]
     [InlineData("KeyRow", typeof(KeyRow))]
-    [InlineData("Hold", typeof(Hold))]
+    [InlineData("Hold", typeof(LeaseGrant))]
     [InlineData("LeaseRow", typeof(LeaseRow))]
     [InlineData("TaskRow", typeof(TaskRow))]
     [InlineData("Backlog", typeof(Backlog))]
     [InlineData("Batch", typeof(Batch))]
     [InlineData("Delivery", typeof(Delivery))]
     [InlineData("Fetch", typeof(Fetch))]
-    [InlineData("Greeting", typeof(Greeting))]
+    [InlineData("Greeting", typeof(ConnectParameters))]
     [InlineData("HubRow", typeof(HubRow))]
     [InlineData("Job", typeof(Job))]
-    [InlineData("News", typeof(News))]
+    [InlineData("News", typeof(FetchResponse))]
     [InlineData("Notice", typeof(Notice))]
-    [InlineData("Order", typeof(Order))]
-    [InlineData("Post", typeof(Post))]
+    [InlineData("Order", typeof(HubCommand))]
+    [InlineData("Post", typeof(StoredPublication))]
     [InlineData("Receipt", typeof(Receipt))]
     [InlineData("Session", typeof(Session))]
     [InlineData("Subscription", typeof(Subscription))]
@@ -57,10 +57,11 @@ public sealed class ReleasedRowTests
     public void Enum_values_and_operation_names_stay()
     {
         JobKind[] jobs = [JobKind.Spread, JobKind.Replay, JobKind.Pump, JobKind.Purge, JobKind.Bury];
-        OrderKind[] orders =
+        HubCommandKind[] orders =
         [
-            OrderKind.Pass, OrderKind.Connect, OrderKind.Disconnect, OrderKind.Publish, OrderKind.Release,
-            OrderKind.Subscribe, OrderKind.Unsubscribe, OrderKind.Received, OrderKind.Done,
+            HubCommandKind.Pass, HubCommandKind.Connect, HubCommandKind.Disconnect, HubCommandKind.Publish,
+            HubCommandKind.Release,
+            HubCommandKind.Subscribe, HubCommandKind.Unsubscribe, HubCommandKind.Received, HubCommandKind.Done,
         ];
         Call[] calls =
         [

@@ -98,7 +98,7 @@ public sealed class TableTests
         sqs.Do("CreateQueue", new { QueueName = "q" });
         world.Run(1);
         var first = world.Leader;
-        first.Loses = message => !hasSpoken && message is not TableMessage.Busy { IsOfNext: false };
+        first.Loses = message => !hasSpoken && message is not TableMessage.ExtendTimeout { IsForNextMessage: false };
         first.Submit(sqs.CallOf("SendMessage", new { QueueUrl = "q", MessageBody = "".PadRight(1 << 20) }), _ => { });
         first.Crash();
 

@@ -166,7 +166,7 @@ sealed class TableWorld
         {
             var (other, bytes) = (world.Nodes.Single(node => node.Key == to), message.Encode());
             Assert.InRange(bytes.Length, 0, TableLimits.MessageBytesMax - 64);
-            world.LaterCopyParts += message is TableMessage.Copy { Place: > 0 } ? 1 : 0;
+            world.LaterCopyParts += message is TableMessage.InstallSnapshot { Offset: > 0 } ? 1 : 0;
             if (other.Side != Side || Loses(message) || world.Random.NextDouble() < world.Loss)
                 return;
             var way = world.BytesPerSecond == 0 ? Delay() : (_lineFreeAt[other] = (1_000L * bytes.Length

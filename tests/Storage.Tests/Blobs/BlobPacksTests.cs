@@ -80,7 +80,7 @@ public sealed class BlobPacksTests : IDisposable
         using (var packs = Open(_root))
         {
             Assert.Null(packs.Find(blobs[1].Hash));
-            await packs.TidyAsync();
+            await packs.CompactAsync();
             Assert.InRange(BytesIn(_root), 334 * 1000, 334 * 1100);
         }
         using (var packs = Open(_root))
@@ -89,7 +89,7 @@ public sealed class BlobPacksTests : IDisposable
                 Assert.Equal(i % 3 > 0 ? null : data, await packs.ReadAsync(hash));
             foreach (var (hash, _) in blobs)
                 packs.Delete(hash);
-            await packs.TidyAsync();
+            await packs.CompactAsync();
             Assert.Equal(0, BytesIn(_root));
         }
     }
@@ -104,7 +104,7 @@ public sealed class BlobPacksTests : IDisposable
         {
             foreach (var (hash, _) in blobs.Take(1000))
                 packs.Delete(hash);
-            var tidying = packs.TidyAsync();
+            var tidying = packs.CompactAsync();
             await Parallel.ForEachAsync(blobs.Skip(1000), async (blob, _)
                 => Assert.Equal(blob.Data, await packs.ReadAsync(blob.Hash)));
             await StoreAsync(packs, blobs.Take(1000));
@@ -127,7 +127,7 @@ public sealed class BlobPacksTests : IDisposable
         Assert.Null(packs.Find(hash));
         foreach (var blob in blobs.Take(500))
             packs.Delete(blob.Hash);
-        await packs.TidyAsync();
+        await packs.CompactAsync();
         Assert.InRange(BytesIn(_root), 500 * 1000, 500 * 1100);
         foreach (var blob in blobs.Skip(500))
             Assert.Equal(blob.Data, await packs.ReadAsync(blob.Hash));
@@ -153,12 +153,12 @@ public sealed class BlobPacksTests : IDisposable
             Assert.InRange(stored.Count, 300, 420);
             foreach (var (hash, _) in stored.Skip(stored.Count / 2))
                 packs.Delete(hash);
-            await packs.TidyAsync();
+            await packs.CompactAsync();
             foreach (var (hash, data) in stored.Take(stored.Count / 2))
                 Assert.Equal(data, await packs.ReadAsync(hash));
             foreach (var (hash, _) in stored)
                 packs.Delete(hash);
-            await packs.TidyAsync();
+            await packs.CompactAsync();
             await StoreAsync(packs, stored);
         }
         finally

@@ -11,7 +11,7 @@ namespace QuilActors.Actors.Admin.Journal;
 /// <param name="snapshots">Where its snapshots are; null where none are kept.</param>
 sealed class HistoryComparison(string id, long highest, IJournal journal, ISnapshots? snapshots) : IAsyncDisposable
 {
-    const string Mend = "import into a journal without this stream, e.g. after moving journal.db away";
+    const string Remedy = "import into a journal without this stream, e.g. after moving journal.db away";
 
     IAsyncEnumerator<JournalRow>? _stored;
     JournalRow? _next;
@@ -94,11 +94,11 @@ sealed class HistoryComparison(string id, long highest, IJournal journal, ISnaps
 
     ImportRefusedException Unknown()
         => new($"{id} already has events up to {highest}, and the import has none of them",
-            "without an overlap, a shared history cannot be verified: " + Mend);
+            "without an overlap, a shared history cannot be verified: " + Remedy);
 
     ImportRefusedException Other(string what)
         => new($"{what} of {id} differs from the stored one; nothing is imported",
-            "the histories differ and may come from two nodes: " + Mend);
+            "the histories differ and may come from two nodes: " + Remedy);
 
     // The storage timestamp is not compared.
     static bool IsSame(JournalRow stored, JournalRecord record)

@@ -20,20 +20,20 @@ sealed class ChatSupervisor : Keeper
     const int EarlyMax = 256;
 
     /// <summary>Shorter than any caller's timeout, so that an abandoned request is not executed later.</summary>
-    static readonly TimeSpan EarlyPatience = Deadlines.Replica;
+    static readonly TimeSpan BufferTimeout = Deadlines.Replica;
 
     readonly Person _self;
     readonly Vault _vault;
     readonly IActorRef _comms, _mix;
-    readonly Roll _roll;
-    readonly ChatBook _book;
+    readonly ChildRegistry _roll;
+    readonly ChatDirectory _book;
     readonly Queue<(object Message, IActorRef Sender)> _early = [];
     bool _hasContacts, _isReady;
 
     ChatSupervisor(Person self, Vault vault, IActorRef comms, IActorRef mix)
     {
         (_self, _vault, _comms, _mix, _roll, _book) = (self, vault, comms, mix, new(vault, "comms/chat"), new(self));
-        ReceiveAsync<Roll.Load>(_ => LoadAsync());
+        ReceiveAsync<ChildRegistry.Load>(_ => LoadAsync());
         Receive<ContactList>(contacts =>
         {
             (_book.Contacts, _hasContacts) = (contacts, true);
@@ -47,7 +47,7 @@ sealed class ChatSupervisor : Keeper
             foreach (var name in _roll.Names)
                 Introduce(ChatId.Parse(name));
         });
-        Receive<Summary>(summary =>
+        Receive<ConversationSummary>(summary =>
         {
             _book.Summaries[summary.Id] = summary;
             Begin();
@@ -55,18 +55,18 @@ sealed class ChatSupervisor : Keeper
         ReceiveAsync<GroupInfo>(OnGroupAsync);
         // Groups that are still starting will announce themselves.
         Receive<CommsRefused>(_ => { });
-        Receive<EarlyDue>(_ => LetEarlyOnesGo());
+        Receive<EarlyDue>(_ => DrainBuffered());
         Receive<object>(_ => !_isReady, Hold);
         Receive<ListConversations>(_ => Sender.Tell(new ItemList<ConversationView>(_book.All())));
-        ReceiveAsync<FoundGroup>(async found => Answer(await FoundAsync(found)));
+        ReceiveAsync<FoundGroup>(async found => Answer(await CreateGroupAsync(found)));
         ReceiveAsync<ChatOrder>(async order => Answer(_book.Find(order.With, out var id) ?? await DoAsync(id, order)));
-        ReceiveAsync<GroupReceived>(came => HandAsync(new ChatId(true, came.Group), came));
-        ReceiveAsync<SessionLost>(lost => HandAsync(_book.IdOf(lost.Peer), lost));
+        ReceiveAsync<GroupReceived>(came => ForwardAsync(new ChatId(true, came.Group), came));
+        ReceiveAsync<SessionLost>(lost => ForwardAsync(_book.IdOf(lost.Peer), lost));
         ReceiveAsync<PrivateReceived>(async came =>
         {
             // A sender whose identity was replaced resends under the new one.
             if (came.Reader == Reader.Chat && _book.IdOf(came.From.Address) is { } id)
-                await HandAsync(id, came);
+                await ForwardAsync(id, came);
             else
                 Sender.Tell(new PrivateTaken(came.Number));
         });
@@ -93,20 +93,20 @@ sealed class ChatSupervisor : Keeper
     {
         _comms.Tell(new WantContacts());
         if (_early.Count == 0)
-            Timers.StartSingleTimer("early", new EarlyDue(), EarlyPatience);
+            Timers.StartSingleTimer("early", new EarlyDue(), BufferTimeout);
         _early.Enqueue((message, Sender));
         if (_early.Count == EarlyMax)
-            LetEarlyOnesGo();
+            DrainBuffered();
     }
 
     void Begin()
     {
         if (!_isReady && _hasContacts && _book.Summaries.Count >= _roll.Names.Count)
-            LetEarlyOnesGo();
+            DrainBuffered();
     }
 
     // One conversation that cannot be read does not keep the others waiting.
-    void LetEarlyOnesGo()
+    void DrainBuffered()
     {
         _isReady = _hasContacts;
         while (_early.TryDequeue(out var early))
@@ -129,7 +129,7 @@ sealed class ChatSupervisor : Keeper
     {
         ShowConversation => _book.ViewOf(id),
         ReadLines when !_roll.Names.Contains($"{id}") => new ChatLines([]),
-        Say say => _book.WhyClosed(id) ?? await WhyNotOnAsync(id, say.Route) ?? await HandAsync(id, say),
+        Say say => _book.WhyClosed(id) ?? await WhyNotOnAsync(id, say.Route) ?? await ForwardAsync(id, say),
         VerifyPeer when id.IsGroup => new CommsRefused(
             CommsError.BadBody, "a group has no safety number", "verify its members one by one"),
         AddMember or RemoveMember or Heal when !id.IsGroup => new CommsRefused(
@@ -140,11 +140,12 @@ sealed class ChatSupervisor : Keeper
             ? await AskGroupsAsync(new RemoveFromGroup(id.Key, member.Address))
             : new CommsRefused(CommsError.UnknownName, $"'{remove.Member}' is not a member", "see `quil chat who`"),
         Heal => await AskGroupsAsync(new HealGroup(id.Key)),
-        _ => await HandAsync(id, order),
+        _ => await ForwardAsync(id, order),
     };
 
     Person? MemberOf(ChatId id, string? name) => name is null ? _self : _book.PeopleOf(id).FirstOrDefault(
-        person => ChatBook.AreAlike(person.Name, name.Trim()) || ChatBook.AreAlike($"{person.Address}", name.Trim()));
+        person => ChatDirectory.AreAlike(person.Name, name.Trim())
+            || ChatDirectory.AreAlike($"{person.Address}", name.Trim()));
 
     async Task<CommsRefused?> WhyNotOnAsync(ChatId id, Route? chosen)
     {
@@ -158,12 +159,12 @@ sealed class ChatSupervisor : Keeper
     async Task<CommsRefused?> WakeAsync(Route route)
         => route == Route.Mix ? await AskAsync(_mix, new WakeMix()) as CommsRefused : null;
 
-    async Task<object> FoundAsync(FoundGroup found)
+    async Task<object> CreateGroupAsync(FoundGroup found)
     {
         var (name, members) = (found.Name.Trim(), new List<IdentityRecord>());
         if (_book.IsTaken(name))
             return new CommsRefused(CommsError.NameTaken, $"the name '{name}' is already taken", "choose another name");
-        foreach (var member in found.Members.Where(member => !ChatBook.AreAlike(member.Trim(), _self.Name)))
+        foreach (var member in found.Members.Where(member => !ChatDirectory.AreAlike(member.Trim(), _self.Name)))
         {
             if (_book.FindContact(member, out var contact) is { } refused)
                 return refused;
@@ -202,7 +203,7 @@ sealed class ChatSupervisor : Keeper
         Introduce(new ChatId(true, group.Id));
     }
 
-    async Task<CommsRefused?> HandAsync(ChatId? id, object message)
+    async Task<CommsRefused?> ForwardAsync(ChatId? id, object message)
     {
         var child = id is null ? null : await OpenAsync(id.Value);
         child?.Forward(message);
@@ -220,7 +221,7 @@ sealed class ChatSupervisor : Keeper
     void Introduce(ChatId id)
     {
         if (_hasContacts && (_book.ContactOf(id) is not null || _book.GroupOf(id) is not null))
-            Find($"{id}")?.Tell(new Company(_book.PeopleOf(id), _book.GroupOf(id), _book.WarningsOf(id)));
+            Find($"{id}")?.Tell(new ChatParticipants(_book.PeopleOf(id), _book.GroupOf(id), _book.WarningsOf(id)));
     }
 
     sealed record EarlyDue;

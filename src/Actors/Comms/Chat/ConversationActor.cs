@@ -13,7 +13,7 @@ namespace QuilActors.Actors.Comms.Chat;
 
 /// <summary>Gives a conversation its current participants.</summary>
 /// <param name="Group">Null in a direct chat.</param>
-sealed record Company(IReadOnlyList<Person> People, GroupInfo? Group, IReadOnlyList<string> Warnings)
+sealed record ChatParticipants(IReadOnlyList<Person> People, GroupInfo? Group, IReadOnlyList<string> Warnings)
     : IDeadLetterSuppression;
 
 /// <summary>The actor that runs and persists one <see cref="Conversation"/>.</summary>
@@ -24,20 +24,20 @@ sealed class ConversationActor : SealedActor
     readonly ChatId _id;
     readonly Person _self;
     readonly IActorRef _comms;
-    readonly Shelves _shelves = new(Context.System.Events().Journal!);
+    readonly ChatArchiveStore _archive = new(Context.System.Events().Journal!);
 
     /// <summary>Routes with a message that is being submitted or awaits a retry.</summary>
     readonly HashSet<Route> _busy = [];
     Conversation _conversation = null!;
     string? _trouble;
     int _reminders;
-    bool _hasCompany, _isShelving;
+    bool _canSend, _isArchiving;
 
     ConversationActor(ChatId id, Person self, Vault vault, IActorRef comms)
         : base(vault)
     {
         (_id, _self, _comms) = (id, self, comms);
-        Input<Company>(OnCompany);
+        Input<ChatParticipants>(OnParticipants);
         Input<Say>(say => Answer((object?)_conversation.Say(say.Text, say.Route, Now)
             ?? new ChatLines([ViewOf(History.Recent[^1], isWaiting: true)])));
         Input<VerifyPeer>(verify => Answer((object?)_conversation.Verify(verify.SafetyNumber) ?? Done));
@@ -62,9 +62,9 @@ sealed class ConversationActor : SealedActor
             _reminders++;
             _conversation.Remind();
         });
-        Command<Shelved>(shelved =>
+        Command<PageArchived>(shelved =>
         {
-            _isShelving = false;
+            _isArchiving = false;
             if (shelved.Last == 0)
                 return;
             History.OnShelved(shelved.Last);
@@ -78,7 +78,8 @@ sealed class ConversationActor : SealedActor
 
     ChatDone Done => new($"{_id.Key}");
 
-    Summary Summary => new(_id, _conversation.Title, _conversation.People, _conversation.Route, _conversation.Trust,
+    ConversationSummary Summary
+        => new(_id, _conversation.Title, _conversation.People, _conversation.Route, _conversation.Trust,
         History.Last, _conversation.Unread, _conversation.UnconfirmedLines.Count, _trouble);
 
     public static Props Props(ChatId id, Person self, Vault vault, IActorRef comms)
@@ -100,11 +101,11 @@ sealed class ConversationActor : SealedActor
         TellSummary();
         foreach (var route in (Route[])[Route.Mesh, Route.Mix])
         {
-            if (_hasCompany && _conversation.NextOn(route) is { } next && _busy.Add(route))
+            if (_canSend && _conversation.NextOn(route) is { } next && _busy.Add(route))
                 HandOver(next);
         }
-        if (!_isShelving && History.FullPage is { } page)
-            Shelve(History.Shelf, page);
+        if (!_isArchiving && History.FullPage is { } page)
+            ArchivePage(History.Shelf, page);
         TimeReminder();
     }
 
@@ -135,10 +136,10 @@ sealed class ConversationActor : SealedActor
         WhenStored(() => asker.Tell(answer));
     }
 
-    void OnCompany(Company company)
+    void OnParticipants(ChatParticipants company)
     {
         // Until the group has a key, messages stay here, where the user sees them as pending.
-        _hasCompany = company.Group is null or { IsMember: true, HasKey: true };
+        _canSend = company.Group is null or { IsMember: true, HasKey: true };
         if (company.Group is { } group)
             _conversation.OnGroup(group.Name, group.Route, company.People, Now);
         else
@@ -200,11 +201,12 @@ sealed class ConversationActor : SealedActor
         Answer(new GroupTaken(came.Number));
     }
 
-    void Shelve(Shelf shelf, IReadOnlyList<ChatLine> page)
+    void ArchivePage(Shelf shelf, IReadOnlyList<ChatLine> page)
     {
-        _isShelving = true;
-        WhenStored(() => _ = _shelves.TryPutAsync(shelf, shelf.PageOf(page[0].Number), shelf.Close(page, Entropy), Now)
-            .PipeTo(Self, success: isPut => new Shelved(isPut ? page[^1].Number : 0), failure: _ => new Shelved(0)));
+        _isArchiving = true;
+        WhenStored(() => _ = _archive.TryPutAsync(shelf, shelf.PageOf(page[0].Number), shelf.Close(page, Entropy), Now)
+            .PipeTo(Self, success: isPut => new PageArchived(isPut ? page[^1].Number : 0), failure: _
+                => new PageArchived(0)));
     }
 
     void Clear()
@@ -212,7 +214,7 @@ sealed class ConversationActor : SealedActor
         var (shelf, asker, done) = (History.Shelf, Sender, Done);
         _conversation.Clear();
         TellSummary();
-        WhenForgotten(() => _ = _shelves.DeleteAsync(shelf).PipeTo(asker, success: () => done));
+        WhenForgotten(() => _ = _archive.DeleteAsync(shelf).PipeTo(asker, success: () => done));
     }
 
     void Read(ReadLines read)
@@ -221,7 +223,7 @@ sealed class ConversationActor : SealedActor
         var last = Math.Min(first + read.Limit - 1, History.Last);
         var recent = History.Recent.Where(line => line.Number >= first && line.Number <= last).ToList();
         var (asker, shelf, waiting) = (Sender, History.Shelf, _conversation.UnconfirmedLines.ToHashSet());
-        WhenStored(() => _ = _shelves.ReadAsync(shelf, first, last - recent.Count).PipeTo(asker,
+        WhenStored(() => _ = _archive.ReadAsync(shelf, first, last - recent.Count).PipeTo(asker,
             success: older => older is null
                 ? new CommsRefused(CommsError.StateCorrupt, $"some of the lines {first} to {last} cannot be read",
                     "the journal is damaged; ask for newer lines")
@@ -240,5 +242,5 @@ sealed class ConversationActor : SealedActor
     sealed record ReminderDue;
 
     /// <param name="Last">0 on failure; the next change triggers a retry.</param>
-    sealed record Shelved(long Last) : IDeadLetterSuppression;
+    sealed record PageArchived(long Last) : IDeadLetterSuppression;
 }

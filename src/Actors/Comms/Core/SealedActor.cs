@@ -52,7 +52,7 @@ public abstract class SealedActor : EventSourcedActor, IWithTimers
         Command<WriteDue>(_ => Write());
         Command<ForgetDue>(_ =>
         {
-            (_isForgetTimed, _isForgetDue) = (false, HasPast);
+            (_isForgetTimed, _isForgetDue) = (false, HasOlderStates);
             AskWrite();
         });
         Command<StateVerdict>(Follow);
@@ -78,7 +78,7 @@ public abstract class SealedActor : EventSourcedActor, IWithTimers
 
     protected override bool BeginsAnywhere => true;
 
-    bool HasPast => _journal.Next > _journal.First + 1;
+    bool HasOlderStates => _journal.Next > _journal.First + 1;
 
     public static void RegisterCodecs(ActorSystem system)
         => system.Events().Register(new CanonicalCodec<SealedEvent>(SealedEvent.Manifest));
@@ -257,7 +257,7 @@ public abstract class SealedActor : EventSourcedActor, IWithTimers
 
     void TimeForgetting()
     {
-        if (_isForgetTimed || !HasPast)
+        if (_isForgetTimed || !HasOlderStates)
             return;
         _isForgetTimed = true;
         Timers.StartSingleTimer(ForgetDue.Instance, ForgetDue.Instance, ForgetAfter);
@@ -278,7 +278,7 @@ public abstract class SealedActor : EventSourcedActor, IWithTimers
         if ((Clock.Agreed(Context.System) ?? default) < _journal.KeepsUntil)
             return;
         _unreadableTo = _journal.First - 1;
-        if (!HasPast)
+        if (!HasOlderStates)
             Delete();
         else if (!Timers.IsTimerActive(DeleteDue.Instance))
         {

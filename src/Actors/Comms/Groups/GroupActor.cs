@@ -42,7 +42,7 @@ sealed class GroupActor : SealedActor, IParts
         : base(vault)
     {
         (_id, _self, _comms, _settings) = (id, self, comms, settings);
-        Command<Found>(found =>
+        Command<InitGroup>(found =>
         {
             OnPacket(self.Address, found.Invitation);
             Answer(static _ => null);
@@ -70,8 +70,8 @@ sealed class GroupActor : SealedActor, IParts
             Proceed();
         });
         Command<GroupTaken>(OnTaken);
-        Command<OfferAgain>(again => Make(_offers[again.To]));
-        Command<ShowAgain>(_ => Show());
+        Command<OfferAgain>(again => SendOffer(_offers[again.To]));
+        Command<ShowAgain>(_ => Deliver());
         Command<Due>(_ => OnDue());
         Command<Erased>(_ => Context.Parent.Tell(new GroupIndex.Delist(id)));
     }
@@ -85,7 +85,7 @@ sealed class GroupActor : SealedActor, IParts
         _sync = _group is null ? null : new(_group, parts);
         foreach (var part in parts.Values)
             CryptographicOperations.ZeroMemory(part);
-        Time(Now + EmptyKept);
+        ScheduleAt(Now + EmptyKept);
         Proceed();
     }
 
@@ -199,14 +199,14 @@ sealed class GroupActor : SealedActor, IParts
         {
             var (packet, last) = _sync.PacketFor(to);
             var offer = _offers[to] = new(new(to, group.Route, Reader.Groups, packet, ++_tickets), last, RepeatMin);
-            WhenStored(() => Make(offer));
+            WhenStored(() => SendOffer(offer));
         }
         if (_shown is null && (_shown = group.Unread?.Number) is not null)
-            WhenStored(Show);
-        Time(group.IsOver ? Now : _sync.Deadline);
+            WhenStored(Deliver);
+        ScheduleAt(group.IsOver ? Now : _sync.Deadline);
     }
 
-    void Make(Offer offer)
+    void SendOffer(Offer offer)
     {
         if (_isEnding)
             return;
@@ -216,7 +216,7 @@ sealed class GroupActor : SealedActor, IParts
         _offers[again.To] = offer with { Pause = 2 * offer.Pause < RepeatMax ? 2 * offer.Pause : RepeatMax };
     }
 
-    void Show()
+    void Deliver()
     {
         if (_group?.Unread is not var (number, from, data))
             return;
@@ -225,7 +225,7 @@ sealed class GroupActor : SealedActor, IParts
     }
 
     /// <summary>A timer that comes too early does no harm, so it is only ever brought forward.</summary>
-    void Time(Instant? deadline)
+    void ScheduleAt(Instant? deadline)
     {
         if (deadline is not { } due || _timed <= due)
             return;
@@ -257,7 +257,7 @@ sealed class GroupActor : SealedActor, IParts
         Unsent = group.Unsent,
     };
 
-    internal sealed record Found(byte[] Invitation);
+    internal sealed record InitGroup(byte[] Invitation);
 
     sealed record Offer(SendPrivate Send, long Last, TimeSpan Pause);
 

@@ -122,7 +122,7 @@ public sealed class GroupSupervisor : Keeper
         else if (Group.Found(_self, name, others, route, create.Policy, _vault.Entropy, out var packet) is { } refused)
             sender.Tell(refused);
         else
-            Enlist(new(GroupPacket.GroupOf(packet)!.Value, _self.Address, new GroupActor.Found(packet), sender));
+            Enlist(new(GroupPacket.GroupOf(packet)!.Value, _self.Address, new GroupActor.InitGroup(packet), sender));
     }
 
     void OnPacket(PrivateReceived received, IActorRef sender)

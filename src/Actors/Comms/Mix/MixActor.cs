@@ -25,7 +25,7 @@ public sealed class MixActor : ReceiveActor, IWithTimers, IInspectable
     readonly MixSettings _settings;
     readonly MixPorts _ports;
     readonly MixRounds _rounds;
-    readonly MixLines _lines;
+    readonly MixSendQueues _queues;
     readonly List<(object Question, IActorRef Asker)> _held = [];
     (MixEpoch Epoch, IActorRef Actor)? _epoch;
     CommsRefused? _refusal;
@@ -38,7 +38,7 @@ public sealed class MixActor : ReceiveActor, IWithTimers, IInspectable
     {
         (_settings, _ports) = (settings, ports);
         _rounds = new MixRounds(settings.Rules, settings.Awake, ports.Entropy, Now);
-        _lines = new MixLines(ports.Net, Self, settings.Rules.Timeout);
+        _queues = new MixSendQueues(ports.Net, Self, settings.Rules.Timeout);
         if (settings.Run == MixRun.Off)
             Off();
         else
@@ -69,9 +69,9 @@ public sealed class MixActor : ReceiveActor, IWithTimers, IInspectable
     {
         if (_settings.Run == MixRun.Off)
             return;
-        _ports.Net.Tell(new RegisterProtocol(MixLines.Protocol, Self, _settings.Rules.LetterBytesMax, 1));
+        _ports.Net.Tell(new RegisterProtocol(MixSendQueues.Protocol, Self, _settings.Rules.LetterBytesMax, 1));
         Context.System.EventStream.Subscribe(Self, typeof(PeerDisconnected));
-        GoOn();
+        Advance();
     }
 
     protected override SupervisorStrategy SupervisorStrategy() => Akka.Actor.SupervisorStrategy.StoppingStrategy;
@@ -94,12 +94,12 @@ public sealed class MixActor : ReceiveActor, IWithTimers, IInspectable
         On<Due>(_ =>
         {
             _timer = null;
-            Look();
+            RefreshEpoch();
         });
-        Receive<SendLetter>(_lines.Send);
-        Receive<ResponseReceived>(answer => _lines.OnAnswer(answer.From));
-        On<RequestFailed>(failed => _rounds.OnLost(MixLines.KeyOf(failed.To), _lines.OnFailure(failed.To)));
-        On<PeerDisconnected>(gone => _rounds.OnLost(MixLines.KeyOf(gone.Peer), null));
+        Receive<SendLetter>(_queues.Send);
+        Receive<ResponseReceived>(answer => _queues.OnAnswer(answer.From));
+        On<RequestFailed>(failed => _rounds.OnLost(MixSendQueues.KeyOf(failed.To), _queues.OnFailure(failed.To)));
+        On<PeerDisconnected>(gone => _rounds.OnLost(MixSendQueues.KeyOf(gone.Peer), null));
         On<PhaseEntered>(entered => _phase = entered.Phase);
         On<MemberBlamed>(OnBlamed);
         On<BatchEnded>(OnEnded);
@@ -114,7 +114,7 @@ public sealed class MixActor : ReceiveActor, IWithTimers, IInspectable
     {
         _rounds.Rewind(Now);
         handle(message);
-        GoOn();
+        Advance();
     });
 
     /// <summary>While asleep the mix does not follow the chain, so it has to query it first.</summary>
@@ -127,7 +127,7 @@ public sealed class MixActor : ReceiveActor, IWithTimers, IInspectable
             return;
         }
         _held.Add((question, Sender));
-        Look();
+        RefreshEpoch();
     }
 
     void Answer(object question, IActorRef asker)
@@ -139,7 +139,7 @@ public sealed class MixActor : ReceiveActor, IWithTimers, IInspectable
                 var bytes = request.Lent is null ? request.Payload : request.Payload.ToArray();
                 request.Lent?.GiveBack();
                 var isTaken = Letter.TryRead(bytes, out var letter)
-                    && _rounds.TryAccept(MixLines.KeyOf(request.From), letter, Now);
+                    && _rounds.TryAccept(MixSendQueues.KeyOf(request.From), letter, Now);
                 asker.Tell(isTaken ? new SendResponse(default) : new RefuseRequest("unknown mix batch"));
                 break;
             case GetMixStats:
@@ -155,7 +155,7 @@ public sealed class MixActor : ReceiveActor, IWithTimers, IInspectable
         }
     }
 
-    void Look()
+    void RefreshEpoch()
     {
         if (_isLooking)
             return;
@@ -191,7 +191,7 @@ public sealed class MixActor : ReceiveActor, IWithTimers, IInspectable
             Context.System.EventStream.Publish(new BatchMixed(ended.Boxes));
     }
 
-    void GoOn()
+    void Advance()
     {
         var now = Now;
         if (_settings.Run == MixRun.Always)
@@ -207,7 +207,7 @@ public sealed class MixActor : ReceiveActor, IWithTimers, IInspectable
         }
         _settings.Metrics?.Set(_rounds.Tally);
         // A running timer is not moved, because its firing refreshes the epoch from the chain.
-        Timers.Stand(new Due(), ref _timer, _timer ?? _rounds.Deadline(now), now);
+        Timers.SetDeadline(new Due(), ref _timer, _timer ?? _rounds.Deadline(now), now);
     }
 
     void Begin(BatchPlan plan)

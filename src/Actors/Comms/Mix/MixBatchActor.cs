@@ -57,7 +57,7 @@ sealed class MixBatchActor : ReceiveActor, IWithTimers, IInspectable, IDisposabl
             };
             _mix.Tell(effect);
         }
-        Timers.Stand(new Due(), ref _timer, _batch.Deadline, Now);
+        Timers.SetDeadline(new Due(), ref _timer, _batch.Deadline, Now);
     }
 
     sealed record Due;

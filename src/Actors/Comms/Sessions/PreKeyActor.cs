@@ -22,11 +22,11 @@ namespace QuilActors.Actors.Comms.Sessions;
 /// <summary>A message that /user/comms routes to <c>prekeys</c>.</summary>
 interface IPreKeysMessage;
 
-/// <summary>An incoming handshake. Answered by <see cref="CallAnswered"/> once the used keys are erased.</summary>
-sealed record AnswerCall(IdentityRecord Caller, Letter Letter) : IPreKeysMessage;
+/// <summary>An incoming handshake. Answered by <see cref="HandshakeOutcome"/> once the used keys are erased.</summary>
+sealed record AcceptHandshake(IdentityRecord Caller, Letter Letter) : IPreKeysMessage;
 
 /// <summary>One of the two is null.</summary>
-sealed record CallAnswered(Answered? Answered, CommsError? Error);
+sealed record HandshakeOutcome(Answered? Answered, CommsError? Error);
 
 /// <summary>Requests a one-time key for a contact. The Sender is the responder of that contact's request.</summary>
 sealed record GiveOneTimeKey(Bytes32 Node) : IPreKeysMessage;
@@ -58,10 +58,10 @@ sealed class PreKeyActor : SealedActor
         Command<GiveOneTimeKey>(give => Answer(_preKeys.Give(give.Node, Now) is { } key
             ? new SendResponse(Fields.Join(key.Write))
             : new RefuseRequest(nameof(CommsError.RateLimited))));
-        Command<AnswerCall>(call =>
+        Command<AcceptHandshake>(call =>
         {
             var error = _preKeys.Answer(call.Caller, call.Letter.Hello!, call.Letter.Message.Span, Now, out var made);
-            Answer(new CallAnswered(made, error));
+            Answer(new HandshakeOutcome(made, error));
             if (_preKeys.IsWornOut)
                 Look();
         });

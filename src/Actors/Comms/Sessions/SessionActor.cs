@@ -58,7 +58,7 @@ public sealed class SessionActor : SealedActor, IInspectable
         });
         Input<ContactList>(OnContacts);
         Input<PrivateTaken>(taken => _session.Take(taken.Number));
-        Input<CallAnswered>(OnAnswered);
+        Input<HandshakeOutcome>(OnAnswered);
         Input<KeyFetched>(OnKeyFetched);
         Input<DeadlineDue>(_ => _timer = null);
         Input<ShowDue>(_ => _shown = 0);
@@ -113,7 +113,7 @@ public sealed class SessionActor : SealedActor, IInspectable
         });
         // Each receipt moves the deadline; letting the timer fire early is cheaper than resetting it.
         if (_timer is null || _session.Deadline < _timer)
-            Timers.Stand(DeadlineDue.Instance, ref _timer, _session.Deadline, Now);
+            Timers.SetDeadline(DeadlineDue.Instance, ref _timer, _session.Deadline, Now);
         if (_session.MustCall && !_isCalling && _contact is { } contact)
             Call(contact);
     }
@@ -157,12 +157,12 @@ public sealed class SessionActor : SealedActor, IInspectable
             _calls.Enqueue(letter);
             if (_calls.Count > 1)
                 return;
-            _ = _comms.Ask<CallAnswered>(new AnswerCall(_peer, letter), Deadlines.Write)
-                .PipeTo(Self, failure: _ => new CallAnswered(null, CommsError.NotReady));
+            _ = _comms.Ask<HandshakeOutcome>(new AcceptHandshake(_peer, letter), Deadlines.Write)
+                .PipeTo(Self, failure: _ => new HandshakeOutcome(null, CommsError.NotReady));
         }
     }
 
-    void OnAnswered(CallAnswered answer)
+    void OnAnswered(HandshakeOutcome answer)
     {
         Letter[] calls = [.. _calls];
         _calls.Clear();

@@ -15,7 +15,7 @@ sealed class SessionSupervisor : Keeper
     readonly Func<IdentityAddress, Route, Props> _props;
     readonly IActorRef _comms;
     readonly CommsSettings _settings;
-    readonly Roll _roll;
+    readonly ChildRegistry _roll;
 
     /// <summary>Messages sent to each child since it started. It is passivated only after it has seen all.</summary>
     readonly SortedDictionary<string, long> _given = new(StringComparer.Ordinal);
@@ -23,9 +23,9 @@ sealed class SessionSupervisor : Keeper
 
     SessionSupervisor(IdentityKeys keys, Vault vault, IActorRef comms, CommsSettings settings)
     {
-        (_comms, _settings, _roll) = (comms, settings, new Roll(vault, "comms/sessions"));
+        (_comms, _settings, _roll) = (comms, settings, new ChildRegistry(vault, "comms/sessions"));
         _props = (peer, route) => SessionActor.Props(keys, peer, route, vault, comms, settings);
-        ReceiveAsync<Roll.Load>(async _ =>
+        ReceiveAsync<ChildRegistry.Load>(async _ =>
         {
             await _roll.LoadAsync();
             foreach (var name in _roll.Names)

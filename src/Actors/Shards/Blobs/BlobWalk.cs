@@ -21,7 +21,7 @@ sealed class BlobWalk(ShardSettings settings, IActorRef region, uint shard = 0, 
         {
             switch (await region.Ask<object>(new GetAtomMap(number), settings.RequestDeadline))
             {
-                case ShardsAre others:
+                case ShardRedirect others:
                     _next = (others.Placement.First, 0);
                     break;
                 case AtomMap atoms:

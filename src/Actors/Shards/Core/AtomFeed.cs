@@ -38,7 +38,7 @@ sealed class AtomFeed(uint shard, ShardState state, ShardPlacement placement, IS
 
     /// <summary>Publishes the map after an LSM flush, so that subscribers release the old one's memory and
     /// files.</summary>
-    public void TellAnew() => Tell([]);
+    public void PublishMap() => Tell([]);
 
     /// <summary>Another shard wants to know whether an atom of this one is visible.</summary>
     public AtomVisibility Watch(WatchAtom message)

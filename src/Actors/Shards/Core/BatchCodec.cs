@@ -15,17 +15,17 @@ sealed class BatchCodec : IEventCodec
 
     public bool Handles(object payload) => payload is Batch;
 
-    public byte[] Encode(object payload) => Packing.Pack(((Batch)payload).Bytes.Span, BatchWords.All);
+    public byte[] Encode(object payload) => Packing.Pack(((Batch)payload).Bytes.Span, BatchDictionary.All);
 
     public object Decode(ReadOnlySpan<byte> bytes)
-        => Packing.TryUnpack(bytes, BatchWords.All, HypergraphLimits.BatchBytesMax, out var batch)
+        => Packing.TryUnpack(bytes, BatchDictionary.All, HypergraphLimits.BatchBytesMax, out var batch)
             ? PlainBatchCodec.Read(batch)
             : throw new InvalidDataException($"cannot decompress a batch of {bytes.Length} bytes");
 }
 
 /// <summary>The codec for compressed shard snapshots. One received from another replica is stored as an
 /// event.</summary>
-sealed class ShardPastCodec : IEventCodec
+sealed class ShardSnapshotCodec : IEventCodec
 {
     public int Identifier => 1001;
 
@@ -33,49 +33,51 @@ sealed class ShardPastCodec : IEventCodec
 
     public bool Handles(object payload) => payload is ShardPast;
 
-    public byte[] Encode(object payload) => Packing.Pack(((ShardPast)payload).ToArray(), BatchWords.All);
+    public byte[] Encode(object payload) => Packing.Pack(((ShardPast)payload).ToArray(), BatchDictionary.All);
 
     public object Decode(ReadOnlySpan<byte> bytes)
-        => Packing.TryUnpack(bytes, BatchWords.All, int.MaxValue, out var data) && ShardPast.TryRead(data, out var past)
+        => Packing.TryUnpack(bytes, BatchDictionary.All, int.MaxValue, out var data)
+            && ShardPast.TryRead(data, out var past)
             ? past!
             : throw new InvalidDataException($"cannot decode a shard snapshot of {bytes.Length} bytes");
 }
 
 /// <summary>A page of a snapshot that is too large for one event. It takes effect with the following
 /// <see cref="ShardPast"/> of the same cut.</summary>
-sealed record PastPart(ShardPast Page);
+sealed record ShardSnapshotPart(ShardPast Page);
 
-sealed class PastPartCodec : IEventCodec
+sealed class ShardSnapshotPartCodec : IEventCodec
 {
-    readonly ShardPastCodec _page = new();
+    readonly ShardSnapshotCodec _page = new();
 
     public int Identifier => 1001;
 
     public string Manifest => "hg.past.part";
 
-    public bool Handles(object payload) => payload is PastPart;
+    public bool Handles(object payload) => payload is ShardSnapshotPart;
 
-    public byte[] Encode(object payload) => _page.Encode(((PastPart)payload).Page);
+    public byte[] Encode(object payload) => _page.Encode(((ShardSnapshotPart)payload).Page);
 
-    public object Decode(ReadOnlySpan<byte> bytes) => new PastPart((ShardPast)_page.Decode(bytes));
+    public object Decode(ReadOnlySpan<byte> bytes) => new ShardSnapshotPart((ShardPast)_page.Decode(bytes));
 }
 
-/// <summary>The last page of a snapshot that repairs a forked log, after any <see cref="PastPart"/>s.</summary>
-sealed record MergedPast(ShardPast Page);
+/// <summary>The last page of a snapshot that repairs a forked log, after any
+/// <see cref="ShardSnapshotPart"/>s.</summary>
+sealed record MergedSnapshot(ShardPast Page);
 
-sealed class MergedPastCodec : IEventCodec
+sealed class MergedSnapshotCodec : IEventCodec
 {
-    readonly ShardPastCodec _page = new();
+    readonly ShardSnapshotCodec _page = new();
 
     public int Identifier => 1001;
 
     public string Manifest => "hg.past.merged";
 
-    public bool Handles(object payload) => payload is MergedPast;
+    public bool Handles(object payload) => payload is MergedSnapshot;
 
-    public byte[] Encode(object payload) => _page.Encode(((MergedPast)payload).Page);
+    public byte[] Encode(object payload) => _page.Encode(((MergedSnapshot)payload).Page);
 
-    public object Decode(ReadOnlySpan<byte> bytes) => new MergedPast((ShardPast)_page.Decode(bytes));
+    public object Decode(ReadOnlySpan<byte> bytes) => new MergedSnapshot((ShardPast)_page.Decode(bytes));
 }
 
 /// <summary>Reads the uncompressed batches in journals of the first release.</summary>
@@ -100,7 +102,7 @@ sealed class PlainBatchCodec : IEventCodec
 
 /// <summary>The compression dictionary for batches. Stored journals depend on it, so any change needs a new event
 /// manifest.</summary>
-static class BatchWords
+static class BatchDictionary
 {
     public static byte[] All { get; } = Write();
 

@@ -66,21 +66,21 @@ sealed record ToShard(uint Shard, object Question);
 
 // To a shard.
 
-/// <summary>Answer: <see cref="ShardStanding"/>.</summary>
-sealed record GetStanding;
+/// <summary>Answer: <see cref="ShardLogState"/>.</summary>
+sealed record GetShardLogState;
 
 /// <param name="Versions">The applied batches.</param>
 /// <param name="Past">The cut of its snapshot.</param>
 /// <param name="OpenWrites">This node's writes in flight.</param>
-sealed record ShardStanding(VersionVector Versions, VersionVector Past, int OpenWrites);
+sealed record ShardLogState(VersionVector Versions, VersionVector Past, int OpenWrites);
 
-/// <summary>A page of a new shard's base; see <see cref="Heritage"/>. Answer: <see cref="Inherited"/>, for the last
+/// <summary>A page of a new shard's base; see <see cref="Heritage"/>. Answer: <see cref="MigrationAck"/>, for the last
 /// page after the journal commit; or <see cref="ShardFailed"/> if it is out of sequence.</summary>
 /// <param name="Number">The page number; 0 restarts the transfer.</param>
-sealed record TakeBase(uint Number, ShardPast Page, bool IsLast);
+sealed record InstallBasePage(uint Number, ShardPast Page, bool IsLast);
 
-/// <summary>Ops that an old shard received after its last entry. Answer: <see cref="Inherited"/> after the journal
+/// <summary>Ops that an old shard received after its last entry. Answer: <see cref="MigrationAck"/> after the journal
 /// commit.</summary>
 sealed record CarryOps(ShardPast Page);
 
-sealed record Inherited;
+sealed record MigrationAck;

@@ -21,11 +21,11 @@ static class ShardLog
         => context.GetLogger().Warning("shard {0}: {1} has another branch of the log of {2}; merging them",
             shard.Number, peer.ToShortString(), author.ToShortString());
 
-    public static void PastRefused(IActorContext context, ShardName shard, Bytes32 peer)
+    public static void SnapshotRejected(IActorContext context, ShardName shard, Bytes32 peer)
         => context.GetLogger().Warning("shard {0}: the snapshot from {1} is not what the members signed",
             shard.Number, peer.ToShortString());
 
-    public static void NotShelved(IActorContext context, ShardName shard, Exception fault)
+    public static void FlushFailed(IActorContext context, ShardName shard, Exception fault)
         => context.GetLogger().Warning("shard {0}: the flush to disk failed, so its atoms stay in memory for now: {1}",
             shard.Number, fault.Message);
 
@@ -38,13 +38,13 @@ static class ShardLog
     public static void ContentIncomplete(IActorContext context, ShardName shard, string reason)
         => context.GetLogger().Warning("shard {0}: its content cannot be hashed: {1}", shard.Number, reason);
 
-    public static void ChangeoverBegins(IActorContext context, ShardPlacement from, ShardPlacement to)
+    public static void ReshardingStarted(IActorContext context, ShardPlacement from, ShardPlacement to)
         => context.GetLogger().Info("resharding from {0} to {1} shards", from.ShardCount, to.ShardCount);
 
-    public static void ChangeoverWaits(IActorContext context, string reason)
+    public static void ReshardingDelayed(IActorContext context, string reason)
         => context.GetLogger().Info("resharding is delayed and will be retried: {0}", reason);
 
-    public static void ChangedOver(IActorContext context, ShardPlacement to)
+    public static void ReshardingFinished(IActorContext context, ShardPlacement to)
         => context.GetLogger().Info("shards {0} to {1} are now serving", to.First, to.First + to.ShardCount - 1);
 
     public static void NotSwept(IActorContext context, string reason)

@@ -35,8 +35,9 @@ enum ShardFault
 sealed record ShardFailed(ShardFault Fault, string Reason);
 
 /// <summary>To /user/shards: timestamp, sign, journal and replicate these ops. Their blobs must be stored. Answer:
-/// <see cref="Written"/> after a majority has journalled them, <see cref="ShardFailed"/> or <see cref="ShardsAre"/>.
-/// The ops get timestamps above After and up to Limit; if it is too late for that, <see cref="RangePassed"/>.</summary>
+/// <see cref="Written"/> after a majority has journalled them, <see cref="ShardFailed"/> or
+/// <see cref="ShardRedirect"/>. The ops get timestamps above After and up to Limit; if it is too late for that,
+/// <see cref="RangePassed"/>.</summary>
 /// <param name="Expires">From this monotonic time on the ops must not overwrite anything; see
 /// <see cref="WriteExpired"/>. Between machines it is the time that is left.</param>
 sealed record WriteOps(uint Shard, IReadOnlyList<OpBody> Ops, IReadOnlyList<BlobRef> Blobs, ulong After = 0,
@@ -51,7 +52,7 @@ sealed record RangePassed(ulong Hlc);
 sealed record Written(uint Shard, ulong Sequence);
 
 /// <summary>A redirect after resharding: nothing was done, so retry with this placement.</summary>
-sealed record ShardsAre(ShardPlacement Placement);
+sealed record ShardRedirect(ShardPlacement Placement);
 
 /// <summary>To /user/shards: do a quorum read and catch up. Answer: <see cref="ShardsSynced"/> or
 /// <see cref="ShardFailed"/>. On success this node holds everything that a majority had journalled before the
@@ -66,7 +67,7 @@ sealed record ShardsSynced;
 sealed record SubscribeAtoms(IActorRef Subscriber, bool WithStatements = false);
 
 /// <summary>From a shard to its region: the subscriber has been sent the initial atoms.</summary>
-sealed record AtomsTold(uint Shard, IActorRef Subscriber);
+sealed record InitialAtomsSent(uint Shard, IActorRef Subscriber);
 
 /// <param name="Shard">The sending shard.</param>
 /// <param name="Facts">Atoms that changed.</param>

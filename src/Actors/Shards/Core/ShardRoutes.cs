@@ -16,9 +16,9 @@ sealed class ShardRoutes(ShardPlacement first)
     /// <returns>Whether the answer is a redirect.</returns>
     public bool Learn(object answer)
     {
-        if (answer is ShardsAre now)
+        if (answer is ShardRedirect now)
             _placement = now.Placement;
-        return answer is ShardsAre;
+        return answer is ShardRedirect;
     }
 
     /// <summary>Writes one batch per shard, all in parallel.</summary>

@@ -95,10 +95,10 @@ public sealed record ShardSettings
         set => _currentMembers.Value = value;
     }
 
-    internal FreshTrees Fresh { get; } = new();
+    internal BlobTreeCache Fresh { get; } = new();
 
     /// <summary>The flush threshold of one shard.</summary>
-    internal long LooseBytesMax => LooseBytes >> Math.Min(ShardBits, 6);
+    internal long MemtableBytesMax => LooseBytes >> Math.Min(ShardBits, 6);
 
     internal ShardPlacement Placement() => new(App, ShardBits, Generation);
 

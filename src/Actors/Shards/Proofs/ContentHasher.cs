@@ -27,7 +27,7 @@ sealed class ContentHasher : ReceiveActor
 
     readonly BlobTrees _trees = new();
     readonly IBlobStore _store;
-    readonly FreshTrees _fresh;
+    readonly BlobTreeCache _fresh;
     readonly IActorRef _blobs;
     readonly string _note;
     bool _isRecalled;

@@ -59,7 +59,7 @@ sealed class StorageProver : ReceiveActor
     async Task<Bytes32[]?> RunAsync(ChunkTree tree, ChunkRun run)
     {
         var (blob, bytes) = (tree.Layout[run.Blob], Run(tree.Layout, run));
-        return await LeavesAsync(StoredAsync) ?? await LeavesAsync(MendedAsync);
+        return await LeavesAsync(StoredAsync) ?? await LeavesAsync(RepairedAsync);
 
         async Task<Bytes32[]?> LeavesAsync(Func<BlobRef, long, Memory<byte>, Task<bool>> read)
         {
@@ -74,7 +74,7 @@ sealed class StorageProver : ReceiveActor
     {
         var (blob, bytes) = (layout[run.Blob], Chunk(layout, run, place));
         var offset = run.Run * (long)_run.Length + place * ChunkLayout.ChunkBytes;
-        return await IsReadAsync(StoredAsync) || await IsReadAsync(MendedAsync);
+        return await IsReadAsync(StoredAsync) || await IsReadAsync(RepairedAsync);
 
         async Task<bool> IsReadAsync(Func<BlobRef, long, Memory<byte>, Task<bool>> read)
             => await read(blob, offset, bytes) && ChunkLayout.LeafHash(run.Run, place, bytes.Span) == leaf;
@@ -101,7 +101,7 @@ sealed class StorageProver : ReceiveActor
         }
     }
 
-    async Task<bool> MendedAsync(BlobRef blob, long offset, Memory<byte> destination)
+    async Task<bool> RepairedAsync(BlobRef blob, long offset, Memory<byte> destination)
     {
         try
         {

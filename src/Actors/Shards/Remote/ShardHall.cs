@@ -15,11 +15,11 @@ public sealed record LeaveHall;
 
 public sealed record HallLeft;
 
-/// <summary>The remote shard supervisor: has one <see cref="ShardSeat"/> for each shard that this machine runs for the
-/// leading machine.</summary>
+/// <summary>The remote shard supervisor: has one <see cref="RemoteShardRunner"/> for each shard that this machine runs
+/// for the leading machine.</summary>
 public sealed class ShardHall : ReceiveActor
 {
-    readonly SortedDictionary<uint, (IActorRef Seat, IActorRef Line)> _seats = [];
+    readonly SortedDictionary<uint, (IActorRef Seat, IActorRef Line)> _runners = [];
     readonly SortedDictionary<uint, TakeSeat> _next = [];
     readonly ShardSettings _settings;
     IActorRef? _leaver;
@@ -28,29 +28,29 @@ public sealed class ShardHall : ReceiveActor
     {
         _settings = settings;
         Receive<TakeSeat>(Take);
-        Receive<SeatLeft>(left =>
+        Receive<RunnerStopped>(left =>
         {
-            _seats.Remove(left.Shard);
+            _runners.Remove(left.Shard);
             if (_next.Remove(left.Shard, out var next))
                 Take(next);
             TellLeft();
         });
         Receive<ClearHall>(_ =>
         {
-            foreach (var (seat, _) in _seats.Values)
+            foreach (var (seat, _) in _runners.Values)
                 Context.Stop(seat);
         });
         Receive<LeaveHall>(_ =>
         {
             _leaver = Sender;
-            foreach (var (_, line) in _seats.Values)
+            foreach (var (_, line) in _runners.Values)
                 line.Tell(new ShardMoves());
             TellLeft();
         });
     }
 
     /// <summary>The shard RPC protocol version, which both ends of a channel must share.</summary>
-    public static ulong Words => ShardWords.Form;
+    public static ulong Words => ShardRpcCodec.ProtocolVersion;
 
     /// <param name="settings">The shards' settings. Network and chain requests go through their channels.</param>
     public static Props Props(ShardSettings settings) => NodeProps.Of(() => new ShardHall(settings));
@@ -62,7 +62,7 @@ public sealed class ShardHall : ReceiveActor
             wanted.Line.Tell(new CloseLine());
             return;
         }
-        if (_seats.TryGetValue(wanted.Shard, out var older))
+        if (_runners.TryGetValue(wanted.Shard, out var older))
         {
             // A shard has one actor: the next one begins when this one has ended.
             if (_next.Remove(wanted.Shard, out var waiting))
@@ -71,18 +71,18 @@ public sealed class ShardHall : ReceiveActor
             Context.Stop(older.Seat);
             return;
         }
-        var seat = Context.ActorOf(ShardSeat.Props(_settings, wanted.Shard, wanted.Line), $"{wanted.Shard}");
-        _seats.Add(wanted.Shard, (Context.WatchWith(seat, new SeatLeft(wanted.Shard)), wanted.Line));
+        var seat = Context.ActorOf(RemoteShardRunner.Props(_settings, wanted.Shard, wanted.Line), $"{wanted.Shard}");
+        _runners.Add(wanted.Shard, (Context.WatchWith(seat, new RunnerStopped(wanted.Shard)), wanted.Line));
     }
 
     void TellLeft()
     {
-        if (_seats.Count == 0)
+        if (_runners.Count == 0)
             _leaver?.Tell(new HallLeft());
     }
 
     protected override SupervisorStrategy SupervisorStrategy()
         => new OneForOneStrategy(static _ => Directive.Stop);
 
-    sealed record SeatLeft(uint Shard);
+    sealed record RunnerStopped(uint Shard);
 }

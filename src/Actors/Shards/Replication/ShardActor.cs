@@ -24,15 +24,15 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     readonly ShardPlacement _placement;
     readonly ShardName _name;
     readonly Lease _lease;
-    readonly ShardErrands _errands;
+    readonly ReplicationClient _replication;
     readonly ShardReplica _replica;
     readonly AtomFeed _feed;
-    readonly EntryWork _entries;
-    readonly PastKeeper _past;
-    readonly PastTeller _teller;
+    readonly EntryCoordinator _entries;
+    readonly PastKeeper _compactor;
+    readonly SnapshotSender _snapshotSender;
     readonly AppendLinks _links = new();
     readonly PullPlan _plan = new();
-    readonly ShardAskers _askers;
+    readonly ShardWaiters _askers;
     readonly WriteGroup _writes;
 
     /// <summary>Peers that no longer have the batches that this replica needs next.</summary>
@@ -43,7 +43,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     bool _isCommitting;
     bool _isLeaving;
     bool _isClosed;
-    (PastGatherer Gatherer, uint Next)? _base;
+    (SnapshotReceiver Gatherer, uint Next)? _base;
     IReadOnlyList<Bytes32> _members = [];
     ulong _view;
 
@@ -56,15 +56,15 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         _name = new ShardName(settings.App, shard);
         _replica = Replica;
         _replica.State.IsHeard = false;
-        _past = new PastKeeper(_replica);
-        _teller = new PastTeller(_replica);
+        _compactor = new PastKeeper(_replica);
+        _snapshotSender = new SnapshotSender(_replica);
         _holds = Holds();
-        _askers = new ShardAskers(shard);
+        _askers = new ShardWaiters(shard);
         _writes = new WriteGroup(settings, _replica);
         _feed = new AtomFeed(shard, _replica.State, _placement, settings.Rules);
         var client = new HgClient(settings.Net, settings.RequestDeadline);
-        _errands = new ShardErrands(settings, _replica, client, blobs, Self);
-        _entries = new EntryWork(settings, _replica, client, Self,
+        _replication = new ReplicationClient(settings, _replica, client, blobs, Self);
+        _entries = new EntryCoordinator(settings, _replica, client, Self,
             Context.ActorOf(ContentHasher.Props(settings, shard, blobs), "hasher"),
             Context.ActorOf(StorageProver.Props(settings.Blobs, blobs), "prover"));
         OnMembers(settings.CurrentMembers);
@@ -73,7 +73,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         Appending();
         CatchingUp();
         Entries();
-        Inheriting();
+        HandleResharding();
         Queries();
     }
 
@@ -89,7 +89,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         => NodeProps.Of(() => new ShardActor(settings.For(shard), shard, lease, blobs));
 
     public IReadOnlyDictionary<string, object?> Inspect()
-        => ShardViews.StateOf(_replica, _entries.Desk, _plan, _members, Own, _askers.Writers, _askers.Readers);
+        => ShardViews.StateOf(_replica, _entries.Proposer, _plan, _members, Own, _askers.Writers, _askers.Readers);
 
     public void WriteState(IBufferWriter<byte> to) => ShardViews.WriteLogs(_replica, new CanonicalWriter(to));
 
@@ -110,16 +110,16 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
 
     BlobHolds Holds() => new(_replica.State, _settings.Rules, isCommitted: _settings.Chain is not null);
 
-    protected override void OnShelved()
+    protected override void OnFlushed()
     {
-        _feed.TellAnew();
+        _feed.PublishMap();
         _pausedUntil = default;
         Pump();
     }
 
     void Recovered()
     {
-        RequireFoundEvent();
+        RequireManifestEvent();
         _links.OnJournalled(_replica.Versions[Own]);
         _holds.OnRecovered(_replica.Versions);
         TellReleased();
@@ -215,7 +215,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
                 _links.OnAppended(message.Peer, Math.Min(appended.Sequence, message.Sent), Now);
                 break;
             case MissingBlobs missing:
-                _errands.Push(missing, message.Peer);
+                _replication.Push(missing, message.Peer);
                 break;
             default:
                 _links.OnFailed(message.Peer, Now);
@@ -241,7 +241,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
                     Answer(Sender, new LogRange(_replica.Compacted, _replica.Versions));
                     break;
                 case GetPast get:
-                    Answer(Sender, _teller.Answer(message.From, get));
+                    Answer(Sender, _snapshotSender.Answer(message.From, get));
                     break;
                 case GetBatches get:
                     var bytes = (int)Math.Min(get.BytesMax, ReplicationLimits.PageBytesMax);
@@ -291,7 +291,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             });
             return;
         }
-        _errands.Find(next, Sender);
+        _replication.Find(next, Sender);
     }
 
     // Tombstones are purged only after all ops that members carry have arrived. Ops that a non-member carries later
@@ -348,7 +348,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
                 else _plan.OnPullFailed(message.Pull.Peer, Now);
             });
         });
-        Command<PastCopied>(OnCopied);
+        Command<SnapshotCopied>(OnCopied);
         Command<BranchCopied>(OnBranchCopied);
         Command<SetMembers>(OnMembers);
         Command<WakeUp>(_ =>
@@ -386,7 +386,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     void CopyBranch(Pull pull)
     {
         ShardLog.Forked(Context, _name, pull.Author, pull.Peer);
-        _errands.CopyBranch(pull, Gatherer);
+        _replication.CopyBranch(pull, NewReceiver);
     }
 
     void OnBranchCopied(BranchCopied message)
@@ -401,7 +401,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         }
         // The numbers that open writes wait for may belong to other batches from now on.
         _links.OnBegunAnew(0);
-        BeginWith(merge.Snapshot, gathered, () =>
+        AdoptSnapshot(merge.Snapshot, gathered, () =>
         {
             var kept = merge.Salvage.Sum(static one => one.Ops.Count);
             if (message.IsFork)
@@ -420,10 +420,11 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         else if (_replica.Versions.IsEmpty || !_compacted.Add(message.Pull.Peer))
         {
             // The first entry of a new shard may need this node's signature, and that needs the base.
-            if (LacksBase || _past.Newest?.Cut[message.Pull.Author] >= message.Pull.From)
-                _errands.CopyPast(message.Pull, _past.Newest, Gatherer(_past.Newest?.Cut ?? Heritage.Base));
+            if (LacksBase || _compactor.Newest?.Cut[message.Pull.Author] >= message.Pull.From)
+                _replication.CopySnapshot(
+                    message.Pull, _compactor.Newest, NewReceiver(_compactor.Newest?.Cut ?? Heritage.Base));
             else
-                OnCopied(new PastCopied(message.Pull, null, null));
+                OnCopied(new SnapshotCopied(message.Pull, null, null));
             return;
         }
         var batches = new List<Batch>();
@@ -435,32 +436,32 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             Pump();
             return;
         }
-        _errands.Fetch(message.Pull, BatchPage.Head(batches));
+        _replication.Fetch(message.Pull, BatchPage.Head(batches));
     }
 
     // A snapshot is installed only if it matches the entry that the members signed.
-    void OnCopied(PastCopied message)
+    void OnCopied(SnapshotCopied message)
     {
         if (message.Past is null)
         {
             // After repairing a fork a peer has neither these batches nor the state of the newest entry.
-            _errands.CopyBranch(message.Pull, Gatherer, ifComparableTo: _replica.Versions);
+            _replication.CopyBranch(message.Pull, NewReceiver, ifComparableTo: _replica.Versions);
             return;
         }
         if (message is not { Past: { } past, Gathered: { } gathered } || !past.Versions.Covers(_replica.Past))
         {
-            ShardLog.PastRefused(Context, _name, message.Pull.Peer);
+            ShardLog.SnapshotRejected(Context, _name, message.Pull.Peer);
             _plan.OnPullFailed(message.Pull.Peer, Now);
             Pump();
             return;
         }
-        BeginWith(past, gathered, _plan.OnPulled);
+        AdoptSnapshot(past, gathered, _plan.OnPulled);
     }
 
-    void BeginWith(ShardPast past, PastGatherer gathered, Action then, IReadOnlyList<Batch>? salvage = null)
+    void AdoptSnapshot(ShardPast past, SnapshotReceiver gathered, Action then, IReadOnlyList<Batch>? salvage = null)
     {
         var before = _replica.State.Atoms;
-        PersistPast(past, gathered, salvage, () =>
+        PersistReceivedSnapshot(past, gathered, salvage, () =>
         {
             _holds = Holds();
             _holds.OnRecovered(_replica.Versions);
@@ -506,11 +507,11 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         _links.OnDeadline(now);
         _plan.OnDeadline(now);
         while (_links.TryTakeSend(now, out var send))
-            _errands.Append(send, _view);
+            _replication.Append(send, _view);
         while (_links.TryTakeOutcome(out var outcome))
             _askers.Answer(outcome);
         if (_plan.TryTakePull(now, _replica.Versions, out var pull))
-            _errands.Ask(pull);
+            _replication.Ask(pull);
         while (_plan.TryTakeOutcome(out var outcome))
             _askers.Answer(outcome);
         if (!_isCommitting && _pausedUntil <= now
@@ -547,15 +548,15 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
             _holds.OnHead(message.Frame);
             TellReleased();
             _entries.OnHead(message.Frame, message.IsClosing);
-            _teller.OnFrame();
-            LetGo(message.Frame);
+            _snapshotSender.OnFrame();
+            CompactLog(message.Frame);
         });
         Command<EntryCommitted>(message =>
         {
             // Keep the blobs at a last entry: on another chain branch the new shards may start from an earlier one.
             if (message.Entry is not { Entry.IsLast: true })
                 _holds.OnCommitted(message.Cut);
-            _past.OnCommitted(message.Entry, message.Frame);
+            _compactor.OnCommitted(message.Entry, message.Frame);
             _entries.OnCommitted(message);
         });
         Command<ContentHashed>(message => _entries.OnHashed(message, Context));
@@ -567,14 +568,14 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     }
 
     // Log compaction: drops the batches that all members hold and purges old tombstones.
-    void LetGo(ulong head)
+    void CompactLog(ulong head)
     {
-        var forgotten = _past.OnHead(head, [.. _members.Select(member
+        var forgotten = _compactor.OnHead(head, [.. _members.Select(member
             => (member, member == Own ? _replica.Versions : _plan.VersionsOf(member)))], _entries.IsAgreed);
         foreach (var content in forgotten)
             _holds.Forget(content, head);
         _feed.Flush(Context.Parent);
-        Tidy(forgotten.Count);
+        CompactJournal(forgotten.Count);
     }
 
     // Another replica asks for a signature: catch up to its cut if need be, then compute and compare.
@@ -596,50 +597,52 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     }
 
     // Resharding, both as a source and as a target.
-    void Inheriting()
+    void HandleResharding()
     {
-        Command<GetStanding>(_
-            => Sender.Tell(new ShardStanding(_replica.Versions, _replica.Past, _writes.Count + _askers.Writers)));
+        Command<GetShardLogState>(_
+            => Sender.Tell(new ShardLogState(_replica.Versions, _replica.Past, _writes.Count + _askers.Writers)));
         Command<CloseShards>(_ => _isClosed = true);
-        Command<TakeBase>(OnBase);
-        Command<BaseGathered>(message =>
+        Command<InstallBasePage>(OnBase);
+        Command<BasePageMerged>(message =>
         {
             var (taken, gatherer, replyTo) = message;
             _base = taken.IsLast ? null : (gatherer, taken.Number + 1);
             if (taken.IsLast && _replica.Past.IsEmpty)
-                BeginWith(taken.Page with { Ops = OpSequence.Of([]) }, gatherer, () => replyTo.Tell(new Inherited()));
+                AdoptSnapshot(taken.Page with { Ops = OpSequence.Of([]) }, gatherer, ()
+                    => replyTo.Tell(new MigrationAck()));
             else
-                replyTo.Tell(new Inherited());
+                replyTo.Tell(new MigrationAck());
         });
         Command<CarryOps>(message =>
         {
             if (_replica.Carry(message.Page.Ops, _settings.Signer) is not { } batch)
             {
-                Sender.Tell(new Inherited());
+                Sender.Tell(new MigrationAck());
                 return;
             }
             Persist(batch, _ =>
             {
                 Applied(batch);
-                Sender.Tell(new Inherited());
+                Sender.Tell(new MigrationAck());
                 Pump();
             });
         });
     }
 
-    void OnBase(TakeBase taken)
+    void OnBase(InstallBasePage taken)
     {
         if (taken.Number > 0 && taken.Number != _base?.Next)
         {
             Sender.Tell(new ShardFailed(ShardFault.Busy, $"base page {taken.Number} is out of sequence"));
             return;
         }
-        var (gatherer, replyTo) = (taken.Number == 0 ? Gatherer(taken.Page.Versions) : _base!.Value.Gatherer, Sender);
+        var (gatherer, replyTo) = (taken.Number == 0 ? NewReceiver(taken.Page.Versions) : _base!.Value.Gatherer,
+            Sender);
         _base = null;
         _ = gatherer.RunAsync(() =>
         {
             gatherer.Add(taken.Page);
-            return new BaseGathered(taken, gatherer, replyTo);
+            return new BasePageMerged(taken, gatherer, replyTo);
         }).PipeTo(Self);
     }
 
@@ -649,7 +652,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         {
             Context.Watch(message.Subscriber);
             _feed.Subscribe(message);
-            Context.Parent.Tell(new AtomsTold(_name.Number, message.Subscriber));
+            Context.Parent.Tell(new InitialAtomsSent(_name.Number, message.Subscriber));
         });
         Command<Terminated>(message => _feed.Forget(message.ActorRef));
         Command<WatchAgain>(message => _feed.WatchAgain(message.Shard, Context.Parent));
@@ -666,7 +669,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         Command<FindHolders>(message => Sender.Tell(new AtomHolders(_name.Number,
             [.. message.Keys.Select(key => ShardViews.HoldersOf(_replica, _plan, _links, _members, Own, key))])));
         Command<GetShardInfo>(_ => Sender.Tell(
-            ShardViews.InfoOf(_replica, _entries.Desk, _plan, _members, Own, _lease.Epoch)));
+            ShardViews.InfoOf(_replica, _entries.Proposer, _plan, _members, Own, _lease.Epoch)));
         Command<GetAtomMap>(_ => Sender.Tell(_replica.State.Atoms));
         Command<GetAtoms>(message => Sender.Tell(ShardViews.AtomsOf(_replica, message)));
     }

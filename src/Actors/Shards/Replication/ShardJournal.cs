@@ -29,16 +29,16 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
 
     readonly Queue<(long Number, Bytes32 Author, ulong Sequence, int Ops)> _events = new();
     readonly ShardSettings _settings;
-    readonly ShardShelves? _shelves;
+    readonly LsmFlusher? _flusher;
 
     /// <summary>The LSM manifest found at startup, until its last event has been verified.</summary>
-    ShelfList? _found;
-    PastGatherer? _parts;
+    ShelfList? _manifest;
+    SnapshotReceiver? _parts;
     (long Number, Bytes32 Hash)? _newest;
 
     /// <summary>The versions right after a received snapshot was installed. A saved snapshot replaces their events too,
     /// so it must cover them.</summary>
-    VersionVector _beforePast = VersionVector.Empty;
+    VersionVector _versionsAtInstall = VersionVector.Empty;
     long _covered;
     long? _first;
     long _stale;
@@ -53,32 +53,32 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
         var self = Self;
         if (settings.Shelves is { } store && !Context.System.Events().IsCopy)
         {
-            _shelves = new ShardShelves(
-                store.Open(replica.Shard.Number, () => self.Tell(new ShelvesDamaged())), replica, settings);
-            _found = _shelves.Files.TakeFound();
+            _flusher = new LsmFlusher(
+                store.Open(replica.Shard.Number, () => self.Tell(new LsmDamaged())), replica, settings);
+            _manifest = _flusher.Files.TakeFound();
         }
         Recover<SnapshotOffer>(Begin);
-        Recover<PastPart>(part => GathererOf(part.Page).Add(part.Page));
+        Recover<ShardSnapshotPart>(part => ReceiverOf(part.Page).Add(part.Page));
         Recover<ShardPast>(past => Replay(past, isMerge: false));
-        Recover<MergedPast>(merged => Replay(merged.Page, isMerge: true));
+        Recover<MergedSnapshot>(merged => Replay(merged.Page, isMerge: true));
         Recover<Batch>(batch =>
         {
-            if (IsFoundEvent(batch.Hash))
+            if (IsManifestEvent(batch.Hash))
                 return;
             if (batch.Sequence > Replica.Versions[batch.Author])
                 Replica.Apply(batch);
             Remember(batch);
         });
-        Command<Shelved>(done =>
+        Command<LsmFlushed>(done =>
         {
-            _shelves!.OnShelved(done);
+            _flusher!.OnFlushed(done);
             Report(done.Fault);
-            OnShelved();
-            _shelves.Write(() => Mark, Self);
+            OnFlushed();
+            _flusher.Write(() => Mark, Self);
         });
-        Command<ShelvesDamaged>(_ =>
+        Command<LsmDamaged>(_ =>
         {
-            if (_shelves?.Files.IsDiscarded == true)
+            if (_flusher?.Files.IsDiscarded == true)
                 throw new InvalidDataException("an LSM file is damaged; rebuilding the shard from its journal");
         });
         Command<SaveSnapshotSuccess>(OnSaved);
@@ -99,61 +99,62 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
     /// <inheritdoc />
     public override long SnapshotSequenceNr => _covered;
 
-    public override Recovery Recovery => _found is null ? Recovery.Default : new(SnapshotSelectionCriteria.None);
+    public override Recovery Recovery => _manifest is null ? Recovery.Default : new(SnapshotSelectionCriteria.None);
 
     protected ShardReplica Replica { get; }
 
-    protected override bool IsPaced => _shelves is not null;
+    protected override bool IsPaced => _flusher is not null;
 
     JournalMark? Mark => _newest is var (number, hash)
         ? new JournalMark(number, hash, _stale + _events.Sum(static one => (long)one.Ops), _savedAtoms)
         : null;
 
     /// <inheritdoc />
-    public object TakeSnapshot() => _covered == 0 || !Replica.Past.Covers(_beforePast)
+    public object TakeSnapshot() => _covered == 0 || !Replica.Past.Covers(_versionsAtInstall)
         ? throw new NotSupportedException("the shard cannot be compacted yet: a member may still need its events")
         : Replica.PastAtoms > 4 * AtomsMax
             ? throw new NotSupportedException("the shard has too many atoms for a snapshot, and keeps its events")
             : Replica.PastAt(Replica.Past);
 
     /// <summary>Closes the LSM files before the actor's next incarnation starts.</summary>
-    public void Dispose() => _shelves?.Dispose();
+    public void Dispose() => _flusher?.Dispose();
 
     /// <summary>Called when an LSM flush has finished, which may have replaced the atom map.</summary>
-    protected abstract void OnShelved();
+    protected abstract void OnFlushed();
 
     protected override bool AroundReceive(Receive receive, object message) => base.AroundReceive(receive,
-        message is LoadSnapshotResult none && _found is { } list
+        message is LoadSnapshotResult none && _manifest is { } list
             ? new LoadSnapshotResult(new SelectedSnapshot(
                 new SnapshotMetadata(PersistenceId, list.Mark.Number - 1, default), list), none.ToSequenceNr)
             : message);
 
     protected override void OnRecoveryFailure(Exception reason, object? message = null)
     {
-        if (_found is not null)
-            _shelves!.Files.Discard();
+        if (_manifest is not null)
+            _flusher!.Files.Discard();
         base.OnRecoveryFailure(reason, message);
     }
 
     /// <summary>Discards the manifest and fails recovery if the manifest's last event was not found.</summary>
-    protected void RequireFoundEvent()
+    protected void RequireManifestEvent()
     {
         _parts = null;
-        if (_found is null)
+        if (_manifest is null)
             return;
-        _shelves!.Files.Discard();
+        _flusher!.Files.Discard();
         throw new InvalidDataException("the shard's LSM manifest does not match its journal; rebuilding the shard");
     }
 
     /// <inheritdoc cref="ShelfPace.PauseAfter"/>
-    protected TimeSpan PauseAfter(Batch batch) => _shelves?.Pace.PauseAfter(batch.Length) ?? TimeSpan.Zero;
+    protected TimeSpan PauseAfter(Batch batch) => _flusher?.Policy.PauseAfter(batch.Length) ?? TimeSpan.Zero;
 
-    protected PastGatherer Gatherer(VersionVector cut) => new(cut, _shelves?.Files, _settings);
+    protected SnapshotReceiver NewReceiver(VersionVector cut) => new(cut, _flusher?.Files, _settings);
 
     /// <summary>Journals and installs a snapshot that supersedes all earlier events. No command runs in
     /// between.</summary>
     /// <param name="salvage">The batches of a fork repair, stored atomically with the snapshot; otherwise null.</param>
-    protected void PersistPast(ShardPast past, PastGatherer gathered, IReadOnlyList<Batch>? salvage, Action then)
+    protected void PersistReceivedSnapshot(
+        ShardPast past, SnapshotReceiver gathered, IReadOnlyList<Batch>? salvage, Action then)
     {
         var pages = new PastPages(past, gathered.Atoms);
         Next();
@@ -163,10 +164,10 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
             var page = pages.Next(_settings.PastEventBytes);
             if (pages.HasMore)
             {
-                Persist(new PastPart(page), _ => Next());
+                Persist(new ShardSnapshotPart(page), _ => Next());
                 return;
             }
-            object[] events = salvage is null ? [page] : [new MergedPast(page), .. salvage];
+            object[] events = salvage is null ? [page] : [new MergedSnapshot(page), .. salvage];
             PersistAll(events, stored =>
             {
                 if (stored is Batch batch)
@@ -187,17 +188,17 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
     {
         _events.Enqueue((LastSequenceNr, batch.Author, batch.Sequence, batch.Ops.Count));
         _newest = (LastSequenceNr, batch.Hash);
-        Loosened(batch.Length);
+        AddUnflushed(batch.Length);
     }
 
     /// <summary>Runs after log compaction: saves a snapshot if one is due, and deletes obsolete events.</summary>
-    protected void Tidy(int forgotten)
+    protected void CompactJournal(int forgotten)
     {
         if (forgotten > 0)
-            Loosened(forgotten * ForgottenBytes);
-        if (_shelves is not null)
+            AddUnflushed(forgotten * ForgottenBytes);
+        if (_flusher is not null)
         {
-            _shelves.OnFrame(() => Mark, _saved, Self);
+            _flusher.OnFrame(() => Mark, _saved, Self);
             if (!_isDeleting)
                 DeleteNext();
         }
@@ -211,10 +212,10 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
         var fewer = Math.Max(0, _savedAtoms - atoms);
         var isNew = _covered > _saved || (_covered > 0 && fewer > 0);
         // With an LSM manifest a snapshot only saves space, so it waits until the journal has twice its ops.
-        var isDue = _shelves is { IsUsed: true }
+        var isDue = _flusher is { IsUsed: true }
             ? _stale + 2L * _savedAtoms >= StaleMin + 4L * atoms
             : _stale + fewer >= StaleMin + atoms / 2;
-        if (_isSaving || !isNew || atoms > AtomsMax || !isDue || !Replica.Past.Covers(_beforePast))
+        if (_isSaving || !isNew || atoms > AtomsMax || !isDue || !Replica.Past.Covers(_versionsAtInstall))
             return;
         _isSaving = true;
         SaveSnapshot(TakeSnapshot());
@@ -227,61 +228,61 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
         {
             Replica.Begin(list.Past, list.Atoms);
             (_covered, _stale, _savedAtoms) = (list.Mark.Number, list.Mark.Stale, list.Mark.SavedAtoms);
-            _shelves!.OnFound(list.Mark);
+            _flusher!.OnManifestLoaded(list.Mark);
             return;
         }
         var past = (ShardPast)offer.Snapshot;
         _covered = _saved = offer.Metadata.SequenceNr;
         Replica.Begin(past);
         _savedAtoms = Replica.PastAtoms;
-        Loosened(past.Ops.Length);
+        AddUnflushed(past.Ops.Length);
     }
 
     void Replay(ShardPast past, bool isMerge)
     {
-        if (IsFoundEvent(past.EndsHash))
+        if (IsManifestEvent(past.EndsHash))
             return;
-        GathererOf(past).Add(past);
+        ReceiverOf(past).Add(past);
         Begin(past with { Ops = OpSequence.Of([]) }, _parts!, isMerge);
     }
 
-    void Begin(ShardPast past, PastGatherer gathered, bool isMerge)
+    void Begin(ShardPast past, SnapshotReceiver gathered, bool isMerge)
     {
         if (isMerge) Replica.Merge(past, gathered.Atoms);
         else Replica.Begin(past, gathered.Atoms);
-        _shelves?.OnSnapshotInstalled();
+        _flusher?.OnSnapshotInstalled();
         _events.Clear();
-        _beforePast = Replica.Versions;
+        _versionsAtInstall = Replica.Versions;
         (_covered, _newest, _parts) = (LastSequenceNr, (LastSequenceNr, past.EndsHash), null);
         _stale += gathered.Atoms.Count;
-        Loosened(gathered.Bytes);
+        AddUnflushed(gathered.Bytes);
     }
 
     // Pages of a different cut belong to a transfer that a crash interrupted.
-    PastGatherer GathererOf(ShardPast page)
-        => _parts = _parts?.Versions.Equals(page.Versions) == true ? _parts : Gatherer(page.Versions);
+    SnapshotReceiver ReceiverOf(ShardPast page)
+        => _parts = _parts?.Versions.Equals(page.Versions) == true ? _parts : NewReceiver(page.Versions);
 
-    bool IsFoundEvent(Bytes32 hash)
+    bool IsManifestEvent(Bytes32 hash)
     {
-        if (_found?.Mark is not { } mark)
+        if (_manifest?.Mark is not { } mark)
             return false;
         if ((mark.Number, mark.Hash) == (LastSequenceNr, hash))
-            (_found, _newest) = (null, (mark.Number, hash));
-        RequireFoundEvent();
+            (_manifest, _newest) = (null, (mark.Number, hash));
+        RequireManifestEvent();
         return true;
     }
 
-    void Loosened(long bytes)
+    void AddUnflushed(long bytes)
     {
-        _shelves?.OnChanged(bytes);
-        if (IsRecovering) Report(_shelves?.WriteNow());
-        else _shelves?.Write(() => Mark, Self);
+        _flusher?.OnChanged(bytes);
+        if (IsRecovering) Report(_flusher?.FlushNow());
+        else _flusher?.Write(() => Mark, Self);
     }
 
     void Report(Exception? fault)
     {
         if (fault is not null)
-            ShardLog.NotShelved(Context, Replica.Shard, fault);
+            ShardLog.FlushFailed(Context, Replica.Shard, fault);
     }
 
     void OnSaved(SaveSnapshotSuccess saved)
@@ -301,7 +302,7 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
 
     void DeleteNext()
     {
-        var last = Math.Min(_saved, (_shelves?.FirstNeeded ?? long.MaxValue) - 1);
+        var last = Math.Min(_saved, (_flusher?.FirstNeeded ?? long.MaxValue) - 1);
         _isDeleting = _first <= last;
         if (_first is not { } first || !_isDeleting)
             return;
@@ -312,5 +313,5 @@ abstract class ShardJournal : NumberedJournal, ISnapshotting, IDisposable
 
     sealed record FirstEvent(long Number);
 
-    sealed record ShelvesDamaged;
+    sealed record LsmDamaged;
 }

@@ -5,13 +5,13 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Shards;
 
 /// <summary>A caller that waits for a round, and the write that follows it, if any.</summary>
-sealed record Asker(IActorRef Sender, WriteOps? Write, Instant Deadline);
+sealed record RoundWaiter(IActorRef Sender, WriteOps? Write, Instant Deadline);
 
 /// <summary>A member reported what it holds of each shard.</summary>
 /// <param name="Round">The round that asked; 0 for none.</param>
 /// <param name="State">Null when it did not answer.</param>
 /// <param name="Generation">Of the shards that it was asked about.</param>
-sealed record VersionsHeard(long Round, Bytes32 Member, ReplicaState? State, uint Generation = 0);
+sealed record ReplicaStateReceived(long Round, Bytes32 Member, ReplicaState? State, uint Generation = 0);
 
 /// <summary>The members at the last successful round before the start; empty if they are not known.</summary>
 sealed record BaselineRead(IReadOnlyList<Bytes32> Members);
@@ -21,7 +21,7 @@ sealed record BaselineRead(IReadOnlyList<Bytes32> Members);
 /// <param name="Members">The active members when it began.</param>
 /// <param name="Episode">Of the rollback verdict when it began.</param>
 sealed record SyncRound(
-    long Number, IReadOnlyList<Asker> Askers, QuorumRead Read, IReadOnlyList<Bytes32> Members, ulong Episode)
+    long Number, IReadOnlyList<RoundWaiter> Askers, QuorumRead Read, IReadOnlyList<Bytes32> Members, ulong Episode)
 {
     /// <summary>Shards that are still behind the quorum.</summary>
     public HashSet<uint> CatchingUp { get; } = [];

@@ -46,7 +46,7 @@ sealed class ShardEraser : EventSourcedActor
     {
         var (system, region, owner) = (context.System, context.Parent, context.Self);
         if (await region.Ask<object>(new SyncShards(), Deadlines.Shards) is ShardFailed failed)
-            throw new ChangeoverException(failed.Reason);
+            throw new ReshardingException(failed.Reason);
         foreach (var shard in old.Numbers.Select(number => new ShardName(old.App, number)))
         {
             var eraser = await owner.Ask<IActorRef>(NodeProps.Of(() => new ShardEraser(shard)), Deadlines.Shards);

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Comms.Groups;
 
 /// <summary>The open votes on membership changes in a group with the majority policy.</summary>
-sealed class Ballots(Membership group, EpochRatchet ratchet) : IWritten
+sealed class Ballots(GroupContext group, EpochRatchet ratchet) : IWritten
 {
     /// <summary>Open votes per member; a further vote replaces that member's oldest.</summary>
     const int VotesMax = 8;
@@ -17,7 +17,7 @@ sealed class Ballots(Membership group, EpochRatchet ratchet) : IWritten
     public bool IsStalled
         => _open.Exists(one => one.Signing is { IsStalled: true } signing && signing.Epoch == ratchet.Head?.Id.Hash);
 
-    public void Wish(Change change)
+    public void Propose(Change change)
     {
         Count(group.Self, change);
         group.Post(group.Roster.Seats(), new Vote(change));
@@ -46,7 +46,7 @@ sealed class Ballots(Membership group, EpochRatchet ratchet) : IWritten
         return null;
     }
 
-    public CommsError? On(IdentityAddress from, SignLetter letter)
+    public CommsError? On(IdentityAddress from, SigningMessage letter)
         => _open.Find(one => one.Change == letter.Change) is { } ballot && letter.Epoch == ratchet.Head?.Id.Hash
             && SigningOf(ballot) is { } signing
             ? signing.On(from, letter)

@@ -14,7 +14,7 @@ sealed class Dkg : IWritten
     /// <summary>Others may begin a phase later and need one more for answers.</summary>
     const int ConfirmPhases = 3;
 
-    readonly Membership _group;
+    readonly GroupContext _group;
     readonly IdentityAddress[] _seats;
     readonly ushort _own;
     readonly Polynomial _polynomial;
@@ -25,7 +25,7 @@ sealed class Dkg : IWritten
     readonly SortedSet<ushort> _leftOut = [], _shown = [];
     Phase _phase;
 
-    Dkg(Membership group, DkgId id, Polynomial polynomial)
+    Dkg(GroupContext group, DkgId id, Polynomial polynomial)
     {
         (_group, Id, _polynomial, _seats) = (group, id, polynomial, group.Roster.Seats());
         _own = _seats.SeatOf(group.Self);
@@ -61,7 +61,7 @@ sealed class Dkg : IWritten
 
     IEnumerable<ushort> Missing => Indices.Where(index => !_dealt.ContainsKey(index) && !_leftOut.Contains(index));
 
-    public static Dkg Begin(Membership group, uint attempt, int failures, uint epoch, Instant now)
+    public static Dkg Begin(GroupContext group, uint attempt, int failures, uint epoch, Instant now)
     {
         var seats = group.Roster.Seats();
         var id = new DkgId(group.Roster.HashOf(group.Roster.Version, seats), attempt);
@@ -77,14 +77,14 @@ sealed class Dkg : IWritten
         foreach (var index in dkg.Indices)
         {
             group.Post(seats[index - 1], dkg.DealingFor(index, isAnswer: false));
-            if (failures > 0 && group.IsTwoFaced(seats[index - 1]))
+            if (failures > 0 && group.HasEquivocated(seats[index - 1]))
                 dkg.LeaveOut(index);
         }
         dkg.Enter(Phase.Dealings, now);
         return dkg;
     }
 
-    public CommsError? On(IdentityAddress from, DkgLetter letter) => letter switch
+    public CommsError? On(IdentityAddress from, DkgMessage letter) => letter switch
     {
         Round1 round => OnRound1(round),
         Dealing dealing => OnDealing(_seats.SeatOf(from), dealing),
@@ -136,7 +136,7 @@ sealed class Dkg : IWritten
         return agreed?.FirstOrDefault(CanFollow) is { } one ? Finish(one.Dealers, [.. agreed.Take(Threshold)]) : null;
     }
 
-    public static Dkg Read(ref CanonicalReader reader, Membership group)
+    public static Dkg Read(ref CanonicalReader reader, GroupContext group)
     {
         var dkg = new Dkg(group, DkgId.Read(ref reader), Polynomial.Read(ref reader))
         {
@@ -264,10 +264,10 @@ sealed class Dkg : IWritten
         }
     }
 
-    void Convict(ushort member, Offence offence, DkgLetter one, DkgLetter other)
+    void Convict(ushort member, Offence offence, DkgMessage one, DkgMessage other)
     {
         LeaveOut(member);
-        if (_group.IsTwoFaced(_seats[member - 1]))
+        if (_group.HasEquivocated(_seats[member - 1]))
             return;
         _group.Blame(_seats[member - 1], offence);
         _group.Post(_seats, one);

@@ -8,19 +8,19 @@ namespace QuilActors.Protocols.Comms.Groups;
 
 /// <summary>A member's known epochs, its sending chain and its receiving chains. A sender ensures that every member can
 /// enter its epoch, so no message depends on a third member being online.</summary>
-sealed class EpochRatchet(Membership group, Action<IdentityAddress, byte[]> deliver) : IWritten
+sealed class EpochRatchet(GroupContext group, Action<IdentityAddress, byte[]> deliver) : IWritten
 {
     /// <summary>How many epochs back an update may still fork.</summary>
     const int GraceEpochs = 2;
     const string VoicePart = "voice", SpeakerPart = "speaker/";
 
     readonly List<Epoch> _epochs = [];
-    readonly SortedDictionary<IdentityAddress, Speaker> _speakers = [];
+    readonly SortedDictionary<IdentityAddress, ReceivingState> _speakers = [];
     readonly SortedSet<IdentityAddress> _unstored = [];
 
     public Epoch? Head { get; private set; }
 
-    public Voice? Voice { get; private set; }
+    public SendingState? Sending { get; private set; }
 
     /// <summary>When this member first entered an epoch of the head's key.</summary>
     public Instant KeyMade { get; private set; }
@@ -28,7 +28,7 @@ sealed class EpochRatchet(Membership group, Action<IdentityAddress, byte[]> deli
     /// <summary>Whether the head epoch belongs to the current roster.</summary>
     public bool HasKey => Head?.Id.RosterVersion == group.Roster.Version;
 
-    public Instant? WelcomeDue => Voice is { Secret.Length: > 0 } ? Voice.Entered + group.Phase : null;
+    public Instant? WelcomeDue => Sending is { Secret.Length: > 0 } ? Sending.Entered + group.Phase : null;
 
     /// <summary>The other members of the head that are not known to be in it.</summary>
     public IEnumerable<IdentityAddress> Absent
@@ -38,7 +38,7 @@ sealed class EpochRatchet(Membership group, Action<IdentityAddress, byte[]> deli
         => _speakers.GetValueOrDefault(member)?.Key is { } key && key.Epoch == Head?.Id ? key : null;
 
     public uint SaidBy(IdentityAddress member)
-        => (member == group.Self ? Voice?.Chain.Next : _speakers.GetValueOrDefault(member)?.Said) ?? 0;
+        => (member == group.Self ? Sending?.Chain.Next : _speakers.GetValueOrDefault(member)?.Said) ?? 0;
 
     /// <summary>True for a member, or a former member whose last messages are still outstanding.</summary>
     public bool ListensTo(IdentityAddress who) => group.Roster.Has(who) || SaidBy(who) < group.Roster.MaySay(who);
@@ -58,7 +58,7 @@ sealed class EpochRatchet(Membership group, Action<IdentityAddress, byte[]> deli
     public void Adopt(IdentityAddress member, SenderChain chain)
     {
         _speakers.GetValueOrDefault(member)?.Chain?.Erase();
-        _speakers[member] = new Speaker(member, chain.Sender) { Chain = chain };
+        _speakers[member] = new ReceivingState(member, chain.Sender) { Chain = chain };
         _unstored.Add(member);
     }
 
@@ -81,7 +81,7 @@ sealed class EpochRatchet(Membership group, Action<IdentityAddress, byte[]> deli
     {
         // A member that lost its state may restart its counter; a former member may not.
         if (!_speakers.TryGetValue(from, out var speaker))
-            _speakers[from] = speaker = new Speaker(from, key);
+            _speakers[from] = speaker = new ReceivingState(from, key);
         else if (key.Epoch.Beats(speaker.Key.Epoch) && (key.Said >= speaker.Said || group.Roster.Has(from)))
             speaker.MoveTo(key);
         else
@@ -162,15 +162,15 @@ sealed class EpochRatchet(Membership group, Action<IdentityAddress, byte[]> deli
         Learn(next with { Share = parent.Share + zero.At(header.Seats.SeatOf(group.Self)) }, now);
         if (Head == parent)
             return false;
-        group.Post(added, new Welcome(next.Header, Voice!.Secret));
+        group.Post(added, new Welcome(next.Header, Sending!.Secret));
         return true;
     }
 
     public void Send(ReadOnlySpan<byte> data)
     {
-        var wire = Voice!.Chain.Encrypt(data, Voice.SigningKey, group.Entropy);
+        var wire = Sending!.Chain.Encrypt(data, Sending.SigningKey, group.Entropy);
         group.Observer?.OnSent(SenderChain.IdOf(wire), data);
-        if ((Voice.WrittenBytes += wire.Length) > Speaker.HeldBytesMax)
+        if ((Sending.WrittenBytes += wire.Length) > ReceivingState.HeldBytesMax)
             WelcomeAbsent();
         group.Post(Head!.Header!.Seats, new GroupMessage(wire));
     }
@@ -178,17 +178,17 @@ sealed class EpochRatchet(Membership group, Action<IdentityAddress, byte[]> deli
     /// <summary>Welcomes the absent members, then erases the secret, which could decrypt the whole epoch.</summary>
     public void WelcomeAbsent()
     {
-        if (Voice is not { Secret.Length: > 0 })
+        if (Sending is not { Secret.Length: > 0 })
             return;
-        group.Post(Absent, new Welcome(Head!.Header!, Voice.Secret));
-        Voice.EraseSecret();
+        group.Post(Absent, new Welcome(Head!.Header!, Sending.Secret));
+        Sending.EraseSecret();
     }
 
     /// <summary>Erases the keys that no future message can need.</summary>
     public void Prune()
     {
         if (!Absent.Any())
-            Voice?.EraseSecret();
+            Sending?.EraseSecret();
         foreach (var epoch in _epochs)
         {
             epoch.EraseSeeds(member => member == group.Self || !ListensTo(member)
@@ -204,8 +204,8 @@ sealed class EpochRatchet(Membership group, Action<IdentityAddress, byte[]> deli
     /// <summary>The parts that change with each message.</summary>
     public void StoreChains(Action<string, IWritten> put)
     {
-        if (Voice is not null)
-            put(VoicePart, Voice);
+        if (Sending is not null)
+            put(VoicePart, Sending);
         foreach (var member in _unstored)
             put(SpeakerPart + member.Hash, _speakers[member]);
         _unstored.Clear();
@@ -222,11 +222,12 @@ sealed class EpochRatchet(Membership group, Action<IdentityAddress, byte[]> deli
     {
         _epochs.AddRange(reader.Stored(Epoch.Read));
         if (reader.Maybe(EpochId.Read) is { } head)
-            (Head, Voice) = (_epochs.Find(epoch => epoch.Id == head), Fields.Split(parts[VoicePart], Voice.Read));
+            (Head, Sending) = (_epochs.Find(epoch => epoch.Id == head),
+                Fields.Split(parts[VoicePart], SendingState.Read));
         KeyMade = new Instant(reader.I64());
         foreach (var part in parts.Where(static part => part.Key.StartsWith(SpeakerPart, StringComparison.Ordinal)))
         {
-            var speaker = Fields.Split(part.Value, Speaker.Read);
+            var speaker = Fields.Split(part.Value, ReceivingState.Read);
             _speakers[speaker.Address] = speaker;
         }
     }
@@ -234,25 +235,26 @@ sealed class EpochRatchet(Membership group, Action<IdentityAddress, byte[]> deli
     void Enter(Epoch epoch, byte[] secret, Instant now)
     {
         CloseHead();
-        Voice?.Chain.Erase();
+        Sending?.Chain.Erase();
         if (epoch.Header!.Key.Claim != Head?.Header!.Key.Claim)
             KeyMade = now;
         var signing = Ed25519.Expand(group.Entropy(Ed25519.SeedBytes));
         var key = new SenderKey(
             epoch.Id, new Bytes32(signing.AsSpan(Ed25519.SeedBytes)), group.Settings.SignsMessages, SaidBy(group.Self),
-            epoch.Share is not null, Voice is { WrittenBytes: > 0 } ? Voice.SigningKey[..Ed25519.SeedBytes] : []);
-        (Head, Voice) = (epoch, new Voice(epoch.BeginChain(group.Self, key)!, signing, now) { Secret = secret });
+            epoch.Share is not null, Sending is { WrittenBytes: > 0 } ? Sending.SigningKey[..Ed25519.SeedBytes] : []);
+        (Head, Sending) = (epoch,
+            new SendingState(epoch.BeginChain(group.Self, key)!, signing, now) { Secret = secret });
         group.Post(epoch.Header.Seats, key);
     }
 
     void CloseHead()
     {
-        if (Voice is { WrittenBytes: > 0 })
+        if (Sending is { WrittenBytes: > 0 })
             WelcomeAbsent();
-        Voice?.EraseSecret();
+        Sending?.EraseSecret();
     }
 
-    void BeginReading(Speaker speaker)
+    void BeginReading(ReceivingState speaker)
     {
         speaker.Chain ??= _epochs.Find(one => one.Id == speaker.Key.Epoch)?.BeginChain(speaker.Address, speaker.Key);
         if (speaker.Chain is null)

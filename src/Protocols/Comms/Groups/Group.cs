@@ -21,8 +21,8 @@ public sealed class Group
     /// <summary>Rate limit for resyncs: a member that lost its state asks once for each packet in flight.</summary>
     const int LostPhases = 4;
 
-    readonly Membership _group;
-    readonly Renewal _renewal;
+    readonly GroupContext _group;
+    readonly RekeyScheduler _renewal;
     readonly ShareRepair _repair;
     readonly Ballots _ballots;
     readonly StoredQueue _waiting = new("wait"), _inbox = new("in");
@@ -31,7 +31,7 @@ public sealed class Group
     uint? _storedVersion;
     bool _areKeysStored;
 
-    Group(Membership group, Instant now)
+    Group(GroupContext group, Instant now)
     {
         _group = group;
         Ratchet = new EpochRatchet(group, Deliver);
@@ -60,7 +60,7 @@ public sealed class Group
     /// <summary>This member left long enough ago that the state can be erased.</summary>
     public bool IsOver => _forgetDue is null && !Roster.Has(_group.Self) && _inbox.IsEmpty;
 
-    public string? Trouble => IsMember ? GroupWords.TroubleOf(_group, _renewal.Dkg, _ballots) : null;
+    public string? Trouble => IsMember ? GroupErrors.TroubleOf(_group, _renewal.Dkg, _ballots) : null;
 
     /// <summary>The group's key and its public shares, for <see cref="GroupSeal"/>.</summary>
     public PublicPolynomial? Sharing => Ratchet.Head?.Header!.Sharing;
@@ -80,7 +80,7 @@ public sealed class Group
 
     internal EpochRatchet Ratchet { get; }
 
-    internal Membership Membership => _group;
+    internal GroupContext Membership => _group;
 
     internal bool HasWaiting => !_waiting.IsEmpty;
 
@@ -98,9 +98,9 @@ public sealed class Group
         invitation = [];
         IdentityRecord[] founders = [.. others.Prepend(self.Record).DistinctBy(static founder => founder.Address)];
         if (!Charter.IsName(name.Trim()))
-            return GroupWords.BadName;
+            return GroupErrors.BadName;
         if (founders.Length > GroupSettings.MembersLimit)
-            return GroupWords.Full;
+            return GroupErrors.Full;
         var charter = new Charter(new(entropy(Bytes32.Length)), name.Trim(), route, policy, founders, []);
         invitation = GroupPacket.Join(charter.Id, [charter.SignedBy(self).Encode()]);
         return null;
@@ -170,7 +170,7 @@ public sealed class Group
     {
         if (!IsMember || !Roster.Has(peer))
             return;
-        BringBack(peer, now);
+        ResyncMember(peer, now);
         Advance(now);
     }
 
@@ -187,10 +187,10 @@ public sealed class Group
 
     public CommsRefused? Send(ReadOnlySpan<byte> data, Instant now)
     {
-        var refused = !IsMember ? GroupWords.Outside
-            : data.Length > Padding.DataBytesMax ? GroupWords.TooLarge
-            : _waiting.Bytes >= _group.Settings.QueueBytesMax ? GroupWords.NoKey
-            : Outbox.IsBusy ? GroupWords.Busy
+        var refused = !IsMember ? GroupErrors.Outside
+            : data.Length > Padding.DataBytesMax ? GroupErrors.TooLarge
+            : _waiting.Bytes >= _group.Settings.QueueBytesMax ? GroupErrors.NoKey
+            : Outbox.IsBusy ? GroupErrors.Busy
             : null;
         if (refused is not null)
             return refused;
@@ -200,18 +200,18 @@ public sealed class Group
     }
 
     public CommsRefused? Add(IdentityRecord member, Instant now)
-        => !IsMember ? GroupWords.Outside
+        => !IsMember ? GroupErrors.Outside
             : Roster.Has(member.Address) ? null
-            : Roster.IsFull ? GroupWords.Full
-            : Wish(member, now);
+            : Roster.IsFull ? GroupErrors.Full
+            : RequestChange(member, now);
 
     /// <summary>Removes a member. A member leaves by naming itself.</summary>
     public CommsRefused? Remove(IdentityAddress member, Instant now)
     {
         if (!IsMember)
-            return GroupWords.Outside;
+            return GroupErrors.Outside;
         if (member != _group.Self)
-            return Roster.Has(member) ? Wish(Roster.RecordOf(member), now) : GroupWords.NoMember(member);
+            return Roster.Has(member) ? RequestChange(Roster.RecordOf(member), now) : GroupErrors.NoMember(member);
         _leaveDue = now + LeavePhases * _group.Phase;
         Advance(now);
         return null;
@@ -220,7 +220,7 @@ public sealed class Group
     public CommsRefused? Heal(Instant now)
     {
         if (!IsMember)
-            return GroupWords.Outside;
+            return GroupErrors.Outside;
         _renewal.WantUpdate();
         Advance(now);
         return null;
@@ -252,7 +252,7 @@ public sealed class Group
         }
     }
 
-    internal CommsError? OnLetter(IdentityAddress from, Letter letter, Instant now)
+    internal CommsError? OnLetter(IdentityAddress from, QtrMessage letter, Instant now)
     {
         var error = On(from, letter, now);
         if (letter is Charter or Act && error is null or CommsError.Replay && Roster.Has(from))
@@ -270,10 +270,10 @@ public sealed class Group
         Advance(now);
     }
 
-    CommsError? On(IdentityAddress from, Letter letter, Instant now) => letter switch
+    CommsError? On(IdentityAddress from, QtrMessage letter, Instant now) => letter switch
     {
         Charter => null,
-        SyncLetter => CommsError.BadHeader,
+        GroupSyncMessage => CommsError.BadHeader,
         Act act => OnAct(from, act, now),
         _ when from == _group.Self || !WasEverMember || !Ratchet.ListensTo(from) => CommsError.NotMember,
         GroupMessage message => Ratchet.OnMessage(from, message),
@@ -281,10 +281,10 @@ public sealed class Group
         Update update => Ratchet.OnUpdate(from, update, now),
         Welcome welcome => Ratchet.OnWelcome(from, welcome, now),
         _ when !Roster.Has(from) || !Roster.Has(_group.Self) => CommsError.NotMember,
-        DkgLetter step => _renewal.On(from, step, now),
+        DkgMessage step => _renewal.On(from, step, now),
         ShareHelp help => _repair.On(from, help),
         Vote vote => _ballots.Count(from, vote.Change),
-        SignLetter step => _ballots.On(from, step),
+        SigningMessage step => _ballots.On(from, step),
         _ => OnLost(from, now),
     };
 
@@ -303,12 +303,12 @@ public sealed class Group
         if (_broughtBack.TryGetValue(from, out var last) && now < last + LostPhases * _group.Phase)
             return CommsError.RateLimited;
         _broughtBack[from] = now;
-        BringBack(from, now);
+        ResyncMember(from, now);
         return null;
     }
 
     /// <summary>Resyncs a member that missed messages: resends the roster and starts a new epoch.</summary>
-    internal void BringBack(IdentityAddress member, Instant now)
+    internal void ResyncMember(IdentityAddress member, Instant now)
     {
         Outbox.NoteIgnorant(member);
         _group.Observer?.OnBringingBack(member, now);
@@ -319,21 +319,21 @@ public sealed class Group
             _renewal.BeginKey(now);
     }
 
-    CommsRefused? Wish(IdentityRecord member, Instant now)
+    CommsRefused? RequestChange(IdentityRecord member, Instant now)
     {
         if (Admin is not { } admin)
-            _ballots.Wish(ChangeOf(member));
+            _ballots.Propose(ChangeOf(member));
         else if (admin == _group.Self)
-            Decree(ChangeOf(member), now);
+            SignAndApply(ChangeOf(member), now);
         else
-            return GroupWords.OnlyAdmin(admin);
+            return GroupErrors.OnlyAdmin(admin);
         Advance(now);
         return null;
     }
 
     Change ChangeOf(IdentityRecord member) => new(member, Roster.TurnOf(member.Address) + 1);
 
-    void Decree(Change change, Instant now)
+    void SignAndApply(Change change, Instant now)
     {
         var said = Ratchet.SaidBy(change.Member.Address);
         Apply(new Act(change, said, null, _group.Keys.Sign([], Act.TextOf(Id, change, said))), isOwn: true, now);
@@ -398,7 +398,7 @@ public sealed class Group
             var (number, data) = _waiting.Items.First();
             Ratchet.Send(data);
             _waiting.Remove(number);
-            if (Ratchet.Voice!.Chain.Count < _group.Settings.UpdateAfterMessages)
+            if (Ratchet.Sending!.Chain.Count < _group.Settings.UpdateAfterMessages)
                 continue;
             _renewal.Update(now);
             Ratchet.Prune();
@@ -406,7 +406,7 @@ public sealed class Group
         }
         if (_leaveDue is not null && (_waiting.IsEmpty || now >= _leaveDue))
         {
-            Decree(ChangeOf(_group.Keys.Record), now);
+            SignAndApply(ChangeOf(_group.Keys.Record), now);
             _areKeysStored = false;
         }
     }

@@ -42,7 +42,8 @@ public sealed class GroupOutbox
     {
         var bytes = 0;
         var letters = _lanes[to].Letters.TakeWhile((letter, i)
-            => (bytes += letter.Body.Length) <= GroupPacket.BytesMax / 2 && !Letter.IsCharter(letter.Body) || i == 0)
+            => (bytes += letter.Body.Length) <= GroupPacket.BytesMax / 2 && !QtrMessage.IsCharter(letter.Body)
+                || i == 0)
             .ToList();
         return (letters.ConvertAll(static letter => letter.Body), letters[^1].Number);
     }
@@ -74,12 +75,12 @@ public sealed class GroupOutbox
         return true;
     }
 
-    internal void Post(IEnumerable<IdentityAddress> to, Letter letter) => Add(Inform(to), letter);
+    internal void Post(IEnumerable<IdentityAddress> to, QtrMessage letter) => Add(Inform(to), letter);
 
     internal void PostRoster(IEnumerable<IdentityAddress> to) => Inform(to);
 
     /// <summary>What a member has sent need not be sent to it.</summary>
-    internal void NoteKnown(IdentityAddress member, Letter letter)
+    internal void NoteKnown(IdentityAddress member, QtrMessage letter)
     {
         var lane = LaneOf(member);
         if (lane.Acts < 0 ? letter is Charter
@@ -129,7 +130,7 @@ public sealed class GroupOutbox
         return lanes;
     }
 
-    void Add(List<Lane> lanes, Letter letter)
+    void Add(List<Lane> lanes, QtrMessage letter)
     {
         foreach (var lane in lanes)
             lane.IsCut |= (lane.IsRefused ? _stored.Bytes : lane.Bytes) > _settings.OutboxBytesMax;

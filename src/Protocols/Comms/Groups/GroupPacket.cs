@@ -19,7 +19,8 @@ public static class GroupPacket
 
     /// <summary>The answer of a node that does not know the group; null where the sender does not either.</summary>
     public static byte[]? AskBack(ReadOnlySpan<byte> packet)
-        => FirstOf(packet) is null or Lost or Charter ? null : [.. packet[..HeadBytes], .. new Lost().Encode()];
+        => FirstOf(packet) is null or GroupStateLost or Charter
+            ? null : [.. packet[..HeadBytes], .. new GroupStateLost().Encode()];
 
     internal static Charter? CharterOf(ReadOnlySpan<byte> packet)
         => FirstOf(packet) is Charter charter && charter.Id == GroupOf(packet) && charter.IsValid ? charter : null;
@@ -33,19 +34,19 @@ public static class GroupPacket
     });
 
     /// <summary>Null if any message is malformed.</summary>
-    internal static List<Letter>? LettersOf(ReadOnlySpan<byte> packet)
+    internal static List<QtrMessage>? LettersOf(ReadOnlySpan<byte> packet)
     {
         var reader = new CanonicalReader(packet[HeadBytes..]);
-        List<Letter> letters = [];
+        List<QtrMessage> letters = [];
         while (reader.Remaining > 0)
-            letters.Add(Letter.Decode(ref reader));
+            letters.Add(QtrMessage.Decode(ref reader));
         return reader.Failed ? null : letters;
     }
 
-    static Letter? FirstOf(ReadOnlySpan<byte> packet)
+    static QtrMessage? FirstOf(ReadOnlySpan<byte> packet)
     {
         var reader = new CanonicalReader(GroupOf(packet) is null ? [] : packet[HeadBytes..]);
-        var letter = Letter.Decode(ref reader);
+        var letter = QtrMessage.Decode(ref reader);
         return reader.Failed ? null : letter;
     }
 }

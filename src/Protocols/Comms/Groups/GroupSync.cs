@@ -21,7 +21,7 @@ sealed class GroupSync : IGroupObserver
     /// <summary>The pause between pings doubles, since each waits in the session of an absent member.</summary>
     const int PingPhases = 4, PingDoublingsMax = 14;
 
-    readonly Membership _membership;
+    readonly GroupContext _membership;
     readonly StoredQueue _kept = new("kept");
     readonly SortedDictionary<IdentityAddress, PeerLink> _links = [];
     readonly SortedSet<IdentityAddress> _unstored = [];
@@ -43,7 +43,7 @@ sealed class GroupSync : IGroupObserver
             var link = Fields.Split(part.Value, PeerLink.Read);
             _links[link.Peer] = link;
         }
-        _hold = new(group.Ratchet.Voice, IsRolledBack: false);
+        _hold = new(group.Ratchet.Sending, IsRolledBack: false);
     }
 
     public Group Group { get; }
@@ -62,7 +62,7 @@ sealed class GroupSync : IGroupObserver
     IEnumerable<PeerLink> Peers => _links.Values.Where(link => IsPeer(link.Peer));
 
     /// <summary>The node knows that its state may be an older copy: all members are asked at once.</summary>
-    public void OnRolledBack() => _hold = new(Group.Ratchet.Voice, IsRolledBack: true);
+    public void OnRolledBack() => _hold = new(Group.Ratchet.Sending, IsRolledBack: true);
 
     /// <summary>Sends a member a packet, by which it notices if it has forgotten letters or the whole group.</summary>
     public void Probe(IdentityAddress member, Instant now)
@@ -163,14 +163,14 @@ sealed class GroupSync : IGroupObserver
     void IGroupObserver.OnBringingBack(IdentityAddress member, Instant now)
     {
         var (link, ratchet) = (Edit(member), Group.Ratchet);
-        _membership.Post(member, new Resync(ratchet.HasKey ? ratchet.Voice!.Chain : null));
+        _membership.Post(member, new Resync(ratchet.HasKey ? ratchet.Sending!.Chain : null));
         foreach (var (_, item) in _kept.Items.Where(item => item.Key > link.Acknowledged))
             _membership.Post(member, new Resent(IdOf(item), item[sizeof(ulong)..]));
         link.ReportBy(now);
     }
 
     /// <summary>A session may repeat its newest packet, after a crash with more letters at the end.</summary>
-    List<Letter> Unseen(PeerLink link, StreamPosition position, List<Letter> letters, Instant now)
+    List<QtrMessage> Unseen(PeerLink link, StreamPosition position, List<QtrMessage> letters, Instant now)
     {
         List<Bytes32> hashes = [position.Before];
         letters.ForEach(letter => hashes.Add(StreamPosition.Advance(hashes[^1], letter.Encode())));
@@ -182,7 +182,7 @@ sealed class GroupSync : IGroupObserver
         return letters;
     }
 
-    CommsError? On(PeerLink link, Letter letter, Instant now)
+    CommsError? On(PeerLink link, QtrMessage letter, Instant now)
     {
         if (letter is Report report)
             OnReport(link, report, now);
@@ -195,11 +195,11 @@ sealed class GroupSync : IGroupObserver
             link.ReportBy(now + _membership.Phase);
         }
         else
-            return letter is SyncLetter ? CommsError.Replay : PassOn(link, letter, now);
+            return letter is GroupSyncMessage ? CommsError.Replay : PassOn(link, letter, now);
         return null;
     }
 
-    CommsError? PassOn(PeerLink link, Letter letter, Instant now)
+    CommsError? PassOn(PeerLink link, QtrMessage letter, Instant now)
     {
         if (letter is Charter && link.IsBroken)
             link.Stage = LinkStage.Roster;
@@ -237,7 +237,7 @@ sealed class GroupSync : IGroupObserver
         if (report.Request == 0 || report.Request == link.Served)
             return;
         link.Served = report.Request;
-        Group.BringBack(link.Peer, now);
+        Group.ResyncMember(link.Peer, now);
     }
 
     void OnResync(PeerLink link, Resync resync)
@@ -285,7 +285,7 @@ sealed class GroupSync : IGroupObserver
 
     void Release(Instant now)
     {
-        var isChainStale = _hold!.Voice == Group.Ratchet.Voice;
+        var isChainStale = _hold!.Voice == Group.Ratchet.Sending;
         _hold = null;
         Group.Resume(isChainStale, now);
     }
@@ -308,7 +308,7 @@ sealed class GroupSync : IGroupObserver
 
     /// <summary>Own messages wait for a member's answer.</summary>
     /// <param name="Voice">Its chain may already have been used beyond the stored position.</param>
-    sealed record Hold(Voice? Voice, bool IsRolledBack)
+    sealed record Hold(SendingState? Voice, bool IsRolledBack)
     {
         public HashSet<IdentityAddress> Answered { get; } = [];
 

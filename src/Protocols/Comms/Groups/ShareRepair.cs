@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Comms.Groups;
 
 /// <summary>A share repair message: the request, a summand between helpers, or a helper's sum for the
 /// requester.</summary>
-sealed record ShareHelp(Bytes32 Epoch, ushort Asker, ushort[] Givers, Scalar Value) : Letter
+sealed record ShareHelp(Bytes32 Epoch, ushort Asker, ushort[] Givers, Scalar Value) : QtrMessage
 {
     public static ShareHelp Read(ref CanonicalReader reader)
         => new(reader.B32(), reader.U16(), reader.Indices(), Scalar.Read(ref reader));
@@ -22,7 +22,7 @@ sealed record ShareHelp(Bytes32 Epoch, ushort Asker, ushort[] Givers, Scalar Val
 
 /// <summary>Share repair for a member that is new or was offline. Each of a threshold of helpers splits its Lagrange
 /// term of the share among all helpers, and the requester sees only their sums. Messages never wait for this.</summary>
-sealed class ShareRepair(Membership group, EpochRatchet ratchet) : IWritten
+sealed class ShareRepair(GroupContext group, EpochRatchet ratchet) : IWritten
 {
     readonly List<Tally> _tallies = [];
 

@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Comms.Groups;
 /// <summary>The voters for a change sign it by FROST, within one epoch. Each gathers a signature of its own, so none is
 /// the one that all wait for. Nonces exist in memory only: any stored state may be an older copy, and a second
 /// signature with the same nonces reveals the share.</summary>
-sealed class Signing(Membership group, EpochRatchet ratchet, Change change, Bytes32 epoch) : IWritten
+sealed class Signing(GroupContext group, EpochRatchet ratchet, Change change, Bytes32 epoch) : IWritten
 {
     /// <summary>Where earlier versions stored the nonces of an offer. They are skipped, and written as zeros.</summary>
     const int UnusedBytes = 64;
@@ -29,7 +29,7 @@ sealed class Signing(Membership group, EpochRatchet ratchet, Change change, Byte
 
     ushort Own => Header.Seats.SeatOf(group.Self);
 
-    public CommsError? On(IdentityAddress from, SignLetter letter)
+    public CommsError? On(IdentityAddress from, SigningMessage letter)
     {
         var sender = Header.Seats.SeatOf(from);
         switch (letter)
@@ -88,7 +88,7 @@ sealed class Signing(Membership group, EpochRatchet ratchet, Change change, Byte
             : null;
     }
 
-    public static Signing Read(ref CanonicalReader reader, Membership group, EpochRatchet ratchet, Change change)
+    public static Signing Read(ref CanonicalReader reader, GroupContext group, EpochRatchet ratchet, Change change)
     {
         var signing = new Signing(group, ratchet, change, reader.B32()) { _request = reader.Maybe(SignRequest.Read) };
         signing._offeredTo.UnionWith(reader.Indices());

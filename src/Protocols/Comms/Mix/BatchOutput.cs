@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Comms.Mix;
 /// <param name="Damaged">Filled slots that failed their integrity check.</param>
 sealed record BatchOutput(bool IsUnchecked, int Damaged, ReadOnlyMemory<byte> Boxes) : ICanonical<BatchOutput>
 {
-    public static BatchOutput Of(Table table, ulong[] slots, int filled, bool isUnchecked)
+    public static BatchOutput Of(BatchContext table, ulong[] slots, int filled, bool isUnchecked)
     {
         var (rules, count) = (table.Rules, 0);
         var boxes = new byte[rules.Slots * rules.BoxBytes];

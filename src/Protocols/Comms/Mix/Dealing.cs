@@ -70,7 +70,7 @@ static class Dealing
             {
                 var shares = MemoryMarshal.Cast<byte, ulong>(parts[place].AsSpan(SeedStream.SeedBytes))
                     .Slice(SentElements(sections[..lane], place), section.Elements);
-                var weights = Shamir.Weights(section.Of == Secret.Chance ? seeded : [.. seeded, Shamir.Secret], place);
+                var weights = Shamir.Weights(section.Of == Secret.Mask ? seeded : [.. seeded, Shamir.Secret], place);
                 foreach (var known in seeded)
                     F61.AddTo(shares, drawn[known], weights[known]);
                 if (section.Of == Secret.Matrices)
@@ -102,7 +102,7 @@ static class Dealing
     static Section[] SectionsOf(MixRules rules) =>
     [
         new(Secret.Matrices, rules.Slots * rules.Side, rules.LiarsMax),
-        new(Secret.Chance, rules.BatchElements + Sketch.Repetitions, rules.LiarsMax),
+        new(Secret.Mask, rules.BatchElements + Sketch.Repetitions, rules.LiarsMax),
         new(Secret.Zero, rules.BatchElements + Sketch.Repetitions, rules.LayerDegree),
         new(Secret.Zero, Sketch.Repetitions, 2 * rules.LiarsMax),
     ];
@@ -116,12 +116,12 @@ static class Dealing
     enum Secret
     {
         Matrices,
-        Chance,
+        Mask,
         Zero,
     }
 
     sealed record Section(Secret Of, int Elements, int Degree)
     {
-        public int Seeded => Of == Secret.Chance ? Degree + 1 : Degree;
+        public int Seeded => Of == Secret.Mask ? Degree + 1 : Degree;
     }
 }

@@ -20,12 +20,12 @@ public sealed class MixBatch : IDisposable
     readonly Entropy _entropy;
     readonly Instant _began;
     readonly Queue<BatchEffect> _effects = [];
-    readonly BatchPost _post;
+    readonly BatchMessenger _post;
     readonly byte[] _coin;
     readonly Fingerprint _fingerprint;
     readonly List<(LetterKind Kind, int Layer, Opening Opening)> _openings = [];
     IEnumerator<Step>? _steps;
-    Table? _table;
+    BatchContext? _table;
     Preparation? _preparation;
     Opening? _mask;
     BatchOutput? _output;
@@ -37,7 +37,7 @@ public sealed class MixBatch : IDisposable
     {
         Invariant.Require(BitConverter.IsLittleEndian, "the mix runs on a little-endian processor");
         (_plan, _rules, _entropy, _began) = (plan, plan.Epoch.Rules, entropy, now);
-        _post = new BatchPost(plan, signer, _effects);
+        _post = new BatchMessenger(plan, signer, _effects);
         _coin = entropy(SeedStream.SeedBytes);
         _fingerprint = new Fingerprint(new SeedStream(entropy(SeedStream.SeedBytes)));
         _steps = Run().GetEnumerator();
@@ -70,7 +70,7 @@ public sealed class MixBatch : IDisposable
 
     IEnumerable<Step> Run()
     {
-        foreach (var step in Convene())
+        foreach (var step in AgreeOnRoster())
             yield return step;
         var table = _table!;
         if (table.Place >= 0)
@@ -80,7 +80,7 @@ public sealed class MixBatch : IDisposable
     }
 
     /// <summary>The first member in rotation that has sent a ticket leads, so a dead node causes no delay.</summary>
-    IEnumerable<Step> Convene()
+    IEnumerable<Step> AgreeOnRoster()
     {
         var pledge = Ticket.PledgeOf(_coin);
         _post.Send(_post.Audience, LetterKind.Ticket, Canonical.ToArray(new Ticket(_plan.LastBatch, pledge)));
@@ -110,24 +110,24 @@ public sealed class MixBatch : IDisposable
                 hadEnough = true;
             }
         }
-        if (!TrySit(proposal, pledge))
+        if (!TryAcceptRoster(proposal, pledge))
             yield return new Step.Fail(MixAbort.Disagreement);
     }
 
-    IEnumerable<Step> Mix(Table table)
+    IEnumerable<Step> Mix(BatchContext table)
     {
         _preparation = new Preparation(table, _coin, _entropy(SeedStream.SeedBytes));
         foreach (var step in _preparation.Run(Deal))
             yield return step;
         var shuffler = new Shuffler(_rules, _preparation.Dealt);
-        var intake = new Intake(table, shuffler);
+        var intake = new InputAgreement(table, shuffler);
         foreach (var step in intake.Run().Concat(Shuffle(table, shuffler, intake)))
             yield return step;
         if (PublishersOf(table).Contains(_post.Self) && _post.Audience.Length > table.Mixers.Length)
             _post.Send([.. _post.Audience.Except(table.Mixers)], LetterKind.Output, Fields.Join(_output!.Write));
     }
 
-    IEnumerable<Step> Shuffle(Table table, Shuffler shuffler, Intake intake)
+    IEnumerable<Step> Shuffle(BatchContext table, Shuffler shuffler, InputAgreement intake)
     {
         var (slots, isUnchecked) = (intake.Masked, false);
         for (var layer = 0; layer < _rules.Layers; layer++)
@@ -148,7 +148,8 @@ public sealed class MixBatch : IDisposable
                     break;
                 }
                 else
-                    yield return new Step.NeedSome(late, opening.IsTorn ? MixAbort.WrongShares : MixAbort.NodeMissing);
+                    yield return new Step.NeedSome(
+                        late, opening.IsInconsistent ? MixAbort.WrongShares : MixAbort.NodeMissing);
             }
             slots = opened;
         }
@@ -156,7 +157,7 @@ public sealed class MixBatch : IDisposable
     }
 
     /// <summary>Waits for t + 1 identical outputs, at least one of which is from an honest mixer.</summary>
-    IEnumerable<Step> Listen(Table table)
+    IEnumerable<Step> Listen(BatchContext table)
     {
         yield return new Step.Enter(MixPhase.Listening);
         var publishers = PublishersOf(table);
@@ -176,13 +177,13 @@ public sealed class MixBatch : IDisposable
     {
         do
             TakeShares();
-        while (_steps is not null && GoesOn(_steps, now));
+        while (_steps is not null && TryStep(_steps, now));
     }
 
     /// <summary>False when there is nothing to do before the next input or the deadline.</summary>
-    bool GoesOn(IEnumerator<Step> steps, Instant now)
+    bool TryStep(IEnumerator<Step> steps, Instant now)
     {
-        if (_phase < MixPhase.Shuffling && _table?.Mixers.Any(_post.IsTwoFaced) == true)
+        if (_phase < MixPhase.Shuffling && _table?.Mixers.Any(_post.HasEquivocated) == true)
             return End(MixAbort.Cheating, [], now);
         if (!steps.MoveNext())
             return End(null, [], now);
@@ -249,7 +250,7 @@ public sealed class MixBatch : IDisposable
         return null;
     }
 
-    bool TrySit(Letter proposal, Bytes32 pledge)
+    bool TryAcceptRoster(Letter proposal, Bytes32 pledge)
     {
         if (!Canonical.TryRead<Roster>(proposal.Body.Span, out var roster) || !roster.Fits(_plan.Epoch))
         {
@@ -257,13 +258,13 @@ public sealed class MixBatch : IDisposable
             return false;
         }
         _post.RosterId = roster.IdIn(_plan);
-        _table = new Table(_plan.Epoch, roster, _post);
+        _table = new BatchContext(_plan.Epoch, roster, _post);
         return _table.Place < 0 || roster.PledgeAt(_table.Place) == pledge;
     }
 
-    int[] PublishersOf(Table table) => table.Mixers[^(2 * _rules.LiarsMax + 1)..];
+    int[] PublishersOf(BatchContext table) => table.Mixers[^(2 * _rules.LiarsMax + 1)..];
 
-    Opening Open(Table table, LetterKind kind, int layer, int values, int degree)
+    Opening Open(BatchContext table, LetterKind kind, int layer, int values, int degree)
     {
         var opening = new Opening(table.Mixers.Length, values, degree, _rules.LiarsMax, _fingerprint);
         _openings.Add((kind, layer, opening));
@@ -295,7 +296,7 @@ public sealed class MixBatch : IDisposable
         }
     }
 
-    void SendInput(Table table, ulong[] mask)
+    void SendInput(BatchContext table, ulong[] mask)
     {
         var input = new ulong[mask.Length];
         foreach (var (slot, box) in _plan.Boxes.Index())

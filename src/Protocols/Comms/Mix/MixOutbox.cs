@@ -25,7 +25,7 @@ sealed class MixOutbox(int boxBytes, Entropy entropy)
 
     /// <summary>The boxes for the next batch. If others may have seen the last ones, they are resent with the same
     /// cover; otherwise a repeated box would be recognisable as real.</summary>
-    public IReadOnlyList<ReadOnlyMemory<byte>> Hand(int slots)
+    public IReadOnlyList<ReadOnlyMemory<byte>> NextBoxes(int slots)
     {
         // Always generate full cover, so that timing does not reveal how much is needed.
         ReadOnlyMemory<byte>[] cover = [.. Enumerable.Range(0, slots).Select(_ => Cover())];

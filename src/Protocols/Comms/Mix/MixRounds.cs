@@ -17,7 +17,7 @@ public sealed class MixRounds(MixRules rules, TimeSpan awake, Entropy entropy, I
     const int BlamesKept = 16;
 
     readonly MixOutbox _outbox = new(rules.BoxBytes, entropy);
-    readonly Sidelines _sidelines = new();
+    readonly MixerExclusions _sidelines = new();
     readonly SortedDictionary<Bytes32, List<Letter>> _early = [];
     readonly Dictionary<Bytes32, (int Letters, long Bytes)> _heard = [];
     readonly SortedSet<Bytes32> _differing = [];
@@ -125,7 +125,7 @@ public sealed class MixRounds(MixRules rules, TimeSpan awake, Entropy entropy, I
             .DefaultIfEmpty(round >= _next ? round : 0).Max();
         if (number <= _joined)
             return null;
-        _plan = new BatchPlan(epoch, number, _outbox.Hand(epoch.SlotsEach))
+        _plan = new BatchPlan(epoch, number, _outbox.NextBoxes(epoch.SlotsEach))
         {
             LastBatch = _last,
             Benched = [.. _sidelines.At(number, epoch)],

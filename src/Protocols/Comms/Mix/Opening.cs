@@ -14,7 +14,7 @@ sealed class Opening(int mixers, int values, int degree, int liarsMax, Fingerpri
     int[]? _basis;
 
     /// <summary>Whether the shares received are inconsistent.</summary>
-    public bool IsTorn => !Shamir.Fit([.. _unjudged], _prints, degree);
+    public bool IsInconsistent => !Shamir.Fit([.. _unjudged], _prints, degree);
 
     public bool Has(int place) => _heard[place];
 
@@ -46,7 +46,7 @@ sealed class Opening(int mixers, int values, int degree, int liarsMax, Fingerpri
 
     /// <summary>Reconstructs from too few shares to be sure of detecting a wrong one.</summary>
     public ulong[]? TryOpenUnchecked()
-        => _unjudged.Count > degree && !IsTorn ? Join([.. _unjudged.Take(degree + 1)]) : null;
+        => _unjudged.Count > degree && !IsInconsistent ? Join([.. _unjudged.Take(degree + 1)]) : null;
 
     public bool TryTakeLiar(out int place) => _liars.TryDequeue(out place);
 

@@ -7,9 +7,9 @@ namespace QuilActors.Protocols.Comms.Mix;
 /// inconsistent.</summary>
 /// <param name="ownCoin">The coin contribution that this node's ticket committed to.</param>
 /// <param name="seed">The seed of this node's dealing, if it deals.</param>
-sealed class Preparation(Table table, byte[] ownCoin, byte[] seed)
+sealed class Preparation(BatchContext table, byte[] ownCoin, byte[] seed)
 {
-    readonly BatchPost _post = table.Post;
+    readonly BatchMessenger _post = table.Post;
     readonly MixRules _rules = table.Rules;
     readonly int[] _mixers = table.Mixers;
     readonly int[] _dealers = table.Mixers[..table.Rules.Dealers];

@@ -23,7 +23,7 @@ abstract record Step
 }
 
 /// <summary>The state shared by the phases of a batch once its roster is fixed.</summary>
-sealed class Table(MixEpoch epoch, Roster roster, BatchPost post)
+sealed class BatchContext(MixEpoch epoch, Roster roster, BatchMessenger post)
 {
     public MixEpoch Epoch => epoch;
 
@@ -31,7 +31,7 @@ sealed class Table(MixEpoch epoch, Roster roster, BatchPost post)
 
     public Roster Roster => roster;
 
-    public BatchPost Post => post;
+    public BatchMessenger Post => post;
 
     public int[] Mixers => roster.Mixers;
 

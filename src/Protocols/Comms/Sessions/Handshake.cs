@@ -64,7 +64,8 @@ public static class Handshake
             return CommsError.BadKey;
         var hello = new Hello(suite, once.Public, bundle.Id, oneTime?.Id ?? 0, cipher);
         var binding = BindingOf(self.Record, bundle.Identity, bundle.Suites, hello);
-        call = (Ratchet.Calling(suite, hello.RatchetId, binding, secrets.Derive(binding), bundle.Key, entropy), hello);
+        call = (Ratchet.ForInitiator(suite, hello.RatchetId, binding, secrets.Derive(binding), bundle.Key, entropy),
+            hello);
         return null;
     }
 
@@ -80,7 +81,8 @@ public static class Handshake
             && (oneTime is null || oneTime.TryAgree(hello.Key, secrets.Next()))
             && (hello.Suite == Suite.Qa1 || MlKem768.TryDecapsulate(kemSeed, hello.KemCipher.Span, secrets.Next()));
         var binding = BindingOf(caller, self.Record, Suites, hello);
-        return isAgreed ? Ratchet.Called(hello.Suite, hello.RatchetId, binding, secrets.Derive(binding), preKey) : null;
+        return isAgreed
+            ? Ratchet.ForResponder(hello.Suite, hello.RatchetId, binding, secrets.Derive(binding), preKey) : null;
     }
 
     // Binds the offered suites, to prevent a downgrade, and the initiator's key exactly as sent: adding a small-order

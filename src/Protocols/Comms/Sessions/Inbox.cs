@@ -15,7 +15,7 @@ sealed class Inbox
     const string EarlyPart = "early", BegunPart = "begun", WholePart = "in";
 
     readonly IParts _notes;
-    readonly SortedDictionary<long, Piece> _early = [];
+    readonly SortedDictionary<long, MessageFragment> _early = [];
     readonly Queue<Delivery> _whole = [];
 
     /// <summary>The partly reassembled message, if any.</summary>
@@ -25,7 +25,7 @@ sealed class Inbox
     {
         (_notes, Next, _begun) = (notes, next, parts.GetValueOrDefault(BegunPart));
         foreach (var (number, value) in parts.Numbered(EarlyPart))
-            _early[number] = Piece.OfStored(value);
+            _early[number] = MessageFragment.OfStored(value);
         foreach (var (number, value) in parts.Numbered(WholePart))
             _whole.Enqueue(new Delivery(number, value[0], value.AsMemory(1)));
         Bytes = _whole.Sum(static one => one.Data.Length);
@@ -44,8 +44,8 @@ sealed class Inbox
     public void Add(Plaintext plain)
     {
         var reader = new CanonicalReader(plain.Data);
-        var (number, open) = (Piece.ReadNumber(ref reader), reader.U8());
-        var piece = Piece.Read(plain.Type, ref reader);
+        var (number, open) = (MessageFragment.ReadNumber(ref reader), reader.U8());
+        var piece = MessageFragment.Read(plain.Type, ref reader);
         if (!reader.Complete || open >= EarlyMax || number < Next)
             return;
         if (number - open > Next)
@@ -80,7 +80,7 @@ sealed class Inbox
         _notes.Erase(BegunPart);
     }
 
-    void Join(Piece piece)
+    void Join(MessageFragment piece)
     {
         var data = piece.IsFirst ? piece.Data
             : _begun?.Length + piece.Data.Length <= Session.MessageBytesMax ? [.. _begun!, .. piece.Data]
@@ -92,7 +92,7 @@ sealed class Inbox
             return;
         }
         _notes.Erase(BegunPart);
-        if (data is null || piece.Type == Piece.Pong)
+        if (data is null || piece.Type == MessageFragment.Pong)
             return;
         _whole.Enqueue(new Delivery(Next, piece.Type, data));
         Bytes += data.Length;

@@ -8,13 +8,13 @@ sealed class Outbox
     const string Part = "out";
 
     readonly IParts _notes;
-    readonly List<Piece> _pieces = [];
+    readonly List<MessageFragment> _pieces = [];
 
     /// <param name="first">The stored value of <see cref="First"/>.</param>
     public Outbox(IReadOnlyDictionary<string, byte[]> parts, IParts notes, long first, Instant now)
     {
         _notes = notes;
-        _pieces.AddRange(parts.Numbered(Part).Select(static part => Piece.OfStored(part.Value)));
+        _pieces.AddRange(parts.Numbered(Part).Select(static part => MessageFragment.OfStored(part.Value)));
         Bytes = _pieces.Sum(static piece => piece.Data.Length);
         // Clock ticks outpace any sender. Numbers therefore keep increasing after state is lost or restored, and the
         // peer never mistakes a new fragment for a duplicate.
@@ -28,14 +28,14 @@ sealed class Outbox
 
     public int Bytes { get; private set; }
 
-    public Piece this[int index] => _pieces[index];
+    public MessageFragment this[int index] => _pieces[index];
 
     public void Add(byte type, ReadOnlySpan<byte> data, int pieceBytes)
     {
         for (var at = 0; at == 0 || at < data.Length; at += pieceBytes)
         {
             var end = Math.Min(at + pieceBytes, data.Length);
-            Add(new Piece(type, at == 0, end == data.Length, data[at..end].ToArray()));
+            Add(new MessageFragment(type, at == 0, end == data.Length, data[at..end].ToArray()));
         }
     }
 
@@ -52,13 +52,13 @@ sealed class Outbox
 
     public void Renumber(long first)
     {
-        Piece[] pieces = [.. _pieces];
+        MessageFragment[] pieces = [.. _pieces];
         Drop(Count);
         First = first;
         Array.ForEach(pieces, Add);
     }
 
-    void Add(Piece piece)
+    void Add(MessageFragment piece)
     {
         _notes.Put(PartNames.Of(Part, First + Count), piece.ToStored());
         _pieces.Add(piece);

@@ -84,7 +84,7 @@ public sealed class PacketCodec
             Kind.Call when Hello.Read(ref reader) is var hello
                 => new Letter(hello.RatchetId, hello, reader.Raw(reader.Remaining).ToArray()),
             Kind.Letter => new Letter(reader.U128(), null, reader.Raw(reader.Remaining).ToArray()),
-            Kind.Receipt => new Receipt(Piece.ReadNumber(ref reader)),
+            Kind.Receipt => new Receipt(MessageFragment.ReadNumber(ref reader)),
             Kind.Reset => new Reset(reader.U128()),
             _ => null,
         };

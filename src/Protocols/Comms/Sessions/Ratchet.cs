@@ -65,7 +65,7 @@ public sealed class Ratchet
 
     /// <param name="secret">From the handshake: root key, initiator's header key, responder's header key.</param>
     /// <param name="binding">The hash of both identities and the handshake's parameters.</param>
-    internal static Ratchet Calling(
+    internal static Ratchet ForInitiator(
         Suite suite, UInt128 id, Bytes32 binding, ReadOnlySpan<byte> secret, Bytes32 preKey, Entropy entropy)
     {
         var ratchet = new Ratchet(suite, id, binding, AgreementKey.Create(entropy)) { _theirs = preKey };
@@ -77,7 +77,7 @@ public sealed class Ratchet
     }
 
     /// <summary>The responder's ratchet. It can send only after decrypting a message.</summary>
-    internal static Ratchet Called(
+    internal static Ratchet ForResponder(
         Suite suite, UInt128 id, Bytes32 binding, ReadOnlySpan<byte> secret, AgreementKey preKey)
     {
         var ratchet = new Ratchet(suite, id, binding, preKey.Copy());

@@ -31,13 +31,13 @@ public sealed class Session
 
     readonly IParts _notes;
     readonly Entropy _entropy;
-    readonly Pace _pace;
+    readonly RetransmitPolicy _pace;
     readonly int _messagesMax;
     readonly Outbox _outbox;
     readonly Inbox _inbox;
 
     /// <summary>Two after simultaneous handshakes. Both ends send on the one with the lowest id.</summary>
-    readonly SortedList<UInt128, Held> _ratchets = [];
+    readonly SortedList<UInt128, RatchetEntry> _ratchets = [];
 
     /// <summary>Retransmissions reuse the ciphertext, so an offline peer does not lengthen the chain.</summary>
     readonly Dictionary<long, Letter> _letters = [];
@@ -45,7 +45,7 @@ public sealed class Session
     (UInt128 Id, uint Turns) _lettersOf;
 
     /// <summary>Counts of leading fragments: sent in this attempt, possibly ever sent, and restored at start.</summary>
-    int _underWay, _left, _restored;
+    int _underWay, _everSent, _restored;
     int _tries, _fruitless, _unanswered;
     bool _isPeerHere, _isHeard, _isReceiptDue;
 
@@ -54,13 +54,13 @@ public sealed class Session
         Route route, int messagesMax, IReadOnlyDictionary<string, byte[]> parts, IParts notes, Entropy entropy,
         Instant now)
     {
-        (_pace, _messagesMax, _notes, _entropy) = (Pace.Of(route), messagesMax, notes, entropy);
+        (_pace, _messagesMax, _notes, _entropy) = (RetransmitPolicy.Of(route), messagesMax, notes, entropy);
         var (first, next) = parts.TryGetValue(StatePart, out var state) ? Fields.Split(state, ReadState) : default;
         CryptographicOperations.ZeroMemory(state);
         (_outbox, _inbox) = (new Outbox(parts, notes, first, now), new Inbox(parts, notes, next));
         // Restored fragments are sent one at a time until the peer answers.
         _tries = Math.Min(_outbox.Count, 1);
-        _left = _restored = _outbox.Count;
+        _everSent = _restored = _outbox.Count;
     }
 
     /// <summary>The next message for its reader, until it is taken.</summary>
@@ -78,7 +78,7 @@ public sealed class Session
     /// <summary>When to <see cref="Flush"/> again.</summary>
     public Instant? Deadline { get; private set; }
 
-    Held? Current => _ratchets.Count > 0 ? _ratchets.Values[0] : null;
+    RatchetEntry? Current => _ratchets.Count > 0 ? _ratchets.Values[0] : null;
 
     bool IsInboxFull => _inbox.Count >= _messagesMax || _inbox.Bytes >= BoxBytesMax;
 
@@ -100,7 +100,7 @@ public sealed class Session
         _outbox.Drop(_outbox.Count);
         _letters.Clear();
         _ratchets.Keys.ToList().ForEach(Drop);
-        (_underWay, _left, _restored, _unanswered, Deadline) = (0, 0, 0, 0, null);
+        (_underWay, _everSent, _restored, _unanswered, Deadline) = (0, 0, 0, 0, null);
     }
 
     /// <summary>The state may be an older copy whose next keys were used: the outbox goes on with a new handshake.
@@ -119,7 +119,7 @@ public sealed class Session
         _isPeerHere = isHere;
     }
 
-    public void OnCall(Ratchet ratchet, Hello hello, Instant now) => Hold(new Held(ratchet, hello, now));
+    public void OnCall(Ratchet ratchet, Hello hello, Instant now) => Hold(new RatchetEntry(ratchet, hello, now));
 
     /// <summary>Whether this is a new handshake, which the owner must pass to the prekeys first. If they accept it,
     /// call <see cref="OnAnswered"/>; otherwise call <see cref="On"/>.</summary>
@@ -128,7 +128,7 @@ public sealed class Session
 
     public void OnAnswered(Answered answered, Instant now)
     {
-        Hold(new Held(answered.Ratchet, null, now));
+        Hold(new RatchetEntry(answered.Ratchet, null, now));
         _inbox.Add(answered.First);
         // A reply lets the initiator stop repeating its handshake, and moves both ends off the prekey.
         (_isReceiptDue, _unanswered) = (true, PongAfter);
@@ -157,10 +157,10 @@ public sealed class Session
     public List<Packet> Flush(Instant now)
     {
         if (Deadline <= now)
-            OnSilence();
+            OnTimeout();
         Expire(now);
         if (_unanswered >= PongAfter && _outbox.Count == 0)
-            _outbox.Add(Piece.Pong, [], _pace.PieceBytes);
+            _outbox.Add(MessageFragment.Pong, [], _pace.PieceBytes);
         List<Packet> packets = [.. _resets.Select(static id => new Reset(id))];
         _resets.Clear();
         if (_isReceiptDue)
@@ -170,7 +170,7 @@ public sealed class Session
         while (_underWay < window && Current is { } held && LetterOf(held, _underWay) is { } letter)
         {
             packets.Add(letter);
-            _left = Math.Max(_left, ++_underWay);
+            _everSent = Math.Max(_everSent, ++_underWay);
         }
         if (_underWay > 0)
             Deadline ??= now + _pace.PatienceAt(_tries, _isPeerHere);
@@ -193,7 +193,7 @@ public sealed class Session
         _isReceiptDue = true;
         if (held.Ratchet.Decrypt(letter.Message.Span, _entropy, now, out var plain) is { } error)
             return error;
-        _ratchets[letter.RatchetId] = new Held(held.Ratchet, null, now);
+        _ratchets[letter.RatchetId] = new RatchetEntry(held.Ratchet, null, now);
         _inbox.Add(plain);
         _unanswered++;
         return null;
@@ -206,19 +206,19 @@ public sealed class Session
             return;
         // A receipt for fragments never sent means that this state was rolled back. Then only the restored fragments
         // can have arrived, and the others need higher numbers.
-        var isBehind = next - _outbox.First > _left;
+        var isBehind = next - _outbox.First > _everSent;
         var confirmed = isBehind ? _restored : (int)(next - _outbox.First);
-        for (var i = 0; i < (isBehind ? _left : confirmed); i++)
+        for (var i = 0; i < (isBehind ? _everSent : confirmed); i++)
             _letters.Remove(_outbox.First + i);
         _outbox.Drop(confirmed);
         if (isBehind)
             _outbox.Renumber(next);
         int Rest(int count) => isBehind ? 0 : Math.Max(0, count - confirmed);
-        (_underWay, _left, _restored) = (Rest(_underWay), Rest(_left), Rest(_restored));
+        (_underWay, _everSent, _restored) = (Rest(_underWay), Rest(_everSent), Rest(_restored));
         (_tries, _fruitless, _isHeard, Deadline) = (0, 0, false, null);
     }
 
-    void OnSilence()
+    void OnTimeout()
     {
         if (_isHeard && ++_fruitless >= FruitlessMax && Ratchet is { } stuck)
             Drop(stuck.Id);
@@ -226,7 +226,7 @@ public sealed class Session
     }
 
     /// <summary>Null if the sending chain has reached the peer's skip limit and no other ratchet exists.</summary>
-    Letter? LetterOf(Held held, int index)
+    Letter? LetterOf(RatchetEntry held, int index)
     {
         var (ratchet, number, piece) = (held.Ratchet, _outbox.First + index, _outbox[index]);
         // The peer erases the keys of old chains.
@@ -256,7 +256,7 @@ public sealed class Session
         }
     }
 
-    void Hold(Held held)
+    void Hold(RatchetEntry held)
     {
         if (_ratchets.Count == RatchetsMax)
             Drop(_ratchets.MinBy(static one => one.Value.Heard).Key);
@@ -290,20 +290,21 @@ public sealed class Session
     {
         reader.Version(Version);
         for (var left = reader.Count(RatchetsMax, 1); left > 0; left--)
-            Hold(new Held(Ratchet.Read(ref reader), reader.Flag() ? Hello.Read(ref reader) : null, new(reader.I64())));
+            Hold(new RatchetEntry(
+                Ratchet.Read(ref reader), reader.Flag() ? Hello.Read(ref reader) : null, new(reader.I64())));
         return (reader.I64(), reader.I64());
     }
 
     /// <param name="Heard">When it was created or last decrypted a message.</param>
-    sealed record Held(Ratchet Ratchet, Hello? Hello, Instant Heard);
+    sealed record RatchetEntry(Ratchet Ratchet, Hello? Hello, Instant Heard);
 
     /// <param name="Window">The most fragments in flight.</param>
     /// <param name="Patience">The initial retransmission timeout.</param>
-    sealed record Pace(int Window, int PaddedBytes, TimeSpan Patience)
+    sealed record RetransmitPolicy(int Window, int PaddedBytes, TimeSpan Patience)
     {
-        public int PieceBytes => PaddedBytes - Padding.HeadBytes - Piece.HeadBytes;
+        public int PieceBytes => PaddedBytes - Padding.HeadBytes - MessageFragment.HeadBytes;
 
-        public static Pace Of(Route route) => route == Route.Mix
+        public static RetransmitPolicy Of(Route route) => route == Route.Mix
             ? new(8, 4_096, TimeSpan.FromSeconds(12))
             : new(Inbox.EarlyMax, Padding.PaddedBytesMax, TimeSpan.FromSeconds(1));
 

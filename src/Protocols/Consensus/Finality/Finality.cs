@@ -19,17 +19,18 @@ public sealed class Finality
     readonly ReadOnlyMemory<byte> _seed;
     readonly Bytes32 _self;
     readonly SortedDictionary<Bytes32, List<Vote>> _votes = [];
-    readonly SortedDictionary<Bytes32, Evidence> _breaches = [];
-    readonly Queue<Evidence> _accusations = new();
-    readonly CheckpointLine _line;
-    FinalityCertificate? _found;
+    readonly SortedDictionary<Bytes32, Evidence> _evidence = [];
+    readonly Queue<Evidence> _pendingEvidence = new();
+    readonly CheckpointWindow _checkpoints;
+    FinalityCertificate? _pendingCertificate;
 
     /// <param name="self">Address of this node.</param>
     /// <param name="seed">The seed of its key.</param>
     public Finality(Genesis genesis, SignatureScheme signatures, Bytes32 self, ReadOnlyMemory<byte> seed)
     {
         (_genesis, _signatures, _self, _seed) = (genesis, signatures, self, seed);
-        _line = new CheckpointLine((ulong)genesis.Profile.CheckpointFrames, VoterSet.Behind(genesis, signatures),
+        _checkpoints = new CheckpointWindow(
+            (ulong)genesis.Profile.CheckpointFrames, VoterSet.Behind(genesis, signatures),
             voters => new VoterSet(genesis, signatures, voters));
         Justified = Final = new Checkpoint(0, genesis.FirstSelector());
     }
@@ -57,10 +58,10 @@ public sealed class Finality
     internal bool IsTrusted { get; set; } = true;
 
     /// <summary>Number of the highest justified checkpoint, whether or not its proof is stored yet.</summary>
-    internal ulong HighestProved => (_found?.Target ?? Justified).Number;
+    internal ulong HighestProved => (_pendingCertificate?.Target ?? Justified).Number;
 
     /// <summary>The first evidence of equivocation against each member.</summary>
-    public IReadOnlyDictionary<Bytes32, Evidence> Breaches => _breaches;
+    public IReadOnlyDictionary<Bytes32, Evidence> Breaches => _evidence;
 
     /// <summary>The vote to publish, also after a restart. A vote that completed a quorum here may not have reached the
     /// members that must vote next.</summary>
@@ -69,8 +70,8 @@ public sealed class Finality
 
     /// <summary>The newest certificate ended this node's time as a voter. No later vote of its own will spread it, and
     /// members that lack it would wait for this node for ever.</summary>
-    bool IsHandingOver => Proof is not null && _line.VotersBehind(Proof.Source, out _).Has(_self)
-        && !_line.VotersBehind(Proof.Target, out _).Has(_self);
+    bool IsHandingOver => Proof is not null && _checkpoints.VotersAt(Proof.Source, out _).Has(_self)
+        && !_checkpoints.VotersAt(Proof.Target, out _).Has(_self);
 
     /// <summary>A vote carries the proof of its source or, when it is repeated, one that supersedes it.</summary>
     static bool MayCarry(Vote vote, FinalityCertificate proof)
@@ -82,7 +83,7 @@ public sealed class Finality
     /// <param name="isNews">Whether the head is recent. A node that is catching up does not vote.</param>
     public void Follow(ulong above, IEnumerable<(Checkpoint At, ProverRing Ring)> joined, ulong head, bool isNews)
     {
-        _line.Follow(above, joined, head, isNews);
+        _checkpoints.Follow(above, joined, head, isNews);
         // Recount the votes that arrived before their frames.
         foreach (var way in _votes.Values.SelectMany(votes => votes).DistinctBy(vote => (vote.Source, vote.Target))
             .OrderBy(vote => vote.Target.Number).ToArray())
@@ -93,27 +94,28 @@ public sealed class Finality
     public Verdict On(ProvedVote news)
     {
         var (vote, proof) = news;
-        var voters = _line.VotersBehind(vote.Source, out var isSure);
+        var voters = _checkpoints.VotersAt(vote.Source, out var isSure);
         // The members may differ at a checkpoint that this node has not reached.
         var refusal = isSure ? Verdict.Reject : Verdict.Ignore;
         if (!voters.Has(vote.Voter))
             return refusal;
         var known = _votes.GetValueOrDefault(vote.Voter) ?? [];
-        var breach = _breaches.ContainsKey(vote.Voter) ? null : known.Find(vote.Contradicts);
-        if (breach is null && (IsOld(vote, known) || known.Exists(other => other.Target.Number == vote.Target.Number)))
+        var breach = _evidence.ContainsKey(vote.Voter) ? null : known.Find(vote.Contradicts);
+        if (breach is null
+            && (IsStale(vote, known) || known.Exists(other => other.Target.Number == vote.Target.Number)))
         {
             // The signature does not cover the proof, so the copy that came first may have lacked it.
             return proof is not null && MayCarry(vote, proof) && proof.Target.Number > HighestProved
-                && voters.IsValid(vote) && Learn(proof, out _) ? Verdict.Accept : Verdict.Ignore;
+                && voters.IsValid(vote) && AcceptCertificate(proof, out _) ? Verdict.Accept : Verdict.Ignore;
         }
         if (!voters.IsValid(vote) || (proof is not null && !MayCarry(vote, proof)))
             return Verdict.Reject;
-        if (proof is not null && !Learn(proof, out refusal))
+        if (proof is not null && !AcceptCertificate(proof, out refusal))
             return refusal;
         if (breach is not null)
-            _accusations.Enqueue(Evidence.Of(breach, vote));
+            _pendingEvidence.Enqueue(Evidence.Of(breach, vote));
         else
-            Count(vote);
+            CountVote(vote);
         return Verdict.Accept;
     }
 
@@ -128,12 +130,13 @@ public sealed class Finality
     /// <summary>Reports that a member signed two frames on one parent. Both have been validated.</summary>
     public void On(Evidence evidence)
     {
-        if (evidence.Accused() is { } accused && !_breaches.ContainsKey(accused))
-            _accusations.Enqueue(evidence);
+        if (evidence.Accused() is { } accused && !_evidence.ContainsKey(accused))
+            _pendingEvidence.Enqueue(evidence);
     }
 
     /// <summary>Takes a certificate from a peer. False if it cannot be checked yet.</summary>
-    internal bool TryLearn(FinalityCertificate proof) => Learn(proof, out var refusal) || refusal == Verdict.Reject;
+    internal bool TryLearn(FinalityCertificate proof)
+        => AcceptCertificate(proof, out var refusal) || refusal == Verdict.Reject;
 
     /// <summary>Whether this node's key signed the vote.</summary>
     internal bool IsOwn(Vote vote, ProverRing ring) => vote.Voter == _self && vote.Filter == _genesis.Filter
@@ -147,12 +150,12 @@ public sealed class Finality
     /// <see cref="Evidence"/>; null when there is nothing.</summary>
     public object? Next()
     {
-        while (_accusations.TryDequeue(out var evidence))
+        while (_pendingEvidence.TryDequeue(out var evidence))
         {
-            if (!_breaches.ContainsKey(evidence.Accused()!.Value))
+            if (!_evidence.ContainsKey(evidence.Accused()!.Value))
                 return evidence;
         }
-        return _found ?? (object?)Due()?.Signed(_seed, _signatures);
+        return _pendingCertificate ?? (object?)NextVote()?.Signed(_seed, _signatures);
     }
 
     /// <summary>Applies a persisted record, either just written or replayed.</summary>
@@ -163,7 +166,7 @@ public sealed class Finality
             case Vote vote:
                 Own = vote;
                 Floor = VoteFloor.Of(vote).Max(Floor);
-                Count(vote);
+                CountVote(vote);
                 break;
             case VoteFloor floor:
                 Floor = floor.Max(Floor);
@@ -172,7 +175,7 @@ public sealed class Finality
                 Justify(certificate);
                 break;
             case Evidence evidence:
-                _breaches.TryAdd(evidence.Accused()!.Value, evidence);
+                _evidence.TryAdd(evidence.Accused()!.Value, evidence);
                 break;
             default:
                 throw new System.Diagnostics.UnreachableException();
@@ -182,54 +185,56 @@ public sealed class Finality
     /// <summary>The records that a snapshot must keep, in the order in which to apply them.</summary>
     public IReadOnlyList<object> Stored()
         => [.. new object?[] { FinalProof, Proof, Own, Own is not null && Floor == VoteFloor.Of(Own) ? null : Floor }
-            .OfType<object>(), .. _breaches.Values];
+            .OfType<object>(), .. _evidence.Values];
 
     /// <summary>All known votes, for inclusion in frames. Votes from before a restart come from the newest
     /// certificates.</summary>
     public IReadOnlyList<Vote> Votes() => [.. _votes.Values.SelectMany(votes => votes).Concat(
         new[] { FinalProof, Proof }.OfType<FinalityCertificate>().SelectMany(
-            proof => _line.VotersBehind(proof.Source, out var isSure) is var voters && isSure
+            proof => _checkpoints.VotersAt(proof.Source, out var isSure) is var voters && isSure
                 ? voters.Votes(proof) : []))];
 
     /// <summary>The progress of finality, and the voters that it waits for.</summary>
     public FinalityState State()
     {
-        var newest = _line.Newest?.Number ?? 0;
-        var late = 2 * Frames;
-        var voters = _line.VotersBehind(Source, out _);
+        var newest = _checkpoints.Newest?.Number ?? 0;
+        var late = 2 * CheckpointInterval;
+        var voters = _checkpoints.VotersAt(Source, out _);
         // Other members' votes are not persisted, so just after a restart nobody counts as silent.
-        Bytes32[] silent = newest >= _line.Began + late
+        Bytes32[] silent = newest >= _checkpoints.FirstRecentHead + late
             ? [.. voters.Addresses.Where(address
                 => (_votes.GetValueOrDefault(address)?[^1].Target.Number ?? 0) + late <= newest)]
             : [];
-        return new FinalityState(Final, Justified, _line.Head, voters.Count, voters.Needed, silent,
-            [.. _breaches.Keys], IsLate: voters.Count - silent.Length < voters.Needed
-                || _line.Head >= Final.Number + (2 * late));
+        return new FinalityState(Final, Justified, _checkpoints.Head, voters.Count, voters.Needed, silent,
+            [.. _evidence.Keys], IsLate: voters.Count - silent.Length < voters.Needed
+                || _checkpoints.Head >= Final.Number + (2 * late));
     }
 
-    ulong Frames => (ulong)_genesis.Profile.CheckpointFrames;
+    ulong CheckpointInterval => (ulong)_genesis.Profile.CheckpointFrames;
 
     /// <summary>Whether a vote is stale and could only be replayed endlessly. A low target alone is not enough: votes
     /// on another branch may be far below this node's and still form a quorum.</summary>
-    bool IsOld(Vote vote, List<Vote> known)
+    bool IsStale(Vote vote, List<Vote> known)
         => (known.Count == VotesHeld && vote.Target.Number < known[0].Target.Number)
             || (vote.Target.Number <= Justified.Number
-                && vote.Target.Number + (VotesHeld * Frames) <= (_line.Newest?.Number ?? 0));
+                && vote.Target.Number + (VotesHeld * CheckpointInterval) <= (_checkpoints.Newest?.Number ?? 0));
 
     /// <summary>The source of the next vote: the highest justified checkpoint or, after a recovery, the first
     /// checkpoint without the evicted members.</summary>
     Checkpoint Source => _genesis.Recoveries.Where(recovery => Justified.Number < recovery.From)
-        .Select(recovery => _line.From(recovery.From)).FirstOrDefault(static first => first is not null) ?? Justified;
+        .Select(recovery => _checkpoints.FirstAtOrAfter(recovery.From))
+        .FirstOrDefault(static first => first is not null) ?? Justified;
 
     /// <summary>The vote to cast now, if any. Targets rise and sources never fall, which rules out double votes and
     /// surround votes.</summary>
-    Vote? Due()
+    Vote? NextVote()
     {
         var source = Source;
-        if (!IsTrusted || _line.Newest is not { } target || !_line.IsNews || !_line.Has(source)
-            || target.Number <= source.Number || !_line.VotersBehind(source, out _).Has(_self))
+        if (!IsTrusted || _checkpoints.Newest is not { } target || !_checkpoints.IsHeadRecent
+            || !_checkpoints.Has(source)
+            || target.Number <= source.Number || !_checkpoints.VotersAt(source, out _).Has(_self))
             return null;
-        var isOpen = Floor?.Allows(source, target) ?? MayBegin(source, target);
+        var isOpen = Floor?.Allows(source, target) ?? MayCastFirstVote(source, target);
         var vote = new Vote(_genesis.Filter, source, target, _self, default);
         // Frames and peers may hold votes of this node that its journal has lost.
         return isOpen && _votes.GetValueOrDefault(_self)?.Exists(vote.Contradicts) != true ? vote : null;
@@ -238,11 +243,12 @@ public sealed class Finality
     /// <summary>Without a floor the node is new, or has lost its journal undetected. A vote from an older source could
     /// surround one of its own, so before it skips a checkpoint it hears which source the others use, or listens for a
     /// whole checkpoint.</summary>
-    bool MayBegin(Checkpoint source, Checkpoint target)
+    bool MayCastFirstVote(Checkpoint source, Checkpoint target)
     {
-        var voters = _line.VotersBehind(target, out _);
-        return target.Number > _line.Began && (target.Number == source.Number + Frames
-            || (!IsHonest(vote => vote.Source.Number > source.Number) && (target.Number - Frames > _line.Began
+        var voters = _checkpoints.VotersAt(target, out _);
+        return target.Number > _checkpoints.FirstRecentHead && (target.Number == source.Number + CheckpointInterval
+            || (!IsHonest(vote => vote.Source.Number > source.Number)
+                && (target.Number - CheckpointInterval > _checkpoints.FirstRecentHead
                 || IsHonest(vote => vote.Source == source && vote.Target == target))));
 
         // More members voted this way than can be faulty.
@@ -251,21 +257,21 @@ public sealed class Finality
     }
 
     /// <summary>Verifies a certificate, and adopts it if it justifies a higher checkpoint.</summary>
-    bool Learn(FinalityCertificate proof, out Verdict refusal)
+    bool AcceptCertificate(FinalityCertificate proof, out Verdict refusal)
     {
         refusal = Verdict.Reject;
-        if (!proof.Target.IsAbove(_found?.Target ?? Justified))
+        if (!proof.Target.IsAbove(_pendingCertificate?.Target ?? Justified))
             return true;
-        if (_line.VotersBehind(proof.Source, out var isSure).IsValid(proof) && isSure)
+        if (_checkpoints.VotersAt(proof.Source, out var isSure).IsValid(proof) && isSure)
         {
-            _found = proof;
+            _pendingCertificate = proof;
             return true;
         }
         refusal = isSure ? Verdict.Reject : Verdict.Ignore;
         return false;
     }
 
-    void Count(Vote vote)
+    void CountVote(Vote vote)
     {
         if (!_votes.TryGetValue(vote.Voter, out var known))
             _votes[vote.Voter] = known = [];
@@ -279,12 +285,12 @@ public sealed class Finality
     /// <summary>Builds a certificate if a quorum voted for the same source and target as this vote.</summary>
     void Certify(Vote way)
     {
-        if (!way.Target.IsAbove(_found?.Target ?? Justified)
-            || _line.VotersBehind(way.Source, out var isSure) is var voters && !isSure)
+        if (!way.Target.IsAbove(_pendingCertificate?.Target ?? Justified)
+            || _checkpoints.VotersAt(way.Source, out var isSure) is var voters && !isSure)
             return;
         Vote[] alike = [.. _votes.Values.SelectMany(votes => votes).Where(
             other => other.Source == way.Source && other.Target == way.Target && voters.Has(other.Voter))];
-        _found = voters.Certify(alike) ?? _found;
+        _pendingCertificate = voters.Certify(alike) ?? _pendingCertificate;
     }
 
     void Justify(FinalityCertificate certificate)
@@ -292,10 +298,10 @@ public sealed class Finality
         var (source, target) = (certificate.Source, certificate.Target);
         if (target.IsAbove(Justified))
             (Justified, Proof) = (target, certificate);
-        if (target.Number == source.Number + Frames && source.Number > Final.Number)
+        if (target.Number == source.Number + CheckpointInterval && source.Number > Final.Number)
             (Final, FinalProof) = (source, certificate);
-        if (_found?.Target.IsAbove(Justified) == false)
-            _found = null;
+        if (_pendingCertificate?.Target.IsAbove(Justified) == false)
+            _pendingCertificate = null;
     }
 }
 

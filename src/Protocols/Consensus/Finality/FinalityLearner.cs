@@ -63,7 +63,7 @@ sealed class FinalityLearner(Genesis genesis, Bytes32 self, Finality finality, R
     {
         _firstNew = head.Header.Timestamp > began + genesis.Profile.StampAheadMax ? _firstNew ?? head.Number : null;
         Match(head);
-        Member[] members = [.. ExpectedMembers.Beside(self, genesis, head)];
+        Member[] members = [.. ExpectedMembers.OtherThan(self, genesis, head)];
         Member[] missing = [.. members.Where(member => !_matched.Contains(PeerOf(member)))];
         // A founder on an empty disk knows no other member, and learns of them only from the longer chain.
         if (isBehind || (members.Length == 0 && _longest > head.Number))

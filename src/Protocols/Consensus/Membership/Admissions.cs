@@ -18,7 +18,8 @@ static class Admissions
     public static Bytes32? Next(Bytes32 sponsor, IEnumerable<(Bytes32 Key, bool IsInvited)> applicants, FrameNode head)
     {
         var first = applicants
-            .Where(one => MemberRules.IsStranger(head.State.Ring.Find(Bytes32.Zero, ChainHashes.AddressOf(one.Key))))
+            .Where(one
+                => MemberRules.NeedsAdmission(head.State.Ring.Find(Bytes32.Zero, ChainHashes.AddressOf(one.Key))))
             .OrderBy(one => !one.IsInvited)
             .ThenBy(one => one.IsInvited ? ChainHashes.AddressOf(one.Key) : Rank(one.Key, head.Number / TurnFrames))
             .Select(one => (Bytes32?)one.Key).FirstOrDefault();

@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Consensus;
 static class ExpectedMembers
 {
     /// <summary>The other Active members, except those that a pending recovery has declared lost.</summary>
-    public static IEnumerable<Member> Beside(Bytes32 self, Genesis genesis, FrameNode head)
+    public static IEnumerable<Member> OtherThan(Bytes32 self, Genesis genesis, FrameNode head)
     {
         var survivors = genesis.Recovery is { } recovery && head.Number < recovery.From ? recovery.MemberKeys : null;
         return head.State.Ring.Active(Bytes32.Zero)

@@ -28,11 +28,11 @@ sealed record MembershipStep(Bytes32 Self, IReadOnlyList<Bytes32> Active, IReadO
     /// </summary>
     public static IEnumerable<MemberOp> OneAtATime(ChainState state, IEnumerable<MemberOp> requests)
     {
-        var isBusy = state.Moves.Waiting.Any(change => ChangesMembers(state, change.Step, change.PublicKey));
+        var isBusy = state.PendingChanges.Waiting.Any(change => ChangesMembers(state, change.Step, change.PublicKey));
         foreach (var request in requests)
         {
-            var changes = ChangesMembers(state, (RingStep)request.Wish, request.PublicKey);
-            if (changes && (isBusy || request.Frame < state.Moves.Changed))
+            var changes = ChangesMembers(state, (RingChangeKind)request.Wish, request.PublicKey);
+            if (changes && (isBusy || request.Frame < state.PendingChanges.Changed))
                 continue;
             isBusy |= changes;
             yield return request;
@@ -54,8 +54,8 @@ sealed record MembershipStep(Bytes32 Self, IReadOnlyList<Bytes32> Active, IReadO
     static bool IsMajority(IReadOnlyCollection<Bytes32> some, IReadOnlyList<Bytes32> all)
         => all.Count(some.Contains) > all.Count / 2;
 
-    static bool ChangesMembers(ChainState state, RingStep step, Bytes32 key)
-        => step is RingStep.ConfirmJoin or RingStep.Resume
-            || (step is RingStep.Leave or RingStep.Pause or RingStep.Evict or RingStep.Kick
+    static bool ChangesMembers(ChainState state, RingChangeKind step, Bytes32 key)
+        => step is RingChangeKind.ConfirmJoin or RingChangeKind.Resume
+            || (step is RingChangeKind.Leave or RingChangeKind.Pause or RingChangeKind.Evict or RingChangeKind.Kick
                 && state.Ring.Find(Bytes32.Zero, ChainHashes.AddressOf(key))?.Member.State == MemberState.Active);
 }

@@ -26,7 +26,7 @@ sealed record ReplacementPlan(ReplacementStep Step, IReadOnlyList<Bytes32> Survi
         IEnumerable<Bytes32>? learners = null, bool isStalled = false)
     {
         Bytes32[] survivors = [.. active.Except(lost).Order()];
-        var isFinalizing = !isStalled && survivors.Except(learners ?? []).Count() >= Voter.Needed(active.Count);
+        var isFinalizing = !isStalled && survivors.Except(learners ?? []).Count() >= Voter.QuorumSize(active.Count);
         return new(isFinalizing || survivors.Length == active.Count ? ReplacementStep.Join
             : survivors.Length > active.Count / 2 ? ReplacementStep.Recover : ReplacementStep.Restore, survivors);
     }

@@ -57,12 +57,12 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
     readonly TimeSpan _slot = TimeSpan.FromMilliseconds(rules.Profile.SlotMilliseconds);
     readonly Surroundings _around = new(peersMin);
     readonly Queue<RoundEffect> _effects = new();
-    MasterLine? _line;
+    MasterLine? _pulses;
     LeaderTurn? _turn;
     IReadOnlyList<MeshReport> _mesh = [];
     IReadOnlyList<Vote> _votes = [];
-    IReadOnlyList<Evidence> _breaches = [];
-    IReadOnlyList<MemberOp> _wishes = [];
+    IReadOnlyList<Evidence> _evidence = [];
+    IReadOnlyList<MemberOp> _memberRequests = [];
     Instant? _readySince;
     Instant _collectedAt;
     Frame? _draft;
@@ -103,7 +103,7 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
                 return (ChainPhase.Degraded, Sync.Reason);
             if (!Sync.Settled || Sync.FramesBehind > BehindMax)
                 return (ChainPhase.Syncing, Sync.Reason);
-            if (!_line!.Holds(Head.Header.MasterNumber))
+            if (!_pulses!.Holds(Head.Header.MasterNumber))
                 return (ChainPhase.Syncing, $"waiting for pulse {Head.Header.MasterNumber}");
             if (Verdict.Check == StateCheck.Pending)
                 return (ChainPhase.Syncing, "checking that the stored state is current");
@@ -144,17 +144,17 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
         Requests.Forget(Head.Number);
     }
 
-    public void OnPulse(MasterLine line) => _line = line;
+    public void OnPulse(MasterLine line) => _pulses = line;
 
     /// <summary>Replaces the mesh reports available for inclusion.</summary>
     public void OnMesh(IReadOnlyList<MeshReport> reports) => _mesh = reports;
 
     /// <summary>Replaces the votes and the evidence available for inclusion.</summary>
     public void OnVotes(IReadOnlyList<Vote> votes, IReadOnlyList<Evidence> breaches)
-        => (_votes, _breaches) = (votes, breaches);
+        => (_votes, _evidence) = (votes, breaches);
 
     /// <summary>Replaces the membership requests available for inclusion.</summary>
-    public void OnWishes(IReadOnlyList<MemberOp> wishes) => _wishes = wishes;
+    public void OnWishes(IReadOnlyList<MemberOp> wishes) => _memberRequests = wishes;
 
     public void OnSync(SyncState sync)
     {
@@ -242,12 +242,13 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
         {
             Mesh = rules.Mesh.Cut(cut.Challenge, _mesh),
             Votes = rules.Votes.Cut(cut.Challenge, _votes),
-            Members = [.. MembershipStep.OneAtATime(cut.Challenge.State, rules.Members.Cut(cut.Challenge, _wishes))],
-            Evidence = rules.Members.Cut(cut.Challenge, _breaches),
+            Members = [.. MembershipStep.OneAtATime(
+                cut.Challenge.State, rules.Members.Cut(cut.Challenge, _memberRequests))],
+            Evidence = rules.Members.Cut(cut.Challenge, _evidence),
         };
         var bytesLeft = FrameLimits.GossipBytesMax - FrameLimits.HeaderBytesMax - Canonical.ToArray(body).Length;
         body = body with { Requests = Requests.Cut(cut.Challenge, bytesLeft) };
-        _draft = rules.Draft(cut.Challenge, body, self, _line!, Now);
+        _draft = rules.Draft(cut.Challenge, body, self, _pulses!, Now);
         _effects.Enqueue(new ProveFrame(++_run, _draft.Header));
     }
 

@@ -26,7 +26,7 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
     readonly Queue<SyncEffect> _effects = new();
     FrameNode? _head;
     SyncRun? _run;
-    StartSought? _sought;
+    StartSought? _snapshotSearch;
 
     /// <summary>No peer still has the frames that this node needs next.</summary>
     bool _isStuck;
@@ -55,12 +55,12 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
         get
         {
             var asked = _peers.Values.Where(peer => !peer.IsForeign).ToArray();
-            var best = asked.Where(peer => !IsHere(peer.Status))
+            var best = asked.Where(peer => !IsHeadKnown(peer.Status))
                 .Select(peer => peer.HeadToReach).DefaultIfEmpty().Max();
             var behind = _head is null || best <= _head.Number ? 0 : best - _head.Number;
             var hasAnswer = asked.Any(peer => peer.Status is not null);
             var settled = _head is not null && (asked.Length == 0 || hasAnswer);
-            var state = _sought is { } sought && _run is null
+            var state = _snapshotSearch is { } sought && _run is null
                 ? new SyncState(settled, behind, sought.Text(_head!.Number + 1), _isStuck)
                 : new SyncState(settled, behind, !settled ? "asking peers for their heads"
                     : _run?.Text ?? (behind > AheadMin ? $"{behind} frames behind" : ""));
@@ -107,17 +107,17 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
     /// <summary>A frame with an unknown parent arrived.</summary>
     public void OnParentMissing(PeerId? source)
     {
-        if (IsFree && source is { } peer
-            && _peers.TryGetValue(peer, out var known) && known.IsUsable(Now) && Reaches(known))
+        if (CanStartRun && source is { } peer
+            && _peers.TryGetValue(peer, out var known) && known.IsUsable(Now) && HasNeededHistory(known))
             Start(peer, known.Status!);
     }
 
     /// <summary>The search for a snapshot made progress.</summary>
     public void OnSought(StartSought sought)
     {
-        if (_sought is null)
+        if (_snapshotSearch is null)
             return;
-        _sought = sought;
+        _snapshotSearch = sought;
         Report();
     }
 
@@ -147,57 +147,57 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
         if (!_peers.TryGetValue(from, out var peer))
             return;
         peer.On(status, genesis.Filter, _genesis);
-        peer.IsNew &= !IsHere(peer.Status);
-        Consider();
+        peer.IsNew &= !IsHeadKnown(peer.Status);
+        StartRunIfBehind();
         Report();
     }
 
     /// <summary>Whether a run may start. After a snapshot is installed, the chain is briefly ahead of the master
     /// clock.</summary>
-    bool IsFree => _run is null && _pausedUntil <= Now && KeptFrom is not null && _head is not null
+    bool CanStartRun => _run is null && _pausedUntil <= Now && KeptFrom is not null && _head is not null
         && line.Next > _head.Header.MasterNumber;
 
-    void Consider()
+    void StartRunIfBehind()
     {
-        if (!IsFree)
+        if (!CanStartRun)
             return;
         foreach (var (id, peer) in _peers.OrderByDescending(pair => pair.Value.Status?.HeadNumber ?? 0))
         {
-            if (!peer.IsUsable(Now) || !Reaches(peer) || !HasMore(peer.Status!, peer.IsNew))
+            if (!peer.IsUsable(Now) || !HasNeededHistory(peer) || !HasMore(peer.Status!, peer.IsNew))
                 continue;
             Start(id, peer.Status!);
             return;
         }
-        Seek();
+        UpdateSnapshotSearch();
     }
 
     /// <summary>Asks the members for a snapshot if no peer still has the next frames, or the frames needed to compare
     /// two branches.</summary>
-    void Seek()
+    void UpdateSnapshotSearch()
     {
         var ahead = _peers.Values.Where(peer => peer.HeadToReach > _head!.Number + AheadMin).ToArray();
-        _isStuck = ahead.Length > 0 && !ahead.Any(Reaches);
-        var isSought = _isStuck || _peers.Values.Any(peer => peer.IsApart);
-        if (isSought == _sought is not null)
+        _isStuck = ahead.Length > 0 && !ahead.Any(HasNeededHistory);
+        var isSought = _isStuck || _peers.Values.Any(peer => peer.IsOnUnverifiableFork);
+        if (isSought == _snapshotSearch is not null)
             return;
-        _sought = isSought ? new StartSought(0, 0) : null;
-        Do(new SeekStart(isSought ? _head!.State.Ring : null));
+        _snapshotSearch = isSought ? new StartSought(0, 0) : null;
+        Emit(new SeekStart(isSought ? _head!.State.Ring : null));
         if (_isStuck)
-            Do(new FramesGone(_head!.Number + 1, ahead.Min(peer => peer.FramesFrom)));
+            Emit(new FramesGone(_head!.Number + 1, ahead.Min(peer => peer.FramesFrom)));
     }
 
     /// <summary>Whether the peer has what gossip will not bring: more frames or pulses, or a branch of its own, which
     /// may be heavier without being longer.</summary>
     bool HasMore(SyncStatus status, bool isNew) => status.MasterNumber > line.Newest.Number + AheadMin
-        || (!IsHere(status) && (status.HeadNumber > _head!.Number + (isNew ? 0 : AheadMin)
+        || (!IsHeadKnown(status) && (status.HeadNumber > _head!.Number + (isNew ? 0 : AheadMin)
             || (status.HeadNumber <= _head.Number && status.HeadNumber + KnownMax / 2 > _head.Number)));
 
     /// <summary>Whether the peer's head is already known. If it is not on this node's branch, it lost the
     /// vote.</summary>
-    bool IsHere(SyncStatus? status) => status is not null && _known.Contains(status.HeadSelector);
+    bool IsHeadKnown(SyncStatus? status) => status is not null && _known.Contains(status.HeadSelector);
 
     /// <summary>Whether the peer's retained history connects to this node's.</summary>
-    bool Reaches(SyncPeer peer) => peer.FramesFrom <= _head!.Number && peer.PulsesFrom <= line.Next;
+    bool HasNeededHistory(SyncPeer peer) => peer.FramesFrom <= _head!.Number && peer.PulsesFrom <= line.Next;
 
     void Start(PeerId peer, SyncStatus target)
     {
@@ -217,7 +217,7 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
 
     public void OnRange(RangeAnswered answered) => _run?.OnRange(answered);
 
-    public void OnSecond(SecondAnswered answered) => _run?.OnSecond(answered);
+    public void OnSecond(SecondAnswered answered) => _run?.OnHedgedReply(answered);
 
     /// <summary>A peer gave no answer.</summary>
     public void OnFailed(PeerId to, string reason) => _run?.OnFailed(to, reason, isGone: false);
@@ -228,7 +228,7 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
     public void OnSelectors(BranchSelectors mine) => _run?.OnSelectors(mine);
 
     /// <summary>The requested local frames have been pruned.</summary>
-    public void OnOwnGone() => _run?.OnOwnGone();
+    public void OnOwnGone() => _run?.OnLocalFramesPruned();
 
     public void OnRefused(MastersRefused refused) => _run?.OnRefused(refused);
 
@@ -250,7 +250,7 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
 
     internal FrameNode Head => _head!;
 
-    internal MasterLine Line => line;
+    internal MasterLine Pulses => line;
 
     /// <summary>Number of the oldest frame that the reel holds.</summary>
     internal ulong Oldest { get; private set; }
@@ -262,16 +262,16 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
 
     internal SyncPeer? Find(PeerId peer) => _peers.GetValueOrDefault(peer);
 
-    internal IEnumerable<KeyValuePair<PeerId, SyncPeer>> UsableBeside(PeerId peer)
+    internal IEnumerable<KeyValuePair<PeerId, SyncPeer>> OtherUsablePeers(PeerId peer)
         => _peers.Where(other => other.Key != peer && other.Value.IsUsable(Now));
 
     /// <summary>The other usable peers whose head is unknown here and whose history connects to this node's.</summary>
-    internal IEnumerable<KeyValuePair<PeerId, SyncPeer>> AheadBeside(PeerId peer)
-        => UsableBeside(peer).Where(other => Reaches(other.Value) && !IsHere(other.Value.Status));
+    internal IEnumerable<KeyValuePair<PeerId, SyncPeer>> OtherPeersAhead(PeerId peer)
+        => OtherUsablePeers(peer).Where(other => HasNeededHistory(other.Value) && !IsHeadKnown(other.Value.Status));
 
-    internal void Know(Bytes32 selector) => _known.Add(selector);
+    internal void MarkKnown(Bytes32 selector) => _known.Add(selector);
 
-    internal void Do(SyncEffect effect) => _effects.Enqueue(effect);
+    internal void Emit(SyncEffect effect) => _effects.Enqueue(effect);
 
     // How a run ends.
     internal void Finish(PeerId peer)
@@ -283,8 +283,8 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
 
     internal void Fail(PeerId blamed, string reason, bool isFault = false)
     {
-        Do(new SyncFailed(blamed, reason));
-        Find(blamed)?.Park(Now, isFault);
+        Emit(new SyncFailed(blamed, reason));
+        Find(blamed)?.BackOff(Now, isFault);
         End();
     }
 
@@ -298,11 +298,11 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
     /// <summary>Switches to another peer, if one has this frame.</summary>
     internal bool TryReplace(PeerId slow, ulong frame)
     {
-        if (!UsableBeside(slow).Any(other => Reaches(other.Value) && other.Value.HeadToReach >= frame))
+        if (!OtherUsablePeers(slow).Any(other => HasNeededHistory(other.Value) && other.Value.HeadToReach >= frame))
             return false;
-        Find(slow)?.Rest(Now);
+        Find(slow)?.MarkSlow(Now);
         End();
-        Consider();
+        StartRunIfBehind();
         return true;
     }
 
@@ -312,7 +312,7 @@ public sealed class ChainSync(Genesis genesis, int reelFrames, Func<int, byte[]>
         Report();
     }
 
-    void Ask(PeerId peer, SyncMessage question) => Do(new AskPeer(peer, question));
+    void Ask(PeerId peer, SyncMessage question) => Emit(new AskPeer(peer, question));
 
-    void Report() => Do(State);
+    void Report() => Emit(State);
 }

@@ -75,12 +75,12 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
     const int RejectedMax = 4_096;
 
     readonly OrphanPool _orphans = new();
-    readonly OrderedDictionary<Bytes32, Case> _cases = [];
+    readonly OrderedDictionary<Bytes32, FrameInValidation> _inProgress = [];
     readonly RecentHashes _rejected = new(RejectedMax);
     readonly Queue<FrameDecision> _decisions = new();
 
     /// <summary>Old frames on branches for which this node has already waited in vain for data.</summary>
-    readonly RecentHashes _waited = new(FramesMax);
+    readonly RecentHashes _dataTimedOut = new(FramesMax);
 
     enum Stage
     {
@@ -92,7 +92,7 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
         Bodies,
     }
 
-    public int Count => _cases.Count;
+    public int Count => _inProgress.Count;
 
     public int Orphans => _orphans.Count;
 
@@ -109,26 +109,26 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
     internal void On(JudgeFrame request, Instant now)
     {
         var frame = request.Frame;
-        var judged = new Case(frame, request.Source, request.IsSpared) { Successors = request.Successors };
-        if (_cases.TryGetValue(judged.Key, out var running))
+        var judged = new FrameInValidation(frame, request.Source, request.IsSpared) { Successors = request.Successors };
+        if (_inProgress.TryGetValue(judged.Key, out var running))
             OnCopy(judged, running, now);
         else if (frame.Header.VdfOutput.Length != 0 && reel.Find(judged.Selector) is not null)
             End(judged, Verdict.Ignore, joined: true, reason: "known");
         else if (_rejected.Contains(judged.Key))
             End(judged, Verdict.Reject, reject: FrameReject.KnownBad);
-        else if (_cases.Count >= FramesMax)
+        else if (_inProgress.Count >= FramesMax)
             End(judged, Verdict.Ignore, reason: $"{FramesMax} frames are already being validated");
         else if (ChainRules.CheckBody(frame) is not FrameReject.None and var reject)
             RejectCopy(judged, reject);
         else
         {
-            _cases.Add(judged.Key, judged);
+            _inProgress.Add(judged.Key, judged);
             Start(judged, now);
         }
     }
 
     /// <summary>The frame in validation has the right signature and body, so no copy can replace it.</summary>
-    void OnCopy(Case copy, Case running, Instant now)
+    void OnCopy(FrameInValidation copy, FrameInValidation running, Instant now)
     {
         var reject = ChainRules.CheckBody(copy.Frame);
         if (reject == FrameReject.None && !copy.Header.Signature.Span.SequenceEqual(running.Header.Signature.Span))
@@ -143,14 +143,14 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
         if (running.Stage is Stage.Work or Stage.Bodies && IsOld(running, now) && IsWitnessed(running))
             Join(running, now);
         else if (running.Stage == Stage.Bodies)
-            TellWaiting(running);
+            ReportWaiting(running);
     }
 
     /// <summary>The master clock advanced.</summary>
     public void OnPulse(MasterLine newer, Instant now)
     {
         line = newer;
-        foreach (var held in _cases.Values.Where(held =>
+        foreach (var held in _inProgress.Values.Where(held =>
             held.Stage == Stage.Held && held.Header.MasterNumber < line.Next).ToArray())
             Start(held, now);
     }
@@ -166,7 +166,7 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
     /// <summary>Retries a waiting frame.</summary>
     public void Resume(Bytes32 headerHash, Instant now)
     {
-        if (!_cases.TryGetValue(headerHash, out var judged))
+        if (!_inProgress.TryGetValue(headerHash, out var judged))
             return;
         if (judged.Stage == Stage.Held)
             Start(judged, now);
@@ -177,7 +177,7 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
     /// <summary>Handles the result of the VDF verification.</summary>
     public void OnProof(Bytes32 headerHash, VdfVerdict verdict, Instant now)
     {
-        if (!_cases.TryGetValue(headerHash, out var judged) || judged.Stage != Stage.Proof)
+        if (!_inProgress.TryGetValue(headerHash, out var judged) || judged.Stage != Stage.Proof)
             return;
         if (verdict.IsInvalid)
             Reject(judged, FrameReject.BadVdf);
@@ -190,7 +190,7 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
     /// <summary>Handles the result of fetching a frame's proof bodies: valid, invalid or missing.</summary>
     public void OnWork(WorkRequired work, Instant now)
     {
-        if (!_cases.TryGetValue(work.HeaderHash, out var judged) || judged.Stage != Stage.Work)
+        if (!_inProgress.TryGetValue(work.HeaderHash, out var judged) || judged.Stage != Stage.Work)
             return;
         if (work.Reject != WorkReject.None
             || (work.Missing && !rules.IsWorkValid(judged.Frame.Body.Work, judged.Parent!)))
@@ -208,19 +208,19 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
 
     /// <summary>This node can neither prove nor refute the work. It gives its shards time to start, once per branch,
     /// and then follows: it may need the chain to get the data at all. Members that have the data decide.</summary>
-    void AwaitData(Case judged, Instant now)
+    void AwaitData(FrameInValidation judged, Instant now)
     {
-        if (judged.Audits++ < ConsensusLimits.WorkSlots && !_waited.Contains(judged.Header.ParentSelector))
+        if (judged.Audits++ < ConsensusLimits.WorkSlots && !_dataTimedOut.Contains(judged.Header.ParentSelector))
         {
             AwaitBodies(judged, now);
             return;
         }
-        _waited.Add(judged.Selector);
+        _dataTimedOut.Add(judged.Selector);
         Join(judged, now);
     }
 
     /// <summary>Checks 2 to 8 of docs/PROTOCOL.md, section 6; then the VDF proof.</summary>
-    void Start(Case judged, Instant now)
+    void Start(FrameInValidation judged, Instant now)
     {
         var header = judged.Header;
         if (header.Number <= reel.Oldest)
@@ -238,7 +238,7 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
         judged.Parent = parent;
         if (reject == FrameReject.BadSignature)
         {
-            _cases.Remove(judged.Key);
+            _inProgress.Remove(judged.Key);
             RejectCopy(judged, reject);
         }
         else if (reject != FrameReject.None)
@@ -254,18 +254,18 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
         }
     }
 
-    void AwaitParent(Case orphan)
+    void AwaitParent(FrameInValidation orphan)
     {
         var (number, head) = (orphan.Header.Number, reel.Head.Number);
         if (number <= head + ConsensusLimits.OrphanHorizonFrames
             && number + ConsensusLimits.OrphanHorizonFrames >= head)
             _orphans.Add(orphan.Frame, Canonical.ToArray(orphan.Frame).Length);
-        if (!_cases.Values.Any(other => other.Selector == orphan.Header.ParentSelector))
+        if (!_inProgress.Values.Any(other => other.Selector == orphan.Header.ParentSelector))
             _decisions.Enqueue(new ParentMissing(number, orphan.Source));
         End(orphan, Verdict.Ignore, reason: "its parent is unknown");
     }
 
-    void Hold(Case judged, TimeSpan time)
+    void Hold(FrameInValidation judged, TimeSpan time)
     {
         judged.Stage = Stage.Held;
         if (judged.Holds++ < HoldsMax)
@@ -274,7 +274,7 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
             End(judged, Verdict.Ignore, reason: "its timestamp or pulse is still in the future");
     }
 
-    void CheckWork(Case judged, Instant now)
+    void CheckWork(FrameInValidation judged, Instant now)
     {
         var work = judged.Frame.Body.Work;
         var isOld = IsOld(judged, now);
@@ -288,29 +288,31 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
             new RequireWork(judged.Key, judged.Parent!, work, judged.Source, judged.Attempts++) { NeedsAudit = isOld });
     }
 
-    bool IsOld(Case judged, Instant now) => WorkRules.BodiesNeededUntil(judged.Header, rules.Profile) <= now;
+    bool IsOld(FrameInValidation judged, Instant now)
+        => WorkRules.BodiesNeededUntil(judged.Header, rules.Profile) <= now;
 
-    bool IsWitnessed(Case judged) => WorkWitnesses.Suffice(rules, judged.Parent!, judged.Header, judged.Successors)
+    bool IsWitnessed(FrameInValidation judged)
+        => WorkWitnesses.Suffice(rules, judged.Parent!, judged.Header, judged.Successors)
         || WorkWitnesses.Suffice(rules, judged.Parent!, judged.Header, _orphans.Successors(judged.Selector));
 
     /// <summary>No peer asked so far has a missing body. Other peers are asked a slot later.</summary>
-    void AwaitBodies(Case judged, Instant now)
+    void AwaitBodies(FrameInValidation judged, Instant now)
     {
         judged.Stage = Stage.Bodies;
-        TellWaiting(judged);
+        ReportWaiting(judged);
         var slot = TimeSpan.FromMilliseconds(rules.Profile.SlotMilliseconds);
         var left = WorkRules.BodiesNeededUntil(judged.Header, rules.Profile) - now;
         LookAgain(judged, left > TimeSpan.Zero && left < slot ? left : slot);
     }
 
-    void LookAgain(Case judged, TimeSpan after) => _decisions.Enqueue(
+    void LookAgain(FrameInValidation judged, TimeSpan after) => _decisions.Enqueue(
         new LookAgain(judged.Key, after > TimeSpan.Zero ? after : TimeSpan.Zero));
 
-    void TellWaiting(Case judged) => _decisions.Enqueue(new FrameJudged(
+    void ReportWaiting(FrameInValidation judged) => _decisions.Enqueue(new FrameJudged(
         judged.Key, judged.Header, Verdict.Ignore, Joined: false, FrameReject.None,
         "its work proof bodies have not arrived", Waits: true));
 
-    void Join(Case judged, Instant now)
+    void Join(FrameInValidation judged, Instant now)
     {
         // The parent may have been pruned while the frame waited.
         if (reel.Find(judged.Header.ParentSelector) is not { } parent)
@@ -324,8 +326,8 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
             Reject(judged, reject);
             return;
         }
-        if (_waited.Contains(parent.Selector) && IsOld(judged, now))
-            _waited.Add(judged.Selector);
+        if (_dataTimedOut.Contains(parent.Selector) && IsOld(judged, now))
+            _dataTimedOut.Add(judged.Selector);
         _decisions.Enqueue(new AppendFrame(node!, reel.Insert(node!)));
         if (reel.TwinOf(node!) is { } twin)
             _decisions.Enqueue(new TwinsFound(Evidence.Of(twin.Header, node!.Header)));
@@ -336,24 +338,25 @@ public sealed class FrameJudge(ChainRules rules, Bytes32 self, TimeReel reel, Ma
     }
 
     /// <summary>The header hash covers neither signature nor body, so nothing is remembered under it.</summary>
-    void RejectCopy(Case copy, FrameReject reject) => _decisions.Enqueue(
+    void RejectCopy(FrameInValidation copy, FrameReject reject) => _decisions.Enqueue(
         new FrameJudged(copy.Key, copy.Header, Verdict.Reject, Joined: false, reject, "") { BadCopy = copy.Frame });
 
-    void Reject(Case judged, FrameReject reject)
+    void Reject(FrameInValidation judged, FrameReject reject)
     {
         _rejected.Add(judged.Key);
         End(judged, Verdict.Reject, reject: reject);
     }
 
     void End(
-        Case judged, Verdict verdict, bool joined = false, FrameReject reject = FrameReject.None, string reason = "")
+        FrameInValidation judged, Verdict verdict, bool joined = false, FrameReject reject = FrameReject.None,
+        string reason = "")
     {
-        _cases.Remove(judged.Key);
+        _inProgress.Remove(judged.Key);
         _decisions.Enqueue(new FrameJudged(judged.Key, judged.Header, verdict, joined, reject, reason));
     }
 
     /// <summary>A frame in validation.</summary>
-    sealed record Case(Frame Frame, PeerId? Source, bool IsSpared)
+    sealed record FrameInValidation(Frame Frame, PeerId? Source, bool IsSpared)
     {
         public Bytes32 Key { get; } = Frame.Header.HeaderHash();
 

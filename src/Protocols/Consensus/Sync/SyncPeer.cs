@@ -10,18 +10,18 @@ sealed class SyncPeer
     const int DoublingsMax = 3;
 
     /// <summary>The initial backoff after a timeout; short, since the connection may recover.</summary>
-    static readonly TimeSpan SilenceTime = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan TimeoutBackoff = TimeSpan.FromSeconds(2);
 
-    static readonly TimeSpan RestTime = TimeSpan.FromSeconds(20);
+    static readonly TimeSpan SlowBackoff = TimeSpan.FromSeconds(20);
 
     /// <summary>The backoff for a peer that sent invalid data.</summary>
-    static readonly TimeSpan ParkTime = TimeSpan.FromSeconds(60);
+    static readonly TimeSpan FaultBackoff = TimeSpan.FromSeconds(60);
 
     int _failures;
-    Instant _parkedUntil;
+    Instant _backoffUntil;
 
     /// <summary>Its branch was validated and lost the fork choice.</summary>
-    bool _isLesser;
+    bool _isOnLosingFork;
 
     /// <summary>Its last status; null before the first, and for a peer of another network.</summary>
     public SyncStatus? Status { get; private set; }
@@ -31,7 +31,7 @@ sealed class SyncPeer
 
     /// <summary>Number of its head, or 0 if it is ignored. A peer that announces frames and never delivers them must
     /// not keep this node from leading.</summary>
-    public ulong HeadToReach => _failures > DoublingsMax || _isLesser ? 0 : Status?.HeadNumber ?? 0;
+    public ulong HeadToReach => _failures > DoublingsMax || _isOnLosingFork ? 0 : Status?.HeadNumber ?? 0;
 
     public void On(SyncStatus status, Bytes32 filter, Bytes32 genesis)
     {
@@ -48,7 +48,7 @@ sealed class SyncPeer
     /// <summary>This node has not reached its head since it connected. Gossip does not repeat earlier frames.</summary>
     public bool IsNew { get; set; } = true;
 
-    public bool IsUsable(Instant now) => Status is not null && _parkedUntil <= now;
+    public bool IsUsable(Instant now) => Status is not null && _backoffUntil <= now;
 
     /// <summary>The peer reported that it has pruned older frames or pulses.</summary>
     public void OnNotKept(NotKept left)
@@ -58,26 +58,26 @@ sealed class SyncPeer
     }
 
     /// <summary>A run with this peer completed.</summary>
-    public void OnDone() => (_failures, _isLesser, IsApart, IsNew) = (0, false, false, false);
+    public void OnDone() => (_failures, _isOnLosingFork, IsOnUnverifiableFork, IsNew) = (0, false, false, false);
 
     /// <summary>The peer is on a deep fork that lost the fork choice.</summary>
-    public void OnLesser() => (_failures, _isLesser, IsApart) = (0, true, false);
+    public void OnLosingFork() => (_failures, _isOnLosingFork, IsOnUnverifiableFork) = (0, true, false);
 
     /// <summary>Its branch diverged so long ago that it can no longer be validated.</summary>
-    public bool IsApart { get; set; }
+    public bool IsOnUnverifiableFork { get; set; }
 
     /// <summary>The peer is slow, so others are preferred for a while.</summary>
-    public void Rest(Instant now) => (_parkedUntil, _failures) = (now + RestTime, 0);
+    public void MarkSlow(Instant now) => (_backoffUntil, _failures) = (now + SlowBackoff, 0);
 
     /// <summary>A hedged request won. Wait out this peer's reply, so that it is not matched to another
     /// request.</summary>
-    public void OnOvertaken(Instant asked) => _parkedUntil = asked + ChainSync.RequestDeadline;
+    public void OnOvertaken(Instant asked) => _backoffUntil = asked + ChainSync.RequestDeadline;
 
     /// <summary>Backs off from the peer.</summary>
     /// <param name="isFault">It sent invalid data.</param>
-    public void Park(Instant now, bool isFault)
+    public void BackOff(Instant now, bool isFault)
     {
-        _parkedUntil = now + (isFault ? ParkTime : SilenceTime * (1 << Math.Min(_failures, DoublingsMax)));
+        _backoffUntil = now + (isFault ? FaultBackoff : TimeoutBackoff * (1 << Math.Min(_failures, DoublingsMax)));
         _failures++;
     }
 }

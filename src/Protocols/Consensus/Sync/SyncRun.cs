@@ -18,11 +18,11 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
     /// <summary>During a long sync, a peer that answers more slowly is replaced if another has the frames.</summary>
     static readonly TimeSpan SlowTime = TimeSpan.FromSeconds(1);
 
-    readonly Queue<JudgeFrame> _toJudge = new();
-    readonly Queue<FrameHeader> _toExpect = new();
+    readonly Queue<JudgeFrame> _toValidate = new();
+    readonly Queue<FrameHeader> _toPreverify = new();
 
     /// <summary>Null once a helper has supplied frames of another branch.</summary>
-    RangesAhead? _ahead = new();
+    RangePrefetcher? _prefetcher = new();
 
     /// <summary>The peer that supplied the newest range; null for the primary.</summary>
     PeerId? _helper;
@@ -42,21 +42,21 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
     ulong _first;
 
     /// <summary>The newest frame that both branches share, when that is too old for the reel.</summary>
-    ulong? _farFork;
+    ulong? _deepFork;
 
     /// <summary>The pulse that the next step needs.</summary>
     ulong _pulsesUpTo;
 
     /// <summary>Set while a request to the primary peer is outstanding and may be hedged.</summary>
-    SecondPeers? _seconds;
+    HedgedRequests? _hedged;
     Instant _stepEnds;
 
-    public Instant Deadline => _seconds?.Due is { } due && due < _stepEnds ? due : _stepEnds;
+    public Instant Deadline => _hedged?.Due is { } due && due < _stepEnds ? due : _stepEnds;
 
     /// <summary>The current activity, for the operator.</summary>
     public string Text => _step switch
     {
-        SyncStep.Pulses => $"fetching pulses, {sync.Line.Newest.Number} of {_pulsesUpTo}",
+        SyncStep.Pulses => $"fetching pulses, {sync.Pulses.Newest.Number} of {_pulsesUpTo}",
         SyncStep.Branch branch => $"validating another branch, {branch.Number} of {target.HeadNumber}",
         _ => $"fetching frames, {sync.Head.Number} of {target.HeadNumber}",
     };
@@ -81,7 +81,7 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
         if (from != peer)
             return;
         _isSlow |= !IsNear && sync.Now - _askedAt > SlowTime;
-        _seconds = null;
+        _hedged = null;
         switch (message, _step)
         {
             case (MastersReply { Masters.Count: > 0 } masters, SyncStep.Pulses step):
@@ -101,10 +101,10 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
                 break;
             case (FramesReply { Frames: [var first, ..] }, SyncStep.Frames)
                 when _helper is not null && first.Header.ParentSelector != _lastFetched:
-                GoOnAlone();
+                RestartWithoutHelpers();
                 break;
             case (FramesReply { Frames.Count: > 0 } frames, SyncStep.Frames):
-                Take(null, frames.Frames);
+                EnqueueRange(null, frames.Frames);
                 break;
             default:
                 sync.Fail(peer, "the reply does not match the request");
@@ -112,10 +112,10 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
         }
     }
 
-    public void OnSecond(SecondAnswered answered)
+    public void OnHedgedReply(SecondAnswered answered)
     {
         var second = answered.Asked.Peer;
-        if (_seconds?.Fits(answered) != true || sync.Find(second)?.Status is not { } status)
+        if (_hedged?.IsUsableReply(answered) != true || sync.Find(second)?.Status is not { } status)
             return;
         sync.Find(peer)?.OnOvertaken(_askedAt);
         (peer, target) = (second, status);
@@ -128,21 +128,21 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
             sync.Fail(peer, reason);
         else if (_step is SyncStep.Pulses pulses && pulses.Witness == to)
         {
-            sync.Find(to)?.Park(sync.Now, isFault: false);
+            sync.Find(to)?.BackOff(sync.Now, isFault: false);
             LoseWitness(pulses);
         }
     }
 
     public void OnDeadline()
     {
-        if (_seconds is not null && sync.Now < _stepEnds)
+        if (_hedged is not null && sync.Now < _stepEnds)
         {
-            if (_seconds.Next(sync.AheadBeside(peer), sync.Now) is { } ask)
-                sync.Do(ask);
+            if (_hedged.Next(sync.OtherPeersAhead(peer), sync.Now) is { } ask)
+                sync.Emit(ask);
         }
         else if (_step is SyncStep.Pulses { Given: not null, Witness: { } witness } pulses)
         {
-            sync.Find(witness)?.Rest(sync.Now);
+            sync.Find(witness)?.MarkSlow(sync.Now);
             LoseWitness(pulses);
         }
         else
@@ -162,14 +162,14 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
 
     void AskFork(IReadOnlyList<ulong> numbers)
     {
-        sync.Do(new ReadSelectors(numbers));
+        sync.Emit(new ReadSelectors(numbers));
         Ask(new SyncStep.Fork(numbers), new GetSelectors(target.Filter, numbers));
     }
 
     public void OnSelectors(BranchSelectors mine)
     {
         if (_step is SyncStep.Branch { Judged: not null } branch && mine.Numbers.SequenceEqual(branch.Numbers))
-            Choose(branch, mine.Selectors);
+            ChooseBranch(branch, mine.Selectors);
         else if (_step is SyncStep.Fork fork && mine.Numbers.SequenceEqual(fork.Numbers))
         {
             fork.Mine = mine.Selectors;
@@ -177,11 +177,11 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
         }
     }
 
-    public void OnOwnGone()
+    public void OnLocalFramesPruned()
     {
         // The local history starts after both checkpoints, so it descends from them.
         if (_step is SyncStep.Branch { Judged: not null } branch)
-            Choose(branch, [branch.Final.Selector, branch.Justified.Selector]);
+            ChooseBranch(branch, [branch.Final.Selector, branch.Justified.Selector]);
         else
             sync.Fail(peer, "this node pruned the required frames during the sync");
     }
@@ -199,7 +199,7 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
             NextFrames(common.Value + 1);
         else
         {
-            _farFork = common ?? _first - 1;
+            _deepFork = common ?? _first - 1;
             NeedPulses(target.MasterNumber);
         }
     }
@@ -207,37 +207,37 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
     // Frames, range by range.
     void NextFrames(ulong from)
     {
-        if (_ahead?.Take(from, _lastFetched, target.MasterNumber) is var (helper, frames))
-            Take(helper, frames);
+        if (_prefetcher?.Take(from, _lastFetched, target.MasterNumber) is var (helper, frames))
+            EnqueueRange(helper, frames);
         else if (_isSlow && sync.TryReplace(peer, from))
             return;
         else if (from > target.HeadNumber)
             NeedPulses(target.MasterNumber);
         else
         {
-            var wanted = (_ahead?.First ?? target.HeadNumber + 1) - from;
+            var wanted = (_prefetcher?.First ?? target.HeadNumber + 1) - from;
             var count = (int)Math.Min((ulong)Math.Min(FrameLimits.SyncFramesMax, sync.ReelFrames / 4), wanted);
             var question = new GetFrames(target.Filter, from, count, FrameLimits.SyncBytesMax);
             Ask(new SyncStep.Frames(), question);
-            foreach (var range in _ahead?.Plan(question, target.HeadNumber, sync.UsableBeside(peer)) ?? [])
-                sync.Do(range);
+            foreach (var range in _prefetcher?.Plan(question, target.HeadNumber, sync.OtherUsablePeers(peer)) ?? [])
+                sync.Emit(range);
         }
     }
 
-    public void OnRange(RangeAnswered answered) => _ahead?.On(answered);
+    public void OnRange(RangeAnswered answered) => _prefetcher?.On(answered);
 
     /// <summary>Restarts without helpers, after one supplied valid frames of another branch.</summary>
-    void GoOnAlone()
+    void RestartWithoutHelpers()
     {
-        (_ahead, _helper) = (null, null);
-        _toJudge.Clear();
-        _toExpect.Clear();
+        (_prefetcher, _helper) = (null, null);
+        _toValidate.Clear();
+        _toPreverify.Clear();
         _expected = 0;
         Probe(_first);
     }
 
     /// <summary>Queues a range for validation. The VDF proofs of old frames are only sampled.</summary>
-    void Take(PeerId? helper, IReadOnlyList<Frame> frames)
+    void EnqueueRange(PeerId? helper, IReadOnlyList<Frame> frames)
     {
         _helper = helper;
         var drawn = SpotChecks.Draw(sync.Draw(frames.Count));
@@ -246,9 +246,9 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
             var isSpared = !drawn[i]
                 && SpotChecks.IsSettled(
                     frames[i].Header, target.HeadNumber, sync.Now + sync.CalendarOffset, sync.Profile, sync.ReelFrames);
-            _toJudge.Enqueue(new JudgeFrame(frames[i], helper ?? peer, isSpared));
+            _toValidate.Enqueue(new JudgeFrame(frames[i], helper ?? peer, isSpared));
             if (!isSpared)
-                _toExpect.Enqueue(frames[i].Header);
+                _toPreverify.Enqueue(frames[i].Header);
         }
         _lastFetched = frames[^1].Header.Selector();
         _deferred = frames[^1].Header.Number < target.HeadNumber && frames.Any(frame => frame.Body.Work.Count > 0)
@@ -256,35 +256,35 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
         NeedPulses(frames.Max(frame => frame.Header.MasterNumber));
     }
 
-    void JudgeNext()
+    void ValidateNext()
     {
-        var next = _toJudge.Dequeue();
+        var next = _toValidate.Dequeue();
         var (frame, source, isSpared) = next;
         _source = source!.Value;
-        for (; _expected < ExpectedMax && _toExpect.TryDequeue(out var header); _expected++)
-            sync.Do(new ExpectFrame(header));
+        for (; _expected < ExpectedMax && _toPreverify.TryDequeue(out var header); _expected++)
+            sync.Emit(new ExpectFrame(header));
         _expected -= isSpared ? 0 : 1;
-        Await(new SyncStep.Judging(frame.Header));
-        sync.Do(isSpared || frame.Body.Work.Count == 0 ? next : next with
+        Await(new SyncStep.ValidatingFrame(frame.Header));
+        sync.Emit(isSpared || frame.Body.Work.Count == 0 ? next : next with
         {
-            Successors = [.. _toJudge.Take(WorkWitnesses.SuccessorsMax).Select(later => later.Frame.Header)],
+            Successors = [.. _toValidate.Take(WorkWitnesses.SuccessorsMax).Select(later => later.Frame.Header)],
         });
     }
 
     public void OnJudged(FrameJudged judged)
     {
-        if (_step is not SyncStep.Judging { Header: var header } || header.HeaderHash() != judged.HeaderHash)
+        if (_step is not SyncStep.ValidatingFrame { Header: var header } || header.HeaderHash() != judged.HeaderHash)
             return;
         if (judged.Joined)
         {
-            sync.Know(header.Selector());
-            if (_toJudge.Count > _deferred)
-                JudgeNext();
+            sync.MarkKnown(header.Selector());
+            if (_toValidate.Count > _deferred)
+                ValidateNext();
             else
                 Store(header.Number);
         }
         else if (judged.Waits)
-            Leave(header.Number, judged.Reason);
+            HandOffWaitingFrames(header.Number, judged.Reason);
         else
             sync.Fail(_source, $"frame {header.Number} was not accepted: "
                 + (judged.Reject == FrameReject.None ? judged.Reason : judged.Reject.ToString()),
@@ -296,21 +296,21 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
     void Store(ulong number)
     {
         Await(new SyncStep.Storing(number));
-        sync.Do(new StoreFrames(number));
+        sync.Emit(new StoreFrames(number));
     }
 
     public void OnStored(ulong number)
     {
         if (_step is SyncStep.Storing storing && storing.Number == number && --storing.Journals == 0)
-            NextFrames(number + 1 + (ulong)_toJudge.Count);
+            NextFrames(number + 1 + (ulong)_toValidate.Count);
     }
 
     /// <summary>Ends the run without a penalty. The validator retries the waiting frame and its descendants.</summary>
-    void Leave(ulong number, string reason)
+    void HandOffWaitingFrames(ulong number, string reason)
     {
-        foreach (var later in _toJudge)
-            sync.Do(later);
-        sync.Do(new SyncWaits(number, reason));
+        foreach (var later in _toValidate)
+            sync.Emit(later);
+        sync.Emit(new SyncWaits(number, reason));
         sync.Pause();
     }
 
@@ -318,31 +318,31 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
     void NeedPulses(ulong upTo)
     {
         _pulsesUpTo = upTo;
-        if (upTo >= sync.Line.Next)
+        if (upTo >= sync.Pulses.Next)
             AskPulses();
-        else if (_toJudge.Count > 0)
-            JudgeNext();
-        else if (_farFork is null)
+        else if (_toValidate.Count > 0)
+            ValidateNext();
+        else if (_deepFork is null)
             sync.Finish(peer);
         else
         {
             Await(new SyncStep.Branch());
-            sync.Do(new JudgeBranch(peer, target.HeadNumber));
+            sync.Emit(new JudgeBranch(peer, target.HeadNumber));
         }
     }
 
     /// <summary>Requests pulses, and old ones also from a random witness. If both agree, sampling is enough.</summary>
     void AskPulses()
     {
-        var witnesses = sync.UsableBeside(peer).Select(pair => ((PeerId?)pair.Key, UpTo: SpotChecks.SettledUpTo(
+        var witnesses = sync.OtherUsablePeers(peer).Select(pair => ((PeerId?)pair.Key, UpTo: SpotChecks.SettledUpTo(
                 target.MasterNumber, pair.Value.Status!.MasterNumber, sync.ReelFrames)))
-            .Where(other => other.UpTo >= sync.Line.Next).ToArray();
+            .Where(other => other.UpTo >= sync.Pulses.Next).ToArray();
         var (witness, upTo) = witnesses is [] ? (null, _pulsesUpTo) : witnesses[sync.Draw(1)[0] % witnesses.Length];
-        var question = new GetMasters(sync.Line.Next,
-            (int)Math.Min(FrameLimits.SyncFramesMax, Math.Min(upTo, _pulsesUpTo) - sync.Line.Newest.Number));
+        var question = new GetMasters(sync.Pulses.Next,
+            (int)Math.Min(FrameLimits.SyncFramesMax, Math.Min(upTo, _pulsesUpTo) - sync.Pulses.Newest.Number));
         Ask(new SyncStep.Pulses(witness), question);
         if (witness is { } second)
-            sync.Do(new AskPeer(second, question));
+            sync.Emit(new AskPeer(second, question));
     }
 
     /// <summary>Without a witness all these pulses are verified. The next batch picks another witness.</summary>
@@ -359,14 +359,14 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
             return;
         var isSettled = asked.Witnessed is { } others && SpotChecks.AreAlike(pulses, others);
         Await(new SyncStep.Importing(pulses[^1].Number));
-        sync.Do(new ImportMasters(pulses, isSettled ? SpotChecks.Draw(sync.Draw(pulses.Count)) : null));
+        sync.Emit(new ImportMasters(pulses, isSettled ? SpotChecks.Draw(sync.Draw(pulses.Count)) : null));
         // Gossip may have been quicker.
         OnPulse();
     }
 
     public void OnPulse()
     {
-        if (_step is SyncStep.Importing importing && sync.Line.Newest.Number >= importing.UpTo)
+        if (_step is SyncStep.Importing importing && sync.Pulses.Newest.Number >= importing.UpTo)
             NeedPulses(_pulsesUpTo);
     }
 
@@ -383,7 +383,7 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
             return;
         branch.Number = judging.Number;
         Await(branch);
-        sync.Do(sync.State);
+        sync.Emit(sync.State);
     }
 
     public void OnJudged(BranchJudged judged, Checkpoint final, Checkpoint justified)
@@ -391,7 +391,7 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
         if (_step is not SyncStep.Branch branch || judged.Peer != peer)
             return;
         (branch.Judged, branch.Final, branch.Justified) = (judged, final, justified);
-        sync.Do(new ReadSelectors(branch.Numbers));
+        sync.Emit(new ReadSelectors(branch.Numbers));
     }
 
     public void OnRefused(BranchRefused refused)
@@ -399,36 +399,36 @@ sealed class SyncRun(ChainSync sync, PeerId peer, SyncStatus target)
         if (_step is not SyncStep.Branch || refused.Peer != peer)
             return;
         if (refused.Fault == BranchFault.LeavesFinal)
-            sync.Find(peer)?.OnLesser();
-        sync.Find(peer)?.IsApart = refused.Fault == BranchFault.FramesGone;
+            sync.Find(peer)?.OnLosingFork();
+        sync.Find(peer)?.IsOnUnverifiableFork = refused.Fault == BranchFault.FramesGone;
         sync.Fail(peer, refused.Reason, refused.Fault == BranchFault.Forged);
     }
 
     /// <param name="mine">This node's selectors at the numbers of the final and the justified checkpoint.</param>
-    void Choose(SyncStep.Branch branch, IReadOnlyList<Bytes32> mine)
+    void ChooseBranch(SyncStep.Branch branch, IReadOnlyList<Bytes32> mine)
     {
-        var (judged, fork) = (branch.Judged!, _farFork!.Value);
+        var (judged, fork) = (branch.Judged!, _deepFork!.Value);
         if (judged.Start is { } start && judged.IsBetterThan(
             fork, sync.Head, branch.Final, mine[0] == branch.Final.Selector, branch.Justified,
             mine[1] == branch.Justified.Selector))
-            sync.Do(new TakeBranch(start, fork));
+            sync.Emit(new TakeBranch(start, fork));
         else
-            sync.Find(peer)?.OnLesser();
-        sync.Know(judged.Head.Selector);
+            sync.Find(peer)?.OnLosingFork();
+        sync.MarkKnown(judged.Head.Selector);
         sync.Pause();
     }
 
-    bool IsNear => target.HeadNumber <= sync.Head.Number + SecondPeers.BehindMax
-        && target.MasterNumber <= sync.Line.Newest.Number + SecondPeers.BehindMax;
+    bool IsNear => target.HeadNumber <= sync.Head.Number + HedgedRequests.BehindMax
+        && target.MasterNumber <= sync.Pulses.Newest.Number + HedgedRequests.BehindMax;
 
-    void Await(SyncStep step) => (_step, _stepEnds, _seconds) = (step, sync.Now + StepTime, null);
+    void Await(SyncStep step) => (_step, _stepEnds, _hedged) = (step, sync.Now + StepTime, null);
 
     void Ask(SyncStep step, SyncMessage question)
     {
         Await(step);
         _askedAt = sync.Now;
         if (IsNear && step is not SyncStep.Pulses { Witness: not null })
-            _seconds = new SecondPeers(question, sync.Now);
-        sync.Do(new AskPeer(peer, question));
+            _hedged = new HedgedRequests(question, sync.Now);
+        sync.Emit(new AskPeer(peer, question));
     }
 }

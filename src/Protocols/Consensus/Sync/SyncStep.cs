@@ -49,7 +49,7 @@ abstract record SyncStep
     public sealed record Importing(ulong UpTo) : SyncStep;
 
     /// <summary>The validation of this frame.</summary>
-    public sealed record Judging(FrameHeader Header) : SyncStep;
+    public sealed record ValidatingFrame(FrameHeader Header) : SyncStep;
 
     /// <summary>The journals, until they have this frame.</summary>
     public sealed record Storing(ulong Number) : SyncStep

@@ -101,7 +101,7 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
             return reject;
         if (Votes.Count(execution.State, body.Votes) is not { } state)
             return FrameReject.BadVotes;
-        reject = Members.TryTake(parent, body, ref state);
+        reject = Members.QueueChanges(parent, body, ref state);
         if (reject == FrameReject.None)
             node = Join(parent, frame, execution, state);
         return reject;
@@ -169,7 +169,7 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
         if (proof.Target.Number != proof.Source.Number + (ulong)Profile.CheckpointFrames)
             return false;
         // A claim for anything but a recent checkpoint of this branch has no effect when it is executed.
-        if (parent.StateBehind(Profile).Checkpoints.FirstOrDefault(past => past.At == proof.Source)
+        if (parent.StateForChild(Profile).Checkpoints.FirstOrDefault(past => past.At == proof.Source)
             is not { Voters: var voters })
             return true;
         var bytes = Canonical.ToArray(proof);
@@ -251,7 +251,7 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
             .Where(challenge => !answered.Contains((challenge.Prover.Address, challenge.Shard.Entry.ShardId)))
             .Select(challenge => new MissedProof(
                 challenge.Prover.Address, challenge.Shard.Entry.ShardId, WorkMiss.NoProof)).ToArray();
-        var mesh = Mesh.EpochBehind(parent);
+        var mesh = Mesh.EpochOfChild(parent);
         var paid = new FrameWork(
             header.Prover, accepted, parent.State.WorldStateBytes,
             ProverRing.RingsOf(parent.State.Ring.Active(Bytes32.Zero).Count))

@@ -25,7 +25,7 @@ sealed class Execution
     Execution(FrameNode parent, IPulses masters, Genesis genesis)
     {
         (_masters, _genesis, _profile, _number) = (masters, genesis, genesis.Profile, parent.Number + 1);
-        State = parent.StateBehind(_profile);
+        State = parent.StateForChild(_profile);
         _pending = parent.Pending;
     }
 
@@ -61,7 +61,7 @@ sealed class Execution
             run._pending = run._pending.Dequeue();
         }
         run.State = run.State.Resharding?.Settle(run.State, genesis.App, run._number) ?? run.State;
-        run.State = members.Settle(run.State, run._number);
+        run.State = members.ApplyDueChanges(run.State, run._number);
         return run;
     }
 
@@ -106,7 +106,8 @@ sealed class Execution
         }
         while (!seen.IsEmpty && seen[0].Expires < frame.Number)
             seen = seen.Remove(seen[0]);
-        State = State.With(frame.Number, shards, State.Ring.Counted(frame.Number, frame.Accepted, frame.Missed),
+        State = State.With(
+            frame.Number, shards, State.Ring.WithProofResults(frame.Number, frame.Accepted, frame.Missed),
             Scored(coins.Scores, frame.Reward), seen, coins.Coins).With(State.Successions.Aged(frame.Number));
     }
 

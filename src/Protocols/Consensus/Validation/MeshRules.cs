@@ -40,7 +40,7 @@ public sealed class MeshRules(Genesis genesis, SignatureScheme signatures)
     public IReadOnlyList<MeshReport> Cut(FrameNode parent, IEnumerable<MeshReport> known)
     {
         var epoch = ReportedBehind(parent);
-        var included = EpochBehind(parent).Reports;
+        var included = EpochOfChild(parent).Reports;
         return [.. known.Where(report => report.Epoch == epoch && !included.ContainsKey(report.Reporter)
                 && Fits(report, parent, out _))
             .OrderBy(report => report.Reporter).Take(FrameLimits.MeshReportsMax)];
@@ -51,7 +51,7 @@ public sealed class MeshRules(Genesis genesis, SignatureScheme signatures)
     {
         if (reports.Count == 0)
             return true;
-        var (epoch, included) = (ReportedBehind(parent), EpochBehind(parent).Reports);
+        var (epoch, included) = (ReportedBehind(parent), EpochOfChild(parent).Reports);
         for (var i = 0; i < reports.Count; i++)
         {
             if (reports[i].Epoch != epoch || included.ContainsKey(reports[i].Reporter)
@@ -62,6 +62,6 @@ public sealed class MeshRules(Genesis genesis, SignatureScheme signatures)
     }
 
     /// <summary>The mesh epoch that a child of the parent starts from.</summary>
-    internal MeshEpoch EpochBehind(FrameNode parent)
+    internal MeshEpoch EpochOfChild(FrameNode parent)
         => parent.Mesh.At(parent.Number + 1, parent.State.Ring, genesis.Profile);
 }

@@ -11,7 +11,7 @@ static class WorkWitnesses
     public const int SuccessorsMax = 128;
 
     /// <summary>More than can be faulty, and never the leader alone unless it is the only member.</summary>
-    public static int Needed(int voters) => Math.Min(voters, Math.Max(2, voters - Voter.Needed(voters) + 1));
+    public static int Needed(int voters) => Math.Min(voters, Math.Max(2, voters - Voter.QuorumSize(voters) + 1));
 
     /// <param name="header">Its signature has been checked.</param>
     /// <param name="successors">Unverified headers, the frame's child first.</param>

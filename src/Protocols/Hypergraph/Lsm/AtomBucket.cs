@@ -29,9 +29,9 @@ sealed class AtomBucket(byte[] bytes, int entries, AtomCounts counts) : AtomNode
         return sorted.Length == 0 ? Empty : new AtomBucket(all, sorted.Length, counts);
     }
 
-    public override PackedAtom? Find(Bytes32 place, AtomKey key, AtomWords words) => Seek(key, words).Atom;
+    public override PackedAtom? Find(Bytes32 place, AtomKey key, AtomDictionary words) => Seek(key, words).Atom;
 
-    public override IEnumerable<PackedAtom> Atoms(AtomWords words, AtomFilter filter = AtomFilter.All)
+    public override IEnumerable<PackedAtom> Atoms(AtomDictionary words, AtomFilter filter = AtomFilter.All)
     {
         for (var at = 0; at < bytes.Length;)
         {
@@ -42,7 +42,7 @@ sealed class AtomBucket(byte[] bytes, int entries, AtomCounts counts) : AtomNode
         }
     }
 
-    public override AtomNode With(ReadOnlySpan<AtomEdit> edits, int bit, AtomWords words)
+    public override AtomNode With(ReadOnlySpan<AtomEdit> edits, int bit, AtomDictionary words)
     {
         if (edits.Length > Max)
             return Split(bit, words).With(edits, bit, words);
@@ -53,17 +53,17 @@ sealed class AtomBucket(byte[] bytes, int entries, AtomCounts counts) : AtomNode
     }
 
     /// <summary>Splits the atoms by one bit of their trie keys.</summary>
-    public AtomBranch Split(int bit, AtomWords words)
+    public AtomBranch Split(int bit, AtomDictionary words)
     {
         var sides = Atoms(words).ToLookup(atom => AtomMap.PlaceOf(atom.Key).Bit(bit));
         return new AtomBranch(Of(sides[false]), Of(sides[true]), bit);
     }
 
     /// <summary>Merges two buckets.</summary>
-    public AtomBucket Join(AtomBucket other, AtomWords words)
+    public AtomBucket Join(AtomBucket other, AtomDictionary words)
         => entries == 0 ? other : other.Entries == 0 ? this : Of(Atoms(words).Concat(other.Atoms(words)));
 
-    AtomNode Shape(int bit, AtomWords words)
+    AtomNode Shape(int bit, AtomDictionary words)
     {
         if (entries <= Max)
             return this;
@@ -72,7 +72,7 @@ sealed class AtomBucket(byte[] bytes, int entries, AtomCounts counts) : AtomNode
             ((AtomBucket)sides.Low).Shape(bit + 1, words), ((AtomBucket)sides.High).Shape(bit + 1, words), bit);
     }
 
-    AtomBucket With(AtomEdit edit, AtomWords words)
+    AtomBucket With(AtomEdit edit, AtomDictionary words)
     {
         var (at, old) = Seek(edit.Key, words);
         if (old is null && edit.Atom is null)
@@ -84,7 +84,7 @@ sealed class AtomBucket(byte[] bytes, int entries, AtomCounts counts) : AtomNode
     }
 
     /// <summary>The offset of an atom, or its insertion point.</summary>
-    (int At, PackedAtom? Atom) Seek(AtomKey key, AtomWords words)
+    (int At, PackedAtom? Atom) Seek(AtomKey key, AtomDictionary words)
     {
         for (var at = 0; at < bytes.Length;)
         {

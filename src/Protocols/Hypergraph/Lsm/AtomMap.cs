@@ -7,16 +7,16 @@ namespace QuilActors.Protocols.Hypergraph;
 /// H(0x01 || bitpos u16 || L || R), empty = 0^32. The trie key (or place) is H(kind || id), and bitpos is the first bit
 /// in which the children differ. The root commits to the live atoms only.</summary>
 /// <remarks>Versions share unchanged nodes, so old ones stay valid and are cheap. A small subtree is either an
-/// <see cref="AtomBucket"/> in memory or an <see cref="AtomShelf"/> of the LSM tree. Until the first flush, shape and
+/// <see cref="AtomBucket"/> in memory or an <see cref="AtomRange"/> of the LSM tree. Until the first flush, shape and
 /// iteration order depend only on the atoms, not on their insertion order.</remarks>
 public sealed class AtomMap
 {
     /// <summary>Ops or edits per chunk. A snapshot may have millions, too many to hold in memory.</summary>
     const int AtOnce = 1024;
 
-    internal AtomMap(AtomNode top, AtomWords words) => (Top, Words) = (top, words);
+    internal AtomMap(AtomNode top, AtomDictionary words) => (Top, Words) = (top, words);
 
-    internal AtomWords Words { get; }
+    internal AtomDictionary Words { get; }
 
     internal AtomNode Top { get; }
 
@@ -27,9 +27,9 @@ public sealed class AtomMap
     internal IEnumerable<PackedAtom> Atoms => Top.Atoms(Words);
 
     /// <summary>An empty map. Only one thread at a time may add to it.</summary>
-    public static AtomMap Empty() => Empty(new AtomWords());
+    public static AtomMap Empty() => Empty(new AtomDictionary());
 
-    internal static AtomMap Empty(AtomWords words) => new(AtomBucket.Empty, words);
+    internal static AtomMap Empty(AtomDictionary words) => new(AtomBucket.Empty, words);
 
     /// <summary>The key of an atom in the trie.</summary>
     internal static Bytes32 PlaceOf(AtomKey key)
@@ -88,13 +88,13 @@ public sealed class AtomMap
 
     /// <summary>Applies the changes since <paramref name="earlier"/> to an equivalent map, such as its flushed
     /// copy.</summary>
-    internal AtomMap Onto(AtomMap earlier, AtomMap same)
+    internal AtomMap Rebase(AtomMap earlier, AtomMap same)
         => same.With(Since(earlier).Select(static change => KeyValuePair.Create(change.Key, change.Now)));
 
     internal PackedAtom? FindPacked(AtomKey key) => Top.Find(PlaceOf(key), key, Words);
 
     /// <summary>The atoms whose <see cref="PlaceOf"/> has this prefix; almost never more than one.</summary>
-    internal IEnumerable<PackedAtom> FindLike(ulong place) => Top.EndOf(place) is AtomShelf shelf
+    internal IEnumerable<PackedAtom> FindLike(ulong place) => Top.EndOf(place) is AtomRange shelf
         ? shelf.KeysLike(place, Words).Where(key => PlaceOf(key).Prefix == place).Select(FindPacked)
             .OfType<PackedAtom>()
         : Top.EndOf(place).Atoms(Words).Where(atom => PlaceOf(atom.Key).Prefix == place);
@@ -110,7 +110,7 @@ public sealed class AtomMap
             return map.With(edits.AsSpan());
         });
 
-    static AtomBranch Sides(AtomNode node, int bit, AtomWords words)
+    static AtomBranch Sides(AtomNode node, int bit, AtomDictionary words)
         => node as AtomBranch ?? (node as AtomBucket ?? AtomBucket.Of(node.Atoms(words))).Split(bit, words);
 
     AtomEdit EditOf(AtomKey key, AtomHistory? history)
@@ -120,16 +120,16 @@ public sealed class AtomMap
         => Top.With(edits, 0, Words) is var top && ReferenceEquals(top, Top) ? this : new AtomMap(top, Words);
 
     // Packed bytes are comparable only if both maps use the same dictionary.
-    IEnumerable<AtomChange> Between(AtomNode then, AtomWords words, AtomNode now)
+    IEnumerable<AtomChange> Between(AtomNode then, AtomDictionary words, AtomNode now)
     {
         var (before, after) = (then.Atoms(words), now.Atoms(Words));
-        if (then is AtomShelf was && now is AtomShelf shelf && ReferenceEquals(was.Layers, shelf.Layers))
+        if (then is AtomRange was && now is AtomRange shelf && ReferenceEquals(was.Runs, shelf.Runs))
         {
-            AtomKey[] keys = [.. was.Recent.Atoms(words).Concat(shelf.Recent.Atoms(words))
+            AtomKey[] keys = [.. was.Memtable.Atoms(words).Concat(shelf.Memtable.Atoms(words))
                 .Select(static atom => atom.Key).Distinct()];
             (before, after) = (Of(was), Of(shelf));
 
-            IEnumerable<PackedAtom> Of(AtomShelf one)
+            IEnumerable<PackedAtom> Of(AtomRange one)
                 => keys.Select(key => one.Find(PlaceOf(key), key, words)).OfType<PackedAtom>();
         }
         var gone = before.ToDictionary(static atom => atom.Key);

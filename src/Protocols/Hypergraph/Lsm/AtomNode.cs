@@ -25,7 +25,7 @@ abstract class AtomNode(AtomCounts counts)
         init => (_root, _isHashed) = (value ?? default, value is not null);
     }
 
-    public Bytes32 Root(AtomWords words, ISchemaRules rules)
+    public Bytes32 Root(AtomDictionary words, ISchemaRules rules)
     {
         if (!_isHashed)
         {
@@ -62,22 +62,22 @@ abstract class AtomNode(AtomCounts counts)
         }
     }
 
-    public abstract PackedAtom? Find(Bytes32 place, AtomKey key, AtomWords words);
+    public abstract PackedAtom? Find(Bytes32 place, AtomKey key, AtomDictionary words);
 
-    public abstract IEnumerable<PackedAtom> Atoms(AtomWords words, AtomFilter filter = AtomFilter.All);
+    public abstract IEnumerable<PackedAtom> Atoms(AtomDictionary words, AtomFilter filter = AtomFilter.All);
 
     /// <param name="edits">Sorted by trie key, at most one per atom.</param>
     /// <param name="bit">The first bit in which the trie keys below this node may differ.</param>
-    public abstract AtomNode With(ReadOnlySpan<AtomEdit> edits, int bit, AtomWords words);
+    public abstract AtomNode With(ReadOnlySpan<AtomEdit> edits, int bit, AtomDictionary words);
 
     /// <summary>The Merkle leaves of all atoms, sorted by trie key.</summary>
-    public virtual AtomLeaf[] Leaves(AtomWords words, ISchemaRules rules)
+    public virtual AtomLeaf[] Leaves(AtomDictionary words, ISchemaRules rules)
         => [.. Atoms(words).Select(atom => atom.Leaf(words, rules)).OrderBy(static leaf => leaf.Place)];
 
     public static Bytes32 RootOf(IEnumerable<AtomLeaf> leaves) => MerkleCommitment.Fastest.MapRoot(
         leaves.Where(static leaf => !leaf.View.IsZero).Select(static leaf => (leaf.Place, leaf.View)));
 
-    protected virtual Bytes32 Compute(AtomWords words, ISchemaRules rules) => RootOf(Leaves(words, rules));
+    protected virtual Bytes32 Compute(AtomDictionary words, ISchemaRules rules) => RootOf(Leaves(words, rules));
 }
 
 /// <summary>An inner node of the trie, which splits its atoms by one key bit.</summary>
@@ -89,14 +89,14 @@ sealed class AtomBranch(AtomNode low, AtomNode high, int bit) : AtomNode(low.Cou
 
     public int Bit => bit;
 
-    public override PackedAtom? Find(Bytes32 place, AtomKey key, AtomWords words)
+    public override PackedAtom? Find(Bytes32 place, AtomKey key, AtomDictionary words)
         => EndOf(place.Prefix).Find(place, key, words);
 
-    public override IEnumerable<PackedAtom> Atoms(AtomWords words, AtomFilter filter = AtomFilter.All)
+    public override IEnumerable<PackedAtom> Atoms(AtomDictionary words, AtomFilter filter = AtomFilter.All)
         => (filter == AtomFilter.All ? Parts(-1) : Parts(0, filter).Where(node => node.Counts[filter] > 0))
             .SelectMany(node => node.Atoms(words, filter));
 
-    public override AtomNode With(ReadOnlySpan<AtomEdit> edits, int bit, AtomWords words)
+    public override AtomNode With(ReadOnlySpan<AtomEdit> edits, int bit, AtomDictionary words)
     {
         var middle = 0;
         while (middle < edits.Length && !edits[middle].Place.Bit(bit))
@@ -109,7 +109,7 @@ sealed class AtomBranch(AtomNode low, AtomNode high, int bit) : AtomNode(low.Cou
     }
 
     // Removed atoms have no Merkle leaf, so a child may be empty.
-    protected override Bytes32 Compute(AtomWords words, ISchemaRules rules)
+    protected override Bytes32 Compute(AtomDictionary words, ISchemaRules rules)
     {
         var (left, right) = (low.Root(words, rules), high.Root(words, rules));
         return left.IsZero ? right : right.IsZero ? left : MerkleHash.MapNode((ushort)bit, left, right);

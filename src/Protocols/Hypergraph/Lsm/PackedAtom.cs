@@ -18,7 +18,7 @@ enum AtomTraits : byte
     IsStatement = 4,
 
     /// <summary>An LSM tombstone: it has no ops and shadows the atom's entries in older runs.</summary>
-    IsForgotten = 8,
+    IsTombstone = 8,
 }
 
 /// <summary>Selects the atoms of a scan. Subtrees without a match are skipped.</summary>
@@ -39,16 +39,16 @@ readonly record struct PackedAtom(AtomKey Key, AtomTraits Traits, ReadOnlyMemory
     /// <summary>As <see cref="PackedOps"/> writes them.</summary>
     public ReadOnlyMemory<byte> Ops => Entry[^OpsBytes..];
 
-    public bool IsForgotten => Traits == AtomTraits.IsForgotten;
+    public bool IsTombstone => Traits == AtomTraits.IsTombstone;
 
     /// <param name="history">Null for an LSM tombstone.</param>
-    public static PackedAtom Of(AtomKey key, AtomHistory? history, AtomWords words)
+    public static PackedAtom Of(AtomKey key, AtomHistory? history, AtomDictionary words)
     {
         var (output, ops) = (Scratch.Rent(), Scratch.Rent());
         var writer = new CanonicalWriter(ops);
         foreach (var op in history?.Ops ?? [])
             PackedOps.Write(ref writer, op, words);
-        var (traits, length) = (history?.Traits ?? AtomTraits.IsForgotten, ops.WrittenCount);
+        var (traits, length) = (history?.Traits ?? AtomTraits.IsTombstone, ops.WrittenCount);
         writer = new CanonicalWriter(output);
         PackedOps.WriteKey(ref writer, key, words);
         writer.U8((byte)traits);
@@ -58,7 +58,7 @@ readonly record struct PackedAtom(AtomKey Key, AtomTraits Traits, ReadOnlyMemory
     }
 
     /// <summary>Reads the atom at the start of the bytes.</summary>
-    public static PackedAtom At(ReadOnlyMemory<byte> bytes, AtomWords words)
+    public static PackedAtom At(ReadOnlyMemory<byte> bytes, AtomDictionary words)
     {
         var reader = new CanonicalReader(bytes.Span);
         var key = PackedOps.ReadKey(ref reader, words);
@@ -67,11 +67,11 @@ readonly record struct PackedAtom(AtomKey Key, AtomTraits Traits, ReadOnlyMemory
         return new PackedAtom(key, traits, bytes[..(bytes.Length - reader.Remaining + length)], length);
     }
 
-    public AtomHistory Read(AtomWords words) => new(PackedOps.Read(Ops.Span, Key, words));
+    public AtomHistory Read(AtomDictionary words) => new(PackedOps.Read(Ops.Span, Key, words));
 
     /// <summary>The atom's Merkle leaf.</summary>
-    public AtomLeaf Leaf(AtomWords words, ISchemaRules rules)
-        => new(AtomMap.PlaceOf(Key), IsForgotten ? default : Read(words).ViewHash(rules) ?? default);
+    public AtomLeaf Leaf(AtomDictionary words, ISchemaRules rules)
+        => new(AtomMap.PlaceOf(Key), IsTombstone ? default : Read(words).ViewHash(rules) ?? default);
 }
 
 /// <param name="Place">See <see cref="AtomMap.PlaceOf"/>.</param>
@@ -88,7 +88,7 @@ readonly record struct AtomCounts(int All, int Statements, int MayBeGone)
         _ => MayBeGone,
     };
 
-    public static AtomCounts Of(AtomTraits? traits) => traits is { } some and not AtomTraits.IsForgotten
+    public static AtomCounts Of(AtomTraits? traits) => traits is { } some and not AtomTraits.IsTombstone
         ? new(1, (some & AtomTraits.IsStatement) != 0 ? 1 : 0, (some & AtomTraits.MayBeGone) != 0 ? 1 : 0)
         : default;
 

@@ -16,7 +16,7 @@ static class PackedOps
     /// <summary>A record with salt, schema or members; a register with a value.</summary>
     const byte HasMore = 0x20;
 
-    public static void Write(ref CanonicalWriter writer, Op op, AtomWords words)
+    public static void Write(ref CanonicalWriter writer, Op op, AtomDictionary words)
     {
         var head = (byte)op.Body.Code;
         if (op.Incarnation != 0)
@@ -59,7 +59,7 @@ static class PackedOps
         }
     }
 
-    public static Op[] Read(ReadOnlySpan<byte> packed, AtomKey key, AtomWords words)
+    public static Op[] Read(ReadOnlySpan<byte> packed, AtomKey key, AtomDictionary words)
     {
         var reader = new CanonicalReader(packed);
         Op? first = null;
@@ -76,7 +76,7 @@ static class PackedOps
 
     /// <summary>The type and the body of a record that is the first op, without the rest of it.</summary>
     public static bool TryReadRecord(
-        ReadOnlySpan<byte> packed, AtomWords words, out string type, out ReadOnlySpan<byte> body)
+        ReadOnlySpan<byte> packed, AtomDictionary words, out string type, out ReadOnlySpan<byte> body)
     {
         var reader = new CanonicalReader(packed);
         var head = reader.U8();
@@ -95,7 +95,7 @@ static class PackedOps
 
     /// <summary>The body of a plain record if the next op sets the given register; otherwise null. Allocates
     /// nothing.</summary>
-    public static ReadOnlyMemory<byte>? BodyWith(ReadOnlyMemory<byte> packed, AtomWords words, Bytes32 property)
+    public static ReadOnlyMemory<byte>? BodyWith(ReadOnlyMemory<byte> packed, AtomDictionary words, Bytes32 property)
     {
         var reader = new CanonicalReader(packed.Span);
         if ((reader.U8() & ~IsAddressed) != (byte)OpCode.Add)
@@ -112,7 +112,7 @@ static class PackedOps
         return words.Value(ref reader) == property ? body : default(ReadOnlyMemory<byte>?);
     }
 
-    static Op Read(ref CanonicalReader reader, AtomKey key, AtomWords words)
+    static Op Read(ref CanonicalReader reader, AtomKey key, AtomDictionary words)
     {
         var head = reader.U8();
         var hlc = reader.U64();
@@ -135,7 +135,7 @@ static class PackedOps
     static bool IsPlain(AtomContent content)
         => content.Salt == 0 && content.SchemaHash.IsZero && content.Members.Count == 0;
 
-    static void WriteMore(ref CanonicalWriter writer, AtomContent content, AtomWords words)
+    static void WriteMore(ref CanonicalWriter writer, AtomContent content, AtomDictionary words)
     {
         writer.U128(content.Salt);
         words.Write(ref writer, content.SchemaHash);
@@ -149,7 +149,7 @@ static class PackedOps
     }
 
     static AtomContent ReadContent(
-        ref CanonicalReader reader, AtomKey key, uint incarnation, byte head, AtomWords words)
+        ref CanonicalReader reader, AtomKey key, uint incarnation, byte head, AtomDictionary words)
     {
         var type = words.Type(ref reader);
         var body = reader.Bytes(int.MaxValue).ToArray();
@@ -165,14 +165,14 @@ static class PackedOps
     }
 
     // Most values are names of other atoms.
-    static void WriteValue(ref CanonicalWriter writer, Value value, AtomWords words)
+    static void WriteValue(ref CanonicalWriter writer, Value value, AtomDictionary words)
     {
         writer.U8((byte)value.Tag);
         if (value.Tag == ValueTag.AtomRef) WriteKey(ref writer, value.AsAtom(), words);
         else writer.Bytes(value.Body.Span);
     }
 
-    static Value ReadValue(ref CanonicalReader reader, AtomWords words)
+    static Value ReadValue(ref CanonicalReader reader, AtomDictionary words)
     {
         var tag = (ValueTag)reader.U8();
         return tag == ValueTag.AtomRef
@@ -180,7 +180,7 @@ static class PackedOps
             : Value.OfCanonical(tag, reader.Bytes(int.MaxValue));
     }
 
-    public static void WriteKey(ref CanonicalWriter writer, AtomKey key, AtomWords words)
+    public static void WriteKey(ref CanonicalWriter writer, AtomKey key, AtomDictionary words)
     {
         writer.B32(key.Id.Data);
         writer.U8((byte)key.Kind);
@@ -188,7 +188,7 @@ static class PackedOps
         words.Write(ref writer, key.Id.App);
     }
 
-    public static AtomKey ReadKey(ref CanonicalReader reader, AtomWords words)
+    public static AtomKey ReadKey(ref CanonicalReader reader, AtomDictionary words)
     {
         var (data, kind, segment) = (reader.B32(), (AtomKind)reader.U8(), reader.U16());
         return new AtomKey(kind, new AtomId(words.Value(ref reader), data, segment));

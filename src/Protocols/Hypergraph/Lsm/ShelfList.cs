@@ -25,8 +25,8 @@ public sealed record ShelfList(JournalMark Mark, ShardPast Past, AtomMap Atoms)
 
     const byte Nothing = 0, Branch = 1, Shelf = 2;
 
-    public IReadOnlyList<IAtomFile> Files => [.. Atoms.Top.Parts(-1).OfType<AtomShelf>()
-        .SelectMany(static shelf => shelf.Layers).Select(static layer => layer.File).Distinct()];
+    public IReadOnlyList<IAtomFile> Files => [.. Atoms.Top.Parts(-1).OfType<AtomRange>()
+        .SelectMany(static shelf => shelf.Runs).Select(static layer => layer.File).Distinct()];
 
     /// <param name="bytes">The output of <see cref="ToArray"/>, possibly corrupt.</param>
     /// <param name="open">Opens a file by number and length; returns null if no file matches.</param>
@@ -39,7 +39,7 @@ public sealed record ShelfList(JournalMark Mark, ShardPast Past, AtomMap Atoms)
             return null;
         var mark = new JournalMark(reader.I64(), reader.B32(), reader.I64(), (int)reader.U32());
         var isRead = ShardPast.TryRead(reader.Bytes(int.MaxValue).ToArray(), out var past);
-        var words = AtomWords.Read(ref reader);
+        var words = AtomDictionary.Read(ref reader);
         var files = reader.List(ushort.MaxValue, 2 * sizeof(long), (ref r) => open(r.I64(), r.I64()));
         return isRead && !files.Contains(null)
             ? new ShelfList(mark, past!, new AtomMap(Read(ref reader, 0, files!), words))
@@ -71,21 +71,22 @@ public sealed record ShelfList(JournalMark Mark, ShardPast Past, AtomMap Atoms)
 
     static void Write(CanonicalWriter writer, AtomNode node, List<IAtomFile> files)
     {
-        writer.U8(node is AtomBranch ? Branch : node is AtomShelf ? Shelf : Nothing);
+        writer.U8(node is AtomBranch ? Branch : node is AtomRange ? Shelf : Nothing);
         if (node is AtomBranch branch)
         {
             Write(writer, branch.Low, files);
             Write(writer, branch.High, files);
             return;
         }
-        Invariant.Require(((node as AtomShelf)?.Recent ?? node) is AtomBucket { Entries: 0 }, "all atoms are flushed");
-        if (node is not AtomShelf shelf)
+        Invariant.Require(
+            ((node as AtomRange)?.Memtable ?? node) is AtomBucket { Entries: 0 }, "all atoms are flushed");
+        if (node is not AtomRange shelf)
             return;
         foreach (var count in (ReadOnlySpan<int>)[shelf.Count, shelf.Counts.Statements, shelf.Counts.MayBeGone])
             writer.U32((uint)count);
         writer.B32(shelf.KnownRoot ?? default);
-        writer.Count(shelf.Layers.Length);
-        foreach (var layer in shelf.Layers)
+        writer.Count(shelf.Runs.Length);
+        foreach (var layer in shelf.Runs)
         {
             writer.U16((ushort)files.IndexOf(layer.File));
             writer.I64(layer.Offset);
@@ -106,8 +107,8 @@ public sealed record ShelfList(JournalMark Mark, ShardPast Past, AtomMap Atoms)
                 var counts = new AtomCounts((int)reader.U32(), (int)reader.U32(), (int)reader.U32());
                 var root = reader.B32();
                 var layers = reader.List(files.Length, 1, (ref r)
-                    => new ShelfLayer(files[r.U16()], r.I64(), (int)r.U32(), (int)r.U32(), r.U32(), r.U32()));
-                return new AtomShelf(layers, AtomBucket.Empty, counts) { KnownRoot = root.IsZero ? null : root };
+                    => new SortedRun(files[r.U16()], r.I64(), (int)r.U32(), (int)r.U32(), r.U32(), r.U32()));
+                return new AtomRange(layers, AtomBucket.Empty, counts) { KnownRoot = root.IsZero ? null : root };
             default:
                 return AtomBucket.Empty;
         }

@@ -12,7 +12,7 @@ public sealed class ShelfWriter
     /// per atom.</summary>
     const int AtomsMax = 512;
 
-    readonly AtomWords _words;
+    readonly AtomDictionary _words;
     readonly ISchemaRules _rules;
     readonly IAtomOutput _output;
 
@@ -20,7 +20,7 @@ public sealed class ShelfWriter
     readonly long _first;
 
     ShelfWriter(AtomMap atoms, ISchemaRules rules, IAtomOutput output)
-        => (_words, _rules, _output, _first) = (atoms.Words, rules, output, FirstToMerge(atoms));
+        => (_words, _rules, _output, _first) = (atoms.Words, rules, output, FirstFileToCompact(atoms));
 
     /// <returns>An equal map whose atoms are all in files.</returns>
     public static AtomMap Write(AtomMap atoms, ISchemaRules rules, IAtomOutput output)
@@ -30,17 +30,17 @@ public sealed class ShelfWriter
         return new AtomMap(top, atoms.Words);
     }
 
-    static long FirstToMerge(AtomMap atoms)
+    static long FirstFileToCompact(AtomMap atoms)
     {
         var (used, loose, rows) = (new Dictionary<IAtomFile, long>(), 0L, 0L);
         foreach (var end in atoms.Top.Parts(-1))
         {
-            foreach (var layer in (end as AtomShelf)?.Layers ?? [])
+            foreach (var layer in (end as AtomRange)?.Runs ?? [])
             {
                 used[layer.File] = used.GetValueOrDefault(layer.File) + layer.Bytes;
                 rows += layer.Rows;
             }
-            loose += BytesOf((end as AtomShelf)?.Recent ?? end);
+            loose += BytesOf((end as AtomRange)?.Memtable ?? end);
         }
         // A third of the stored rows are obsolete: do a full compaction.
         if (rows > 1.5 * atoms.Count)
@@ -70,26 +70,27 @@ public sealed class ShelfWriter
                 ? branch
                 : new AtomBranch(low, high, bit) { KnownRoot = branch.KnownRoot };
         }
-        if (node is not AtomShelf shelf)
-            return Shelve(RowsOf(node), bit, node.KnownRoot);
-        var kept = shelf.Count > AtomsMax ? 0 : shelf.Layers.Count(layer => layer.File.Number < _first);
-        var rows = RowsOf(shelf.Recent);
-        if (rows.Length == 0 && kept == shelf.Layers.Length)
+        if (node is not AtomRange shelf)
+            return WriteRanges(RowsOf(node), bit, node.KnownRoot);
+        var kept = shelf.Count > AtomsMax ? 0 : shelf.Runs.Count(layer => layer.File.Number < _first);
+        var rows = RowsOf(shelf.Memtable);
+        if (rows.Length == 0 && kept == shelf.Runs.Length)
             return shelf;
-        for (var i = shelf.Layers.Length - 1; i >= kept; i--)
-            rows = AtomShelf.Merge(shelf.Layers[i].ReadRows(), rows, static row => row.Leaf.Place);
+        for (var i = shelf.Runs.Length - 1; i >= kept; i--)
+            rows = AtomRange.Merge(shelf.Runs[i].ReadRows(), rows, static row => row.Leaf.Place);
         return kept == 0
-            ? Shelve(Array.FindAll(rows, static row => row.Tag.Traits != AtomTraits.IsForgotten), bit, shelf.KnownRoot)
-            : new AtomShelf([.. shelf.Layers.AsSpan(0, kept), ShelfLayer.Write(rows, _output)], AtomBucket.Empty,
+            ? WriteRanges(
+                Array.FindAll(rows, static row => row.Tag.Traits != AtomTraits.IsTombstone), bit, shelf.KnownRoot)
+            : new AtomRange([.. shelf.Runs.AsSpan(0, kept), SortedRun.Write(rows, _output)], AtomBucket.Empty,
                 shelf.Counts)
             { KnownRoot = shelf.KnownRoot };
     }
 
-    ShelfRow[] RowsOf(AtomNode node) => ReferenceEquals(node, AtomBucket.Empty) ? []
-        : [.. node.Atoms(_words).Select(atom => ShelfRow.Of(atom, _words, _rules))
+    SortedRunRow[] RowsOf(AtomNode node) => ReferenceEquals(node, AtomBucket.Empty) ? []
+        : [.. node.Atoms(_words).Select(atom => SortedRunRow.Of(atom, _words, _rules))
             .OrderBy(static row => row.Leaf.Place)];
 
-    AtomNode Shelve(ReadOnlySpan<ShelfRow> rows, int bit, Bytes32? root)
+    AtomNode WriteRanges(ReadOnlySpan<SortedRunRow> rows, int bit, Bytes32? root)
     {
         if (rows.IsEmpty)
             return AtomBucket.Empty;
@@ -98,11 +99,12 @@ public sealed class ShelfWriter
             var middle = 0;
             while (middle < rows.Length && !rows[middle].Leaf.Place.Bit(bit))
                 middle++;
-            return new AtomBranch(Shelve(rows[..middle], bit + 1, null), Shelve(rows[middle..], bit + 1, null), bit);
+            return new AtomBranch(
+                WriteRanges(rows[..middle], bit + 1, null), WriteRanges(rows[middle..], bit + 1, null), bit);
         }
         var counts = default(AtomCounts);
         foreach (var row in rows)
             counts += AtomCounts.Of(row.Tag.Traits);
-        return new AtomShelf([ShelfLayer.Write(rows, _output)], AtomBucket.Empty, counts) { KnownRoot = root };
+        return new AtomRange([SortedRun.Write(rows, _output)], AtomBucket.Empty, counts) { KnownRoot = root };
     }
 }

@@ -1,5 +1,5 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
-using static QuilActors.Protocols.Hypergraph.Schemas.SchemaWords;
+using static QuilActors.Protocols.Hypergraph.Schemas.SchemaVocabulary;
 
 namespace QuilActors.Protocols.Hypergraph.Schemas;
 
@@ -16,8 +16,8 @@ public sealed class SchemaCompiler
 
     SchemaCompiler(IEnumerable<Quad> quads, bool isInverted)
     {
-        (_owner, _type) = isInverted ? (SchemaWords.Range, Domain) : (Domain, SchemaWords.Range);
-        _classes = [.. quads.Where(static quad => quad is { Predicate.Text: SchemaWords.Type, Object.Text: Class })
+        (_owner, _type) = isInverted ? (SchemaVocabulary.Range, Domain) : (Domain, SchemaVocabulary.Range);
+        _classes = [.. quads.Where(static quad => quad is { Predicate.Text: SchemaVocabulary.Type, Object.Text: Class })
             .Select(static quad => quad.Subject)];
     }
 
@@ -35,7 +35,8 @@ public sealed class SchemaCompiler
 
     Schema Run(IEnumerable<PlacedQuad> statements)
     {
-        var subjects = statements.GroupBy(static one => one.Quad.Subject).Select(static all => new Said(all)).ToList();
+        var subjects = statements.GroupBy(static one => one.Quad.Subject)
+            .Select(static all => new SubjectStatements(all)).ToList();
         subjects.ForEach(CheckWords);
         var drafts = subjects.Where(said => !_classes.Contains(said.Subject) && said.Subject.Kind == TermKind.Iri)
             .Select(Property).ToList();
@@ -47,7 +48,7 @@ public sealed class SchemaCompiler
             .Select(said => ClassOf(said, [.. byOwner[said.Subject]], hasAll: !byOwner.Contains(null)))]);
     }
 
-    void CheckWords(Said said)
+    void CheckWords(SubjectStatements said)
     {
         var isClass = _classes.Contains(said.Subject);
         if (said.Subject.Kind != TermKind.Iri)
@@ -61,12 +62,12 @@ public sealed class SchemaCompiler
             Fault(one.Predicate, $"unknown predicate {Short(one.Quad.Predicate)}; "
                 + $"a {(isClass ? "class" : "property")} has {Short(known)}");
         }
-        foreach (var one in said[SchemaWords.Type]
+        foreach (var one in said[SchemaVocabulary.Type]
             .Where(one => isClass ? one.Quad.Object.Text != Class : !IsProperty(one.Quad.Object)))
             Fault(one.Object, $"{said.Name} must be an rdfs:Class or an rdf:Property, not {Short(one.Quad.Object)}");
     }
 
-    Draft Property(Said said)
+    Draft Property(SubjectStatements said)
     {
         var (owner, named) = (One(said, _owner, "its class"), One(said, _type, "its type"));
         var ordered = One(said, Order, "its position, from 0");
@@ -80,7 +81,7 @@ public sealed class SchemaCompiler
                 : "it is not declared a rdfs:Class"));
             (owner, named) = (null, isSwapped ? null : named);
         }
-        var (type, isIndexed) = (TypeOf(said, named), Flag(said, SchemaWords.Index) is not null);
+        var (type, isIndexed) = (TypeOf(said, named), Flag(said, SchemaVocabulary.Index) is not null);
         if (role is not null && type is { Target: null })
             Fault(role.Predicate, $"a role refers to a record, so the type of {said.Name} must be a class");
         var absent = DefaultOf(One(said, Default), type);
@@ -88,7 +89,7 @@ public sealed class SchemaCompiler
             : new SchemaField(said.Subject, type, order ?? 0, absent, role is not null, isIndexed, said.Note, said.At));
     }
 
-    FieldType? TypeOf(Said said, PlacedQuad? named)
+    FieldType? TypeOf(SubjectStatements said, PlacedQuad? named)
     {
         var sized = One(said, Size);
         var size = Number(sized, 1);
@@ -126,7 +127,7 @@ public sealed class SchemaCompiler
     }
 
     /// <param name="hasAll">Every property has an owner, so a gap in the order is not a follow-on error.</param>
-    SchemaClass ClassOf(Said said, List<Draft> drafts, bool hasAll)
+    SchemaClass ClassOf(SubjectStatements said, List<Draft> drafts, bool hasAll)
     {
         Draft? before = null;
         var isWhole = hasAll && drafts.TrueForAll(static draft => draft.Order is not null)
@@ -153,7 +154,7 @@ public sealed class SchemaCompiler
     }
 
     /// <param name="needed">Describes a required predicate for the error message; null if it is optional.</param>
-    PlacedQuad? One(Said said, string predicate, string? needed = null)
+    PlacedQuad? One(SubjectStatements said, string predicate, string? needed = null)
     {
         var all = said[predicate].ToList();
         if (all.Count == 0 && needed is not null)
@@ -175,7 +176,7 @@ public sealed class SchemaCompiler
     }
 
     /// <summary>The statement that sets it.</summary>
-    PlacedQuad? Flag(Said said, string predicate)
+    PlacedQuad? Flag(SubjectStatements said, string predicate)
     {
         var given = One(said, predicate);
         var truth = given is null ? false : FieldValues.Read(given.Quad.Object, typeof(bool));
@@ -187,10 +188,10 @@ public sealed class SchemaCompiler
     void Fault(TextPlace at, string message) => _faults.Add(new SchemaFault(at, message));
 
     /// <summary>The valid parts of a property's declaration.</summary>
-    sealed record Draft(Said Said, Term? Owner, int? Order, TextPlace OrderAt, SchemaField? Field);
+    sealed record Draft(SubjectStatements Said, Term? Owner, int? Order, TextPlace OrderAt, SchemaField? Field);
 
     /// <summary>The statements about one subject.</summary>
-    sealed record Said(IGrouping<Term, PlacedQuad> All)
+    sealed record SubjectStatements(IGrouping<Term, PlacedQuad> All)
     {
         public Term Subject => All.Key;
 

@@ -1,5 +1,5 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
-using static QuilActors.Protocols.Hypergraph.Schemas.SchemaWords;
+using static QuilActors.Protocols.Hypergraph.Schemas.SchemaVocabulary;
 
 namespace QuilActors.Protocols.Hypergraph.Schemas;
 

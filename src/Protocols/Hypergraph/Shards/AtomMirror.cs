@@ -22,5 +22,5 @@ public sealed class AtomMirror
     }
 
     /// <summary>Installs the flushed copy of an earlier map and reapplies the changes since.</summary>
-    public void Adopt(AtomMap earlier, AtomMap same) => Atoms = Atoms.Onto(earlier, same);
+    public void Adopt(AtomMap earlier, AtomMap same) => Atoms = Atoms.Rebase(earlier, same);
 }

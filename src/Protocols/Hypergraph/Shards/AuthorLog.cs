@@ -30,7 +30,7 @@ sealed class AuthorLog(ulong start, Bytes32 startHash)
     public List<LoggedBatch> Between(ulong after, ulong to)
         => Batches.GetRange((int)(after - Start), (int)(to - after));
 
-    public void Fold(ulong to)
+    public void Compact(ulong to)
     {
         startHash = HashOf(to);
         Batches.RemoveRange(0, (int)(to - Start));

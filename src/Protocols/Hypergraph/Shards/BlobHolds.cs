@@ -28,7 +28,7 @@ public sealed class BlobHolds(ShardState state, ISchemaRules rules, bool isCommi
 
     const ulong AskedFrames = 120;
 
-    readonly BlobNames _names = new(state, rules);
+    readonly BlobReferenceIndex _names = new(state, rules);
     readonly HashSet<Bytes32> _leaving = [];
     readonly List<Group> _groups = [];
     readonly List<(ulong? Frame, VersionVector Cut)> _committed = [];

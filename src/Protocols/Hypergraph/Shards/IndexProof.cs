@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Hypergraph;
 /// content root commits to. The challenge selects bit paths, each leading to one leaf. The proof is the shard name and
 /// the trie in pre-order, low child first: an unvisited subtree as its root, a branch as u16 bit and both children, a
 /// leaf as u16 256, key and value hash. Shared nodes appear once.</summary>
-sealed class IndexProof(AtomNode top, AtomWords words, ISchemaRules rules)
+sealed class IndexProof(AtomNode top, AtomDictionary words, ISchemaRules rules)
 {
     const ushort LeafMark = 8 * Bytes32.Length;
 
@@ -21,7 +21,7 @@ sealed class IndexProof(AtomNode top, AtomWords words, ISchemaRules rules)
         writer.B32(shard.App);
         writer.U32(shard.Number);
         if (!top.Root(words, rules).IsZero)
-            Write(writer, top, WaysOf(seed, steps));
+            Write(writer, top, PathsOf(seed, steps));
         return Scratch.Finish(output);
     }
 
@@ -30,12 +30,12 @@ sealed class IndexProof(AtomNode top, AtomWords words, ISchemaRules rules)
     {
         var reader = new CanonicalReader(proof);
         var shard = new ShardName(reader.B32(), reader.U32());
-        var root = Fold(ref reader, WaysOf(seed, steps), bitMin: 0);
+        var root = Fold(ref reader, PathsOf(seed, steps), bitMin: 0);
         return reader.Complete && Hashes.ContentRoot(shard, root, baseFrame) == entry.ContentRoot;
     }
 
     /// <summary>H_qa/idx(seed || u8 i).</summary>
-    static Bytes32[] WaysOf(Bytes32 seed, int steps)
+    static Bytes32[] PathsOf(Bytes32 seed, int steps)
         => [.. Enumerable.Range(0, steps).Select(i => ChainHashes.Index.Of([.. seed.ToArray(), (byte)i]))];
 
     static Bytes32[] Side(Bytes32[] ways, int bit, bool isHigh) => Array.FindAll(ways, way => way.Bit(bit) == isHigh);

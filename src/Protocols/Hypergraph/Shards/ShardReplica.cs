@@ -35,21 +35,21 @@ public sealed class ShardReplica
     const int RootsMax = 16;
 
     /// <summary>The most atoms purged in one pass.</summary>
-    const int LeavingMax = 32_768;
+    const int PurgeMax = 32_768;
 
     readonly SortedDictionary<Bytes32, AuthorLog> _logs = [];
     readonly List<ShardCut> _cuts = [];
     readonly List<(VersionVector Cut, Bytes32 Root)> _roots = [];
     readonly ISchemaRules _rules;
-    ShardCut _past;
+    ShardCut _snapshot;
     WeakReference<ShardCut>? _searched;
     ShardContent? _content;
-    (VersionVector Until, IReadOnlyList<AtomHistory> Atoms)? _leaving;
+    (VersionVector Until, IReadOnlyList<AtomHistory> Atoms)? _purgeCandidates;
 
     public ShardReplica(ShardName shard, ISchemaRules rules, Func<AtomKey, bool> isForeign)
     {
         (Shard, State, _rules) = (shard, new ShardState(isForeign), rules);
-        _past = new ShardCut(VersionVector.Empty, State.Atoms, rules);
+        _snapshot = new ShardCut(VersionVector.Empty, State.Atoms, rules);
     }
 
     public ShardName Shard { get; }
@@ -62,14 +62,14 @@ public sealed class ShardReplica
     public VersionVector Versions { get; private set; } = VersionVector.Empty;
 
     /// <summary>The cut of the snapshot. Batches up to here are no longer kept individually.</summary>
-    public VersionVector Past => _past.Versions;
+    public VersionVector Past => _snapshot.Versions;
 
     /// <summary>Tombstones up to here may have been dropped. The repair of a fork moves only <see cref="Past"/>.
     /// </summary>
     internal VersionVector Compacted { get; private set; } = VersionVector.Empty;
 
     /// <summary>The number of atoms in the snapshot.</summary>
-    public int PastAtoms => _past.Atoms.Count;
+    public int PastAtoms => _snapshot.Atoms.Count;
 
     /// <summary>When the first op was written; null without any.</summary>
     public Instant? Begun { get; private set; }
@@ -100,14 +100,14 @@ public sealed class ShardReplica
         _logs.Clear();
         _cuts.Clear();
         _roots.Clear();
-        (_leaving, _content) = (null, null);
+        (_purgeCandidates, _content) = (null, null);
         foreach (var end in past.Ends)
             _logs.Add(end.Author, new AuthorLog(end.Sequence, end.Hash));
         Clock.Observe(past.Hlc);
         Begun = past.Begun;
         Versions = versions;
-        _past = new ShardCut(versions, (atoms ?? AtomMap.Empty()).With(past.Ops), _rules);
-        State.Begin(_past.Atoms);
+        _snapshot = new ShardCut(versions, (atoms ?? AtomMap.Empty()).With(past.Ops), _rules);
+        State.Begin(_snapshot.Atoms);
         foreach (var batch in batches.Select(static logged => logged.Read()))
         {
             if (batch.Sequence == Versions[batch.Author] + 1 && !(isLate && batch.Carries)
@@ -282,7 +282,7 @@ public sealed class ShardReplica
         State.Adopt(written.Before, written.After!);
         _cuts.RemoveAll(kept => kept.Versions.Equals(Versions));
         if (Past.Equals(Versions))
-            _past = new ShardCut(Versions, State.Atoms, _rules);
+            _snapshot = new ShardCut(Versions, State.Atoms, _rules);
     }
 
     /// <summary>Log compaction: moves the snapshot to a cut that all members hold and drops the batches up to
@@ -292,10 +292,10 @@ public sealed class ShardReplica
         // The content layout is updated from batches, so advance it before they are dropped.
         if (_content?.Cut.Covers(cut) == false)
             ContentAt(cut);
-        (_past, Compacted) = (At(cut), cut);
+        (_snapshot, Compacted) = (At(cut), cut);
         _cuts.RemoveAll(kept => !kept.Versions.Covers(cut) || kept.Versions.Equals(cut));
         foreach (var (author, sequence) in cut.Entries)
-            _logs[author].Fold(sequence);
+            _logs[author].Compact(sequence);
     }
 
     /// <summary>Garbage-collects tombstones in two phases, so that no op in flight can resurrect an atom. Once all
@@ -306,26 +306,27 @@ public sealed class ShardReplica
     /// <returns>The records of the purged atoms that had one.</returns>
     public IReadOnlyList<AtomContent> Forget(VersionVector written)
     {
-        if (_leaving is null && !(_searched?.TryGetTarget(out var searched) == true && searched == _past))
+        if (_purgeCandidates is null && !(_searched?.TryGetTarget(out var searched) == true && searched == _snapshot))
         {
-            _searched = new WeakReference<ShardCut>(_past);
-            if (_past.Forgettable(LeavingMax) is { Count: > 0 } found)
-                _leaving = (written, found);
+            _searched = new WeakReference<ShardCut>(_snapshot);
+            if (_snapshot.Forgettable(PurgeMax) is { Count: > 0 } found)
+                _purgeCandidates = (written, found);
         }
-        if (_leaving is null || !Past.Covers(_leaving.Value.Until))
+        if (_purgeCandidates is null || !Past.Covers(_purgeCandidates.Value.Until))
             return [];
-        var quiet = _leaving.Value.Atoms.Select(static atom => atom.Key).ToHashSet();
+        var quiet = _purgeCandidates.Value.Atoms.Select(static atom => atom.Key).ToHashSet();
         quiet.ExceptWith(OpsBetween(Past, Versions).Select(static op => op.Key));
-        var gone = _leaving.Value.Atoms.Where(atom => quiet.Contains(atom.Key) && _past.IsUnchanged(atom)).ToList();
-        _leaving = null;
+        var gone = _purgeCandidates.Value.Atoms.Where(atom => quiet.Contains(atom.Key) && _snapshot.IsUnchanged(atom))
+            .ToList();
+        _purgeCandidates = null;
         if (gone.Count == 0)
             return [];
         _cuts.Clear();
         foreach (var atom in gone)
             State.Forget(atom.Key);
-        _past = Past.Equals(Versions)
+        _snapshot = Past.Equals(Versions)
             ? new ShardCut(Versions, State.Atoms, _rules)
-            : _past.Without(gone.Select(atom => atom.Key));
+            : _snapshot.Without(gone.Select(atom => atom.Key));
         return [.. gone.Select(atom => atom.Content).OfType<AtomContent>()];
     }
 
@@ -333,7 +334,7 @@ public sealed class ShardReplica
     {
         Invariant.Require(Has(cut), "the cut is between the snapshot and the newest batches");
         if (cut.Equals(Past))
-            return _past;
+            return _snapshot;
         var known = _cuts.FindIndex(kept => kept.Versions.Equals(cut));
         if (known >= 0)
         {
@@ -353,7 +354,7 @@ public sealed class ShardReplica
     /// hashes with the current state.</summary>
     Dictionary<AtomKey, AtomHistory?> AsTheyWere(VersionVector cut)
     {
-        var start = _cuts.LastOrDefault(kept => cut.Covers(kept.Versions)) ?? _past;
+        var start = _cuts.LastOrDefault(kept => cut.Covers(kept.Versions)) ?? _snapshot;
         var atoms = OpsBetween(cut, Versions).Select(static op => op.Key).Distinct()
             .ToDictionary(static key => key, start.Atoms.Find);
         foreach (var op in atoms.Count == 0 ? [] : OpsBetween(start.Versions, cut))

@@ -82,7 +82,7 @@ public sealed class ShardState
     /// <summary>Rebases the state on the result of an LSM flush.</summary>
     /// <param name="earlier">The map that was flushed.</param>
     /// <param name="same">Its file-backed equivalent.</param>
-    internal void Adopt(AtomMap earlier, AtomMap same) => Atoms = Atoms.Onto(earlier, same);
+    internal void Adopt(AtomMap earlier, AtomMap same) => Atoms = Atoms.Rebase(earlier, same);
 
     /// <summary>Purges an atom as if it had never existed. Edges that have it as a member remain.</summary>
     public void Forget(AtomKey key)

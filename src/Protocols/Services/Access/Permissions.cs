@@ -10,19 +10,19 @@ namespace QuilActors.Protocols.Services.Access;
 /// <summary>Checks the actions of a transaction against its user's policies.</summary>
 static class Permissions
 {
-    public static bool Allows(this Turn turn, string user, string action, string resource)
-        => user == Call.Root || Policy.Allow(Users.PoliciesOf(turn, user), action, resource);
+    public static bool Allows(this TableTransaction tx, string user, string action, string resource)
+        => user == Call.Root || Policy.Allow(Users.PoliciesOf(tx, user), action, resource);
 
-    public static void Permit(this Turn turn, string action, string resource)
+    public static void Authorize(this TableTransaction tx, string action, string resource)
     {
-        if (!turn.Allows(turn.User, action, resource))
-            throw new Refusal(Refusal.Denied, Policy.Denial(turn.User, action, resource));
+        if (!tx.Allows(tx.User, action, resource))
+            throw new Refusal(Refusal.Denied, Policy.Denial(tx.User, action, resource));
     }
 
     /// <summary>For a secondary action of a call, which needs no Allow of its own.</summary>
-    public static void RequireNotDenied(this Turn turn, string action, string resource)
+    public static void RequireNotDenied(this TableTransaction tx, string action, string resource)
     {
-        if (Policy.Judge(Users.PoliciesOf(turn, turn.User), action, resource) == Ruling.Deny)
-            throw new Refusal(Refusal.Denied, Policy.Denial(turn.User, action, resource));
+        if (Policy.Judge(Users.PoliciesOf(tx, tx.User), action, resource) == Ruling.Deny)
+            throw new Refusal(Refusal.Denied, Policy.Denial(tx.User, action, resource));
     }
 }

@@ -40,7 +40,7 @@ public sealed class Signer
     public static Call? Question(Account account, string id)
         => id.Length == 20 && id.StartsWith(IdFront, StringComparison.Ordinal) && !id.Any(char.IsLower)
             && Base32.TryDecode(id[IdFront.Length..].ToLowerInvariant(), out var marked)
-            && account.IsMarked(IdPurpose, marked, IdMarkBytes)
+            && account.HasValidMac(IdPurpose, marked, IdMarkBytes)
             ? Call.Of(Call.Inner, Find, new() { ["AccessKeyId"] = id }) : null;
 
     /// <summary>Null for a key that is revoked.</summary>
@@ -73,6 +73,6 @@ public sealed class Signer
         ["Arn"] = account.Arn("iam", User == Call.Root ? "root" : "user/" + User),
     };
 
-    internal static string NewId(Turn turn) => IdFront + Base32.Encode(
-        turn.Account.Marked(IdPurpose, turn.RandomBytes(IdRandomBytes), IdMarkBytes)).ToUpperInvariant();
+    internal static string NewId(TableTransaction tx) => IdFront + Base32.Encode(
+        tx.Account.WithMac(IdPurpose, tx.RandomBytes(IdRandomBytes), IdMarkBytes)).ToUpperInvariant();
 }

@@ -17,7 +17,7 @@ sealed record AccessKeyRow(string Id, string User, string Secret, string Status,
 
 /// <summary>Users, their access keys and their inline policies: a part of IAM.</summary>
 /// <param name="rightsChanged">Is called for a user who was deleted or whose policies changed.</param>
-sealed class Users(Turn turn, Input input, Action<UserRow>? rightsChanged = null)
+sealed class Users(TableTransaction tx, Input input, Action<UserRow>? rightsChanged = null)
 {
     public const string KeyPrefix = "access-key/", GetVersion = "GetAccessVersion";
 
@@ -27,30 +27,30 @@ sealed class Users(Turn turn, Input input, Action<UserRow>? rightsChanged = null
 
     string PolicyName => input.Name("PolicyName", 128, Marks);
 
-    public static IEnumerable<Policy> PoliciesOf(Turn turn, string user)
-        => turn.Get<UserRow>(KeyOf(user))?.Policies.Values.Select(Policy.Parse) ?? [];
+    public static IEnumerable<Policy> PoliciesOf(TableTransaction tx, string user)
+        => tx.Get<UserRow>(KeyOf(user))?.Policies.Values.Select(Policy.Parse) ?? [];
 
     /// <summary>By its name or its ARN.</summary>
-    public static UserRow? Find(Turn turn, string user) => turn.Get<UserRow>(KeyOf(
-        user.StartsWith(turn.Account.Arn("iam", UserPrefix), StringComparison.Ordinal) ? user.Split('/')[^1] : user));
+    public static UserRow? Find(TableTransaction tx, string user) => tx.Get<UserRow>(KeyOf(
+        user.StartsWith(tx.Account.Arn("iam", UserPrefix), StringComparison.Ordinal) ? user.Split('/')[^1] : user));
 
     /// <summary>Increases with every change to a user, key or policy. Open connections are reauthorised only
     /// then.</summary>
-    public static long Version(Turn turn) => turn.Get<long>(VersionKey);
+    public static long Version(TableTransaction tx) => tx.Get<long>(VersionKey);
 
     /// <summary>The <see cref="UserRow.Serial"/> of the caller; 0 for the root key.</summary>
-    public static long CallerSerial(Turn turn) => turn.Get<UserRow>(KeyOf(turn.User))?.Serial ?? 0;
+    public static long CallerSerial(TableTransaction tx) => tx.Get<UserRow>(KeyOf(tx.User))?.Serial ?? 0;
 
     /// <summary>False once the user is deleted, even if another one has the name now.</summary>
-    public static bool Exists(Turn turn, string name, long serial)
-        => name == Call.Root || turn.Get<UserRow>(KeyOf(name))?.Serial == serial;
+    public static bool Exists(TableTransaction tx, string name, long serial)
+        => name == Call.Root || tx.Get<UserRow>(KeyOf(name))?.Serial == serial;
 
     public JsonObject Run(string action) => action switch
     {
         "CreateUser" => Create(),
-        "GetUser" when turn.User == Call.Root && !input.Has("UserName") => new()
+        "GetUser" when tx.User == Call.Root && !input.Has("UserName") => new()
         {
-            ["User"] = new JsonObject { ["UserId"] = turn.Account.Number, ["Arn"] = turn.Account.Arn("iam", "root") },
+            ["User"] = new JsonObject { ["UserId"] = tx.Account.Number, ["Arn"] = tx.Account.Arn("iam", "root") },
         },
         "GetUser" => new() { ["User"] = View(User(action)) },
         "ListUsers" => List(action, View),
@@ -80,8 +80,8 @@ sealed class Users(Turn turn, Input input, Action<UserRow>? rightsChanged = null
     };
 
     public JsonObject FindSigner()
-        => turn.Get<AccessKeyRow>(KeyPrefix + input.Required("AccessKeyId")) is { Status: Active } key
-            && turn.Get<UserRow>(KeyOf(key.User)) is { } user ? new()
+        => tx.Get<AccessKeyRow>(KeyPrefix + input.Required("AccessKeyId")) is { Status: Active } key
+            && tx.Get<UserRow>(KeyOf(key.User)) is { } user ? new()
             {
                 ["User"] = user.Name,
                 ["UserId"] = user.Id,
@@ -98,40 +98,40 @@ sealed class Users(Turn turn, Input input, Action<UserRow>? rightsChanged = null
 
     static Refusal NoSuch(string what) => new("NoSuchEntity", $"there is no {what}");
 
-    string ArnOf(string name) => turn.Account.Arn("iam", "user/" + name);
+    string ArnOf(string name) => tx.Account.Arn("iam", "user/" + name);
 
     /// <summary>The one that is named, else the owner of the key that is named, else the caller.</summary>
     UserRow User(string action)
     {
         var name = input.Text("UserName") ?? (input.Text("AccessKeyId") is { } id
-            ? turn.Get<AccessKeyRow>(KeyPrefix + id)?.User ?? throw NoSuch($"access key {id} of a user")
-            : turn.User == Call.Root ? input.Required("UserName") : turn.User);
-        var user = turn.Get<UserRow>(KeyOf(name));
-        turn.Permit("iam:" + action, ArnOf(user?.Name ?? name));
+            ? tx.Get<AccessKeyRow>(KeyPrefix + id)?.User ?? throw NoSuch($"access key {id} of a user")
+            : tx.User == Call.Root ? input.Required("UserName") : tx.User);
+        var user = tx.Get<UserRow>(KeyOf(name));
+        tx.Authorize("iam:" + action, ArnOf(user?.Name ?? name));
         return user ?? throw NoSuch($"user {name}");
     }
 
     JsonObject Create()
     {
         var name = input.Name("UserName", 64, Marks);
-        turn.Permit("iam:CreateUser", ArnOf(name));
+        tx.Authorize("iam:CreateUser", ArnOf(name));
         input.OneOf("Path", "/");
         if (input.Has("PermissionsBoundary"))
             throw Input.Wrong("PermissionsBoundary", "absent: only inline policies are supported");
-        if (turn.Rows[KeyOf(name)] is not null)
+        if (tx.Rows[KeyOf(name)] is not null)
             throw new Refusal("EntityAlreadyExists", $"the user {name} exists");
-        turn.RequireFewer(UserPrefix, UsersMax, "users");
-        var user = new UserRow(name, "AIDA" + Base32.Encode(turn.RandomBytes(10)).ToUpperInvariant(), turn.Now, [], [],
-            Version(turn) + 1, Math.Max(turn.Get<long>(TombstoneOf(name)), turn.Get<long>(TombstonePrefix)));
-        turn.Remove(TombstoneOf(name));
+        tx.RequireFewer(UserPrefix, UsersMax, "users");
+        var user = new UserRow(name, "AIDA" + Base32.Encode(tx.RandomBytes(10)).ToUpperInvariant(), tx.Now, [], [],
+            Version(tx) + 1, Math.Max(tx.Get<long>(TombstoneOf(name)), tx.Get<long>(TombstonePrefix)));
+        tx.Remove(TombstoneOf(name));
         Save(user);
         return new() { ["User"] = View(user) };
     }
 
     JsonObject List(string right, Func<UserRow, JsonObject> view)
     {
-        turn.Permit("iam:" + right, ArnOf(""));
-        var (users, next) = turn.Page<UserRow>(
+        tx.Authorize("iam:" + right, ArnOf(""));
+        var (users, next) = tx.Page<UserRow>(
             UserPrefix, input.Text("Marker"), input.Number("MaxItems", 1, 1_000) ?? 100);
         // All users have the path /.
         if (input.Text("PathPrefix") is not (null or "/"))
@@ -143,10 +143,10 @@ sealed class Users(Turn turn, Input input, Action<UserRow>? rightsChanged = null
     {
         if (user.Keys.Length + user.Policies.Count > 0)
             throw new Refusal("DeleteConflict", "delete the user's access keys and policies first");
-        turn.Remove(KeyOf(user.Name));
-        turn.Put(VersionKey, Version(turn) + 1);
+        tx.Remove(KeyOf(user.Name));
+        tx.Put(VersionKey, Version(tx) + 1);
         // Tombstones are bounded. Beyond the limit, one row without a name stands for every name.
-        turn.Put(TombstoneOf(turn.Rows.CountUnder(TombstonePrefix) < UsersMax ? user.Name : ""), Version(turn));
+        tx.Put(TombstoneOf(tx.Rows.CountUnder(TombstonePrefix) < UsersMax ? user.Name : ""), Version(tx));
         rightsChanged?.Invoke(user);
         return [];
     }
@@ -156,8 +156,8 @@ sealed class Users(Turn turn, Input input, Action<UserRow>? rightsChanged = null
         if (user.Keys.Length >= KeysMax)
             throw new Refusal(Refusal.OverLimit, $"a user may have at most {KeysMax} access keys; delete one first");
         var key = new AccessKeyRow(
-            Signer.NewId(turn), user.Name, Base32.Encode(turn.RandomBytes(25)), Active, turn.Now);
-        if (turn.Rows[KeyPrefix + key.Id] is not null)
+            Signer.NewId(tx), user.Name, Base32.Encode(tx.RandomBytes(25)), Active, tx.Now);
+        if (tx.Rows[KeyPrefix + key.Id] is not null)
             return CreateKey(user);
         Save(key);
         Save(user with { Keys = [.. user.Keys, key.Id] });
@@ -167,15 +167,15 @@ sealed class Users(Turn turn, Input input, Action<UserRow>? rightsChanged = null
     }
 
     AccessKeyRow KeyIn(UserRow user) => input.Required("AccessKeyId") is var id && user.Keys.Contains(id)
-        ? turn.Get<AccessKeyRow>(KeyPrefix + id)! : throw NoSuch($"access key {id} of {user.Name}");
+        ? tx.Get<AccessKeyRow>(KeyPrefix + id)! : throw NoSuch($"access key {id} of {user.Name}");
 
-    JsonArray KeysOf(UserRow user) => user.Keys.ToJson(id => View(turn.Get<AccessKeyRow>(KeyPrefix + id)!));
+    JsonArray KeysOf(UserRow user) => user.Keys.ToJson(id => View(tx.Get<AccessKeyRow>(KeyPrefix + id)!));
 
     JsonObject DeleteKey(UserRow user)
     {
         var id = KeyIn(user).Id;
-        turn.Remove(KeyPrefix + id);
-        turn.Show(Resources.AccessKey, id, null);
+        tx.Remove(KeyPrefix + id);
+        tx.Mirror(Resources.AccessKey, id, null);
         return Save(user with { Keys = [.. user.Keys.Except([id])] });
     }
 
@@ -184,7 +184,7 @@ sealed class Users(Turn turn, Input input, Action<UserRow>? rightsChanged = null
         var text = user.Policies[PolicyName] = input.Required("PolicyDocument", int.MaxValue).TrimStart('\uFEFF');
         if (user.Policies.Values.Sum(one => one.Length) > Policy.CharsMax)
             throw new Refusal(Refusal.OverLimit, $"a user's policies may total at most {Policy.CharsMax} characters");
-        DenyCheck.Require(Policy.Parse(text).Statements, turn.Account.Number, "MalformedPolicyDocument");
+        DenyCheck.Require(Policy.Parse(text).Statements, tx.Account.Number, "MalformedPolicyDocument");
         return SavePolicies(user);
     }
 
@@ -208,16 +208,16 @@ sealed class Users(Turn turn, Input input, Action<UserRow>? rightsChanged = null
 
     JsonObject Save(UserRow user)
     {
-        turn.Put(KeyOf(user.Name), user);
-        turn.Put(VersionKey, Version(turn) + 1);
+        tx.Put(KeyOf(user.Name), user);
+        tx.Put(VersionKey, Version(tx) + 1);
         return [];
     }
 
     JsonObject Save(AccessKeyRow key)
     {
-        turn.Put(KeyPrefix + key.Id, key);
-        turn.Put(VersionKey, Version(turn) + 1);
-        turn.Show(Resources.AccessKey, key.Id,
+        tx.Put(KeyPrefix + key.Id, key);
+        tx.Put(VersionKey, Version(tx) + 1);
+        tx.Mirror(Resources.AccessKey, key.Id,
             new() { ["osx:accessKeyId"] = key.Id, ["osx:userName"] = key.User, ["osx:state"] = key.Status });
         return [];
     }

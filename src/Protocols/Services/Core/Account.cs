@@ -12,8 +12,8 @@ public sealed class Account(Bytes32 filter, ReadOnlyMemory<byte> clusterKey)
 {
     public const string Region = "us-east-1";
 
-    readonly Lazy<byte[]> _markKey = new(() => Derive(clusterKey, filter, "qa/os/mark/v1\0"u8));
-    readonly Lazy<byte[]> _lineKey = new(() => Derive(clusterKey, filter, "qa/os/line/v1\0"u8));
+    readonly Lazy<byte[]> _macKey = new(() => Derive(clusterKey, filter, "qa/os/mark/v1\0"u8));
+    readonly Lazy<byte[]> _transportKey = new(() => Derive(clusterKey, filter, "qa/os/line/v1\0"u8));
 
     /// <summary>Twelve digits.</summary>
     public string Number => field ??= (new Bytes32(SHA256.HashData(filter.ToArray())).ToBigInteger()
@@ -31,16 +31,17 @@ public sealed class Account(Bytes32 filter, ReadOnlyMemory<byte> clusterKey)
     /// <summary>Encrypts and authenticates a message between replicas, so peers without the cluster key are
     /// ignored.</summary>
     public byte[] Wrap(byte[] message, PeerId from, Entropy entropy)
-        => Seal.Wrap(_lineKey.Value, message, from.Bytes.Span, entropy);
+        => Seal.Wrap(_transportKey.Value, message, from.Bytes.Span, entropy);
 
-    public byte[]? Unwrap(ReadOnlySpan<byte> box, PeerId from) => Seal.Unwrap(_lineKey.Value, box, from.Bytes.Span);
+    public byte[]? Unwrap(ReadOnlySpan<byte> box, PeerId from)
+        => Seal.Unwrap(_transportKey.Value, box, from.Bytes.Span);
 
     /// <summary>Appends a MAC which proves that this network issued the bytes for this purpose.</summary>
-    internal byte[] Marked(string purpose, ReadOnlySpan<byte> bytes, int markBytes)
-        => [.. bytes, .. Kdf.Mac(_markKey.Value, [.. Encoding.UTF8.GetBytes(purpose), 0, .. bytes], markBytes)];
+    internal byte[] WithMac(string purpose, ReadOnlySpan<byte> bytes, int markBytes)
+        => [.. bytes, .. Kdf.Mac(_macKey.Value, [.. Encoding.UTF8.GetBytes(purpose), 0, .. bytes], markBytes)];
 
-    internal bool IsMarked(string purpose, ReadOnlySpan<byte> marked, int markBytes) => marked.Length > markBytes
-        && CryptographicOperations.FixedTimeEquals(marked, Marked(purpose, marked[..^markBytes], markBytes));
+    internal bool HasValidMac(string purpose, ReadOnlySpan<byte> marked, int markBytes) => marked.Length > markBytes
+        && CryptographicOperations.FixedTimeEquals(marked, WithMac(purpose, marked[..^markBytes], markBytes));
 
     static byte[] Derive(ReadOnlyMemory<byte> key, Bytes32 filter, ReadOnlySpan<byte> purpose)
         => Kdf.Derive(key.Span, filter.ToArray(), purpose);

@@ -11,28 +11,30 @@ static class Alarms
 
     const string Prefix = "alarm/";
 
-    public static void SetAlarm(this Turn turn, long at, string kind, string name) => turn.Mark(KeyOf(at, kind, name));
+    public static void SetAlarm(this TableTransaction tx, long at, string kind, string name)
+        => tx.PutIndex(KeyOf(at, kind, name));
 
-    public static void ClearAlarm(this Turn turn, long at, string kind, string name)
-        => turn.Remove(KeyOf(at, kind, name));
+    public static void ClearAlarm(this TableTransaction tx, long at, string kind, string name)
+        => tx.Remove(KeyOf(at, kind, name));
 
     /// <summary>Removes the rows under a prefix that is never used again, step by step.</summary>
-    public static void Discard(this Turn turn, string prefix)
+    public static void Discard(this TableTransaction tx, string prefix)
     {
-        foreach (var row in turn.Rows.Under(prefix).Take(StepRows))
-            turn.Remove(row.Key);
-        if (turn.Rows.CountUnder(prefix) > 0)
-            turn.SetAlarm(turn.Now, Trash, prefix);
+        foreach (var row in tx.Rows.Under(prefix).Take(StepRows))
+            tx.Remove(row.Key);
+        if (tx.Rows.CountUnder(prefix) > 0)
+            tx.SetAlarm(tx.Now, Trash, prefix);
     }
 
-    public static (string Kind, string Name)? TakeDue(Turn turn)
+    public static (string Kind, string Name)? TakeDue(TableTransaction tx)
     {
-        if (turn.Rows.Under(Prefix).FirstOrDefault() is not { } row || Turn.NumberAt(row.Key, Prefix.Length) > turn.Now)
+        if (tx.Rows.Under(Prefix).FirstOrDefault() is not { } row
+            || TableTransaction.NumberAt(row.Key, Prefix.Length) > tx.Now)
             return null;
-        turn.Remove(row.Key);
+        tx.Remove(row.Key);
         var parts = row.Key.Split('/', 4);
         return (parts[2], parts[3]);
     }
 
-    static string KeyOf(long at, string kind, string name) => $"{Prefix}{Turn.Sorted(at)}/{kind}/{name}";
+    static string KeyOf(long at, string kind, string name) => $"{Prefix}{TableTransaction.Sorted(at)}/{kind}/{name}";
 }

@@ -58,16 +58,16 @@ public static class Resources
     }
 
     /// <param name="properties">Null for a deleted resource.</param>
-    internal static void Show(this Turn turn, string type, string name, JsonObject? properties)
-        => turn.Put($"{Prefix}{type} {name}", properties?.Tidy().ToJsonString() ?? "");
+    internal static void Mirror(this TableTransaction tx, string type, string name, JsonObject? properties)
+        => tx.Put($"{Prefix}{type} {name}", properties?.Tidy().ToJsonString() ?? "");
 
-    internal static JsonObject ListPending(Turn turn) => turn.Rows.Under(Prefix).Take(NotesAtOnce)
-        .Select(row => KeyValuePair.Create(row.Key[Prefix.Length..], turn.Read<string>(row))).ToJson();
+    internal static JsonObject ListPending(TableTransaction tx) => tx.Rows.Under(Prefix).Take(NotesAtOnce)
+        .Select(row => KeyValuePair.Create(row.Key[Prefix.Length..], tx.Read<string>(row))).ToJson();
 
-    internal static JsonObject Forget(Turn turn, Input shown)
+    internal static JsonObject Forget(TableTransaction tx, Input shown)
     {
-        foreach (var id in shown.Names.Where(id => turn.Get<string>(Prefix + id) == shown.Text(id, int.MaxValue)))
-            turn.Remove(Prefix + id);
+        foreach (var id in shown.Names.Where(id => tx.Get<string>(Prefix + id) == shown.Text(id, int.MaxValue)))
+            tx.Remove(Prefix + id);
         return [];
     }
 }

@@ -23,13 +23,13 @@ sealed record GrantRow(
 
 /// <summary>The grants of one key. They take effect on all nodes immediately, so grant tokens are only
 /// identifiers.</summary>
-sealed class Grants(Turn turn, KeyRow key)
+sealed class Grants(TableTransaction tx, KeyRow key)
 {
     const int EachMax = 1_000, PairsMax = 8, PairCharsMax = 384;
     const string Exact = "EncryptionContextEquals", Subset = "EncryptionContextSubset";
 
     /// <summary>The operations that take an encryption context.</summary>
-    public static readonly string[] Sealing =
+    public static readonly string[] ContextOperations =
     [
         "Encrypt", "Decrypt", "ReEncryptFrom", "ReEncryptTo", "GenerateDataKey", "GenerateDataKeyWithoutPlaintext",
         "GenerateDataKeyPair", "GenerateDataKeyPairWithoutPlaintext",
@@ -37,7 +37,8 @@ sealed class Grants(Turn turn, KeyRow key)
 
     static readonly string[] Operations =
     [
-        .. Sealing, "Sign", "Verify", "GetPublicKey", "GenerateMac", "VerifyMac", "DeriveSharedSecret", "DescribeKey",
+        .. ContextOperations, "Sign", "Verify", "GetPublicKey", "GenerateMac", "VerifyMac", "DeriveSharedSecret",
+        "DescribeKey",
         "CreateGrant", "RetireGrant",
     ];
 
@@ -48,22 +49,23 @@ sealed class Grants(Turn turn, KeyRow key)
         "SIGN_VERIFY" => ["DescribeKey", "Sign", "Verify", "GetPublicKey"],
         "GENERATE_VERIFY_MAC" => ["DescribeKey", "GenerateMac", "VerifyMac"],
         "KEY_AGREEMENT" => ["DescribeKey", "DeriveSharedSecret", "GetPublicKey"],
-        _ => ["DescribeKey", .. Sealing, "GetPublicKey"],
+        _ => ["DescribeKey", .. ContextOperations, "GetPublicKey"],
     };
 
-    string? CallerId => Users.Find(turn, turn.User)?.Id;
+    string? CallerId => Users.Find(tx, tx.User)?.Id;
 
-    IEnumerable<GrantRow> Own => CallerId is { } id ? turn.All<GrantRow>($"{Prefix}{id}/") : [];
+    IEnumerable<GrantRow> Own => CallerId is { } id ? tx.All<GrantRow>($"{Prefix}{id}/") : [];
 
     /// <summary>The ids of the key and of the grant that a token names.</summary>
     public static (string Key, string Grant) Named(string token) => token.Split('_') is [var id, var grant]
         ? (id, grant) : throw new Refusal("InvalidGrantTokenException", "the grant token is invalid");
 
-    /// <summary>Never allows CreateGrant, which <see cref="MayPassOn"/> checks.</summary>
+    /// <summary>Never allows CreateGrant, which <see cref="MayDelegate"/> checks.</summary>
     public bool Allow(string action, IReadOnlyDictionary<string, string> context) => action != "CreateGrant"
-        && Own.Any(grant => grant.Operations.Contains(action) && (!Sealing.Contains(action) || grant.Fits(context)));
+        && Own.Any(grant
+            => grant.Operations.Contains(action) && (!ContextOperations.Contains(action) || grant.Fits(context)));
 
-    public bool MayPassOn(GrantRow wanted)
+    public bool MayDelegate(GrantRow wanted)
         => Own.Any(grant => grant.Operations.Contains("CreateGrant") && grant.Covers(wanted));
 
     /// <summary>The grant that is asked for; its users are looked up only by <see cref="Create"/>.</summary>
@@ -84,29 +86,29 @@ sealed class Grants(Turn turn, KeyRow key)
             throw Input.Wrong("Constraints", "absent: only a symmetric key for encryption has contexts");
         return new GrantRow("", input.Has("Name") ? input.Name("Name", 256, ":/_-") : "",
             input.Required("GranteePrincipal"), "", operations!, context, limits.Has(Exact),
-            input.Text("RetiringPrincipal"), null, turn.Now);
+            input.Text("RetiringPrincipal"), null, tx.Now);
     }
 
     /// <summary>Idempotent for a named grant with the same parameters.</summary>
     public JsonObject Create(GrantRow wanted)
     {
         var (user, retirer) = (User(wanted.User), wanted.Retirer is null ? null : User(wanted.Retirer));
-        var grant = turn.All<GrantRow>($"{Prefix}{user.Id}/").FirstOrDefault(known => known.Name.Length > 0
+        var grant = tx.All<GrantRow>($"{Prefix}{user.Id}/").FirstOrDefault(known => known.Name.Length > 0
             && (known.Name, known.RetirerId) == (wanted.Name, retirer?.Id)
             && known.Covers(wanted) && wanted.Covers(known));
         if (grant is null)
         {
-            turn.RequireFewer(Prefix, EachMax, "grants per key");
-            turn.RequireRoom();
+            tx.RequireFewer(Prefix, EachMax, "grants per key");
+            tx.RequireSpace();
             grant = wanted with
             {
-                Id = Convert.ToHexStringLower(turn.RandomBytes(32)),
+                Id = Convert.ToHexStringLower(tx.RandomBytes(32)),
                 User = user.Name,
                 UserId = user.Id,
                 Retirer = retirer?.Name,
                 RetirerId = retirer?.Id,
             };
-            turn.Put(RowOf(grant), grant);
+            tx.Put(RowOf(grant), grant);
         }
         return new() { ["GrantId"] = grant.Id, ["GrantToken"] = $"{key.Id}_{grant.Id}" };
     }
@@ -114,38 +116,38 @@ sealed class Grants(Turn turn, KeyRow key)
     public JsonObject List(Input input)
     {
         var (id, grantee) = (input.Text("GrantId"), input.Text("GranteePrincipal")?.Split('/')[^1]);
-        var (grants, next) = turn.Page<GrantRow>(Prefix, input.Text("Marker"), input.Number("Limit", 1, EachMax) ?? 50,
+        var (grants, next) = tx.Page<GrantRow>(Prefix, input.Text("Marker"), input.Number("Limit", 1, EachMax) ?? 50,
             grant => (id ?? grant.Id) == grant.Id
                 && grant.User.Equals(grantee ?? grant.User, StringComparison.OrdinalIgnoreCase));
         return new() { ["Grants"] = grants.ToJson(View), ["NextMarker"] = next, ["Truncated"] = next is not null };
     }
 
-    public GrantRow Find(string id) => turn.Rows.Under(Prefix)
+    public GrantRow Find(string id) => tx.Rows.Under(Prefix)
         .FirstOrDefault(row => row.Key.EndsWith("/" + id, StringComparison.Ordinal)) is { } found
-        ? turn.Read<GrantRow>(found) : throw new Refusal("NotFoundException", $"the key has no grant {id}");
+        ? tx.Read<GrantRow>(found) : throw new Refusal("NotFoundException", $"the key has no grant {id}");
 
     /// <summary>Whether the grant itself lets the caller end it.</summary>
     public bool MayRetire(GrantRow grant) => CallerId is { } id
         && (grant.RetirerId == id || (grant.UserId == id && grant.Operations.Contains("RetireGrant")));
 
-    public void Remove(GrantRow grant) => turn.Remove(RowOf(grant));
+    public void Remove(GrantRow grant) => tx.Remove(RowOf(grant));
 
-    public void RemoveAll() => turn.Discard(Prefix);
+    public void RemoveAll() => tx.Discard(Prefix);
 
     string RowOf(GrantRow grant) => $"{Prefix}{grant.UserId}/{grant.Id}";
 
-    UserRow User(string principal) => Users.Find(turn, principal) ?? throw new Refusal(
+    UserRow User(string principal) => Users.Find(tx, principal) ?? throw new Refusal(
         "InvalidArnException", $"there is no user {principal}; `quil access ls` shows all");
 
     JsonObject View(GrantRow grant) => new()
     {
-        ["KeyId"] = KeyRow.ArnOf(turn.Account, key.Id),
+        ["KeyId"] = KeyRow.ArnOf(tx.Account, key.Id),
         ["GrantId"] = grant.Id,
         ["Name"] = grant.Name,
         ["CreationDate"] = grant.Created / 1e3,
-        ["GranteePrincipal"] = turn.Account.Arn("iam", "user/" + grant.User),
-        ["RetiringPrincipal"] = grant.Retirer is null ? null : turn.Account.Arn("iam", "user/" + grant.Retirer),
-        ["IssuingAccount"] = turn.Account.Arn("iam", "root"),
+        ["GranteePrincipal"] = tx.Account.Arn("iam", "user/" + grant.User),
+        ["RetiringPrincipal"] = grant.Retirer is null ? null : tx.Account.Arn("iam", "user/" + grant.Retirer),
+        ["IssuingAccount"] = tx.Account.Arn("iam", "root"),
         ["Operations"] = grant.Operations.ToJson(name => name),
         ["Constraints"] = grant.Context.Count == 0 && !grant.IsExact ? null : new JsonObject
         {

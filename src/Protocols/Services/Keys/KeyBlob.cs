@@ -18,7 +18,7 @@ static class KeyBlob
             BinaryPrimitives.ReadUInt32BigEndian(blob.AsSpan(IdEnd)))
         : throw KeyWork.NoCiphertext();
 
-    public static byte[] Seal(LentKey key, byte[] plain, Dictionary<string, string> context, Entropy entropy)
+    public static byte[] Seal(KeyMaterial key, byte[] plain, Dictionary<string, string> context, Entropy entropy)
     {
         byte[] blob =
         [
@@ -31,7 +31,7 @@ static class KeyBlob
         return blob;
     }
 
-    public static byte[] Open(LentKey key, byte[] blob, Dictionary<string, string> context)
+    public static byte[] Open(KeyMaterial key, byte[] blob, Dictionary<string, string> context)
     {
         var plain = new byte[blob.Length - CipherAt - TagBytes];
         using var aes = new AesGcm(key.Material, TagBytes);

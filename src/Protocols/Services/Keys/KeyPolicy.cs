@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Services.Keys;
 /// <summary>Authorises operations on one KMS key. A Deny in the key policy or a user policy wins. Otherwise the user
 /// needs an Allow in the key policy, a grant, or an Allow in a user policy if the key policy allows the account. The
 /// root key may do everything, so no key can be locked permanently.</summary>
-sealed class KeyPolicy(Turn turn, KeyRow key)
+sealed class KeyPolicy(TableTransaction tx, KeyRow key)
 {
     const int CharsMax = 32 << 10;
     const string ContextKey = "kms:encryptioncontext:";
@@ -22,14 +22,14 @@ sealed class KeyPolicy(Turn turn, KeyRow key)
     /// <summary>The policy document. The default one defers to user policies.</summary>
     public string Text => Stored?.Document ?? $$"""
         {"Version":"2012-10-17","Statement":[{"Effect":"Allow",
-        "Principal":{"AWS":"{{turn.Account.Arn("iam", "root")}}"},"Action":"kms:*","Resource":"*"}]}
+        "Principal":{"AWS":"{{tx.Account.Arn("iam", "root")}}"},"Action":"kms:*","Resource":"*"}]}
         """;
 
     string Row => "key-policy/" + key.Id;
 
-    StoredPolicy? Stored => turn.Get<string>(Row) is { } text ? StoredPolicy.Decode(text) : null;
+    StoredPolicy? Stored => tx.Get<string>(Row) is { } text ? StoredPolicy.Decode(text) : null;
 
-    string Arn => KeyRow.ArnOf(turn.Account, key.Id);
+    string Arn => KeyRow.ArnOf(tx.Account, key.Id);
 
     public void Put(Input input)
     {
@@ -37,36 +37,36 @@ sealed class KeyPolicy(Turn turn, KeyRow key)
         try
         {
             var rules = Read(text);
-            if (!rules.IsOf(turn.Account.Number))
-                throw Input.Wrong("a principal", $"in this network's account, {turn.Account.Number}");
+            if (!rules.IsOf(tx.Account.Number))
+                throw Input.Wrong("a principal", $"in this network's account, {tx.Account.Number}");
             var named = rules.All.SelectMany(rule => rule.NamedUsers);
-            if (named.FirstOrDefault(name => Users.Find(turn, name) is null) is { } unknown)
+            if (named.FirstOrDefault(name => Users.Find(tx, name) is null) is { } unknown)
                 throw new Refusal(Refusal.Invalid, $"there is no user {unknown}; create it or remove the principal");
-            DenyCheck.Require(rules.Statements, turn.Account.Number, Refusal.Invalid);
+            DenyCheck.Require(rules.Statements, tx.Account.Number, Refusal.Invalid);
         }
         catch (Refusal wrong)
         {
             throw new Refusal("MalformedPolicyDocumentException", wrong.Message);
         }
-        turn.RequireRoom();
-        turn.Put(Row, new StoredPolicy(text, Users.Version(turn)).Encode());
+        tx.RequireSpace();
+        tx.Put(Row, new StoredPolicy(text, Users.Version(tx)).Encode());
     }
 
-    public void Remove() => turn.Remove(Row);
+    public void Remove() => tx.Remove(Row);
 
     /// <param name="action">Without the name of the service.</param>
     /// <param name="context">The encryption context; may be empty.</param>
     /// <param name="isGranted">Checks grants; called only if no policy decides.</param>
     public bool Allows(string action, IReadOnlyDictionary<string, string> context, Func<bool> isGranted)
     {
-        if (turn.User == Call.Root)
+        if (tx.User == Call.Root)
             return true;
-        var own = Policy.Judge(Users.PoliciesOf(turn, turn.User), "kms:" + action, Arn);
+        var own = Policy.Judge(Users.PoliciesOf(tx, tx.User), "kms:" + action, Arn);
         // Most keys have no policy of their own, and nothing needs to be read for them.
         var ruling = Stored is not { } stored ? own : Judge(Read(stored.Document).All, stored.Version, own,
-            new AccessRequest(turn.User, "kms:" + action, Arn, name => ValueOf(name, context))
+            new AccessRequest(tx.User, "kms:" + action, Arn, name => ValueOf(name, context))
             {
-                PredecessorDeleted = Users.Find(turn, turn.User)?.PredecessorDeleted ?? long.MaxValue,
+                PredecessorDeleted = Users.Find(tx, tx.User)?.PredecessorDeleted ?? long.MaxValue,
             });
         return ruling == Ruling.Allow || (ruling == Ruling.Silent && isGranted());
     }
@@ -85,11 +85,11 @@ sealed class KeyPolicy(Turn turn, KeyRow key)
 
     string? ValueOf(string name, IReadOnlyDictionary<string, string> context) => name switch
     {
-        "aws:username" => turn.User,
-        "aws:principalarn" => turn.Account.Arn("iam", "user/" + turn.User),
-        "aws:principalaccount" or "kms:calleraccount" => turn.Account.Number,
-        "aws:currenttime" => Labels.Time(turn.Now),
-        "aws:epochtime" => (turn.Now / 1000).ToString(CultureInfo.InvariantCulture),
+        "aws:username" => tx.User,
+        "aws:principalarn" => tx.Account.Arn("iam", "user/" + tx.User),
+        "aws:principalaccount" or "kms:calleraccount" => tx.Account.Number,
+        "aws:currenttime" => Labels.Time(tx.Now),
+        "aws:epochtime" => (tx.Now / 1000).ToString(CultureInfo.InvariantCulture),
         _ => context.GetValueOrDefault(name[ContextKey.Length..]),
     };
 }

@@ -22,7 +22,7 @@ sealed record KeyRow(
 sealed record AliasRow(string Name, string KeyId, long Created, long Changed);
 
 /// <summary>KMS key management: keys, states and aliases. <see cref="KeyWork"/> has the cryptography.</summary>
-sealed class KeyService(Turn turn, Input input)
+sealed class KeyService(TableTransaction tx, Input input)
 {
     public const string Alarm = "key", Lend = "LendKey", Keep = "KeepKey", Prefix = "key/";
 
@@ -33,13 +33,13 @@ sealed class KeyService(Turn turn, Input input)
     IEnumerable<KeyValuePair<string, string>> Tags => input.Objects("Tags").Select(tag
         => KeyValuePair.Create(tag.Required("TagKey"), tag.Text("TagValue", Labels.ValueCharsMax) ?? ""));
 
-    public static void OnAlarm(Turn turn, string id)
+    public static void OnAlarm(TableTransaction tx, string id)
     {
-        var (service, key) = (new KeyService(turn, default), turn.Get<KeyRow>(Prefix + id)!);
+        var (service, key) = (new KeyService(tx, default), tx.Get<KeyRow>(Prefix + id)!);
         if (key.State == KeyRow.PendingDeletion)
             service.Destroy(key);
         else
-            service.Rotate(key with { Rotation = turn.Now + (key.RotationDays * DayMs) });
+            service.Rotate(key with { Rotation = tx.Now + (key.RotationDays * DayMs) });
     }
 
     public JsonObject Run(string action) => action switch
@@ -68,12 +68,12 @@ sealed class KeyService(Turn turn, Input input)
             Key(action).Tags.ToJson(tag => new JsonObject { ["TagKey"] = tag.Key, ["TagValue"] = tag.Value })),
         "CreateAlias" or "UpdateAlias" or "DeleteAlias" => ChangeAlias(action),
         "ListAliases" when input.Has("KeyId") => Whole("Aliases",
-            AliasesOf(Key(action)).ToJson(name => View(turn.Get<AliasRow>(name)!))),
+            AliasesOf(Key(action)).ToJson(name => View(tx.Get<AliasRow>(name)!))),
         "ListAliases" => List<AliasRow>(action, "Aliases", AliasPrefix, View),
         "GetKeyPolicy" => new() { ["Policy"] = PolicyOf(Key(action)).Text, ["PolicyName"] = PolicyName },
         "PutKeyPolicy" => PutPolicy(Key(action)),
         "ListKeyPolicies" when Key(action) is var _ => Whole("PolicyNames", new JsonArray(PolicyName)),
-        "ListGrants" => new Grants(turn, Key(action)).List(input),
+        "ListGrants" => new Grants(tx, Key(action)).List(input),
         "CreateGrant" => CreateGrant(Find(input.Required("KeyId")), isShare: false),
         // An extension: a grant that needs no list of operations.
         "ShareKey" => CreateGrant(Find(input.Required("KeyId")), isShare: true),
@@ -95,23 +95,23 @@ sealed class KeyService(Turn turn, Input input)
             ["Spec"] = key.Spec,
             ["Usage"] = key.Usage,
             ["Version"] = version,
-            ["Material"] = turn.Get<string>(MaterialOf(key) + version) ?? throw KeyWork.NoCiphertext(),
+            ["Material"] = tx.Get<string>(MaterialOf(key) + version) ?? throw KeyWork.NoCiphertext(),
         };
     }
 
     /// <summary>CreateKey, with the material that the caller's node made.</summary>
     public JsonObject KeepKey()
     {
-        turn.Permit("kms:CreateKey", "*");
-        turn.RequireFewer(Prefix, KeysMax, "keys");
+        tx.Authorize("kms:CreateKey", "*");
+        tx.RequireFewer(Prefix, KeysMax, "keys");
         if (input.Text("Origin") is not (null or "AWS_KMS") || input.Flag("MultiRegion"))
             throw new Refusal("UnsupportedOperationException", "external and multi-region keys are not supported");
         var (spec, usage) = KeySpec.Asked(input);
-        var key = new KeyRow(turn.NewId(), spec.Name, usage, input.Text("Description", DescriptionCharsMax) ?? "",
-            KeyRow.Enabled, turn.Now, 1, Labels.Tagged([], Tags));
+        var key = new KeyRow(tx.NewId(), spec.Name, usage, input.Text("Description", DescriptionCharsMax) ?? "",
+            KeyRow.Enabled, tx.Now, 1, Labels.Tagged([], Tags));
         if (key.Tags.Count > 0)
-            turn.RequireNotDenied("kms:TagResource", ArnOf(key));
-        turn.Put(MaterialOf(key) + key.Version, input.Bytes("Material", int.MaxValue));
+            tx.RequireNotDenied("kms:TagResource", ArnOf(key));
+        tx.Put(MaterialOf(key) + key.Version, input.Bytes("Material", int.MaxValue));
         Save(key);
         // An extension: create the key and its alias atomically.
         if (input.Has("AliasName"))
@@ -133,17 +133,17 @@ sealed class KeyService(Turn turn, Input input)
     static KeyRow Usable(KeyRow key) => Kept(key).State == KeyRow.Enabled ? key
         : throw new Refusal("DisabledException", $"the key {key.Id} is disabled");
 
-    string ArnOf(KeyRow key) => KeyRow.ArnOf(turn.Account, key.Id);
+    string ArnOf(KeyRow key) => KeyRow.ArnOf(tx.Account, key.Id);
 
     public IEnumerable<string> AliasesOf(KeyRow key)
-        => turn.Rows.Under(NamesOf(key.Id)).Select(row => row.Key[NamesOf(key.Id).Length..]);
+        => tx.Rows.Under(NamesOf(key.Id)).Select(row => row.Key[NamesOf(key.Id).Length..]);
 
     /// <summary>By id, alias, or the ARN of either.</summary>
     KeyRow Find(string name)
     {
-        var id = Behind(turn.Account.Arn("kms", ""), name);
-        id = id.StartsWith(AliasPrefix, StringComparison.Ordinal) ? turn.Get<AliasRow>(id)?.KeyId : Behind(Prefix, id);
-        return turn.Get<KeyRow>(Prefix + id) ?? throw new Refusal("NotFoundException", $"there is no key {name}");
+        var id = Behind(tx.Account.Arn("kms", ""), name);
+        id = id.StartsWith(AliasPrefix, StringComparison.Ordinal) ? tx.Get<AliasRow>(id)?.KeyId : Behind(Prefix, id);
+        return tx.Get<KeyRow>(Prefix + id) ?? throw new Refusal("NotFoundException", $"there is no key {name}");
 
         static string Behind(string front, string text)
             => text.StartsWith(front, StringComparison.Ordinal) ? text[front.Length..] : text;
@@ -156,12 +156,12 @@ sealed class KeyService(Turn turn, Input input)
     }
 
     bool Allows(KeyRow key, string action, Dictionary<string, string> context)
-        => new KeyPolicy(turn, key).Allows(action, context, () => new Grants(turn, key).Allow(action, context));
+        => new KeyPolicy(tx, key).Allows(action, context, () => new Grants(tx, key).Allow(action, context));
 
     Refusal Denied(KeyRow key, string action) => new(Refusal.Denied,
-        Policy.Denial(turn.User, "kms:" + action, ArnOf(key)) + ", given the key's policy and grants");
+        Policy.Denial(tx.User, "kms:" + action, ArnOf(key)) + ", given the key's policy and grants");
 
-    KeyPolicy PolicyOf(KeyRow key) => input.Text("PolicyName") is null or PolicyName ? new KeyPolicy(turn, key)
+    KeyPolicy PolicyOf(KeyRow key) => input.Text("PolicyName") is null or PolicyName ? new KeyPolicy(tx, key)
         : throw new Refusal("NotFoundException", $"a key has one policy, named {PolicyName}");
 
     JsonObject PutPolicy(KeyRow key)
@@ -172,9 +172,9 @@ sealed class KeyService(Turn turn, Input input)
 
     JsonObject CreateGrant(KeyRow key, bool isShare)
     {
-        var grants = new Grants(turn, key);
+        var grants = new Grants(tx, key);
         var wanted = grants.Read(input, isShare);
-        if (!new KeyPolicy(turn, key).Allows("CreateGrant", wanted.Context, () => grants.MayPassOn(wanted)))
+        if (!new KeyPolicy(tx, key).Allows("CreateGrant", wanted.Context, () => grants.MayDelegate(wanted)))
             throw Denied(key, "CreateGrant");
         Usable(key);
         return NotDry(grants.Create(wanted));
@@ -185,10 +185,10 @@ sealed class KeyService(Turn turn, Input input)
         var (name, id) = action == "RetireGrant" && input.Text("GrantToken") is { } token
             ? Grants.Named(token) : (input.Required("KeyId"), input.Required("GrantId"));
         var key = action == "RevokeGrant" ? Key(action, name) : Find(name);
-        var grants = new Grants(turn, key);
+        var grants = new Grants(tx, key);
         var grant = grants.Find(id);
         if (action == "RetireGrant"
-            && !new KeyPolicy(turn, key).Allows(action, grant.Context, () => grants.MayRetire(grant)))
+            && !new KeyPolicy(tx, key).Allows(action, grant.Context, () => grants.MayRetire(grant)))
             throw Denied(key, action);
         grants.Remove(grant);
         return NotDry([]);
@@ -200,11 +200,11 @@ sealed class KeyService(Turn turn, Input input)
         : throw new Refusal("UnsupportedOperationException", "only symmetric encryption keys can be rotated");
 
     JsonObject RotateEvery(KeyRow key, long days) => Save(days == key.RotationDays ? key
-        : key with { RotationDays = days, Rotation = days == 0 ? 0 : turn.Now + (days * DayMs) });
+        : key with { RotationDays = days, Rotation = days == 0 ? 0 : tx.Now + (days * DayMs) });
 
     JsonObject Rotate(KeyRow key)
     {
-        turn.Put(MaterialOf(key) + (key.Version + 1), turn.RandomBytes(KeySpec.Of(key.Spec).Bits / 8));
+        tx.Put(MaterialOf(key) + (key.Version + 1), tx.RandomBytes(KeySpec.Of(key.Spec).Bits / 8));
         return Save(key with { Version = key.Version + 1 });
     }
 
@@ -218,7 +218,7 @@ sealed class KeyService(Turn turn, Input input)
 
     JsonObject ScheduleDeletion(KeyRow key, long days)
     {
-        key = key with { State = KeyRow.PendingDeletion, Deletion = turn.Now + (days * DayMs) };
+        key = key with { State = KeyRow.PendingDeletion, Deletion = tx.Now + (days * DayMs) };
         var view = Save(key);
         (view["KeyState"], view["DeletionDate"], view["PendingWindowInDays"]) = (key.State, key.Deletion / 1e3, days);
         return view;
@@ -227,21 +227,21 @@ sealed class KeyService(Turn turn, Input input)
     void Destroy(KeyRow key)
     {
         foreach (var row in AliasesOf(key).Append(Prefix + key.Id))
-            turn.Remove(row);
-        turn.Discard(NamesOf(key.Id));
-        turn.Discard(MaterialOf(key));
-        new KeyPolicy(turn, key).Remove();
-        new Grants(turn, key).RemoveAll();
-        turn.Show(Resources.Key, key.Id, null);
+            tx.Remove(row);
+        tx.Discard(NamesOf(key.Id));
+        tx.Discard(MaterialOf(key));
+        new KeyPolicy(tx, key).Remove();
+        new Grants(tx, key).RemoveAll();
+        tx.Mirror(Resources.Key, key.Id, null);
     }
 
     JsonObject Save(KeyRow key)
     {
-        turn.ClearAlarm(turn.Get<KeyRow>(Prefix + key.Id)?.Due ?? 0, Alarm, key.Id);
+        tx.ClearAlarm(tx.Get<KeyRow>(Prefix + key.Id)?.Due ?? 0, Alarm, key.Id);
         if (key.Due > 0)
-            turn.SetAlarm(key.Due, Alarm, key.Id);
-        turn.Put(Prefix + key.Id, key);
-        turn.Show(Resources.Key, key.Id, new()
+            tx.SetAlarm(key.Due, Alarm, key.Id);
+        tx.Put(Prefix + key.Id, key);
+        tx.Mirror(Resources.Key, key.Id, new()
         {
             ["osx:keyId"] = key.Id,
             ["os:Format"] = key.Spec,
@@ -257,30 +257,30 @@ sealed class KeyService(Turn turn, Input input)
         if (!Input.IsName(name, 256, ":/_-") || name.Split('/') is not ["alias", not ("" or "aws"), ..])
             throw new Refusal("InvalidAliasNameException",
                 "an alias must be alias/ followed by letters, digits, ':', '/', '_' or '-'; alias/aws is reserved");
-        turn.Permit("kms:" + action, turn.Account.Arn("kms", name));
-        var old = turn.Get<AliasRow>(name);
+        tx.Authorize("kms:" + action, tx.Account.Arn("kms", name));
+        var old = tx.Get<AliasRow>(name);
         if (old is null != (action == "CreateAlias"))
             throw old is null ? new Refusal("NotFoundException", $"there is no {name}")
                 : new Refusal("AlreadyExistsException", $"{name} exists");
         var former = old is null ? null : Key(action, old.KeyId);
-        turn.Remove(NamesOf(old?.KeyId ?? "") + name);
-        turn.Remove(name);
+        tx.Remove(NamesOf(old?.KeyId ?? "") + name);
+        tx.Remove(name);
         if (action == "DeleteAlias")
             return [];
         var key = Kept(Key(action, target ?? input.Required("TargetKeyId")));
         if (former is not null
             && (former.Usage, KeySpec.Of(former.Spec).IsPair) != (key.Usage, KeySpec.Of(key.Spec).IsPair))
             throw Input.Wrong("TargetKeyId", "a key of the same kind and usage as the current target");
-        turn.RequireFewer(NamesOf(key.Id), AliasesEachMax, "aliases per key");
-        turn.Mark(NamesOf(key.Id) + name);
-        turn.Put(name, new AliasRow(name, key.Id, old?.Created ?? turn.Now, turn.Now));
+        tx.RequireFewer(NamesOf(key.Id), AliasesEachMax, "aliases per key");
+        tx.PutIndex(NamesOf(key.Id) + name);
+        tx.Put(name, new AliasRow(name, key.Id, old?.Created ?? tx.Now, tx.Now));
         return [];
     }
 
     JsonObject List<T>(string right, string field, string prefix, Func<T, JsonObject> view, Func<T, bool>? shown = null)
     {
-        turn.Permit("kms:" + right, "*");
-        var (items, next) = turn.Page(prefix, input.Text("Marker"), input.Number("Limit", 1, 1_000) ?? 100, shown);
+        tx.Authorize("kms:" + right, "*");
+        var (items, next) = tx.Page(prefix, input.Text("Marker"), input.Number("Limit", 1, 1_000) ?? 100, shown);
         return new() { [field] = items.ToJson(view), ["NextMarker"] = next, ["Truncated"] = next is not null };
     }
 
@@ -293,7 +293,7 @@ sealed class KeyService(Turn turn, Input input)
 
     JsonObject View(KeyRow key) => KeySpec.Of(key.Spec).Describe(key.Usage, new()
     {
-        ["AWSAccountId"] = turn.Account.Number,
+        ["AWSAccountId"] = tx.Account.Number,
         ["KeyId"] = key.Id,
         ["Arn"] = ArnOf(key),
         ["CreationDate"] = key.Created / 1e3,
@@ -309,7 +309,7 @@ sealed class KeyService(Turn turn, Input input)
     JsonObject View(AliasRow alias) => new()
     {
         ["AliasName"] = alias.Name,
-        ["AliasArn"] = turn.Account.Arn("kms", alias.Name),
+        ["AliasArn"] = tx.Account.Arn("kms", alias.Name),
         ["TargetKeyId"] = alias.KeyId,
         ["CreationDate"] = alias.Created / 1e3,
         ["LastUpdatedDate"] = alias.Changed / 1e3,

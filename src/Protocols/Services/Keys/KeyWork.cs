@@ -9,7 +9,7 @@ using QuilActors.Protocols.Services.Keys;
 namespace QuilActors.Protocols.Os.Keys;
 
 /// <summary>One version of a key, for one operation.</summary>
-sealed record LentKey(string Id, KeySpec Spec, string Usage, long Version, byte[] Material);
+sealed record KeyMaterial(string Id, KeySpec Spec, string Usage, long Version, byte[] Material);
 
 /// <summary>Runs a KMS operation on the node that received it. The service table authorises it and supplies the key
 /// material. The cryptography runs here, so it does not delay the leader and no plaintext is sent between
@@ -58,22 +58,22 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
 
     static string Text(byte[] bytes) => Convert.ToBase64String(bytes);
 
-    static LentKey Lent(Answer answer)
+    static KeyMaterial Lent(Answer answer)
     {
         var key = answer.Open();
         return new((string)key["Id"]!, KeySpec.Of((string)key["Spec"]!), (string)key["Usage"]!, (long)key["Version"]!,
             Convert.FromBase64String((string)key["Material"]!));
     }
 
-    static string Algorithm(LentKey key, string usage, string name)
+    static string Algorithm(KeyMaterial key, string usage, string name)
         => key.Usage == usage && key.Spec.AlgorithmsFor(usage).Contains(name) ? name
             : throw new Refusal("InvalidKeyUsageException",
                 $"the key is for {key.Usage} with {string.Join(", ", key.Spec.AlgorithmsFor(key.Usage))}");
 
-    (Call[], Func<Answer[], Answer>) With(Func<LentKey, JsonObject> work)
+    (Call[], Func<Answer[], Answer>) With(Func<KeyMaterial, JsonObject> work)
         => ([Borrow(call.Action, "")], answers => Done(Lent(answers[0]), work));
 
-    Answer Done(LentKey key, Func<LentKey, JsonObject> work)
+    Answer Done(KeyMaterial key, Func<KeyMaterial, JsonObject> work)
     {
         var output = work(key);
         output["KeyId"] = ArnOf(key);
@@ -82,9 +82,9 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
 
     Answer Done(JsonObject output) => _input.Flag("DryRun") ? throw DryRun() : Answer.Of(output);
 
-    string ArnOf(LentKey key) => KeyRow.ArnOf(account, key.Id);
+    string ArnOf(KeyMaterial key) => KeyRow.ArnOf(account, key.Id);
 
-    T Use<T>(LentKey key, Func<KeyPair, T> use) => shelf.Use(key.Spec, key.Material, use);
+    T Use<T>(KeyMaterial key, Func<KeyPair, T> use) => shelf.Use(key.Spec, key.Material, use);
 
     Call Inner(string action, JsonObject input)
         => Call.Of(Call.Inner, action, input) with { User = call.User, UserSerial = call.UserSerial };
@@ -95,7 +95,7 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
         var wish = which ?? new() { ["KeyId"] = _input.Required(side + "KeyId") };
         wish["For"] = action;
         // Policies and grants may test the context, but only if the ciphertext is bound to it.
-        if (Grants.Sealing.Contains(action))
+        if (Grants.ContextOperations.Contains(action))
             wish["Context"] = JsonNode.Parse(_input.Object(side + "EncryptionContext").ToString());
         return Inner(KeyService.Lend, wish);
     }
@@ -131,19 +131,19 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
 
     string CipherOf(string side) => _input.Text(side + "EncryptionAlgorithm") ?? KeySpec.Symmetric;
 
-    Dictionary<string, string> ContextOf(LentKey key, string side)
+    Dictionary<string, string> ContextOf(KeyMaterial key, string side)
         => _input.Map(side + "EncryptionContext", ContextCharsMax) is var context
             && context.Count > 0 && key.Spec.IsPair
             ? throw Input.Wrong("EncryptionContext", "absent for an asymmetric key") : context;
 
-    string Seal(LentKey key, byte[] plain, string side = "")
+    string Seal(KeyMaterial key, byte[] plain, string side = "")
     {
         var (algorithm, context) = (Algorithm(key, KeySpec.Encrypts, CipherOf(side)), ContextOf(key, side));
         return Text(key.Spec.IsPair
             ? Use(key, pair => pair.Encrypt(algorithm, plain)) : KeyBlob.Seal(key, plain, context, entropy));
     }
 
-    (LentKey Key, byte[] Plain) Open(Answer lent, string side)
+    (KeyMaterial Key, byte[] Plain) Open(Answer lent, string side)
     {
         var key = lent.Code == "NotFoundException" && !_input.Has(side + "KeyId") ? throw NoCiphertext() : Lent(lent);
         var (algorithm, context) = (Algorithm(key, KeySpec.Encrypts, CipherOf(side)), ContextOf(key, side));
@@ -152,7 +152,7 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
             key.Spec.IsPair ? Use(key, pair => pair.Decrypt(algorithm, blob)) : KeyBlob.Open(key, blob, context));
     }
 
-    JsonObject Encrypt(LentKey key, byte[] plain, string side = "")
+    JsonObject Encrypt(KeyMaterial key, byte[] plain, string side = "")
         => new() { ["CiphertextBlob"] = Seal(key, plain, side), [side + "EncryptionAlgorithm"] = CipherOf(side) };
 
     JsonObject Decrypt(Answer lent)
@@ -161,7 +161,7 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
         return new() { ["KeyId"] = ArnOf(key), ["Plaintext"] = Text(plain), ["EncryptionAlgorithm"] = CipherOf("") };
     }
 
-    JsonObject ReEncrypt(Answer lent, LentKey destination)
+    JsonObject ReEncrypt(Answer lent, KeyMaterial destination)
     {
         var (source, plain) = Open(lent, "Source");
         var output = Encrypt(destination, plain, "Destination");
@@ -173,7 +173,7 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
     string? Shown(byte[] secret)
         => call.Action.EndsWith("WithoutPlaintext", StringComparison.Ordinal) ? null : Text(secret);
 
-    JsonObject DataKey(LentKey key)
+    JsonObject DataKey(KeyMaterial key)
     {
         var length = _input.Number("NumberOfBytes", 1, RandomBytesMax);
         var spec = _input.OneOf("KeySpec", "AES_256", "AES_128");
@@ -183,7 +183,7 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
         return new() { ["CiphertextBlob"] = Seal(key, secret), ["Plaintext"] = Shown(secret) };
     }
 
-    JsonObject DataKeyPair(LentKey key)
+    JsonObject DataKeyPair(KeyMaterial key)
     {
         var spec = KeySpec.Of(_input.Required("KeyPairSpec"));
         var secret = spec.IsPair ? KeyPair.Make(spec, entropy) : throw Input.Wrong("KeyPairSpec", "asymmetric");
@@ -197,7 +197,7 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
         };
     }
 
-    JsonObject Signature(LentKey key)
+    JsonObject Signature(KeyMaterial key)
     {
         var algorithm = Algorithm(key, KeySpec.Signs, _input.Required("SigningAlgorithm"));
         var message = _input.Bytes("Message", PlainBytesMax);
@@ -216,7 +216,7 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
         return output;
     }
 
-    JsonObject Mac(LentKey key)
+    JsonObject Mac(KeyMaterial key)
     {
         var algorithm = Algorithm(key, KeySpec.Macs, _input.Required("MacAlgorithm"));
         var message = _input.Bytes("Message", PlainBytesMax);

@@ -3,10 +3,10 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Leases;
 
-sealed record LeaseRow(string Name, Hold Hold);
+sealed record LeaseRow(string Name, LeaseGrant Hold);
 
 /// <summary>Named leases, each with one holder at a time. A free lease has no row.</summary>
-sealed class LeaseService(Turn turn, Input input)
+sealed class LeaseService(TableTransaction tx, Input input)
 {
     public const string Alarm = "lease", Prefix = "lease/";
 
@@ -15,51 +15,51 @@ sealed class LeaseService(Turn turn, Input input)
     string Name => input.Name("Name", 256, "_-.:/");
 
     LeaseRow? Held
-        => turn.Get<LeaseRow>(Prefix + Name) is { } lease && lease.Hold.MillisecondsLeft(turn) > 0 ? lease : null;
+        => tx.Get<LeaseRow>(Prefix + Name) is { } lease && lease.Hold.MillisecondsLeft(tx) > 0 ? lease : null;
 
-    Hold Own => Hold.TokenIn(input) is var token && Held?.Hold is { } hold && hold.Token == token ? hold
+    LeaseGrant Own => LeaseGrant.TokenIn(input) is var token && Held?.Hold is { } hold && hold.Token == token ? hold
         : throw new Refusal("ConflictException", $"the lease {Name} is not held under the token {token}");
 
-    public static void OnAlarm(Turn turn, string name)
+    public static void OnAlarm(TableTransaction tx, string name)
     {
-        var hold = turn.Get<LeaseRow>(Prefix + name)!.Hold;
-        new LeaseService(turn, default).Save(name, hold.MillisecondsLeft(turn) > 0 ? hold.Timed(turn) : null);
+        var hold = tx.Get<LeaseRow>(Prefix + name)!.Hold;
+        new LeaseService(tx, default).Save(name, hold.MillisecondsLeft(tx) > 0 ? hold.Timed(tx) : null);
     }
 
     public JsonObject Run(string action) => action switch
     {
         "Acquire" => Held is { } other ? Await(other) : Acquire(),
-        "Renew" => Save(Name, Own.Renewed(turn, input)),
+        "Renew" => Save(Name, Own.Renewed(tx, input)),
         "Release" when Own is var _ => Save(Name, null),
-        "List" when turn.Page<LeaseRow>(
-            Prefix, input.Text("NextToken"), 1_000, lease => lease.Hold.MillisecondsLeft(turn) > 0) is var page
+        "List" when tx.Page<LeaseRow>(
+            Prefix, input.Text("NextToken"), 1_000, lease => lease.Hold.MillisecondsLeft(tx) > 0) is var page
             => new() { ["Leases"] = page.Items.ToJson(View), ["NextToken"] = page.Next },
         _ => throw Refusal.UnknownAction(action),
     };
 
     JsonObject Acquire()
     {
-        turn.RequireFewer(Prefix, LeasesMax, "leases");
-        return Save(Name, Hold.Begin(turn, input));
+        tx.RequireFewer(Prefix, LeasesMax, "leases");
+        return Save(Name, LeaseGrant.Begin(tx, input));
     }
 
     JsonObject Await(LeaseRow other)
     {
-        turn.Waits = (Prefix + Name, Hold.WaitIn(input));
+        tx.Waits = (Prefix + Name, LeaseGrant.WaitIn(input));
         throw new Refusal("ConflictException",
-            $"{other.Hold.Owner} holds the lease {Name} for {other.Hold.MillisecondsLeft(turn) / 1e3:0.#} s more");
+            $"{other.Hold.Owner} holds the lease {Name} for {other.Hold.MillisecondsLeft(tx) / 1e3:0.#} s more");
     }
 
-    JsonObject Save(string name, Hold? hold)
+    JsonObject Save(string name, LeaseGrant? hold)
     {
-        turn.ClearAlarm(turn.Get<LeaseRow>(Prefix + name)?.Hold.Due ?? 0, Alarm, name);
+        tx.ClearAlarm(tx.Get<LeaseRow>(Prefix + name)?.Hold.Due ?? 0, Alarm, name);
         if (hold is null)
         {
-            turn.Remove(turn.Wakes = Prefix + name);
+            tx.Remove(tx.Wakes = Prefix + name);
             return [];
         }
-        turn.Put(Prefix + name, new LeaseRow(name, hold));
-        turn.SetAlarm(hold.Due, Alarm, name);
+        tx.Put(Prefix + name, new LeaseRow(name, hold));
+        tx.SetAlarm(hold.Due, Alarm, name);
         return View(new LeaseRow(name, hold));
     }
 
@@ -68,6 +68,6 @@ sealed class LeaseService(Turn turn, Input input)
         [nameof(Name)] = lease.Name,
         ["Owner"] = lease.Hold.Owner,
         ["Token"] = lease.Hold.Token,
-        ["SecondsLeft"] = lease.Hold.MillisecondsLeft(turn) / 1e3,
+        ["SecondsLeft"] = lease.Hold.MillisecondsLeft(tx) / 1e3,
     };
 }

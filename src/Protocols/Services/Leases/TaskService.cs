@@ -7,11 +7,11 @@ namespace QuilActors.Protocols.Services.Leases;
 /// <param name="Hold">The lease of its last worker.</param>
 /// <param name="Due">The time of its alarm, when the lease expires or the finished task is deleted. 0 while it is
 /// queued.</param>
-sealed record TaskRow(long Id, long Priority, string State, long Submitted, int Tries, Hold? Hold, long Due);
+sealed record TaskRow(long Id, long Priority, string State, long Submitted, int Tries, LeaseGrant? Hold, long Due);
 
-/// <summary>A task queue, ordered by priority and then FIFO. A task is Queued, Running under a <see cref="Hold"/>, then
-/// Done, Failed or Cancelled.</summary>
-sealed class TaskService(Turn turn, Input input)
+/// <summary>A task queue, ordered by priority and then FIFO. A task is Queued, Running under a
+/// <see cref="LeaseGrant"/>, then Done, Failed or Cancelled.</summary>
+sealed class TaskService(TableTransaction tx, Input input)
 {
     public const string Alarm = "task", Prefix = "task/", Queued = "Queued";
 
@@ -20,19 +20,19 @@ sealed class TaskService(Turn turn, Input input)
     const int TextCharsMax = 256 << 10, RequeuesMax = 3;
     const long KeptMs = 86_400_000;
 
-    TaskRow Named => turn.Get<TaskRow>(Prefix + Turn.Sorted(input.RequiredNumber("Id", 1, long.MaxValue)))
+    TaskRow Named => tx.Get<TaskRow>(Prefix + TableTransaction.Sorted(input.RequiredNumber("Id", 1, long.MaxValue)))
         ?? throw new Refusal("ResourceNotFoundException", $"there is no task {input.Text("Id")}");
 
-    TaskRow Own => Named is { State: Running } task && task.Hold!.Token == Hold.TokenIn(input) ? task
+    TaskRow Own => Named is { State: Running } task && task.Hold!.Token == LeaseGrant.TokenIn(input) ? task
         : throw new Refusal("ConflictException", $"the task is {Named.State}, and is not held under this token");
 
-    public static void OnAlarm(Turn turn, string id)
+    public static void OnAlarm(TableTransaction tx, string id)
     {
-        var (service, task) = (new TaskService(turn, default), turn.Get<TaskRow>(Prefix + id)!);
+        var (service, task) = (new TaskService(tx, default), tx.Get<TaskRow>(Prefix + id)!);
         if (task.State != Running)
-            Array.ForEach([Prefix + id, Data + id, Result + id], turn.Remove);
-        else if (task.Hold!.MillisecondsLeft(turn) > 0)
-            service.Work(task, task.Hold.Timed(turn));
+            Array.ForEach([Prefix + id, Data + id, Result + id], tx.Remove);
+        else if (task.Hold!.MillisecondsLeft(tx) > 0)
+            service.Work(task, task.Hold.Timed(tx));
         else if (task.Tries <= RequeuesMax)
             service.Save(task with { State = Queued, Due = 0 });
         else
@@ -43,68 +43,68 @@ sealed class TaskService(Turn turn, Input input)
     {
         "Submit" => Submit(),
         "Take" => Take(),
-        "Renew" => Work(Own, Own.Hold!.Renewed(turn, input)),
+        "Renew" => Work(Own, Own.Hold!.Renewed(tx, input)),
         "Finish" => Finish(Done),
         "Fail" => Finish(Failed),
         "Cancel" => Named is { State: not (Done or Failed) } task ? End(task, Cancelled, "")
             : throw new Refusal("ConflictException", $"the task is {Named.State}"),
         "Get" => Whole(View(Named)),
-        "List" when turn.Page<TaskRow>(Prefix, input.Text("NextToken"), 1_000) is var page
+        "List" when tx.Page<TaskRow>(Prefix, input.Text("NextToken"), 1_000) is var page
             => new() { ["Tasks"] = page.Items.ToJson(View), ["NextToken"] = page.Next },
         _ => throw Refusal.UnknownAction(action),
     };
 
     JsonObject Submit()
     {
-        turn.RequireRoom();
-        var id = turn.NextNumber();
-        turn.Put(Data + Turn.Sorted(id), input.Required("Data", TextCharsMax));
-        return Save(new TaskRow(id, input.Number("Priority", 0, byte.MaxValue) ?? 0, Queued, turn.Now, 0, null, 0));
+        tx.RequireSpace();
+        var id = tx.NextNumber();
+        tx.Put(Data + TableTransaction.Sorted(id), input.Required("Data", TextCharsMax));
+        return Save(new TaskRow(id, input.Number("Priority", 0, byte.MaxValue) ?? 0, Queued, tx.Now, 0, null, 0));
     }
 
     JsonObject Take()
     {
-        if (turn.Rows.Under(Line).FirstOrDefault() is not { } first)
+        if (tx.Rows.Under(Line).FirstOrDefault() is not { } first)
         {
-            turn.Waits = (Line, Hold.WaitIn(input));
+            tx.Waits = (Line, LeaseGrant.WaitIn(input));
             throw new Refusal("ResourceNotFoundException", "no task is queued");
         }
-        var task = turn.Get<TaskRow>(Prefix + first.Key[^12..])!;
-        return Whole(Work(task with { Tries = task.Tries + 1 }, Hold.Begin(turn, input)));
+        var task = tx.Get<TaskRow>(Prefix + first.Key[^12..])!;
+        return Whole(Work(task with { Tries = task.Tries + 1 }, LeaseGrant.Begin(tx, input)));
     }
 
     /// <summary>Idempotent, so a worker that lost the response can retry.</summary>
     JsonObject Finish(string state)
-        => Named is var task && (task.State, task.Hold?.Token) == (state, Hold.TokenIn(input))
+        => Named is var task && (task.State, task.Hold?.Token) == (state, LeaseGrant.TokenIn(input))
         ? View(task) : End(Own, state, input.Text("Result", TextCharsMax) ?? "");
 
-    JsonObject Work(TaskRow task, Hold hold) => Save(task with { State = Running, Hold = hold, Due = hold.Due });
+    JsonObject Work(TaskRow task, LeaseGrant hold) => Save(task with { State = Running, Hold = hold, Due = hold.Due });
 
     JsonObject End(TaskRow task, string state, string result)
     {
-        turn.Put(Result + Turn.Sorted(task.Id), result);
-        return Save(task with { State = state, Due = turn.Now + KeptMs });
+        tx.Put(Result + TableTransaction.Sorted(task.Id), result);
+        return Save(task with { State = state, Due = tx.Now + KeptMs });
     }
 
     JsonObject Save(TaskRow task)
     {
-        var id = Turn.Sorted(task.Id);
+        var id = TableTransaction.Sorted(task.Id);
         var place = $"{Line}{byte.MaxValue - task.Priority:x2}{id}";
-        turn.ClearAlarm(turn.Get<TaskRow>(Prefix + id)?.Due ?? 0, Alarm, id);
-        turn.Remove(place);
-        turn.Put(Prefix + id, task);
+        tx.ClearAlarm(tx.Get<TaskRow>(Prefix + id)?.Due ?? 0, Alarm, id);
+        tx.Remove(place);
+        tx.Put(Prefix + id, task);
         if (task.State == Queued)
-            turn.Mark(place);
+            tx.PutIndex(place);
         else
-            turn.SetAlarm(task.Due, Alarm, id);
-        turn.Wakes = Line;
+            tx.SetAlarm(task.Due, Alarm, id);
+        tx.Wakes = Line;
         return View(task);
     }
 
     JsonObject Whole(JsonObject view)
     {
-        var id = Turn.Sorted((long)view["Id"]!);
-        (view["Data"], view["Result"]) = (turn.Get<string>(Data + id), turn.Get<string>(Result + id));
+        var id = TableTransaction.Sorted((long)view["Id"]!);
+        (view["Data"], view["Result"]) = (tx.Get<string>(Data + id), tx.Get<string>(Result + id));
         return view;
     }
 

@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Services.Mqtt;
 
 /// <summary>The MQTT broker's unit of work for one transaction. Frequently changed rows are cached and written by
 /// <see cref="Finish"/>. A cost budget keeps fan-out from making the transaction too large.</summary>
-sealed class Broker(Turn turn)
+sealed class Broker(TableTransaction tx)
 {
     public const string Alarm = "mqtt", NewsTopic = "mqtt";
 
@@ -27,9 +27,9 @@ sealed class Broker(Turn turn)
     long? _counter;
     int _cost, _counted;
 
-    public Turn Turn => turn;
+    public TableTransaction Transaction => tx;
 
-    public Rows Rows => turn.Rows;
+    public Rows Rows => tx.Rows;
 
     /// <summary>Messages that this transaction dropped from full backlogs.</summary>
     public int Overflowed { get; set; }
@@ -38,23 +38,23 @@ sealed class Broker(Turn turn)
 
     /// <summary>The budget is used up: start nothing more. Work already started still fits into the
     /// transaction.</summary>
-    public bool IsSpent
+    public bool IsOverBudget
     {
         get
         {
-            for (; _counted < turn.Changes.Count; _counted++)
-                _cost += turn.Changes[_counted].Bytes;
+            for (; _counted < tx.Changes.Count; _counted++)
+                _cost += tx.Changes[_counted].Bytes;
             return _cost >= TableLimits.PartBytes / 2;
         }
     }
 
-    public long Next() => (_counter = (_counter ?? turn.Get<long>(BrokerRows.Counter)) + 1).Value;
+    public long Next() => (_counter = (_counter ?? tx.Get<long>(BrokerRows.Counter)) + 1).Value;
 
     /// <summary>Charges for reading a row.</summary>
-    public void Look() => _cost += LookBytes;
+    public void ChargeRead() => _cost += LookBytes;
 
     public Session? Find(long id)
-        => _sessions.TryGetValue(id, out var known) ? known : _sessions[id] = turn.Get<Session>(BrokerRows.Session(id));
+        => _sessions.TryGetValue(id, out var known) ? known : _sessions[id] = tx.Get<Session>(BrokerRows.Session(id));
 
     /// <summary>A deleted user has none.</summary>
     public ClientRights RightsOf(Session session)
@@ -62,8 +62,8 @@ sealed class Broker(Turn turn)
         var (user, serial) = (session.User, session.UserSerial);
         if (_rights.TryGetValue((user, serial), out var known))
             return known;
-        Policy[] policies = Users.Exists(turn, user, serial) ? [.. Users.PoliciesOf(turn, user)] : [];
-        return _rights[(user, serial)] = new ClientRights(turn.Account, user == Call.Root ? null : policies);
+        Policy[] policies = Users.Exists(tx, user, serial) ? [.. Users.PoliciesOf(tx, user)] : [];
+        return _rights[(user, serial)] = new ClientRights(tx.Account, user == Call.Root ? null : policies);
     }
 
     public void Save(Session session) => Change(session.Id, session);
@@ -71,7 +71,7 @@ sealed class Broker(Turn turn)
     public void Forget(Session session) => Change(session.Id, null);
 
     public Backlog BacklogOf(long owner) => _backlogs.TryGetValue(owner, out var known)
-        ? known : _backlogs[owner] = turn.Get<Backlog>(BrokerRows.Backlog(owner)) ?? new();
+        ? known : _backlogs[owner] = tx.Get<Backlog>(BrokerRows.Backlog(owner)) ?? new();
 
     public Backlog ChangeBacklog(long owner)
     {
@@ -80,22 +80,22 @@ sealed class Broker(Turn turn)
     }
 
     /// <summary>Stores a message. The caller owns its first reference.</summary>
-    public Post Keep(byte[] bytes, Publication message)
+    public StoredPublication Keep(byte[] bytes, Publication message)
     {
-        var expires = message.ExpirySeconds == 0 ? 0 : turn.Now + (message.ExpirySeconds * 1_000L);
-        var post = new Post(bytes, 0, bytes.Length, expires, message.Qos, message.Retain);
+        var expires = message.ExpirySeconds == 0 ? 0 : tx.Now + (message.ExpirySeconds * 1_000L);
+        var post = new StoredPublication(bytes, 0, bytes.Length, expires, message.Qos, message.Retain);
         if (bytes.Length <= InlineBytesMax)
             return post;
         post = post with { Bytes = null, Body = Next() };
-        turn.Put(BrokerRows.Body(post.Body), bytes);
+        tx.Put(BrokerRows.Body(post.Body), bytes);
         return Use(post);
     }
 
-    public byte[] BytesOf(Post post) => post.Bytes ?? turn.Get<byte[]>(BrokerRows.Body(post.Body))!;
+    public byte[] BytesOf(StoredPublication post) => post.Bytes ?? tx.Get<byte[]>(BrokerRows.Body(post.Body))!;
 
-    public Post Use(Post post) => Count(post, 1);
+    public StoredPublication Use(StoredPublication post) => Count(post, 1);
 
-    public void Release(Post post) => Count(post, -1);
+    public void Release(StoredPublication post) => Count(post, -1);
 
     /// <summary>Notifies the session's hub of the deliveries from this number on.</summary>
     public void Announce(Session session, long from, bool isAgain = false)
@@ -117,7 +117,7 @@ sealed class Broker(Turn turn)
             _notices.Add((session.Hub, new Notice(session.Link, session.Id, 0, reason)));
     }
 
-    public void Defer(Job job) => turn.Put(BrokerRows.Jobs + Turn.Sorted(Next()), job);
+    public void Defer(Job job) => tx.Put(BrokerRows.Jobs + TableTransaction.Sorted(Next()), job);
 
     public void Finish()
     {
@@ -129,23 +129,23 @@ sealed class Broker(Turn turn)
         {
             if (uses > 0)
             {
-                turn.Put(BrokerRows.Uses(body), uses);
+                tx.Put(BrokerRows.Uses(body), uses);
                 continue;
             }
-            turn.Remove(BrokerRows.Uses(body));
-            turn.Remove(BrokerRows.Body(body));
+            tx.Remove(BrokerRows.Uses(body));
+            tx.Remove(BrokerRows.Body(body));
         }
         foreach (var (hub, notice) in _notices.Where(one => Rows[BrokerRows.Hub(one.Hub)] is not null))
         {
-            turn.Put(BrokerRows.Notices(hub) + Turn.Sorted(Next()), notice);
-            turn.Wakes = NewsTopic;
+            tx.Put(BrokerRows.Notices(hub) + TableTransaction.Sorted(Next()), notice);
+            tx.Wakes = NewsTopic;
         }
-        if (turn.Wakes is not null)
-            turn.Put(BrokerRows.News, _counter!.Value);
+        if (tx.Wakes is not null)
+            tx.Put(BrokerRows.News, _counter!.Value);
         if (_counter is { } counter)
-            turn.Put(BrokerRows.Counter, counter);
+            tx.Put(BrokerRows.Counter, counter);
         if (Rows.CountUnder(BrokerRows.Jobs) > 0)
-            turn.SetAlarm(0, Alarm, BrokerRows.JobsAlarm);
+            tx.SetAlarm(0, Alarm, BrokerRows.JobsAlarm);
     }
 
     void Change(long id, Session? session)
@@ -154,12 +154,12 @@ sealed class Broker(Turn turn)
         _cost += _changedSessions.Add(id) ? SessionBytes : 0;
     }
 
-    Post Count(Post post, int more)
+    StoredPublication Count(StoredPublication post, int more)
     {
         if (post.Body == 0)
             return post;
         if (!_uses.TryGetValue(post.Body, out var uses))
-            (uses, _cost) = (turn.Get<long>(BrokerRows.Uses(post.Body)), _cost + (3 * LookBytes));
+            (uses, _cost) = (tx.Get<long>(BrokerRows.Uses(post.Body)), _cost + (3 * LookBytes));
         _uses[post.Body] = uses + more;
         return post;
     }
@@ -168,8 +168,8 @@ sealed class Broker(Turn turn)
         where T : class
     {
         if (value is null)
-            turn.Remove(key);
+            tx.Remove(key);
         else
-            turn.Put(key, value);
+            tx.Put(key, value);
     }
 }

@@ -125,7 +125,7 @@ sealed record Subscription(byte Qos, bool NoLocal = false, bool KeepsRetain = fa
 /// <param name="Bytes">A short <see cref="Publication"/>; a long one is stored once, as <paramref name="Body"/>.
 /// </param>
 /// <param name="Expires">0 for never.</param>
-sealed record Post(byte[]? Bytes, long Body, int Size, long Expires, byte Qos, bool Retain)
+sealed record StoredPublication(byte[]? Bytes, long Body, int Size, long Expires, byte Qos, bool Retain)
 {
     /// <summary>Its position in the backlog.</summary>
     public long Number { get; init; }
@@ -165,4 +165,4 @@ enum JobKind
 /// <param name="Subject">The publisher's session, the subscriber's, the backlog's owner, or the hub.</param>
 /// <param name="Text">The topic, the filter or the user.</param>
 /// <param name="From">The row key at which to resume.</param>
-sealed record Job(JobKind Kind, long Subject, string? Text = null, Post? Post = null, string? From = null);
+sealed record Job(JobKind Kind, long Subject, string? Text = null, StoredPublication? Post = null, string? From = null);

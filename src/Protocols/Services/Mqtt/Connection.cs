@@ -16,7 +16,7 @@ sealed class Connection
     readonly Hub _hub;
     readonly IClientLine _line;
     readonly PacketCodec _codec = new();
-    readonly Outlet _outlet;
+    readonly DeliveryWriter _outlet;
     Dictionary<ushort, string>? _aliases;
     ClientRights _rights;
     Stage _stage;
@@ -29,7 +29,7 @@ sealed class Connection
     {
         (_hub, Link, _line) = (hub, link, line);
         _rights = RightsOf(null);
-        _outlet = new Outlet(line, _codec,
+        _outlet = new DeliveryWriter(line, _codec,
             (kind, number, then) => Order(new(kind, link) { Number = number }, then is null ? null : _ => then()),
             reason => hub.Output.Dropped(reason, 1));
     }
@@ -39,10 +39,10 @@ sealed class Connection
         New,
 
         /// <summary>Its key is looked up.</summary>
-        Checked,
+        Authenticating,
 
         /// <summary>The leader is asked for its session.</summary>
-        Greeted,
+        AwaitingSession,
         Open,
         Ended,
     }
@@ -53,7 +53,7 @@ sealed class Connection
 
     public bool IsOpen => _stage == Stage.Open;
 
-    public bool IsAttached => _stage is Stage.Greeted or Stage.Open;
+    public bool IsAttached => _stage is Stage.AwaitingSession or Stage.Open;
 
     /// <summary>A user's access key; null for the root's.</summary>
     public string? KeyId { get; private set; }
@@ -61,7 +61,7 @@ sealed class Connection
     /// <summary>The <see cref="Receipt.Access"/> that the hub knew when it last asked for the key.</summary>
     public long CheckedAt { get; set; }
 
-    bool WaitsForTable => _stage is Stage.Checked or Stage.Greeted || _orders >= OrdersMax
+    bool WaitsForTable => _stage is Stage.Authenticating or Stage.AwaitingSession || _orders >= OrdersMax
         || _orderBytes >= OrderBytesMax || _hub.IsCrowded;
 
     public void OnBytes(ReadOnlySpan<byte> bytes)
@@ -91,13 +91,13 @@ sealed class Connection
     {
         _rights = RightsOf(signer);
         if (!_rights.MayConnect(_clientId))
-            End(Reason.NotAllowed, new(OrderKind.Disconnect, Link) { DropsWill = true });
+            End(Reason.NotAllowed, new(HubCommandKind.Disconnect, Link) { DropsWill = true });
     }
 
     /// <summary>Processes buffered packets and sends deliveries until it has to wait.</summary>
     public void Proceed()
     {
-        while (_stage != Stage.Ended && !WaitsForTable && !_outlet.IsStuffed && !_isReading)
+        while (_stage != Stage.Ended && !WaitsForTable && !_outlet.IsBackedUp && !_isReading)
         {
             if (_codec.Read(IsOpen ? MqttLimits.PacketBytesMax : MqttLimits.ConnectBytesMax) is { } packet)
                 On(packet);
@@ -117,19 +117,19 @@ sealed class Connection
 
     /// <param name="reason">The reason code for the client; Success sends nothing.</param>
     /// <param name="order">Null: the connection counts as lost.</param>
-    public void End(Reason reason, Order? order = null)
+    public void End(Reason reason, HubCommand? order = null)
     {
         if (_stage == Stage.Ended)
             return;
         if (reason != Reason.Success && IsOpen && _codec.IsVersion5)
             _outlet.Send(new MqttDisconnectPacket { ReasonCode = (MqttDisconnectReasonCode)reason });
-        else if (reason != Reason.Success && _stage is Stage.Checked or Stage.Greeted)
+        else if (reason != Reason.Success && _stage is Stage.Authenticating or Stage.AwaitingSession)
         {
             _outlet.Send(Packets.ConnAck(reason is Reason.NoMajority or Reason.ShuttingDown or Reason.TakenOver
                 or Reason.Removed ? Reason.Unavailable : reason));
         }
         if (IsAttached)
-            _hub.Order(order ?? new(OrderKind.Disconnect, Link), null);
+            _hub.Order(order ?? new(HubCommandKind.Disconnect, Link), null);
         _hub.Forget(this);
         _stage = Stage.Ended;
         _line.Close();
@@ -143,7 +143,7 @@ sealed class Connection
         if (_codec.Fault == PacketFault.Version)
             _line.Send(Packets.BadVersion);
         if (_stage == Stage.New && _codec.IsVersion5)
-            _stage = Stage.Checked;
+            _stage = Stage.Authenticating;
         End(_codec.Fault == PacketFault.TooLarge ? Reason.TooLarge : Reason.Malformed);
     }
 
@@ -168,7 +168,7 @@ sealed class Connection
                 _outlet.OnDone(((MqttPacketWithIdentifier)packet).PacketIdentifier);
                 break;
             case MqttPubRelPacket { PacketIdentifier: var id }:
-                Order(new(OrderKind.Release, Link) { Number = id }, reason => _outlet.Send(
+                Order(new(HubCommandKind.Release, Link) { Number = id }, reason => _outlet.Send(
                     new MqttPubCompPacket { PacketIdentifier = id, ReasonCode = (MqttPubCompReasonCode)reason }));
                 break;
             case MqttSubscribePacket { TopicFilters.Count: > MqttLimits.FiltersPerPacketMax }
@@ -185,7 +185,7 @@ sealed class Connection
                 _outlet.Send(MqttPingRespPacket.Instance);
                 break;
             case MqttDisconnectPacket leaving when _expirySeconds > 0 || leaving.SessionExpiryInterval == 0:
-                End(Reason.Success, new(OrderKind.Disconnect, Link)
+                End(Reason.Success, new(HubCommandKind.Disconnect, Link)
                 {
                     DropsWill = leaving.ReasonCode == MqttDisconnectReasonCode.NormalDisconnection,
                     ExpirySeconds = leaving.SessionExpiryInterval > 0 || _codec.NamesExpiry
@@ -200,11 +200,11 @@ sealed class Connection
 
     void OnConnect(MqttConnectPacket connect)
     {
-        _stage = Stage.Checked;
+        _stage = Stage.Authenticating;
         if (!string.IsNullOrEmpty(connect.AuthenticationMethod))
             End(Reason.BadMethod);
         else if (_line.IsAdmin)
-            Greet(connect, Signer.Root(""));
+            OpenSession(connect, Signer.Root(""));
         else if (_hub.RootSecret(connect.Username ?? "") is { } secret)
             Check(connect, Signer.Root(secret));
         else
@@ -219,11 +219,11 @@ sealed class Connection
         if (signer is null
             || !CryptographicOperations.FixedTimeEquals(connect.Password, Encoding.UTF8.GetBytes(signer.Secret)))
             End(Reason.BadPassword);
-        else if (_stage == Stage.Checked)
-            Greet(connect, signer);
+        else if (_stage == Stage.Authenticating)
+            OpenSession(connect, signer);
     }
 
-    void Greet(MqttConnectPacket connect, Signer signer)
+    void OpenSession(MqttConnectPacket connect, Signer signer)
     {
         var (will, isNamed) = (Packets.WillOf(connect), connect.ClientId.Length > 0);
         (_rights, _clientId) = (RightsOf(signer), isNamed ? connect.ClientId : _hub.NewClientId());
@@ -242,11 +242,11 @@ sealed class Connection
         _expirySeconds = Math.Min(wanted, MqttLimits.ExpirySecondsMax);
         _outlet.ReceiveMax = connect.ReceiveMaximum > 0 ? connect.ReceiveMaximum : MqttLimits.WindowMax;
         _outlet.PacketBytesMax = connect.MaximumPacketSize > 0 ? connect.MaximumPacketSize : uint.MaxValue;
-        (_stage, _silentTicks) = (Stage.Greeted, 0);
+        (_stage, _silentTicks) = (Stage.AwaitingSession, 0);
         _silentTicksMax = connect.KeepAlivePeriod * MqttLimits.TicksPerSecond * 3 / 2;
-        var greeting = new Greeting(_clientId, signer.User, connect.CleanSession, _expirySeconds,
+        var greeting = new ConnectParameters(_clientId, signer.User, connect.CleanSession, _expirySeconds,
             connect.WillDelayInterval, _outlet.ReceiveMax, signer.Serial);
-        Order(new(OrderKind.Connect, Link) { Greeting = greeting, Message = will?.Encode() }, reason =>
+        Order(new(HubCommandKind.Connect, Link) { Greeting = greeting, Message = will?.Encode() }, reason =>
         {
             if (reason >= Reason.Failed)
             {
@@ -254,7 +254,7 @@ sealed class Connection
                 return;
             }
             var accepted = Packets.ConnAck(Reason.Success);
-            accepted.IsSessionPresent = reason == Order.Present;
+            accepted.IsSessionPresent = reason == HubCommand.Present;
             accepted.AssignedClientIdentifier = isNamed ? null : _clientId;
             accepted.SessionExpiryInterval = wanted == _expirySeconds ? 0 : _expirySeconds;
             _outlet.Send(accepted);
@@ -284,8 +284,8 @@ sealed class Connection
             return;
         }
         _unanswered += Math.Sign(qos);
-        Order(refusal == Reason.Success ? new(OrderKind.Publish, Link) { Message = bytes, Number = id }
-            : new(OrderKind.Pass, Link), reason =>
+        Order(refusal == Reason.Success ? new(HubCommandKind.Publish, Link) { Message = bytes, Number = id }
+            : new(HubCommandKind.Pass, Link), reason =>
         {
             reason = refusal == Reason.Success ? reason : refusal;
             _unanswered -= Math.Sign(qos);
@@ -308,7 +308,7 @@ sealed class Connection
         _subscribing++;
         OrderEach(packet.TopicFilters, one => !Topics.IsFilter(one.Topic) ? (null, Reason.BadFilter)
             : !_rights.MaySubscribe(one.Topic) ? (null, Reason.NotAllowed)
-            : (new(OrderKind.Subscribe, Link)
+            : (new(HubCommandKind.Subscribe, Link)
             {
                 Filter = one.Topic,
                 Subscription = new((byte)one.QualityOfServiceLevel, one.NoLocal, one.RetainAsPublished,
@@ -327,19 +327,19 @@ sealed class Connection
 
     void OnUnsubscribe(MqttUnsubscribePacket packet) => OrderEach(packet.TopicFilters,
         filter => Topics.IsFilter(filter)
-            ? (new(OrderKind.Unsubscribe, Link) { Filter = filter }, default) : (null, Reason.BadFilter),
+            ? (new(HubCommandKind.Unsubscribe, Link) { Filter = filter }, default) : (null, Reason.BadFilter),
         codes => new MqttUnsubAckPacket
         {
             PacketIdentifier = packet.PacketIdentifier,
             ReasonCodes = codes.ConvertAll(code => (MqttUnsubscribeReasonCode)code),
         });
 
-    void OrderEach<T>(List<T> items, Func<T, (Order?, Reason)> judge, Func<List<Reason>, MqttPacket> answer)
+    void OrderEach<T>(List<T> items, Func<T, (HubCommand?, Reason)> judge, Func<List<Reason>, MqttPacket> answer)
     {
         var (codes, count) = (new List<Reason>(), items.Count);
         foreach (var (order, refusal) in items.Select(judge))
         {
-            Order(order ?? new(OrderKind.Pass, Link), reason =>
+            Order(order ?? new(HubCommandKind.Pass, Link), reason =>
             {
                 codes.Add(order is null ? refusal : reason);
                 if (codes.Count == count)
@@ -349,7 +349,7 @@ sealed class Connection
     }
 
     /// <param name="tellsFailure">Whether <paramref name="then"/> is also called if no majority answered.</param>
-    void Order(Order order, Action<Reason>? then, bool tellsFailure = false)
+    void Order(HubCommand order, Action<Reason>? then, bool tellsFailure = false)
     {
         (_orders, _orderBytes) = (_orders + 1, _orderBytes + order.Bytes);
         _hub.Order(order, reason =>

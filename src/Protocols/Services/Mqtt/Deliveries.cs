@@ -14,18 +14,18 @@ static class Deliveries
     /// <summary>After this many drops, a transaction drops only one message for each that it queues.</summary>
     const int DropsMax = 2_048;
 
-    public static void Offer(this Broker broker, Session session, Post post)
+    public static void Offer(this Broker broker, Session session, StoredPublication post)
     {
         if (!session.IsOnline && post.Qos == 0)
             return;
-        if (broker.BacklogOf(session.Id).Count == 0 && broker.HasRoom(session, MqttLimits.WindowMax))
-            broker.Hand(session, broker.Use(post));
+        if (broker.BacklogOf(session.Id).Count == 0 && broker.HasWindowSpace(session, MqttLimits.WindowMax))
+            broker.AddInFlight(session, broker.Use(post));
         else
             broker.Queue(session.Id, broker.Use(post) with { Number = broker.Next() }, session.IsOnline);
     }
 
     /// <summary>Round robin over the connected members, skipping those whose window is full.</summary>
-    public static void OfferToGroup(this Broker broker, long group, Post post)
+    public static void OfferToGroup(this Broker broker, long group, StoredPublication post)
     {
         var live = BrokerRows.Live(group);
         var isOnline = broker.Rows.CountUnder(live) > 0;
@@ -33,18 +33,18 @@ static class Deliveries
             return;
         post = broker.Use(post) with { Group = group, Number = post.Number == 0 ? broker.Next() : post.Number };
         var backlog = broker.ChangeBacklog(group);
-        var next = Turn.Sorted(backlog.Served + 1);
+        var next = TableTransaction.Sorted(backlog.Served + 1);
         var members = broker.Rows.Under(live, next).Concat(
             broker.Rows.Under(live).TakeWhile(row => string.CompareOrdinal(row.Key, live + next) < 0));
         var isEligible = broker.Eligibility(group, post);
-        foreach (var member in backlog.Count > 0 ? [] : members.Select(broker.Turn.Read<Subscription>))
+        foreach (var member in backlog.Count > 0 ? [] : members.Select(broker.Transaction.Read<Subscription>))
         {
-            broker.Look();
-            if (broker.Find(member.Session) is not { } session || !broker.HasRoom(session, ShareWindow(session))
+            broker.ChargeRead();
+            if (broker.Find(member.Session) is not { } session || !broker.HasWindowSpace(session, ShareWindow(session))
                 || !isEligible(session))
                 continue;
             backlog.Served = session.Id;
-            broker.Hand(session, post.For(member));
+            broker.AddInFlight(session, post.For(member));
             return;
         }
         broker.Queue(group, post, isOnline);
@@ -56,12 +56,13 @@ static class Deliveries
     {
         if (broker.Rows.Under(BrokerRows.Waiting(group)).FirstOrDefault() is not { } next)
             return;
-        var idle = broker.LiveMembers(group).Where(session => broker.HasRoom(session, ShareWindow(session)));
-        if (idle.FirstOrDefault(broker.Eligibility(group, broker.Turn.Read<Post>(next))) is { } member)
+        var idle = broker.LiveMembers(group).Where(session => broker.HasWindowSpace(session, ShareWindow(session)));
+        if (idle.FirstOrDefault(broker.Eligibility(group, broker.Transaction.Read<StoredPublication>(next)))
+            is { } member)
             broker.Defer(new Job(JobKind.Pump, member.Id));
     }
 
-    public static Post For(this Post post, Subscription subscription) => post with
+    public static StoredPublication For(this StoredPublication post, Subscription subscription) => post with
     {
         Qos = Math.Min(post.Qos, subscription.Qos),
         Retain = post.Retain && subscription.KeepsRetain,
@@ -89,33 +90,33 @@ static class Deliveries
 
     public static void OnReceived(this Broker broker, Session session, long number)
     {
-        var key = BrokerRows.Flying(session.Id) + Turn.Sorted(number);
-        if (broker.Turn.Get<Post>(key) is { } post)
-            broker.Turn.Put(key, post with { IsReleased = true });
+        var key = BrokerRows.Flying(session.Id) + TableTransaction.Sorted(number);
+        if (broker.Transaction.Get<StoredPublication>(key) is { } post)
+            broker.Transaction.Put(key, post with { IsReleased = true });
     }
 
     public static void OnDone(this Broker broker, Session session, long number)
     {
-        var key = BrokerRows.Flying(session.Id) + Turn.Sorted(number);
-        if (broker.Turn.Get<Post>(key) is not { } post)
+        var key = BrokerRows.Flying(session.Id) + TableTransaction.Sorted(number);
+        if (broker.Transaction.Get<StoredPublication>(key) is not { } post)
             return;
-        broker.Land(session, key, post);
+        broker.RemoveInFlight(session, key, post);
         broker.Pump(session);
     }
 
     /// <summary>Handles in-flight messages after a disconnect: QoS 0 is dropped, and a group's QoS 1 messages return to
     /// the group.</summary>
     /// <param name="isEnd">The session is ending too, so nothing stays in flight.</param>
-    public static void Recall(this Broker broker, Session session, bool isEnd)
+    public static void ReleaseInFlight(this Broker broker, Session session, bool isEnd)
     {
         foreach (var row in broker.Rows.Under(BrokerRows.Flying(session.Id)))
         {
-            var post = broker.Turn.Read<Post>(row);
+            var post = broker.Transaction.Read<StoredPublication>(row);
             var goesBack = post is { Group: not 0, Qos: 1 } && broker.BacklogOf(post.Group).Members > 0;
             if (goesBack)
                 broker.OfferToGroup(post.Group, post);
             if (isEnd || goesBack || post.Qos == 0)
-                broker.Land(session, row.Key, post);
+                broker.RemoveInFlight(session, row.Key, post);
         }
     }
 
@@ -124,7 +125,7 @@ static class Deliveries
     {
         foreach (var row in broker.Rows.Under(BrokerRows.Waiting(owner)))
         {
-            if (broker.IsSpent)
+            if (broker.IsOverBudget)
                 return false;
             broker.Release(broker.Dequeue(owner, row));
         }
@@ -134,11 +135,11 @@ static class Deliveries
     }
 
     static IEnumerable<Session> LiveMembers(this Broker broker, long group)
-        => broker.Turn.All<Subscription>(BrokerRows.Live(group)).Select(member => broker.Find(member.Session)!);
+        => broker.Transaction.All<Subscription>(BrokerRows.Live(group)).Select(member => broker.Find(member.Session)!);
 
     /// <summary>Who may take a message of a group: the members that may receive it. If no connected member may, any one
     /// takes it and its hub drops it, so that it does not block the group.</summary>
-    static Func<Session, bool> Eligibility(this Broker broker, long group, Post post)
+    static Func<Session, bool> Eligibility(this Broker broker, long group, StoredPublication post)
     {
         string? topic = null;
         bool? hasReceiver = null;
@@ -150,53 +151,54 @@ static class Deliveries
 
     static int ShareWindow(Session session) => Math.Min(session.ReceiveMax, MqttLimits.ReceiveMax);
 
-    static bool HasRoom(this Broker broker, Session session, int window)
+    static bool HasWindowSpace(this Broker broker, Session session, int window)
     {
         if (!session.IsOnline || session.Flying >= window || session.FlyingBytes >= MqttLimits.WindowBytesMax)
             return false;
         if (session.Handed - session.Oldest >= SpanMax)
         {
             session.Oldest = broker.Rows.Under(BrokerRows.Flying(session.Id)).FirstOrDefault() is { } oldest
-                ? Turn.NumberAt(oldest.Key, ^12) : session.Handed;
+                ? TableTransaction.NumberAt(oldest.Key, ^12) : session.Handed;
         }
         return session.Handed - session.Oldest < SpanMax;
     }
 
     static bool Take(this Broker broker, Session session, long owner, int window, Subscription? member)
     {
-        while (broker.BacklogOf(owner).Count > 0 && broker.HasRoom(session, window))
+        while (broker.BacklogOf(owner).Count > 0 && broker.HasWindowSpace(session, window))
         {
-            if (broker.IsSpent)
+            if (broker.IsOverBudget)
                 return false;
             var row = broker.Rows.Under(BrokerRows.Waiting(owner)).First();
-            if (member is not null && !broker.Eligibility(owner, broker.Turn.Read<Post>(row))(session))
+            if (member is not null
+                && !broker.Eligibility(owner, broker.Transaction.Read<StoredPublication>(row))(session))
             {
                 broker.WakeGroup(owner);
                 break;
             }
             var post = broker.Dequeue(owner, row);
-            if (post.HasExpired(broker.Turn.Now))
+            if (post.HasExpired(broker.Transaction.Now))
             {
                 broker.Expired++;
                 broker.Release(post);
             }
             else
-                broker.Hand(session, member is null ? post : post.For(member));
+                broker.AddInFlight(session, member is null ? post : post.For(member));
         }
         return true;
     }
 
-    static void Hand(this Broker broker, Session session, Post post)
+    static void AddInFlight(this Broker broker, Session session, StoredPublication post)
     {
-        broker.Turn.Put(BrokerRows.Flying(session.Id) + Turn.Sorted(session.Handed++), post);
+        broker.Transaction.Put(BrokerRows.Flying(session.Id) + TableTransaction.Sorted(session.Handed++), post);
         (session.Flying, session.FlyingBytes) = (session.Flying + 1, session.FlyingBytes + post.Size);
         broker.Save(session);
         broker.Announce(session, session.Handed - 1);
     }
 
-    static void Land(this Broker broker, Session session, string key, Post post)
+    static void RemoveInFlight(this Broker broker, Session session, string key, StoredPublication post)
     {
-        broker.Turn.Remove(key);
+        broker.Transaction.Remove(key);
         broker.Release(post);
         (session.Flying, session.FlyingBytes) = (session.Flying - 1, session.FlyingBytes - post.Size);
         broker.Save(session);
@@ -204,12 +206,12 @@ static class Deliveries
 
     /// <summary>A backlog above the offline limit is not truncated when its client disconnects; it only stops
     /// growing.</summary>
-    static void Queue(this Broker broker, long owner, Post post, bool isOnline)
+    static void Queue(this Broker broker, long owner, StoredPublication post, bool isOnline)
     {
         var backlog = broker.ChangeBacklog(owner);
         var countMax = Math.Max(backlog.Count, isOnline ? MqttLimits.OnlineMax : MqttLimits.OfflineMax);
         var bytesMax = Math.Max(backlog.Bytes, isOnline ? MqttLimits.OnlineBytesMax : MqttLimits.OfflineBytesMax);
-        broker.Turn.Put(BrokerRows.Waiting(owner) + Turn.Sorted(post.Number), post);
+        broker.Transaction.Put(BrokerRows.Waiting(owner) + TableTransaction.Sorted(post.Number), post);
         (backlog.Count, backlog.Bytes) = (backlog.Count + 1, backlog.Bytes + post.Size);
         while (backlog.Count > countMax || backlog.Bytes > bytesMax)
         {
@@ -220,10 +222,10 @@ static class Deliveries
         }
     }
 
-    static Post Dequeue(this Broker broker, long owner, Row row)
+    static StoredPublication Dequeue(this Broker broker, long owner, Row row)
     {
-        var (post, backlog) = (broker.Turn.Read<Post>(row), broker.ChangeBacklog(owner));
-        broker.Turn.Remove(row.Key);
+        var (post, backlog) = (broker.Transaction.Read<StoredPublication>(row), broker.ChangeBacklog(owner));
+        broker.Transaction.Remove(row.Key);
         (backlog.Count, backlog.Bytes) = (backlog.Count - 1, backlog.Bytes - post.Size);
         return post;
     }

@@ -31,7 +31,7 @@ public sealed class Hub(Account account, Func<string, string?> rootSecret, Entro
     readonly Dictionary<IClientLine, Connection> _byLine = [];
     readonly Dictionary<long, Connection> _byLink = [];
     readonly Dictionary<long, Action<Answer>> _asked = [];
-    readonly Queue<(Order Order, Action<Reason>? Then)> _orders = [];
+    readonly Queue<(HubCommand Order, Action<Reason>? Then)> _orders = [];
     readonly HashSet<string> _checks = [];
     HashSet<Connection> _woken = [];
     Lease? _lease;
@@ -137,7 +137,7 @@ public sealed class Hub(Account account, Func<string, string?> rootSecret, Entro
         _byLink.Remove(connection.Link);
     }
 
-    internal void Order(Order order, Action<Reason>? then)
+    internal void Order(HubCommand order, Action<Reason>? then)
     {
         _orders.Enqueue((order, then));
         _orderBytes += order.Bytes;
@@ -199,7 +199,7 @@ public sealed class Hub(Account account, Func<string, string?> rootSecret, Entro
         lease.FetchTicket = 0;
         if (IsRefused(lease, answer))
             return;
-        var news = HubCalls.Read<News>(answer);
+        var news = HubCalls.Read<FetchResponse>(answer);
         var messages = news.Messages.ConvertAll(Publication.Decode);
         lease.Seen = news.UpTo;
         foreach (var end in news.Ends)

@@ -38,14 +38,14 @@ static class HubCalls
 /// <summary>The ordered commands of one hub's clients. Resending it with the same number is idempotent, so clients do
 /// not notice a leader change.</summary>
 /// <param name="Seen">The hub has all notices up to this one.</param>
-sealed record Batch(long Hub, long Number, long Seen, Order[] Orders);
+sealed record Batch(long Hub, long Number, long Seen, HubCommand[] Orders);
 
 /// <param name="Codes">A reason code for each command that ran; the rest must be resent.</param>
 /// <param name="Access">Changes whenever a user, a key or a policy does.</param>
 /// <param name="IsGone">The hub's lease has expired, and its connections count as lost.</param>
 sealed record Receipt(byte[] Codes, long Access, int Overflowed = 0, int Expired = 0, bool IsGone = false);
 
-enum OrderKind
+enum HubCommandKind
 {
     /// <summary>A no-op that keeps a response in order with the others.</summary>
     Pass,
@@ -67,7 +67,7 @@ enum OrderKind
 
 /// <summary>One client action for the leader to execute.</summary>
 /// <param name="Link">The connection's number at its hub.</param>
-sealed record Order(OrderKind Kind, long Link)
+sealed record HubCommand(HubCommandKind Kind, long Link)
 {
     /// <summary>The result of Connect that means Session Present.</summary>
     public const Reason Present = (Reason)1;
@@ -78,7 +78,7 @@ sealed record Order(OrderKind Kind, long Link)
     /// <summary>A <see cref="Publication"/>: the message, or the will.</summary>
     public byte[]? Message { get; init; }
 
-    public Greeting? Greeting { get; init; }
+    public ConnectParameters? Greeting { get; init; }
 
     public Subscription? Subscription { get; init; }
 
@@ -93,7 +93,7 @@ sealed record Order(OrderKind Kind, long Link)
         + (Greeting is null ? 0 : 8 * MqttLimits.ClientIdBytesMax);
 }
 
-sealed record Greeting(
+sealed record ConnectParameters(
     string ClientId, string User, bool IsClean, uint ExpirySeconds, uint WillDelaySeconds, int ReceiveMax,
     long UserSerial = 0);
 
@@ -101,10 +101,10 @@ sealed record Greeting(
 sealed record Fetch(long Hub, long After);
 
 /// <param name="Messages">The encoded messages; deliveries of one stored body share an item.</param>
-sealed record News(long UpTo, List<Delivery> Deliveries, List<byte[]> Messages, List<Notice> Ends);
+sealed record FetchResponse(long UpTo, List<Delivery> Deliveries, List<byte[]> Messages, List<Notice> Ends);
 
 /// <param name="Number">Counts the deliveries of a session, and yields the packet id.</param>
-/// <param name="Message">Its index in <see cref="News.Messages"/>.</param>
+/// <param name="Message">Its index in <see cref="FetchResponse.Messages"/>.</param>
 /// <param name="IsReleased">The client has it; only PUBREL is due.</param>
 sealed record Delivery(
     long Link, long Number, int Message, byte Qos, bool Retain, uint Id, uint SecondsLeft, bool IsAgain,

@@ -16,36 +16,36 @@ static class HubService
 
     static readonly TimeSpan FetchWait = TimeSpan.FromSeconds(10);
 
-    public static JsonObject Run(Turn turn, Call call) => call.Action switch
+    public static JsonObject Run(TableTransaction tx, Call call) => call.Action switch
     {
-        HubCalls.BatchAction => HubCalls.Output(Run(new Broker(turn), HubCalls.Read<Batch>(call))),
-        HubCalls.FetchAction => HubCalls.Output(Run(new Broker(turn), HubCalls.Read<Fetch>(call))),
+        HubCalls.BatchAction => HubCalls.Output(Run(new Broker(tx), HubCalls.Read<Batch>(call))),
+        HubCalls.FetchAction => HubCalls.Output(Run(new Broker(tx), HubCalls.Read<Fetch>(call))),
         _ => throw Refusal.UnknownAction(call.Action),
     };
 
     /// <summary>Checks a hub's lease, which runs on the leader's monotonic clock and restarts under a new
     /// leader.</summary>
-    public static void Watch(Broker broker, long hub)
+    public static void CheckLease(Broker broker, long hub)
     {
-        var (turn, row) = (broker.Turn, broker.Turn.Get<HubRow>(BrokerRows.Hub(hub))!);
-        var left = (row.Term == turn.Lead.Term ? row.Began : 0) + MqttLimits.HubLeaseMs - turn.Lead.Elapsed;
+        var (tx, row) = (broker.Transaction, broker.Transaction.Get<HubRow>(BrokerRows.Hub(hub))!);
+        var left = (row.Term == tx.LeaderClock.Term ? row.Began : 0) + MqttLimits.HubLeaseMs - tx.LeaderClock.Elapsed;
         if (left > 0)
         {
-            turn.SetAlarm(turn.Now + left, Broker.Alarm,
+            tx.SetAlarm(tx.Now + left, Broker.Alarm,
                 string.Create(CultureInfo.InvariantCulture, $"{BrokerRows.HubAlarm}/{hub}"));
             return;
         }
-        turn.Remove(BrokerRows.Hub(hub));
-        turn.Discard(BrokerRows.Notices(hub));
+        tx.Remove(BrokerRows.Hub(hub));
+        tx.Discard(BrokerRows.Notices(hub));
         broker.Defer(new Job(JobKind.Bury, hub));
     }
 
     /// <returns>False if the transaction's budget is used up.</returns>
-    public static bool TryBury(Broker broker, long hub)
+    public static bool TryDetachSessions(Broker broker, long hub)
     {
-        foreach (var id in broker.Turn.All<long>(BrokerRows.Links(hub)))
+        foreach (var id in broker.Transaction.All<long>(BrokerRows.Links(hub)))
         {
-            if (broker.IsSpent)
+            if (broker.IsOverBudget)
                 return false;
             broker.Detach(broker.Find(id)!, Reason.Success);
         }
@@ -54,54 +54,55 @@ static class HubService
 
     static Receipt Run(Broker broker, Batch batch)
     {
-        var (turn, key) = (broker.Turn, BrokerRows.Hub(batch.Hub));
-        var row = turn.Get<HubRow>(key);
+        var (tx, key) = (broker.Transaction, BrokerRows.Hub(batch.Hub));
+        var row = tx.Get<HubRow>(key);
         if (row?.Batch == batch.Number)
             return row.Last;
         if (batch.Number != (row?.Batch ?? 0) + 1)
             return new Receipt([], 0, IsGone: true);
         foreach (var seen in broker.Rows.Under(BrokerRows.Notices(batch.Hub))
-            .TakeWhile(notice => Turn.NumberAt(notice.Key, ^12) <= batch.Seen).Take(2 * Alarms.StepRows))
-            turn.Remove(seen.Key);
+            .TakeWhile(notice => TableTransaction.NumberAt(notice.Key, ^12) <= batch.Seen).Take(2 * Alarms.StepRows))
+            tx.Remove(seen.Key);
         var codes = new List<byte>();
         // Once the jobs are done, run at least one command, so that other hubs' jobs cannot starve this hub.
-        while (broker.Work() && codes.Count < batch.Orders.Length && (codes.Count == 0 || !broker.IsSpent))
+        while (broker.Work() && codes.Count < batch.Orders.Length && (codes.Count == 0 || !broker.IsOverBudget))
             codes.Add((byte)Run(broker, batch.Hub, batch.Orders[codes.Count]));
-        var receipt = new Receipt([.. codes], Users.Version(turn), broker.Overflowed, broker.Expired);
-        turn.Put(key, new HubRow(batch.Number, receipt, turn.Lead.Term, turn.Lead.Elapsed));
+        var receipt = new Receipt([.. codes], Users.Version(tx), broker.Overflowed, broker.Expired);
+        tx.Put(key, new HubRow(batch.Number, receipt, tx.LeaderClock.Term, tx.LeaderClock.Elapsed));
         if (row is null)
-            Watch(broker, batch.Hub);
+            CheckLease(broker, batch.Hub);
         broker.Finish();
         return receipt;
     }
 
-    static Reason Run(Broker broker, long hub, Order order)
+    static Reason Run(Broker broker, long hub, HubCommand order)
     {
-        if (order.Kind == OrderKind.Connect)
+        if (order.Kind == HubCommandKind.Connect)
             return broker.Connect(hub, order);
-        var session = broker.Find(broker.Turn.Get<long>(BrokerRows.Links(hub) + Turn.Sorted(order.Link)));
-        if (order.Kind == OrderKind.Publish)
+        var session = broker.Find(
+            broker.Transaction.Get<long>(BrokerRows.Links(hub) + TableTransaction.Sorted(order.Link)));
+        if (order.Kind == HubCommandKind.Publish)
             return Publish(broker, session, order);
         if (session is null)
             return Reason.TakenOver;
         switch (order.Kind)
         {
-            case OrderKind.Subscribe:
+            case HubCommandKind.Subscribe:
                 return broker.Subscribe(session, order.Filter!, order.Subscription!);
-            case OrderKind.Unsubscribe:
+            case HubCommandKind.Unsubscribe:
                 return broker.Unsubscribe(session, order.Filter!);
-            case OrderKind.Release when broker.Rows[UnreleasedKey(session, order)] is null:
+            case HubCommandKind.Release when broker.Rows[UnreleasedKey(session, order)] is null:
                 return Reason.UnknownPacketId;
-            case OrderKind.Release:
-                broker.Turn.Remove(UnreleasedKey(session, order));
+            case HubCommandKind.Release:
+                broker.Transaction.Remove(UnreleasedKey(session, order));
                 break;
-            case OrderKind.Disconnect:
+            case HubCommandKind.Disconnect:
                 broker.Disconnect(session, order);
                 break;
-            case OrderKind.Received:
+            case HubCommandKind.Received:
                 broker.OnReceived(session, order.Number);
                 break;
-            case OrderKind.Done:
+            case HubCommandKind.Done:
                 broker.OnDone(session, order.Number);
                 break;
         }
@@ -110,7 +111,7 @@ static class HubService
 
     /// <summary>Only QoS 2 needs the session: a client may reconnect through another node before its earlier messages
     /// reach the leader.</summary>
-    static Reason Publish(Broker broker, Session? session, Order order)
+    static Reason Publish(Broker broker, Session? session, HubCommand order)
     {
         var message = Publication.Decode(order.Message!);
         if (message.Qos < 2)
@@ -121,15 +122,15 @@ static class HubService
         byte[] digest = [.. SHA256.HashData(message.Payload)[..12],
             .. SHA256.HashData(Encoding.UTF8.GetBytes(message.Topic))[..12]];
         var key = UnreleasedKey(session, order);
-        if (broker.Turn.Get<byte[]>(key)?.SequenceEqual(digest) == true)
+        if (broker.Transaction.Get<byte[]>(key)?.SequenceEqual(digest) == true)
             return Reason.Success;
         var reason = Publish(broker, session, order, message);
         if (reason == Reason.Success)
-            broker.Turn.Put(key, digest);
+            broker.Transaction.Put(key, digest);
         return reason;
     }
 
-    static Reason Publish(Broker broker, Session? session, Order order, Publication message)
+    static Reason Publish(Broker broker, Session? session, HubCommand order, Publication message)
     {
         if (!broker.HasRoomFor(message))
             return Reason.OverQuota;
@@ -137,29 +138,30 @@ static class HubService
         return Reason.Success;
     }
 
-    static string UnreleasedKey(Session session, Order order)
-        => BrokerRows.Unreleased(session.Id) + Turn.Sorted(order.Number);
+    static string UnreleasedKey(Session session, HubCommand order)
+        => BrokerRows.Unreleased(session.Id) + TableTransaction.Sorted(order.Number);
 
     /// <summary>A transaction wakes one topic, and stops at the first poll that finds nothing. So all hubs poll the
     /// same topic, and all are answered whenever any has notices.</summary>
-    static News Run(Broker broker, Fetch fetch)
+    static FetchResponse Run(Broker broker, Fetch fetch)
     {
-        var (turn, bytes, bodies) = (broker.Turn, 0, new Dictionary<long, int>());
-        var news = new News(turn.Get<long>(BrokerRows.News), [], [], []);
+        var (tx, bytes, bodies) = (broker.Transaction, 0, new Dictionary<long, int>());
+        var news = new FetchResponse(tx.Get<long>(BrokerRows.News), [], [], []);
         if (news.UpTo <= fetch.After)
-            turn.Waits = (Broker.NewsTopic, FetchWait);
-        foreach (var row in broker.Rows.Under(BrokerRows.Notices(fetch.Hub), Turn.Sorted(fetch.After + 1)))
+            tx.Waits = (Broker.NewsTopic, FetchWait);
+        foreach (var row in broker.Rows.Under(BrokerRows.Notices(fetch.Hub), TableTransaction.Sorted(fetch.After + 1)))
         {
             if (bytes >= NewsBytesMax)
-                return news with { UpTo = Turn.NumberAt(row.Key, ^12) - 1 };
-            var notice = broker.Turn.Read<Notice>(row);
+                return news with { UpTo = TableTransaction.NumberAt(row.Key, ^12) - 1 };
+            var notice = broker.Transaction.Read<Notice>(row);
             bytes += DeliveryBytes;
             if (notice.End != Reason.Success)
                 news.Ends.Add(notice);
-            foreach (var flying in broker.Rows.Under(BrokerRows.Flying(notice.Session), Turn.Sorted(notice.From))
-                .TakeWhile(one => Turn.NumberAt(one.Key, ^12) < notice.To))
+            foreach (var flying in broker.Rows.Under(
+                BrokerRows.Flying(notice.Session), TableTransaction.Sorted(notice.From))
+                .TakeWhile(one => TableTransaction.NumberAt(one.Key, ^12) < notice.To))
             {
-                var post = broker.Turn.Read<Post>(flying);
+                var post = broker.Transaction.Read<StoredPublication>(flying);
                 if (post.Body == 0 || !bodies.TryGetValue(post.Body, out var place))
                 {
                     bodies[post.Body] = place = news.Messages.Count;
@@ -167,8 +169,9 @@ static class HubService
                     bytes += post.Size;
                 }
                 bytes += DeliveryBytes;
-                var left = post.Expires == 0 ? 0 : (uint)Math.Max(1, (post.Expires - turn.Now + 999) / 1_000);
-                news.Deliveries.Add(new Delivery(notice.Link, Turn.NumberAt(flying.Key, ^12), place, post.Qos,
+                var left = post.Expires == 0 ? 0 : (uint)Math.Max(1, (post.Expires - tx.Now + 999) / 1_000);
+                news.Deliveries.Add(
+                    new Delivery(notice.Link, TableTransaction.NumberAt(flying.Key, ^12), place, post.Qos,
                     post.Retain, post.Id, left, notice.IsAgain, post.IsReleased));
             }
         }

@@ -6,17 +6,17 @@ using QuilActors.Protocols.Os.Services;
 namespace QuilActors.Protocols.Services.Mqtt;
 
 /// <summary>The admin operations on MQTT sessions and retained messages.</summary>
-sealed class IpcService(Turn turn, Input input)
+sealed class IpcService(TableTransaction tx, Input input)
 {
     const int PageItems = 100, PageBytes = 4 << 20, PreviewBytes = 64, JobsMax = 1_000;
     const string NotFound = "ResourceNotFoundException";
 
-    readonly Broker _broker = new(turn);
+    readonly Broker _broker = new(tx);
 
     string Topic => input.Required(nameof(Topic)) is var topic && Topics.IsName(topic) ? topic : throw Input.Wrong(
         nameof(Topic), $"at most {MqttLimits.TopicBytesMax} bytes and {MqttLimits.LevelsMax} levels, without + and #");
 
-    Post Retained => turn.Get<Post>(BrokerRows.Retained + Topic)
+    StoredPublication Retained => tx.Get<StoredPublication>(BrokerRows.Retained + Topic)
         ?? throw new Refusal(NotFound, $"no message is retained for {Topic}");
 
     public JsonObject Run(string action)
@@ -24,7 +24,7 @@ sealed class IpcService(Turn turn, Input input)
         switch (action)
         {
             case "ListSessions":
-                var (ids, nextId) = turn.Page<long>(BrokerRows.Clients, input.Text("NextToken"), PageItems);
+                var (ids, nextId) = tx.Page<long>(BrokerRows.Clients, input.Text("NextToken"), PageItems);
                 return new() { ["Sessions"] = ids.ToJson(id => View(_broker.Find(id)!)), ["NextToken"] = nextId };
             case "GetSession":
                 var session = Session();
@@ -56,11 +56,11 @@ sealed class IpcService(Turn turn, Input input)
     JsonObject ListRetained()
     {
         var (messages, bytes) = (new JsonArray(), 0);
-        foreach (var row in turn.Rows.Under(BrokerRows.Retained, input.Text("NextToken") ?? ""))
+        foreach (var row in tx.Rows.Under(BrokerRows.Retained, input.Text("NextToken") ?? ""))
         {
             if (messages.Count == PageItems || bytes > PageBytes)
                 return new() { ["Messages"] = messages, ["NextToken"] = row.Key[BrokerRows.Retained.Length..] };
-            var post = turn.Read<Post>(row);
+            var post = tx.Read<StoredPublication>(row);
             messages.Add(View(post, isWhole: false));
             bytes += post.Size;
         }
@@ -81,12 +81,12 @@ sealed class IpcService(Turn turn, Input input)
         };
         if (payload.Length > MqttLimits.PacketBytesMax)
             throw Input.Wrong("Text", $"at most {MqttLimits.PacketBytesMax} bytes");
-        if (turn.Rows.CountUnder(BrokerRows.Jobs) >= JobsMax)
+        if (tx.Rows.CountUnder(BrokerRows.Jobs) >= JobsMax)
             throw new Refusal(Refusal.Unavailable, "too many messages are waiting to be routed; try again");
         if (!_broker.HasRoomFor(message))
         {
-            turn.RequireRoom();
-            turn.RequireFewer(BrokerRows.Retained, MqttLimits.RetainedMax, "retained messages");
+            tx.RequireSpace();
+            tx.RequireFewer(BrokerRows.Retained, MqttLimits.RetainedMax, "retained messages");
         }
         _broker.Defer(_broker.Accept(message.Encode(), message, 0));
     }
@@ -98,13 +98,13 @@ sealed class IpcService(Turn turn, Input input)
         ["State"] = session.IsOnline ? "Connected" : "Away",
         ["Since"] = Labels.Time(session.Since),
         ["Expires"] = session.IsOnline ? null : Labels.Time(Sessions.EndOf(session)),
-        ["Subscriptions"] = turn.Rows.CountUnder(BrokerRows.Subscriptions(session.Id)),
+        ["Subscriptions"] = tx.Rows.CountUnder(BrokerRows.Subscriptions(session.Id)),
         ["InFlight"] = session.Flying,
         ["Waiting"] = _broker.BacklogOf(session.Id).Count,
         ["Dropped"] = _broker.BacklogOf(session.Id).Dropped,
     }.Tidy();
 
-    JsonObject View(Post post, bool isWhole)
+    JsonObject View(StoredPublication post, bool isWhole)
     {
         var message = Publication.Decode(_broker.BytesOf(post));
         return new JsonObject

@@ -12,5 +12,5 @@ namespace QuilActors.Protocols.Services.Mqtt;
 [JsonSerializable(typeof(Job))]
 [JsonSerializable(typeof(Batch))]
 [JsonSerializable(typeof(Fetch))]
-[JsonSerializable(typeof(News))]
+[JsonSerializable(typeof(FetchResponse))]
 sealed partial class MqttJson : JsonSerializerContext;

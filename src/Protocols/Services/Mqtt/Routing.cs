@@ -24,20 +24,20 @@ static class Routing
     }
 
     /// <param name="post">Null for none.</param>
-    public static void Retain(this Broker broker, string topic, Post? post)
+    public static void Retain(this Broker broker, string topic, StoredPublication? post)
     {
-        var (turn, key, alarm) = (broker.Turn, BrokerRows.Retained + topic, $"{BrokerRows.RetainedAlarm}/{topic}");
-        if (turn.Get<Post>(key) is { } old)
+        var (tx, key, alarm) = (broker.Transaction, BrokerRows.Retained + topic, $"{BrokerRows.RetainedAlarm}/{topic}");
+        if (tx.Get<StoredPublication>(key) is { } old)
         {
-            turn.ClearAlarm(old.Expires, Broker.Alarm, alarm);
-            turn.Remove(key);
+            tx.ClearAlarm(old.Expires, Broker.Alarm, alarm);
+            tx.Remove(key);
             broker.Release(old);
         }
         if (post is null)
             return;
-        turn.Put(key, broker.Use(post));
+        tx.Put(key, broker.Use(post));
         if (post.Expires != 0)
-            turn.SetAlarm(post.Expires, Broker.Alarm, alarm);
+            tx.SetAlarm(post.Expires, Broker.Alarm, alarm);
     }
 
     /// <summary>Starts a job immediately. Call it only if no other job is queued.</summary>
@@ -52,25 +52,25 @@ static class Routing
     {
         while (broker.Rows.Under(BrokerRows.Jobs).FirstOrDefault() is { } row)
         {
-            if (broker.IsSpent)
+            if (broker.IsOverBudget)
                 return false;
-            if (broker.Step(broker.Turn.Read<Job>(row)) is { } rest)
-                broker.Turn.Put(row.Key, rest);
+            if (broker.Step(broker.Transaction.Read<Job>(row)) is { } rest)
+                broker.Transaction.Put(row.Key, rest);
             else
-                broker.Turn.Remove(row.Key);
+                broker.Transaction.Remove(row.Key);
         }
         return true;
     }
 
-    public static void OnAlarm(Turn turn, string name)
+    public static void OnAlarm(TableTransaction tx, string name)
     {
-        var (broker, parts) = (new Broker(turn), name.Split('/', 2));
+        var (broker, parts) = (new Broker(tx), name.Split('/', 2));
         if (parts[0] == BrokerRows.RetainedAlarm)
             broker.Retain(parts[1], null);
         else if (parts[0] == BrokerRows.SessionAlarm)
             broker.Age(broker.Find(long.Parse(parts[1], CultureInfo.InvariantCulture))!);
         else if (parts[0] == BrokerRows.HubAlarm)
-            HubService.Watch(broker, long.Parse(parts[1], CultureInfo.InvariantCulture));
+            HubService.CheckLease(broker, long.Parse(parts[1], CultureInfo.InvariantCulture));
         broker.Work();
         broker.Finish();
     }
@@ -78,16 +78,16 @@ static class Routing
     /// <returns>The remaining work; null if the job is done.</returns>
     static Job? Step(this Broker broker, Job job) => job.Kind switch
     {
-        JobKind.Spread => broker.Spread(job),
+        JobKind.Spread => broker.FanOut(job),
         JobKind.Replay => broker.Replay(job),
         JobKind.Pump => broker.Find(job.Subject) is not { } session || broker.TryPump(session) ? null : job,
         JobKind.Purge => broker.TryPurge(job.Subject) ? null : job,
-        JobKind.Bury => HubService.TryBury(broker, job.Subject) ? null : job,
+        JobKind.Bury => HubService.TryDetachSessions(broker, job.Subject) ? null : job,
         JobKind.Review => broker.Review(job),
         _ => throw new NotSupportedException($"jobs of kind {job.Kind} need a newer version of this program"),
     };
 
-    static Job? Spread(this Broker broker, Job job)
+    static Job? FanOut(this Broker broker, Job job)
     {
         var (post, from) = (job.Post!, job.From ?? "");
         var prefixes = Topics.FiltersOf(job.Text!, path => broker.Rows.CountUnder(BrokerRows.Filters + path) > 0)
@@ -100,10 +100,10 @@ static class Routing
                 continue;
             foreach (var row in broker.Rows.Under(prefix, isBegun ? from[prefix.Length..] : ""))
             {
-                if (broker.IsSpent)
+                if (broker.IsOverBudget)
                     return job with { From = row.Key };
-                broker.Look();
-                var subscription = broker.Turn.Read<Subscription>(row);
+                broker.ChargeRead();
+                var subscription = broker.Transaction.Read<Subscription>(row);
                 if (subscription.Group != 0)
                     broker.OfferToGroup(subscription.Group, post);
                 else if (!subscription.IsSuspended && (!subscription.NoLocal || subscription.Session != job.Subject))
@@ -116,22 +116,23 @@ static class Routing
 
     static Job? Replay(this Broker broker, Job job)
     {
-        if (broker.Turn.Get<Subscription>(BrokerRows.Subscriptions(job.Subject) + job.Text)
+        if (broker.Transaction.Get<Subscription>(BrokerRows.Subscriptions(job.Subject) + job.Text)
             is not { IsSuspended: false } subscription)
             return null;
         var prefix = BrokerRows.Retained + Topics.Front(job.Text!);
         // A message retained since the subscription has its own job after this one, and must not be sent twice.
-        var coming = broker.Turn.All<Job>(BrokerRows.Jobs)
+        var coming = broker.Transaction.All<Job>(BrokerRows.Jobs)
             .Where(later => later is { Kind: JobKind.Spread, Post.Retain: true })
             .Select(later => later.Text).ToHashSet();
         foreach (var row in broker.Rows.Under(prefix, job.From?[prefix.Length..] ?? ""))
         {
-            if (broker.IsSpent)
+            if (broker.IsOverBudget)
                 return job with { From = row.Key };
-            broker.Look();
+            broker.ChargeRead();
             if (row.Key[BrokerRows.Retained.Length..] is var topic && Topics.Matches(job.Text!, topic)
                 && !coming.Contains(topic)
-                && broker.Turn.Read<Post>(row) is var post && !post.HasExpired(broker.Turn.Now))
+                && broker.Transaction.Read<StoredPublication>(row) is var post
+                && !post.HasExpired(broker.Transaction.Now))
                 broker.Offer(broker.Find(job.Subject)!, post.For(subscription) with { Retain = true });
         }
         return null;

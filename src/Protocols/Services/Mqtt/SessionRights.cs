@@ -9,11 +9,11 @@ namespace QuilActors.Protocols.Services.Mqtt;
 static class SessionRights
 {
     /// <summary>Jobs run in order, so the review is finished before any later message is routed.</summary>
-    public static void OnChanged(Turn turn, UserRow user)
+    public static void OnChanged(TableTransaction tx, UserRow user)
     {
-        if (turn.Rows.CountUnder(BrokerRows.SessionsOf(user.Name)) == 0)
+        if (tx.Rows.CountUnder(BrokerRows.SessionsOf(user.Name)) == 0)
             return;
-        var broker = new Broker(turn);
+        var broker = new Broker(tx);
         broker.Defer(new Job(JobKind.Review, 0, user.Name));
         broker.Work();
         broker.Finish();
@@ -25,9 +25,9 @@ static class SessionRights
         var prefix = BrokerRows.SessionsOf(job.Text!);
         foreach (var row in broker.Rows.Under(prefix, job.From?[prefix.Length..] ?? ""))
         {
-            if (broker.IsSpent)
+            if (broker.IsOverBudget)
                 return job with { From = row.Key };
-            broker.Review(broker.Find(Turn.NumberAt(row.Key, ^12))!);
+            broker.Review(broker.Find(TableTransaction.NumberAt(row.Key, ^12))!);
         }
         return null;
     }
@@ -36,8 +36,8 @@ static class SessionRights
     {
         if (session.User == Call.Root)
             return;
-        broker.Look();
-        if (!Users.Exists(broker.Turn, session.User, session.UserSerial))
+        broker.ChargeRead();
+        if (!Users.Exists(broker.Transaction, session.User, session.UserSerial))
         {
             broker.Delete(session, Reason.NotAllowed);
             return;

@@ -9,12 +9,12 @@ namespace QuilActors.Protocols.Services.Mqtt;
 static class Sessions
 {
     public static Session? OfClient(this Broker broker, string clientId)
-        => broker.Turn.Get<long>(BrokerRows.Clients + clientId) is not 0 and var id ? broker.Find(id) : null;
+        => broker.Transaction.Get<long>(BrokerRows.Clients + clientId) is not 0 and var id ? broker.Find(id) : null;
 
-    public static Reason Connect(this Broker broker, long hub, Order order)
+    public static Reason Connect(this Broker broker, long hub, HubCommand order)
     {
-        var (turn, greeting) = (broker.Turn, order.Greeting!);
-        if (!Users.Exists(turn, greeting.User, greeting.UserSerial))
+        var (tx, greeting) = (broker.Transaction, order.Greeting!);
+        if (!Users.Exists(tx, greeting.User, greeting.UserSerial))
             return Reason.NotAllowed;
         if (broker.OfClient(greeting.ClientId) is { } stored)
             broker.Review(stored);
@@ -36,27 +36,27 @@ static class Sessions
         var isPresent = session is not null;
         session ??= new Session(broker.Next(), greeting.ClientId, greeting.User, greeting.UserSerial);
         if (session.User != Call.Root)
-            turn.Mark(UserKey(session));
+            tx.PutIndex(UserKey(session));
         broker.SetDue(session, 0);
-        (session.Hub, session.Link, session.Since) = (hub, order.Link, turn.Now);
+        (session.Hub, session.Link, session.Since) = (hub, order.Link, tx.Now);
         session.ReceiveMax = greeting.ReceiveMax;
         (session.ExpirySeconds, session.WillDelaySeconds) = (greeting.ExpirySeconds, greeting.WillDelaySeconds);
-        turn.Put(BrokerRows.Clients + session.ClientId, session.Id);
-        turn.Put(LinkKey(session), session.Id);
-        turn.Remove(BrokerRows.Will(session.Id));
+        tx.Put(BrokerRows.Clients + session.ClientId, session.Id);
+        tx.Put(LinkKey(session), session.Id);
+        tx.Remove(BrokerRows.Will(session.Id));
         if (order.Message is { } will)
-            turn.Put(BrokerRows.Will(session.Id), will);
-        broker.Attend(session);
+            tx.Put(BrokerRows.Will(session.Id), will);
+        broker.UpdateGroups(session);
         if (session.Flying > 0)
             broker.Announce(session, 0, isAgain: true);
         broker.Pump(session);
-        return isPresent ? Order.Present : Reason.Success;
+        return isPresent ? HubCommand.Present : Reason.Success;
     }
 
-    public static void Disconnect(this Broker broker, Session session, Order order)
+    public static void Disconnect(this Broker broker, Session session, HubCommand order)
     {
         if (order.DropsWill)
-            broker.Turn.Remove(BrokerRows.Will(session.Id));
+            broker.Transaction.Remove(BrokerRows.Will(session.Id));
         session.ExpirySeconds = order.ExpirySeconds ?? session.ExpirySeconds;
         broker.Detach(session, Reason.Success);
     }
@@ -65,10 +65,10 @@ static class Sessions
     public static void Detach(this Broker broker, Session session, Reason reason)
     {
         broker.Dismiss(session, reason);
-        broker.Turn.Remove(LinkKey(session));
-        (session.Hub, session.Link, session.Since) = (0, 0, broker.Turn.Now);
-        broker.Attend(session);
-        broker.Recall(session, isEnd: false);
+        broker.Transaction.Remove(LinkKey(session));
+        (session.Hub, session.Link, session.Since) = (0, 0, broker.Transaction.Now);
+        broker.UpdateGroups(session);
+        broker.ReleaseInFlight(session, isEnd: false);
         broker.Age(session);
     }
 
@@ -85,12 +85,12 @@ static class Sessions
     public static void Age(this Broker broker, Session session)
     {
         var (ends, wills) = (EndOf(session), session.Since + (session.WillDelaySeconds * 1_000L));
-        if (ends <= broker.Turn.Now)
+        if (ends <= broker.Transaction.Now)
         {
             broker.End(session);
             return;
         }
-        if (wills <= broker.Turn.Now)
+        if (wills <= broker.Transaction.Now)
             broker.PublishWill(session);
         broker.SetDue(session, broker.Rows[BrokerRows.Will(session.Id)] is null ? ends : Math.Min(ends, wills));
     }
@@ -101,11 +101,11 @@ static class Sessions
         broker.PublishWill(session);
         foreach (var filter in broker.FiltersOf(session))
             broker.Unsubscribe(session, filter);
-        broker.Recall(session, isEnd: true);
+        broker.ReleaseInFlight(session, isEnd: true);
         broker.SetDue(session, 0);
-        broker.Turn.Remove(BrokerRows.Clients + session.ClientId);
-        broker.Turn.Remove(UserKey(session));
-        broker.Turn.Discard(BrokerRows.Unreleased(session.Id));
+        broker.Transaction.Remove(BrokerRows.Clients + session.ClientId);
+        broker.Transaction.Remove(UserKey(session));
+        broker.Transaction.Discard(BrokerRows.Unreleased(session.Id));
         if (broker.BacklogOf(session.Id) != new Backlog())
             broker.Defer(new Job(JobKind.Purge, session.Id));
         broker.Forget(session);
@@ -115,9 +115,9 @@ static class Sessions
 
     static void PublishWill(this Broker broker, Session session)
     {
-        if (broker.Turn.Get<byte[]>(BrokerRows.Will(session.Id)) is not { } will)
+        if (broker.Transaction.Get<byte[]>(BrokerRows.Will(session.Id)) is not { } will)
             return;
-        broker.Turn.Remove(BrokerRows.Will(session.Id));
+        broker.Transaction.Remove(BrokerRows.Will(session.Id));
         var message = Publication.Decode(will);
         if (broker.RightsOf(session).MayPublish(message))
             broker.Defer(broker.Accept(will, message, session.Id));
@@ -126,14 +126,14 @@ static class Sessions
     static void SetDue(this Broker broker, Session session, long due)
     {
         var name = string.Create(CultureInfo.InvariantCulture, $"{BrokerRows.SessionAlarm}/{session.Id}");
-        broker.Turn.ClearAlarm(session.Due, Broker.Alarm, name);
+        broker.Transaction.ClearAlarm(session.Due, Broker.Alarm, name);
         if (due != 0)
-            broker.Turn.SetAlarm(due, Broker.Alarm, name);
+            broker.Transaction.SetAlarm(due, Broker.Alarm, name);
         session.Due = due;
         broker.Save(session);
     }
 
-    static string UserKey(Session session) => BrokerRows.SessionsOf(session.User) + Turn.Sorted(session.Id);
+    static string UserKey(Session session) => BrokerRows.SessionsOf(session.User) + TableTransaction.Sorted(session.Id);
 
-    static string LinkKey(Session session) => BrokerRows.Links(session.Hub) + Turn.Sorted(session.Link);
+    static string LinkKey(Session session) => BrokerRows.Links(session.Hub) + TableTransaction.Sorted(session.Link);
 }

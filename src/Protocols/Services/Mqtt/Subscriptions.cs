@@ -8,7 +8,7 @@ static class Subscriptions
 {
     public static Reason Subscribe(this Broker broker, Session session, string text, Subscription wanted)
     {
-        var (turn, own) = (broker.Turn, BrokerRows.Subscriptions(session.Id));
+        var (tx, own) = (broker.Transaction, BrokerRows.Subscriptions(session.Id));
         var isNew = broker.Rows[own + text] is null;
         if (isNew && (broker.Rows.CountUnder(own) >= MqttLimits.SubscriptionsMax || !broker.HasRoom()))
             return Reason.OverQuota;
@@ -16,16 +16,16 @@ static class Subscriptions
         var subscription = wanted with { Session = session.Id, IsSuspended = !broker.IsAllowed(session, text) };
         if (Topics.Split(text).Group is null)
         {
-            turn.Put(own + text, subscription);
-            turn.Put(index, subscription);
+            tx.Put(own + text, subscription);
+            tx.Put(index, subscription);
             if ((wanted.Retained == 0 || (wanted.Retained == 1 && isNew))
                 && broker.Rows.CountUnder(BrokerRows.Retained + Topics.Front(text)) > 0)
                 broker.Defer(new Job(JobKind.Replay, session.Id, text));
             return (Reason)wanted.Qos;
         }
-        subscription = subscription with { Group = turn.Get<Subscription>(index)?.Group ?? broker.Next() };
-        turn.Put(own + text, subscription);
-        turn.Put(index, new Subscription(0) { Group = subscription.Group });
+        subscription = subscription with { Group = tx.Get<Subscription>(index)?.Group ?? broker.Next() };
+        tx.Put(own + text, subscription);
+        tx.Put(index, new Subscription(0) { Group = subscription.Group });
         broker.SetLive(subscription, !subscription.IsSuspended);
         if (isNew)
             broker.CountMember(session, subscription, 1);
@@ -36,9 +36,9 @@ static class Subscriptions
     public static Reason Unsubscribe(this Broker broker, Session session, string text)
     {
         var key = BrokerRows.Subscriptions(session.Id) + text;
-        if (broker.Turn.Get<Subscription>(key) is not { } subscription)
+        if (broker.Transaction.Get<Subscription>(key) is not { } subscription)
             return Reason.NoSubscription;
-        broker.Turn.Remove(key);
+        broker.Transaction.Remove(key);
         if (subscription.Group != 0)
         {
             broker.SetLive(subscription, false);
@@ -46,22 +46,22 @@ static class Subscriptions
                 return Reason.Success;
             broker.Defer(new Job(JobKind.Purge, subscription.Group));
         }
-        broker.Turn.Remove(IndexOf(session, text));
+        broker.Transaction.Remove(IndexOf(session, text));
         return Reason.Success;
     }
 
     /// <summary>Suspends or resumes a subscription according to the user's current rights.</summary>
     public static void Reauthorize(this Broker broker, Session session, string text)
     {
-        broker.Look();
+        broker.ChargeRead();
         var key = BrokerRows.Subscriptions(session.Id) + text;
-        var old = broker.Turn.Get<Subscription>(key)!;
+        var old = broker.Transaction.Get<Subscription>(key)!;
         var subscription = old with { IsSuspended = !broker.IsAllowed(session, text) };
         if (subscription == old)
             return;
-        broker.Turn.Put(key, subscription);
+        broker.Transaction.Put(key, subscription);
         if (subscription.Group == 0)
-            broker.Turn.Put(IndexOf(session, text), subscription);
+            broker.Transaction.Put(IndexOf(session, text), subscription);
         else
             broker.SetLive(subscription, session.IsOnline && !subscription.IsSuspended);
     }
@@ -73,17 +73,17 @@ static class Subscriptions
     }
 
     public static IEnumerable<Subscription> SharesOf(this Broker broker, Session session) => session.Shares == 0
-        ? [] : broker.Turn.All<Subscription>(BrokerRows.Subscriptions(session.Id) + Topics.Share)
+        ? [] : broker.Transaction.All<Subscription>(BrokerRows.Subscriptions(session.Id) + Topics.Share)
             .Where(subscription => !subscription.IsSuspended);
 
     /// <summary>Updates the session's groups after it connects or disconnects.</summary>
-    public static void Attend(this Broker broker, Session session)
+    public static void UpdateGroups(this Broker broker, Session session)
     {
         foreach (var subscription in broker.SharesOf(session))
             broker.SetLive(subscription, session.IsOnline);
     }
 
-    public static bool HasRoom(this Broker broker) => broker.Rows.Bytes < broker.Turn.Account.BytesMax;
+    public static bool HasRoom(this Broker broker) => broker.Rows.Bytes < broker.Transaction.Account.BytesMax;
 
     static bool IsAllowed(this Broker broker, Session session, string text)
         => broker.RightsOf(session) is var rights && rights.MaySubscribe(text)
@@ -92,10 +92,10 @@ static class Subscriptions
     static void SetLive(this Broker broker, Subscription member, bool isLive)
     {
         if (isLive)
-            broker.Turn.Put(LiveKey(member), member);
+            broker.Transaction.Put(LiveKey(member), member);
         else if (broker.Rows[LiveKey(member)] is not null)
         {
-            broker.Turn.Remove(LiveKey(member));
+            broker.Transaction.Remove(LiveKey(member));
             broker.WakeGroup(member.Group);
         }
     }
@@ -107,11 +107,12 @@ static class Subscriptions
         return broker.ChangeBacklog(subscription.Group).Members += more;
     }
 
-    static string LiveKey(Subscription member) => BrokerRows.Live(member.Group) + Turn.Sorted(member.Session);
+    static string LiveKey(Subscription member)
+        => BrokerRows.Live(member.Group) + TableTransaction.Sorted(member.Session);
 
     static string IndexOf(Session session, string text)
     {
         var (group, filter) = Topics.Split(text);
-        return $"{BrokerRows.Filters}{filter}\0{(group is null ? Turn.Sorted(session.Id) : "$" + group)}";
+        return $"{BrokerRows.Filters}{filter}\0{(group is null ? TableTransaction.Sorted(session.Id) : "$" + group)}";
     }
 }

@@ -10,20 +10,20 @@ namespace QuilActors.Protocols.Services.Queues;
 
 /// <summary>The SQS operations on one queue's messages. Each validates before it changes anything, since batch entries
 /// fail individually.</summary>
-sealed class MessageCalls(Turn turn, QueueRow queue)
+sealed class MessageCalls(TableTransaction tx, QueueRow queue)
 {
     const int BatchMax = 10, MarkBytes = 16;
 
     /// <summary>Makes every handle begin with a letter: a dash would be an option on a command line.</summary>
     const byte HandleVersion = 1;
 
-    readonly Messages _messages = new(turn, queue);
+    readonly Messages _messages = new(tx, queue);
     int _sentBytes;
 
     string HandlePurpose => $"receipt {queue.Id}";
 
     public JsonObject Send(Input input) => Send(
-        Content.Read(input, turn.User == Call.Root ? turn.Account.Number : turn.User),
+        Content.Read(input, tx.User == Call.Root ? tx.Account.Number : tx.User),
         Content.Token(input, "MessageGroupId"), input.Number("DelaySeconds", 0, QueueRow.DelaySecondsMax));
 
     public JsonObject Send(Content content, string? group, long? delaySeconds)
@@ -64,7 +64,7 @@ sealed class MessageCalls(Turn turn, QueueRow queue)
             input.Number("VisibilityTimeout", 0, QueueRow.VisibilitySecondsMax) ?? queue.Number("VisibilityTimeout"),
             Content.Token(input, "ReceiveRequestAttemptId"), wait > 0);
         if (taken.Count == 0)
-            turn.Waits = (Messages.PrefixOf(queue.Id), TimeSpan.FromSeconds(wait));
+            tx.Waits = (Messages.PrefixOf(queue.Id), TimeSpan.FromSeconds(wait));
         return new() { ["Messages"] = taken.ToJson(one => View(one, HandleOf(one), ofSystem, patterns)).UnlessEmpty() };
     }
 
@@ -80,7 +80,7 @@ sealed class MessageCalls(Turn turn, QueueRow queue)
     public JsonObject Delete(Input input)
     {
         var (message, isNewest) = Receipt(input);
-        if (message is not null && queue.IsFifo && (!isNewest || message.HiddenUntil <= turn.Now))
+        if (message is not null && queue.IsFifo && (!isNewest || message.HiddenUntil <= tx.Now))
             throw new Refusal(Refusal.Invalid, "the receipt handle has expired; receive the message again");
         if (isNewest)
             _messages.Delete(message!);
@@ -90,9 +90,9 @@ sealed class MessageCalls(Turn turn, QueueRow queue)
     public JsonObject ChangeVisibility(Input input)
     {
         var seconds = input.RequiredNumber("VisibilityTimeout", 0, QueueRow.VisibilitySecondsMax);
-        if (Receipt(input) is not ({ } message, true) || message.HiddenUntil <= turn.Now)
+        if (Receipt(input) is not ({ } message, true) || message.HiddenUntil <= tx.Now)
             throw new Refusal("MessageNotInflight", "the message is not in flight under this receipt handle");
-        if (((turn.Now - message.Received) / 1_000) + seconds > QueueRow.VisibilitySecondsMax)
+        if (((tx.Now - message.Received) / 1_000) + seconds > QueueRow.VisibilitySecondsMax)
             throw Input.Wrong("VisibilityTimeout", "within 12 hours of the receipt");
         _messages.Hide(message, seconds);
         return [];
@@ -131,7 +131,7 @@ sealed class MessageCalls(Turn turn, QueueRow queue)
 
     string? SequenceOf(Message message) => queue.IsFifo ? $"1{message.Sequence:D19}" : null;
 
-    string HandleOf(Message message) => Base64Url.EncodeToString(turn.Account.Marked(HandlePurpose, Fields.Join(w =>
+    string HandleOf(Message message) => Base64Url.EncodeToString(tx.Account.WithMac(HandlePurpose, Fields.Join(w =>
     {
         w.U8(HandleVersion);
         w.I64(message.Sequence);
@@ -142,7 +142,7 @@ sealed class MessageCalls(Turn turn, QueueRow queue)
     {
         var text = input.Required("ReceiptHandle");
         var handle = text.Length % 4 == 0 && Input.IsName(text, 64, "-_") ? Base64Url.DecodeFromChars(text) : [];
-        if (!turn.Account.IsMarked(HandlePurpose, handle, MarkBytes))
+        if (!tx.Account.HasValidMac(HandlePurpose, handle, MarkBytes))
             throw new Refusal("ReceiptHandleIsInvalid", "the receipt handle is not valid for this queue");
         var reader = new CanonicalReader(handle.AsSpan(1));
         var message = _messages.Find(reader.I64());
@@ -160,7 +160,7 @@ sealed class MessageCalls(Turn turn, QueueRow queue)
             ("ApproximateFirstReceiveTimestamp", $"{message.FirstReceived}"), ("SequenceNumber", SequenceOf(message)),
             ("MessageGroupId", message.Group), ("MessageDeduplicationId", content.Deduplication),
             ("AWSTraceHeader", content.OfSystem.FirstOrDefault()?.Text),
-            ("DeadLetterQueueSourceArn", message.Source is { } source ? turn.Account.Arn("sqs", source) : null),
+            ("DeadLetterQueueSourceArn", message.Source is { } source ? tx.Account.Arn("sqs", source) : null),
         ];
         return new JsonObject
         {

@@ -15,7 +15,7 @@ sealed record Message(
 }
 
 /// <summary>The messages of one queue. Each step takes logarithmic time, however many wait or are blocked.</summary>
-sealed class Messages(Turn turn, QueueRow queue)
+sealed class Messages(TableTransaction tx, QueueRow queue)
 {
     public const string Alarm = "messages";
 
@@ -33,7 +33,7 @@ sealed class Messages(Turn turn, QueueRow queue)
     /// <summary>The prefix of the five-minute deduplication history, by id and by time. It survives a purge.</summary>
     readonly string _memory = PrefixOf(queue.Id);
 
-    public int Count => turn.Rows.CountUnder(_store + All);
+    public int Count => tx.Rows.CountUnder(_store + All);
 
     public int CountDelayed => CountHidden(Delayed);
 
@@ -42,21 +42,21 @@ sealed class Messages(Turn turn, QueueRow queue)
     public static string PrefixOf(long id) => $"q/{id:x}/";
 
     /// <summary>Deletes expired messages and history, even if the queue is idle.</summary>
-    public static void OnAlarm(Turn turn, string name)
+    public static void OnAlarm(TableTransaction tx, string name)
     {
-        if (name.Split(' ') is [var queueName, var id] && turn.Get<QueueRow>(QueueRow.Prefix + queueName) is { } queue
+        if (name.Split(' ') is [var queueName, var id] && tx.Get<QueueRow>(QueueRow.Prefix + queueName) is { } queue
             && $"{queue.Id}" == id)
-            new Messages(turn, queue).Tidy();
+            new Messages(tx, queue).CleanUp();
     }
 
-    public IEnumerable<Message> Oldest(long from = 0) => turn.Rows.Under(_store + All, Turn.Sorted(from))
-        .Select(turn.Read<Message>).Where(message => !IsExpired(message));
+    public IEnumerable<Message> Oldest(long from = 0) => tx.Rows.Under(_store + All, TableTransaction.Sorted(from))
+        .Select(tx.Read<Message>).Where(message => !IsExpired(message));
 
-    public Message? Find(long sequence) => turn.Get<Message>(KeyOf(All, sequence));
+    public Message? Find(long sequence) => tx.Get<Message>(KeyOf(All, sequence));
 
-    public Content ContentOf(Message message) => turn.Get<Content>(KeyOf(Contents, message.Sequence))!;
+    public Content ContentOf(Message message) => tx.Get<Content>(KeyOf(Contents, message.Sequence))!;
 
-    public int BytesOf(Message message) => turn.Rows[KeyOf(Contents, message.Sequence)]!.Length;
+    public int BytesOf(Message message) => tx.Rows[KeyOf(Contents, message.Sequence)]!.Length;
 
     /// <summary>A FIFO duplicate within five minutes returns the original message.</summary>
     public Message Send(Content content, string? group, long delaySeconds)
@@ -65,9 +65,9 @@ sealed class Messages(Turn turn, QueueRow queue)
         var id = queue.IsFifo ? $"s{scope} {content.Deduplication}" : null;
         if (Recall(id) is [var earlier])
             return earlier;
-        turn.RequireRoom();
+        tx.RequireSpace();
         var message = Add(new Message(
-            0, turn.NewId(), turn.Now, group, delaySeconds == 0 ? 0 : turn.Now + (delaySeconds * 1_000)), content);
+            0, tx.NewId(), tx.Now, group, delaySeconds == 0 ? 0 : tx.Now + (delaySeconds * 1_000)), content);
         Remember(id, [message]);
         return message;
     }
@@ -79,7 +79,7 @@ sealed class Messages(Turn turn, QueueRow queue)
     {
         var id = queue.IsFifo && attempt is not null ? "a" + attempt : null;
         if (Recall(id) is { } earlier && earlier.All(
-            one => Find(one.Sequence) is { } now && now.Receives == one.Receives && now.HiddenUntil > turn.Now))
+            one => Find(one.Sequence) is { } now && now.Receives == one.Receives && now.HiddenUntil > tx.Now))
             return [.. earlier.Select(one => Hide(Find(one.Sequence)!, visibilitySeconds))];
         Reveal();
         var room = (queue.IsFifo ? FifoInFlightMax : InFlightMax) - CountInFlight;
@@ -94,14 +94,14 @@ sealed class Messages(Turn turn, QueueRow queue)
             else if ((bytes += BytesOf(message)) > Content.BytesMax && bytes > BytesOf(message))
                 break;
             else if (deadLetters is var (arn, receivesMax) && message.Receives >= receivesMax
-                && QueueRow.OfArn(turn, arn) is { } target)
+                && QueueRow.OfArn(tx, arn) is { } target)
                 MoveTo(target, message, message with
                 {
                     Source = queue.Name,
-                    Sent = queue.IsFifo ? turn.Now : message.Sent,
+                    Sent = queue.IsFifo ? tx.Now : message.Sent,
                 });
             else
-                taken.Add(Fly(message, visibilitySeconds));
+                taken.Add(MarkInFlight(message, visibilitySeconds));
         }
         Remember(taken.Count > 0 ? id : null, [.. taken]);
         return taken;
@@ -109,7 +109,7 @@ sealed class Messages(Turn turn, QueueRow queue)
 
     public Message Hide(Message message, long seconds)
     {
-        var hidden = message with { HiddenUntil = turn.Now + (seconds * 1_000) };
+        var hidden = message with { HiddenUntil = tx.Now + (seconds * 1_000) };
         Replace(message, hidden);
         return hidden;
     }
@@ -117,13 +117,13 @@ sealed class Messages(Turn turn, QueueRow queue)
     public void Delete(Message message)
     {
         Replace(message, null);
-        turn.Remove(KeyOf(Contents, message.Sequence));
-        turn.Remove(KeyOf(All, message.Sequence));
+        tx.Remove(KeyOf(Contents, message.Sequence));
+        tx.Remove(KeyOf(All, message.Sequence));
     }
 
     public void MoveTo(QueueRow target, Message message, Message there)
     {
-        new Messages(turn, target).Add(there, ContentOf(message));
+        new Messages(tx, target).Add(there, ContentOf(message));
         Delete(message);
     }
 
@@ -134,14 +134,14 @@ sealed class Messages(Turn turn, QueueRow queue)
         return First(Ready);
     }
 
-    Message Fly(Message message, long seconds)
+    Message MarkInFlight(Message message, long seconds)
     {
         var flying = message with
         {
-            HiddenUntil = turn.Now + (seconds * 1_000),
+            HiddenUntil = tx.Now + (seconds * 1_000),
             Receives = message.Receives + 1,
-            FirstReceived = message.Receives == 0 ? turn.Now : message.FirstReceived,
-            Received = turn.Now,
+            FirstReceived = message.Receives == 0 ? tx.Now : message.FirstReceived,
+            Received = tx.Now,
         };
         Replace(message, flying);
         return flying;
@@ -149,11 +149,11 @@ sealed class Messages(Turn turn, QueueRow queue)
 
     Message Add(Message message, Content content)
     {
-        message = message with { Sequence = turn.NextNumber() };
-        turn.Put(KeyOf(Contents, message.Sequence), content);
+        message = message with { Sequence = tx.NextNumber() };
+        tx.Put(KeyOf(Contents, message.Sequence), content);
         Replace(null, message);
-        if (turn.Rows[_memory + Alarm] is null)
-            TidyIn(TidyMs);
+        if (tx.Rows[_memory + Alarm] is null)
+            ScheduleCleanUp(TidyMs);
         return message;
     }
 
@@ -161,7 +161,7 @@ sealed class Messages(Turn turn, QueueRow queue)
     {
         foreach (var index in (string[])[Delayed, InFlight])
         {
-            for (var step = 0; step < Alarms.StepRows / 5 && First(index) is { } due && due.HiddenUntil <= turn.Now;
+            for (var step = 0; step < Alarms.StepRows / 5 && First(index) is { } due && due.HiddenUntil <= tx.Now;
                 step++)
                 Replace(due, due with { HiddenUntil = 0 });
         }
@@ -174,17 +174,17 @@ sealed class Messages(Turn turn, QueueRow queue)
         string[] before = [.. IndexesOf(old)], after = [.. IndexesOf(next)];
         var head = ReadyHead(group);
         foreach (var key in before.Except(after))
-            turn.Remove(key);
+            tx.Remove(key);
         foreach (var key in after.Except(before))
-            turn.Mark(key);
+            tx.PutIndex(key);
         if (next is not null)
-            turn.Put(KeyOf(All, next.Sequence), next);
+            tx.Put(KeyOf(All, next.Sequence), next);
         var nextHead = ReadyHead(group);
         if (head is { } former && former != nextHead)
-            turn.Remove(KeyOf(Ready, former));
+            tx.Remove(KeyOf(Ready, former));
         if (nextHead is { } present && present != head)
-            turn.Mark(KeyOf(Ready, present));
-        turn.Wakes = _memory;
+            tx.PutIndex(KeyOf(Ready, present));
+        tx.Wakes = _memory;
     }
 
     IEnumerable<string> IndexesOf(Message? message)
@@ -192,7 +192,7 @@ sealed class Messages(Turn turn, QueueRow queue)
         if (message is null)
             yield break;
         if (message.HiddenUntil > 0)
-            yield return KeyOf((message.IsInFlight ? InFlight : Delayed) + Turn.Sorted(message.HiddenUntil),
+            yield return KeyOf((message.IsInFlight ? InFlight : Delayed) + TableTransaction.Sorted(message.HiddenUntil),
                 message.Sequence);
         else if (!queue.IsFifo)
             yield return KeyOf(Ready, message.Sequence);
@@ -202,54 +202,56 @@ sealed class Messages(Turn turn, QueueRow queue)
             yield return KeyOf($"{Blocking}{message.Group} ", message.Sequence);
     }
 
-    long? ReadyHead(string? group) => group is not null && turn.Rows.CountUnder($"{_store}{Blocking}{group} ") == 0
+    long? ReadyHead(string? group) => group is not null && tx.Rows.CountUnder($"{_store}{Blocking}{group} ") == 0
         && First($"{Grouped}{group} ") is { HiddenUntil: 0 } head ? head.Sequence : null;
 
     Message? NextInGroup(Message? last) => queue.IsFifo && last is not null
-        && First($"{Grouped}{last.Group} ", Turn.Sorted(last.Sequence + 1)) is { HiddenUntil: 0 } next ? next : null;
+        && First($"{Grouped}{last.Group} ", TableTransaction.Sorted(last.Sequence + 1)) is { HiddenUntil: 0 } next
+            ? next : null;
 
     Message? First(string index, string from = "")
-        => turn.Rows.Under(_store + index, from).FirstOrDefault() is { } row ? Find(Turn.NumberAt(row.Key, ^12)) : null;
+        => tx.Rows.Under(_store + index, from).FirstOrDefault() is { } row
+            ? Find(TableTransaction.NumberAt(row.Key, ^12)) : null;
 
     int CountHidden(string index)
-        => turn.Rows.PlaceOf(_store + index + char.MaxValue) - turn.Rows.PlaceOf(KeyOf(index, turn.Now + 1));
+        => tx.Rows.PlaceOf(_store + index + char.MaxValue) - tx.Rows.PlaceOf(KeyOf(index, tx.Now + 1));
 
-    bool IsExpired(Message message) => message.Sent + (queue.Number("MessageRetentionPeriod") * 1_000L) <= turn.Now;
+    bool IsExpired(Message message) => message.Sent + (queue.Number("MessageRetentionPeriod") * 1_000L) <= tx.Now;
 
-    string KeyOf(string index, long number) => _store + index + Turn.Sorted(number);
+    string KeyOf(string index, long number) => _store + index + TableTransaction.Sorted(number);
 
-    Message[]? Recall(string? id) => id is not null && turn.Get<Message[]>($"{_memory}i{id}") is [var one, ..] all
-        && Math.Max(one.Sent, one.Received) + MemoryMs > turn.Now ? all : null;
+    Message[]? Recall(string? id) => id is not null && tx.Get<Message[]>($"{_memory}i{id}") is [var one, ..] all
+        && Math.Max(one.Sent, one.Received) + MemoryMs > tx.Now ? all : null;
 
     void Remember(string? id, Message[] messages)
     {
         if (id is null)
             return;
-        turn.Put($"{_memory}i{id}", messages);
-        turn.Mark($"{_memory}t{Turn.Sorted(turn.Now + MemoryMs)}{id}");
+        tx.Put($"{_memory}i{id}", messages);
+        tx.PutIndex($"{_memory}t{TableTransaction.Sorted(tx.Now + MemoryMs)}{id}");
     }
 
-    void Tidy()
+    void CleanUp()
     {
         var (steps, times) = (0, _memory + "t");
         for (; steps < Alarms.StepRows && First(All) is { } oldest && IsExpired(oldest); steps++)
             Delete(oldest);
-        foreach (var row in turn.Rows.Under(times)
-            .TakeWhile(row => Turn.NumberAt(row.Key, times.Length) <= turn.Now && steps++ < Alarms.StepRows))
+        foreach (var row in tx.Rows.Under(times)
+            .TakeWhile(row => TableTransaction.NumberAt(row.Key, times.Length) <= tx.Now && steps++ < Alarms.StepRows))
         {
-            turn.Remove(row.Key);
+            tx.Remove(row.Key);
             if (row.Key[(times.Length + 12)..] is var id && Recall(id) is null)
-                turn.Remove($"{_memory}i{id}");
+                tx.Remove($"{_memory}i{id}");
         }
-        if (Count + turn.Rows.CountUnder(times) == 0)
-            turn.Remove(_memory + Alarm);
+        if (Count + tx.Rows.CountUnder(times) == 0)
+            tx.Remove(_memory + Alarm);
         else
-            TidyIn(steps < Alarms.StepRows ? TidyMs : 0);
+            ScheduleCleanUp(steps < Alarms.StepRows ? TidyMs : 0);
     }
 
-    void TidyIn(int milliseconds)
+    void ScheduleCleanUp(int milliseconds)
     {
-        turn.Mark(_memory + Alarm);
-        turn.SetAlarm(turn.Now + milliseconds, Alarm, $"{queue.Name} {queue.Id}");
+        tx.PutIndex(_memory + Alarm);
+        tx.SetAlarm(tx.Now + milliseconds, Alarm, $"{queue.Name} {queue.Id}");
     }
 }

@@ -46,9 +46,9 @@ sealed record QueueRow(
     public static bool IsAttribute(string name)
         => OfFifo.ContainsKey(name) || name is "Policy" or "KmsMasterKeyId" or "RedrivePolicy" or "RedriveAllowPolicy";
 
-    public static QueueRow? OfArn(Turn turn, string arn)
-        => turn.Account.Arn("sqs", "") is var front && arn.StartsWith(front, StringComparison.Ordinal)
-            ? turn.Get<QueueRow>(Prefix + arn[front.Length..]) : null;
+    public static QueueRow? OfArn(TableTransaction tx, string arn)
+        => tx.Account.Arn("sqs", "") is var front && arn.StartsWith(front, StringComparison.Ordinal)
+            ? tx.Get<QueueRow>(Prefix + arn[front.Length..]) : null;
 
     public int Number(string name) => Attributes.TryGetValue(name, out var text)
         ? int.Parse(text, CultureInfo.InvariantCulture) : Numbers[name].Usual;
@@ -60,16 +60,16 @@ sealed record QueueRow(
         .Append(new("SqsManagedSseEnabled", "true")).DistinctBy(one => one.Key).ToDictionary();
 
     /// <summary>Applies attributes. An empty value removes a policy.</summary>
-    public QueueRow With(Turn turn, Input attributes)
+    public QueueRow With(TableTransaction tx, Input attributes)
     {
         try
         {
             var set = attributes.Names.Where(attributes.Has)
-                .Select(name => KeyValuePair.Create(name, Checked(turn, attributes, name)));
+                .Select(name => KeyValuePair.Create(name, Checked(tx, attributes, name)));
             return this with
             {
                 Attributes = set.UnionBy(Attributes, one => one.Key).Where(one => one.Value.Length > 0).ToDictionary(),
-                Changed = turn.Now,
+                Changed = tx.Now,
             };
         }
         catch (Refusal wrong) when (wrong.Code is Refusal.Invalid or Refusal.Missing)
@@ -78,7 +78,7 @@ sealed record QueueRow(
         }
     }
 
-    string Checked(Turn turn, Input given, string name) => (name, given.Text(name, 8_192)!) switch
+    string Checked(TableTransaction tx, Input given, string name) => (name, given.Text(name, 8_192)!) switch
     {
         _ when Numbers.TryGetValue(name, out var range) => $"{given.Number(name, range.Least, range.Most)}",
         (_, var text) when IsFifo && OfFifo.TryGetValue(name, out var words)
@@ -87,7 +87,7 @@ sealed record QueueRow(
         ("FifoQueue" or "ContentBasedDeduplication", _) when !given.Flag(name) => "",
         ("SqsManagedSseEnabled", _) => given.Flag(name) ? "true" : "false",
         (_, "") when IsAttribute(name) => "",
-        ("RedrivePolicy", var text) => CheckedRedrive(turn, text),
+        ("RedrivePolicy", var text) => CheckedRedrive(tx, text),
         ("RedriveAllowPolicy", var text) when ReadAllowed(text) is var _ => text,
         ("Policy", _) => throw new Refusal("UnsupportedOperation", "queues have no policies; use a user policy"),
         ("KmsMasterKeyId", _) => throw new Refusal(
@@ -95,15 +95,15 @@ sealed record QueueRow(
         _ => throw new Refusal("InvalidAttributeName", $"{name} is not a valid attribute for this queue"),
     };
 
-    string CheckedRedrive(Turn turn, string text)
+    string CheckedRedrive(TableTransaction tx, string text)
     {
         var (arn, receivesMax) = ReadRedrive(text);
         // Otherwise a user could send to any queue by making it a dead-letter target.
-        turn.Permit("sqs:SendMessage", arn);
-        if (OfArn(turn, arn) is not { } target || target.Name == Name || target.IsFifo != IsFifo)
+        tx.Authorize("sqs:SendMessage", arn);
+        if (OfArn(tx, arn) is not { } target || target.Name == Name || target.IsFifo != IsFifo)
             throw Input.Wrong("deadLetterTargetArn", "the ARN of another existing queue of the same kind");
         if (target.Attributes.TryGetValue("RedriveAllowPolicy", out var allowed)
-            && ReadAllowed(allowed)?.Contains(turn.Account.Arn("sqs", Name)) == false)
+            && ReadAllowed(allowed)?.Contains(tx.Account.Arn("sqs", Name)) == false)
             throw Input.Wrong("deadLetterTargetArn", "a queue whose RedriveAllowPolicy allows this one");
         return new JsonObject { ["deadLetterTargetArn"] = arn, ["maxReceiveCount"] = receivesMax }.ToJsonString();
     }

@@ -5,7 +5,7 @@ using QuilActors.Protocols.Services.Access;
 namespace QuilActors.Protocols.Services.Queues;
 
 /// <summary>The SQS operations, and two extensions: DescribeQueues and PeekMessages.</summary>
-sealed class QueueService(Turn turn, Input input)
+sealed class QueueService(TableTransaction tx, Input input)
 {
     public const string Alarm = "queue-name";
 
@@ -15,7 +15,7 @@ sealed class QueueService(Turn turn, Input input)
     /// <summary>Between two purges, and from a deletion until the name is free.</summary>
     const int PauseMs = 60_000;
 
-    public static void OnAlarm(Turn turn, string name) => turn.Remove(Deleted + name);
+    public static void OnAlarm(TableTransaction tx, string name) => tx.Remove(Deleted + name);
 
     public JsonObject Run(string action)
     {
@@ -25,12 +25,12 @@ sealed class QueueService(Turn turn, Input input)
             "GetQueueUrl" => new() { ["QueueUrl"] = UrlOf(Find(action, input.Required("QueueName"))) },
             "ListQueues" => ListAll("QueueUrls", "ListQueues", queue => UrlOf(queue)),
             "DescribeQueues" => ListAll("Queues", "GetQueueAttributes", Summary,
-                queue => turn.Allows(turn.User, "sqs:GetQueueAttributes", ArnOf(queue.Name))),
+                queue => tx.Allows(tx.User, "sqs:GetQueueAttributes", ArnOf(queue.Name))),
             "ListDeadLetterSourceQueues" => ListSources(ArnOf(Queue().Name)),
             "DeleteQueue" => Delete(Queue()),
             "PurgeQueue" => Purge(Queue()),
             "GetQueueAttributes" => GetAttributes(Queue()),
-            "SetQueueAttributes" => Save(Queue().With(turn, input.Object("Attributes"))),
+            "SetQueueAttributes" => Save(Queue().With(tx, input.Object("Attributes"))),
             "TagQueue" => Retag(Queue(), tags => tags.Tagged(input.Map("Tags", Labels.ValueCharsMax))),
             "UntagQueue" => Retag(Queue(), tags => tags.Without(input.Texts("TagKeys"))),
             "ListQueueTags" => new() { ["Tags"] = Queue().Tags.ToJson().UnlessEmpty() },
@@ -38,11 +38,11 @@ sealed class QueueService(Turn turn, Input input)
             "DeleteMessage" or "DeleteMessageBatch" => Each("DeleteMessage", calls => calls.Delete),
             "ChangeMessageVisibility" or "ChangeMessageVisibilityBatch"
                 => Each("ChangeMessageVisibility", calls => calls.ChangeVisibility),
-            "ReceiveMessage" => new MessageCalls(turn, Queue()).Receive(input),
-            "PeekMessages" => new MessageCalls(turn, Queue("ReceiveMessage")).Peek(input),
-            "StartMessageMoveTask" => Redrive.Start(turn, input),
-            "ListMessageMoveTasks" => Redrive.List(turn, input),
-            "CancelMessageMoveTask" => Redrive.Cancel(turn, input),
+            "ReceiveMessage" => new MessageCalls(tx, Queue()).Receive(input),
+            "PeekMessages" => new MessageCalls(tx, Queue("ReceiveMessage")).Peek(input),
+            "StartMessageMoveTask" => Redrive.Start(tx, input),
+            "ListMessageMoveTasks" => Redrive.List(tx, input),
+            "CancelMessageMoveTask" => Redrive.Cancel(tx, input),
             "AddPermission" or "RemovePermission"
                 => throw new Refusal("UnsupportedOperation", "queues have no policies; use a user policy"),
             _ => throw Refusal.UnknownAction(action),
@@ -54,44 +54,44 @@ sealed class QueueService(Turn turn, Input input)
 
         JsonObject Each(string single, Func<MessageCalls, Func<Input, JsonObject>> operation)
         {
-            var calls = new MessageCalls(turn, Queue(single));
+            var calls = new MessageCalls(tx, Queue(single));
             return action == single ? operation(calls)(input) : calls.Batch(input, operation(calls));
         }
     }
 
-    string ArnOf(string name) => turn.Account.Arn("sqs", name);
+    string ArnOf(string name) => tx.Account.Arn("sqs", name);
 
-    string UrlOf(QueueRow queue) => $"{turn.Origin}/{turn.Account.Number}/{queue.Name}";
+    string UrlOf(QueueRow queue) => $"{tx.Origin}/{tx.Account.Number}/{queue.Name}";
 
     QueueRow Find(string action, string name)
     {
-        turn.Permit("sqs:" + action, ArnOf(name));
-        return turn.Get<QueueRow>(QueueRow.Prefix + name)
+        tx.Authorize("sqs:" + action, ArnOf(name));
+        return tx.Get<QueueRow>(QueueRow.Prefix + name)
             ?? throw new Refusal("QueueDoesNotExist", $"there is no queue '{name}'");
     }
 
     JsonObject Create()
     {
         var (name, attributes) = (input.Required("QueueName", NameCharsMax), input.Object("Attributes"));
-        turn.Permit("sqs:CreateQueue", ArnOf(name));
-        if (turn.Get<QueueRow>(QueueRow.Prefix + name) is { } known)
+        tx.Authorize("sqs:CreateQueue", ArnOf(name));
+        if (tx.Get<QueueRow>(QueueRow.Prefix + name) is { } known)
         {
-            return known.With(turn, attributes).InForce().ToHashSet().SetEquals(known.InForce())
+            return known.With(tx, attributes).InForce().ToHashSet().SetEquals(known.InForce())
                 ? new() { ["QueueUrl"] = UrlOf(known) }
                 : throw new Refusal("QueueNameExists", $"the queue '{name}' exists with other attributes");
         }
-        var queue = new QueueRow(name, turn.NextNumber(), turn.NextNumber(), turn.Now, turn.Now, 0, [], []);
+        var queue = new QueueRow(name, tx.NextNumber(), tx.NextNumber(), tx.Now, tx.Now, 0, [], []);
         if (!Input.IsName(queue.IsFifo ? name[..^".fifo".Length] : name, NameCharsMax, "_-")
             || queue.IsFifo != attributes.Flag("FifoQueue"))
             throw Input.Wrong("QueueName", "letters, digits, _ and -, and end in .fifo exactly if FifoQueue is true");
-        if (turn.Rows[Deleted + name] is not null)
+        if (tx.Rows[Deleted + name] is not null)
             throw new Refusal("QueueDeletedRecently", $"the queue '{name}' was just deleted; wait 60 seconds");
-        turn.RequireFewer(QueueRow.Prefix, QueuesMax, "queues");
-        turn.RequireRoom();
+        tx.RequireFewer(QueueRow.Prefix, QueuesMax, "queues");
+        tx.RequireSpace();
         var given = input.Map(input.Has("tags") ? "tags" : "Tags", Labels.ValueCharsMax);
         if (given.Count > 0)
-            turn.RequireNotDenied("sqs:TagQueue", ArnOf(name));
-        Retag(queue.With(turn, attributes), tags => tags.Tagged(given));
+            tx.RequireNotDenied("sqs:TagQueue", ArnOf(name));
+        Retag(queue.With(tx, attributes), tags => tags.Tagged(given));
         return new() { ["QueueUrl"] = UrlOf(queue) };
     }
 
@@ -100,8 +100,8 @@ sealed class QueueService(Turn turn, Input input)
 
     JsonObject Save(QueueRow queue)
     {
-        turn.Put(QueueRow.Prefix + queue.Name, queue);
-        turn.Show(Resources.Queue, queue.Name, new()
+        tx.Put(QueueRow.Prefix + queue.Name, queue);
+        tx.Mirror(Resources.Queue, queue.Name, new()
         {
             ["osx:queueName"] = queue.Name,
             ["osx:fifo"] = queue.IsFifo,
@@ -113,26 +113,26 @@ sealed class QueueService(Turn turn, Input input)
 
     JsonObject Delete(QueueRow queue)
     {
-        turn.Remove(QueueRow.Prefix + queue.Name);
-        turn.Discard(Messages.PrefixOf(queue.Store));
-        turn.Discard(Messages.PrefixOf(queue.Id));
-        turn.Mark(Deleted + queue.Name);
-        turn.SetAlarm(turn.Now + PauseMs, Alarm, queue.Name);
-        turn.Show(Resources.Queue, queue.Name, null);
+        tx.Remove(QueueRow.Prefix + queue.Name);
+        tx.Discard(Messages.PrefixOf(queue.Store));
+        tx.Discard(Messages.PrefixOf(queue.Id));
+        tx.PutIndex(Deleted + queue.Name);
+        tx.SetAlarm(tx.Now + PauseMs, Alarm, queue.Name);
+        tx.Mirror(Resources.Queue, queue.Name, null);
         return [];
     }
 
     JsonObject Purge(QueueRow queue)
     {
-        if (turn.Now < queue.Purged + PauseMs)
+        if (tx.Now < queue.Purged + PauseMs)
             throw new Refusal("PurgeQueueInProgress", "a queue can be purged only once in 60 seconds");
-        turn.Discard(Messages.PrefixOf(queue.Store));
-        return Save(queue with { Store = turn.NextNumber(), Purged = turn.Now });
+        tx.Discard(Messages.PrefixOf(queue.Store));
+        return Save(queue with { Store = tx.NextNumber(), Purged = tx.Now });
     }
 
     JsonObject ListAll(string field, string right, Func<QueueRow, JsonNode> view, Func<QueueRow, bool>? shown = null)
     {
-        turn.Permit("sqs:" + right, ArnOf("*"));
+        tx.Authorize("sqs:" + right, ArnOf("*"));
         var (queues, next) = Page(input.Text("QueueNamePrefix"), shown);
         return new() { [field] = queues.ToJson(view).UnlessEmpty(), ["NextToken"] = next };
     }
@@ -143,12 +143,12 @@ sealed class QueueService(Turn turn, Input input)
         return new() { ["queueUrls"] = queues.ToJson(queue => UrlOf(queue)), ["NextToken"] = next };
     }
 
-    (List<QueueRow>, string?) Page(string? prefix, Func<QueueRow, bool>? wanted) => turn.Page(
+    (List<QueueRow>, string?) Page(string? prefix, Func<QueueRow, bool>? wanted) => tx.Page(
         QueueRow.Prefix + prefix, input.Text("NextToken"), input.Number("MaxResults", 1, PageMax) ?? PageMax, wanted);
 
     JsonObject Summary(QueueRow queue)
     {
-        var messages = new Messages(turn, queue);
+        var messages = new Messages(tx, queue);
         return new()
         {
             ["Name"] = queue.Name,

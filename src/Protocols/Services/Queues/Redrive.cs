@@ -15,35 +15,35 @@ sealed record Redrive(
 
     const string Running = "RUNNING";
 
-    public static JsonObject Start(Turn turn, Input input)
+    public static JsonObject Start(TableTransaction tx, Input input)
     {
-        var source = Find(turn, "StartMessageMoveTask", input.Required("SourceArn"));
-        Find(turn, "ReceiveMessage", input.Required("SourceArn"));
-        Find(turn, "DeleteMessage", input.Required("SourceArn"));
-        var target = input.Text("DestinationArn") is { Length: > 0 } arn ? Find(turn, "SendMessage", arn) : null;
+        var source = Find(tx, "StartMessageMoveTask", input.Required("SourceArn"));
+        Find(tx, "ReceiveMessage", input.Required("SourceArn"));
+        Find(tx, "DeleteMessage", input.Required("SourceArn"));
+        var target = input.Text("DestinationArn") is { Length: > 0 } arn ? Find(tx, "SendMessage", arn) : null;
         if (target is not null && (target.IsFifo != source.IsFifo || target.Id == source.Id))
             throw Input.Wrong("DestinationArn", "another queue of the same kind");
-        if (turn.Get<Redrive>(KeyOf(source)) is { Status: Running })
+        if (tx.Get<Redrive>(KeyOf(source)) is { Status: Running })
             throw new Refusal("UnsupportedOperation", "the messages of this queue are being moved already");
-        var task = new Redrive(turn.NextNumber(), turn.User, target?.Name,
-            input.Number("MaxNumberOfMessagesPerSecond", 1, 500), turn.Now, new Messages(turn, source).Count, 0,
-            Running, null, Users.CallerSerial(turn));
-        turn.Put(KeyOf(source), task);
-        turn.SetAlarm(turn.Now, Alarm, task.HandleIn(source));
+        var task = new Redrive(tx.NextNumber(), tx.User, target?.Name,
+            input.Number("MaxNumberOfMessagesPerSecond", 1, 500), tx.Now, new Messages(tx, source).Count, 0,
+            Running, null, Users.CallerSerial(tx));
+        tx.Put(KeyOf(source), task);
+        tx.SetAlarm(tx.Now, Alarm, task.HandleIn(source));
         return new() { ["TaskHandle"] = task.HandleIn(source) };
     }
 
-    public static JsonObject List(Turn turn, Input input)
+    public static JsonObject List(TableTransaction tx, Input input)
     {
-        var source = Find(turn, "ListMessageMoveTasks", input.Required("SourceArn"));
+        var source = Find(tx, "ListMessageMoveTasks", input.Required("SourceArn"));
         return new()
         {
-            ["Results"] = turn.All<Redrive>(KeyOf(source)).ToJson(task => new JsonObject
+            ["Results"] = tx.All<Redrive>(KeyOf(source)).ToJson(task => new JsonObject
             {
                 ["TaskHandle"] = task.Status == Running ? task.HandleIn(source) : null,
                 [nameof(Status)] = task.Status,
-                ["SourceArn"] = turn.Account.Arn("sqs", source.Name),
-                ["DestinationArn"] = task.Destination is { } name ? turn.Account.Arn("sqs", name) : null,
+                ["SourceArn"] = tx.Account.Arn("sqs", source.Name),
+                ["DestinationArn"] = task.Destination is { } name ? tx.Account.Arn("sqs", name) : null,
                 ["MaxNumberOfMessagesPerSecond"] = task.PerSecond,
                 ["ApproximateNumberOfMessagesMoved"] = task.Moved,
                 ["ApproximateNumberOfMessagesToMove"] = task.ToMove,
@@ -53,52 +53,52 @@ sealed record Redrive(
         };
     }
 
-    public static JsonObject Cancel(Turn turn, Input input)
+    public static JsonObject Cancel(TableTransaction tx, Input input)
     {
-        var (source, task) = RunningAs(turn, input.Required("TaskHandle"))
+        var (source, task) = RunningAs(tx, input.Required("TaskHandle"))
             ?? throw new Refusal("ResourceNotFoundException", "no such task is running");
-        turn.Permit("sqs:CancelMessageMoveTask", turn.Account.Arn("sqs", source.Name));
-        turn.Put(KeyOf(source), task with { Status = "CANCELLED" });
+        tx.Authorize("sqs:CancelMessageMoveTask", tx.Account.Arn("sqs", source.Name));
+        tx.Put(KeyOf(source), task with { Status = "CANCELLED" });
         return new() { ["ApproximateNumberOfMessagesMoved"] = task.Moved };
     }
 
     /// <summary>Moves one message.</summary>
-    public static void OnAlarm(Turn turn, string handle)
+    public static void OnAlarm(TableTransaction tx, string handle)
     {
-        if (RunningAs(turn, handle) is not var (source, task))
+        if (RunningAs(tx, handle) is not var (source, task))
             return;
-        var messages = new Messages(turn, source);
+        var messages = new Messages(tx, source);
         if (messages.NextVisible() is not { } message || message.Sequence > task.Number)
             task = task with { Status = "COMPLETED" };
-        else if (turn.Get<QueueRow>(QueueRow.Prefix + (task.Destination ?? message.Source)) is not { } target)
+        else if (tx.Get<QueueRow>(QueueRow.Prefix + (task.Destination ?? message.Source)) is not { } target)
             task = task with { Status = "FAILED", Failure = "CouldNotDetermineMessageSource" };
-        else if (!task.MayMove(turn, turn.Account.Arn("sqs", source.Name), turn.Account.Arn("sqs", target.Name)))
+        else if (!task.MayMove(tx, tx.Account.Arn("sqs", source.Name), tx.Account.Arn("sqs", target.Name)))
             task = task with { Status = "FAILED", Failure = Refusal.Denied };
         else
         {
-            messages.MoveTo(target, message, new Message(0, turn.NewId(), turn.Now, message.Group));
+            messages.MoveTo(target, message, new Message(0, tx.NewId(), tx.Now, message.Group));
             task = task with { Moved = task.Moved + 1 };
-            turn.SetAlarm(turn.Now + (task.Moved % task.PerSecond == 0 ? 1_000 : 0), Alarm, handle);
+            tx.SetAlarm(tx.Now + (task.Moved % task.PerSecond == 0 ? 1_000 : 0), Alarm, handle);
         }
-        turn.Put(KeyOf(source), task);
+        tx.Put(KeyOf(source), task);
     }
 
-    bool MayMove(Turn turn, string source, string target) => Users.Exists(turn, User, UserSerial)
-        && turn.Allows(User, "sqs:ReceiveMessage", source) && turn.Allows(User, "sqs:DeleteMessage", source)
-        && turn.Allows(User, "sqs:SendMessage", target);
+    bool MayMove(TableTransaction tx, string source, string target) => Users.Exists(tx, User, UserSerial)
+        && tx.Allows(User, "sqs:ReceiveMessage", source) && tx.Allows(User, "sqs:DeleteMessage", source)
+        && tx.Allows(User, "sqs:SendMessage", target);
 
     string HandleIn(QueueRow source) => $"{Number}:{source.Name}";
 
     static string KeyOf(QueueRow source) => Messages.PrefixOf(source.Id) + Alarm;
 
-    static (QueueRow, Redrive)? RunningAs(Turn turn, string handle)
-        => turn.Get<QueueRow>(QueueRow.Prefix + handle.Split(':')[^1]) is { } source
-            && turn.Get<Redrive>(KeyOf(source)) is { Status: Running } task && task.HandleIn(source) == handle
+    static (QueueRow, Redrive)? RunningAs(TableTransaction tx, string handle)
+        => tx.Get<QueueRow>(QueueRow.Prefix + handle.Split(':')[^1]) is { } source
+            && tx.Get<Redrive>(KeyOf(source)) is { Status: Running } task && task.HandleIn(source) == handle
             ? (source, task) : null;
 
-    static QueueRow Find(Turn turn, string action, string arn)
+    static QueueRow Find(TableTransaction tx, string action, string arn)
     {
-        turn.Permit("sqs:" + action, arn);
-        return QueueRow.OfArn(turn, arn) ?? throw new Refusal("ResourceNotFoundException", $"there is no queue {arn}");
+        tx.Authorize("sqs:" + action, arn);
+        return QueueRow.OfArn(tx, arn) ?? throw new Refusal("ResourceNotFoundException", $"there is no queue {arn}");
     }
 }

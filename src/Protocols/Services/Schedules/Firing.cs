@@ -57,37 +57,38 @@ static class Firing
 
     const int RetrySecondsMax = 300;
 
-    public static void OnAlarm(Turn turn, string path)
+    public static void OnAlarm(TableTransaction tx, string path)
     {
-        var schedule = turn.Get<ScheduleRow>(ScheduleRow.Prefix + path)!;
+        var schedule = tx.Get<ScheduleRow>(ScheduleRow.Prefix + path)!;
         var (target, slot) = (Target.Read(Input.Parse(schedule.Target)), schedule.Slot!.Value);
-        var oldest = turn.Now - (target.AgeSecondsMax * 1_000);
+        var oldest = tx.Now - (target.AgeSecondsMax * 1_000);
         var isOld = DueOf(schedule, slot) < oldest;
         var fault = isOld ? new Refusal("MaximumEventAgeExceeded", "the slot is older than the retry policy allows")
-            : TrySend(turn, schedule, target, target.Arn, []);
+            : TrySend(tx, schedule, target, target.Arn, []);
         // Only capacity errors are transient.
         if (fault?.Code is Refusal.OverLimit or Refusal.Unavailable && schedule.Tries < target.RetriesMax)
         {
             var seconds = Math.Min(RetrySecondsMax, 1 << Math.Min(schedule.Tries, 10));
-            Save(turn, schedule with { Tries = schedule.Tries + 1, Due = turn.Now + (seconds * 1_000) });
+            Save(tx, schedule with { Tries = schedule.Tries + 1, Due = tx.Now + (seconds * 1_000) });
             return;
         }
         if (fault is not null && target.DeadLetters is { } arn)
         {
-            _ = TrySend(turn, schedule, target, arn, [
+            _ = TrySend(tx, schedule, target, arn, [
                 new("ERROR_CODE", "String", fault.Code, null), new("ERROR_MESSAGE", "String", fault.Message, null),
                 new("SCHEDULED_TIME", "String", TimeOf(slot), null),
-                new("SCHEDULE_ARN", "String", ArnOf(turn, path), null)]);
+                new("SCHEDULE_ARN", "String", ArnOf(tx, path), null)]);
         }
         var next = Planned(schedule with { Fired = slot, Fault = fault?.Message },
             isOld && target.DeadLetters is null ? oldest - 1 - (schedule.WindowMinutes * 60_000) : slot);
         if (next is { Slot: null, AfterCompletion: "DELETE" })
-            Delete(turn, schedule);
+            Delete(tx, schedule);
         else
-            Save(turn, next);
+            Save(tx, next);
     }
 
-    public static string ArnOf(Turn turn, string path) => turn.Account.Arn("scheduler", ScheduleRow.Prefix + path);
+    public static string ArnOf(TableTransaction tx, string path)
+        => tx.Account.Arn("scheduler", ScheduleRow.Prefix + path);
 
     /// <summary>Sets the schedule's first slot after a time. A one-time schedule in the past fires immediately, unless
     /// it has already fired.</summary>
@@ -100,18 +101,18 @@ static class Firing
             : schedule with { Slot = null, Due = 0, Tries = 0 };
     }
 
-    public static void Save(Turn turn, ScheduleRow schedule)
+    public static void Save(TableTransaction tx, ScheduleRow schedule)
     {
-        turn.Put(ScheduleRow.Prefix + schedule.Path, schedule);
+        tx.Put(ScheduleRow.Prefix + schedule.Path, schedule);
         if (schedule.Slot is not null)
-            turn.SetAlarm(schedule.Due, Alarm, schedule.Path);
+            tx.SetAlarm(schedule.Due, Alarm, schedule.Path);
     }
 
-    public static void Delete(Turn turn, ScheduleRow schedule)
+    public static void Delete(TableTransaction tx, ScheduleRow schedule)
     {
-        turn.ClearAlarm(schedule.Due, Alarm, schedule.Path);
-        turn.Remove(ScheduleRow.Prefix + schedule.Path);
-        turn.Show(Resources.Schedule, schedule.Path, null);
+        tx.ClearAlarm(schedule.Due, Alarm, schedule.Path);
+        tx.Remove(ScheduleRow.Prefix + schedule.Path);
+        tx.Mirror(Resources.Schedule, schedule.Path, null);
     }
 
     static string TimeOf(long slot) => Labels.Time(slot)[..^".000Z".Length] + "Z";
@@ -122,15 +123,16 @@ static class Firing
     static long DueOf(ScheduleRow schedule, long slot) => schedule.WindowMinutes == 0 ? slot
         : slot + (BitConverter.ToUInt32(IdOf(schedule, slot)) % (schedule.WindowMinutes * 60_000));
 
-    static Refusal? TrySend(Turn turn, ScheduleRow schedule, Target target, string arn, MessageAttribute[] attributes)
+    static Refusal? TrySend(
+        TableTransaction tx, ScheduleRow schedule, Target target, string arn, MessageAttribute[] attributes)
     {
-        var (action, resource) = Target.RightFor(turn.Account, arn);
-        if (!Users.Exists(turn, schedule.User, schedule.UserSerial))
+        var (action, resource) = Target.RightFor(tx.Account, arn);
+        if (!Users.Exists(tx, schedule.User, schedule.UserSerial))
             return new Refusal(Refusal.Denied, $"the user {schedule.User} was deleted; save the schedule again");
-        if (!turn.Allows(schedule.User, action, resource))
+        if (!tx.Allows(schedule.User, action, resource))
             return new Refusal(Refusal.Denied, $"the user {schedule.User} may not send to {arn}");
         var id = Convert.ToHexStringLower(IdOf(schedule, schedule.Slot!.Value).AsSpan(0, 16));
-        var body = new StringBuilder(target.Body).Replace("<aws.scheduler.schedule-arn>", ArnOf(turn, schedule.Path))
+        var body = new StringBuilder(target.Body).Replace("<aws.scheduler.schedule-arn>", ArnOf(tx, schedule.Path))
             .Replace("<aws.scheduler.scheduled-time>", TimeOf(schedule.Slot.Value))
             .Replace("<aws.scheduler.execution-id>", id)
             .Replace("<aws.scheduler.attempt-number>", $"{schedule.Tries + 1}");
@@ -139,12 +141,12 @@ static class Firing
             if (Target.TopicOf(arn) is { } topic)
             {
                 var message = new JsonObject { ["Topic"] = topic, ["Text"] = body.ToString() };
-                new IpcService(turn, Input.Parse(Answer.Utf8(message))).Run("Publish");
+                new IpcService(tx, Input.Parse(Answer.Utf8(message))).Run("Publish");
                 return null;
             }
-            var queue = QueueRow.OfArn(turn, arn)
+            var queue = QueueRow.OfArn(tx, arn)
                 ?? throw new Refusal("QueueDoesNotExist", $"there is no queue {arn}");
-            new MessageCalls(turn, queue).Send(
+            new MessageCalls(tx, queue).Send(
                 new Content(body.ToString(), attributes, [], "scheduler", queue.IsFifo ? id : null),
                 target.Group ?? (queue.IsFifo ? schedule.Name : null), null);
             return null;

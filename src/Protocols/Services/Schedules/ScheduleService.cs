@@ -8,7 +8,7 @@ namespace QuilActors.Protocols.Services.Schedules;
 sealed record GroupRow(string Name, long Created, string? Token);
 
 /// <summary>The operations of EventBridge Scheduler, with queues as targets.</summary>
-sealed class ScheduleService(Turn turn, Input input)
+sealed class ScheduleService(TableTransaction tx, Input input)
 {
     const string GroupPrefix = "schedule-group/", DefaultGroup = "default", Marks = "-_.";
     const int SchedulesMax = 100_000, GroupsMax = 500, PageMax = 100;
@@ -42,12 +42,12 @@ sealed class ScheduleService(Turn turn, Input input)
 
     Refusal Exists() => new("ConflictException", $"'{Name}' already exists");
 
-    string ArnOfGroup(string name) => turn.Account.Arn("scheduler", GroupPrefix + name);
+    string ArnOfGroup(string name) => tx.Account.Arn("scheduler", GroupPrefix + name);
 
     ScheduleRow? Find(string action)
     {
-        turn.Permit("scheduler:" + action, Firing.ArnOf(turn, $"{GroupName}/{Name}"));
-        return turn.Get<ScheduleRow>($"{ScheduleRow.Prefix}{Group(GroupName).Name}/{Name}");
+        tx.Authorize("scheduler:" + action, Firing.ArnOf(tx, $"{GroupName}/{Name}"));
+        return tx.Get<ScheduleRow>($"{ScheduleRow.Prefix}{Group(GroupName).Name}/{Name}");
     }
 
     ScheduleRow Schedule(string action)
@@ -55,12 +55,12 @@ sealed class ScheduleService(Turn turn, Input input)
 
     string Permitted(string action)
     {
-        turn.Permit("scheduler:" + action, ArnOfGroup(Name));
+        tx.Authorize("scheduler:" + action, ArnOfGroup(Name));
         return Name;
     }
 
     GroupRow? FindGroup(string name)
-        => name == DefaultGroup ? new(name, 0, null) : turn.Get<GroupRow>(GroupPrefix + name);
+        => name == DefaultGroup ? new(name, 0, null) : tx.Get<GroupRow>(GroupPrefix + name);
 
     GroupRow Group(string name)
         => FindGroup(name) ?? throw new Refusal("ResourceNotFoundException", $"there is no schedule group {name}");
@@ -71,12 +71,12 @@ sealed class ScheduleService(Turn turn, Input input)
 
     void RequireTarget(string arn, string service)
     {
-        var (front, isQueue) = (turn.Account.Arn(service, ""), service == "sqs");
+        var (front, isQueue) = (tx.Account.Arn(service, ""), service == "sqs");
         if (!arn.StartsWith(front, StringComparison.Ordinal)
             || !Input.IsName(arn[front.Length..], isQueue ? 80 : 256, Marks))
             throw Input.Wrong("a target", $"a {(isQueue ? "queue" : "topic")} of this network, {front}NAME");
-        var (action, resource) = Target.RightFor(turn.Account, arn);
-        turn.Permit(action, resource);
+        var (action, resource) = Target.RightFor(tx.Account, arn);
+        tx.Authorize(action, resource);
     }
 
     JsonObject Save(ScheduleRow? old)
@@ -91,25 +91,25 @@ sealed class ScheduleService(Turn turn, Input input)
             throw Input.Wrong("StartDate", "before EndDate");
         if (old is null)
         {
-            turn.RequireRoom();
-            turn.RequireFewer(ScheduleRow.Prefix, SchedulesMax, "schedules");
+            tx.RequireSpace();
+            tx.RequireFewer(ScheduleRow.Prefix, SchedulesMax, "schedules");
             if (GroupName != DefaultGroup)
-                turn.RequireFewer($"{ScheduleRow.Prefix}{GroupName}/", GroupSchedulesMax, "schedules per custom group");
+                tx.RequireFewer($"{ScheduleRow.Prefix}{GroupName}/", GroupSchedulesMax, "schedules per custom group");
         }
-        var schedule = new ScheduleRow(GroupName, Name, turn.User, input.Required("ScheduleExpression", 256),
+        var schedule = new ScheduleRow(GroupName, Name, tx.User, input.Required("ScheduleExpression", 256),
             input.Text("ScheduleExpressionTimezone") ?? "UTC", Time("StartDate"), Time("EndDate"),
             input.OneOf("State", "ENABLED", "DISABLED") ?? "ENABLED",
             window.OneOf("Mode", "OFF", "FLEXIBLE") == "FLEXIBLE"
                 ? window.RequiredNumber("MaximumWindowInMinutes", 1, 1_440) : 0,
             input.OneOf("ActionAfterCompletion", "NONE", "DELETE") ?? "NONE", input.Text("Description", 512),
-            input.Object("Target").ToString(), old?.Token ?? Token, old?.Created ?? turn.Now, turn.Now,
-            Fired: old?.Fired ?? 0, UserSerial: Users.CallerSerial(turn));
+            input.Object("Target").ToString(), old?.Token ?? Token, old?.Created ?? tx.Now, tx.Now,
+            Fired: old?.Fired ?? 0, UserSerial: Users.CallerSerial(tx));
         // An update that keeps the expression and zone also keeps a slot that is due but not yet sent.
         var after = old is { Slot: { } owed } && (old.Expression, old.Zone) == (schedule.Expression, schedule.Zone)
-            ? Math.Min(owed - 1, turn.Now) : turn.Now;
-        turn.ClearAlarm(old?.Due ?? 0, Firing.Alarm, schedule.Path);
-        Firing.Save(turn, Firing.Planned(schedule, after));
-        turn.Show(Resources.Schedule, schedule.Path, new()
+            ? Math.Min(owed - 1, tx.Now) : tx.Now;
+        tx.ClearAlarm(old?.Due ?? 0, Firing.Alarm, schedule.Path);
+        Firing.Save(tx, Firing.Planned(schedule, after));
+        tx.Mirror(Resources.Schedule, schedule.Path, new()
         {
             ["osx:scheduleName"] = schedule.Path,
             ["os:TaskSchedule"] = schedule.Expression,
@@ -119,23 +119,23 @@ sealed class ScheduleService(Turn turn, Input input)
         return Saved(schedule);
     }
 
-    JsonObject Saved(ScheduleRow schedule) => new() { ["ScheduleArn"] = Firing.ArnOf(turn, schedule.Path) };
+    JsonObject Saved(ScheduleRow schedule) => new() { ["ScheduleArn"] = Firing.ArnOf(tx, schedule.Path) };
 
     JsonObject Delete(IEnumerable<ScheduleRow> schedules)
     {
         foreach (var schedule in schedules)
         {
-            turn.Permit("scheduler:DeleteSchedule", Firing.ArnOf(turn, schedule.Path));
-            Firing.Delete(turn, schedule);
+            tx.Authorize("scheduler:DeleteSchedule", Firing.ArnOf(tx, schedule.Path));
+            Firing.Delete(tx, schedule);
         }
         return [];
     }
 
     JsonObject List()
     {
-        turn.Permit("scheduler:ListSchedules", Firing.ArnOf(turn, "*/*"));
+        tx.Authorize("scheduler:ListSchedules", Firing.ArnOf(tx, "*/*"));
         var (front, state) = (input.Text("NamePrefix") ?? "", input.OneOf("State", "ENABLED", "DISABLED"));
-        var (schedules, next) = turn.Page<ScheduleRow>(
+        var (schedules, next) = tx.Page<ScheduleRow>(
             ScheduleRow.Prefix + (input.Has("GroupName") ? $"{Group(GroupName).Name}/{front}" : ""),
             input.Text("NextToken"), input.Number("MaxResults", 1, PageMax) ?? PageMax,
             one => one.Name.StartsWith(front, StringComparison.Ordinal) && one.State == (state ?? one.State));
@@ -146,8 +146,8 @@ sealed class ScheduleService(Turn turn, Input input)
     {
         if (FindGroup(Permitted("CreateScheduleGroup")) is not { } known)
         {
-            turn.RequireFewer(GroupPrefix, GroupsMax, "schedule groups");
-            turn.Put(GroupPrefix + Name, new GroupRow(Name, turn.Now, Token));
+            tx.RequireFewer(GroupPrefix, GroupsMax, "schedule groups");
+            tx.Put(GroupPrefix + Name, new GroupRow(Name, tx.Now, Token));
         }
         else if (Token is null || known.Token != Token)
             throw Exists();
@@ -158,15 +158,15 @@ sealed class ScheduleService(Turn turn, Input input)
     {
         if (group.Name == DefaultGroup)
             throw Input.Wrong("the group", "a custom group: the default group cannot be deleted");
-        turn.Remove(GroupPrefix + group.Name);
-        return Delete(turn.All<ScheduleRow>($"{ScheduleRow.Prefix}{group.Name}/"));
+        tx.Remove(GroupPrefix + group.Name);
+        return Delete(tx.All<ScheduleRow>($"{ScheduleRow.Prefix}{group.Name}/"));
     }
 
     JsonObject ListGroups()
     {
-        turn.Permit("scheduler:ListScheduleGroups", ArnOfGroup("*"));
+        tx.Authorize("scheduler:ListScheduleGroups", ArnOfGroup("*"));
         var size = (int)(input.Number("MaxResults", 1, PageMax) ?? PageMax);
-        var groups = turn.All<GroupRow>(GroupPrefix).Append(Group(DefaultGroup))
+        var groups = tx.All<GroupRow>(GroupPrefix).Append(Group(DefaultGroup))
             .Where(group => group.Name.StartsWith(input.Text("NamePrefix") ?? "", StringComparison.Ordinal)
                 && string.CompareOrdinal(group.Name, input.Text("NextToken")) >= 0)
             .OrderBy(group => group.Name, StringComparer.Ordinal).ToList();
@@ -186,7 +186,7 @@ sealed class ScheduleService(Turn turn, Input input)
     /// <summary>NextSlot and LastFault are extensions that AWS clients ignore.</summary>
     JsonObject View(ScheduleRow schedule) => new JsonObject
     {
-        ["Arn"] = Firing.ArnOf(turn, schedule.Path),
+        ["Arn"] = Firing.ArnOf(tx, schedule.Path),
         [nameof(Name)] = schedule.Name,
         [nameof(GroupName)] = schedule.Group,
         ["State"] = schedule.State,

@@ -75,18 +75,18 @@ static class Functions
         ["SAMETERM"] = given => given[0] is { } left && given[1] is { } right ? Of(left.Equals(right)) : null,
 
         // These could use unbounded time or memory.
-        ["CONCAT"] = Texts.Concat,
-        ["REGEX"] = Texts.Matches,
-        ["REPLACE"] = Texts.Replace,
+        ["CONCAT"] = SparqlStrings.Concat,
+        ["REGEX"] = SparqlStrings.Matches,
+        ["REPLACE"] = SparqlStrings.Replace,
 
         // The library would give a time the zone of this machine.
         [Xsd.DateTime] = given => ToTime(given[0], Xsd.DateTime),
         [Xsd.Date] = given => ToTime(given[0], Xsd.Date),
 
         // The library counts UTF-16 code units, or returns its result in the language tag.
-        ["SUBSTR"] = Texts.Substring,
+        ["SUBSTR"] = SparqlStrings.Substring,
         ["STRLEN"] = given => given[0] is { IsText: true } text ? Term.Of(text.Text.EnumerateRunes().Count()) : null,
-        ["ENCODE_FOR_URI"] = given => given[0] is { IsText: true } text ? Texts.EncodeForUri(text) : null,
+        ["ENCODE_FOR_URI"] = given => given[0] is { IsText: true } text ? SparqlStrings.EncodeForUri(text) : null,
         ["TZ"] = given => given[0] is { Datatype: Xsd.DateTime or Xsd.Date } time ? Term.Literal(ZoneOf(time)) : null,
     };
 

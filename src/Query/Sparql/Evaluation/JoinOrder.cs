@@ -61,6 +61,6 @@ sealed class JoinOrder(QueryRun run, Term? graph)
             _ => 1,
         };
 
-        bool Knows(Place place) => (place.Variables - bound).IsEmpty;
+        bool Knows(TermOrVariable place) => (place.Variables - bound).IsEmpty;
     }
 }

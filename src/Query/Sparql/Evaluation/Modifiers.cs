@@ -9,8 +9,8 @@ static class Modifiers
 {
     public static IEnumerable<Term?[]?> Grouped(IEnumerable<Term?[]> rows, SelectPattern select, Scope scope)
     {
-        using var memory = new Holding(scope.Run.Budget);
-        var groups = new OrderedDictionary<Term?[], Tally[]>(Rows.Equality);
+        using var memory = new MemoryReservation(scope.Run.Budget);
+        var groups = new OrderedDictionary<Term?[], AggregateAccumulator[]>(Rows.Equality);
         Expression[] keys = [.. select.GroupBy.Select(static key => key.Value)];
         var only = keys.Length == 0 ? Begin([]) : null;
         foreach (var row in rows)
@@ -23,12 +23,13 @@ static class Modifiers
         foreach (var (key, tallies) in groups)
             yield return Rows.With(scope.Run.Nothing, variables, [.. key, .. tallies.Select(static one => one.Result)]);
 
-        Tally[] Find(Term?[] key) => groups.TryGetValue(key, out var tallies) ? tallies : Begin(key);
+        AggregateAccumulator[] Find(Term?[] key) => groups.TryGetValue(key, out var tallies) ? tallies : Begin(key);
 
-        Tally[] Begin(Term?[] key)
+        AggregateAccumulator[] Begin(Term?[] key)
         {
-            memory.Add(Rows.Bytes(key) + Tally.Bytes * select.Aggregates.Count);
-            return groups[key] = [.. select.Aggregates.Select(aggregate => new Tally(aggregate, memory))];
+            memory.Add(Rows.Bytes(key) + AggregateAccumulator.Bytes * select.Aggregates.Count);
+            return groups[key]
+                = [.. select.Aggregates.Select(aggregate => new AggregateAccumulator(aggregate, memory))];
         }
     }
 
@@ -36,7 +37,7 @@ static class Modifiers
     public static IEnumerable<Term?[]> Ordered(
         IEnumerable<Term?[]> rows, SelectPattern select, long wanted, Scope scope)
     {
-        using var memory = new Holding(scope.Run.Budget);
+        using var memory = new MemoryReservation(scope.Run.Budget);
         Expression[] keys = [.. select.OrderBy.Select(static order => order.Key)];
         var lastFirst = Comparer<Ranked>.Create((one, other) => Compare(other, one, select));
         var held = new PriorityQueue<(Term?[] Row, long Bytes), Ranked>(lastFirst);
@@ -63,7 +64,7 @@ static class Modifiers
 
     public static IEnumerable<Term?[]> Distinct(IEnumerable<Term?[]> rows, int[] columns, Scope scope)
     {
-        using var memory = new Holding(scope.Run.Budget);
+        using var memory = new MemoryReservation(scope.Run.Budget);
         var seen = new HashSet<Term?[]>(Rows.Equality);
         foreach (var row in rows)
         {
@@ -78,7 +79,7 @@ static class Modifiers
     /// <summary>BIND and AS. A variable whose expression fails stays unbound.</summary>
     public static IEnumerable<Term?[]> Computed(Term?[] row, IReadOnlyList<BindPattern> binds, Scope scope)
     {
-        using var memory = new Holding(scope.Run.Budget);
+        using var memory = new MemoryReservation(scope.Run.Budget);
         Term?[] next = [.. row];
         if (binds.All(bind => Rows.TryBind(next, bind.Variable, scope.Value(bind.Value, next, memory))))
             yield return next;
@@ -86,7 +87,7 @@ static class Modifiers
 
     static Term?[] ValuesOf(Expression[] keys, Term?[] row, Scope scope)
     {
-        using var memory = new Holding(scope.Run.Budget);
+        using var memory = new MemoryReservation(scope.Run.Budget);
         var values = new Term?[keys.Length];
         for (var i = 0; i < values.Length; i++)
             values[i] = scope.Value(keys[i], row, memory);

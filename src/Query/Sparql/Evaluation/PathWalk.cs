@@ -12,7 +12,7 @@ sealed class PathWalk(Scope scope)
     public static IEnumerable<Term> Reach(
         QueryBudget budget, IEnumerable<Term> first, Func<Term, IEnumerable<Term>>? next = null)
     {
-        using var memory = new Holding(budget);
+        using var memory = new MemoryReservation(budget);
         var (seen, open) = (new HashSet<Term>(), new Queue<Term>());
         for (var nodes = first; nodes is not null; nodes = open.TryDequeue(out var from) ? next?.Invoke(from) : null)
         {

@@ -3,7 +3,7 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 namespace QuilActors.Storage.Sparql.Evaluation;
 
 /// <summary>One position in a pattern: a term, or a variable if the term is null.</summary>
-readonly record struct Place(Term? Term, int Variable = -1)
+readonly record struct TermOrVariable(Term? Term, int Variable = -1)
 {
     public Variables Variables => Term is null ? Variables.Of(Variable) : default;
 
@@ -24,10 +24,10 @@ abstract record Pattern(Variables Certain, Variables InScope, Variables Mentione
     public bool IsJoined => this is not (OptionalPattern or MinusPattern or BindPattern);
 }
 
-sealed record TriplePattern(Place Subject, Place Predicate, Place Object)
+sealed record TriplePattern(TermOrVariable Subject, TermOrVariable Predicate, TermOrVariable Object)
     : Pattern(Subject.Variables | Predicate.Variables | Object.Variables);
 
-sealed record PathPattern(Place Subject, PropertyPath Path, Place Object)
+sealed record PathPattern(TermOrVariable Subject, PropertyPath Path, TermOrVariable Object)
     : Pattern(Subject.Variables | Object.Variables);
 
 sealed record GroupPattern(IReadOnlyList<Pattern> Parts, IReadOnlyList<Expression> Filters) : Pattern(
@@ -42,7 +42,7 @@ sealed record OptionalPattern(GroupPattern Group) : Pattern(default, Group.InSco
 
 sealed record MinusPattern(GroupPattern Group) : Pattern(default, default, Group.Mentioned);
 
-sealed record GraphPattern(Place Name, GroupPattern Group)
+sealed record GraphPattern(TermOrVariable Name, GroupPattern Group)
     : Pattern(Group.Certain | Name.Variables, Group.InScope | Name.Variables, Group.Mentioned | Name.Variables);
 
 sealed record ServicePattern(bool IsSilent, GroupPattern Group) : Pattern(default, Group.InScope, Group.Mentioned);
@@ -80,7 +80,7 @@ sealed record SelectPattern(GroupPattern Where, int[] Columns, Variables Certain
 }
 
 /// <summary>A statement with variables. Its blank nodes are new ones for each solution.</summary>
-sealed record QuadTemplate(TriplePattern Triple, Place Graph);
+sealed record QuadTemplate(TriplePattern Triple, TermOrVariable Graph);
 
 /// <summary>A SPARQL property path.</summary>
 abstract record PropertyPath;

@@ -7,7 +7,7 @@ sealed class PlanText(IReadOnlyList<string> names)
 {
     public string Of(IEnumerable<int> variables) => string.Join(' ', variables.Select(variable => names[variable]));
 
-    public string Of(Place place) => place.Term is { } term ? Of(term) : names[place.Variable];
+    public string Of(TermOrVariable place) => place.Term is { } term ? Of(term) : names[place.Variable];
 
     public string Of(BindPattern bind) => bind.Value is VariableUse use && use.Variable == bind.Variable
         ? names[bind.Variable]
@@ -33,7 +33,7 @@ sealed class PlanText(IReadOnlyList<string> names)
 
     public string Of(TriplePattern triple, Variables bound, long count)
     {
-        (string Name, Place Place)[] places
+        (string Name, TermOrVariable Place)[] places
             = [("subject", triple.Subject), ("predicate", triple.Predicate), ("object", triple.Object)];
         var known = string.Join(" and ",
             places.Where(one => (one.Place.Variables - bound).IsEmpty).Select(static one => one.Name));

@@ -171,7 +171,7 @@ sealed class Planner(QueryRun run, Term? graph)
     Step Minus(GroupPattern group)
     {
         var inner = Group(group, default);
-        var table = Table.Of(inner, group.InScope.ToArray());
+        var table = HashJoinTable.Of(inner, group.InScope.ToArray());
         return new Step(() => "minus", (row, scope) => table(scope).Removes(row) ? [] : [row], inner);
     }
 
@@ -202,7 +202,7 @@ sealed class Planner(QueryRun run, Term? graph)
 
     Step Values(ValuesPattern values)
     {
-        var table = new Table(values.Columns, values.Rows, run.Budget);
+        var table = new HashJoinTable(values.Columns, values.Rows, run.Budget);
         return new Step(() => $"values {_text.Of(values.Columns)}  ({values.Rows.Count} given)",
             (row, _) => table.Join(row))
         { MakesRows = true };
@@ -212,7 +212,7 @@ sealed class Planner(QueryRun run, Term? graph)
     Step Subquery(SelectPattern select)
     {
         var inner = Select(select);
-        var table = Table.Of(inner, select.Columns);
+        var table = HashJoinTable.Of(inner, select.Columns);
         return new Step(() => "subquery", (row, scope) => ReferenceEquals(row, run.Nothing)
             ? inner.Run(row, scope).Select(found => Rows.With(row, select.Columns, Rows.Pick(found, select.Columns)))
             : table(scope).Join(row), inner)

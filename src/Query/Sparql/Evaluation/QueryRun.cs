@@ -68,7 +68,7 @@ sealed class QueryRun(
                 yield return quad;
         }
 
-        Term? At(Place place)
+        Term? At(TermOrVariable place)
             => place.Term is { Kind: TermKind.Blank } blank ? BlankOf(solution, blank.Text) : place.In(row);
     }
 }

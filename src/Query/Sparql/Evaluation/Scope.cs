@@ -32,7 +32,7 @@ sealed record Scope(QueryRun Run, IReadOnlyList<Term> Graphs, Term?[] Fixed)
 
     /// <summary>Evaluates and charges a retained value; a thousand long strings in one row would take
     /// gigabytes.</summary>
-    public Term? Value(Expression expression, Term?[] row, Holding memory)
+    public Term? Value(Expression expression, Term?[] row, MemoryReservation memory)
     {
         var value = Value(expression, row);
         memory.Add(value is { Source: null } ? value.Bytes : 0);

@@ -84,7 +84,7 @@ sealed class Binder(QueryBudget budget)
     }
 
     /// <summary>Binds a CONSTRUCT, INSERT or DELETE template.</summary>
-    public List<QuadTemplate> Template(Parsed.GraphPattern group, Place graph)
+    public List<QuadTemplate> Template(Parsed.GraphPattern group, TermOrVariable graph)
     {
         if (group.IsFiltered || group.HasInlineData || group.UnplacedAssignments.Any()
             || !group.TriplePatterns.TrueForAll(static one => one is Parsed.TriplePattern))
@@ -95,13 +95,13 @@ sealed class Binder(QueryBudget budget)
                     => new QuadTemplate(new(In(triple.Subject), Predicate(triple), In(triple.Object)), graph)),
             .. group.ChildGraphPatterns.SelectMany(inner => Template(inner, graph))];
 
-        Place In(Parsed.PatternItem item)
+        TermOrVariable In(Parsed.PatternItem item)
             => item is Parsed.BlankNodePattern blank ? new(Term.Blank(blank.ID)) : Of(item);
     }
 
-    public Place Of(IToken name) => name is VariableToken
-        ? new Place(null, Variable(name.Value[1..]))
-        : new Place(Term.Iri(Nodes.Unwrapped(name.Value)));
+    public TermOrVariable Of(IToken name) => name is VariableToken
+        ? new TermOrVariable(null, Variable(name.Value[1..]))
+        : new TermOrVariable(Term.Iri(Nodes.Unwrapped(name.Value)));
 
     static string? MarkOf(Parsed.ITriplePattern pattern)
         => pattern is Parsed.TriplePattern { Subject: Parsed.NodeMatchPattern { Node: IUriNode node } }
@@ -167,16 +167,16 @@ sealed class Binder(QueryBudget budget)
         _ => throw Foreign($"{pattern.PatternType}"),
     };
 
-    Place Predicate(Parsed.TriplePattern triple)
+    TermOrVariable Predicate(Parsed.TriplePattern triple)
         => triple.Predicate is Parsed.VariablePattern or Parsed.NodeMatchPattern { Node: IUriNode }
             ? Of(triple.Predicate)
             : throw new GraphException(GraphFault.Syntax, "a predicate must be an IRI or a variable");
 
-    Place Of(Parsed.PatternItem item) => item switch
+    TermOrVariable Of(Parsed.PatternItem item) => item switch
     {
-        Parsed.NodeMatchPattern constant => new Place(Nodes.TermOf(constant.Node)),
-        Parsed.VariablePattern variable => new Place(null, Variable(variable.VariableName)),
-        Parsed.BlankNodePattern blank => new Place(null, PlaceOf(blank.ID)),
+        Parsed.NodeMatchPattern constant => new TermOrVariable(Nodes.TermOf(constant.Node)),
+        Parsed.VariablePattern variable => new TermOrVariable(null, Variable(variable.VariableName)),
+        Parsed.BlankNodePattern blank => new TermOrVariable(null, PlaceOf(blank.ID)),
         _ => throw Foreign("a statement about a statement"),
     };
 

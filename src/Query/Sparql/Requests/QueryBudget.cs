@@ -94,7 +94,7 @@ public sealed class QueryBudget(QueryLimits limits, CancellationToken end)
 }
 
 /// <summary>One step's memory reservation, released on disposal.</summary>
-sealed class Holding(QueryBudget budget) : IDisposable
+sealed class MemoryReservation(QueryBudget budget) : IDisposable
 {
     long _bytes;
 

@@ -114,7 +114,7 @@ public class SimCatalog : ISimCatalog
     protected void AddEventually(string name, Func<ScenarioRun, bool> holds) => _eventually.Add(name, holds);
 
     void AddAsked(string name, Func<ScenarioRun, bool> holds)
-        => _eventually.Add(name, run => run.Part(world => new AskedChecks(world)).Holds(name, () => holds(run)));
+        => _eventually.Add(name, run => run.Part(world => new PolledChecks(world)).Holds(name, () => holds(run)));
 
     static HouseSettings SettingsOf(Scenario scenario)
     {

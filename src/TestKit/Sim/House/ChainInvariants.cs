@@ -17,14 +17,14 @@ sealed class ChainInvariants
     {
         _world = world;
         Finality = new FinalityChecks(world, network.Genesis.Profile.CheckpointFrames) { IsOn = world.Options.BuiltIn };
-        Signed = new SignedChecks(world, network.Genesis) { IsOn = world.Options.BuiltIn };
+        Signed = new EquivocationChecks(world, network.Genesis) { IsOn = world.Options.BuiltIn };
         if (world.Options.BuiltIn)
             WatchTurns(new ReelChecks(world), network);
     }
 
     public FinalityChecks Finality { get; }
 
-    public SignedChecks Signed { get; }
+    public EquivocationChecks Signed { get; }
 
     void WatchTurns(ReelChecks reels, HouseNetwork network)
     {

@@ -18,7 +18,7 @@ sealed class FinalityChecks
 
     /// <summary>Checkpoints that some node knows as final, or that lie before one.</summary>
     readonly SortedDictionary<ulong, (Bytes32 Selector, string Node)> _final = [];
-    readonly List<Line> _lines = [];
+    readonly List<ObservedFinality> _lines = [];
     readonly ulong _step;
 
     public FinalityChecks(World world, int checkpointFrames)
@@ -32,11 +32,11 @@ sealed class FinalityChecks
     public bool IsOn { get; set; }
 
     /// <summary>Whether every core node knows a final frame above this number.</summary>
-    public bool GoesOn(ulong above) => _world.Core.All(node => LineOf(node).Final > above);
+    public bool GoesOn(ulong above) => _world.Core.All(node => StateOf(node).Final > above);
 
     void OnFinal(SimNode node, FinalityState state)
     {
-        var (line, final) = (LineOf(node), state.Final);
+        var (line, final) = (StateOf(node), state.Final);
         if (final.Number == 0 || (final.Number <= line.Final && _final.ContainsKey(final.Number)))
             return;
         (line.Final, line.Since) = (final.Number, _world.Now);
@@ -51,7 +51,7 @@ sealed class FinalityChecks
 
     void OnHead(SimNode node, HeadChanged head)
     {
-        var line = LineOf(node);
+        var line = StateOf(node);
         foreach (var applied in head.Applied.Where(applied => applied.Header.Number % _step == 0))
         {
             var number = applied.Header.Number;
@@ -79,14 +79,14 @@ sealed class FinalityChecks
             _world.Break(Name, what);
     }
 
-    Line LineOf(SimNode node)
+    ObservedFinality StateOf(SimNode node)
     {
         while (_lines.Count <= node.Index)
-            _lines.Add(new Line());
+            _lines.Add(new ObservedFinality());
         return _lines[node.Index];
     }
 
-    sealed class Line
+    sealed class ObservedFinality
     {
         /// <summary>Checkpoints of the head's branch.</summary>
         public SortedDictionary<ulong, Bytes32> Frames { get; } = [];

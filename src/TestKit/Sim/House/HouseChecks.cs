@@ -43,7 +43,7 @@ public sealed class HouseChecks
         = new SortedDictionary<string, Action<HouseChecks>>(StringComparer.Ordinal)
         {
             ["one-final-frame-per-height"] = checks => checks._checksFinal = true,
-            [SignedChecks.OneFramePerParent] = checks => checks._network.Invariants.Signed.IsOn = true,
+            [EquivocationChecks.OneFramePerParent] = checks => checks._network.Invariants.Signed.IsOn = true,
             ["durable-head-survives"] = checks => checks._checksDurable = true,
             ["chain-never-stops"] = checks => checks._world.AlwaysOn<ChainStopped>(
                 "chain-never-stops", (node, stopped) => $"{node.Name}: {stopped.Reason}"),

@@ -170,7 +170,8 @@ public sealed class HouseNetwork
         };
         if (_settings.FlushBytes is { } flushBytes)
             ports = ports with { Shelves = context.Node.Shelves, FlushBytes = flushBytes };
-        ((Akka.Actor.ExtendedActorSystem)context.System).SystemActorOf(Keeper.Props(_world, context.Node), "keeper");
+        ((Akka.Actor.ExtendedActorSystem)context.System)
+            .SystemActorOf(NodeRestarter.Props(_world, context.Node), "keeper");
         context.Node.View = new HouseView(NodeSupervisor.Start(context.System, ports)) { Feed = ports.Feed };
     }
 
@@ -196,11 +197,11 @@ public sealed class HouseNetwork
 }
 
 /// <summary>Stands in for a service manager: restarts a node whose chain has stopped permanently.</summary>
-sealed class Keeper : ReceiveActor
+sealed class NodeRestarter : ReceiveActor
 {
     static readonly TimeSpan RestartAfter = TimeSpan.FromSeconds(5);
 
-    Keeper(World world, SimNode node) => Receive<ChainStopped>(_ =>
+    NodeRestarter(World world, SimNode node) => Receive<ChainStopped>(_ =>
     {
         var life = node.Starts;
         world.After(RestartAfter, () =>
@@ -212,7 +213,7 @@ sealed class Keeper : ReceiveActor
         });
     });
 
-    public static Props Props(World world, SimNode node) => NodeProps.Of(() => new Keeper(world, node));
+    public static Props Props(World world, SimNode node) => NodeProps.Of(() => new NodeRestarter(world, node));
 
     protected override void PreStart() => Context.System.EventStream.Subscribe(Self, typeof(ChainStopped));
 }

@@ -13,13 +13,13 @@ sealed class ReelChecks
     public const string HeadIsBest = "head-is-best", FinalStays = "final-stays";
 
     readonly World _world;
-    readonly Dictionary<SimNode, Line> _lines = [];
+    readonly Dictionary<SimNode, ObservedReel> _lines = [];
     readonly Dictionary<ulong, Bytes32> _final = [];
 
     public ReelChecks(World world)
     {
         _world = world;
-        world.On<HoldHead>((_, held) => _final.TryAdd(held.Final.Number, held.Final.Selector));
+        world.On<AnchorHead>((_, held) => _final.TryAdd(held.Final.Number, held.Final.Selector));
         world.On<AppendFrame>((node, append) =>
         {
             if (_lines.TryGetValue(node, out var line) && line.IsAnchored)
@@ -34,10 +34,10 @@ sealed class ReelChecks
     public Bytes32? FinalAt(ulong number) => _final.TryGetValue(number, out var selector) ? selector : null;
 
     /// <summary>Called after each turn of the reel actor.</summary>
-    public void Look(SimNode node, TimeReel reel, HoldHead held)
+    public void Look(SimNode node, TimeReel reel, AnchorHead held)
     {
         if (!_lines.TryGetValue(node, out var line) || line.Reel != reel)
-            _lines[node] = line = new Line(reel, held);
+            _lines[node] = line = new ObservedReel(reel, held);
         else if (line.Head == reel.Head && ReferenceEquals(line.Held, held))
             return;
         var hasGrown = line.Head is { } before && line.WasAnchored && reel.OnBranch(before.Number) == before;
@@ -55,7 +55,7 @@ sealed class ReelChecks
             Compare(node, line, frame);
     }
 
-    void Compare(SimNode node, Line line, FrameNode frame)
+    void Compare(SimNode node, ObservedReel line, FrameNode frame)
     {
         var (reel, head) = (line.Reel, line.Reel.Head);
         if ((frame.CumulativeWork, head.Selector).CompareTo((head.CumulativeWork, frame.Selector)) <= 0)
@@ -68,11 +68,11 @@ sealed class ReelChecks
                 + $"than the head, {head.Number} {head.Selector.ToShortString()}");
     }
 
-    sealed class Line(TimeReel reel, HoldHead held)
+    sealed class ObservedReel(TimeReel reel, AnchorHead held)
     {
         public TimeReel Reel => reel;
 
-        public HoldHead Held { get; set; } = held;
+        public AnchorHead Held { get; set; } = held;
 
         public FrameNode? Head { get; set; }
 

@@ -33,10 +33,10 @@ sealed class Circle
 
     public List<Person> Members => People.FindAll(person => person.Known is { IsMember: true });
 
-    public List<(Person From, Person To, Letter Letter)> Sent { get; } = [];
+    public List<(Person From, Person To, QtrMessage Letter)> Sent { get; } = [];
 
     /// <summary>What a sender puts in the place of a letter; null withholds it.</summary>
-    public Func<Person, Person, Letter, Letter?> Cheat { get; set; } = (_, _, letter) => letter;
+    public Func<Person, Person, QtrMessage, QtrMessage?> Cheat { get; set; } = (_, _, letter) => letter;
 
     /// <summary>How often a member crashes between two of store, send and acknowledge.</summary>
     public double CrashRate { get; set; }
@@ -133,7 +133,7 @@ sealed class Circle
             => from.Known?.Outbox.Recipients.Select(to => People.First(person => person.Address == to)) ?? [];
     }
 
-    public void Post(Person from, Person to, Letter letter)
+    public void Post(Person from, Person to, QtrMessage letter)
         => Carry(from, to, GroupPacket.Join(from.Group.Id, [letter.Encode()]));
 
     /// <summary>They are in one epoch, each with a right share, and read each other.</summary>
@@ -167,7 +167,7 @@ sealed class Circle
 
     void Carry(Person from, Person to, byte[] packet)
     {
-        var letters = GroupPacket.LettersOf(packet)!.Select(one => Cheat(from, to, one)).OfType<Letter>().ToList();
+        var letters = GroupPacket.LettersOf(packet)!.Select(one => Cheat(from, to, one)).OfType<QtrMessage>().ToList();
         Sent.AddRange(letters.Select(letter => (from, to, letter)));
         _channels.TryAdd((from.Number, to.Number), []);
         _channels[(from.Number, to.Number)].Enqueue(

@@ -44,7 +44,7 @@ sealed class Person(Circle circle, int number, IdentityKeys keys) : IParts
         return Known?.OnPacket(from.Address, packet, circle.Now);
     }
 
-    public CommsError? Receive(Person from, Letter letter)
+    public CommsError? Receive(Person from, QtrMessage letter)
         => Receive(from, GroupPacket.Join(Group.Id, [letter.Encode()]));
 
     public void Restart()

@@ -21,7 +21,7 @@ sealed class SyncedCircle(int seed)
 
     public List<Node> Nodes { get; } = [];
 
-    public List<Letter> Sent { get; } = [];
+    public List<QtrMessage> Sent { get; } = [];
 
     public Node Add(IdentityKeys? keys = null)
     {

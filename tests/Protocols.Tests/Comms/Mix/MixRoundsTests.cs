@@ -64,12 +64,12 @@ public sealed class MixRoundsTests
         var outbox = new MixOutbox(48, _bytes.Next);
         var (first, second) = (_bytes.Next(48), _bytes.Next(48));
         outbox.TryAdd(first);
-        var hand = outbox.Hand(3);
+        var hand = outbox.NextBoxes(3);
         outbox.Settle(new BatchEnded(1, MixAbort.NodeMissing) { HasSent = true });
         outbox.TryAdd(second);
-        Assert.Equal(hand, outbox.Hand(3));
+        Assert.Equal(hand, outbox.NextBoxes(3));
         Assert.Equal(3, outbox.Settle(new BatchEnded(2, null) { Boxes = hand }));
-        Assert.Equal(second, outbox.Hand(3)[0].ToArray());
+        Assert.Equal(second, outbox.NextBoxes(3)[0].ToArray());
     }
 
     /// <summary>Three of four strings by chance fail this.</summary>
@@ -77,7 +77,7 @@ public sealed class MixRoundsTests
     public void Cover_begins_with_a_point_of_the_curve_as_a_sealed_box_does()
     {
         var p = BigInteger.Pow(2, 255) - 19;
-        Assert.All(new MixOutbox(1_005, _bytes.Next).Hand(20), box =>
+        Assert.All(new MixOutbox(1_005, _bytes.Next).NextBoxes(20), box =>
         {
             var u = new BigInteger(box.Span[..32], isUnsigned: true);
             Assert.True(u < p && BigInteger.ModPow(u * (u * u + 486_662 * u + 1), (p - 1) / 2, p).IsOne);

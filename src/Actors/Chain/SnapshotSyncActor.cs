@@ -1,0 +1,118 @@
+using System.Security.Cryptography;
+using Akka.Actor;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Net;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Chain;
+
+/// <summary>sync/start: snapshot sync, used when no peer still has the frames that this node needs. It polls the
+/// members until a majority offers the same snapshot, then downloads it.</summary>
+sealed class SnapshotSyncActor : ReceiveActor, IWithTimers, IInspectable
+{
+    static readonly TimeSpan AskPeriod = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan RequestDeadline = TimeSpan.FromSeconds(8);
+
+    readonly ChainSettings _settings;
+    readonly Dictionary<PeerId, StartPart> _parts = [];
+    ProverRing? _members;
+    IReadOnlyList<PeerId> _others = [];
+    StartPoll _poll = new([]);
+    Fetch? _fetch;
+
+    public SnapshotSyncActor(ChainSettings settings, IActorRef coordinator)
+    {
+        _settings = settings;
+        Receive<SeekStart>(seek => Seek(seek.Members));
+        Receive<AskAll>(_ =>
+        {
+            _fetch = null;
+            foreach (var member in _others)
+                Ask(member, 0);
+        });
+        Receive<ResponseReceived>(response =>
+        {
+            if (_members is not null && SyncMessage.TryRead(response.Payload.Span) is StartPart part
+                && Take(response.From, part) is { } start)
+                coordinator.Tell(new InstallChainStart(start));
+        });
+        Receive<RequestFailed>(failed =>
+        {
+            _poll.OnGone(failed.To);
+            ReportProgress();
+        });
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
+    {
+        ["looking"] = _members is null ? "no" : "yes",
+        ["members alike"] = $"{_poll.Alike}",
+    };
+
+    void Seek(ProverRing? members)
+    {
+        _members = members;
+        _others = [.. (members?.Active(Bytes32.Zero) ?? [])
+            .Where(member => member.Address != _settings.Identity.Address)
+            .Select(member => PeerId.FromEd25519(member.Member.PublicKey.ToArray()))];
+        _poll = new StartPoll(_others);
+        _parts.Clear();
+        if (members is null)
+            Timers.Cancel(nameof(AskAll));
+        else
+            Timers.StartPeriodicTimer(nameof(AskAll), AskAll.Instance, TimeSpan.Zero, AskPeriod);
+    }
+
+    void Ask(PeerId member, int offset) => _settings.Net.Tell(new SendRequest(
+        member, SyncMessage.ProtocolId, new GetStart(_settings.Genesis.Filter, (uint)offset).ToArray(),
+        RequestDeadline));
+
+    /// <returns>The agreed snapshot, once it is complete and verified.</returns>
+    ChainStart? Take(PeerId from, StartPart part)
+    {
+        if (part.Offset > 0)
+            return _fetch?.From == from ? AppendPart(_fetch, part) : null;
+        _parts[from] = part;
+        _poll.On(from, part.Number, part.Digest);
+        ReportProgress();
+        if (_fetch is not null || _poll.Agreed is not { } agreed)
+            return null;
+        _fetch = new Fetch(agreed.Givers[0], agreed.Digest);
+        return AppendPart(_fetch, _parts[_fetch.From]);
+    }
+
+    ChainStart? AppendPart(Fetch fetch, StartPart part)
+    {
+        if (part.Digest != fetch.Digest || part.Offset != fetch.Bytes.Length || part.Bytes.IsEmpty)
+            return null;
+        fetch.Bytes.Write(part.Bytes.Span);
+        if (fetch.Bytes.Length < part.BytesTotal)
+        {
+            Ask(fetch.From, (int)fetch.Bytes.Length);
+            return null;
+        }
+        var bytes = fetch.Bytes.ToArray();
+        return new Bytes32(SHA256.HashData(bytes)) == fetch.Digest
+            && Canonical.TryRead<ChainStart>(bytes, out var start)
+            && start.IsSound(_settings.Genesis, _members!, _settings.Signatures) ? start : null;
+    }
+
+    void ReportProgress() => Context.Parent.Tell(new StartSought(_poll.Alike, _poll.Needed));
+
+    /// <summary>A download in progress from one of the members that agree.</summary>
+    sealed record Fetch(PeerId From, Bytes32 Digest)
+    {
+        public MemoryStream Bytes { get; } = new();
+    }
+
+    sealed record AskAll
+    {
+        public static AskAll Instance { get; } = new();
+    }
+}

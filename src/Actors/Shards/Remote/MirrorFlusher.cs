@@ -1,0 +1,58 @@
+using Akka.Actor;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Hypergraph.Shelves;
+using QuilActors.Storage.Ports;
+
+namespace QuilActors.Actors.Shards;
+
+/// <summary>The result of flushing a mirror.</summary>
+sealed record MirrorFlushed(AtomMap Before, AtomMap? After, Exception? Fault);
+
+/// <summary>Flushes the mirror of a <see cref="ShardProxy"/> to the shard's local LSM directory. There is no manifest,
+/// so the files last only as long as the channel.</summary>
+sealed class MirrorFlusher
+{
+    readonly IShelfStore _store;
+    readonly IShelfFiles _files;
+    readonly ShardSettings _settings;
+    readonly AtomMirror _mirror;
+    readonly uint _shard;
+
+    public MirrorFlusher(IShelfStore store, ShardSettings settings, uint shard, AtomMirror mirror, Action onDamage)
+    {
+        (_store, _settings, _shard, _mirror) = (store, settings.For(shard), shard, mirror);
+        Policy = new ShelfPace(_settings.MemtableBytesMax);
+        store.Remove(shard);
+        _files = store.Open(shard, onDamage);
+    }
+
+    public ShelfPace Policy { get; }
+
+    public void Close()
+    {
+        _files.Dispose();
+        _store.Remove(_shard);
+    }
+
+    /// <summary>Counts received bytes and starts a flush if one is due. Answer: <see cref="MirrorFlushed"/>.</summary>
+    public void OnChanged(long bytes, IActorRef owner)
+    {
+        Policy.Add(bytes);
+        if (!Policy.IsDue)
+            return;
+        var before = _mirror.Atoms;
+        Policy.Begin(before);
+        _ = _files.RunAsync(() => ShelfWriter.Write(before, _settings.Rules, _files.Create())).PipeTo(owner,
+            success: after => new MirrorFlushed(before, after, null),
+            failure: fault => new MirrorFlushed(before, null, fault));
+    }
+
+    public void OnFlushed(MirrorFlushed done, IActorRef owner)
+    {
+        if (!Policy.TryEnd(done.Before))
+            return;
+        if (done.After is { } same)
+            _mirror.Adopt(done.Before, same);
+        OnChanged(0, owner);
+    }
+}

@@ -1,0 +1,154 @@
+using Akka.Actor;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Hypergraph.Replication;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Shards;
+
+/// <summary>The result of an append; Reply is null if none came.</summary>
+/// <param name="Sent">The last batch that it was given. What it holds beyond may be another branch.</param>
+sealed record AppendAnswered(Bytes32 Peer, HgReply? Reply, ulong Sent);
+
+/// <summary>The blob check for received batches has finished.</summary>
+/// <param name="Missing">Their blobs that are not here; null when that is not known.</param>
+sealed record AppendReady(IReadOnlyList<Batch> Batches, IReadOnlyList<Bytes32>? Missing, IActorRef ReplyTo);
+
+/// <summary>The result of a pull; Reply is null if none came.</summary>
+sealed record Pulled(Pull Pull, HgReply? Reply);
+
+/// <summary>Pulled batches may be taken in, if their blobs are here now.</summary>
+sealed record PullReady(Pull Pull, IReadOnlyList<Batch> Batches, bool HasBlobs);
+
+/// <summary>The result of a snapshot transfer.</summary>
+/// <param name="Pull">The pull that made it necessary.</param>
+/// <param name="Past">The snapshot header, without ops; null if the transfer failed.</param>
+/// <param name="Gathered">The atoms, whose blobs were fetched too; null if they do not match the entry.</param>
+sealed record SnapshotCopied(Pull Pull, ShardPast? Past, SnapshotReceiver? Gathered);
+
+/// <summary>The result of copying a replica's newest state.</summary>
+/// <param name="IsFork">It is on the winning branch of a forked log. Otherwise this replica only lags behind.</param>
+sealed record BranchCopied(SnapshotCopied Copy, VersionVector Compacted, bool IsFork = false);
+
+/// <summary>A shard's asynchronous calls to other replicas and to the blob manager. Each result is piped to the shard
+/// actor.</summary>
+sealed class ReplicationClient(
+    ShardSettings settings, ShardReplica replica, HgClient client, IActorRef blobs, IActorRef shard)
+{
+    static readonly TimeSpan TransferDeadline = TimeSpan.FromMinutes(1);
+
+    /// <summary>Sends own batches; answer: <see cref="AppendAnswered"/>.</summary>
+    public void Append(SendAppend send, ulong view)
+    {
+        var page = replica.Batches(settings.Signer.PublicKey, send.From, ReplicationLimits.PageBytesMax);
+        var append = new AppendBatches(replica.Shard.Number, [.. page.Take(ReplicationLimits.BatchesPerPageMax)
+            .Select(batch => batch.Bytes)]);
+        var sent = Math.Max(send.From + (ulong)append.Batches.Count - 1, replica.Past[settings.Signer.PublicKey]);
+        _ = client.AskAsync(send.Peer, new FencedAppend(view, append))
+            .PipeTo(shard, success: reply => new AppendAnswered(send.Peer, reply, sent));
+    }
+
+    /// <summary>Hands over the blobs that a replica lacks for them; answer: <see cref="BlobsPushed"/>.</summary>
+    public void Push(MissingBlobs missing, Bytes32 peer)
+        => _ = blobs.Ask<object>(new PushBlobs(missing.Hashes, peer), TransferDeadline)
+            .PipeTo(shard, success: answer => answer as BlobsPushed ?? new BlobsPushed(peer, false),
+                failure: _ => new BlobsPushed(peer, false));
+
+    /// <summary>Looks for the blobs of another replica's batches; answer: <see cref="AppendReady"/>.</summary>
+    public void Find(IReadOnlyList<Batch> batches, IActorRef replyTo)
+    {
+        var hashes = BlobsOf(batches);
+        if (hashes.Length == 0)
+        {
+            shard.Tell(new AppendReady(batches, [], replyTo));
+            return;
+        }
+        _ = blobs.Ask<object>(new FindMissing(hashes), settings.RequestDeadline)
+            .PipeTo(shard, success: answer => new AppendReady(batches, (answer as BlobsMissing)?.Hashes, replyTo),
+                failure: _ => new AppendReady(batches, null, replyTo));
+    }
+
+    /// <summary>Pulls missing batches from a replica; answer: <see cref="Pulled"/>.</summary>
+    public void Ask(Pull pull)
+        => _ = client.AskAsync(pull.Peer,
+                new GetBatches(replica.Shard.Number, pull.Author, pull.From, ReplicationLimits.PageBytesMax))
+            .PipeTo(shard, success: reply => new Pulled(pull, reply));
+
+    /// <summary>Fetches the snapshot at the chain's newest entry, with its blobs; answer:
+    /// <see cref="SnapshotCopied"/>.</summary>
+    /// <param name="entry">Null for the base of a shard without an entry, which cannot be verified.</param>
+    public void CopySnapshot(Pull pull, EntryProposal? entry, SnapshotReceiver gatherer)
+        => _ = CopyAsync(pull, entry, gatherer).PipeTo(shard, failure: _ => new SnapshotCopied(pull, null, null));
+
+    /// <summary>Gets a peer's newest state with its blobs; answer: <see cref="BranchCopied"/>.</summary>
+    /// <param name="ifComparableTo">For a replica that has seen no fork: only if the peer has compacted nothing beyond
+    /// these versions.</param>
+    public void CopyBranch(
+        Pull pull, Func<VersionVector, SnapshotReceiver> gatherer, VersionVector? ifComparableTo = null)
+    {
+        var failed = new BranchCopied(new SnapshotCopied(pull, null, null), VersionVector.Empty);
+        _ = RunAsync().PipeTo(shard, failure: _ => failed);
+
+        async Task<BranchCopied> RunAsync()
+            => await client.AskAsync(pull.Peer, new GetLogRange(replica.Shard.Number)) is LogRange range
+                && ifComparableTo?.Covers(range.Compacted) != false
+                ? new BranchCopied(await CopyAsync(pull, null, gatherer(range.Versions)), range.Compacted,
+                    IsFork: ifComparableTo is null)
+                : failed;
+    }
+
+    async Task<SnapshotCopied> CopyAsync(Pull pull, EntryProposal? entry, SnapshotReceiver gatherer)
+    {
+        var (peer, cut, count) = (pull.Peer, gatherer.Versions, 0);
+        var failed = new SnapshotCopied(pull, null, null);
+        while (await client.AskAsync(peer, new GetPast(replica.Shard.Number, cut, (uint)count)) is PastReply reply
+            && ShardPast.TryRead(reply.Page, out var page) && page!.Versions.Equals(cut)
+            && (page.Ops.Count > 0 || count == reply.Total))
+        {
+            count += page.Ops.Count;
+            var named = page.Ops.Select(op => op.Body).OfType<AddAtom>()
+                .Select(add => settings.Rules.BlobOf(add.Content)).OfType<BlobRef>().Select(blob => blob.Hash);
+            foreach (var hashes in named.Distinct().Chunk(BatchPage.FetchedBlobsMax))
+            {
+                if (!await FetchAsync(hashes, peer))
+                    return failed;
+            }
+            var isLast = count >= reply.Total;
+            var isSigned = await gatherer.RunAsync(() =>
+            {
+                gatherer.Add(page);
+                return isLast
+                    && (entry is null || EntryDesk.IsOf(entry, replica.Shard, gatherer.Atoms.Root(settings.Rules)));
+            });
+            if (isLast)
+                return new SnapshotCopied(pull, page with { Ops = OpSequence.Of([]) }, isSigned ? gatherer : null);
+        }
+        return failed;
+    }
+
+    /// <summary>Gets the blobs of pulled batches; answer: <see cref="PullReady"/>.</summary>
+    public void Fetch(Pull pull, IReadOnlyList<Batch> batches)
+    {
+        var hashes = BlobsOf(batches);
+        if (hashes.Length == 0)
+        {
+            shard.Tell(new PullReady(pull, batches, true));
+            return;
+        }
+        _ = FetchAsync(hashes, pull.Peer)
+            .PipeTo(shard, success: hasBlobs => new PullReady(pull, batches, hasBlobs),
+                failure: _ => new PullReady(pull, batches, false));
+    }
+
+    async Task<bool> FetchAsync(Bytes32[] hashes, Bytes32 peer)
+    {
+        while (true)
+        {
+            var answer = await blobs.Ask<object>(new FetchBlobs(hashes, peer), TransferDeadline);
+            if (answer is not BlobsFetched { HasMore: true })
+                return answer is BlobsFetched { All: true };
+        }
+    }
+
+    static Bytes32[] BlobsOf(IReadOnlyList<Batch> batches)
+        => [.. batches.SelectMany(batch => batch.Blobs).Select(blob => blob.Hash)];
+}

@@ -1,0 +1,61 @@
+using System.CommandLine.Parsing;
+
+namespace QuilActors.Cli.Shell;
+
+/// <summary>Describes the usage errors of a command line, one sentence each.</summary>
+static class UsageErrors
+{
+    public static IReadOnlyList<string> Of(ParseResult parsed)
+    {
+        // The parser would accept a mistyped option as an argument. After a lone --, that is intended.
+        var mistyped = parsed.Tokens.TakeWhile(token => token.Type != TokenType.DoubleDash).FirstOrDefault(token =>
+            token.Type == TokenType.Argument && token.Value.StartsWith("--", StringComparison.Ordinal));
+        if (mistyped is not null)
+            return [$"there is no option {mistyped.Value}"];
+        var group = parsed.CommandResult.Command;
+        if (parsed.Errors.Count == 0 || group.Subcommands.Count == 0)
+            return [.. parsed.Errors.Select(Sentence)];
+        var verbs = string.Join(", ", group.Subcommands.Select(verb => verb.Name));
+        return parsed.UnmatchedTokens is [var unknown, ..]
+            ? [$"there is no verb '{unknown}', only {verbs}"]
+            : [$"a verb is missing: {verbs}"];
+    }
+
+    /// <summary>Rewrites a parser error as one line, replacing .NET type names with a description.</summary>
+    static string Sentence(ParseError error)
+    {
+        var (name, type) = error.SymbolResult switch
+        {
+            OptionResult { Option: var option } => (option.Name, option.ValueType),
+            ArgumentResult { Argument: var argument } => ($"<{argument.Name}>", argument.ValueType),
+            _ => ("", typeof(void)),
+        };
+        return error.Message.Contains("'System.", StringComparison.Ordinal)
+            ? $"{name} takes {Expected(type)}, not '{string.Join(' ', error.SymbolResult!.Tokens)}'"
+            : error.Message.ReplaceLineEndings(" ").Replace("\t", "", StringComparison.Ordinal).TrimEnd();
+    }
+
+    static string Expected(Type type)
+    {
+        var one = Nullable.GetUnderlyingType(type) ?? type.GetElementType() ?? type;
+        return Type.GetTypeCode(one) switch
+        {
+            TypeCode.Int32 => $"a whole number up to {int.MaxValue}, such as 3",
+            TypeCode.Int64 => "a whole number, such as 3",
+            TypeCode.UInt32 => $"a whole number from 0 to {uint.MaxValue}, such as 3",
+            TypeCode.UInt64 => "a whole number from 0 upwards, such as 3",
+            TypeCode.Double => "a number, such as 2.5",
+            _ when one == typeof(TimeSpan) => "a time in hours, minutes and seconds, such as 0:01:30",
+            _ => $"a value of {one.Name}",
+        };
+    }
+
+    /// <summary>The command as it is typed, without arguments and options.</summary>
+    public static string NameOf(ParseResult parsed)
+    {
+        var names = new Stack<string>();
+        for (var command = parsed.CommandResult; command is not null; command = command.Parent as CommandResult)
+            names.Push(command.Command is RootCommand ? "quil" : command.Command.Name);
+        return string.Join(' ', names);
+    }
+}

@@ -1,0 +1,130 @@
+using System.Buffers;
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Os.Table;
+
+namespace QuilActors.Protocols.Services;
+
+/// <summary>One call's transaction on the service table: it reads its own writes and commits atomically. Services keep
+/// all state in rows, including indexes and timers, so a new leader has nothing to rebuild. Values are JSON.</summary>
+/// <param name="now">The agreed time in milliseconds since 1970; null while it is unknown.</param>
+/// <param name="formatOf">Gives the JSON format of each type that is stored in rows.</param>
+sealed class TableTransaction(Rows rows, Account account, long? now, Entropy entropy, Func<Type, JsonTypeInfo> formatOf)
+{
+    const string CounterKey = "counter";
+
+    public Rows Rows { get; private set; } = rows;
+
+    public List<Row> Changes { get; } = [];
+
+    public Account Account => account;
+
+    public long Now => now ?? throw new TimeUnknownException();
+
+    public string User { get; init; } = Call.Root;
+
+    public string Origin { get; init; } = "";
+
+    /// <summary>The leader's term, and the monotonic milliseconds since it was elected.</summary>
+    public (long Term, long Elapsed) LeaderClock { get; init; }
+
+    /// <summary>The leader's last log position.</summary>
+    public Position Position { get; init; }
+
+    /// <summary>Set by a long poll that found nothing. It runs again whenever the topic is woken, and a last time at
+    /// the timeout.</summary>
+    public (string Topic, TimeSpan For)? Waits { get; set; }
+
+    /// <summary>The topic whose waiting calls may find something now.</summary>
+    public string? Wakes { get; set; }
+
+    /// <summary>Formats a number for a key so that keys sort numerically.</summary>
+    public static string Sorted(long number) => number.ToString("x12", CultureInfo.InvariantCulture);
+
+    public static long NumberAt(string key, Index at) => long.Parse(
+        key.AsSpan(at.GetOffset(key.Length), 12), NumberStyles.HexNumber, CultureInfo.InvariantCulture);
+
+    public T Read<T>(Row row) => JsonSerializer.Deserialize(row.Value, TypeOf<T>())!;
+
+    public static string NewId(Entropy entropy)
+    {
+        var bytes = entropy(16);
+        (bytes[6], bytes[8]) = ((byte)((bytes[6] & 0x0f) | 0x40), (byte)((bytes[8] & 0x3f) | 0x80));
+        return new Guid(bytes, bigEndian: true).ToString();
+    }
+
+    /// <summary>A UUID of version 4.</summary>
+    public string NewId() => NewId(entropy);
+
+    public byte[] RandomBytes(int count) => entropy(count);
+
+    public T? Get<T>(string key) => Rows[key] is { } value ? JsonSerializer.Deserialize(value, TypeOf<T>()) : default;
+
+    public IEnumerable<T> All<T>(string prefix) => Rows.Under(prefix).Select(Read<T>);
+
+    /// <summary>A page of a list, and the token of the next one if there is any.</summary>
+    public (List<T> Items, string? Next) Page<T>(string prefix, string? token, long size, Func<T, bool>? wanted = null)
+    {
+        var (items, bytes) = (new List<T>(), 0);
+        foreach (var row in Rows.Under(prefix, token is [_, .. var from] ? from : ""))
+        {
+            var item = Read<T>(row);
+            if (wanted?.Invoke(item) == false)
+                continue;
+            if (items.Count == size || bytes > 2 * TableLimits.PartBytes)
+                return (items, "p" + row.Key[prefix.Length..]);
+            items.Add(item);
+            bytes += row.Bytes;
+        }
+        return (items, null);
+    }
+
+    public void Put<T>(string key, T value)
+    {
+        var buffer = new ArrayBufferWriter<byte>();
+        using (var writer = new Utf8JsonWriter(buffer, Answer.Compact))
+            JsonSerializer.Serialize(writer, value, TypeOf<T>());
+        Change(new Row(key, buffer.WrittenSpan.ToArray()));
+    }
+
+    /// <summary>Writes an index row, which has a key and an empty value.</summary>
+    public void PutIndex(string key) => Change(new Row(key, []));
+
+    public void Remove(string key)
+    {
+        if (Rows[key] is not null)
+            Change(new Row(key, null));
+    }
+
+    /// <summary>A number higher than any returned to a committed call before.</summary>
+    public long NextNumber()
+    {
+        var next = Get<long>(CounterKey) + 1;
+        Put(CounterKey, next);
+        return next;
+    }
+
+    public void RequireSpace()
+    {
+        if (Rows.Bytes >= account.BytesMax)
+            throw new Refusal(Refusal.OverLimit,
+                $"messages and tasks have reached their limit of {account.BytesMax >> 20} MiB; delete or purge some");
+    }
+
+    public void RequireFewer(string prefix, int most, string what)
+    {
+        if (Rows.CountUnder(prefix) >= most)
+            throw new Refusal(Refusal.OverLimit, $"the limit of {most} {what} is reached; delete one first");
+    }
+
+    JsonTypeInfo<T> TypeOf<T>() => (JsonTypeInfo<T>)formatOf(typeof(T));
+
+    void Change(Row row)
+    {
+        Rows = Rows.With(row);
+        Changes.Add(row);
+    }
+}

@@ -1,0 +1,177 @@
+using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Raft;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Services;
+
+/// <summary>Executes the calls of all nodes and the alarms serially on the Raft leader, for one term. Every response,
+/// including an error, waits until the state that it read is committed.</summary>
+sealed class RequestExecutor(
+    RaftLeader lead, Account account, Entropy entropy, Action<Bytes32, long, Answer> reply,
+    Action<string, Exception> failed)
+{
+    const int AlarmsPerTickMax = 256;
+    const int AlarmRetryMs = 60_000;
+
+    readonly Queue<PendingCall> _new = [];
+    readonly SortedDictionary<string, List<PendingCall>> _polls = new(StringComparer.Ordinal);
+    readonly SortedSet<string> _woken = new(StringComparer.Ordinal);
+    Instant? _now;
+    TimeSpan _steady;
+    TimeSpan? _unknownSince;
+
+    public static Answer OutcomeUnknown { get; } = Answer.Unavailable(
+        "no majority of the members confirmed the request; it may or may not have been carried out");
+
+    /// <summary>Calls wait, in their order, while the time has been unknown only briefly.</summary>
+    bool AwaitsTime => _steady - _unknownSince < UnknownTime.WaitMax;
+
+    public void Enqueue(Bytes32 node, long ticket, Call call)
+    {
+        if (_new.Count < Desk.CallsMax)
+            _new.Enqueue(new PendingCall(node, ticket, call));
+        else
+            reply(node, ticket, Answer.Unavailable("too many requests are waiting; try again"));
+    }
+
+    /// <param name="ticket">Null cancels all calls of that node.</param>
+    public void Cancel(Bytes32 node, long? ticket)
+    {
+        foreach (var pending in Open().Where(one => one.Node == node && one.Ticket == (ticket ?? one.Ticket)))
+            pending.IsWithdrawn = true;
+    }
+
+    public void End()
+    {
+        foreach (var pending in Open())
+            reply(pending.Node, pending.Ticket, OutcomeUnknown);
+    }
+
+    public void OnTick(Instant? now, TimeSpan steady)
+    {
+        SetTime(now, steady);
+        if (AwaitsTime)
+            return;
+        for (var rung = 0; now is not null && rung < AlarmsPerTickMax && !lead.IsBacklogged && TryFireAlarm();)
+            rung++;
+        foreach (var (topic, polls) in _polls)
+        {
+            polls.RemoveAll(poll => (poll.IsWithdrawn || poll.Until <= steady) && Run(poll) is null);
+            // Messages can become visible just because time has passed.
+            _woken.Add(topic);
+        }
+    }
+
+    public void Work(Instant? now, TimeSpan steady)
+    {
+        SetTime(now, steady);
+        if (lead.IsBacklogged)
+            lead.Flush();
+        while (!AwaitsTime && !lead.IsBacklogged && _new.TryDequeue(out var pending))
+        {
+            if (Run(pending) is { } topic && !_polls.TryAdd(topic, [pending]))
+                _polls[topic].Add(pending);
+        }
+        while (!AwaitsTime && _woken.Min is { } topic)
+        {
+            if (_polls.TryGetValue(topic, out var polls))
+            {
+                polls.RemoveRange(0, polls.TakeWhile(poll => Run(poll) is null).Count());
+                if (polls.Count == 0)
+                    _polls.Remove(topic);
+            }
+            _woken.Remove(topic);
+        }
+        lead.Flush();
+    }
+
+    void SetTime(Instant? now, TimeSpan steady)
+        => (_now, _steady, _unknownSince) = (now, steady, now is null ? _unknownSince ?? steady : null);
+
+    IEnumerable<PendingCall> Open() => _polls.Values.SelectMany(polls => polls).Concat(_new);
+
+    /// <returns>The topic on which the call long-polls; null if it has a response.</returns>
+    string? Run(PendingCall pending)
+    {
+        if (pending.Until is null)
+            lead.AnnounceBusy(pending.Call.Input.Length);
+        var tx = Begin(pending.Call);
+        Answer answer;
+        try
+        {
+            answer = pending.IsWithdrawn ? OutcomeUnknown : Answer.Of(ServiceDispatcher.Run(tx, pending.Call));
+            if (answer.Output.Length > TableLimits.CallBytesMax || IsTooLarge(tx))
+                throw new Refusal(Refusal.Invalid, "the request or its response is too large; use a smaller batch");
+        }
+        catch (TimeUnknownException unknown)
+        {
+            (tx, answer) = (Begin(null), Answer.Unavailable(unknown.Message));
+        }
+        catch (Refusal refusal)
+        {
+            (var waits, tx, answer) = (tx.Waits, Begin(null), refusal.Answer);
+            tx.Waits = waits;
+        }
+        catch (Exception fault)
+        {
+            failed($"{pending.Call.Service}:{pending.Call.Action}", fault);
+            (tx, answer) = (Begin(null), new Answer([], Refusal.Failed, "the leader failed; see its log"));
+        }
+        if (tx.Waits is var (topic, span) && (pending.Until ??= _steady + span) > _steady)
+        {
+            if (tx.Changes.Count > 0)
+                Commit(tx, static _ => { });
+            return topic;
+        }
+        Commit(tx, isConfirmed => reply(pending.Node, pending.Ticket, isConfirmed ? answer : OutcomeUnknown));
+        return null;
+    }
+
+    bool TryFireAlarm()
+    {
+        var tx = Begin(null);
+        if (Alarms.TakeDue(tx) is not var (kind, name))
+            return false;
+        try
+        {
+            ServiceDispatcher.FireAlarm(tx, kind, name);
+            Invariant.Require(!IsTooLarge(tx), "an alarm's changes fit into a message");
+        }
+        catch (Exception fault)
+        {
+            // Postpone the failing alarm so that it does not block later ones.
+            failed($"alarm {kind}", fault);
+            _ = Alarms.TakeDue(tx = Begin(null));
+            tx.SetAlarm(tx.Now + AlarmRetryMs, kind, name);
+        }
+        Commit(tx, static _ => { });
+        return true;
+    }
+
+    static bool IsTooLarge(TableTransaction tx) => tx.Changes.Sum(change => change.Bytes) > TableLimits.CallBytesMax;
+
+    TableTransaction Begin(Call? call) => new(lead.Rows, account, _now?.UnixMilliseconds, entropy, RowJson.Of)
+    {
+        User = call?.User ?? Call.Root,
+        Origin = call?.Origin ?? "",
+        LeaderClock = (lead.Term, (long)(_steady - lead.ElectedAt).TotalMilliseconds),
+        Position = lead.Position,
+    };
+
+    void Commit(TableTransaction tx, Action<bool> done)
+    {
+        lead.Propose(tx.Changes, tx.Rows, done);
+        if (tx.Wakes is { } topic)
+            _woken.Add(topic);
+    }
+
+    sealed record PendingCall(Bytes32 Node, long Ticket, Call Call)
+    {
+        public TimeSpan? Until { get; set; }
+
+        public bool IsWithdrawn { get; set; }
+    }
+}

@@ -1,0 +1,90 @@
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
+using QuilActors.Protocols.Services.Keys;
+using QuilActors.Protocols.Services.Leases;
+using QuilActors.Protocols.Services.Mqtt;
+using QuilActors.Protocols.Services.Queues;
+using QuilActors.Protocols.Services.Schedules;
+
+namespace QuilActors.Protocols.Services;
+
+/// <summary>Dispatches calls and alarms to the services that run on the service table.</summary>
+static class ServiceDispatcher
+{
+    public static JsonObject Run(TableTransaction tx, Call call)
+    {
+        if (call.Service == HubCalls.Service)
+            return HubService.Run(tx, call);
+        // Gateways cache access keys, and a long poll can outlive its user.
+        if (call.UserSerial is { } serial && !Users.Exists(tx, call.User, serial))
+            throw new Refusal(Refusal.Denied, $"the user {call.User} was deleted");
+        var input = Input.Parse(call.Input);
+        return (call.Service, call.Action) switch
+        {
+            ("sqs", _) => new QueueService(tx, input).Run(call.Action),
+            ("kms", _) => new KeyService(tx, input).Run(call.Action),
+            ("iam", _) => new Users(tx, input, user => SessionRights.OnChanged(tx, user)).Run(call.Action),
+            ("lease", _) => new LeaseService(tx, input).Run(call.Action),
+            ("task", _) => new TaskService(tx, input).Run(call.Action),
+            ("scheduler", _) => new ScheduleService(tx, input).Run(call.Action),
+            ("ipc", _) => new IpcService(tx, input).Run(call.Action),
+            (Call.Inner, KeyService.Lend) => new KeyService(tx, input).LendKey(),
+            (Call.Inner, KeyService.Keep) => new KeyService(tx, input).KeepKey(),
+            (Call.Inner, Users.GetVersion) => new() { ["Version"] = Users.Version(tx) },
+            (Call.Inner, Signer.Find) => new Users(tx, input).FindSigner(),
+            (Call.Inner, nameof(Resources.Pending)) => Resources.ListPending(tx),
+            (Call.Inner, nameof(Resources.Done)) => Resources.Forget(tx, input),
+            (Call.Inner, nameof(TableRead.Where)) => TableRead.Tell(tx),
+            _ => throw Refusal.UnknownAction(call.Action),
+        };
+    }
+
+    public static void FireAlarm(TableTransaction tx, string kind, string name)
+    {
+        Action<TableTransaction, string> work = kind switch
+        {
+            Alarms.Trash => Alarms.Discard,
+            Messages.Alarm => Messages.OnAlarm,
+            QueueService.Alarm => QueueService.OnAlarm,
+            Redrive.Alarm => Redrive.OnAlarm,
+            KeyService.Alarm => KeyService.OnAlarm,
+            LeaseService.Alarm => LeaseService.OnAlarm,
+            TaskService.Alarm => TaskService.OnAlarm,
+            Firing.Alarm => Firing.OnAlarm,
+            Broker.Alarm => Routing.OnAlarm,
+            _ => throw new NotSupportedException($"alarms of kind '{kind}' need a newer version of this program"),
+        };
+        work(tx, name);
+    }
+}
+
+/// <summary>JSON serialisation of row values. Property names are a stored format: add them, but never rename
+/// them.</summary>
+[JsonSourceGenerationOptions(
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault, IgnoreReadOnlyProperties = true,
+    GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(long))]
+[JsonSerializable(typeof(string))]
+[JsonSerializable(typeof(byte[]))]
+[JsonSerializable(typeof(QueueRow))]
+[JsonSerializable(typeof(Message))]
+[JsonSerializable(typeof(Message[]))]
+[JsonSerializable(typeof(Content))]
+[JsonSerializable(typeof(Redrive))]
+[JsonSerializable(typeof(KeyRow))]
+[JsonSerializable(typeof(AliasRow))]
+[JsonSerializable(typeof(GrantRow))]
+[JsonSerializable(typeof(UserRow))]
+[JsonSerializable(typeof(AccessKeyRow))]
+[JsonSerializable(typeof(LeaseRow))]
+[JsonSerializable(typeof(TaskRow))]
+[JsonSerializable(typeof(ScheduleRow))]
+[JsonSerializable(typeof(GroupRow))]
+sealed partial class RowJson : JsonSerializerContext
+{
+    public static JsonTypeInfo Of(Type type) => Default.GetTypeInfo(type) ?? MqttJson.Default.GetTypeInfo(type)!;
+}

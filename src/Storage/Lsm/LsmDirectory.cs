@@ -1,0 +1,150 @@
+using System.Globalization;
+using QuilActors.Protocols.Hypergraph.Shelves;
+using QuilActors.Storage.Graphs;
+using QuilActors.Storage.Ports;
+
+namespace QuilActors.Storage.Lsm;
+
+/// <summary>The LSM directory of one shard: its numbered files and its manifest.</summary>
+sealed class LsmDirectory : IShelfFiles
+{
+    const string Ending = ".atoms";
+    const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+
+    readonly Lock _gate = new();
+    readonly string _folder;
+    readonly Action _onDamage;
+
+    // These references keep the finalizers from deleting the files that a manifest lists.
+    IReadOnlyList<IAtomFile> _confirmed = [];
+    IReadOnlyList<IAtomFile>? _proposed;
+    ShelfList? _found;
+    long _numbers;
+    volatile bool _isClosed;
+
+    public LsmDirectory(string folder, Action onDamage)
+    {
+        (_folder, _onDamage) = (folder, onDamage);
+        if (!Directory.Exists(folder))
+            return;
+        Try(() => _found = ShelfList.Read(File.ReadAllBytes(ManifestPath), Find));
+        _confirmed = _found?.Files ?? [];
+        foreach (var file in _confirmed)
+            ((SortedRunFile)file).Own();
+        var kept = _confirmed.Select(file => PathOf(file.Number)).Append(_found is null ? "" : ManifestPath);
+        Try(() => Directory.GetFiles(folder).Except(kept).ToList().ForEach(File.Delete));
+    }
+
+    public bool IsDiscarded { get; private set; }
+
+    public bool IsClosed => _isClosed;
+
+    string ManifestPath => Path.Combine(_folder, "list");
+
+    string NextPath => Path.Combine(_folder, "list.next");
+
+    public ShelfList? TakeFound() => Interlocked.Exchange(ref _found, null);
+
+    public IAtomOutput Create() => Writing(() =>
+    {
+        if (OperatingSystem.IsWindows()) Directory.CreateDirectory(_folder);
+        else Directory.CreateDirectory(_folder, OwnerOnly);
+        var number = ++_numbers;
+        return new SortedRunOutput(new SortedRunFile(this, number, PathOf(number), FileMode.CreateNew));
+    });
+
+    public void Propose(ShelfList list)
+    {
+        var (files, bytes) = (list.Files, list.ToArray());
+        foreach (var file in files)
+            ((SortedRunFile)file).Sync();
+        using var next = Writing(() =>
+        {
+            File.Delete(NextPath);
+            return File.OpenHandle(NextPath, FileMode.CreateNew, FileAccess.Write);
+        });
+        RandomAccess.Write(next, bytes, 0);
+        RandomAccess.FlushToDisk(next);
+        lock (_gate)
+            _proposed = files;
+    }
+
+    // If a power failure undoes the rename, recovery finds the previous manifest or no usable one.
+    public void Confirm()
+    {
+        lock (_gate)
+        {
+            if (_proposed is null || _isClosed || IsDiscarded)
+                return;
+            Try(() => File.Move(NextPath, ManifestPath, overwrite: true));
+            (_confirmed, _proposed) = (_proposed, null);
+        }
+    }
+
+    public void Discard()
+    {
+        lock (_gate)
+        {
+            if (!_isClosed)
+                Try(() => File.Delete(ManifestPath));
+            IsDiscarded = true;
+        }
+    }
+
+    public Task<T> RunAsync<T>(Func<T> work) => OwnThread.Run(work);
+
+    public void Dispose()
+    {
+        lock (_gate)
+            _isClosed = true;
+    }
+
+    public InvalidDataException Damaged(string path, Exception? cause)
+    {
+        lock (_gate)
+        {
+            var isNews = !IsDiscarded && !_isClosed;
+            Discard();
+            if (isNews)
+                _onDamage();
+        }
+        return new InvalidDataException($"{path} is damaged; its shard will be rebuilt from the journal", cause);
+    }
+
+    /// <summary>Ignores I/O errors. They cost only a journal replay, or disk space until the next start.</summary>
+    public static void Try(Action work)
+    {
+        try
+        {
+            work();
+        }
+        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+        {
+        }
+    }
+
+    T Writing<T>(Func<T> work)
+    {
+        lock (_gate)
+        {
+            try
+            {
+                return _isClosed ? throw new IOException("the shard has stopped") : work();
+            }
+            catch (UnauthorizedAccessException fault)
+            {
+                throw new IOException(fault.Message, fault);
+            }
+        }
+    }
+
+    SortedRunFile? Find(long number, long length)
+    {
+        _numbers = Math.Max(_numbers, number);
+        return new SortedRunFile(this, number, PathOf(number), FileMode.Open) is var file && file.Length == length
+            ? file
+            : null;
+    }
+
+    string PathOf(long number) => Path.Combine(_folder, number.ToString(CultureInfo.InvariantCulture) + Ending);
+}

@@ -1,0 +1,96 @@
+using Microsoft.Win32.SafeHandles;
+using QuilActors.Protocols.Hypergraph.Shelves;
+
+namespace QuilActors.Storage.Lsm;
+
+/// <summary>An LSM file that holds sorted runs or batches. Any actor or query may keep an atom map indefinitely, so
+/// only the garbage collector knows when the last reader is gone. The finalizer deletes the file.</summary>
+sealed class SortedRunFile : IAtomFile
+{
+    readonly LsmDirectory _folder;
+    readonly SafeFileHandle _handle;
+    readonly string _path;
+
+    /// <summary>Whether the finalizer deletes the file. An existing file is owned only once its manifest has
+    /// loaded.</summary>
+    volatile bool _isOwned;
+
+    public SortedRunFile(LsmDirectory folder, long number, string path, FileMode mode)
+    {
+        (_folder, Number, _path) = (folder, number, path);
+        _handle = File.OpenHandle(path, mode, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
+        (Length, _isOwned) = (RandomAccess.GetLength(_handle), mode == FileMode.CreateNew);
+    }
+
+    ~SortedRunFile()
+    {
+        if (_isOwned && !_folder.IsClosed)
+            LsmDirectory.Try(() => File.Delete(_path));
+    }
+
+    public long Number { get; }
+
+    public long Length { get; private set; }
+
+    public void Own() => _isOwned = true;
+
+    public void Read(long offset, Span<byte> bytes)
+    {
+        try
+        {
+            for (int read; !bytes.IsEmpty; offset += read, bytes = bytes[read..])
+            {
+                if ((read = RandomAccess.Read(_handle, bytes, offset)) == 0)
+                    throw Damaged();
+            }
+        }
+        catch (IOException fault)
+        {
+            throw _folder.Damaged(_path, fault);
+        }
+    }
+
+    public InvalidDataException Damaged() => _folder.Damaged(_path, null);
+
+    public void Append(ReadOnlySpan<byte> bytes)
+    {
+        try
+        {
+            RandomAccess.Write(_handle, bytes, Length);
+            Length += bytes.Length;
+        }
+        catch (IOException)
+        {
+            // If the disk is full, the journal needs the space immediately.
+            LsmDirectory.Try(() => RandomAccess.SetLength(_handle, 0));
+            throw;
+        }
+    }
+
+    public void Sync() => RandomAccess.FlushToDisk(_handle);
+}
+
+/// <summary>The buffered writer of an LSM file.</summary>
+sealed class SortedRunOutput(SortedRunFile file) : IAtomOutput
+{
+    readonly byte[] _buffer = new byte[64 << 10];
+    int _gathered;
+
+    public IAtomFile File => file;
+
+    public long Append(ReadOnlySpan<byte> bytes)
+    {
+        var offset = file.Length + _gathered;
+        if (_gathered + bytes.Length > _buffer.Length)
+            Complete();
+        if (bytes.TryCopyTo(_buffer.AsSpan(_gathered))) _gathered += bytes.Length;
+        else file.Append(bytes);
+        return offset;
+    }
+
+    public void Complete()
+    {
+        file.Append(_buffer.AsSpan(0, _gathered));
+        _gathered = 0;
+    }
+}

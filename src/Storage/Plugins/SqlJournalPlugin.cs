@@ -1,0 +1,71 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Persistence;
+using Akka.Persistence.Sql.Journal;
+using QuilActors.Storage.Events;
+using QuilActors.Storage.Journal;
+
+namespace QuilActors.Storage.Plugins;
+
+/// <summary>Akka.Persistence.Sql's journal, extended so that a recovery with missing events fails and errors name a
+/// remedy.</summary>
+sealed class SqlJournalPlugin : SqlWriteJournal
+{
+    const int PacedEvents = 64;
+
+    /// <summary>An actor that takes longer to reach a replay pause is presumed stopped.</summary>
+    static readonly TimeSpan PauseMax = TimeSpan.FromMinutes(10);
+
+    readonly EventStores _stores = Context.System.Events();
+    readonly JournalDatabase _database;
+
+    /// <summary>Akka.Persistence looks for a constructor with the plugin's settings.</summary>
+    public SqlJournalPlugin(Config config)
+        : base(config)
+        => _database = _stores.Database ?? throw new ConfigurationException("the system has no database");
+
+    public override async Task ReplayMessagesAsync(
+        IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr, long max,
+        Action<IPersistentRepresentation> recoveryCallback)
+    {
+        var guard = _stores.GuardOf(persistenceId);
+        var check = new ReplayCheck(persistenceId, fromSequenceNr, guard);
+        // Akka's replay filter drops the events of a returning writer, so present all writers as one.
+        var isOneWriter = Writers.TakeTurns(persistenceId);
+        var step = guard.Paced is null || max < long.MaxValue ? long.MaxValue : PacedEvents;
+        for (var from = fromSequenceNr; ; from += step)
+        {
+            var to = toSequenceNr - from < step ? toSequenceNr : from + step - 1;
+            await base.ReplayMessagesAsync(context, persistenceId, from, to, max, e =>
+            {
+                check.On(e.SequenceNr, e.WriterGuid);
+                recoveryCallback(isOneWriter
+                    ? e.Update(e.SequenceNr, persistenceId, e.IsDeleted, e.Sender, writerGuid: persistenceId)
+                    : e);
+            });
+            if (to == toSequenceNr)
+                return;
+            var pause = new ReplayPause(new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+            guard.Paced!.Tell(pause, ActorRefs.NoSender);
+            await pause.Reached.Task.WaitAsync(PauseMax);
+        }
+    }
+
+    protected override Task<IImmutableList<Exception>> WriteMessagesAsync(
+        IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken)
+    {
+        var writes = messages.ToArray();
+        var before = EventSerializer.Written;
+        // Events are serialized before it returns.
+        var writing = base.WriteMessagesAsync(writes, cancellationToken);
+        return _database.Await(writing,
+            writes.Sum(static write => ((IImmutableList<IPersistentRepresentation>)write.Payload).Count),
+            EventSerializer.Written - before);
+    }
+
+    protected override Task DeleteMessagesToAsync(
+        string persistenceId, long toSequenceNr, CancellationToken cancellationToken)
+        => _database.Delete(persistenceId, toSequenceNr,
+            () => base.DeleteMessagesToAsync(persistenceId, toSequenceNr, cancellationToken));
+}

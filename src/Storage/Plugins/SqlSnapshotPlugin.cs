@@ -1,0 +1,43 @@
+using Akka.Configuration;
+using Akka.Event;
+using Akka.Persistence;
+using Akka.Persistence.Sql.Snapshot;
+using QuilActors.Storage.Events;
+using QuilActors.Storage.Journal;
+
+namespace QuilActors.Storage.Plugins;
+
+/// <summary>Akka.Persistence.Sql's snapshot store, extended to log an unreadable snapshot and fall back to the previous
+/// one.</summary>
+sealed class SqlSnapshotPlugin : SqlSnapshotStore
+{
+    readonly ILoggingAdapter _log = Context.GetLogger();
+    readonly SnapshotTable _table;
+
+    /// <summary>Akka.Persistence looks for a constructor with the plugin's settings.</summary>
+    public SqlSnapshotPlugin(Config config)
+        : base(config)
+        => _table = new SnapshotTable(Context.System.Events().Database
+            ?? throw new ConfigurationException("the system has no database"));
+
+    protected override async Task<SelectedSnapshot?> LoadAsync(
+        string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
+    {
+        for (var upTo = criteria.MaxSequenceNr; ;)
+        {
+            try
+            {
+                return await base.LoadAsync(
+                    persistenceId, new SnapshotSelectionCriteria(upTo, criteria.MaxTimeStamp), cancellationToken);
+            }
+            catch (Exception e) when (JournalDatabase.CauseOf(e) is null)
+            {
+                if ((await _table.List(persistenceId)).LastOrDefault(one => one.SequenceNumber <= upTo) is not { } bad)
+                    throw;
+                _log.Warning(e, "snapshot {0} of {1} cannot be read, trying an older one",
+                    bad.SequenceNumber, persistenceId);
+                upTo = bad.SequenceNumber - 1;
+            }
+        }
+    }
+}
