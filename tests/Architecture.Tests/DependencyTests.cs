@@ -4,20 +4,21 @@ using System.Xml.Linq;
 
 namespace QuilActors.Architecture.Tests;
 
-/// <summary>The arrows between rooms, and inside Protocols the levels: docs/ARCHITECTURE.md.</summary>
+/// <summary>The allowed dependencies between projects and between folders; see docs/ARCHITECTURE.md.</summary>
 public sealed partial class DependencyTests
 {
-    static readonly Dictionary<string, string[]> Arrows = new()
+    static readonly Dictionary<string, string[]> Allowed = new()
     {
         ["Hocon"] = [],
         ["Crypto"] = [],
         ["Engine"] = [],
         ["Protocols"] = ["Crypto"],
-        ["Storage"] = ["Protocols"],
+        ["Query"] = ["Protocols"],
+        ["Storage"] = ["Query", "Protocols"],
         ["Actors"] = ["Protocols", "Storage"],
-        ["Gateways"] = ["Actors", "Protocols", "Storage"],
-        ["Host"] = ["Gateways", "Actors", "Storage", "Protocols", "Crypto", "Hocon"],
-        ["Client"] = ["Storage", "Protocols"],
+        ["Gateways"] = ["Actors", "Protocols", "Storage", "Query"],
+        ["Host"] = ["Gateways", "Actors", "Storage", "Query", "Protocols", "Crypto", "Hocon"],
+        ["Client"] = ["Query", "Protocols"],
         ["Cli"] = ["Host", "Client", "Hocon", "Protocols", "TestKit"],
         ["TestKit"] = ["Actors", "Storage", "Protocols", "Hocon"],
     };
@@ -31,12 +32,9 @@ public sealed partial class DependencyTests
         ["Rollback"] = 0,
         ["Transport"] = 1,
         ["Discovery"] = 1,
-        ["Transfer"] = 1,
         ["Vdf"] = 1,
         ["Scoring"] = 1,
         ["Frames"] = 1,
-        ["Mqtt"] = 1,
-        ["Vm"] = 1,
         ["BlossomSub"] = 2,
         ["Hypergraph"] = 2,
         ["Ledger"] = 2,
@@ -44,38 +42,56 @@ public sealed partial class DependencyTests
         ["Consensus"] = 3,
         ["Oblivious"] = 3,
         ["Machines"] = 3,
-        ["Os"] = 4,
+        ["Raft"] = 3,
+        ["Services"] = 4,
         ["Admin"] = 4,
+        ["Files"] = 5,
     };
 
     [Fact]
-    public void Projects_reference_only_the_rooms_their_row_names()
+    public void Projects_reference_only_the_projects_their_row_names()
     {
         var findings =
-            from room in Arrows.Keys
-            let project = Path.Combine(Repository.Root, "src", room, $"QuilActors.{room}.csproj")
-            from reference in XDocument.Load(project).Descendants("ProjectReference")
+            from project in Allowed.Keys
+            let path = Path.Combine(Repository.Root, "src", project, $"QuilActors.{project}.csproj")
+            from reference in XDocument.Load(path).Descendants("ProjectReference")
             let target = Path.GetFileNameWithoutExtension(reference.Attribute("Include")!.Value)["QuilActors.".Length..]
-            where !Arrows[room].Contains(target)
-            select $"src/{room} references {target}";
+            where !Allowed[project].Contains(target)
+            select $"src/{project} references {target}";
         Assert.Empty(findings);
-        Assert.Equal(Arrows.Keys.Order(), Repository.Rooms);
+        Assert.Equal(Allowed.Keys.Order(), Repository.Projects);
     }
 
     [Fact]
     public void Folders_of_Protocols_use_only_lower_levels()
     {
-        var findings =
-            from file in Repository.CSharp
-            let parts = file.Path.Split('/')
-            where parts is ["src", "Protocols", _, _, ..]
-            let own = parts[2]
-            from Match match in ProtocolsUse.Matches(file.Text)
-            let used = match.Groups[1].Value
-            where used != own && (!Levels.TryGetValue(used, out var level) || !Levels.TryGetValue(own, out var ownLevel)
-                || level >= ownLevel)
-            select $"{file.Path} uses Protocols.{used}";
-        Assert.Empty(findings);
+        var uses = FolderGraph.Of("Protocols").Where(use => !use.From.Contains('/')).ToList();
+        Assert.Contains(uses, use => use is { From: "Services", To: "Raft" });
+        Assert.All(uses, use => Assert.True(Levels[use.To] < Levels[use.From], use.ToString()));
+    }
+
+    [Fact]
+    public void Folders_form_no_cycles()
+    {
+        var findings = Repository.Projects.SelectMany(project => FolderGraph.OnCycles(FolderGraph.Of(project)));
+        var text = string.Join('\n', findings);
+        Assert.True(text.Length == 0, $"move what these folders share to a folder that both can use:\n{text}");
+    }
+
+    [Fact]
+    public void A_cycle_through_a_third_folder_is_found()
+    {
+        List<FolderUse> cycle = [new("a", "b", ""), new("b", "c", ""), new("c", "a", "")];
+        Assert.Equal(cycle, FolderGraph.OnCycles([.. cycle, new("c", "d", ""), new("e", "a", "")]));
+    }
+
+    [Fact]
+    public void The_client_restores_no_actor_or_database_packages()
+    {
+        var packages = File.ReadAllText(Path.Combine(Repository.Root, "src", "Client", "packages.lock.json"));
+        Assert.Contains("dotNetRdf", packages, StringComparison.Ordinal);
+        foreach (var name in (string[])["Akka", "Npgsql", "Sqlite"])
+            Assert.DoesNotContain($"{name}\":", packages, StringComparison.OrdinalIgnoreCase);
     }
 
     [Fact]
@@ -116,9 +132,6 @@ public sealed partial class DependencyTests
         Assert.DoesNotContain("System.Net.Sockets", references);
         Assert.DoesNotContain("System.Net.Http", references);
     }
-
-    [GeneratedRegex(@"\bQuilActors\.Protocols\.(\w+)")]
-    static partial Regex ProtocolsUse { get; }
 
     [GeneratedRegex(@"\bQuilActors\.Storage\.(\w+)")]
     static partial Regex StorageUse { get; }

@@ -7,8 +7,12 @@ namespace QuilActors.Architecture.Tests;
 /// release, append each unreleased file to the released one and delete it.</summary>
 public sealed class PublicApiTests
 {
-    public static TheoryData<string> Projects => new(Repository.Rooms
+    public static TheoryData<string> Projects => new(Repository.Projects
         .Union(Directory.GetFiles(Folder("Released")).Select(path => Path.GetFileNameWithoutExtension(path))));
+
+    /// <summary>The released API of all projects. A type that moved to another project is not an addition.</summary>
+    internal static HashSet<ApiEntry> Released { get; } =
+        [.. Repository.Projects.SelectMany(project => Read("Released", project))];
 
     [Theory]
     [MemberData(nameof(Projects))]
@@ -27,7 +31,7 @@ public sealed class PublicApiTests
     [MemberData(nameof(Projects))]
     public void Additions_are_recorded(string project)
     {
-        var added = Current(project).Except(Read("Released", project)).ToList();
+        var added = Current(project).Except(Released).ToList();
         if (Environment.GetEnvironmentVariable("QUIL_UPDATE_SNAPSHOTS") == "1")
         {
             Directory.CreateDirectory(Folder("Unreleased"));
@@ -41,7 +45,7 @@ public sealed class PublicApiTests
     }
 
     static HashSet<ApiEntry> Current(string project)
-        => ApiSurface.Of(Assembly.Load(project == "Cli" ? "quil" : $"QuilActors.{project}"));
+        => ApiSurface.Of(Assembly.Load(Repository.AssemblyOf(project)));
 
     static string Folder(string name) => Path.Combine(Repository.Root, "tests/Architecture.Tests/PublicApi", name);
 

@@ -14,8 +14,10 @@ static partial class Repository
 
     public static IEnumerable<SourceFile> CSharp => Files.Where(f => f.Path.EndsWith(".cs", StringComparison.Ordinal));
 
-    public static string[] Rooms { get; } =
+    public static string[] Projects { get; } =
         [.. Directory.GetDirectories(Path.Combine(Root, "src")).Select(d => Path.GetFileName(d)!).Order()];
+
+    public static string AssemblyOf(string project) => project == "Cli" ? "quil" : $"QuilActors.{project}";
 
     static string FindRoot()
     {

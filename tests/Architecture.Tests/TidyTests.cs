@@ -43,20 +43,26 @@ public sealed partial class TidyTests(ITestOutputHelper output)
                 where PartialType.IsMatch(file.Text) && !GeneratorUse.IsMatch(file.Text)
                 select $"{file.Path} declares a partial type without a source generator");
 
+    /// <summary>A file is in the namespace of its folder or of a folder above it. A file with a released public type
+    /// keeps the namespace in which that was released.</summary>
     [Fact]
     public void Namespaces_follow_folders()
-        => None(from file in Repository.CSharp
-                let match = Repository.NamespaceLine.Match(file.Text)
-                where match.Success && ExpectedNamespace(file.Path) is { } expected
-                    && match.Groups[1].Value != expected
-                select $"{file.Path} is in namespace {match.Groups[1].Value}, not {ExpectedNamespace(file.Path)}");
+    {
+        var released = PublicApiTests.Released.Select(entry => entry.Type.Split('`')[0]).ToHashSet();
+        None(from file in Repository.CSharp
+             let match = Repository.NamespaceLine.Match(file.Text)
+             where match.Success && ExpectedNamespace(file.Path) is { } expected
+                 && !$"{expected}.".StartsWith($"{match.Groups[1].Value}.", StringComparison.Ordinal)
+                 && !FolderGraph.TypesIn(file).Any(released.Contains)
+             select $"{file.Path} is in namespace {match.Groups[1].Value}, not {ExpectedNamespace(file.Path)}");
+    }
 
     [Fact]
-    public void Every_room_has_a_readme_of_at_most_60_lines()
-        => None(from room in Repository.Rooms
-                let readme = Repository.Files.FirstOrDefault(f => f.Path == $"src/{room}/README.md")
+    public void Every_project_has_a_readme_of_at_most_60_lines()
+        => None(from project in Repository.Projects
+                let readme = Repository.Files.FirstOrDefault(f => f.Path == $"src/{project}/README.md")
                 where readme is null || readme.Lines.Count() > 61
-                select readme is null ? $"src/{room} has no README.md" : $"{readme.Path} is too long");
+                select readme is null ? $"src/{project} has no README.md" : $"{readme.Path} is too long");
 
     [Fact]
     public void Relative_links_in_documents_resolve()
@@ -106,6 +112,7 @@ public sealed partial class TidyTests(ITestOutputHelper output)
         var folders = path.Split('/')[..^1];
         return folders switch
         {
+            ["src", "Query", ..] => "QuilActors.Storage." + string.Join('.', folders[2..]),
             ["src", ..] => "QuilActors." + string.Join('.', folders[1..]),
             ["tests", "Shared"] => "QuilActors.Tests.Shared",
             ["tests", "Samples", "Programs", var program] => $"QuilActors.Samples.{program}",

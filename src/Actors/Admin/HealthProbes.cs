@@ -13,22 +13,6 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Admin;
 
-/// <summary>What the probes of a whole node need to know.</summary>
-/// <param name="Founders">The members until the chain has been read.</param>
-sealed record ProbeSettings(IReadOnlyList<Bytes32> Founders, ShardPlacement Placement, bool HasServices);
-
-/// <summary>The newest measurements, for the health model and the metrics.</summary>
-/// <param name="Unreachable">Consensus addresses of active members.</param>
-sealed record NodeVitals(
-    HealthFacts Facts, BlockHealth Blocks, DiskSpace Space, IReadOnlyList<ShardInfo> Shards,
-    IReadOnlyList<Bytes32> Unreachable)
-{
-    public static readonly NodeVitals None = new(new(), new(0, 0, 0, default), default, [], []);
-
-    /// <summary>Members that hold a shard and can be reached.</summary>
-    public int ReplicasOf(ShardInfo shard) => shard.Holders.Except(Unreachable).Count();
-}
-
 /// <param name="Answer">Null if none came in time.</param>
 sealed record Probed(HealthProbes.Kind Kind, object? Answer);
 

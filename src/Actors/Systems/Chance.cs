@@ -3,25 +3,6 @@ using Akka.Actor;
 
 namespace QuilActors.Actors.Systems;
 
-/// <summary>A thread-safe source of randomness for choices and jitter, never for keys.</summary>
-public interface IRandomSource
-{
-    /// <summary>64 uniform bits.</summary>
-    ulong Next();
-
-    /// <summary>An independent stream.</summary>
-    IRandomSource Fork(string label);
-}
-
-/// <summary>Fault injection: lets a simulation force rare outcomes. In production no fault is ever injected.</summary>
-public interface IFaultPoints
-{
-    /// <summary>Whether the fault of that name happens now, with that probability while it is switched on.</summary>
-    /// <param name="point">A constant, unique in the product.</param>
-    /// <param name="probability">0 to 1.</param>
-    bool Chance(string point, double probability);
-}
-
 /// <summary>The random source and fault injection of an actor system.</summary>
 public sealed class NodeChance : IExtension
 {

@@ -1,3 +1,4 @@
+using QuilActors.Actors;
 using System.Diagnostics.Metrics;
 using QuilActors.Actors.Admin;
 using QuilActors.Protocols.Rollback;

@@ -42,17 +42,10 @@ public sealed class OsSchema : ISchemaRules
     };
 
     /// <summary>A bucket exists while it has a creation time, a name while it points to a File.</summary>
-    public Bytes32? RegisterOf(string typeIri) => typeIri switch
-    {
-        Vocabulary.Bucket => Vocabulary.Created,
-        Vocabulary.ObjectName => Vocabulary.Current,
-        Statements.Type => Statements.Stated,
-        _ when Resources.IsType(typeIri) => Resources.Attributes,
-        _ => null,
-    };
+    public Bytes32? RegisterOf(string typeIri) => AtomRegisters.MainOf(typeIri);
 
     /// <summary>A type's optional, mutable text registers.</summary>
-    public static IReadOnlyList<Bytes32> SettingsOf(string typeIri) => AtomSettings.Of(typeIri);
+    public static IReadOnlyList<Bytes32> SettingsOf(string typeIri) => AtomRegisters.SettingsOf(typeIri);
 
     /// <summary>Each upload's File has a unique address, and its blocks' addresses derive from that.</summary>
     public bool IsUsedOnce(string typeIri)

@@ -12,14 +12,6 @@ public interface IDeskOutput
     void Send(Bytes32 to, TableMessage message);
 
     /// <summary>Called exactly once for each call.</summary>
-    /// <summary>Raft carries calls and answers as bytes. A malformed one is dropped, like a lost message.</summary>
-    static T? Decode<T>(byte[] bytes, CanonicalRead<T> read) where T : class
-    {
-        var reader = new CanonicalReader(bytes);
-        var value = read(ref reader);
-        return reader.Complete ? value : null;
-    }
-
     void Reply(long ticket, Answer answer);
 
     /// <summary>A service threw an exception. Its changes are rolled back; other calls continue.</summary>
@@ -206,6 +198,14 @@ public sealed class Desk
             Reply(ticket, answer);
         else
             _replica.Send(node, new TableMessage.ForwardResponse(_log.Term, ticket, Fields.Join(answer.Write)));
+    }
+
+    /// <summary>Raft carries calls and answers as bytes. A malformed one is dropped, like a lost message.</summary>
+    static T? Decode<T>(byte[] bytes, CanonicalRead<T> read) where T : class
+    {
+        var reader = new CanonicalReader(bytes);
+        var value = read(ref reader);
+        return reader.Complete ? value : null;
     }
 
     void Reply(long ticket, Answer answer)

@@ -3,14 +3,6 @@ using QuilActors.Protocols.Comms.Mix;
 
 namespace QuilActors.Actors.Comms.Mix;
 
-/// <summary>To /user/mix: fills one slot of a future batch. Neither answered nor stored: the sender retries if its peer
-/// returns no receipt.</summary>
-/// <param name="Box">Made by <see cref="Seal.To"/>, of exactly <see cref="BoxBytes"/>.</param>
-public sealed record SendMixed(ReadOnlyMemory<byte> Box)
-{
-    public const int BoxBytes = 1_005;
-}
-
 /// <summary>On the event stream: a batch's boxes, including cover traffic. Each node tries to decrypt all.</summary>
 public sealed record BatchMixed(IReadOnlyList<ReadOnlyMemory<byte>> Boxes);
 

@@ -76,9 +76,6 @@ sealed record MissingBlockCount(int Missing, int Lost);
 /// <summary>Answer: <see cref="BlockHealth"/>.</summary>
 sealed record GetBlockHealth : BlobQuery;
 
-/// <param name="Repaired">Since the start.</param>
-sealed record BlockHealth(int Missing, int Lost, long Repaired, ScrubProgress Scrub);
-
 /// <summary>Verifies the local copies and repairs the bad ones. Answer: <see cref="BlobsChecked"/> or
 /// <see cref="ShardFailed"/>.</summary>
 sealed record CheckBlobs(IReadOnlyList<Bytes32> Hashes) : BlobQuery;

@@ -6,10 +6,6 @@ using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Shards;
 
-/// <param name="Bytes">Verified since the start.</param>
-/// <param name="CompletedMs">Unix time at which the last pass ended; 0 if none has.</param>
-readonly record struct ScrubProgress(long Bytes, long CompletedMs);
-
 /// <summary>/user/shards/blobs/scrub: has the blob manager verify every referenced block, at a limited rate. Its
 /// position is stored after each step, so a node that restarts often still completes passes.</summary>
 sealed class BlobScrubber : ReceiveActor, IWithTimers

@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
@@ -20,8 +21,6 @@ sealed record OpenIntent(AtomKey Atom, Bytes32 Author, ulong Hlc, IReadOnlyList<
 /// write is thereby either confirmed, or loses whenever it arrives.</summary>
 sealed class IntentView
 {
-    static readonly OsSchema Schema = new();
-
     readonly List<(RegisterId Register, AtomHistory? Atom)> _registers;
 
     public IntentView(IReadOnlyList<OpenIntent> open, Func<AtomKey, AtomHistory?> find)
@@ -67,7 +66,7 @@ sealed class IntentView
             var value = atom?.Get(register.Property);
             // A replica may have forgotten a name or a bucket that had no value there.
             if (value is not null && atom!.Content is { } content
-                && Schema.RegisterOf(content.TypeIri) == register.Property)
+                && AtomRegisters.MainOf(content.TypeIri) == register.Property)
                 ops.Add(new AddAtom(content));
             ops.Add(value is null && register.Property == Vocabulary.Version ? FencedOps.Unmark(register.Atom)
                 : new SetValue(register.Atom, 0, register.Property, value));

@@ -14,7 +14,7 @@ public sealed record AtomFact(uint Shard, AtomContent Content, bool Alive, Value
     /// <summary>The node that wrote the record.</summary>
     public Bytes32 Author { get; init; }
 
-    /// <summary>The registers of <see cref="AtomSettings.Of"/> that are set.</summary>
+    /// <summary>The registers of <see cref="AtomRegisters.SettingsOf"/> that are set.</summary>
     public IReadOnlyDictionary<Bytes32, string> Settings { get; init; } = NoSettings;
 
     public static IReadOnlyDictionary<Bytes32, string> NoSettings { get; } = new Dictionary<Bytes32, string>();
@@ -36,53 +36,11 @@ public sealed record AtomFact(uint Shard, AtomContent Content, bool Alive, Value
         if (atom.Ops.Count == 1)
             return NoSettings;
         Dictionary<Bytes32, string>? found = null;
-        foreach (var property in AtomSettings.Of(typeIri))
+        foreach (var property in AtomRegisters.SettingsOf(typeIri))
         {
             if (atom.Get(property) is { Tag: ValueTag.Text } value)
                 (found ??= []).Add(property, value.AsText());
         }
         return found ?? NoSettings;
     }
-}
-
-/// <summary>The latest snapshot of every shard's atoms. It shares memory with the shards.</summary>
-public sealed class KnownAtoms(ShardPlacement placement)
-{
-    static readonly OsSchema Rules = new();
-
-    readonly AtomMap?[] _shards = new AtomMap?[placement.ShardCount];
-    readonly HashSet<uint> _telling = [];
-
-    public ShardPlacement Placement => placement;
-
-    /// <summary>Every shard has reported its full contents at least once.</summary>
-    public bool AreHeard => !_shards.Contains(null);
-
-    /// <summary>The snapshots received, in shard order.</summary>
-    public IEnumerable<AtomMap> Shards => _shards.OfType<AtomMap>();
-
-    /// <summary>No shard is part way through reporting a change.</summary>
-    public bool AreWhole => _telling.Count == 0;
-
-    /// <summary>Records a batch of facts.</summary>
-    /// <param name="shard">The reporting shard.</param>
-    /// <param name="atoms">Its snapshot, sent with the last batch of a change; otherwise null.</param>
-    public void Take(uint shard, AtomMap? atoms)
-    {
-        if (atoms is null)
-        {
-            _telling.Add(shard);
-            return;
-        }
-        _telling.Remove(shard);
-        _shards[placement.IndexOf(shard)] = atoms;
-    }
-
-    /// <summary>Null until that shard has reported.</summary>
-    public AtomMap? ShardOf(Bytes32 address) => _shards[placement.IndexOf(placement.ShardOf(address))];
-
-    public AtomFact? Find(AtomKey key)
-        => placement.ShardOf(key.Id.Data) is var shard && _shards[placement.IndexOf(shard)] is { } atoms
-            ? AtomFact.Of(shard, atoms.Find(key), Rules)
-            : null;
 }

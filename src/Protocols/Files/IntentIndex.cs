@@ -1,8 +1,9 @@
+using QuilActors.Protocols.Files.Intents;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Files.Intents;
+namespace QuilActors.Protocols.Files;
 
 /// <summary>The open write intents, by subject.</summary>
 sealed class IntentIndex

@@ -1,11 +1,13 @@
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Hypergraph.Rdf;
 using System.Globalization;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Files.Objects;
 
-/// <summary>The optional, mutable registers of buckets and files.</summary>
-static class AtomSettings
+/// <summary>The registers of each type of atom: at most one main register, and optional settings.</summary>
+static class AtomRegisters
 {
     static readonly Bytes32[] BucketSettings =
     [
@@ -16,10 +18,19 @@ static class AtomSettings
     static readonly Bytes32[] FileSettings =
         [Vocabulary.Tags, Vocabulary.Version, Vocabulary.Retention, Vocabulary.LegalHold, Vocabulary.Fenced];
 
-    public static IReadOnlyList<Bytes32> Of(string typeIri) => typeIri switch
+    public static IReadOnlyList<Bytes32> SettingsOf(string typeIri) => typeIri switch
     {
         Vocabulary.Bucket => BucketSettings,
         Vocabulary.File => FileSettings,
         _ => [],
+    };
+
+    public static Bytes32? MainOf(string typeIri) => typeIri switch
+    {
+        Vocabulary.Bucket => Vocabulary.Created,
+        Vocabulary.ObjectName => Vocabulary.Current,
+        Statements.Type => Statements.Stated,
+        _ when Resources.IsType(typeIri) => Resources.Attributes,
+        _ => null,
     };
 }

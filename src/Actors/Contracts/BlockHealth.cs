@@ -1,0 +1,11 @@
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors;
+
+/// <param name="Repaired">Since the start.</param>
+sealed record BlockHealth(int Missing, int Lost, long Repaired, ScrubProgress Scrub);
+
+/// <param name="Bytes">Verified since the start.</param>
+/// <param name="CompletedMs">Unix time at which the last pass ended; 0 if none has.</param>
+readonly record struct ScrubProgress(long Bytes, long CompletedMs);
