@@ -2,9 +2,35 @@ using System.Text.RegularExpressions;
 
 namespace QuilActors.Architecture.Tests;
 
-/// <summary>Drawings and tables name what there is: a type that was renamed or removed must be so there too.</summary>
+/// <summary>Finds names in the documentation that were renamed in the code or removed from it.</summary>
 public sealed partial class DrawingTests
 {
+    /// <summary>Names from AWS that the source builds from parts, spells in lower case or leaves to clients.</summary>
+    static readonly string[] ExternalNames =
+        ["CallerAccount", "EpochTime", "GetObjectVersion", "PrincipalAccount", "PrincipalArn", "QueueConfigurations"];
+
+    /// <summary>A name must occur in a file name or in the source, outside comment lines.</summary>
+    [Fact]
+    public void Code_in_every_page_uses_names_that_exist()
+    {
+        var source =
+            from file in Repository.Files.Except(Markdown.Pages)
+            where file.IsText && !file.Path.StartsWith("docs/", StringComparison.Ordinal)
+            from line in file.Lines
+            where !line.Line.TrimStart().StartsWith("//", StringComparison.Ordinal)
+            select line.Line;
+        var known = source.Concat(Repository.Files.Select(file => file.Path))
+            .SelectMany(text => CodeName.Matches(text).Select(match => match.Value)).Concat(ExternalNames).ToHashSet();
+        var uses = (
+            from page in Markdown.Pages
+            from code in Markdown.Code(page.Text)
+            from Match match in CodeName.Matches(code.Text)
+            select (Place: $"{page.Path}:{code.Number}", Name: match.Value)).ToList();
+        Assert.NotEmpty(uses);
+        var unknown = string.Join('\n', uses.Where(use => !known.Contains(use.Name)));
+        Assert.True(unknown.Length == 0, $"correct these names, or add them to {nameof(ExternalNames)}:\n{unknown}");
+    }
+
     [Theory]
     [InlineData("docs/ARCHITECTURE.md")]
     [InlineData("docs/PROTOCOL.md")]
@@ -41,4 +67,8 @@ public sealed partial class DrawingTests
     /// <summary>Two words or more written as one.</summary>
     [GeneratedRegex(@"(?<![\w./-])[A-Z][a-z0-9]+(?:[A-Z][a-z0-9]+)+\b(?![/(])")]
     static partial Regex TypeName { get; }
+
+    /// <summary>A Pascal-case name of at least two words: a type, an interface or a member.</summary>
+    [GeneratedRegex(@"\bI?[A-Z][a-z0-9]+(?:[A-Z][a-z0-9]+)+\b")]
+    static partial Regex CodeName { get; }
 }
