@@ -46,7 +46,9 @@ sealed class StorageEndpoints(AdminContext context) : ICommandPalette
 
     public async Task CollectAsync(HttpContext http)
     {
-        var isDryRun = bool.TryParse(http.Request.Query["dryRun"], out var asked) && asked;
+        var isDryRun = false;
+        if (http.Request.Query.TryGetValue("dryRun", out var given) && !bool.TryParse(given, out isDryRun))
+            throw AdminException.BadRequest($"'{given}' is not a valid value for dryRun: use true or false");
         var found = await context.Files.AskAsync<GarbageCollected>(new CollectGarbage(isDryRun), http.RequestAborted);
         await AdminReply.JsonAsync(http,
             new GarbageView(isDryRun, found.Blocks, found.Bytes, found.Left.OtherBytes - (isDryRun ? found.Bytes : 0)),

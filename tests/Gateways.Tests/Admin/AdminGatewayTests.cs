@@ -95,6 +95,8 @@ public class AdminGatewayTests : IAsyncLifetime
         Assert.Equal(30, use.GetProperty("otherBytes").GetInt32());
         Assert.Equal(146, use.GetProperty("storedBytes").GetInt32());
         Assert.Equal(1_000, use.GetProperty("freeBytes").GetInt32());
+        using var unclear = await _client.PostAsync("/api/v1/storage/gc?dryRun=1", null);
+        Assert.Equal(400, (int)unclear.StatusCode);
         foreach (var isDryRun in new[] { true, false })
         {
             using var response = await _client.PostAsync($"/api/v1/storage/gc?dryRun={isDryRun}", null);
