@@ -1,6 +1,3 @@
-using System.Security.Cryptography;
-using Akka.Actor;
-
 namespace QuilActors.Actors.Systems;
 
 /// <summary>Fault injection: lets a simulation force rare outcomes. In production no fault is ever injected.</summary>

@@ -1,6 +1,3 @@
-using System.Security.Cryptography;
-using Akka.Actor;
-
 namespace QuilActors.Actors.Systems;
 
 /// <summary>A thread-safe source of randomness for choices and jitter, never for keys.</summary>

@@ -1,6 +1,3 @@
-using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Wire;
-
 namespace QuilActors.Actors;
 
 /// <param name="Repaired">Since the start.</param>

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Wire;

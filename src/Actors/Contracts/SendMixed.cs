@@ -1,5 +1,4 @@
 using QuilActors.Protocols.Comms;
-using QuilActors.Protocols.Comms.Mix;
 
 namespace QuilActors.Actors.Comms.Mix;
 

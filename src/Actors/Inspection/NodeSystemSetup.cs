@@ -1,7 +1,4 @@
-using Akka.Actor;
 using Akka.Actor.Setup;
-using Akka.Configuration;
-using Akka.Event;
 using QuilActors.Actors.Inspection;
 
 namespace QuilActors.Actors.Systems;

@@ -1,5 +1,3 @@
-using Akka.Actor;
-
 namespace QuilActors.Actors.Chain;
 
 /// <summary>A part of the chain has stopped and cannot recover by itself.</summary>

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Persistence;

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using QuilActors.Protocols.Comms.Mix;
 
 namespace QuilActors.Actors.Comms.Mix;

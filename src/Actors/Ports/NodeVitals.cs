@@ -1,13 +1,5 @@
-using Akka.Actor;
-using Akka.Event;
-using QuilActors.Actors.Rollback;
-using QuilActors.Actors.Services;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Admin;
-using QuilActors.Protocols.Frames;
-using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Hypergraph.Replication;
-using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Ports;
 

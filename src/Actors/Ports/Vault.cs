@@ -1,6 +1,3 @@
-using Akka.Actor;
-using Akka.Event;
-using Akka.Persistence;
 using QuilActors.Actors.Inspection;
 using QuilActors.Protocols.Comms;
 using QuilActors.Storage.Ports;

@@ -1,7 +1,3 @@
-using System.Globalization;
-using System.Security.Cryptography;
-using System.Text;
-
 namespace QuilActors.Gateways.Http;
 
 /// <summary>Endpoint metadata that skips the Host check if the port listens beyond loopback. It is for endpoints that

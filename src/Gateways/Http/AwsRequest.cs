@@ -1,5 +1,3 @@
-using System.Globalization;
-using Microsoft.AspNetCore.Http.Features;
 using QuilActors.Gateways.SigV4;
 
 namespace QuilActors.Gateways.Http;

@@ -1,5 +1,5 @@
-using QuilActors.Actors;
 using System.Diagnostics.Metrics;
+using QuilActors.Actors;
 using QuilActors.Actors.Admin;
 using QuilActors.Protocols.Rollback;
 

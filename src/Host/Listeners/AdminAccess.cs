@@ -1,10 +1,5 @@
-using System.Diagnostics.Metrics;
-using System.Reflection;
 using System.Security.Cryptography;
 using System.Text;
-using Akka.Actor;
-using Akka.Event;
-using Microsoft.Extensions.Logging;
 using QuilActors.Host.Setup;
 
 namespace QuilActors.Host.Listeners;

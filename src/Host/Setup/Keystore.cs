@@ -60,7 +60,7 @@ public static class Keystore
         if (slot is not [Version, _, ..])
             return false;
         var nodeKey = NodeKeyOf(nodeSeed);
-        var inner = Seal.Unwrap(nodeKey, slot.AsSpan(HeadBytes), slot[..HeadBytes]);
+        var inner = Seal.Unwrap(nodeKey, slot.AsSpan(HeadBytes), slot.AsSpan(..HeadBytes));
         CryptographicOperations.ZeroMemory(nodeKey);
         CryptographicOperations.ZeroMemory(inner);
         return inner is null;

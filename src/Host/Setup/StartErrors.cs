@@ -1,10 +1,3 @@
-using System.Diagnostics.Metrics;
-using System.Reflection;
-using System.Security.Cryptography;
-using System.Text;
-using Akka.Actor;
-using Akka.Event;
-using Microsoft.Extensions.Logging;
 using QuilActors.Actors.Net;
 using QuilActors.Crypto.Sodium;
 using QuilActors.Storage.Journal;

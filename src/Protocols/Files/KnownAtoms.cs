@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Files.Objects;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Wire;
 

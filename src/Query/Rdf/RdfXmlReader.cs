@@ -24,7 +24,10 @@ static class RdfXmlReader
             var taker = new RdfDocuments.QuadHandler(RdfDocuments.Relabelled(blanks), take);
             taker.StartRdf();
             using var graph = new PassThroughGraph(
-                taker, spend) { BaseUri = baseIri is null ? null : new Uri(baseIri) };
+                taker, spend)
+            {
+                BaseUri = baseIri is null ? null : new Uri(baseIri),
+            };
             try
             {
                 new RdfXmlParser().Load(graph, new StringReader(Checked(bytes, spend)));

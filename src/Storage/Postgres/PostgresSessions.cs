@@ -110,7 +110,10 @@ sealed class PostgresSessions : JournalDatabase, IAsyncDisposable
     {
         var text = e is PostgresException known ? $"{known.MessageText} ({known.SqlState})" : e.Message;
         return new JournalFaultException(
-            Name, text.ReplaceLineEndings(" ").Trim(), RemedyFor(e), e) { IsAway = IsAway(e) };
+            Name, text.ReplaceLineEndings(" ").Trim(), RemedyFor(e), e)
+        {
+            IsAway = IsAway(e),
+        };
     }
 
     static bool IsAway(DbException e) => e is PostgresException known

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Identities;
 

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Changeover;
 

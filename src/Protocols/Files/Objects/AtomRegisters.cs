@@ -1,7 +1,6 @@
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using System.Globalization;
 using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Files.Objects;

@@ -1,4 +1,3 @@
-using System.Globalization;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Buckets;

@@ -1,7 +1,3 @@
-using System.Buffers;
-using System.Globalization;
-using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 
