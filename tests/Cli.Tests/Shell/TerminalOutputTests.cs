@@ -2,6 +2,8 @@ using System.Text.Json.Nodes;
 using QuilActors.Actors.Os;
 using QuilActors.Cli.Shell;
 using QuilActors.Gateways.Tests.Fakes;
+using QuilActors.Protocols.Admin;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Cli.Tests.Shell;
 
@@ -19,6 +21,8 @@ public sealed class TerminalOutputTests : IAsyncLifetime
         var metadata = new Dictionary<string, string> { ["by"] = "ada", [":x-quil-tag-0"] = "a=1" };
         var begun = (UploadBegun)_server.Node.Files.Answer(new BeginUpload("docs", Key, "text/plain", metadata));
         _server.Node.Files.Answer(new CompleteUpload(begun.UploadId, new byte[16], 0));
+        await Eventually.ReadAsync(
+            () => Task.FromResult(_server.Node.Feed.Status?.Phase), phase => phase == NodePhase.Following);
     }
 
     public async Task DisposeAsync() => await _server.DisposeAsync();

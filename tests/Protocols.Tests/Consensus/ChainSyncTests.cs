@@ -152,7 +152,7 @@ public sealed class ChainSyncTests
           state: fetching frames, 3 of 9
         read
         wait 20
-          leave p1: no answer in time
+          leave p1: timed out waiting for a reply
           state: 6 frames behind
         p1 has 9
         wait 4
@@ -192,7 +192,7 @@ public sealed class ChainSyncTests
           expect 6
           judge 4
         refused
-          leave p1: frame 4 did not join: BadVdf
+          leave p1: frame 4 was not accepted: BadVdf
           state: 3 frames behind
         p2 has 6
           ask p2: status
@@ -223,7 +223,7 @@ public sealed class ChainSyncTests
           ask p1: selectors 0 1 2 3
           state: fetching frames, 3 of 12
         p1 keeps from 6
-          leave p1: it has frames from 6 on, and this node's head is 3
+          leave p1: frames before 6 have been pruned, and the lower of the two heads is 3
           state: 9 frames behind
         p2 has 9
           ask p2: status
@@ -265,7 +265,7 @@ public sealed class ChainSyncTests
           ask p1: selectors 0 1 2 3
           state: fetching frames, 3 of 12
         p1 keeps from 6
-          leave p1: it has frames from 6 on, and this node's head is 3
+          leave p1: frames before 6 have been pruned, and the lower of the two heads is 3
           state: 9 frames behind
         p1 has 12
           seek a start
@@ -320,7 +320,7 @@ public sealed class ChainSyncTests
           ask p1: selectors 0 1 2 3
           state: fetching frames, 3 of 6
         p1 lies
-          leave p1: a reply that does not fit
+          leave p1: the reply does not match the request
           state: 3 frames behind
         p1 has 6
         """);
@@ -376,7 +376,7 @@ public sealed class ChainSyncTests
         p2 silent
           import pulses 4 to 4, all checked
         forged
-          leave p1: pulse 4 did not join
+          leave p1: pulse 4 was not accepted
           state: 9 frames behind
         """, reelFrames: 4);
 
@@ -442,7 +442,7 @@ public sealed class ChainSyncTests
         stored
           judge 5, spared
         refused
-          leave p2: frame 5 did not join: BadVdf
+          leave p2: frame 5 was not accepted: BadVdf
           state: 8 frames behind
         """, reelFrames: 4);
 

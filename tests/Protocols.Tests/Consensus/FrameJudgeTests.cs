@@ -82,7 +82,7 @@ public sealed class FrameJudgeTests
         make b on a
         frame b from p1
           fetch the parent of frame 2 from p1
-          b: Ignore, its parent is not here
+          b: Ignore, its parent is unknown
         frame a from p2
           check the proof of a
         proof a valid
@@ -104,17 +104,17 @@ public sealed class FrameJudgeTests
         proof a valid
           fetch the work of a from p1, attempt 0
         frame b from p1
-          b: Ignore, its parent is not here
+          b: Ignore, its parent is unknown
         work a missing
-          a: Ignore, it waits for the bodies of its work
+          a: Ignore, its work proof bodies have not arrived
           look at a again after 1000 ms
         frame a from p2
-          a: Ignore, it waits for the bodies of its work
+          a: Ignore, its work proof bodies have not arrived
         wait 1000
         again a
           fetch the work of a from p1, attempt 1
         work a missing
-          a: Ignore, it waits for the bodies of its work
+          a: Ignore, its work proof bodies have not arrived
           look at a again after 1000 ms
         wait 7000
         again a
@@ -161,7 +161,7 @@ public sealed class FrameJudgeTests
         again a
           look at a again after 2000 ms
         again a
-          a: Ignore, it names a time or pulse that did not come
+          a: Ignore, its timestamp or pulse is still in the future
         """);
 
     [Fact]
