@@ -9,18 +9,18 @@ namespace QuilActors.Simulation.Tests;
 public sealed class ComingTogetherTests
 {
     [Theory]
-    [InlineData("files.conf", 1)]
     [InlineData("restart.conf", 6)]
+    [InlineData("votes.conf", 3)]
+    [InlineData("coins.conf", 2)]
+    public void Nodes_come_together_again(string file, int seeds) => AssertPasses(file, seeds);
+
+    [Theory]
+    [InlineData("files.conf", 1)]
     [InlineData("away.conf", 2)]
     [InlineData("loss.conf", 3)]
     [InlineData("flap.conf", 3)]
     [InlineData("one-way.conf", 2)]
-    [InlineData("votes.conf", 3)]
-    [InlineData("coins.conf", 2)]
     [InlineData("shards.conf", 1)]
-    public void Nodes_come_together_again(string file, int seeds) => AssertPasses(file, seeds);
-
-    [Theory]
     [InlineData("moments.conf", 1)]
     [InlineData("members.conf", 3)]
     [InlineData("halves.conf", 1)]

@@ -23,12 +23,15 @@ public sealed class DurabilityCampaignTests
             "lease-granted", "chat-delivered", "lsm-merged", "lsm-reopened"]));
     }
 
+    [Fact]
+    public void Acknowledged_data_survives_a_wiped_disk() => Acknowledged_data_survives("wiped-disks", 1, "disk-wiped");
+
     [Theory]
-    [InlineData("wiped-disks", 1, "disk-wiped")]
     [InlineData("restored-disks", 3, "disk-restored")]
     [InlineData("damaged-blocks", 1, "block-damaged")]
     [InlineData("wrong-clocks", 3, "clock-ahead")]
     [InlineData("member-changes", 10, "member-left")]
+    [Trait("speed", "slow")]
     public void Acknowledged_data_survives(string incident, ulong seed, string hit)
     {
         var result = ScenarioRun.Execute(With([new(incident, 0.25, 1)]) with { Seed = seed }, _catalog);

@@ -3,7 +3,6 @@ using QuilActors.Actors.Os;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.House;
 using QuilActors.TestKit.Sim.Scenarios;
-using QuilActors.Tests.Shared;
 
 namespace QuilActors.Simulation.Tests;
 
@@ -27,19 +26,15 @@ public sealed class HouseTests
     /// <summary>32 nodes for ten minutes with crashes, partitions and loss: what <c>quil sim campaign --seeds 200</c>
     /// runs.</summary>
     [Fact]
+    [Trait("speed", "slow")]
     public void The_default_scenario_holds_for_many_seeds_some_of_them_run_twice()
     {
         var catalog = new SimCatalog();
-        var seeds = (ulong)Tier.Count(fast: 2, all: 200);
-        var result = new Campaign(ScenarioReader.Default(catalog), catalog).Run(1, seeds);
+        var result = new Campaign(ScenarioReader.Default(catalog), catalog).Run(1, 200);
         Assert.All(result.Runs, run => Assert.True(run.ExitCode == 0, run.Differs ?? run.Failure?.Report));
         Assert.InRange(result.Doubled, 1, 20);
-        // The average and the coverage need all seeds.
-        if (!Tier.IsFast)
-        {
-            Assert.True(result.Runs.Sum(run => run.Actions.Count) > result.Runs.Count * 10);
-            Assert.Empty(result.NeverHit);
-        }
+        Assert.True(result.Runs.Sum(run => run.Actions.Count) > result.Runs.Count * 10);
+        Assert.Empty(result.NeverHit);
     }
 
     [Fact]

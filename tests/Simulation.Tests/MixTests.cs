@@ -25,6 +25,7 @@ public sealed class MixTests : IDisposable
     public void Dispose() => _world.Dispose();
 
     [Fact]
+    [Trait("speed", "slow")]
     public void One_box_wakes_all_and_reaches_those_outside_the_committee_too_and_then_all_sleep()
     {
         using var key = AgreementKey.Create(_bytes.Next);

@@ -52,6 +52,7 @@ public sealed class SelfKnowledgeTests : IDisposable
     [Theory]
     [InlineData(120, "Clock: 120 s ahead of ")]
     [InlineData(-120, "Clock: 120 s behind ")]
+    [Trait("speed", "slow")]
     public void A_node_whose_clock_jumps_says_so_and_makes_no_frames_until_it_is_set(int seconds, string reason)
     {
         HashSet<Bytes32> own = [], ofOthers = [];

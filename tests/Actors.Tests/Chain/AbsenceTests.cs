@@ -63,6 +63,7 @@ public class AbsenceTests
     [InlineData(0, 60)]
     [InlineData(1, 60)]
     [InlineData(2, 60)]
+    [Trait("speed", "slow")]
     public void One_slow_or_silent_peer_does_not_hold_up_a_node_that_catches_up(int slow, double seconds)
     {
         using var world = Returned(members: 4);

@@ -45,6 +45,7 @@ public class BeginAnewTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("speed", "slow")]
     public void A_node_whose_next_frames_nobody_has_comes_in_step(bool isNew)
     {
         using var world = World(4, isNew);
@@ -68,6 +69,7 @@ public class BeginAnewTests
 
     /// <summary>With each of these events it is killed once, and some more times soon after.</summary>
     [Fact]
+    [Trait("speed", "slow")]
     public void Killed_at_any_moment_while_it_begins_anew_it_comes_in_step_all_the_same()
     {
         using var world = World(4);

@@ -36,6 +36,7 @@ public class HealingTests
     [InlineData(0)]
     [InlineData(3)]
     [InlineData(20)]
+    [Trait("speed", "slow")]
     public void A_network_that_was_killed_at_any_moment_goes_on(double away)
     {
         using var world = Working(3);
@@ -57,6 +58,7 @@ public class HealingTests
     [InlineData(3, 10)]
     [InlineData(3, 400)]
     [InlineData(7, 60)]
+    [Trait("speed", "slow")]
     public void A_node_that_was_away_is_in_step_again(int members, double away)
     {
         using var world = Working(members);

@@ -163,6 +163,7 @@ public class LongCutTests
     }
 
     [Fact]
+    [Trait("speed", "slow")]
     public void What_was_earned_and_asked_for_on_the_left_branch_is_told_and_comes_again()
     {
         using var world = World(7);

@@ -84,6 +84,7 @@ public sealed class WalletTests
     [Theory]
     [InlineData(10)]
     [InlineData(100)]
+    [Trait("speed", "slow")]
     public void Orders_whose_frames_are_reverted_are_submitted_again_and_paid_once(int seconds)
     {
         using var world = new ChainWorld(7);

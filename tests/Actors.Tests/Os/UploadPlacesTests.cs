@@ -26,6 +26,7 @@ public sealed class UploadPlacesTests : IAsyncDisposable
     public async ValueTask DisposeAsync() => await _system.Terminate();
 
     [Fact]
+    [Trait("speed", "slow")]
     public async Task Ten_thousand_uploads_in_a_row_hold_no_place()
     {
         var files = Start();

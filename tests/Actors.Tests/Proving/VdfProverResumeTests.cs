@@ -99,6 +99,7 @@ public sealed class VdfProverResumeTests : ProvingTest
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
+    [Trait("speed", "slow")]
     public void A_run_without_room_in_memory_reads_its_forms_from_the_disk(int workers)
     {
         Boot();
@@ -129,6 +130,7 @@ public sealed class VdfProverResumeTests : ProvingTest
     }
 
     [Fact]
+    [Trait("speed", "slow")]
     public void A_missing_journal_leaves_the_run_in_memory_and_is_told()
     {
         var prover = Prover();
@@ -144,6 +146,7 @@ public sealed class VdfProverResumeTests : ProvingTest
     }
 
     [Fact]
+    [Trait("speed", "slow")]
     public void Runs_below_the_limit_are_not_kept()
     {
         Boot();
@@ -157,6 +160,7 @@ public sealed class VdfProverResumeTests : ProvingTest
     [Theory]
     [InlineData(2)]
     [InlineData(4)]
+    [Trait("speed", "slow")]
     public void Several_workers_give_the_same_proof(int workers)
     {
         var prover = ChildOf(VdfProverActor.Props(Arithmetics, new(Workers: workers)));

@@ -6,6 +6,7 @@ namespace QuilActors.Protocols.Tests.Discovery;
 public sealed class LookupTests
 {
     [Fact]
+    [Trait("speed", "slow")]
     public void In_a_thousand_nodes_the_twenty_nearest_are_found_with_few_questions()
     {
         var network = new KadNetwork(1000, seed: 5);

@@ -153,6 +153,7 @@ public sealed class ShardStateTests
     }
 
     [Fact]
+    [Trait("speed", "slow")]
     public void A_nest_of_100000_edges_turns_visible_and_back_without_recursion()
     {
         const int depth = 100_000;

@@ -50,6 +50,7 @@ public sealed class VectorTests
     /// all.</summary>
     [VectorTheory(Mainnet)]
     [MemberData(nameof(ProvedAgain))]
+    [Trait("speed", "slow")]
     public void Proving_a_real_challenge_again_gives_the_same_bytes(int index) => ProveAgain(index);
 
     [VectorFact(Mainnet)]

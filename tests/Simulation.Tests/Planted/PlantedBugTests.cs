@@ -18,6 +18,7 @@ public sealed class PlantedBugTests
     [InlineData("pairs", "applied-in-order")]
     [InlineData("retrying", "all-answered")]
     [InlineData("asking", "every-ask-ends")]
+    [Trait("speed", "slow")]
     public void A_planted_bug_is_found_shrunk_and_replayed_from_its_seed(string system, string invariant)
     {
         var catalog = new PlantedCatalog(isBroken: true);
