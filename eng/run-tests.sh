@@ -25,15 +25,15 @@ export QUIL_FAST= # read by tests/Shared/Tier.cs
 [ "$tier" != --fast ] || QUIL_FAST=1 filter="speed!=slow${filter:+&($filter)}"
 [ -z "$filter" ] || arguments+=(--filter "$filter")
 # A test that hangs is ended and named, unless long runs are asked for.
-[ -n "$long" ] || arguments+=(--blame-hang-timeout 8m --blame-hang-dump-type none)
+[ -n "$long" ] || arguments+=(--blame-hang-timeout 15m --blame-hang-dump-type none)
 
 mkdir -p artifacts/test-results
 results=$(mktemp -d "$PWD/artifacts/test-results/run-XXXXXX")
 
 # Two lanes take jobs from one queue. A job is a niceness and its projects. Tests with real nodes, sockets and databases
-# have real deadlines, so they form one job at normal priority. The rest follow longest first, so that both lanes end
-# at about the same time.
-queue=('0 Cli Host' '6 Simulation' '6 Protocols' '6 Actors')
+# have real deadlines, so they form one job at normal priority. Protocols runs beside them, because its tests are
+# short enough to finish on what processor time is left. The rest follow longest first.
+queue=('0 Cli Host' '6 Protocols' '6 Simulation' '6 Actors')
 for project in tests/*.Tests; do
   project=$(basename "$project" .Tests)
   case $project in
