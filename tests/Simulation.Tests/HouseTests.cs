@@ -3,6 +3,7 @@ using QuilActors.Actors.Os;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.House;
 using QuilActors.TestKit.Sim.Scenarios;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Simulation.Tests;
 
@@ -30,11 +31,13 @@ public sealed class HouseTests
     public void The_default_scenario_holds_for_many_seeds_some_of_them_run_twice()
     {
         var catalog = new SimCatalog();
-        var result = new Campaign(ScenarioReader.Default(catalog), catalog).Run(1, 200);
+        var result = new Campaign(ScenarioReader.Default(catalog), catalog).Run(1, Tier.IsSoak ? 200ul : 20ul);
         Assert.All(result.Runs, run => Assert.True(run.ExitCode == 0, run.Differs ?? run.Failure?.Report));
         Assert.InRange(result.Doubled, 1, 20);
         Assert.True(result.Runs.Sum(run => run.Actions.Count) > result.Runs.Count * 10);
-        Assert.Empty(result.NeverHit);
+        // Rare events need all 200 seeds, which take more than eight minutes on a slow core.
+        if (Tier.IsSoak)
+            Assert.Empty(result.NeverHit);
     }
 
     [Fact]
