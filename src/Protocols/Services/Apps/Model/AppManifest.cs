@@ -1,0 +1,108 @@
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>One immutable version of an app: its settings and its files. Property names are a stored format.</summary>
+sealed record AppManifest
+{
+    /// <summary>A DNS label in lower case.</summary>
+    public required string Name { get; init; }
+
+    /// <summary>The path of the entry point within <see cref="Code"/>; null for a static site.</summary>
+    public string? Main { get; init; }
+
+    /// <summary>The program's files. TypeScript files keep their paths, but are stored without types.</summary>
+    public IReadOnlyList<AppFile> Code { get => field ?? []; init; }
+
+    public AppSite? Site { get; init; }
+
+    public AppHttp Http { get => field ?? AppHttp.Private; init; }
+
+    public IReadOnlyDictionary<string, string> Vars { get => field ?? new Dictionary<string, string>(); init; }
+
+    public IReadOnlyList<AppBinding> Bindings { get => field ?? []; init; }
+
+    public IReadOnlyList<AppTrigger> Triggers { get => field ?? []; init; }
+
+    /// <summary>The origins that the app may fetch, provided that the operator allows them too.</summary>
+    public IReadOnlyList<string> Outbound { get => field ?? []; init; }
+
+    public AppLimits Limits { get => field ?? AppLimits.Default; init; }
+
+    public bool HasReceipts { get; init; }
+
+    /// <summary>A path that is requested once, without bindings, before the memory image is taken.</summary>
+    public string? WarmUp { get; init; }
+
+    /// <summary>The time of the deploy in milliseconds since 1970, which is the clock of top-level code.</summary>
+    public long CreatedAt { get; init; }
+
+    /// <summary>Null unless the version was created through the Lambda API.</summary>
+    public FunctionSettings? Function { get; init; }
+
+    public bool IsJavaScript => Main is { } main && Path.GetExtension(main) is ".js" or ".mjs" or ".cjs" or ".ts";
+}
+
+/// <param name="Path">Relative, with forward slashes.</param>
+/// <param name="Sha256">Of the content, in lower-case hexadecimal.</param>
+sealed record AppFile(string Path, string Sha256, long Size);
+
+/// <summary>Static files, either deployed from a folder or read from a bucket at each request.</summary>
+sealed record AppSite
+{
+    public string? Folder { get; init; }
+
+    /// <summary>A stored JSON array of the folder's <see cref="AppFile"/>s, with paths relative to the folder. It is a
+    /// file so that a large site takes no room in the service table.</summary>
+    public AppFile? Index { get; init; }
+
+    public string? Bucket { get; init; }
+
+    public string? Prefix { get; init; }
+
+    public string? Fallback { get; init; }
+}
+
+sealed record AppHttp(bool IsPublic, IReadOnlyList<string> Hosts, IReadOnlyList<string> Routes)
+{
+    public static AppHttp Private { get; } = new(false, [], []);
+}
+
+enum BindingKind { Bucket, Queue, Topic, Graph, Key, Actor }
+
+/// <param name="Name">The property of <c>env</c>.</param>
+/// <param name="Target">The bucket, queue, topic, graph, key or actor class.</param>
+sealed record AppBinding(string Name, BindingKind Kind, string Target, string Prefix = "", bool CanWrite = false);
+
+enum TriggerKind { Queue, Schedule, Bucket, Topic }
+
+/// <param name="Source">The queue, schedule expression, bucket or topic filter.</param>
+sealed record AppTrigger(TriggerKind Kind, string Source, string Prefix = "", int BatchSize = 10)
+{
+    /// <summary>The UUID of a Lambda event source mapping.</summary>
+    public string? Id { get; init; }
+
+    /// <summary>The Lambda version or alias that handles the messages; null for the live version.</summary>
+    public string? Qualifier { get; init; }
+
+    public bool IsDisabled { get; init; }
+}
+
+/// <summary>The resources that one call may use.</summary>
+sealed record AppLimits(long Fuel, long MemoryBytes, TimeSpan Time)
+{
+    /// <summary>For the body of a request, a response or a host call.</summary>
+    public const int MessageBytesMax = 6 << 20;
+
+    public const int HostCallsMax = 1_000, LogBytesMax = 64 << 10, CodeBytesMax = 32 << 20;
+
+    /// <summary>A message that a chain of this many calls has caused becomes a dead letter.</summary>
+    public const int HopsMax = 16;
+
+    public static AppLimits Default { get; } = new(2_000_000_000, 128 << 20, TimeSpan.FromSeconds(30));
+
+    public static AppLimits Highest { get; } = new(2_000_000_000_000, 1 << 30, TimeSpan.FromMinutes(15));
+}
+
+/// <summary>The settings of a Lambda function that have no counterpart in app.conf.</summary>
+/// <param name="Handler">As in <c>index.handler</c>: the module, and after the last dot the export to call.</param>
+/// <param name="Archive">The zip file as it was uploaded.</param>
+sealed record FunctionSettings(string Runtime, string Handler, string Role, string Description, AppFile Archive);

@@ -1,0 +1,29 @@
+using QuilActors.Protocols.Os.Access;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>Everything that a node needs to serve one version of an app. Immutable. Not a record, so that printing it
+/// cannot reveal the secrets.</summary>
+sealed class DeployedApp
+{
+    public string Name => Manifest.Name;
+
+    /// <summary>Distinguishes this app from a deleted one of the same name. Its data is stored under this.</summary>
+    public required long Serial { get; init; }
+
+    public required int Version { get; init; }
+
+    /// <summary>Rises with every change of the app, including its secrets.</summary>
+    public long Revision { get; init; }
+
+    public required AppManifest Manifest { get; init; }
+
+    public bool IsDisabled { get; init; }
+
+    public IReadOnlyDictionary<string, string> Secrets { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>The user as whom the app acts.</summary>
+    public required Signer User { get; init; }
+
+    public AppProgram Program => field ??= new(Manifest, Secrets);
+}
