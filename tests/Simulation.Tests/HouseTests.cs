@@ -31,13 +31,19 @@ public sealed class HouseTests
     public void The_default_scenario_holds_for_many_seeds_some_of_them_run_twice()
     {
         var catalog = new SimCatalog();
-        var result = new Campaign(ScenarioReader.Default(catalog), catalog).Run(1, Tier.IsSoak ? 200ul : 20ul);
-        Assert.All(result.Runs, run => Assert.True(run.ExitCode == 0, run.Differs ?? run.Failure?.Report));
-        Assert.InRange(result.Doubled, 1, 20);
-        Assert.True(result.Runs.Sum(run => run.Actions.Count) > result.Runs.Count * 10);
-        // Rare events need all 200 seeds, which take more than eight minutes on a slow core.
-        if (Tier.IsSoak)
-            Assert.Empty(result.NeverHit);
+        var campaign = new Campaign(ScenarioReader.Default(catalog), catalog);
+        List<string>? neverHit = null;
+        // Outside the soak tier, it stops as soon as every rare event has occurred.
+        for (var first = 1ul; first <= 200 && (Tier.IsSoak || neverHit is not []); first += 20)
+        {
+            var result = campaign.Run(first, first + 19);
+            Assert.All(result.Runs, run => Assert.True(run.ExitCode == 0, run.Differs ?? run.Failure?.Report));
+            Assert.InRange(result.Doubled, 1, 10);
+            Assert.True(result.Runs.Sum(run => run.Actions.Count) > result.Runs.Count * 10);
+            var missed = result.NeverHit.Select(description => description.Split(',')[0]);
+            neverHit = [.. neverHit?.Intersect(missed) ?? missed];
+        }
+        Assert.Empty(neverHit!);
     }
 
     [Fact]
