@@ -23,7 +23,7 @@ sealed class QueueCommand(CliContext context) : ServiceCommand(context, "sqs")
             Of("ls", "List queues with their message counts", run => run.ListAsync("DescribeQueues", "Queues",
                 Column("QUEUE", "Name"), Column("VISIBLE", "Visible", true), Column("IN FLIGHT", "InFlight", true),
                 Column("DELAYED", "Delayed", true), Column("DEAD LETTERS", "DeadLetters"))),
-            Of("create", "Create a queue", run => SetAsync(run, "CreateQueue", "is there"), settings),
+            Of("create", "Create a queue", run => SetAsync(run, "CreateQueue", "is ready"), settings),
             Of("set", "Change a queue's attributes",
                 run => SetAsync(run, "SetQueueAttributes", "is changed"), settings),
             Of("show", "Show a queue's attributes", async run => run.Show((await run.CallAsync(

@@ -63,9 +63,7 @@ sealed class AdminException(int status, string code, string message, string hint
             FilesError.DiskFull => (507, AdminErrors.Unavailable, "free space on the node's disk"),
             FilesError.OverQuota => (403, AdminErrors.Denied, "delete objects, or raise quil.files.quota"),
             FilesError.Integrity => (500, AdminErrors.Integrity, "see the node's log"),
-            FilesError.InvalidBucketName => (400, AdminErrors.BadRequest,
-                "use 3 to 63 lower-case letters, digits, dots or dashes, with a letter or digit at both ends"),
-            FilesError.InvalidKey or FilesError.InvalidBlock or FilesError.TooLarge
+            FilesError.InvalidBucketName or FilesError.InvalidKey or FilesError.InvalidBlock or FilesError.TooLarge
                 or FilesError.InvalidPart or FilesError.InvalidPartOrder or FilesError.PartTooSmall
                 => (400, AdminErrors.BadRequest, ""),
             _ => (500, AdminErrors.Internal, ""),

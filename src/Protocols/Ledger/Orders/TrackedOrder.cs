@@ -191,7 +191,8 @@ sealed class TrackedOrder(long id, string description, OrderGoal? goal) : ICanon
     PricedRequest? Claiming(BranchView view)
     {
         if (view.Proof is not { } proof)
-            Fail("no frame is final yet: more than two thirds of the members must be online");
+            Fail("no frame is final yet: a new network needs a few checkpoints, with more than two thirds of the "
+                + "members online; try again when `quil status` shows a final frame");
         else if (Reverts > 0 && proof.Target.Number + ExpiryFrames / 2 < view.ExecutedUpTo)
             Reason = $"{Reverted}; waiting for a recent final frame to claim with";
         else
