@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using QuilActors.Actors.Apps;
 using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Services;
 using QuilActors.Actors.Shards;
@@ -44,7 +45,7 @@ sealed class HealthProbes(
     DiskSpace _space;
     string[] _olderNames = [];
     TimeSpan? _leaderlessSince;
-    string? _readFailure;
+    string? _readFailure, _appsProblem;
     bool _hasRead;
 
     public enum Kind
@@ -54,6 +55,7 @@ sealed class HealthProbes(
         Blocks,
         Space,
         Lag,
+        Apps,
     }
 
     TimeSpan Now => system.Scheduler.MonotonicClock;
@@ -87,6 +89,7 @@ sealed class HealthProbes(
             LagBatches = _lag.Batches,
             Lag = _lag.Time,
             Leaderless = Now - _leaderlessSince,
+            AppsProblem = _appsProblem,
             State = RollbackStatus.Of(system).Verdict,
             IsClockDisputed = clock.IsDisputed,
             Disk = settings.Disk(),
@@ -113,6 +116,9 @@ sealed class HealthProbes(
                 break;
             case (Kind.Table, var table):
                 _leaderlessSince = table is TableHealth { LacksLeader: false } ? null : _leaderlessSince ?? Now;
+                break;
+            case (Kind.Apps, AppsHealth apps):
+                _appsProblem = apps.Problem;
                 break;
             case (Kind.Blocks, BlockHealth blocks):
                 _blocks = blocks;
@@ -149,6 +155,8 @@ sealed class HealthProbes(
         Start(Kind.Space, () => actors.Shards.Ask<object>(new GetDiskSpace(), TimeSpan.FromMinutes(10)));
         if (node.HasServices)
             Start(Kind.Table, () => actors.Files.Ask<object>(new GetTableHealth(), ProbeTimeout));
+        if (node.RunsApps)
+            Start(Kind.Apps, () => actors.Files.Ask<object>(new GetAppsHealth(), ProbeTimeout));
         if (shards.Count > 0)
             Start(Kind.Lag, () => VersionsAsync(peers, node.Placement.Around(shards[0].ShardId).Generation));
     }

@@ -65,7 +65,13 @@ public sealed class ActorMeters : IDisposable
 
     /// <summary>Replaces numbered and generated names with *, so that similar actors share one series.</summary>
     internal static string FamilyOf(string path)
-        => string.Join('/', path.Split('/').Select(static name => IsOneOfMany(name) ? "*" : name));
+    {
+        // Users choose the names of apps, classes and actors.
+        const string Apps = "/user/os/apps/";
+        var fixedNames = path.StartsWith(Apps, StringComparison.Ordinal) ? Apps.AsSpan().Count('/') : int.MaxValue;
+        return string.Join('/',
+            path.Split('/').Select((name, at) => at >= fixedNames || IsOneOfMany(name) ? "*" : name));
+    }
 
     static bool IsOneOfMany(string name)
     {

@@ -72,6 +72,9 @@ public sealed record NodePorts
     /// <summary>Whether it has queues, keys and the other services beside files.</summary>
     public bool HasServices { get; init; } = true;
 
+    /// <summary>Null for a node that does not run apps.</summary>
+    internal AppPorts? Apps { get; init; }
+
     public required AdminSettings Admin { get; init; }
 
     /// <summary>What the admin API reads; written by /user/admin.</summary>

@@ -5,4 +5,7 @@ namespace QuilActors.Actors;
 
 /// <summary>What the probes of a whole node need to know.</summary>
 /// <param name="Founders">The members until the chain has been read.</param>
-sealed record ProbeSettings(IReadOnlyList<Bytes32> Founders, ShardPlacement Placement, bool HasServices);
+sealed record ProbeSettings(IReadOnlyList<Bytes32> Founders, ShardPlacement Placement, bool HasServices)
+{
+    public bool RunsApps { get; init; }
+}

@@ -69,7 +69,10 @@ public static class NodeSupervisor
         };
         if (ports.Vault is { } vault)
             actors = actors with { Comms = system.ActorOf(CommsSupervisor.Props(ports, vault, actors), "comms") };
-        var probes = new ProbeSettings(ports.Genesis.MemberKeys, ports.Genesis.Placement, ports.HasServices);
+        var probes = new ProbeSettings(ports.Genesis.MemberKeys, ports.Genesis.Placement, ports.HasServices)
+        {
+            RunsApps = ports.HasServices && ports.Apps is not null,
+        };
         system.ActorOf(AdminActor.Props(ports.Admin with { Probes = probes }, actors, ports.Feed), "admin");
         return actors;
     }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using QuilActors.Actors.Apps;
 using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Services;
 using QuilActors.Actors.Systems;
@@ -7,8 +8,8 @@ using QuilActors.Storage.Events;
 
 namespace QuilActors.Actors.Os;
 
-/// <summary>/user/os: supervises the object store and the services. A child that fails is restarted from its journal;
-/// after more than three failures within a minute, only that child is stopped.</summary>
+/// <summary>/user/os: supervises the object store, the services and the apps. A child that fails is restarted from its
+/// journal; after more than three failures within a minute, only that child is stopped.</summary>
 public sealed class OsSupervisor : ReceiveActor
 {
     const int FailuresMax = 3;
@@ -16,11 +17,18 @@ public sealed class OsSupervisor : ReceiveActor
     OsSupervisor(FilesSettings files, ServicesSettings? services)
     {
         Context.ActorOf(FilesManager.Props(files), "files");
+        var apps = services is { Ports.Apps: not null } ? new AppsStarter(Context, services) : null;
+        if (apps is not null)
+            Context.System.EventStream.Subscribe(Self, typeof(AppsFound));
         if (services is not null)
             Context.ActorOf(ServicesActor.Props(services), "services");
-        Receive<GetTableHealth>(message => Context.Child("services").Forward(message));
-        ReceiveAny(message
-            => Context.Child(message is MakeCall or WithdrawCall or FindHub ? "services" : "files").Forward(message));
+        ReceiveAny(message =>
+        {
+            if (message is MakeCall or WithdrawCall or FindHub or GetTableHealth)
+                Context.Child("services").Forward(message);
+            else if (apps?.Handle(message) != true)
+                Context.Child("files").Forward(message);
+        });
     }
 
     /// <summary>Starts /user/os, which routes service calls to <c>services</c> and the rest to <c>files</c>.</summary>

@@ -11,6 +11,7 @@ using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Rollback;
+using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 using Answer = QuilActors.Protocols.Os.Services.Answer;
@@ -38,7 +39,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
 
     /// <summary>A verdict is confirmed to the replica only together with members that are at least as new.</summary>
     StateVerdict? _verdict;
-    bool _isFlushAsked, _isTrimming, _isMirroring;
+    bool _isFlushAsked, _isTrimming, _isMirroring, _hasApps;
 
     TableActor(ServicesSettings settings)
     {
@@ -151,6 +152,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         _isFlushAsked = false;
         SetTime();
         _router.Flush();
+        AnnounceApps();
         _reads.Flush(Steady);
         var events = _log.TakeWrite();
         PersistAllAsync(events, stored =>
@@ -165,6 +167,14 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
             return;
         _isTrimming = true;
         DeleteMessages(Math.Min(_log.Needless, (_trimmed ?? 0) + TrimEvents));
+    }
+
+    void AnnounceApps()
+    {
+        if (_hasApps || !AppRows.Any(_log.Rows))
+            return;
+        _hasApps = true;
+        Context.System.EventStream.Publish(new AppsFound());
     }
 
     void OnTick()

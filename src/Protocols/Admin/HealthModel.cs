@@ -10,12 +10,12 @@ static class HealthModel
     public const string Startup = "startup", Chain = "chain", Component = "component", Membership = "membership",
         Quorum = "quorum", Shards = "shards", Services = "services", Learner = "learner", Clock = "clock",
         Disk = "disk", Blocks = "blocks", Repairs = "repairs", Finality = "finality", Proofs = "proofs",
-        Release = "release";
+        Release = "release", Apps = "apps";
 
     public static readonly IReadOnlyList<string> Checks =
     [
         Startup, Chain, Component, Membership, Quorum, Shards, Services, Learner, Clock, Disk, Blocks, Repairs,
-        Finality, Proofs, Release,
+        Finality, Proofs, Release, Apps,
     ];
 
     public static readonly TimeSpan RepairWindow = TimeSpan.FromHours(1), ProofWindow = TimeSpan.FromMinutes(5);
@@ -63,6 +63,8 @@ static class HealthModel
             yield return Fault(Chain, phase, SeePeers);
         if (IsCurrent(status) && status.Final is { Reason.Length: > 0 } final)
             yield return Warning(Finality, $"finality is delayed: {final.Reason}", "see `quil shard members`");
+        if (facts.AppsProblem is { } problem)
+            yield return Warning(Apps, problem, "check this machine's free memory and disk space; " + SeeLog);
         var (accepted, missed) = facts.RecentProofs;
         if (missed >= MissedProofsMin && missed > accepted)
             yield return Warning(Proofs, $"{missed} of the last {missed + accepted} storage proofs were missed",

@@ -1,6 +1,7 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Services;
@@ -16,6 +17,8 @@ public sealed class TableView
     internal TableView(TableTransaction tx) => _turn = tx;
 
     internal IReadOnlyList<Bytes32> Voters => RaftReplica.VotersOf(_turn.Rows) ?? [];
+
+    internal bool HasApps => AppRows.Any(_turn.Rows);
 
     /// <summary>False if no table contents could match the pattern. The subject is checked last, since a term from an
     /// index must be loaded first.</summary>

@@ -42,6 +42,15 @@ static class MetricCatalog
             new("quil_gateway_request_seconds", "service op"),
             new("quil_mqtt_dropped_total", "reason", "`reason` is `overflow`, `expired`, `denied` or `too_large`."),
         ]),
+        new("Apps", "These series appear with the first app. Each node counts the calls that it ran.",
+        [
+            new("quil_app_calls_total", "app outcome", "`outcome` is `Ok` or an error code such as `OutOfFuel`."),
+            new("quil_app_call_seconds_total", "app"),
+            new("quil_app_fuel_total", "app"),
+            new("quil_app_version", "app"),
+            new("quil_app_calls_running", "pool", "`pool` is `handlers`, `actors` or `jobs`."),
+            new("quil_app_calls_waiting", "pool"),
+        ]),
         new("Chain and earnings", "8,000,000,000 units are 1 QUIL.",
         [
             new("quil_frame_height"),

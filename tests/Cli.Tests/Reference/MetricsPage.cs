@@ -3,6 +3,7 @@ using System.Diagnostics.Metrics;
 using System.Text.RegularExpressions;
 using Akka.Actor;
 using QuilActors.Actors.Admin;
+using QuilActors.Actors.Apps;
 using QuilActors.Actors.Comms.Mix;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Proving;
@@ -58,6 +59,7 @@ static partial class MetricsPage
         _ = new GatewayMetrics(meter);
         _ = new VdfMetrics(meter);
         _ = new MixMetrics(meter);
+        AppMetrics.Register(meter, new AppActivity(node.System, new(null!, null!, null!)));
         _ = new MqttGateway(ActorRefs.Nobody, new NoAccessKeys(), meter, []);
 
         var instruments = new ConcurrentQueue<Instrument>();

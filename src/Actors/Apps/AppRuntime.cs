@@ -1,0 +1,47 @@
+using Akka.Actor;
+using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Os.Services;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>The parts of the app platform that actors and gateways share. It is created once, with the first app.
+/// </summary>
+[Secret]
+sealed class AppRuntime
+{
+    public AppRuntime(ActorSystem system, IActorRef os, ServicesSettings node)
+    {
+        var ports = node.Ports.Apps!;
+        var receipts = new ReceiptStore(os, ports.Objects, node.Ports.Identity, node.Ports.Genesis.Filter);
+        var router = new HostCallRouter(os, ports.Bindings, node.Account);
+        var members = new AppMembers(node);
+        Activity = new AppActivity(system, ports);
+        var channel = new AppPeerChannel(system, node, os, members, Activity);
+        Scope = new AppScope
+        {
+            System = system,
+            Os = os,
+            Account = node.Account,
+            Self = node.Ports.Identity.PublicKey,
+            RandomBytes = node.Ports.RandomBytes,
+            Ports = ports,
+            Calls = new AppInvoker(system, ports.Runner, Activity, router, receipts, node.Ports.RandomBytes),
+            Peers = channel,
+        };
+        PeersProps = AppPeersActor.Props(node, members, channel);
+        Members = new MemberQueries(system, members, channel);
+        Verifier = new ReceiptVerifier(Scope, receipts, members);
+        if (ports.Meter is { } meter)
+            AppMetrics.Register(meter, Activity);
+    }
+
+    public AppScope Scope { get; }
+
+    public AppActivity Activity { get; }
+
+    public MemberQueries Members { get; }
+
+    public ReceiptVerifier Verifier { get; }
+
+    public Props PeersProps { get; }
+}

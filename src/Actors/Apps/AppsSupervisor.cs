@@ -1,0 +1,110 @@
+using Akka.Actor;
+using Akka.Event;
+using QuilActors.Actors.Comms;
+using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Services.Apps;
+using Answer = QuilActors.Protocols.Os.Services.Answer;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>/user/os/apps: follows the registry with a long poll, writes the <see cref="AppDirectory"/> and supervises
+/// one child per app. While the registry is unavailable, the node serves the versions that it knows.</summary>
+sealed class AppsSupervisor : Keeper, IInspectable
+{
+    static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
+
+    readonly AppRuntime _runtime;
+    readonly AppDirectory _directory;
+
+    /// <summary>Identifies the polls of this incarnation of the actor.</summary>
+    readonly object _incarnation = new();
+    long _revision, _newestSerial;
+    string? _failure;
+
+    AppsSupervisor(AppRuntime runtime)
+    {
+        (_runtime, _directory) = (runtime, runtime.Scope.Ports.Directory);
+        Receive<Retry>(_ => Poll());
+        Receive<Polled>(OnPolled);
+        Receive<ToAppChild>(to =>
+        {
+            if (Find(to.App) is { } app)
+                app.Forward(to);
+            else
+                Sender.Tell(new NotRunning());
+        });
+    }
+
+    public static Props Props(AppRuntime runtime) => NodeProps.Of(() => new AppsSupervisor(runtime));
+
+    public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
+    {
+        ["apps"] = _directory.Count,
+        ["revision"] = _revision,
+        ["registry"] = _failure ?? (_directory.IsComplete ? "current" : "loading"),
+        ["members in reach"] = _runtime.Scope.Peers.InReach.Count,
+    };
+
+    protected override void PreStart()
+    {
+        Keep(AppPeersActor.Name, () => _runtime.PeersProps);
+        Keep(SignalWatcher.Name, () => SignalWatcher.Props(_runtime.Scope));
+        foreach (var app in _directory.All())
+            Start(app.Name);
+        Poll();
+    }
+
+    void Poll() => _ = _runtime.Scope.AskTableAsync(AppCalls.Watch(_revision, waits: _directory.IsComplete))
+        .PipeTo(Self, success: answer => new Polled(_incarnation, answer),
+            failure: fault => new Polled(_incarnation, Answer.Unavailable(fault.Message)));
+
+    void OnPolled(Polled polled)
+    {
+        if (polled.Incarnation != _incarnation)
+            return;
+        _failure = polled.Answer.IsRefusal ? polled.Answer.Message : null;
+        if (_failure is not null)
+        {
+            Timers.StartSingleTimer(nameof(Retry), new Retry(), RetryDelay);
+            return;
+        }
+        Apply(AppCalls.ReadChanges(polled.Answer));
+        Poll();
+    }
+
+    void Apply(AppChanges changes)
+    {
+        foreach (var app in changes.Changed)
+            Update(app);
+        foreach (var app in changes.Names is { } names ? _directory.All().ExceptBy(names, app => app.Name) : [])
+        {
+            _directory.Remove(app.Name);
+            Release(app.Name);
+        }
+        _revision = changes.Revision;
+        if (changes.HasMore)
+            return;
+        _directory.IsComplete = true;
+        _runtime.Activity.Prune(_newestSerial);
+    }
+
+    void Update(DeployedApp app)
+    {
+        if (_directory.Find(app.Name)?.Serial == app.Serial)
+            Find(app.Name)?.Tell(new AppChanged(app));
+        else
+            Release(app.Name);
+        _directory.Set(app);
+        _newestSerial = Math.Max(_newestSerial, app.Serial);
+        Start(app.Name);
+    }
+
+    void Start(string name)
+        => Keep(name, () => AppSupervisor.Props(_runtime.Scope, _runtime.Activity, _directory.Find(name)!));
+
+    sealed record Retry;
+
+    [Secret]
+    sealed record Polled(object Incarnation, Answer Answer) : IDeadLetterSuppression;
+}

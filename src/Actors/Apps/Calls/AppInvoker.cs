@@ -1,0 +1,84 @@
+using Akka.Actor;
+using Akka.Event;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>The pipeline of a call: admission, the runner, the receipt and the log. It runs on the caller's thread
+/// instead of in an actor, since a mailbox would add two thread switches to every HTTP request.</summary>
+sealed class AppInvoker(
+    ActorSystem system, IGuestRunner runner, AppActivity activity, HostCallRouter router, ReceiptStore receipts,
+    Func<int, byte[]> randomBytes) : IAppInvoker
+{
+    readonly NetworkTime _time = NetworkTime.Of(system);
+
+    public Task<AppCallResult> InvokeAsync(InvokeApp request)
+    {
+        var response = new TaskCompletionSource<AppCallResult>();
+        _ = RunAsync(request, response);
+        return response.Task;
+    }
+
+    public Task<IDisposable?> ReserveAsync(DeployedApp app, SlotPool pool)
+        => activity.Slots(pool).EnterAsync(app.Name, app.Manifest.Limits.MemoryBytes).AsTask();
+
+    public void Log(DeployedApp app, string text, string? callId = null) => activity.Log(app, text, callId ?? "");
+
+    async Task RunAsync(InvokeApp request, TaskCompletionSource<AppCallResult> response)
+    {
+        var slots = activity.Slots(request.Pool);
+        var slot = request.Slot is null ? await slots.EnterAsync(request.App.Name, request.Limits.MemoryBytes) : null;
+        var call = Begin(request, response);
+        GuestResult result;
+        try
+        {
+            result = (slot ?? request.Slot) is null ? CallRules.NoSlot(request.Pool, slots.Limits)
+                : request.App.Manifest.HasReceipts ? await RunWithReceiptAsync(request.App, call)
+                : await runner.RunAsync(call.Guest, call);
+            result = call.Check(result);
+        }
+        catch (Exception fault)
+        {
+            system.Log.Error(fault, "call {0} of the app {1} failed", call.Id, request.App.Name);
+            result = new GuestResult(CallOutcome.Unavailable, "an internal error occurred; see `quil log`");
+        }
+        slot?.Dispose();
+        var ended = new AppCallResult(
+            call.Id, CallRules.Explain(result, request.Limits, request.App.Manifest), call.Elapsed);
+        activity.Record(request, ended);
+        if (!call.HasResponded)
+            response.TrySetResult(ended);
+    }
+
+    RunningCall Begin(InvokeApp request, TaskCompletionSource<AppCallResult> response)
+    {
+        var (random, now) = (randomBytes(Bytes32.Length + CallRules.IdRandomBytes), _time.Now.UnixMilliseconds);
+        var guest = new GuestCall(request.App.Program, request.Event, request.Limits,
+            new Bytes32(random.AsSpan(0, Bytes32.Length)), now, request.IsFresh || request.App.Manifest.HasReceipts);
+        return new RunningCall(
+            system, router, request, CallRules.NewId(now, random.AsSpan(Bytes32.Length)), guest, response);
+    }
+
+    async Task<GuestResult> RunWithReceiptAsync(DeployedApp app, RunningCall call)
+    {
+        GuestResult? result = null;
+        try
+        {
+            var program = await runner.LoadAsync(app.Program, null, CancellationToken.None);
+            result = await runner.RunAsync(call.Guest, call);
+            await receipts.WriteAsync(call.Id, app, program, call.Tape!, result);
+            return result;
+        }
+        catch (Refusal refusal)
+        {
+            return result is null ? new GuestResult(CallOutcome.Unavailable, refusal.Message) : result with
+            {
+                Outcome = CallOutcome.Unavailable,
+                Output = default,
+                Detail = $"the call ended with {result.Outcome}, but its receipt was not stored: {refusal.Message}",
+            };
+        }
+    }
+}

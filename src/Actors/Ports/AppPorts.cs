@@ -1,0 +1,18 @@
+using System.Diagnostics.Metrics;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Actors.Ports;
+
+/// <summary>What a node needs to run apps. None of the three ports is called before the first app exists.</summary>
+sealed record AppPorts(IGuestRunner Runner, IAppBindings Bindings, IAppObjects Objects)
+{
+    public AppDirectory Directory { get; } = new();
+
+    /// <summary>The slots of handlers. Actors have half as many in addition.</summary>
+    public SlotLimits Slots { get; init; } = new();
+
+    /// <summary>The most calls of jobs that run at once.</summary>
+    public int JobSlots { get; init; } = 1;
+
+    public Meter? Meter { get; init; }
+}

@@ -1,0 +1,47 @@
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>Everything that one call logged, or one message of the platform. It is formatted only when it is read.
+/// </summary>
+/// <param name="Sequence">Rises with each entry of a node.</param>
+/// <param name="Time">In milliseconds since 1970.</param>
+/// <param name="Text">Any number of lines, as the guest wrote them.</param>
+sealed record AppLogEntry(long Sequence, long Time, string CallId, int Version, string Text, CallSummary? Summary)
+{
+    const int OverheadBytes = 256;
+
+    /// <summary>The memory that it takes.</summary>
+    public int Bytes => OverheadBytes + sizeof(char) * (Text.Length
+        + (Summary is { } call ? call.Label.Length + call.Detail.Length : 0));
+
+    public int LineCount => TextLines().Count() + (Summary is null ? 0 : 1);
+
+    /// <summary>Replaces the characters with which text could control a terminal or imitate another line.</summary>
+    public static string Escape(string text) => !text.Any(NeedsEscape) ? text
+        : string.Concat(text.Select(static c => NeedsEscape(c) ? $"\\u{(int)c:x4}" : $"{c}"));
+
+    /// <summary>The guest's lines, then the stack trace of a failure, then the closing line.</summary>
+    public IEnumerable<AppLogLine> Lines(string node)
+    {
+        foreach (var line in TextLines())
+            yield return new(Time, node, CallId, Version, Escape(line), null);
+        if (Summary is not { } call)
+            yield break;
+        var cause = Split(call.Detail) is [var first, ..] ? $": {first}" : "";
+        var closing = $"{call.Label}: {call.Outcome} in {call.Duration.TotalMilliseconds:0.0} ms, version {Version}, "
+            + $"fuel {call.Fuel}, memory {call.MemoryBytes / 1048576.0:0.0} MiB{cause}";
+        yield return new(Time, node, CallId, Version, Escape(closing), $"{call.Outcome}");
+    }
+
+    static bool NeedsEscape(char c)
+        => (char.IsControl(c) && c != '\t') || c is (>= '\u2028' and <= '\u202E') or (>= '\u2066' and <= '\u2069');
+
+    static string[] Split(string text)
+        => text.Length == 0 ? [] : text.TrimEnd('\r', '\n').Split(["\r\n", "\n"], StringSplitOptions.None);
+
+    IEnumerable<string> TextLines()
+        => Split(Text).Concat(Split(Summary?.Detail ?? "") is { Length: > 1 } detail ? detail : []);
+}
+
+/// <summary>The content of a call's closing line.</summary>
+readonly record struct CallSummary(
+    string Label, CallOutcome Outcome, string Detail, TimeSpan Duration, long Fuel, long MemoryBytes);

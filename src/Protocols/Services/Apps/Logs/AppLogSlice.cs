@@ -1,0 +1,36 @@
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>One member's part of an <see cref="AppLogPage"/>.</summary>
+/// <param name="Next">The position from which to continue after all of these entries.</param>
+/// <param name="HasGap">Whether entries after the requested position have been dropped.</param>
+sealed record AppLogSlice(IReadOnlyList<AppLogEntry> Entries, long Next, bool HasMore, bool HasGap)
+{
+    /// <summary>Keeps a slice within one peer message even if JSON escapes every character.</summary>
+    const int BytesMax = 2 << 20;
+
+    /// <summary>The entries that match a query and fit into a page.</summary>
+    public AppLogSlice Select(AppLogQuery query, long now)
+    {
+        var oldest = now - query.Since?.TotalMilliseconds ?? double.MinValue;
+        var matches = Entries.Where(entry => entry.Time >= oldest && (query.CallId ?? entry.CallId) == entry.CallId)
+            .ToList();
+        if (query.WantsNewest)
+            return this with { Entries = matches[^CountFitting(Enumerable.Reverse(matches), query.Limit)..] };
+        var count = CountFitting(matches, query.Limit);
+        return count == matches.Count ? this with { Entries = matches }
+            : new AppLogSlice(matches[..count], matches[count].Sequence - 1, HasMore: true, HasGap);
+    }
+
+    /// <summary>How many of the first entries make up a page; at least one if there is any.</summary>
+    public static int CountFitting(IEnumerable<AppLogEntry> entries, int limit)
+    {
+        var (count, lines, bytes) = (0, 0, 0);
+        foreach (var entry in entries)
+        {
+            (count, lines, bytes) = (count + 1, lines + entry.LineCount, bytes + entry.Bytes);
+            if (lines >= Math.Min(limit, AppLogQuery.LimitMax) || bytes >= BytesMax)
+                break;
+        }
+        return count;
+    }
+}

@@ -1,0 +1,53 @@
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>Selects lines of an app's log.</summary>
+sealed record AppLogQuery(string App)
+{
+    public const int LimitMax = 5_000;
+
+    /// <summary>The greatest age of a line.</summary>
+    public TimeSpan? Since { get; init; }
+
+    public string? CallId { get; init; }
+
+    /// <summary>From the previous page, to get the lines that follow it. Without it, the page has the newest lines,
+    /// or the oldest ones that match <see cref="Since"/> or <see cref="CallId"/>.</summary>
+    public string? Cursor { get; init; }
+
+    /// <summary>A page ends with the call that reaches this number of lines.</summary>
+    public int Limit { get; init; } = 1_000;
+
+    public bool WantsNewest => Cursor is null && Since is null && CallId is null;
+}
+
+/// <param name="Time">When the call ended, in milliseconds since 1970.</param>
+/// <param name="Node">The member's name.</param>
+/// <param name="CallId">Empty for a message that belongs to no call.</param>
+/// <param name="Text">One line, with control characters escaped.</param>
+/// <param name="Outcome">Set only in the closing line of a call.</param>
+sealed record AppLogLine(long Time, string Node, string CallId, int Version, string Text, string? Outcome);
+
+/// <param name="Lines">Oldest first.</param>
+/// <param name="HasMore">Whether more lines follow the cursor already.</param>
+/// <param name="Unreachable">The names of the members that did not answer.</param>
+sealed record AppLogPage(
+    IReadOnlyList<AppLogLine> Lines, string Cursor, bool HasMore, IReadOnlyList<string> Unreachable);
+
+/// <summary>The version of an app that a node serves, and its calls since the node started.</summary>
+/// <param name="Outcomes">The number of calls by the name of their <see cref="CallOutcome"/>.</param>
+/// <param name="Seconds">The total duration of the calls.</param>
+sealed record AppUsage(
+    string App, long Serial, int Version, long Revision, int Running, IReadOnlyDictionary<string, long> Outcomes,
+    long Fuel, double Seconds)
+{
+    public long Calls => Outcomes.Values.Sum();
+
+    public long Failures => Calls - Outcomes.GetValueOrDefault(nameof(CallOutcome.Ok));
+}
+
+/// <param name="Node">The member's name.</param>
+/// <param name="Apps">Null if it did not answer.</param>
+sealed record MemberApps(string Node, IReadOnlyList<AppUsage>? Apps);
+
+/// <summary>The names of the members that have applied a change of an app, and of those that have not.</summary>
+sealed record AppRollout(IReadOnlyList<string> Serving, IReadOnlyList<string> Pending);

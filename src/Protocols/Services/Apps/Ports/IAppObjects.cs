@@ -1,0 +1,35 @@
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Services;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>Whole objects, accessed with a user's rights. Reads are consistent. Only the root user can write to
+/// <see cref="AppNames.Bucket"/>. Every failure is a <see cref="Refusal"/>, with the code
+/// <see cref="Refusal.Unavailable"/> if a retry may succeed. Thread-safe.</summary>
+interface IAppObjects
+{
+    /// <summary>The error code for data that exceeds a size limit.</summary>
+    const string TooLarge = "TooLarge";
+
+    static Signer Root { get; } = Signer.Root("");
+
+    /// <returns>Null if the bucket has no such key.</returns>
+    Task<AppObject?> GetAsync(Signer user, string bucket, string key, int bytesMax, CancellationToken cancel);
+
+    /// <returns>False if the key exists and <paramref name="onlyIfAbsent"/> is set.</returns>
+    Task<bool> PutAsync(
+        Signer user, string bucket, string key, ReadOnlyMemory<byte> content, bool onlyIfAbsent,
+        CancellationToken cancel);
+
+    /// <summary>Lists up to 1,000 objects in the order of their keys. An empty list marks the end.</summary>
+    /// <param name="after">The last key of the previous page.</param>
+    Task<IReadOnlyList<AppObjectInfo>> ListAsync(
+        Signer user, string bucket, string prefix, string? after, CancellationToken cancel);
+
+    /// <summary>Succeeds also if there is no such key.</summary>
+    Task DeleteAsync(Signer user, string bucket, string key, CancellationToken cancel);
+}
+
+sealed record AppObjectInfo(string Key, string ETag, long Size);
+
+sealed record AppObject(AppObjectInfo Info, ReadOnlyMemory<byte> Content);
