@@ -1,0 +1,24 @@
+/** The likes of one item. A call is a transaction, so the count always matches the visitors. */
+export class Likes {
+  constructor(ctx) {
+    this.storage = ctx.storage;
+  }
+
+  async read(visitor) {
+    return {
+      count: await this.storage.get('count') ?? 0,
+      liked: await this.storage.get(`visitor/${visitor}`) ?? false,
+    };
+  }
+
+  async set(visitor, liked) {
+    const before = await this.read(visitor);
+    if (before.liked === liked) return before;
+
+    const count = before.count + (liked ? 1 : -1);
+    await this.storage.put('count', count);
+    if (liked) await this.storage.put(`visitor/${visitor}`, true);
+    else await this.storage.delete(`visitor/${visitor}`);
+    return { count, liked };
+  }
+}
