@@ -9,6 +9,7 @@ interface CommonJsModule {
 
 const SUFFIXES = ['', '.ts', '.js', '.mjs', '.cjs', '.json', '/index.ts', '/index.js'];
 const required = new Map<string, CommonJsModule>();
+const importers = new Map<string, Set<string>>();
 
 function read(path: string): string {
   const bytes = host.file(path);
@@ -46,6 +47,7 @@ function importError(base: string, specifier: string): Error {
 export function resolve(base: string, specifier: string): string {
   const path = isRelative(specifier) && find(base, specifier);
   if (!path) throw importError(base, specifier);
+  importers.set(path, (importers.get(path) ?? new Set<string>()).add(base));
   return path;
 }
 
@@ -106,7 +108,26 @@ export function source(path: string): string {
   ].join('\n');
 }
 
-export function importMain(path: string): Promise<Record<string, unknown>> {
-  // import() needs a caller with a file name, which the prelude's bytecode lacks.
-  return host.evaluate(`import(${JSON.stringify(`./${path}`)})`, '<main>') as Promise<Record<string, unknown>>;
+/** For a missing export, the engine names the module that lacks it, but not the import. */
+function locateMissingExport(error: SyntaxError): Error {
+  const [, name, path] = /^Could not find export '(.+)' in module '(.+)'$/.exec(error.message) ?? [];
+  for (const base of importers.get(path) ?? []) {
+    const text = read(base);
+    for (const match of text.matchAll(/\b(?:import|export)\b([\w$\s,]*(?:\{[^}]*\})?)\s*from\s*["']([^"']+)/g)) {
+      const names = match[1].replace(/^\s*[\w$]+/, 'default').split(/[\s,{}]+/);
+      if (names.includes(name) && find(base, match[2]) === path) {
+        return locate(error, base, text.slice(0, match.index).split('\n').length);
+      }
+    }
+  }
+  return error;
+}
+
+export async function importMain(path: string): Promise<Record<string, unknown>> {
+  try {
+    // import() needs a caller with a file name, which the prelude's bytecode lacks.
+    return await host.evaluate(`import(${JSON.stringify(`./${path}`)})`, '<main>') as Record<string, unknown>;
+  } catch (error) {
+    throw error instanceof SyntaxError ? locateMissingExport(error) : error;
+  }
 }
