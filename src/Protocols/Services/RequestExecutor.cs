@@ -164,7 +164,7 @@ sealed class RequestExecutor(
     void Commit(TableTransaction tx, Action<bool> done)
     {
         lead.Propose(tx.Changes, tx.Rows, done);
-        if (tx.Wakes is { } topic)
+        foreach (var topic in tx.Woken)
             _woken.Add(topic);
     }
 

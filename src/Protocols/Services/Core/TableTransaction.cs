@@ -14,7 +14,13 @@ namespace QuilActors.Protocols.Services;
 /// <param name="formatOf">Gives the JSON format of each type that is stored in rows.</param>
 sealed class TableTransaction(Rows rows, Account account, long? now, Entropy entropy, Func<Type, JsonTypeInfo> formatOf)
 {
+    /// <summary>The row with the size of all actors' state, which has a limit of its own.</summary>
+    public const string ActorBytesKey = "app-actor-bytes";
+
     const string CounterKey = "counter";
+
+    string _user = Call.Root;
+    HashSet<string>? _woken;
 
     public Rows Rows { get; private set; } = rows;
 
@@ -22,9 +28,11 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
 
     public Account Account => account;
 
+    public bool HasSpace => Rows.Bytes < account.BytesMax || Rows.Bytes - Get<long>(ActorBytesKey) < account.BytesMax;
+
     public long Now => now ?? throw new TimeUnknownException();
 
-    public string User { get; init; } = Call.Root;
+    public string User { get => _user; init => _user = value; }
 
     public string Origin { get; init; } = "";
 
@@ -38,8 +46,24 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
     /// the timeout.</summary>
     public (string Topic, TimeSpan For)? Waits { get; set; }
 
-    /// <summary>The topic whose waiting calls may find something now.</summary>
-    public string? Wakes { get; set; }
+    public IEnumerable<string> Woken => _woken ?? Enumerable.Empty<string>();
+
+    /// <summary>Runs the calls that wait for a topic again, in order, until one of them still finds nothing.</summary>
+    public void Wake(string topic) => (_woken ??= []).Add(topic);
+
+    /// <summary>Runs a part of the transaction with another user's rights.</summary>
+    public T RunAs<T>(string user, Func<T> work)
+    {
+        (var caller, _user) = (_user, user);
+        try
+        {
+            return work();
+        }
+        finally
+        {
+            _user = caller;
+        }
+    }
 
     /// <summary>Formats a number for a key so that keys sort numerically.</summary>
     public static string Sorted(long number) => number.ToString("x12", CultureInfo.InvariantCulture);
@@ -90,6 +114,8 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
         Change(new Row(key, buffer.WrittenSpan.ToArray()));
     }
 
+    public void PutBytes(string key, byte[] value) => Change(new Row(key, value));
+
     /// <summary>Writes an index row, which has a key and an empty value.</summary>
     public void PutIndex(string key) => Change(new Row(key, []));
 
@@ -109,7 +135,7 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
 
     public void RequireSpace()
     {
-        if (Rows.Bytes >= account.BytesMax)
+        if (!HasSpace)
             throw new Refusal(Refusal.OverLimit,
                 $"messages and tasks have reached their limit of {account.BytesMax >> 20} MiB; delete or purge some");
     }

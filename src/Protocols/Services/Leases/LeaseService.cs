@@ -55,7 +55,8 @@ sealed class LeaseService(TableTransaction tx, Input input)
         tx.ClearAlarm(tx.Get<LeaseRow>(Prefix + name)?.Hold.Due ?? 0, Alarm, name);
         if (hold is null)
         {
-            tx.Remove(tx.Wakes = Prefix + name);
+            tx.Remove(Prefix + name);
+            tx.Wake(Prefix + name);
             return [];
         }
         tx.Put(Prefix + name, new LeaseRow(name, hold));

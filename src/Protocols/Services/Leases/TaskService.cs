@@ -97,7 +97,7 @@ sealed class TaskService(TableTransaction tx, Input input)
             tx.PutIndex(place);
         else
             tx.SetAlarm(task.Due, Alarm, id);
-        tx.Wakes = Line;
+        tx.Wake(Line);
         return View(task);
     }
 

@@ -135,13 +135,14 @@ sealed class Broker(TableTransaction tx)
             tx.Remove(BrokerRows.Uses(body));
             tx.Remove(BrokerRows.Body(body));
         }
-        foreach (var (hub, notice) in _notices.Where(one => Rows[BrokerRows.Hub(one.Hub)] is not null))
-        {
+        _notices.RemoveAll(one => Rows[BrokerRows.Hub(one.Hub)] is null);
+        foreach (var (hub, notice) in _notices)
             tx.Put(BrokerRows.Notices(hub) + TableTransaction.Sorted(Next()), notice);
-            tx.Wakes = NewsTopic;
-        }
-        if (tx.Wakes is not null)
+        if (_notices.Count > 0)
+        {
             tx.Put(BrokerRows.News, _counter!.Value);
+            tx.Wake(NewsTopic);
+        }
         if (_counter is { } counter)
             tx.Put(BrokerRows.Counter, counter);
         if (Rows.CountUnder(BrokerRows.Jobs) > 0)

@@ -13,7 +13,7 @@ static class BrokerRows
     /// <summary>The names of alarms, which are stored.</summary>
     public const string HubAlarm = "Hub", SessionAlarm = "Session", RetainedAlarm = "Retained", JobsAlarm = "Jobs";
 
-    /// <summary>Followed by the filter, a NUL, and the session's number or the group's name.</summary>
+    /// <summary>Followed by the filter, a NUL, and the session's number or the name of a group or queue.</summary>
     public const string Filters = "mqtt/filter/";
 
     public static string Hub(long hub) => $"mqtt/hub/{hub:x12}";
@@ -119,6 +119,9 @@ sealed record Subscription(byte Qos, bool NoLocal = false, bool KeepsRetain = fa
 
     /// <summary>It gets no messages until the user's policies allow it again.</summary>
     public bool IsSuspended { get; init; }
+
+    /// <summary>Set if the subscriber is a queue instead of a session.</summary>
+    public QueueSubscriber? Queue { get; init; }
 }
 
 /// <summary>A stored reference to a message: retained, queued or in flight.</summary>
@@ -165,4 +168,6 @@ enum JobKind
 /// <param name="Subject">The publisher's session, the subscriber's, the backlog's owner, or the hub.</param>
 /// <param name="Text">The topic, the filter or the user.</param>
 /// <param name="From">The row key at which to resume.</param>
-sealed record Job(JobKind Kind, long Subject, string? Text = null, StoredPublication? Post = null, string? From = null);
+/// <param name="Hops">The hop count of a message that an app published.</param>
+sealed record Job(
+    JobKind Kind, long Subject, string? Text = null, StoredPublication? Post = null, string? From = null, int Hops = 0);

@@ -141,8 +141,8 @@ static class HubService
     static string UnreleasedKey(Session session, HubCommand order)
         => BrokerRows.Unreleased(session.Id) + TableTransaction.Sorted(order.Number);
 
-    /// <summary>A transaction wakes one topic, and stops at the first poll that finds nothing. So all hubs poll the
-    /// same topic, and all are answered whenever any has notices.</summary>
+    /// <summary>Waking a topic stops at the first poll that finds nothing. All hubs poll the same topic, so all are
+    /// answered whenever any has notices.</summary>
     static FetchResponse Run(Broker broker, Fetch fetch)
     {
         var (tx, bytes, bodies) = (broker.Transaction, 0, new Dictionary<long, int>());

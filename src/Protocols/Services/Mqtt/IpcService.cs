@@ -2,6 +2,8 @@ using System.Text;
 using System.Text.Json.Nodes;
 using QuilActors.Protocols.Os.Mqtt;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
+using QuilActors.Protocols.Services.Queues;
 
 namespace QuilActors.Protocols.Services.Mqtt;
 
@@ -79,6 +81,10 @@ sealed class IpcService(TableTransaction tx, Input input)
         {
             ExpirySeconds = (uint)(input.Number("ExpirySeconds", 0, uint.MaxValue) ?? 0),
         };
+        var resource = tx.Account.Arn("iot", "topic/" + message.Topic);
+        tx.Authorize("iot:Publish", resource);
+        if (message.Retain)
+            tx.RequireNotDenied("iot:RetainPublish", resource);
         if (payload.Length > MqttLimits.PacketBytesMax)
             throw Input.Wrong("Text", $"at most {MqttLimits.PacketBytesMax} bytes");
         if (tx.Rows.CountUnder(BrokerRows.Jobs) >= JobsMax)
@@ -88,7 +94,7 @@ sealed class IpcService(TableTransaction tx, Input input)
             tx.RequireSpace();
             tx.RequireFewer(BrokerRows.Retained, MqttLimits.RetainedMax, "retained messages");
         }
-        _broker.Defer(_broker.Accept(message.Encode(), message, 0));
+        _broker.Defer(_broker.Accept(message.Encode(), message, 0) with { Hops = Content.HopsIn(input) });
     }
 
     JsonObject View(Session session) => new JsonObject

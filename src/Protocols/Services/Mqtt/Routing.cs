@@ -104,7 +104,9 @@ static class Routing
                     return job with { From = row.Key };
                 broker.ChargeRead();
                 var subscription = broker.Transaction.Read<Subscription>(row);
-                if (subscription.Group != 0)
+                if (subscription.Queue is { } queue)
+                    queue.Deliver(broker, post, job.Hops);
+                else if (subscription.Group != 0)
                     broker.OfferToGroup(subscription.Group, post);
                 else if (!subscription.IsSuspended && (!subscription.NoLocal || subscription.Session != job.Subject))
                     broker.Offer(broker.Find(subscription.Session)!, post.For(subscription));

@@ -83,7 +83,7 @@ static class Subscriptions
             broker.SetLive(subscription, session.IsOnline);
     }
 
-    public static bool HasRoom(this Broker broker) => broker.Rows.Bytes < broker.Transaction.Account.BytesMax;
+    public static bool HasRoom(this Broker broker) => broker.Transaction.HasSpace;
 
     static bool IsAllowed(this Broker broker, Session session, string text)
         => broker.RightsOf(session) is var rights && rights.MaySubscribe(text)

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
+using System.Text.Unicode;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Os.Services;
 
@@ -63,6 +64,15 @@ sealed record Content(
 {
     public const int BytesMax = 1 << 20;
 
+    /// <summary>The length of the chain of app calls that caused the message.</summary>
+    public int Hops { get; init; }
+
+    /// <summary>Set if the platform sent the message to an app.</summary>
+    public EventOrigin? Origin { get; init; }
+
+    /// <summary>Whether the body is the base64 of bytes that a queue cannot hold as text.</summary>
+    public bool IsBase64 { get; init; }
+
     internal int Bytes => BytesOf(Body)
         + Attributes.Sum(one => BytesOf(one.Name + one.Type + one.Text) + (one.Binary?.Length ?? 0));
 
@@ -76,16 +86,33 @@ sealed record Content(
             ? ofSystem : throw Input.Wrong("MessageSystemAttributes", "AWSTraceHeader only, up to 1024 characters"),
         sender, Token(input, "MessageDeduplicationId"));
 
+    /// <summary>An event for an app, with up to <see cref="BytesMax"/> arbitrary bytes.</summary>
+    public static Content OfEvent(EventOrigin origin, ReadOnlySpan<byte> bytes, int hops)
+    {
+        var text = Utf8.IsValid(bytes) ? Encoding.UTF8.GetString(bytes) : null;
+        var isText = text is not null && IsPlain(text) && BytesOf(text) <= BytesMax;
+        return new(isText ? text! : Convert.ToBase64String(bytes), [], [], origin.Source, null)
+        {
+            Hops = hops,
+            Origin = origin,
+            IsBase64 = !isText,
+        };
+    }
+
+    /// <summary>The hop count that an app's request carries; 0 for other clients.</summary>
+    public static int HopsIn(Input request) => (int)(request.Number(nameof(Hops), 0, short.MaxValue) ?? 0);
+
     /// <summary>An id of a group, a message or an attempt.</summary>
     public static string? Token(Input input, string name) => input.Text(name) is var text
         && (text is null || (text.Length is > 0 and <= 128 && !text.AsSpan().ContainsAnyExceptInRange('!', '~')))
         ? text : throw Input.Wrong(name, "1 to 128 ASCII letters, digits and punctuation, without spaces");
 
     /// <summary>The text, if XML can carry it.</summary>
-    public static string Plain(string text)
-        => text.Any(static c => c is (< ' ' and not ('\t' or '\n' or '\r')) or >= '\uFFFE')
-            ? throw new Refusal("InvalidMessageContents", "control characters are not allowed; use base64")
-            : text;
+    public static string Plain(string text) => IsPlain(text) ? text
+        : throw new Refusal("InvalidMessageContents", "control characters are not allowed; use base64");
+
+    static bool IsPlain(string text)
+        => !text.Any(static c => c is (< ' ' and not ('\t' or '\n' or '\r')) or >= '\uFFFE');
 
     /// <summary>JSON expands U+007F sixfold and other text at most threefold, so it counts twice. Every accepted
     /// message then fits into a response.</summary>

@@ -10,7 +10,7 @@ namespace QuilActors.Protocols.Services.Queues;
 
 /// <summary>The SQS operations on one queue's messages. Each validates before it changes anything, since batch entries
 /// fail individually.</summary>
-sealed class MessageCalls(TableTransaction tx, QueueRow queue)
+sealed class MessageCalls(TableTransaction tx, QueueRow queue, int hops = 0)
 {
     const int BatchMax = 10, MarkBytes = 16;
 
@@ -23,7 +23,7 @@ sealed class MessageCalls(TableTransaction tx, QueueRow queue)
     string HandlePurpose => $"receipt {queue.Id}";
 
     public JsonObject Send(Input input) => Send(
-        Content.Read(input, tx.User == Call.Root ? tx.Account.Number : tx.User),
+        Content.Read(input, tx.User == Call.Root ? tx.Account.Number : tx.User) with { Hops = hops },
         Content.Token(input, "MessageGroupId"), input.Number("DelaySeconds", 0, QueueRow.DelaySecondsMax));
 
     public JsonObject Send(Content content, string? group, long? delaySeconds)
@@ -156,7 +156,7 @@ sealed class MessageCalls(TableTransaction tx, QueueRow queue)
         (string Name, string? Value)[] facts =
         [
             ("SenderId", content.Sender), ("SentTimestamp", $"{message.Sent}"),
-            ("ApproximateReceiveCount", $"{message.Receives}"),
+            ("ApproximateReceiveCount", $"{message.Attempts}"),
             ("ApproximateFirstReceiveTimestamp", $"{message.FirstReceived}"), ("SequenceNumber", SequenceOf(message)),
             ("MessageGroupId", message.Group), ("MessageDeduplicationId", content.Deduplication),
             ("AWSTraceHeader", content.OfSystem.FirstOrDefault()?.Text),

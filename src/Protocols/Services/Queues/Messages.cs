@@ -11,6 +11,14 @@ sealed record Message(
     long Sequence, string Id, long Sent, string? Group, long HiddenUntil = 0, int Receives = 0, long FirstReceived = 0,
     long Received = 0, string? Source = null)
 {
+    /// <summary>The receives that an app's poller gave back, which do not count as attempts.</summary>
+    public int Returns { get; init; }
+
+    /// <summary>It was part of a batch that failed, so an app gets it in a call of its own.</summary>
+    public bool IsIsolated { get; init; }
+
+    internal int Attempts => Receives - Returns;
+
     internal bool IsInFlight => HiddenUntil > 0 && Receives > 0;
 }
 
@@ -33,6 +41,8 @@ sealed class Messages(TableTransaction tx, QueueRow queue)
     /// <summary>The prefix of the five-minute deduplication history, by id and by time. It survives a purge.</summary>
     readonly string _memory = PrefixOf(queue.Id);
 
+    bool? _isWatched;
+
     public int Count => tx.Rows.CountUnder(_store + All);
 
     public int CountDelayed => CountHidden(Delayed);
@@ -44,8 +54,7 @@ sealed class Messages(TableTransaction tx, QueueRow queue)
     /// <summary>Deletes expired messages and history, even if the queue is idle.</summary>
     public static void OnAlarm(TableTransaction tx, string name)
     {
-        if (name.Split(' ') is [var queueName, var id] && tx.Get<QueueRow>(QueueRow.Prefix + queueName) is { } queue
-            && $"{queue.Id}" == id)
+        if (QueueRow.OfAlarm(tx, name) is { } queue)
             new Messages(tx, queue).CleanUp();
     }
 
@@ -72,10 +81,16 @@ sealed class Messages(TableTransaction tx, QueueRow queue)
         return message;
     }
 
+    /// <summary>Adds a message that was already accepted, without deduplication and even if space is short.</summary>
+    public Message Append(Content content, string? group = null)
+        => Add(new Message(0, tx.NewId(), tx.Now, group), content);
+
     /// <summary>Receives up to about 1 MiB of messages, as many from one group as possible.</summary>
     /// <param name="attempt">A FIFO receive retried with this id gets the same messages.</param>
     /// <param name="waits">A poll is not refused when too many are in flight.</param>
-    public List<Message> Receive(int most, long visibilitySeconds, string? attempt, bool waits)
+    /// <param name="accepts">Sees each message before it is taken; false ends the batch.</param>
+    public List<Message> Receive(
+        int most, long visibilitySeconds, string? attempt, bool waits, Func<Message, bool>? accepts = null)
     {
         var id = queue.IsFifo && attempt is not null ? "a" + attempt : null;
         if (Recall(id) is { } earlier && earlier.All(
@@ -93,13 +108,15 @@ sealed class Messages(TableTransaction tx, QueueRow queue)
                 Delete(message);
             else if ((bytes += BytesOf(message)) > Content.BytesMax && bytes > BytesOf(message))
                 break;
-            else if (deadLetters is var (arn, receivesMax) && message.Receives >= receivesMax
+            else if (deadLetters is var (arn, receivesMax) && message.Attempts >= receivesMax
                 && QueueRow.OfArn(tx, arn) is { } target)
                 MoveTo(target, message, message with
                 {
                     Source = queue.Name,
                     Sent = queue.IsFifo ? tx.Now : message.Sent,
                 });
+            else if (accepts?.Invoke(message) == false)
+                break;
             else
                 taken.Add(MarkInFlight(message, visibilitySeconds));
         }
@@ -121,9 +138,9 @@ sealed class Messages(TableTransaction tx, QueueRow queue)
         tx.Remove(KeyOf(All, message.Sequence));
     }
 
-    public void MoveTo(QueueRow target, Message message, Message there)
+    public void MoveTo(QueueRow target, Message message, Message there, Content? changed = null)
     {
-        new Messages(tx, target).Add(there, ContentOf(message));
+        new Messages(tx, target).Add(there, changed ?? ContentOf(message));
         Delete(message);
     }
 
@@ -133,6 +150,18 @@ sealed class Messages(TableTransaction tx, QueueRow queue)
         Reveal();
         return First(Ready);
     }
+
+    /// <summary>Brings the queue's signal up to date, if apps consume the queue.</summary>
+    public void UpdateSignal()
+    {
+        if (!(_isWatched ??= QueueSignals.IsWatched(tx, queue.Name)))
+            return;
+        long?[] times = [FirstTime(Delayed), FirstTime(InFlight)];
+        QueueSignals.Update(tx, queue, tx.Rows.CountUnder(_store + Ready) > 0, times.Min());
+    }
+
+    long? FirstTime(string index) => tx.Rows.Under(_store + index).FirstOrDefault() is { } row
+        ? TableTransaction.NumberAt(row.Key, _store.Length + index.Length) : null;
 
     Message MarkInFlight(Message message, long seconds)
     {
@@ -157,7 +186,8 @@ sealed class Messages(TableTransaction tx, QueueRow queue)
         return message;
     }
 
-    void Reveal()
+    /// <summary>Makes messages visible whose time has come.</summary>
+    public void Reveal()
     {
         foreach (var index in (string[])[Delayed, InFlight])
         {
@@ -184,7 +214,8 @@ sealed class Messages(TableTransaction tx, QueueRow queue)
             tx.Remove(KeyOf(Ready, former));
         if (nextHead is { } present && present != head)
             tx.PutIndex(KeyOf(Ready, present));
-        tx.Wakes = _memory;
+        tx.Wake(_memory);
+        UpdateSignal();
     }
 
     IEnumerable<string> IndexesOf(Message? message)
@@ -252,6 +283,6 @@ sealed class Messages(TableTransaction tx, QueueRow queue)
     void ScheduleCleanUp(int milliseconds)
     {
         tx.PutIndex(_memory + Alarm);
-        tx.SetAlarm(tx.Now + milliseconds, Alarm, $"{queue.Name} {queue.Id}");
+        tx.SetAlarm(tx.Now + milliseconds, Alarm, queue.AlarmName);
     }
 }

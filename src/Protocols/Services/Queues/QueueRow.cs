@@ -14,7 +14,7 @@ sealed record QueueRow(
     Dictionary<string, string> Tags)
 {
     public const string Prefix = "queue/";
-    public const int VisibilitySecondsMax = 43_200, DelaySecondsMax = 900, WaitSecondsMax = 20;
+    public const int VisibilitySecondsMax = 43_200, DelaySecondsMax = 900, WaitSecondsMax = 20, CountMax = 100_000;
 
     static readonly ReadOnlyDictionary<string, (int Least, int Most, int Usual)> Numbers
         = new Dictionary<string, (int Least, int Most, int Usual)>
@@ -37,6 +37,11 @@ sealed record QueueRow(
             ["FifoThroughputLimit"] = ["perQueue", "perMessageGroupId"],
         }.AsReadOnly();
 
+    /// <summary>The app that owns the queue; null for a queue that a user created.</summary>
+    public string? App { get; init; }
+
+    internal string AlarmName => $"{Name} {Id}";
+
     internal bool IsFifo => Name.EndsWith(".fifo", StringComparison.Ordinal);
 
     /// <summary>The dead-letter queue and maxReceiveCount.</summary>
@@ -49,6 +54,40 @@ sealed record QueueRow(
     public static QueueRow? OfArn(TableTransaction tx, string arn)
         => tx.Account.Arn("sqs", "") is var front && arn.StartsWith(front, StringComparison.Ordinal)
             ? tx.Get<QueueRow>(Prefix + arn[front.Length..]) : null;
+
+    /// <summary>The queue with this <see cref="AlarmName"/>; null once it is deleted.</summary>
+    public static QueueRow? OfAlarm(TableTransaction tx, string name)
+        => tx.Get<QueueRow>(Prefix + name.Split(' ')[0]) is { } queue && queue.AlarmName == name ? queue : null;
+
+    /// <summary>Stores a new queue with default attributes. The caller checks name and rights.</summary>
+    public static QueueRow Create(TableTransaction tx, string name)
+    {
+        tx.RequireFewer(Prefix, CountMax, "queues");
+        return new QueueRow(name, tx.NextNumber(), tx.NextNumber(), tx.Now, tx.Now, 0, [], []).Save(tx);
+    }
+
+    public QueueRow Save(TableTransaction tx)
+    {
+        tx.Put(Prefix + Name, this);
+        tx.Mirror(Resources.Queue, Name, new()
+        {
+            ["osx:queueName"] = Name,
+            ["osx:fifo"] = IsFifo,
+            ["osx:created"] = Labels.Time(Created),
+            ["osx:deadLetterQueue"] = DeadLetters?.Arn.Split(':')[^1],
+        });
+        return this;
+    }
+
+    /// <summary>Removes the queue with its messages.</summary>
+    public void Delete(TableTransaction tx)
+    {
+        tx.Remove(Prefix + Name);
+        tx.Discard(Messages.PrefixOf(Store));
+        tx.Discard(Messages.PrefixOf(Id));
+        tx.SetSignal(QueueSignals.NameOf(Name), false);
+        tx.Mirror(Resources.Queue, Name, null);
+    }
 
     public int Number(string name) => Attributes.TryGetValue(name, out var text)
         ? int.Parse(text, CultureInfo.InvariantCulture) : Numbers[name].Usual;

@@ -10,7 +10,7 @@ sealed class QueueService(TableTransaction tx, Input input)
     public const string Alarm = "queue-name";
 
     const string Deleted = "queue-deleted/";
-    const int QueuesMax = 100_000, NameCharsMax = 80, PageMax = 1_000;
+    const int NameCharsMax = 80, PageMax = 1_000;
 
     /// <summary>Between two purges, and from a deletion until the name is free.</summary>
     const int PauseMs = 60_000;
@@ -54,7 +54,7 @@ sealed class QueueService(TableTransaction tx, Input input)
 
         JsonObject Each(string single, Func<MessageCalls, Func<Input, JsonObject>> operation)
         {
-            var calls = new MessageCalls(tx, Queue(single));
+            var calls = new MessageCalls(tx, Queue(single), Content.HopsIn(input));
             return action == single ? operation(calls)(input) : calls.Batch(input, operation(calls));
         }
     }
@@ -86,7 +86,7 @@ sealed class QueueService(TableTransaction tx, Input input)
             throw Input.Wrong("QueueName", "letters, digits, _ and -, and end in .fifo exactly if FifoQueue is true");
         if (tx.Rows[Deleted + name] is not null)
             throw new Refusal("QueueDeletedRecently", $"the queue '{name}' was just deleted; wait 60 seconds");
-        tx.RequireFewer(QueueRow.Prefix, QueuesMax, "queues");
+        tx.RequireFewer(QueueRow.Prefix, QueueRow.CountMax, "queues");
         tx.RequireSpace();
         var given = input.Map(input.Has("tags") ? "tags" : "Tags", Labels.ValueCharsMax);
         if (given.Count > 0)
@@ -100,25 +100,18 @@ sealed class QueueService(TableTransaction tx, Input input)
 
     JsonObject Save(QueueRow queue)
     {
-        tx.Put(QueueRow.Prefix + queue.Name, queue);
-        tx.Mirror(Resources.Queue, queue.Name, new()
-        {
-            ["osx:queueName"] = queue.Name,
-            ["osx:fifo"] = queue.IsFifo,
-            ["osx:created"] = Labels.Time(queue.Created),
-            ["osx:deadLetterQueue"] = queue.DeadLetters?.Arn.Split(':')[^1],
-        });
+        queue.Save(tx);
         return [];
     }
 
     JsonObject Delete(QueueRow queue)
     {
-        tx.Remove(QueueRow.Prefix + queue.Name);
-        tx.Discard(Messages.PrefixOf(queue.Store));
-        tx.Discard(Messages.PrefixOf(queue.Id));
+        if (queue.App is { } app)
+            throw new Refusal("UnsupportedOperation",
+                $"the queue '{queue.Name}' belongs to the app {app}; purge the queue, or remove the app");
+        queue.Delete(tx);
         tx.PutIndex(Deleted + queue.Name);
         tx.SetAlarm(tx.Now + PauseMs, Alarm, queue.Name);
-        tx.Mirror(Resources.Queue, queue.Name, null);
         return [];
     }
 

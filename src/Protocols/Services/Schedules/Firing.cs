@@ -41,13 +41,17 @@ sealed record Target(string Arn, string Body, string? Group, string? DeadLetters
         target.Object("RetryPolicy").Number("MaximumRetryAttempts", 0, 185) ?? 185,
         target.Object("RetryPolicy").Number("MaximumEventAgeInSeconds", 60, 86_400) ?? 86_400);
 
-    /// <summary>The MQTT topic that an SNS ARN maps to; null for a queue.</summary>
+    /// <summary>The MQTT topic that an SNS ARN maps to; null for other targets.</summary>
     public static string? TopicOf(string arn) => arn.Split(':') is [_, _, "sns", _, _, var name] ? "sns/" + name : null;
 
     /// <summary>The permission needed to send to a target.</summary>
     public static (string Action, string Resource) RightFor(Account account, string arn)
-        => TopicOf(arn) is { } topic ? ("iot:Publish", account.Arn("iot", "topic/" + topic)) : ("sqs:SendMessage", arn);
+        => TopicOf(arn) is { } topic ? ("iot:Publish", account.Arn("iot", "topic/" + topic))
+            : (FunctionArn.Parse(arn) is null ? "sqs:SendMessage" : FunctionArn.InvokeAction, arn);
 }
+
+/// <summary>Queues an asynchronous invocation, or throws a <see cref="Refusal"/>.</summary>
+delegate void InvokeFunction(FunctionArn function, string payload);
 
 /// <summary>Fires schedules. Sending the message and advancing to the next slot are one transaction, so each slot fires
 /// exactly once even if the leader changes. Missed slots fire immediately, in order.</summary>
@@ -57,14 +61,14 @@ static class Firing
 
     const int RetrySecondsMax = 300;
 
-    public static void OnAlarm(TableTransaction tx, string path)
+    public static void OnAlarm(TableTransaction tx, string path, InvokeFunction invoke)
     {
         var schedule = tx.Get<ScheduleRow>(ScheduleRow.Prefix + path)!;
         var (target, slot) = (Target.Read(Input.Parse(schedule.Target)), schedule.Slot!.Value);
         var oldest = tx.Now - (target.AgeSecondsMax * 1_000);
         var isOld = DueOf(schedule, slot) < oldest;
         var fault = isOld ? new Refusal("MaximumEventAgeExceeded", "the slot is older than the retry policy allows")
-            : TrySend(tx, schedule, target, target.Arn, []);
+            : TrySend(tx, schedule, target, target.Arn, invoke, []);
         // Only capacity errors are transient.
         if (fault?.Code is Refusal.OverLimit or Refusal.Unavailable && schedule.Tries < target.RetriesMax)
         {
@@ -74,7 +78,7 @@ static class Firing
         }
         if (fault is not null && target.DeadLetters is { } arn)
         {
-            _ = TrySend(tx, schedule, target, arn, [
+            _ = TrySend(tx, schedule, target, arn, invoke, [
                 new("ERROR_CODE", "String", fault.Code, null), new("ERROR_MESSAGE", "String", fault.Message, null),
                 new("SCHEDULED_TIME", "String", TimeOf(slot), null),
                 new("SCHEDULE_ARN", "String", ArnOf(tx, path), null)]);
@@ -124,7 +128,8 @@ static class Firing
         : slot + (BitConverter.ToUInt32(IdOf(schedule, slot)) % (schedule.WindowMinutes * 60_000));
 
     static Refusal? TrySend(
-        TableTransaction tx, ScheduleRow schedule, Target target, string arn, MessageAttribute[] attributes)
+        TableTransaction tx, ScheduleRow schedule, Target target, string arn, InvokeFunction invoke,
+        MessageAttribute[] attributes)
     {
         var (action, resource) = Target.RightFor(tx.Account, arn);
         if (!Users.Exists(tx, schedule.User, schedule.UserSerial))
@@ -138,6 +143,11 @@ static class Firing
             .Replace("<aws.scheduler.attempt-number>", $"{schedule.Tries + 1}");
         try
         {
+            if (FunctionArn.Parse(arn) is { } function)
+            {
+                invoke(function, body.ToString());
+                return null;
+            }
             if (Target.TopicOf(arn) is { } topic)
             {
                 var message = new JsonObject { ["Topic"] = topic, ["Text"] = body.ToString() };

@@ -7,7 +7,7 @@ namespace QuilActors.Protocols.Services.Schedules;
 
 sealed record GroupRow(string Name, long Created, string? Token);
 
-/// <summary>The operations of EventBridge Scheduler, with queues as targets.</summary>
+/// <summary>The operations of EventBridge Scheduler, with queues, topics and functions as targets.</summary>
 sealed class ScheduleService(TableTransaction tx, Input input)
 {
     const string GroupPrefix = "schedule-group/", DefaultGroup = "default", Marks = "-_.";
@@ -79,10 +79,20 @@ sealed class ScheduleService(TableTransaction tx, Input input)
         tx.Authorize(action, resource);
     }
 
+    void RequireFunction(string arn)
+    {
+        if (FunctionArn.Parse(arn)?.In(tx.Account) != arn)
+            throw Input.Wrong("a target", $"a function of this network, {new FunctionArn("NAME").In(tx.Account)}");
+        tx.Authorize(FunctionArn.InvokeAction, arn);
+    }
+
     JsonObject Save(ScheduleRow? old)
     {
         var (target, window) = (Target.Read(input.Object("Target")), input.Object("FlexibleTimeWindow"));
-        RequireTarget(target.Arn, Target.TopicOf(target.Arn) is null ? "sqs" : "sns");
+        if (target.Arn.Split(':') is [_, _, "lambda", ..])
+            RequireFunction(target.Arn);
+        else
+            RequireTarget(target.Arn, Target.TopicOf(target.Arn) is null ? "sqs" : "sns");
         if (target.DeadLetters is { } deadLetters)
             RequireTarget(deadLetters, "sqs");
         if (input.Object("Target").ToString().Length > Target.CharsMax)
@@ -114,7 +124,8 @@ sealed class ScheduleService(TableTransaction tx, Input input)
             ["osx:scheduleName"] = schedule.Path,
             ["os:TaskSchedule"] = schedule.Expression,
             ["osx:state"] = schedule.State,
-            ["osx:targetQueue"] = Target.TopicOf(target.Arn) ?? target.Arn.Split(':')[^1],
+            ["osx:targetQueue"] = FunctionArn.Parse(target.Arn) is not null ? null
+                : Target.TopicOf(target.Arn) ?? target.Arn.Split(':')[^1],
         });
         return Saved(schedule);
     }

@@ -1,0 +1,28 @@
+using QuilActors.Protocols.Services.Access;
+using QuilActors.Protocols.Services.Queues;
+
+namespace QuilActors.Protocols.Services.Mqtt;
+
+/// <summary>A queue that gets a copy of each publication that matches a filter.</summary>
+/// <param name="User">Who must be allowed to receive the publication.</param>
+sealed record QueueSubscriber(string Name, string User, EventOrigin Origin)
+{
+    public void Subscribe(TableTransaction tx, string filter)
+        => tx.Put(KeyOf(filter), new Subscription(0) { Queue = this });
+
+    public void Unsubscribe(TableTransaction tx, string filter) => tx.Remove(KeyOf(filter));
+
+    /// <summary>The broker has accepted the publication, so this cannot refuse it for lack of space.</summary>
+    public void Deliver(Broker broker, StoredPublication post, int hops)
+    {
+        var (tx, message) = (broker.Transaction, Publication.Decode(broker.BytesOf(post)));
+        if (tx.Get<QueueRow>(QueueRow.Prefix + Name) is { } queue
+            && tx.Allows(User, "iot:Receive", tx.Account.Arn("iot", "topic/" + message.Topic)))
+        {
+            var origin = Origin with { Subject = message.Topic };
+            new Messages(tx, queue).Append(Content.OfEvent(origin, message.Payload, hops));
+        }
+    }
+
+    string KeyOf(string filter) => $"{BrokerRows.Filters}{filter}\0&{Name} {Origin.Qualifier}";
+}
