@@ -3,6 +3,7 @@ using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Buckets;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Files;
@@ -11,7 +12,7 @@ namespace QuilActors.Actors.Files;
 static class BucketOps
 {
     /// <summary>Creates the bucket, or deletes it if the creation time is null. Both clear its earlier
-    /// settings.</summary>
+    /// settings, except for the triggers of apps, which refer to the name.</summary>
     public static IEnumerable<OpBody> Exists(
         ObjectCatalog catalog, string bucket, long? createdMs, bool hasLock = false)
     {
@@ -23,7 +24,9 @@ static class BucketOps
             createdMs is { } at ? Value.OfI64(at) : null);
         foreach (var property in catalog.SettingsOf(bucket).Keys.Order())
         {
-            if (!hasLock || property != Vocabulary.Lock)
+            if (property == Vocabulary.AppTriggers)
+                yield return SetTriggers(bucket, catalog.RulesOf(bucket).Triggers);
+            else if (!hasLock || property != Vocabulary.Lock)
                 yield return new SetValue(content.Key, 0, property, null);
         }
         if (hasLock)
@@ -47,6 +50,9 @@ static class BucketOps
             return new FilesFailed(FilesError.InvalidSetting, refusal.Message) { Code = refusal.Code };
         }
     }
+
+    public static OpBody SetTriggers(string bucket, TriggerPrefixes triggers)
+        => new SetValue(Content(bucket).Key, 0, Vocabulary.AppTriggers, Value.OfText(triggers.ToText()));
 
     public static BucketInfo InfoOf(ObjectCatalog catalog, string bucket)
     {

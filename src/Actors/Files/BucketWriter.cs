@@ -2,6 +2,7 @@ using QuilActors.Actors.Os;
 using QuilActors.Protocols.Files.Intents;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Files;
@@ -10,6 +11,10 @@ namespace QuilActors.Actors.Files;
 /// <see cref="SetBucket"/> after a quorum read. Answer: <see cref="WriteProposal"/> or <see cref="FilesFailed"/>.
 /// </summary>
 sealed record PlanBucket(string Bucket, object Request, Instant Now);
+
+/// <summary>Sets the prefixes for which apps have triggers, unless the bucket has a later version of them. Answer:
+/// <see cref="BucketSet"/>.</summary>
+sealed record SetBucketTriggers(string Bucket, TriggerPrefixes Triggers);
 
 /// <summary>Creates, deletes and configures buckets, each as a fenced write.</summary>
 static class BucketWriter
@@ -59,6 +64,11 @@ static class BucketWriter
                     Drains = set.Setting is BucketSetting.Versioning or BucketSetting.Lock,
                 },
                 var refusal => new WriteProposal(intents, refusal),
+            },
+            SetBucketTriggers set => new(intents, new BucketSet(bucket))
+            {
+                Writes = set.Triggers.Version > catalog.RulesOf(bucket).Triggers.Version
+                    ? [BucketOps.SetTriggers(bucket, set.Triggers)] : [],
             },
             _ when catalog.HasObjects(bucket) => Refuse(FilesError.BucketNotEmpty, $"bucket '{bucket}' is not empty"),
             // An open intent may yet add an object, or bring back one that looks deleted.

@@ -163,6 +163,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         });
         Receive<DeleteBucket>(message => ChangeBucket(message.Bucket, message));
         Receive<SetBucket>(message => ChangeBucket(message.Bucket, message));
+        Receive<SetBucketTriggers>(message => ChangeBucket(message.Bucket, message));
         Receive<PlanBucket>(plan => AfterSync(sender => _intents.When(
             IntentSubject.Of(plan.Bucket), IntentWait.Readable, sender,
             intents => sender.Tell(BucketWriter.Propose(plan, _catalog, intents, _settings.Placement)))));

@@ -8,6 +8,8 @@ using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Buckets;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.S3;
 
@@ -113,7 +115,7 @@ sealed class S3BucketSettings(FilesClient files, Func<ServicesClient?> services)
     }
 
     /// <summary>Events are sent with the node's permissions, so the caller must be allowed to send to the
-    /// queues.</summary>
+    /// queues and to invoke the functions.</summary>
     async Task TryQueuesAsync(S3Request request, string text)
     {
         await files.AskAsync<BucketInfo>(new HeadBucket(request.Bucket), request.Aborted);
@@ -122,16 +124,20 @@ sealed class S3BucketSettings(FilesClient files, Func<ServicesClient?> services)
         {
             var client = services() ?? throw SettingXml.NotOffered("a queue at this node");
             var user = request.User ?? DataKeys.Root;
-            if (rule.Queue != client.Account.Arn("sqs", rule.QueueName))
-                throw SettingXml.Invalid($"{rule.Queue} is not a queue of this network");
-            if (request.IsAnonymous || user.Denial("sqs:SendMessage", rule.Queue) is not null)
-                throw new S3Exception(S3Error.Denied($"events to {rule.Queue} require sqs:SendMessage on it"));
+            var (kind, arn, action) = rule.Function is { } function
+                ? ("function", function.In(client.Account), FunctionArn.InvokeAction)
+                : ("queue", client.Account.Arn("sqs", rule.QueueName), "sqs:SendMessage");
+            if (rule.Queue != arn)
+                throw SettingXml.Invalid($"{rule.Queue} is not a {kind} of this network");
+            if (request.IsAnonymous || user.Denial(action, arn) is not null)
+                throw new S3Exception(S3Error.Denied($"events to {arn} require {action} on it"));
             if (!bool.TryParse(request.Signed.Header("x-amz-skip-destination-validation"), out var skips) || !skips)
-                await SendTestAsync(request, client, user, rule.QueueName);
+                await TestAsync(request, client, user, rule);
         }
     }
 
-    static async Task SendTestAsync(S3Request request, ServicesClient client, Signer user, string queue)
+    /// <summary>As in S3, a queue gets a test event, and a function only has to exist.</summary>
+    static async Task TestAsync(S3Request request, ServicesClient client, Signer user, Notification rule)
     {
         var test = new JsonObject
         {
@@ -144,8 +150,11 @@ sealed class S3BucketSettings(FilesClient files, Func<ServicesClient?> services)
         };
         try
         {
-            await client.RunAsync(user, "sqs", "SendMessage", "",
-                new BucketEvent(queue, test.ToJsonString(), 0).ToCall().Input, request.Aborted);
+            if (rule.Function is { } function)
+                (await client.AskAsync(TriggerCalls.CheckFunction(function), request.Aborted)).Open();
+            else
+                await client.RunAsync(user, "sqs", "SendMessage", "",
+                    new BucketEvent(rule.QueueName, test.ToJsonString(), 0).ToCall().Input, request.Aborted);
         }
         catch (Refusal refusal) when (refusal.Code != Refusal.Unavailable)
         {

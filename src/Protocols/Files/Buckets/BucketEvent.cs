@@ -3,6 +3,8 @@ using System.Text;
 using System.Text.Json.Nodes;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Buckets;
@@ -13,10 +15,15 @@ public sealed record Cause(string Kind, string Principal, string Address, string
 {
     /// <summary>The owner of the node, or the node itself.</summary>
     public static Cause Node { get; } = new("Put", "root", "", "");
+
+    /// <summary>The length of the chain of app calls that led to the request.</summary>
+    internal int Hops { get; init; }
 }
 
 /// <summary>Fixed fields of osx:BucketEvent: an outbox entry for a queue. It is written in the same batch as the change
 /// that it reports, and removed after delivery.</summary>
+/// <param name="Queue">Empty for an event from or to an app. The message then also has its destination and hop count.
+/// </param>
 public sealed record BucketEvent(string Queue, string Message, long CreatedMs)
 {
     const int MessageBytesMax = 32 << 10;
@@ -33,6 +40,7 @@ public sealed record BucketEvent(string Queue, string Message, long CreatedMs)
     {
         var isTagging = name.StartsWith("ObjectTagging:", StringComparison.Ordinal);
         var isThere = isTagging || name.StartsWith("ObjectCreated:", StringComparison.Ordinal);
+        var owner = rule.IsForApps ? "root" : rule.Queue.Split(':')[4];
         var record = new JsonObject
         {
             ["eventVersion"] = isTagging || name.StartsWith("Lifecycle", StringComparison.Ordinal) ? "2.3" : "2.1",
@@ -54,7 +62,7 @@ public sealed record BucketEvent(string Queue, string Message, long CreatedMs)
                 ["bucket"] = new JsonObject
                 {
                     ["name"] = file.Body.Bucket,
-                    ["ownerIdentity"] = new JsonObject { ["principalId"] = rule.Queue.Split(':')[4] },
+                    ["ownerIdentity"] = new JsonObject { ["principalId"] = owner },
                     ["arn"] = BucketPolicy.ArnOf(file.Body.Bucket),
                 },
                 ["object"] = new JsonObject
@@ -68,9 +76,11 @@ public sealed record BucketEvent(string Queue, string Message, long CreatedMs)
                 }.Tidy(),
             },
         };
-        return new BucketEvent(rule.QueueName,
-            Encoding.UTF8.GetString(Answer.Utf8(new JsonObject { ["Records"] = new JsonArray(record) })),
-            at.UnixMilliseconds);
+        var message = Encoding.UTF8.GetString(Answer.Utf8(new JsonObject { ["Records"] = new JsonArray(record) }));
+        if (rule is { IsForApps: false, Function: null } && cause.Hops == 0)
+            return new BucketEvent(rule.QueueName, message, at.UnixMilliseconds);
+        var routed = new RoutedBucketEvent(rule.Queue, file.Body.Bucket, file.Body.Name, message, cause.Hops);
+        return new BucketEvent("", Encoding.UTF8.GetString(TriggerJson.Default.Encode(routed)), at.UnixMilliseconds);
     }
 
     public static bool TryRead(ReadOnlySpan<byte> bytes, out BucketEvent body)
@@ -80,7 +90,8 @@ public sealed record BucketEvent(string Queue, string Message, long CreatedMs)
         return reader.Complete;
     }
 
-    public Call ToCall() => Call.Of("sqs", "SendMessage", new() { ["QueueUrl"] = Queue, ["MessageBody"] = Message });
+    public Call ToCall() => Queue.Length == 0 ? TriggerCalls.DeliverBucketEvent(Encoding.UTF8.GetBytes(Message))
+        : Call.Of("sqs", "SendMessage", new() { ["QueueUrl"] = Queue, ["MessageBody"] = Message });
 
     public byte[] ToArray() => Canonical.Write(this, static (ref CanonicalWriter writer, BucketEvent body) =>
     {

@@ -1,6 +1,7 @@
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
+using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Buckets;
@@ -69,6 +70,8 @@ public sealed class BucketRules
         Lock = Read(Vocabulary.Lock, ObjectLock.Parse);
         Encryption = Read(Vocabulary.Encryption, DefaultEncryption.Parse);
         Events = Read(Vocabulary.Events, Notifications.Parse) ?? [];
+        Triggers = Read(Vocabulary.AppTriggers, TriggerPrefixes.Parse) ?? TriggerPrefixes.None;
+        AllEvents = [.. Events, .. Triggers.Prefixes.Select(Notification.ForApps)];
         // Object lock wins over a concurrent suspension of versioning on another node.
         Versioning = Lock is not null ? Versioning.Enabled : TextOf(Vocabulary.Versioning) switch
         {
@@ -93,6 +96,11 @@ public sealed class BucketRules
     public DefaultEncryption? Encryption { get; }
 
     public IReadOnlyList<Notification> Events { get; }
+
+    internal TriggerPrefixes Triggers { get; }
+
+    /// <summary>The user's notification rules, and those for the triggers of apps.</summary>
+    internal IReadOnlyList<Notification> AllEvents { get; }
 
     public string? TextOf(Bytes32 property) => !_settings.TryGetValue(property, out var text) ? null
         : property == Vocabulary.Policy ? StoredPolicy.Decode(text).Document : text;

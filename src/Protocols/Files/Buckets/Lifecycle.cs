@@ -27,7 +27,7 @@ public sealed class Lifecycle
         : null;
 
     /// <summary>Normalises the document for storage.</summary>
-    public static string Normal(string text) => SettingXml.WithIds(SettingXml.Parse(text, Root), "Rule", "ID");
+    public static string Normal(string text) => SettingXml.WithIds(SettingXml.Parse(text, Root), "ID", "Rule");
 
     public static Lifecycle Parse(string text)
     {

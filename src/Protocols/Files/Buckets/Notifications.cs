@@ -1,14 +1,21 @@
 using System.Xml.Linq;
 using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Services;
 
 namespace QuilActors.Protocols.Os.Buckets;
 
-/// <summary>Which events of which keys go to a queue.</summary>
+/// <summary>Which events of which keys go to a queue or function.</summary>
 /// <param name="Queue">Its ARN.</param>
 /// <param name="Events">Like <c>s3:ObjectCreated:*</c>.</param>
 public sealed record Notification(string Id, string Queue, IReadOnlyList<string> Events, string Prefix, string Suffix)
 {
     public string QueueName => Queue[(Queue.LastIndexOf(':') + 1)..];
+
+    internal bool IsForApps => Queue.Length == 0;
+
+    internal FunctionArn? Function => FunctionArn.Parse(Queue);
+
+    internal static Notification ForApps(string prefix) => new("app-trigger", "", ["s3:ObjectCreated:*"], prefix, "");
 
     /// <param name="name">Like <c>ObjectCreated:Put</c>.</param>
     /// <param name="key">The object's key.</param>
@@ -21,7 +28,7 @@ public static class Notifications
 {
     public const string Root = "NotificationConfiguration";
 
-    const string Element = "QueueConfiguration";
+    const string ToQueue = "QueueConfiguration", ToFunction = "CloudFunctionConfiguration";
     const int RulesMax = 100;
 
     static readonly string[] Known =
@@ -33,13 +40,14 @@ public static class Notifications
 
     /// <summary>Normalises the document for storage; null if it has no rules.</summary>
     public static string? Normal(string text)
-        => SettingXml.Parse(text, Root) is { HasElements: true } root ? SettingXml.WithIds(root, Element, "Id") : null;
+        => SettingXml.Parse(text, Root) is { HasElements: true } root
+            ? SettingXml.WithIds(root, "Id", ToQueue, ToFunction) : null;
 
     public static IReadOnlyList<Notification> Parse(string text)
     {
         var root = SettingXml.Parse(text, Root);
-        if (root.Elements().Any(one => one.Name.LocalName != Element))
-            throw SettingXml.NotOffered("a destination other than a queue");
+        if (root.Elements().Any(one => one.Name.LocalName is not (ToQueue or ToFunction)))
+            throw SettingXml.NotOffered("a destination other than a queue or function");
         Notification[] rules = [.. root.Elements().Select(Read)];
         SettingXml.RequireIds([.. rules.Select(rule => rule.Id)]);
         return rules.Length <= RulesMax ? rules : throw SettingXml.Invalid($"at most {RulesMax} rules are allowed");
@@ -48,11 +56,23 @@ public static class Notifications
     static IEnumerable<string> Kind(string kind, params string[] names)
         => names.Append("*").Select(name => $"s3:{kind}:{name}");
 
-    static Notification Read(XElement rule)
+    static string DestinationOf(XElement rule)
     {
+        if (rule.Name.LocalName == ToFunction)
+        {
+            var function = rule.Only("Id", "CloudFunction", "Event", "Filter").Word("CloudFunction") ?? "";
+            return FunctionArn.Parse(function) is not null ? function
+                : throw SettingXml.Invalid("LambdaFunctionArn must be the ARN of a function");
+        }
         var queue = rule.Only("Id", "Queue", "Event", "Filter").Word("Queue") ?? "";
         if (queue.Split(':') is not ["arn", "aws", "sqs", _, _, var name] || !Services.Input.IsName(name, 80, "_-"))
             throw SettingXml.Invalid("Queue must be the ARN of a standard queue");
+        return queue;
+    }
+
+    static Notification Read(XElement rule)
+    {
+        var queue = DestinationOf(rule);
         string[] events = [.. rule.All("Event").Select(one => one.Only().Value)];
         if (events.Length == 0 || events.Except(Known).Any())
             throw SettingXml.Invalid($"a rule needs one or more of these events: {string.Join(", ", Known)}");

@@ -11,7 +11,7 @@ static class AtomRegisters
     static readonly Bytes32[] BucketSettings =
     [
         Vocabulary.Tags, Vocabulary.Cors, Vocabulary.Policy, Vocabulary.AccessBlock, Vocabulary.Versioning,
-        Vocabulary.Lifecycle, Vocabulary.Lock, Vocabulary.Events, Vocabulary.Encryption,
+        Vocabulary.Lifecycle, Vocabulary.Lock, Vocabulary.Events, Vocabulary.Encryption, Vocabulary.AppTriggers,
     ];
 
     static readonly Bytes32[] FileSettings =

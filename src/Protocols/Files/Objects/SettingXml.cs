@@ -65,11 +65,12 @@ public static class SettingXml
             : number >= least && number <= most ? number : throw new Refusal(code, $"{name} must be {least} to {most}");
 
     /// <summary>Serialises the document, giving an id to each of these elements that lacks one.</summary>
-    internal static string WithIds(XElement root, string element, string id)
+    internal static string WithIds(XElement root, string id, params string[] elements)
     {
-        var taken = root.All(element).Select(one => one.Word(id)).ToHashSet();
+        var rules = elements.SelectMany(root.All).ToList();
+        var taken = rules.Select(one => one.Word(id)).ToHashSet();
         var number = 0;
-        foreach (var one in root.All(element).Where(one => one.Word(id) is null or ""))
+        foreach (var one in rules.Where(one => one.Word(id) is null or ""))
         {
             while (!taken.Add($"rule-{++number}"))
                 continue;

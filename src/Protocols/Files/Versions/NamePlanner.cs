@@ -82,7 +82,7 @@ public sealed class NamePlanner(
         if (_rules.Lock?.DefaultFrom(_now) is { } retention && file.Retention is null)
             file = Set(file, Vocabulary.Retention, retention.ToText());
         return Done(file, put.Body.IsMultipart ? "ObjectCreated:CompleteMultipartUpload"
-            : _rules.Events.Count == 0 ? null : "ObjectCreated:" + put.Cause.Kind);
+            : _rules.AllEvents.Count == 0 ? null : "ObjectCreated:" + put.Cause.Kind);
     }
 
     NamePlan Expire(Instant at)
@@ -179,11 +179,11 @@ public sealed class NamePlanner(
     NamePlan Done(FileRow file, string? eventName)
     {
         var shard = placement.ShardOf(_ops[^1].Key.Id.Data);
-        for (var i = 0; eventName is not null && i < _rules.Events.Count; i++)
+        for (var i = 0; eventName is not null && i < _rules.AllEvents.Count; i++)
         {
-            if (_rules.Events[i].Takes(eventName, change.Key))
+            if (_rules.AllEvents[i].Takes(eventName, change.Key))
                 _ops.Add(new AddAtom(AtomContent.ChosenVertex(Vocabulary.App, Near(shard), 0, Vocabulary.BucketEvent,
-                    EventOf(_rules.Events[i], eventName, file).ToArray())));
+                    EventOf(_rules.AllEvents[i], eventName, file).ToArray())));
         }
         if (_removed.Count == 0)
             return new NamePlan(_ops, file);

@@ -63,6 +63,9 @@ public static class Vocabulary
     /// <summary>Register of a bucket: a NotificationConfiguration of S3.</summary>
     public static readonly Bytes32 Events = Names.PropertyId(OsxPrefix + "notification");
 
+    /// <summary>Register of a bucket: the key prefixes for which apps have triggers.</summary>
+    internal static readonly Bytes32 AppTriggers = Names.PropertyId(OsxPrefix + "appTriggers");
+
     /// <summary>Register of a bucket: a ServerSideEncryptionConfiguration of S3.</summary>
     public static readonly Bytes32 Encryption = Names.PropertyId(OsxPrefix + "encryption");
 

@@ -1,0 +1,132 @@
+using Akka.Actor;
+using Akka.Event;
+using QuilActors.Actors.Inspection;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>Claims and performs work while a signal is set, and does nothing otherwise. One claim is under way at a
+/// time, and failures cause exponential backoff. Work that has begun is completed even if the actor stops.</summary>
+abstract class SignalWorker : ReceiveActor, IWithTimers, IInspectable
+{
+    const int PauseMsMin = 200, PauseMsMax = 10_000;
+
+    readonly string _signal;
+    readonly int _concurrency;
+    readonly HashSet<object> _runs = [];
+    object? _claiming;
+    bool _hasWork;
+    int _pauseMs;
+    string? _problem;
+
+    protected SignalWorker(AppScope scope, string signal, int concurrency)
+    {
+        (Scope, _signal, _concurrency) = (scope, signal, concurrency);
+        Receive<SignalWatcher.Started>(_ => Subscribe());
+        Receive<SignalWatcher.Signalled>(_ =>
+        {
+            _hasWork = true;
+            Next();
+        });
+        Receive<Claimed>(claimed =>
+        {
+            EndClaim(claimed.Run, claimed.HasMore);
+            Next();
+        });
+        Receive<Finished>(OnFinished);
+        Receive<PauseEnded>(_ => Resume());
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    protected AppScope Scope { get; }
+
+    protected virtual bool IsEnabled => true;
+
+    public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
+    {
+        ["signal"] = _signal,
+        ["running"] = _runs.Count,
+        ["more work"] = _hasWork,
+        ["problem"] = _problem,
+    };
+
+    /// <summary>Starts in the actor's context, and continues outside it.</summary>
+    /// <param name="claimed">Lets the next run start. Its argument says whether the signal was still set. A run that
+    /// ends without calling it is repeated.</param>
+    /// <returns>False, or a <see cref="Refusal"/>, to back off.</returns>
+    protected abstract Task<bool> WorkAsync(Action<bool> claimed);
+
+    /// <summary>Called once for a lasting failure.</summary>
+    protected abstract void Report(string problem);
+
+    /// <summary>Ends the pause, and starts any work that is waiting.</summary>
+    protected void Resume()
+    {
+        Timers.Cancel(nameof(PauseEnded));
+        Next();
+    }
+
+    protected override void PreStart()
+    {
+        Context.System.EventStream.Subscribe(Self, typeof(SignalWatcher.Started));
+        Subscribe();
+    }
+
+    protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
+
+    void Subscribe() => SignalWatcher.Find(Scope).Tell(new SignalWatcher.Subscribe(_signal), Self);
+
+    void Next()
+    {
+        if (!_hasWork || _claiming is not null || _runs.Count >= _concurrency || !IsEnabled
+            || Timers.IsTimerActive(nameof(PauseEnded)))
+            return;
+        var (run, self) = (new object(), Self);
+        (_hasWork, _claiming) = (false, run);
+        _runs.Add(run);
+        _ = WorkAsync(hasMore => self.Tell(new Claimed(run, hasMore), self)).PipeTo(self,
+            success: isOk => new Finished(run, isOk, null),
+            failure: fault => new Finished(run, false, fault.GetBaseException()));
+    }
+
+    void EndClaim(object run, bool hasMore)
+    {
+        if (_claiming == run)
+            (_claiming, _hasWork) = (null, _hasWork || hasMore);
+    }
+
+    void OnFinished(Finished finished)
+    {
+        _runs.Remove(finished.Run);
+        EndClaim(finished.Run, hasMore: true);
+        if (finished.Fault is { } fault && fault.Message != _problem)
+            OnNewFault(fault);
+        _problem = finished.Fault?.Message;
+        if (finished.IsOk)
+        {
+            _pauseMs = 0;
+            Resume();
+        }
+        else if (!Timers.IsTimerActive(nameof(PauseEnded)))
+        {
+            _pauseMs = Math.Clamp(2 * _pauseMs, PauseMsMin, PauseMsMax);
+            Timers.StartSingleTimer(nameof(PauseEnded), new PauseEnded(), TimeSpan.FromMilliseconds(_pauseMs));
+        }
+    }
+
+    void OnNewFault(Exception fault)
+    {
+        if (fault is not (Refusal or AskTimeoutException))
+            Context.GetLogger().Error(fault, "the work for {0} failed", _signal);
+        else if (fault is Refusal { Code: not (Refusal.Unavailable or MessageReceiver.Outdated) })
+            Report(fault.Message);
+    }
+
+    sealed record Claimed(object Run, bool HasMore) : IDeadLetterSuppression;
+
+    sealed record Finished(object Run, bool IsOk, Exception? Fault) : IDeadLetterSuppression;
+
+    sealed record PauseEnded;
+}

@@ -1,0 +1,89 @@
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
+using QuilActors.Protocols.Services.Queues;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>Receives the messages for one call of an app.</summary>
+sealed class MessageReceiver(TableTransaction tx, ReceiveRequest request)
+{
+    /// <summary>The error code for a node that has not seen the app's latest change yet.</summary>
+    public const string Outdated = "AppChanged";
+
+    /// <summary>Messages stay hidden for the app's time limit and this much more.</summary>
+    const int MarginSeconds = 30;
+
+    readonly MessageSettler _settler = new(tx, request.App, request.Serial);
+    readonly List<(Message Message, Content Content)> _batch = [];
+
+    public ReceiveResponse Receive()
+    {
+        if (AppRows.Find(tx, request.Serial) is not { IsDisabled: false } app || app.Version != request.Version)
+            throw new Refusal(Outdated, $"the app {request.App} has changed");
+        if (FindQueue() is not { } queue)
+            return new([], app.Version, false, []);
+        var (messages, version) = (new Messages(tx, queue), VersionOf(request.Qualifier) ?? app.Version);
+        var taken = messages.Receive(
+            request.BatchSize, SecondsFor(version), null, waits: false, one => TryAdd(one, messages.ContentOf(one)));
+        if (taken.Count > 0 && Route(queue, taken) is { } other && other != version)
+        {
+            version = other;
+            taken.ForEach(message => messages.Hide(message, SecondsFor(other)));
+        }
+        messages.UpdateSignal();
+        var received = taken.Zip(_batch, (one, read) => new AppMessage(
+            new(queue.Name, queue.Id, one.Sequence, one.Receives), one.Id, one.Group, one.Sent, one.Attempts,
+            read.Content));
+        return new([.. received], version, tx.IsSignalled(QueueSignals.NameOf(queue.Name)), _settler.Notes);
+    }
+
+    QueueRow? FindQueue()
+    {
+        var queue = tx.Get<QueueRow>(QueueRow.Prefix + request.Queue);
+        return queue is null || queue.App == request.App ? queue : tx.RunAs(AppNames.User(request.App), () =>
+        {
+            tx.Authorize("sqs:ReceiveMessage", tx.Account.Arn("sqs", queue.Name));
+            tx.Authorize("sqs:DeleteMessage", tx.Account.Arn("sqs", queue.Name));
+            return queue;
+        });
+    }
+
+    /// <summary>A batch has one hop count, or a message would inherit the count of an unrelated chain.</summary>
+    bool TryAdd(Message message, Content content)
+    {
+        if (request.Queue != AppNames.EventQueue(request.App))
+            content = content with { Origin = null };
+        if (_batch is [var first, ..] && (first.Message.IsIsolated || message.IsIsolated
+            || BatchKey(first.Content) != BatchKey(content) || _batch.Count >= content.Origin?.BatchSize))
+            return false;
+        _batch.Add((message, content));
+        return true;
+    }
+
+    static (int, string?, string?, int?) BatchKey(Content content)
+        => (content.Hops, content.Origin?.Source, content.Origin?.Qualifier, content.Origin?.BatchSize);
+
+    /// <summary>Finds the version that the messages name. Those that cannot be delivered become dead letters and are
+    /// removed from the list.</summary>
+    int? Route(QueueRow queue, List<Message> taken)
+    {
+        try
+        {
+            return _batch[0].Content is { Hops: < AppLimits.HopsMax } content ? VersionOf(content.Origin?.Qualifier)
+                : throw new Refusal(Refusal.OverLimit,
+                    $"a chain of {AppLimits.HopsMax} calls caused it; check whether a handler triggers itself");
+        }
+        catch (Refusal refusal)
+        {
+            taken.ForEach(message => _settler.DeadLetter(queue, message, refusal.Message));
+            taken.Clear();
+            return null;
+        }
+    }
+
+    int? VersionOf(string? qualifier)
+        => qualifier is null ? null : FunctionService.Resolve(tx, request.Serial, qualifier);
+
+    long SecondsFor(int version)
+        => (long)Math.Ceiling(AppRows.Manifest(tx, request.Serial, version).Limits.Time.TotalSeconds) + MarginSeconds;
+}

@@ -1,0 +1,83 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json.Nodes;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Queues;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>Turns the messages of one receive into a guest's event, and its result into settlements.</summary>
+sealed class TriggerBatch(IReadOnlyList<AppMessage> messages)
+{
+    Content First => messages[0].Content;
+
+    string Queue => messages[0].Ref.Queue;
+
+    /// <summary>What the app's log calls the event.</summary>
+    public string Label => First.Origin switch
+    {
+        null => $"queue {Queue} ({messages.Count})",
+        { Source: EventOrigin.Schedule } origin => $"schedule {origin.Subject}",
+        { Source: EventOrigin.Invocation } => "asynchronous invoke",
+        var origin => $"{origin.Source} events ({messages.Count})",
+    };
+
+    /// <summary>The ids of the messages that the handler failed.</summary>
+    /// <exception cref="Refusal">The output is malformed. An unknown id must not pass for success.</exception>
+    public IReadOnlyList<string> RetriesIn(GuestMessage output)
+    {
+        var ids = output.ParseHead().Texts("retry");
+        return ids.Except(messages.Select(message => message.Id)).FirstOrDefault() is { } unknown
+            ? throw Input.Wrong($"the id '{unknown}' of a failed message", "that of a message in the batch") : ids;
+    }
+
+    public GuestMessage ToEvent(Account account) => First.Origin?.Source switch
+    {
+        EventOrigin.Invocation => GuestMessage.Of(new() { ["kind"] = "invoke" }, BytesOf(First)),
+        EventOrigin.Schedule => GuestMessage.Of(new()
+        {
+            ["kind"] = "scheduled",
+            ["cron"] = First.Origin.Subject,
+            ["scheduledTime"] = long.Parse(First.Body, CultureInfo.InvariantCulture),
+        }),
+        _ => GuestMessage.Of(new()
+        {
+            ["kind"] = "queue",
+            ["queue"] = Queue,
+            ["arn"] = account.Arn("sqs", Queue),
+            ["messages"] = messages.ToJson(View),
+        }),
+    };
+
+    /// <param name="result">A successful one must have passed <see cref="RetriesIn"/>.</param>
+    public IReadOnlyList<Settlement> SettlementsFor(GuestResult result)
+    {
+        var retries = result.Outcome == CallOutcome.Ok ? RetriesIn(result.Output) : [];
+        return [.. messages.Select(message => result.Outcome switch
+        {
+            CallOutcome.Ok when retries.Contains(message.Id)
+                => Settlement.Failed(message, "the handler asked for a retry"),
+            CallOutcome.Ok => Settlement.Done(message),
+            CallOutcome.TooManyRequests or CallOutcome.Unavailable => Settlement.Postponed(message),
+            _ when messages.Count > 1 => new Settlement(message.Ref, SettlementKind.Isolated),
+            _ => Settlement.Failed(message, FailureText.Of(result)),
+        })];
+    }
+
+    static byte[] BytesOf(Content content)
+        => content.IsBase64 ? Convert.FromBase64String(content.Body) : Encoding.UTF8.GetBytes(content.Body);
+
+    static JsonObject View(AppMessage message) => new JsonObject
+    {
+        ["id"] = message.Id,
+        ["body"] = message.Body,
+        ["timestamp"] = message.Sent,
+        ["attempts"] = message.Attempts,
+        ["source"] = message.Content.Origin?.Source ?? "queue",
+        ["topic"] = message.Content.Origin?.Subject,
+        ["base64"] = message.Content.IsBase64 ? true : null,
+        ["groupId"] = message.Group,
+        ["md5"] = message.Content.Origin is null ? message.Content.Md5 : null,
+        ["attributes"] = new JsonObject(message.Content.Attributes.Select(one => one.Field())).UnlessEmpty(),
+    }.Tidy();
+}
