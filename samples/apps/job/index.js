@@ -1,0 +1,49 @@
+// Trains a logistic regression by gradient descent. After deploying, with NAME as the name in app.conf:
+//
+//   quil app invoke NAME
+//   quil app job run NAME --over training/rows/ --out training/models/ --rounds 20
+//
+// The job prints the key of its result, which `quil fs cat` shows.
+import { dot, generateFiles } from './data.js';
+
+const LEARNING_RATE = 8;
+const sum = (items, valueOf) => items.reduce((total, item) => total + valueOf(item), 0);
+
+export default {
+  // Writes the training data.
+  async handler(event, { env }) {
+    const files = generateFiles();
+    for (const [index, text] of files.entries()) await env.DATA.put(`part-${index}.csv`, text);
+    return { files: files.length };
+  },
+
+  // Runs once per object and round, on any member. Every fifth row is held out to measure the accuracy.
+  async map(object, previous) {
+    const rows = (await object.text()).trim().split('\n').map(line => line.split(',').map(Number));
+    const weights = previous?.nextWeights ?? rows[0].map(() => 0);
+    const result = { gradient: weights.map(() => 0), trained: 0, tested: 0, correct: 0 };
+    for (const [index, [label, ...features]] of rows.entries()) {
+      const inputs = [1, ...features];
+      const probability = 1 / (1 + Math.exp(-dot(weights, inputs)));
+      if (index % 5 === 0) {
+        result.tested++;
+        if (Math.round(probability) === label) result.correct++;
+      } else {
+        result.trained++;
+        inputs.forEach((input, i) => { result.gradient[i] += (probability - label) * input; });
+      }
+    }
+    return result;
+  },
+
+  // Runs once per round. The results are in key order, so the sums do not depend on who computed what.
+  reduce(results, previous) {
+    const weights = previous?.nextWeights ?? results[0].gradient.map(() => 0);
+    const step = LEARNING_RATE / sum(results, result => result.trained);
+    return {
+      accuracy: sum(results, result => result.correct) / sum(results, result => result.tested),
+      weights,
+      nextWeights: weights.map((weight, i) => weight - step * sum(results, result => result.gradient[i])),
+    };
+  },
+};

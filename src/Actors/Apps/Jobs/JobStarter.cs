@@ -1,0 +1,55 @@
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Apps;
+using Answer = QuilActors.Protocols.Os.Services.Answer;
+
+namespace QuilActors.Actors.Apps;
+
+/// <summary>Starts a job by copying the keys and ETags of its objects into the service table.</summary>
+sealed class JobStarter(IAppObjects objects, Func<Call, Task<Answer>> askTable)
+{
+    const int TriesMax = 3;
+
+    /// <exception cref="Refusal">The job is invalid, or a service is unavailable.</exception>
+    public async Task<JobRow> StartAsync(JobSpec spec, CancellationToken cancel)
+    {
+        try
+        {
+            return await ListAsync(spec, cancel);
+        }
+        catch (Exception fault) when (fault is Refusal or OperationCanceledException)
+        {
+            await askTable(JobCalls.Cancel(spec.App, spec.Id));
+            throw;
+        }
+    }
+
+    async Task<JobRow> ListAsync(JobSpec spec, CancellationToken cancel)
+    {
+        var (count, after) = (0, default(string));
+        while (await objects.ListAsync(IAppObjects.Root, spec.Over.Bucket, spec.Over.Prefix, after, cancel)
+            is [.., var last] page)
+        {
+            // Graphical S3 clients represent a folder as an empty object.
+            var files = page.Where(one => one is not { Size: 0, Key: [.., '/'] });
+            foreach (var chunk in files.Chunk(JobListing.ObjectsMax))
+            {
+                if (await AddAsync(new(spec, count, chunk, IsLast: false)) is { IsActive: false } cancelled)
+                    return cancelled;
+                count += chunk.Length;
+            }
+            after = last.Key;
+        }
+        return await AddAsync(new(spec, count, [], IsLast: true));
+    }
+
+    async Task<JobRow> AddAsync(JobListing listing)
+    {
+        for (var tries = 1; ; tries++)
+        {
+            var answer = await askTable(JobCalls.Add(listing));
+            if (answer.Code != Refusal.Unavailable || tries == TriesMax)
+                return JobJson.Default.Decode<JobRow>(answer);
+        }
+    }
+}

@@ -1,0 +1,15 @@
+using System.Text.Json.Serialization;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>The rows and calls of jobs. Property names are a stored format: add some, rename none.</summary>
+[JsonSourceGenerationOptions(
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault, IgnoreReadOnlyProperties = true,
+    GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(JobRow))]
+[JsonSerializable(typeof(PartLease))]
+[JsonSerializable(typeof(JobList))]
+[JsonSerializable(typeof(JobListing))]
+[JsonSerializable(typeof(ClaimResponse))]
+[JsonSerializable(typeof(PartReport))]
+sealed partial class JobJson : JsonSerializerContext;

@@ -1,0 +1,121 @@
+using System.Text.Json.Nodes;
+using QuilActors.Protocols.Os.Services;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>The table service behind <see cref="JobCalls"/>. Only nodes can reach it.</summary>
+sealed class JobService(TableTransaction tx, Input input)
+{
+    public const string Alarm = "app-job";
+
+    const int ActiveMax = 10;
+
+    /// <summary>How often an active job is checked for expired leases, and how long its listing may stall.</summary>
+    const int CheckMs = 1_000, ListingTimeoutMs = 120_000;
+
+    static JobJson Json => JobJson.Default;
+
+    /// <summary>The rows of its jobs are discarded with the app's other data.</summary>
+    public static void OnAppRemoved(TableTransaction tx, long serial) => tx.SetSignal(JobCalls.SignalOf(serial), false);
+
+    /// <param name="name">The app's serial and the job's id.</param>
+    public static void OnAlarm(TableTransaction tx, string name)
+    {
+        var serial = TableTransaction.NumberAt(name, 0);
+        var store = new JobStore(tx, serial);
+        if (AppRows.Find(tx, serial) is not { } app || store.Find(name.Split(' ')[1]) is not { IsActive: true } job)
+            return;
+        if (job.State == JobState.Listing && tx.Now - job.Changed > ListingTimeoutMs)
+        {
+            store.End(job with { Error = "the listing of its objects was interrupted; run it again" }, JobState.Failed);
+            return;
+        }
+        new JobScheduler(tx, serial).UpdateSignal();
+        tx.SetAlarm(tx.Now + (app.IsDisabled ? JobScheduler.LeaseMs : CheckMs), Alarm, name);
+    }
+
+    public JsonObject Run(string action) => action switch
+    {
+        nameof(JobCalls.Add) => Json.ToOutput(Add(Json.Decode<JobListing>(input))),
+        nameof(JobCalls.Get) => Json.ToOutput(Job()),
+        nameof(JobCalls.List) => Json.ToOutput(new JobList(Store().All)),
+        nameof(JobCalls.Cancel) => Json.ToOutput(Cancel(Job())),
+        nameof(JobCalls.Claim) => Json.ToOutput(Claim(input.RequiredNumber("Serial", 0, long.MaxValue))),
+        nameof(JobCalls.Report) => Report(Json.Decode<PartReport>(input)),
+        _ => throw Refusal.UnknownAction(action),
+    };
+
+    JobStore Store() => new(tx, AppRows.Require(tx, input.Required("App")).Serial);
+
+    JobRow Job() => Store().Find(input.Required("Id")) ?? throw NoSuchJob(input.Required("App"), input.Required("Id"));
+
+    static Refusal NoSuchJob(string app, string id)
+        => new(JobCalls.NoSuchJob, $"the app {app} has no job '{id}'; see `quil app job ls {app}`");
+
+    JobRow Add(JobListing page)
+    {
+        var app = AppRows.Require(tx, page.Spec.App);
+        var store = new JobStore(tx, app.Serial);
+        var job = store.Find(page.Spec.Id)
+            ?? (page.From == 0 ? Create(store, app, page.Spec) : throw NoSuchJob(app.Name, page.Spec.Id));
+        if (job.State != JobState.Listing || job.Objects != page.From)
+            return job;
+        Check(page);
+        foreach (var (index, item) in page.Objects.Index())
+            tx.Put(store.ObjectKey(job, page.From + index), item);
+        job = store.Save(job with
+        {
+            Objects = page.From + page.Objects.Count,
+            State = page.IsLast ? JobState.Running : JobState.Listing,
+        });
+        new JobScheduler(tx, app.Serial).UpdateSignal();
+        return job;
+    }
+
+    JobRow Create(JobStore store, AppRow app, JobSpec spec)
+    {
+        spec.Check();
+        if (app.IsDisabled)
+            throw new Refusal(TriggerCalls.Disabled, $"the app is disabled; run `quil app enable {app.Name}`");
+        if (AppRows.Manifest(tx, app).Main is null)
+            throw new Refusal(Refusal.Invalid, $"the app {app.Name} is a static site and cannot run jobs");
+        if (store.Active.Count >= ActiveMax)
+            throw new Refusal(Refusal.OverLimit, $"the app has {ActiveMax} unfinished jobs; wait, or cancel one");
+        tx.SetAlarm(tx.Now + CheckMs, Alarm, $"{TableTransaction.Sorted(app.Serial)} {spec.Id}");
+        return store.Create(spec, app.Version);
+    }
+
+    void Check(JobListing page)
+    {
+        tx.RequireSpace();
+        var count = page.From + page.Objects.Count;
+        if (count == 0)
+            throw new Refusal(Refusal.Invalid, $"there are no objects under {page.Spec.Over}");
+        if (count > JobSpec.ObjectsMax)
+            throw new Refusal(Refusal.OverLimit,
+                $"there are more than {JobSpec.ObjectsMax} objects under {page.Spec.Over}; use a longer prefix");
+        if (page.Objects.FirstOrDefault(one => one.Size > AppLimits.MessageBytesMax) is { } large)
+            throw new Refusal(Refusal.OverLimit, $"the object {FailureText.Of(large.Key)} has {large.Size} bytes, "
+                + $"but map takes at most {AppLimits.MessageBytesMax >> 20} MiB; split it");
+    }
+
+    JobRow Cancel(JobRow job)
+    {
+        if (!job.IsActive)
+            return job;
+        job = Store().End(job with { Error = null, ErrorKey = null }, JobState.Cancelled);
+        new JobScheduler(tx, job.Serial).UpdateSignal();
+        return job;
+    }
+
+    ClaimResponse Claim(long serial) => AppRows.Find(tx, serial) is { IsDisabled: false }
+        ? new JobScheduler(tx, serial).Claim()
+        : throw new Refusal(MessageReceiver.Outdated, "the app was disabled or removed");
+
+    JsonObject Report(PartReport report)
+    {
+        if (AppRows.Find(tx, report.Serial) is not null)
+            new JobScheduler(tx, report.Serial).Report(report);
+        return [];
+    }
+}
