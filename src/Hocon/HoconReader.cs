@@ -34,6 +34,11 @@ public sealed class HoconReader
             Origin = _fields.Origin;
     }
 
+    /// <summary>Reads the keys at the root of a tree.</summary>
+    public HoconReader(HoconObject tree, SettingsProblems problems)
+        : this(tree ?? throw new ArgumentNullException(nameof(tree)), "", tree.Origin, problems)
+        => ArgumentNullException.ThrowIfNull(problems);
+
     // With null fields, missing keys are not reported: the parent has already reported the error.
     HoconReader(HoconObject? fields, string path, Origin origin, SettingsProblems problems)
     {
@@ -162,11 +167,31 @@ public sealed class HoconReader
     /// <summary>A section that may be absent.</summary>
     public HoconReader? ChildOrNull(string key) => Find(key) is { } value ? Section(value, key) : null;
 
+    /// <summary>A section, or a reader without values if it is absent.</summary>
+    public HoconReader ChildOrEmpty(string key) => Section(Find(key), key);
+
     /// <summary>The sections of a section whose keys are data, e.g. names of nodes, in written order.</summary>
     public IReadOnlyList<(string Name, HoconReader Section)> Children(string key)
     {
         var all = Section(Required(key), key);
         return [.. (all._fields?.Keys ?? []).Select(name => (name, all.Section(all.Free(name), name)))];
+    }
+
+    /// <summary>The strings of a section whose keys are data, in written order.</summary>
+    public IReadOnlyList<(string Name, string Text)> TextEntries(string key)
+    {
+        var all = Section(Required(key), key);
+        return [.. (all._fields?.Keys ?? [])
+            .Select(name => (name, all.ScalarOf(all.Free(name), name, "a string")?.Text ?? ""))];
+    }
+
+    /// <summary>Reports a problem with this object, or with the value of one of its keys.</summary>
+    public void Reject(string message, string? key = null)
+    {
+        if (key is not null && _fields is not null && _fields.TryGet(key, out var value))
+            _problems.Add(value.Origin, At(key), null, message);
+        else if (_fields is not null)
+            _problems.Add(Origin, key is null ? FullPath : At(key), null, message);
     }
 
     /// <summary>A value or section whose contents are not validated; null if absent.</summary>

@@ -68,7 +68,7 @@ public sealed class SettingsProblems
     SettingsProblem Describe((string Level, string Key, Origin Origin) unknown)
     {
         var near = Spelling.Nearest(unknown.Key, _known.Where(k => k.Level == unknown.Level).Select(k => k.Key));
-        if (near is null && Spelling.Nearest(unknown.Key, _known.Select(k => k.Key)) is { } elsewhere)
+        if (near is null && Spelling.Nearest(unknown.Key, _known.Select(k => k.Key).Distinct()) is { } elsewhere)
         {
             near = _known.Where(k => k.Key == elsewhere).Select(k => Join(k.Level, k.Key))
                 .Order(StringComparer.Ordinal).First();
