@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os.Buckets;
+using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Os.Access;
 
@@ -9,17 +10,26 @@ namespace QuilActors.Protocols.Os.Access;
 /// needs an Allow.</summary>
 public sealed class GraphRights(Signer user)
 {
-    public const string Read = "graph:Read", Write = "graph:Write";
+    public const string Read = GraphNames.Read, Write = GraphNames.Write;
 
     /// <summary>The prefix that makes a graph's IRI an ARN.</summary>
-    public const string ArnFront = "arn:aws:graph:::";
+    public const string ArnFront = GraphNames.ArnPrefix;
 
-    public const string IriFront = "urn:quilactors:graph:";
+    public const string IriFront = GraphNames.IriPrefix;
 
     /// <summary>The ARN that stands for the user's own graph.</summary>
-    public const string OwnArn = ArnFront + "own";
+    public const string OwnArn = GraphNames.OwnArn;
 
     const string List = "s3:ListBucket", ListVersions = "s3:ListBucketVersions";
+
+    readonly bool _isConfined;
+
+    /// <summary>False if <see cref="Own"/> is another graph than the user's personal one.</summary>
+    readonly bool _isPersonal = true;
+
+    /// <summary>Narrows the user's permissions to one graph, which becomes the default graph.</summary>
+    internal GraphRights(Signer user, Term only) : this(user)
+        => (_isConfined, _isPersonal, Own, MayReadOthers, MayListSome) = (true, only.Equals(Own), only, false, false);
 
     /// <summary>The name that users have for the default graph of the network.</summary>
     public static Term Common { get; } = Term.Iri(IriFront + "default");
@@ -48,11 +58,16 @@ public sealed class GraphRights(Signer user)
     /// <exception cref="GraphException">It is not allowed.</exception>
     public void RequireWrite(Term graph, bool deletes)
     {
+        if (_isConfined && !graph.Equals(Own))
+        {
+            throw new GraphException(GraphFault.Denied, $"this binding can change only the graph {Own}",
+                $"use one with {{ graph = \"{GraphException.Excerpt(graph.Text, 200)}\", write = true }} in app.conf");
+        }
         if ((!May(Write, graph) ? Write : deletes && !MayRead(graph) ? Read : null) is { } lacking)
         {
             throw new GraphException(GraphFault.Denied,
                 Policy.Denial(user.User, lacking, ArnFront + GraphException.Excerpt(graph.Text, 200)),
-                graph.Equals(Own)
+                _isPersonal && graph.Equals(Own)
                     ? $"an admin can allow it with `quil access allow {user.User} --allow {Write} --on {OwnArn}`"
                     : $"adding needs {Write}, deleting or replacing also {Read}; see `quil access allow --help`");
         }
@@ -73,6 +88,8 @@ public sealed class GraphRights(Signer user)
     {
         var ruling = user.Judge(action, ArnFront + graph.Text);
         if (!graph.Equals(Own))
+            return !_isConfined && ruling == Ruling.Allow;
+        if (!_isPersonal)
             return ruling == Ruling.Allow;
         Ruling[] both = [ruling, user.Judge(action, OwnArn)];
         return !both.Contains(Ruling.Deny) && (action == Read || both.Contains(Ruling.Allow));

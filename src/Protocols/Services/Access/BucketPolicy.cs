@@ -97,6 +97,11 @@ public sealed class BucketPolicy
         => _rules.Exists(rule => !rule.Statement.Allows && rule.IsAbout(user, predecessorDeleted > _version)
             && rule.Statement.Covers(action, resource, user));
 
+    /// <summary>The Deny statements that could apply to a user, ignoring conditions.</summary>
+    internal IEnumerable<Statement> DenialsFor(Signer user) => _rules
+        .Where(rule => !rule.Statement.Allows && rule.IsAbout(user.User, user.PredecessorDeleted > _version))
+        .Select(rule => rule.Statement);
+
     internal Ruling Judge(AccessRequest access) => _rules.Where(rule => rule.Applies(access, _version))
         .Select(rule => rule.Statement.Ruling).Append(Ruling.Silent).Max();
 

@@ -45,14 +45,25 @@ public sealed class Signer
 
     /// <summary>Null for a key that is revoked.</summary>
     /// <exception cref="Refusal">The lookup failed.</exception>
-    public static Signer? Of(Answer answer) => answer.Open() is { Count: > 0 } found
-        ? new((string)found[nameof(User)]!, (string)found[nameof(UserId)]!, (string)found[nameof(Secret)]!,
+    public static Signer? Of(Answer answer) => answer.Open() is { Count: > 0 } found ? Read(found) : null;
+
+    internal static JsonObject Write(UserRow user, string secret, IEnumerable<string> policies) => new()
+    {
+        [nameof(User)] = user.Name,
+        [nameof(UserId)] = user.Id,
+        [nameof(Serial)] = user.Serial,
+        [nameof(PredecessorDeleted)] = user.PredecessorDeleted,
+        [nameof(Secret)] = secret,
+        [nameof(Policies)] = policies.ToJson(text => text),
+    };
+
+    internal static Signer Read(JsonObject found)
+        => new((string)found[nameof(User)]!, (string)found[nameof(UserId)]!, (string)found[nameof(Secret)]!,
             [.. found[nameof(Policies)]!.AsArray().Select(text => Policy.Parse((string)text!))])
         {
             Serial = (long?)found[nameof(Serial)] ?? 0,
             PredecessorDeleted = (long?)found[nameof(PredecessorDeleted)] ?? 0,
-        }
-        : null;
+        };
 
     /// <summary>Null when it is allowed, else why not.</summary>
     public string? Denial(string action, string resource)

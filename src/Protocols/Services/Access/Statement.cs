@@ -25,13 +25,18 @@ sealed record Statement(bool Allows, IReadOnlyList<string> Actions, IReadOnlyLis
     /// <param name="user">The value of <see cref="UserVariable"/>; null if the caller is not a user.</param>
     public bool Covers(string action, string resource, string? user = null)
     {
-        var upper = action.ToUpperInvariant();
         // User names ignore case, so another spelling must not escape a Deny.
-        var ignoresCase = !Allows && upper.StartsWith("IAM:", StringComparison.Ordinal);
-        return Actions.Any(pattern => Matches(pattern, upper)) != IsNotAction
+        var ignoresCase = !Allows && action.StartsWith("iam:", StringComparison.OrdinalIgnoreCase);
+        return CoversAction(action)
             && Resources.Any(pattern => For(user, pattern) is { } own && (ignoresCase
                 ? Matches(own.ToUpperInvariant(), resource.ToUpperInvariant())
                 : Matches(own, resource))) != IsNotResource;
+    }
+
+    public bool CoversAction(string action)
+    {
+        var upper = action.ToUpperInvariant();
+        return Actions.Any(pattern => Matches(pattern, upper)) != IsNotAction;
     }
 
     /// <summary>The text with the user's name in it; null where it needs one and there is none.</summary>

@@ -9,9 +9,10 @@ namespace QuilActors.Protocols.Services.Access;
 /// earlier release created, as it is in the rows stored for that user then.</param>
 /// <param name="PredecessorDeleted">The <see cref="Users.Version"/> at which the previous user of this name was
 /// deleted; 0 if there was none. An older key or bucket policy means that user.</param>
+/// <param name="IsManaged">It belongs to an app, and IAM can only read it.</param>
 sealed record UserRow(
     string Name, string Id, long Created, Dictionary<string, string> Policies, string[] Keys, long Serial = 0,
-    long PredecessorDeleted = 0);
+    long PredecessorDeleted = 0, bool IsManaged = false);
 
 sealed record AccessKeyRow(string Id, string User, string Secret, string Status, long Created);
 
@@ -44,6 +45,22 @@ sealed class Users(TableTransaction tx, Input input, Action<UserRow>? rightsChan
     /// <summary>False once the user is deleted, even if another one has the name now.</summary>
     public static bool Exists(TableTransaction tx, string name, long serial)
         => name == Call.Root || tx.Get<UserRow>(KeyOf(name))?.Serial == serial;
+
+    /// <summary>Replaces the policies of an app's user, and creates the user if necessary.</summary>
+    public static void SaveManaged(TableTransaction tx, string name, Dictionary<string, string> policies)
+    {
+        var users = new Users(tx, default);
+        var user = Find(tx, name) ?? users.NewUser(name);
+        if (!user.IsManaged || !user.Policies.SequenceEqual(policies))
+            users.Save(users.WithoutKeys(user) with { Policies = policies, IsManaged = true });
+    }
+
+    public static void DeleteManaged(TableTransaction tx, string name)
+    {
+        var users = new Users(tx, default);
+        if (Find(tx, name) is { } user)
+            users.Delete(users.WithoutKeys(user) with { Policies = [] });
+    }
 
     public JsonObject Run(string action) => action switch
     {
@@ -81,15 +98,7 @@ sealed class Users(TableTransaction tx, Input input, Action<UserRow>? rightsChan
 
     public JsonObject FindSigner()
         => tx.Get<AccessKeyRow>(KeyPrefix + input.Required("AccessKeyId")) is { Status: Active } key
-            && tx.Get<UserRow>(KeyOf(key.User)) is { } user ? new()
-            {
-                ["User"] = user.Name,
-                ["UserId"] = user.Id,
-                ["Serial"] = user.Serial,
-                ["PredecessorDeleted"] = user.PredecessorDeleted,
-                ["Secret"] = key.Secret,
-                ["Policies"] = user.Policies.Values.ToJson(text => text),
-            } : [];
+            && tx.Get<UserRow>(KeyOf(key.User)) is { } user ? Signer.Write(user, key.Secret, user.Policies.Values) : [];
 
     /// <summary>Names that differ in case are one user.</summary>
     static string KeyOf(string name) => UserPrefix + name.ToUpperInvariant();
@@ -108,6 +117,12 @@ sealed class Users(TableTransaction tx, Input input, Action<UserRow>? rightsChan
             : tx.User == Call.Root ? input.Required("UserName") : tx.User);
         var user = tx.Get<UserRow>(KeyOf(name));
         tx.Authorize("iam:" + action, ArnOf(user?.Name ?? name));
+        if (user is { IsManaged: true }
+            && action is not ("GetUser" or "GetUserPolicy" or "ListUserPolicies" or "ListAccessKeys"))
+        {
+            throw new Refusal("UnmodifiableEntity",
+                $"the user {user.Name} belongs to an app; change the bindings in its app.conf, or remove the app");
+        }
         return user ?? throw NoSuch($"user {name}");
     }
 
@@ -120,12 +135,18 @@ sealed class Users(TableTransaction tx, Input input, Action<UserRow>? rightsChan
             throw Input.Wrong("PermissionsBoundary", "absent: only inline policies are supported");
         if (tx.Rows[KeyOf(name)] is not null)
             throw new Refusal("EntityAlreadyExists", $"the user {name} exists");
+        var user = NewUser(name);
+        Save(user);
+        return new() { ["User"] = View(user) };
+    }
+
+    UserRow NewUser(string name)
+    {
         tx.RequireFewer(UserPrefix, UsersMax, "users");
         var user = new UserRow(name, "AIDA" + Base32.Encode(tx.RandomBytes(10)).ToUpperInvariant(), tx.Now, [], [],
             Version(tx) + 1, Math.Max(tx.Get<long>(TombstoneOf(name)), tx.Get<long>(TombstonePrefix)));
         tx.Remove(TombstoneOf(name));
-        Save(user);
-        return new() { ["User"] = View(user) };
+        return user;
     }
 
     JsonObject List(string right, Func<UserRow, JsonObject> view)
@@ -174,9 +195,21 @@ sealed class Users(TableTransaction tx, Input input, Action<UserRow>? rightsChan
     JsonObject DeleteKey(UserRow user)
     {
         var id = KeyIn(user).Id;
+        RemoveKey(id);
+        return Save(user with { Keys = [.. user.Keys.Except([id])] });
+    }
+
+    /// <summary>A leader of an earlier release may have given an app's user access keys.</summary>
+    UserRow WithoutKeys(UserRow user)
+    {
+        Array.ForEach(user.Keys, RemoveKey);
+        return user with { Keys = [] };
+    }
+
+    void RemoveKey(string id)
+    {
         tx.Remove(KeyPrefix + id);
         tx.Mirror(Resources.AccessKey, id, null);
-        return Save(user with { Keys = [.. user.Keys.Except([id])] });
     }
 
     JsonObject PutPolicy(UserRow user)

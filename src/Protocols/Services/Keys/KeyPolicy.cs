@@ -71,6 +71,12 @@ sealed class KeyPolicy(TableTransaction tx, KeyRow key)
         return ruling == Ruling.Allow || (ruling == Ruling.Silent && isGranted());
     }
 
+    /// <summary>Whether the action is allowed, and no Deny could apply to the user under any condition.</summary>
+    public bool AlwaysAllows(string action) => tx.User == Call.Root
+        || (Allows(action, new Dictionary<string, string>(), static () => false)
+            && !Read(Text).All.Exists(rule => !rule.Statement.Allows && rule.IsAbout(tx.User, isNamesake: false)
+                && rule.Statement.Covers("kms:" + action, Arn, tx.User)));
+
     static Ruling Judge(List<PolicyRules.Rule> rules, long version, Ruling own, AccessRequest access)
     {
         if (own == Ruling.Allow

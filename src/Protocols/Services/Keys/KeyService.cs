@@ -121,6 +121,16 @@ sealed class KeyService(TableTransaction tx, Input input)
         return new() { ["KeyMetadata"] = View(key) };
     }
 
+    /// <summary>Requires that policies allow the caller these actions with any encryption context. Grants do not
+    /// count, since they have their own rules for delegation.</summary>
+    /// <returns>The key's ARN.</returns>
+    public string AuthorizeDelegation(string name, IEnumerable<string> actions)
+    {
+        var key = Find(name);
+        return actions.FirstOrDefault(action => !new KeyPolicy(tx, key).AlwaysAllows(action)) is { } lacking
+            ? throw Denied(key, lacking) : ArnOf(key);
+    }
+
     static string MaterialOf(KeyRow key) => $"key-material/{key.Id}/";
 
     static string NamesOf(string id) => $"key-alias/{id}/";
