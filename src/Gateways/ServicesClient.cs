@@ -43,6 +43,12 @@ public sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> a
         }
     }, account, TimeProvider.System);
 
+    /// <summary>Sends a call that the node has built itself. Clients' requests go through <see cref="RunAsync"/>.
+    /// </summary>
+    internal Task<Answer> AskAsync(Call call, CancellationToken cancel) => call.Input.Length <= Call.InputBytesMax
+        ? ask(call, cancel)
+        : Task.FromResult(Input.Wrong("the request", $"at most {Call.InputBytesMax} bytes").Answer);
+
     /// <summary>Runs a call and returns the response JSON.</summary>
     /// <exception cref="Refusal">The call failed.</exception>
     internal async Task<byte[]> RunAsync(

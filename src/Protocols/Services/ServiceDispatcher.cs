@@ -4,6 +4,7 @@ using System.Text.Json.Serialization.Metadata;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
+using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Keys;
 using QuilActors.Protocols.Services.Leases;
 using QuilActors.Protocols.Services.Mqtt;
@@ -32,6 +33,12 @@ static class ServiceDispatcher
             ("task", _) => new TaskService(tx, input).Run(call.Action),
             ("scheduler", _) => new ScheduleService(tx, input).Run(call.Action),
             ("ipc", _) => new IpcService(tx, input).Run(call.Action),
+            (AppCalls.Service, _) => new AppRegistry(tx, input).Run(call.Action),
+            (FileCleanup.Service, _) => new FileCleanup(tx, input).Run(call.Action),
+            ("app-actors", _) => new ActorStateService(tx, input).Run(call.Action),
+            ("app-triggers", _) => new TriggerService(tx, input).Run(call.Action),
+            ("app-jobs", _) => new JobService(tx, input).Run(call.Action),
+            ("lambda", _) => new FunctionService(tx, input).Run(call.Action),
             (Call.Inner, KeyService.Lend) => new KeyService(tx, input).LendKey(),
             (Call.Inner, KeyService.Keep) => new KeyService(tx, input).KeepKey(),
             (Call.Inner, Users.GetVersion) => new() { ["Version"] = Users.Version(tx) },
@@ -54,8 +61,13 @@ static class ServiceDispatcher
             KeyService.Alarm => KeyService.OnAlarm,
             LeaseService.Alarm => LeaseService.OnAlarm,
             TaskService.Alarm => TaskService.OnAlarm,
-            Firing.Alarm => Firing.OnAlarm,
+            Firing.Alarm => TriggerService.OnSchedule,
             Broker.Alarm => Routing.OnAlarm,
+            QueueSignals.Alarm => QueueSignals.OnAlarm,
+            AppRows.RetentionAlarm => VersionRetention.OnAlarm,
+            ActorStateService.Alarm => ActorStateService.OnAlarm,
+            TriggerService.Alarm => TriggerService.OnAlarm,
+            JobService.Alarm => JobService.OnAlarm,
             _ => throw new NotSupportedException($"alarms of kind '{kind}' need a newer version of this program"),
         };
         work(tx, name);
@@ -86,5 +98,8 @@ static class ServiceDispatcher
 [JsonSerializable(typeof(GroupRow))]
 sealed partial class RowJson : JsonSerializerContext
 {
-    public static JsonTypeInfo Of(Type type) => Default.GetTypeInfo(type) ?? MqttJson.Default.GetTypeInfo(type)!;
+    public static JsonTypeInfo Of(Type type) => Default.GetTypeInfo(type) ?? MqttJson.Default.GetTypeInfo(type)
+        ?? RegistryJson.Default.GetTypeInfo(type) ?? ActorStateJson.Default.GetTypeInfo(type)
+        ?? TriggerJson.Default.GetTypeInfo(type) ?? JobJson.Default.GetTypeInfo(type)
+        ?? FunctionJson.Default.GetTypeInfo(type)!;
 }

@@ -39,6 +39,18 @@ sealed record AppManifest
     public FunctionSettings? Function { get; init; }
 
     public bool IsJavaScript => Main is { } main && Path.GetExtension(main) is ".js" or ".mjs" or ".cjs" or ".ts";
+
+    /// <summary>The stored files that it refers to, without those that the site's index lists.</summary>
+    public IEnumerable<AppFile> Files() => Code.Concat(new[] { Site?.Index, Function?.Archive }.OfType<AppFile>());
+
+    public IEnumerable<string> QueueNames() => NamesOf(BindingKind.Queue, TriggerKind.Queue);
+
+    public IEnumerable<string> BucketNames()
+        => NamesOf(BindingKind.Bucket, TriggerKind.Bucket).Union(Site?.Bucket is { } bucket ? [bucket] : []);
+
+    IEnumerable<string> NamesOf(BindingKind binding, TriggerKind trigger)
+        => Bindings.Where(one => one.Kind == binding).Select(one => one.Target)
+            .Union(Triggers.Where(one => one.Kind == trigger).Select(one => one.Source));
 }
 
 /// <param name="Path">Relative, with forward slashes.</param>

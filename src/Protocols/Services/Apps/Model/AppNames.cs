@@ -1,3 +1,5 @@
+using QuilActors.Protocols.Os.Services;
+
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>The names of the resources that belong to apps.</summary>
@@ -5,6 +7,21 @@ static class AppNames
 {
     /// <summary>Holds files, receipts and job listings. S3 clients cannot write to it.</summary>
     public const string Bucket = "quil-apps";
+
+    /// <summary>Leaves room for the prefix in the 64 characters of a user name.</summary>
+    public const int CharsMax = 60;
+
+    public static bool IsValid(string app) => app.Length <= CharsMax && IsDnsLabel(app);
+
+    /// <summary>Whether it is a DNS label in lower case.</summary>
+    public static bool IsDnsLabel(string text)
+        => Input.IsName(text, 63, "-") && !text.Any(char.IsUpper) && text[0] != '-' && text[^1] != '-';
+
+    /// <summary>Whether an existing or future app could own a queue of this name.</summary>
+    public static bool IsReservedQueue(string queue)
+        => queue.Split('-') is ["app", _, .., "events" or "dead" or "actors.fifo"] or ["app", _, .., "job", _];
+
+    public static string Arn(Account account, string app) => account.Arn("lambda", $"function:{app}");
 
     public static string User(string app) => $"app-{app}";
 

@@ -1,0 +1,91 @@
+using System.Text.Json.Nodes;
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Services;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>Builds the registry's calls and reads their responses. Only nodes make these calls, as the root key unless
+/// they pass a user. Every Read method throws the <see cref="Refusal"/> of a failed call.</summary>
+static class AppCalls
+{
+    public const string Service = "apps";
+
+    /// <summary>Error codes, besides those of <see cref="AppRows"/> and <see cref="Refusal"/>.</summary>
+    public const string AppExists = "AppExists", RevisionChanged = "RevisionChanged", Conflict = "Conflict";
+
+    /// <summary>The code with which a successful <see cref="Check"/> rolls its changes back.</summary>
+    public const string CheckPassed = "DryRunOperation";
+
+    /// <summary>The changes after a revision, which is 0 at first. See <see cref="ReadChanges"/>.</summary>
+    /// <param name="waits">Whether to wait up to 20 seconds if there are none.</param>
+    public static Call Watch(long revision, bool waits = true)
+        => Of(nameof(Watch), new() { ["Revision"] = revision, ["Waits"] = waits });
+
+    /// <summary>The live version, another one, or that of a Lambda qualifier. See <see cref="ReadApp"/>.</summary>
+    public static Call Get(string name, int? version = null, string? qualifier = null)
+        => Of(nameof(Get), new() { ["Name"] = name, ["Version"] = version, ["Qualifier"] = qualifier });
+
+    /// <summary>See <see cref="ReadPage"/>.</summary>
+    public static Call List(string? token = null, int count = 100)
+        => Of(nameof(List), new() { ["Token"] = token, ["Count"] = count });
+
+    /// <summary>See <see cref="ReadDescription"/>.</summary>
+    public static Call Describe(string name) => Of(nameof(Describe), new() { ["Name"] = name });
+
+    /// <summary>Tries a deploy without changing anything. See <see cref="ReadCheck"/>.</summary>
+    public static Call Check(AppManifest manifest, Signer? user = null, DeployOptions? options = null)
+        => Deploy(manifest, user, options) with { Action = nameof(Check) };
+
+    /// <summary>Adds a version and makes it live. For this and the following changes see <see cref="ReadUpdate"/>.
+    /// </summary>
+    /// <param name="lease">The <see cref="UploadLease"/> of its files, which also makes the call idempotent.</param>
+    public static Call Deploy(
+        AppManifest manifest, Signer? user = null, DeployOptions? options = null, long? lease = null)
+        => Of(nameof(Deploy), new()
+        {
+            ["Manifest"] = RegistryJson.ToNode(manifest),
+            ["Options"] = RegistryJson.ToNode(options ?? new()),
+            ["Lease"] = lease,
+        }, user);
+
+    /// <param name="version">Null for the one that the live version replaced.</param>
+    public static Call Rollback(string name, int? version = null, Signer? user = null, long? expectedRevision = null)
+        => Of(nameof(Rollback),
+            new() { ["Name"] = name, ["Version"] = version, ["Revision"] = expectedRevision }, user);
+
+    public static Call SetDisabled(string name, bool isDisabled, Signer? user = null)
+        => Of(nameof(SetDisabled), new() { ["Name"] = name, ["IsDisabled"] = isDisabled }, user);
+
+    /// <param name="value">Null removes the secret.</param>
+    public static Call SetSecret(string name, string secret, string? value, Signer? user = null)
+        => Of(nameof(SetSecret), new() { ["Name"] = name, ["Secret"] = secret, ["Value"] = value }, user);
+
+    public static Call Remove(string name, bool withData, Signer? user = null)
+        => Of(nameof(Remove), new() { ["Name"] = name, ["WithData"] = withData }, user);
+
+    public static AppChanges ReadChanges(Answer answer) => AppFeed.ReadChanges(Open(answer));
+
+    public static DeployedApp ReadApp(Answer answer) => AppFeed.ReadApp(Open(answer));
+
+    public static AppSummaryPage ReadPage(Answer answer) => Read<AppSummaryPage>(answer);
+
+    public static AppDescription ReadDescription(Answer answer) => Read<AppDescription>(answer);
+
+    public static AppUpdate ReadUpdate(Answer answer) => Read<AppUpdate>(answer);
+
+    public static void ReadCheck(Answer answer)
+    {
+        if (answer.Code != CheckPassed)
+            Open(answer);
+    }
+
+    public static T Read<T>(Answer answer) => RegistryJson.From<T>(Open(answer));
+
+    /// <summary>Like <see cref="Answer.Open"/>, but explains the response of a leader that predates apps.</summary>
+    public static JsonObject Open(Answer answer) => answer.Code != Refusal.NoAction ? answer.Open()
+        : throw new Refusal(Refusal.Unavailable,
+            "the member that leads the service table runs a release without apps; upgrade all members");
+
+    static Call Of(string action, JsonObject input, Signer? user = null)
+        => Call.Of(Service, action, input.Tidy()) with { User = user?.User ?? Call.Root, UserSerial = user?.Serial };
+}

@@ -1,0 +1,114 @@
+using System.Text.Json.Nodes;
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Services.Access;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>The change feed that nodes follow. It is an index of the apps by revision, so it does not grow with their
+/// history. A removal leaves no tombstone: a node that has missed one receives the names of all apps.</summary>
+static class AppFeed
+{
+    const string IndexPrefix = "app-change/", RevisionKey = "app-revision", RemovalKey = "app-removal";
+    const string Topic = "app changes";
+    const int PageMax = 200;
+
+    static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(20);
+
+    /// <summary>Stores the app under a new revision.</summary>
+    public static AppRow Save(TableTransaction tx, AppRow app)
+    {
+        app = Advance(tx, app);
+        tx.Put(AppRows.Prefix + app.Name, app);
+        tx.Put(IndexKey(app), app.Name);
+        return app;
+    }
+
+    public static AppRow Remove(TableTransaction tx, AppRow app)
+    {
+        app = Advance(tx, app);
+        tx.Remove(AppRows.Prefix + app.Name);
+        tx.Put(RemovalKey, app.Revision);
+        return app;
+    }
+
+    public static JsonObject Watch(TableTransaction tx, long known, bool waits)
+    {
+        var latest = tx.Get<long>(RevisionKey);
+        if (waits && known == latest)
+            tx.Waits = (Topic, WaitMax);
+        // A node is ahead only if the table was restored from a backup. It then starts over.
+        var after = known > latest ? 0 : known;
+        var (changed, reached) = Page(tx, after, latest);
+        return new()
+        {
+            ["Revision"] = reached,
+            ["Changed"] = changed,
+            ["HasMore"] = reached < latest,
+            ["Names"] = after == 0 || (tx.Get<long>(RemovalKey) is var removal && after < removal && removal <= reached)
+                ? tx.Rows.Under(AppRows.Prefix).ToJson(row => row.Key[AppRows.Prefix.Length..])
+                : null,
+        };
+    }
+
+    public static AppChanges ReadChanges(JsonObject output) => new(
+        (long)output["Revision"]!, [.. output["Changed"]!.AsArray().Select(app => ReadApp(app!.AsObject()))],
+        output["Names"]?.AsArray().Select(name => (string)name!).ToHashSet(), (bool)output["HasMore"]!);
+
+    public static JsonObject Write(TableTransaction tx, AppRow app, int number)
+    {
+        var version = AppRows.Version(tx, app.Serial, number);
+        // A leader of an earlier release lets IAM delete the user. One such app must not stop the whole feed.
+        var name = AppNames.User(app.Name);
+        var user = Users.Find(tx, name) ?? new UserRow(name, name, 0, [], []);
+        return new()
+        {
+            ["App"] = RegistryJson.ToNode(app with { Version = number }),
+            ["Manifest"] = JsonNode.Parse(tx.Rows[AppRows.ManifestKey(version.ManifestId)]),
+            ["Secrets"] = AppSecrets.Of(tx, app).ToJson(),
+            ["User"] = Signer.Write(user, "", version.Policy is { } policy ? [policy] : []),
+        };
+    }
+
+    public static DeployedApp ReadApp(JsonObject output)
+    {
+        var app = RegistryJson.From<AppRow>(output["App"]);
+        return new()
+        {
+            Serial = app.Serial,
+            Version = app.Version,
+            Revision = app.Revision,
+            IsDisabled = app.IsDisabled,
+            Manifest = RegistryJson.From<AppManifest>(output["Manifest"]),
+            Secrets = RegistryJson.From<Dictionary<string, string>>(output["Secrets"]),
+            User = Signer.Read(output["User"]!.AsObject()),
+        };
+    }
+
+    static (JsonArray Changed, long Reached) Page(TableTransaction tx, long after, long latest)
+    {
+        var (changed, bytes) = (new JsonArray(), 0);
+        foreach (var row in tx.Rows.Under(IndexPrefix, TableTransaction.Sorted(after + 1)))
+        {
+            var app = AppRows.Require(tx, tx.Read<string>(row));
+            JsonNode entry = Write(tx, app, app.Version);
+            changed.Add(entry);
+            bytes += Answer.Utf8(entry).Length;
+            if (changed.Count == PageMax || bytes > TableLimits.PartBytes)
+                return (changed, app.Revision);
+        }
+        return (changed, latest);
+    }
+
+    static AppRow Advance(TableTransaction tx, AppRow app)
+    {
+        tx.Remove(IndexKey(app));
+        app = app with { Revision = tx.NextNumber(), Changed = tx.Now };
+        tx.Put(RevisionKey, app.Revision);
+        tx.Wake(Topic);
+        return app;
+    }
+
+    static string IndexKey(AppRow app) => IndexPrefix + TableTransaction.Sorted(app.Revision);
+}

@@ -1,0 +1,156 @@
+using System.Text.Json.Nodes;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Services.Access;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>The table service that holds apps and their versions. <see cref="AppCalls"/> lists its operations.
+/// </summary>
+sealed class AppRegistry(TableTransaction tx, Input input)
+{
+    const int AppsMax = 10_000;
+    const string UpdateCode = "UpdateFunctionCode", UpdateSettings = "UpdateFunctionConfiguration";
+
+    int? Version => (int?)input.Number(nameof(Version), 1, int.MaxValue);
+
+    long? Revision => input.Number(nameof(Revision), 0, long.MaxValue);
+
+    public JsonObject Run(string action) => action switch
+    {
+        nameof(AppCalls.Check) => Check(),
+        nameof(AppCalls.Deploy) => RegistryJson.ToNode(Deploy()),
+        nameof(AppCalls.Rollback) => RegistryJson.ToNode(Rollback(App(UpdateCode))),
+        nameof(AppCalls.SetDisabled) => Save(App(UpdateSettings) with { IsDisabled = input.Flag("IsDisabled") }),
+        nameof(AppCalls.SetSecret) => SetSecret(App(UpdateSettings)),
+        nameof(AppCalls.Remove) => RegistryJson.ToNode(Remove(App("DeleteFunction"))),
+        nameof(AppCalls.Describe) => RegistryJson.ToNode(Describe(App("GetFunction"))),
+        nameof(AppCalls.List) => RegistryJson.ToNode(List()),
+        // These responses contain secrets.
+        nameof(AppCalls.Watch) when tx.User == Call.Root => AppFeed.Watch(tx, Revision ?? 0, input.Flag("Waits")),
+        nameof(AppCalls.Get) when tx.User == Call.Root => Get(App("GetFunction")),
+        _ => throw Refusal.UnknownAction(action),
+    };
+
+    static void RequireRevision(AppRow app, long? expected)
+    {
+        if (expected is not null && expected != app.Revision)
+            throw new Refusal(AppCalls.RevisionChanged, $"the app '{app.Name}' was changed meanwhile; try again");
+    }
+
+    AppRow App(string action)
+    {
+        var name = input.Required("Name");
+        tx.Authorize("lambda:" + action, AppNames.Arn(tx.Account, name));
+        return AppRows.Require(tx, name);
+    }
+
+    JsonObject Get(AppRow app) => AppFeed.Write(tx, app, Version
+        ?? (input.Text("Qualifier") is { } name ? FunctionService.Resolve(tx, app.Serial, name) : app.Version));
+
+    JsonObject Check()
+    {
+        Deploy();
+        throw new Refusal(AppCalls.CheckPassed, "the deploy would succeed");
+    }
+
+    AppUpdate Deploy()
+    {
+        var manifest = RegistryJson.From<AppManifest>(input.Object("Manifest"));
+        var options = RegistryJson.From<DeployOptions>(input.Object("Options"));
+        var (old, lease) = (AppRows.Find(tx, manifest.Name), input.Number("Lease", 1, long.MaxValue));
+        if (lease is { } id && !FileCleanup.TryEndLease(tx, id))
+            return Repeated(old, id);
+        var action = options.Action ?? (old is null || options.MustBeNew ? "CreateFunction" : UpdateCode);
+        tx.Authorize("lambda:" + action, AppNames.Arn(tx.Account, manifest.Name));
+        ManifestRules.Check(manifest);
+        if (options.MustBeNew && old is not null)
+            throw new Refusal(AppCalls.AppExists, $"the app '{old.Name}' exists");
+        if (options.ExpectedRevision is { } expected)
+            RequireRevision(AppRows.Require(tx, manifest.Name), expected);
+
+        var app = old ?? Create(manifest.Name);
+        VersionRetention.RequireRoom(tx, app);
+        var version = new AppVersionRow(app.LastVersion + 1, tx.NextNumber(), tx.Now, tx.User, manifest.HasReceipts)
+        {
+            Previous = app.Version,
+            Lease = lease,
+        };
+        tx.Put(AppRows.ManifestKey(version.ManifestId), manifest);
+        return new VersionSwitch(tx, app with { LastVersion = version.Number }).Activate(version, manifest);
+    }
+
+    /// <summary>Answers a deploy whose lease is gone, because an earlier attempt succeeded or because it expired.
+    /// </summary>
+    AppUpdate Repeated(AppRow? app, long lease)
+    {
+        if (app is null || AppRows.Versions(tx, app.Serial).Find(one => one.Lease == lease) is not { } version)
+            throw new Refusal(AppCalls.Conflict, "the upload has expired; deploy again");
+        return new(app with { Version = version.Number }, AppRows.Manifest(tx, app.Serial, version.Number), [])
+        {
+            AffectsBuckets = true,
+        };
+    }
+
+    AppRow Create(string name)
+    {
+        tx.RequireFewer(AppRows.Prefix, AppsMax, "apps");
+        tx.RequireSpace();
+        if (Users.Find(tx, AppNames.User(name)) is { } user)
+        {
+            throw new Refusal(AppCalls.Conflict,
+                $"the app needs the user name {user.Name}, which is taken; rename the app or delete that user");
+        }
+        var app = new AppRow(name, tx.NextNumber(), 0, 0, 0, tx.Now, tx.Now, IsDisabled: false);
+        tx.Put(AppRows.NameKey(app.Serial), name);
+        return app;
+    }
+
+    AppUpdate Rollback(AppRow app)
+    {
+        RequireRevision(app, Revision);
+        var number = Version ?? VersionRetention.RollbackTarget(app, AppRows.Versions(tx, app.Serial));
+        return new VersionSwitch(tx, app)
+            .Activate(AppRows.Version(tx, app.Serial, number), AppRows.Manifest(tx, app.Serial, number));
+    }
+
+    JsonObject SetSecret(AppRow app)
+    {
+        var secrets = AppSecrets.With(AppSecrets.Of(tx, app), AppRows.Manifest(tx, app),
+            input.Required("Secret"), input.Text("Value", int.MaxValue));
+        AppSecrets.Save(tx, app, secrets);
+        return Save(app);
+    }
+
+    JsonObject Save(AppRow app)
+        => RegistryJson.ToNode(new AppUpdate(AppFeed.Save(tx, app), AppRows.Manifest(tx, app), []));
+
+    AppUpdate Remove(AppRow app)
+    {
+        if (!input.Flag("WithData") && ActorSetup.HasState(tx, app.Serial))
+        {
+            throw new Refusal(AppCalls.Conflict,
+                $"the actors of '{app.Name}' have state; `quil app rm {app.Name} --with-data` deletes it too");
+        }
+        return new VersionSwitch(tx, app).Remove();
+    }
+
+    AppDescription Describe(AppRow app) => new(app, AppRows.Manifest(tx, app),
+        [.. AppRows.Versions(tx, app.Serial).Select(version => version with { Policy = null })],
+        [.. AppSecrets.Of(tx, app).Keys.Order(StringComparer.Ordinal)], TriggerSetup.DeadLetters(tx, app.Name));
+
+    AppSummaryPage List()
+    {
+        tx.Authorize("lambda:ListFunctions", "*");
+        var (apps, bytes, count) = (new List<AppSummary>(), 0, input.RequiredNumber("Count", 1, AppsMax));
+        foreach (var app in tx.Rows.Under(AppRows.Prefix, input.Text("Token") ?? "").Select(tx.Read<AppRow>))
+        {
+            if (apps.Count == count || bytes > TableLimits.PartBytes)
+                return new(apps, app.Name);
+            var key = AppRows.ManifestKey(AppRows.Version(tx, app.Serial, app.Version).ManifestId);
+            apps.Add(new(app, tx.Get<AppManifest>(key)!));
+            bytes += tx.Rows[key]!.Length;
+        }
+        return new(apps, null);
+    }
+}

@@ -1,0 +1,73 @@
+using System.Text;
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>An app's secrets. They belong to the app rather than to a version, so a rollback keeps them.</summary>
+static class AppSecrets
+{
+    public const string NoSuchSecret = "NoSuchSecret";
+
+    /// <summary>For all names and values of an app together.</summary>
+    public const int BytesMax = 64 << 10;
+
+    const string ReadAction = "secretsmanager:GetSecretValue";
+
+    public static Dictionary<string, string> Of(TableTransaction tx, AppRow app)
+        => tx.Get<Dictionary<string, string>>(KeyOf(app)) ?? [];
+
+    public static void Save(TableTransaction tx, AppRow app, Dictionary<string, string> secrets)
+        => tx.Put(KeyOf(app), secrets);
+
+    /// <summary>Validates a change and returns the resulting secrets.</summary>
+    /// <param name="value">Null removes the secret.</param>
+    public static Dictionary<string, string> With(
+        IReadOnlyDictionary<string, string> secrets, AppManifest manifest, string name, string? value)
+    {
+        // The name is not repeated here, since a common mistake is to pass NAME=VALUE.
+        if (!ManifestRules.IsIdentifier(name))
+            throw Input.Wrong("the name of a secret", ManifestRules.Identifier);
+        var changed = secrets.ToDictionary();
+        if (value is null)
+        {
+            return changed.Remove(name) ? changed
+                : throw new Refusal(NoSuchSecret, $"the app '{manifest.Name}' has no secret {name}");
+        }
+        if (value.Contains('\0', StringComparison.Ordinal))
+            throw Input.Wrong($"the secret {name}", "text without NUL characters; encode binary data as Base64");
+        changed[name] = value;
+        if (changed.Sum(one => one.Key.Length + Encoding.UTF8.GetByteCount(one.Value)) > BytesMax)
+            throw new Refusal(Refusal.OverLimit, $"the secrets of an app may total at most {BytesMax >> 10} KiB");
+        RequireDistinct(changed, manifest);
+        return changed;
+    }
+
+    /// <summary>Whoever chooses an app's code or settings can make it reveal its secrets, so that needs the right to
+    /// read them.</summary>
+    public static void RequireUsable(TableTransaction tx, AppRow app, AppManifest manifest)
+    {
+        if (Of(tx, app) is not { Count: > 0 } secrets)
+            return;
+        tx.Authorize(ReadAction, ArnOf(tx.Account, app.Name));
+        RequireDistinct(secrets, manifest);
+    }
+
+    /// <inheritdoc cref="RequireUsable"/>
+    public static void RequireReader(Signer user, Account account, string app)
+    {
+        if (user.Denial(ReadAction, ArnOf(account, app)) is { } denial)
+            throw new Refusal(Refusal.Denied, denial);
+    }
+
+    static string ArnOf(Account account, string app) => account.Arn("secretsmanager", $"secret:app-{app}");
+
+    static void RequireDistinct(Dictionary<string, string> secrets, AppManifest manifest)
+    {
+        if (manifest.Bindings.FirstOrDefault(binding => secrets.ContainsKey(binding.Name)) is { } both)
+            throw new Refusal(Refusal.Invalid, $"{both.Name} cannot be both a binding and a secret; rename one");
+    }
+
+    static string KeyOf(AppRow app) => AppRows.RegistryPrefix(app.Serial) + "secrets";
+}

@@ -1,0 +1,243 @@
+using System.Text.Json;
+using QuilActors.Protocols.Os.Mqtt;
+using QuilActors.Protocols.Os.Services;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>Validates an app's settings. Messages use the keys of app.conf.</summary>
+static class ManifestRules
+{
+    public const string Identifier = "up to 128 letters, digits and underscores, not starting with a digit";
+
+    const int BytesMax = 256 << 10, ItemsMax = 100, PatternCharsMax = 512, MemoryBytesMin = 1 << 20;
+
+    public static bool IsIdentifier(string text) => Input.IsName(text, 128, "_") && !char.IsAsciiDigit(text[0]);
+
+    /// <summary>Checks all that depends neither on the app's files nor on the table.</summary>
+    /// <exception cref="Refusal">A setting is invalid.</exception>
+    public static void Check(AppManifest manifest)
+    {
+        Require(AppNames.IsValid(manifest.Name), "name", manifest.Name,
+            $"1 to {AppNames.CharsMax} lower-case letters, digits and hyphens, without a hyphen at either end");
+        CheckSize(manifest);
+        CheckMain(manifest);
+        if (manifest.Site is { } site)
+            CheckSite(site, manifest.Main);
+        CheckHttp(manifest);
+        CheckEnvironment(manifest);
+        foreach (var binding in manifest.Bindings)
+            CheckBinding(binding, $"bindings.{binding.Name}");
+        foreach (var trigger in manifest.Triggers)
+            CheckTrigger(trigger);
+        CheckLimits(manifest.Limits);
+    }
+
+    /// <summary>Checks that the code has the handlers and classes that the settings rely on.</summary>
+    /// <param name="exports">See <see cref="LoadedProgram.Exports"/>.</param>
+    public static void CheckExports(AppManifest manifest, IReadOnlyList<string> exports)
+    {
+        foreach (var actor in manifest.Bindings.Where(one => one.Kind == BindingKind.Actor))
+            RequireExport(actor.Target, $"bindings.{actor.Name}", $"export class {actor.Target} {{ ... }}");
+        // A Lambda-style handler receives every kind of event.
+        if (exports.Contains("handler"))
+            return;
+        if (manifest.Http.Routes.Count > 0 || exports.Count == 0)
+            RequireHandler("fetch", "request", exports.Count == 0 ? "serving requests" : "http.routes");
+        foreach (var trigger in manifest.Triggers.Where(one => one is { Qualifier: null, IsDisabled: false }))
+        {
+            var (name, argument) = trigger.Kind == TriggerKind.Schedule ? ("scheduled", "event") : ("queue", "batch");
+            RequireHandler(name, argument, $"the trigger '{trigger.Source}'");
+        }
+
+        void RequireHandler(string name, string argument, string user)
+            => RequireExport(name, user, $"export default {{ {name}({argument}, env) {{ ... }} }}");
+
+        void RequireExport(string name, string user, string example)
+        {
+            if (!exports.Contains(name))
+            {
+                throw new Refusal(IGuestRunner.InvalidCode,
+                    $"{manifest.Main} does not export {name}, which {user} needs; add `{example}`");
+            }
+        }
+    }
+
+    static void CheckSize(AppManifest manifest)
+    {
+        (string Key, int Count)[] lists =
+        [
+            ("bindings", manifest.Bindings.Count), ("triggers", manifest.Triggers.Count),
+            ("http.hosts", manifest.Http.Hosts.Count), ("http.routes", manifest.Http.Routes.Count),
+            ("outbound", manifest.Outbound.Count),
+        ];
+        foreach (var (key, count) in lists)
+            Require(count <= ItemsMax, $"the number of {key}", $"{count}", $"at most {ItemsMax}");
+        if (JsonSerializer.SerializeToUtf8Bytes(manifest, AppJson.Default.AppManifest).Length > BytesMax)
+        {
+            throw new Refusal(Refusal.OverLimit, $"the settings and the list of code files exceed {BytesMax >> 10} "
+                + "KiB; bundle the code, or move large vars into a file");
+        }
+    }
+
+    static void CheckMain(AppManifest manifest)
+    {
+        if (manifest.Main is { } main)
+        {
+            CheckPath("main", main);
+            Require(manifest.IsJavaScript || Path.GetExtension(main) == ".wasm" || main == "bootstrap",
+                "main", main, "a .js, .mjs, .cjs, .ts or .wasm file");
+        }
+        else if (manifest.Site is null)
+        {
+            throw new Refusal(Refusal.Invalid, "an app needs main or site, such as `main = index.js`");
+        }
+        else if (manifest.Bindings.Count + manifest.Triggers.Count + manifest.Http.Routes.Count > 0)
+        {
+            throw new Refusal(Refusal.Invalid, "bindings, triggers and http.routes need code; set main or remove them");
+        }
+    }
+
+    static void CheckSite(AppSite site, string? main)
+    {
+        if (site.Fallback is { } fallback)
+            CheckPath("site.fallback", fallback);
+        switch (site)
+        {
+            case { Folder: null, Bucket: { } bucket }:
+                CheckBucket("site", bucket, site.Prefix ?? "");
+                break;
+            case { Folder: { } folder, Bucket: null, Prefix: null or "" }:
+                if (AppPaths.PrefixOf(folder).Length > 0)
+                    CheckPath("site.folder", folder);
+                Require(main?.StartsWith(AppPaths.PrefixOf(folder), StringComparison.Ordinal) != true, "site.folder",
+                    folder, $"a folder without {main}, or visitors could download the code; move the site to public/");
+                break;
+            default:
+                throw Input.Wrong("site", "either { folder } or { bucket, prefix }");
+        }
+    }
+
+    static void CheckHttp(AppManifest manifest)
+    {
+        foreach (var host in manifest.Http.Hosts)
+        {
+            var labels = host.Split('.');
+            Require(host.Length <= 253 && labels.All(AppNames.IsDnsLabel) && !char.IsAsciiDigit(labels[^1][0])
+                && labels[^1] != "localhost", "an entry of http.hosts", host,
+                "a DNS name in lower case such as shop.example, without a port, and not an IP address or localhost");
+        }
+        foreach (var route in manifest.Http.Routes)
+            Require(IsUrlPath(route), "an entry of http.routes", route, "a path such as \"/api/*\"");
+        if (manifest.WarmUp is { } path)
+            Require(IsUrlPath(path), "warm-up", path, "a path such as \"/health\"");
+        foreach (var origin in manifest.Outbound)
+        {
+            Require(OutboundOrigin.Parse(origin) is not null,
+                "an entry of outbound", origin, "an origin such as \"https://api.example\"");
+        }
+
+        static bool IsUrlPath(string text)
+            => text is ['/', ..] and { Length: <= PatternCharsMax } && !text.Any(char.IsControl);
+    }
+
+    static void CheckEnvironment(AppManifest manifest)
+    {
+        var names = new HashSet<string>();
+        foreach (var name in manifest.Vars.Keys.Concat(manifest.Bindings.Select(binding => binding.Name)))
+        {
+            Require(IsIdentifier(name), "a name in vars or bindings", name, Identifier);
+            Require(names.Add(name), "a name in vars or bindings", name, "used only once");
+            if (manifest.Vars.GetValueOrDefault(name, "").Contains('\0', StringComparison.Ordinal))
+                throw Input.Wrong($"vars.{name}", "text without NUL characters");
+        }
+    }
+
+    static void CheckBinding(AppBinding binding, string key)
+    {
+        var target = binding.Target;
+        switch (binding.Kind)
+        {
+            case BindingKind.Bucket:
+                CheckBucket(key, target, binding.Prefix);
+                break;
+            case BindingKind.Queue:
+                CheckQueue(key, target);
+                break;
+            case BindingKind.Topic:
+                CheckTopic(key, target);
+                break;
+            case BindingKind.Graph:
+                CheckLiteral($"{key}.graph", target);
+                Require(target.Length > 0 && !target.AsSpan().ContainsAny(" <>\"{}|^`\\"),
+                    $"{key}.graph", target, "own, default, a short name or an IRI");
+                break;
+            case BindingKind.Key:
+                Require(Input.IsName(target, 320, ":/_-"), $"{key}.key", target, "the alias, id or ARN of a key");
+                break;
+            default:
+                Require(IsIdentifier(target), $"{key}.actor", target, $"a class name of {Identifier}");
+                break;
+        }
+    }
+
+    /// <summary>Schedule expressions are checked by <see cref="TriggerSetup"/>, which needs the time.</summary>
+    static void CheckTrigger(AppTrigger trigger)
+    {
+        Require(trigger.BatchSize is >= 1 and <= 10, "a trigger's batch size", $"{trigger.BatchSize}", "1 to 10");
+        if (trigger.Kind == TriggerKind.Bucket)
+            CheckBucket("triggers", trigger.Source, trigger.Prefix);
+        else if (trigger.Kind == TriggerKind.Queue)
+            CheckQueue("triggers", trigger.Source);
+        else if (trigger.Kind == TriggerKind.Topic)
+            CheckTopic("triggers", trigger.Source);
+    }
+
+    static void CheckLimits(AppLimits limits)
+    {
+        var most = AppLimits.Highest;
+        Require(limits.Fuel > 0 && limits.Fuel <= most.Fuel, "limits.fuel", $"{limits.Fuel}", $"1 to {most.Fuel}");
+        Require(limits.MemoryBytes >= MemoryBytesMin && limits.MemoryBytes <= most.MemoryBytes,
+            "limits.memory", $"{limits.MemoryBytes} bytes", $"1 MiB to {most.MemoryBytes >> 20} MiB");
+        Require(limits.Time.TotalMilliseconds >= 1 && limits.Time <= most.Time,
+            "limits.time", $"{(long)limits.Time.TotalMilliseconds} ms", $"1 ms to {most.Time.TotalMinutes} minutes");
+    }
+
+    static void CheckBucket(string key, string bucket, string prefix)
+    {
+        Require(bucket.Length is >= 3 and <= 63 && bucket.Split('.').All(AppNames.IsDnsLabel),
+            $"{key}.bucket", bucket, "3 to 63 lower-case letters, digits, dots and hyphens");
+        Require(bucket != AppNames.Bucket, $"{key}.bucket", bucket, "another bucket, since this one is reserved");
+        CheckLiteral($"{key}.prefix", prefix);
+    }
+
+    static void CheckQueue(string key, string queue)
+    {
+        var stem = queue.EndsWith(".fifo", StringComparison.Ordinal) ? queue[..^".fifo".Length] : queue;
+        Require(queue.Length <= 80 && Input.IsName(stem, 80, "_-"),
+            $"{key}.queue", queue, "1 to 80 letters, digits, underscores and hyphens, optionally ending in .fifo");
+        Require(!AppNames.IsReservedQueue(queue),
+            $"{key}.queue", queue, "another queue, since names of this form are reserved for apps' own queues");
+    }
+
+    static void CheckTopic(string key, string filter)
+    {
+        Require(Topics.IsFilter(filter) && Topics.Split(filter).Group is null,
+            $"{key}.topic", filter, "an MQTT topic or filter such as \"till/+\"");
+        CheckLiteral($"{key}.topic", filter);
+    }
+
+    /// <summary>The text becomes part of a policy, where wildcards and variables cannot be escaped.</summary>
+    static void CheckLiteral(string key, string text) => Require(
+        text.Length <= PatternCharsMax && !text.Any(c => c is '*' or '?' || char.IsControl(c))
+            && !text.Contains("${", StringComparison.Ordinal),
+        key, text, $"at most {PatternCharsMax} characters without *, ?, ${{ or control characters");
+
+    static void CheckPath(string key, string path) => Require(AppPaths.Normalize(path) == path && path.Length > 0,
+        key, path, "a relative path with forward slashes, without . or ..");
+
+    static void Require(bool holds, string key, string value, string rule)
+    {
+        if (!holds)
+            throw new Refusal(Refusal.Invalid, $"{key} is {AppPaths.Quote(value)}, but must be {rule}");
+    }
+}

@@ -1,0 +1,69 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
+using QuilActors.Protocols.Os.Services;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>The conditions of a deploy.</summary>
+sealed record DeployOptions
+{
+    /// <summary>Fails with <see cref="AppCalls.AppExists"/> if there is such an app.</summary>
+    public bool MustBeNew { get; init; }
+
+    /// <summary>Fails with <see cref="AppCalls.RevisionChanged"/> unless the app has this revision.</summary>
+    public long? ExpectedRevision { get; init; }
+
+    /// <summary>The Lambda operation that the deployer must be allowed on the app. The default is CreateFunction for
+    /// a new app, and otherwise UpdateFunctionCode.</summary>
+    public string? Action { get; init; }
+}
+
+/// <summary>An app with its live manifest.</summary>
+sealed record AppSummary(AppRow App, AppManifest Manifest);
+
+/// <param name="Next">The token of the next page, if there is one.</param>
+sealed record AppSummaryPage(IReadOnlyList<AppSummary> Apps, string? Next);
+
+/// <param name="Versions">The oldest comes first.</param>
+/// <param name="Secrets">Only their names.</param>
+sealed record AppDescription(
+    AppRow App, AppManifest Manifest, IReadOnlyList<AppVersionRow> Versions, IReadOnlyList<string> Secrets,
+    int DeadLetters);
+
+/// <summary>An app after a change, or as it was before its removal.</summary>
+/// <param name="Notes">Sentences for the user, such as which queues were created.</param>
+sealed record AppUpdate(AppRow App, AppManifest Manifest, IReadOnlyList<string> Notes)
+{
+    /// <summary>Whether the old or the new version has a bucket trigger.</summary>
+    public bool AffectsBuckets { get; init; }
+}
+
+/// <summary>What has changed since a revision.</summary>
+/// <param name="Revision">The argument for the next <see cref="AppCalls.Watch"/>.</param>
+/// <param name="Changed">Each replaces the app of its name, which may have had another serial.</param>
+/// <param name="Names">Null unless an app may have been removed. Then every app that is not listed is gone.</param>
+/// <param name="HasMore">The page was full.</param>
+sealed record AppChanges(long Revision, IReadOnlyList<DeployedApp> Changed, IReadOnlySet<string>? Names, bool HasMore);
+
+/// <summary>The JSON form of the registry's rows and messages. Property names are a stored format.</summary>
+[JsonSourceGenerationOptions(
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, IgnoreReadOnlyProperties = true,
+    UseStringEnumConverter = true, GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(DeployOptions))]
+[JsonSerializable(typeof(AppSummaryPage))]
+[JsonSerializable(typeof(AppDescription))]
+[JsonSerializable(typeof(AppUpdate))]
+[JsonSerializable(typeof(UploadLease))]
+[JsonSerializable(typeof(FileReferences))]
+[JsonSerializable(typeof(DeletionBatch))]
+[JsonSerializable(typeof(Dictionary<string, string>))]
+sealed partial class RegistryJson : JsonSerializerContext
+{
+    public static JsonObject ToNode<T>(T value)
+        => JsonSerializer.SerializeToNode(value, typeof(T), Default)!.AsObject();
+
+    public static T From<T>(JsonNode? node) => (T)node.Deserialize(typeof(T), Default)!;
+
+    public static T From<T>(Input input) => (T)JsonSerializer.Deserialize(input.ToString(), typeof(T), Default)!;
+}

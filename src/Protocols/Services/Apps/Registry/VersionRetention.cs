@@ -1,0 +1,72 @@
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>Decides which versions are kept, and which may still run. The app's user has the policies of all that may
+/// run, so a deploy does not revoke the rights of a call under way. Each call is still limited to the bindings of its
+/// own version.</summary>
+static class VersionRetention
+{
+    public const int RecentCount = 20;
+
+    const int VersionsMax = 1_000;
+
+    /// <summary>The longest call, plus time for nodes to learn of the next version.</summary>
+    const long DrainMs = 20 * 60_000;
+
+    /// <summary>Verifying a receipt needs its version.</summary>
+    const long ReceiptMs = DrainMs + 86_400_000;
+
+    public static void OnAlarm(TableTransaction tx, string serial)
+    {
+        if (AppRows.Find(tx, TableTransaction.NumberAt(serial, 0)) is { } app)
+            Apply(tx, app);
+    }
+
+    public static void Apply(TableTransaction tx, AppRow app)
+    {
+        var (policies, deadlines) = (new Dictionary<string, string>(), new List<long?>());
+        foreach (var version in Enumerable.Reverse(AppRows.Versions(tx, app.Serial)))
+        {
+            var isInUse = version.Number == app.Version || AppRows.IsPinned(tx, app.Serial, version.Number);
+            if (version.Policy is { } policy && (isInUse || IsPending(version.Retired + DrainMs)))
+                policies.TryAdd(policy, $"version-{version.Number}");
+            if (isInUse || version.Number > app.LastVersion - RecentCount
+                || IsPending(version.Retired + (version.HasReceipts ? ReceiptMs : DrainMs)))
+                continue;
+            tx.Remove(AppRows.VersionKey(app.Serial, version.Number));
+            tx.Remove(AppRows.ManifestKey(version.ManifestId));
+        }
+        Users.SaveManaged(tx, AppNames.User(app.Name), policies.ToDictionary(one => one.Value, one => one.Key));
+        AppRows.ScheduleRetention(tx, app.Serial, deadlines.Min());
+
+        bool IsPending(long deadline)
+        {
+            if (deadline > tx.Now)
+                deadlines.Add(deadline);
+            return deadline > tx.Now;
+        }
+    }
+
+    /// <summary>Full queues do not prevent an ordinary deploy, which may be the fix that empties them.</summary>
+    public static void RequireRoom(TableTransaction tx, AppRow app)
+    {
+        var count = tx.Rows.CountUnder(AppRows.VersionPrefix(app.Serial));
+        if (count >= VersionsMax)
+        {
+            throw new Refusal(Refusal.OverLimit, $"the app '{app.Name}' has {VersionsMax} versions; "
+                + "delete published versions, or wait until older ones expire");
+        }
+        if (count >= 2 * RecentCount)
+            tx.RequireSpace();
+    }
+
+    /// <summary>The version that the live one replaced, which skips any that was rolled back before.</summary>
+    public static int RollbackTarget(AppRow app, IReadOnlyList<AppVersionRow> versions)
+    {
+        var previous = versions.First(version => version.Number == app.Version).Previous;
+        return versions.Any(version => version.Number == previous) ? previous : throw new Refusal(AppRows.NoSuchVersion,
+            $"'{app.Name}' has no version to return to from version {app.Version}; see `quil app show {app.Name}`");
+    }
+}

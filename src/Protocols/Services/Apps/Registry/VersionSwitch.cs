@@ -1,0 +1,87 @@
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
+using QuilActors.Protocols.Services.Queues;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>Moves or removes an app's live pointer, together with all that depends on it: rights, host names, queues,
+/// triggers and actors.</summary>
+/// <param name="app">Its version is 0 if it is new.</param>
+sealed class VersionSwitch(TableTransaction tx, AppRow app)
+{
+    const string HostPrefix = "app-host/";
+
+    readonly AppManifest? _old = app.Version == 0 ? null : AppRows.Manifest(tx, app);
+
+    public AppUpdate Activate(AppVersionRow version, AppManifest manifest)
+    {
+        var policy = AppRights.Delegate(tx, manifest);
+        AppSecrets.RequireUsable(tx, app, manifest);
+        if (manifest.Http.IsPublic && _old?.Http.IsPublic != true)
+            AppRights.RequireMayPublish(tx, app.Name);
+        ReleaseHosts();
+        ClaimHosts(manifest);
+        var notes = CreateQueues(manifest);
+        if (app.IsDisabled)
+            notes.Add($"the app is disabled; `quil app enable {app.Name}` starts it");
+
+        if (_old is not null)
+            AppRows.Retire(tx, app.Serial, app.Version);
+        tx.Put(AppRows.VersionKey(app.Serial, version.Number), version with { Policy = policy });
+        var saved = AppFeed.Save(tx, app with { Version = version.Number });
+        VersionRetention.Apply(tx, saved);
+        TriggerSetup.Apply(tx, app.Serial, _old, manifest);
+        ActorSetup.Apply(tx, app.Serial, _old, manifest);
+        return new(saved, manifest, notes) { AffectsBuckets = HasBucketTrigger(_old) || HasBucketTrigger(manifest) };
+    }
+
+    public AppUpdate Remove()
+    {
+        JobService.OnAppRemoved(tx, app.Serial);
+        ActorSetup.Apply(tx, app.Serial, _old, null);
+        TriggerSetup.Apply(tx, app.Serial, _old, null);
+        ReleaseHosts();
+        Users.DeleteManaged(tx, AppNames.User(app.Name));
+        foreach (var version in AppRows.Versions(tx, app.Serial))
+            tx.Remove(AppRows.ManifestKey(version.ManifestId));
+        AppRows.ScheduleRetention(tx, app.Serial, null);
+        tx.Remove(AppRows.NameKey(app.Serial));
+        tx.Discard(AppRows.RegistryPrefix(app.Serial));
+        tx.Discard(AppRows.DataPrefix(app.Serial));
+        return new(AppFeed.Remove(tx, app), _old!, []) { AffectsBuckets = HasBucketTrigger(_old) };
+    }
+
+    static bool HasBucketTrigger(AppManifest? manifest)
+        => manifest is not null && manifest.Triggers.Any(trigger => trigger.Kind == TriggerKind.Bucket);
+
+    void ReleaseHosts()
+    {
+        foreach (var host in _old?.Http.Hosts ?? [])
+            tx.Remove(HostPrefix + host);
+    }
+
+    void ClaimHosts(AppManifest manifest)
+    {
+        foreach (var host in manifest.Http.Hosts.Distinct())
+        {
+            if (tx.Get<string>(HostPrefix + host) is { } owner)
+            {
+                throw new Refusal(AppCalls.Conflict,
+                    $"the host {host} belongs to the app '{owner}'; remove it from that app's http.hosts first");
+            }
+            tx.Put(HostPrefix + host, app.Name);
+        }
+    }
+
+    List<string> CreateQueues(AppManifest manifest)
+    {
+        var notes = new List<string>();
+        foreach (var name in manifest.QueueNames().Where(name => tx.Rows[QueueRow.Prefix + name] is null))
+        {
+            tx.Authorize("sqs:CreateQueue", tx.Account.Arn("sqs", name));
+            QueueRow.Create(tx, name);
+            notes.Add($"created the queue {name}");
+        }
+        return notes;
+    }
+}

@@ -1,0 +1,27 @@
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>An app and the pointer to its live version. Times are milliseconds since 1970.</summary>
+/// <param name="Serial">Distinguishes the app from a deleted one of the same name.</param>
+/// <param name="Version">The live version.</param>
+/// <param name="LastVersion">The highest version so far. A number is never used twice.</param>
+/// <param name="Revision">Rises with every change, and is unique among all apps.</param>
+sealed record AppRow(
+    string Name, long Serial, int Version, int LastVersion, long Revision, long Created, long Changed, bool IsDisabled);
+
+/// <summary>A version without its manifest. Times are milliseconds since 1970.</summary>
+/// <param name="ManifestId">Manifests of all apps are numbered in the order of their deploys.</param>
+/// <param name="DeployedBy">A user's name; empty for the root key.</param>
+sealed record AppVersionRow(int Number, long ManifestId, long Created, string DeployedBy, bool HasReceipts)
+{
+    /// <summary>The policy document with the version's rights; null if it has none.</summary>
+    public string? Policy { get; init; }
+
+    /// <summary>The version that was live when this one was deployed; 0 if there was none.</summary>
+    public int Previous { get; init; }
+
+    /// <summary>When it last stopped being live or pinned.</summary>
+    public long Retired { get; init; }
+
+    /// <summary>The upload lease of its deploy, by which a repeated request is recognized.</summary>
+    public long? Lease { get; init; }
+}
