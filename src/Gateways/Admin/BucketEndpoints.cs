@@ -78,8 +78,9 @@ sealed class BucketEndpoints(AdminContext context) : ICommandPalette
 
     async Task SetAsync(HttpContext http, BucketSetting setting, string? text)
     {
-        await context.Files.AskAsync<BucketSet>(
-            new SetBucket(ObjectRequestNames.Bucket(http), setting, text), http.RequestAborted);
+        var bucket = ObjectRequestNames.Bucket(http);
+        await context.Files.RequireWritableAsync(bucket, http.RequestAborted);
+        await context.Files.AskAsync<BucketSet>(new SetBucket(bucket, setting, text), http.RequestAborted);
         http.Response.StatusCode = 204;
     }
 }

@@ -41,6 +41,7 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
     public async Task MakeBucketAsync(HttpContext http)
     {
         var bucket = ObjectRequestNames.Bucket(http);
+        await context.Files.RequireWritableAsync(bucket, http.RequestAborted);
         var made = await context.Files.AskAsync<BucketCreated>(new CreateBucket(bucket), http.RequestAborted);
         await AdminReply.JsonAsync(
             http, new BucketView(made.Bucket, made.Created), AdminJson.Default.BucketView, 201);
@@ -49,6 +50,7 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
     public async Task DeleteBucketAsync(HttpContext http)
     {
         var bucket = ObjectRequestNames.Bucket(http);
+        await context.Files.RequireWritableAsync(bucket, http.RequestAborted);
         await context.Files.AskAsync<BucketDeleted>(new DeleteBucket(bucket), http.RequestAborted);
         http.Response.StatusCode = 204;
     }
@@ -91,6 +93,7 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
     public async Task PutAsync(HttpContext http)
     {
         var (bucket, key) = ObjectRequestNames.Object(http);
+        await context.Files.RequireWritableAsync(bucket, http.RequestAborted);
         var type = http.Request.ContentType is { Length: > 0 } given ? given : "application/octet-stream";
         if (!S3Headers.CanCarry(type))
             throw AdminException.BadRequest("the content type must not contain a control character");
@@ -116,6 +119,7 @@ sealed class ObjectEndpoints(AdminContext context) : ICommandPalette
     public async Task DeleteAsync(HttpContext http)
     {
         var (bucket, key) = ObjectRequestNames.Object(http);
+        await context.Files.RequireWritableAsync(bucket, http.RequestAborted);
         await context.Files.AskAsync<ObjectDeleted>(new DeleteObject(bucket, key)
         {
             Condition = ConditionHeaders.Read(http.Request.Headers),

@@ -4,6 +4,7 @@ using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Buckets;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.S3;
@@ -26,9 +27,12 @@ sealed class S3Rights(FilesClient files)
         }
         if (request.Bucket.Length > 0 && operation is not ("CreateBucket" or "Unknown"))
         {
-            var mayLag = !request.IsAnonymous && OwnRuling(request, request.Action) == Ruling.Allow;
+            var mayLag = !request.IsAnonymous && request.Bucket != AppNames.Bucket
+                && OwnRuling(request, request.Action) == Ruling.Allow;
             request = request with { Rules = await RulesAsync(request, mayLag) };
         }
+        if (request.Bucket == AppNames.Bucket && !request.IsAnonymous)
+            await RequireNotReservedAsync(request);
         await RequireAsync(request is { Action: "PutObject", Rules.Policy: not null }
             ? await AsBegunAsync(request) : request);
         await RequireOwnUploadAsync(request);
@@ -168,6 +172,14 @@ sealed class S3Rights(FilesClient files)
             : S3Tags.Of(info).FirstOrDefault(tag => tag.Key == key[BucketPolicy.TagKey.Length..]).Value,
         _ => request.Signed.Headers.GetValueOrDefault(key[3..]),
     };
+
+    /// <summary>The policy of the reserved bucket cannot protect its name, or itself from the root key.</summary>
+    async Task RequireNotReservedAsync(S3Request request)
+    {
+        if (request.Method is not ("GET" or "HEAD") && request.Action != "GetObject"
+            && await ReservedBucket.IsProtectedAsync(files, request.Bucket, request.Aborted))
+            throw new S3Exception(S3Error.Denied(ReservedBucket.Explanation));
+    }
 
     /// <summary>Empty for a missing bucket; the operation reports that to authorised callers.</summary>
     async Task<BucketRules> RulesAsync(S3Request request, bool mayLag)
