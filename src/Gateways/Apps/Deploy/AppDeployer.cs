@@ -1,0 +1,208 @@
+using Akka.Actor;
+using Microsoft.Extensions.Logging;
+using QuilActors.Gateways.Files;
+using QuilActors.Gateways.Services;
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Gateways.Apps;
+
+/// <summary>Changes apps. A deploy checks settings, rights and code, then stores the files, and finally switches in one
+/// transaction, which repeats the table's checks. Every failure is a <see cref="Refusal"/>. Thread-safe.</summary>
+/// <param name="tempFolder">Where uploaded archives are buffered.</param>
+sealed class AppDeployer(
+    ServicesClient services, FilesClient files, AppFiles appFiles, IGuestRunner runner,
+    Func<byte[], AppManifest> parseConf, string tempFolder, TimeProvider time, ILogger log) : IAsyncDisposable
+{
+    /// <summary>Each deploy holds its code in memory, so further ones wait.</summary>
+    const int DeploysMax = 4;
+
+    const int AttemptsMax = 3;
+
+    /// <summary>By then, the versions that a deploy has displaced are gone.</summary>
+    static readonly TimeSpan SweepAfter = TimeSpan.FromMinutes(30);
+
+    readonly SemaphoreSlim _deploys = new(DeploysMax);
+    readonly AppBuckets _buckets = new(files, services.Account);
+    readonly AppFileSweeper _sweeper = new(services, appFiles, time, log);
+
+    /// <summary>Deploys a zip file that has app.conf at its root.</summary>
+    public Task<AppUpdate> DeployAsync(Signer user, Stream zip, CancellationToken cancel) => GuardAsync(async () =>
+    {
+        using var archive = await AppArchive.ReadAsync(zip, tempFolder, cancel);
+        var conf = archive.ReadConf() ?? throw new Refusal(Refusal.Invalid,
+            "the archive has no app.conf at its root; zip the contents of the app's folder, not the folder itself");
+        return await DeployAsync(user, parseConf(conf), archive, new(), cancel);
+    });
+
+    /// <param name="archive">The source of the manifest's files; null if it keeps those of the live version.</param>
+    public Task<AppUpdate> DeployAsync(
+        Signer user, AppManifest manifest, AppArchive? archive, DeployOptions options, CancellationToken cancel)
+        => GuardAsync(async () =>
+        {
+            ManifestRules.Check(manifest);
+            AppCalls.ReadCheck(await RetryAsync(AppCalls.Check(manifest, user, options), cancel));
+            await _deploys.WaitAsync(cancel);
+            try
+            {
+                return await CommitAsync(user, await PrepareAsync(user, manifest, archive, options, cancel), cancel);
+            }
+            finally
+            {
+                _deploys.Release();
+            }
+        });
+
+    /// <param name="version">Null for the one that the live version replaced.</param>
+    public Task<AppUpdate> RollbackAsync(Signer user, string name, int? version, CancellationToken cancel)
+        => GuardAsync(async () =>
+        {
+            if (user.Denial("lambda:UpdateFunctionCode", AppNames.Arn(services.Account, name)) is { } denial)
+                throw new Refusal(Refusal.Denied, denial);
+            var now = AppCalls.ReadDescription(await RetryAsync(AppCalls.Describe(name), cancel));
+            var number = version ?? VersionRetention.RollbackTarget(now.App, now.Versions);
+            var target = AppCalls.ReadApp(await RetryAsync(AppCalls.Get(name, number), cancel));
+            var missing = await _buckets.CheckAsync(user, target.Manifest, cancel);
+            // The secrets may have changed since this version ran.
+            await CheckCodeAsync(target.Program, null, cancel);
+            var notes = await _buckets.CreateAsync(missing, cancel);
+            var answer = await services.AskAsync(AppCalls.Rollback(name, number, user, now.App.Revision), cancel);
+            return await FinishAsync(AppCalls.ReadUpdate(answer), notes, cancel);
+        });
+
+    public async Task<AppUpdate> RemoveAsync(Signer user, string name, bool withData, CancellationToken cancel)
+    {
+        var update = AppCalls.ReadUpdate(await services.AskAsync(AppCalls.Remove(name, withData, user), cancel));
+        _sweeper.Schedule(TimeSpan.Zero);
+        return await FinishAsync(update, [], cancel);
+    }
+
+    /// <summary>Top-level code can read secrets, so a change that would stop an enabled app is refused.</summary>
+    /// <param name="value">Null removes the secret.</param>
+    public async Task<AppUpdate> SetSecretAsync(
+        Signer user, string name, string secret, string? value, CancellationToken cancel)
+    {
+        if (user.Denial("lambda:UpdateFunctionConfiguration", AppNames.Arn(services.Account, name)) is { } denial)
+            throw new Refusal(Refusal.Denied, denial);
+        var app = AppCalls.ReadApp(await RetryAsync(AppCalls.Get(name), cancel));
+        var secrets = AppSecrets.With(app.Secrets, app.Manifest, secret, value);
+        try
+        {
+            if (app is { IsDisabled: false, Manifest.IsJavaScript: true })
+                await CheckCodeAsync(new(app.Manifest, secrets), null, cancel);
+        }
+        catch (Refusal broken) when (broken.Code == IGuestRunner.InvalidCode)
+        {
+            throw new Refusal(broken.Code, $"{secret} is unchanged, because the app would not start: {broken.Message}");
+        }
+        return AppCalls.ReadUpdate(await services.AskAsync(AppCalls.SetSecret(name, secret, value, user), cancel));
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _sweeper.DisposeAsync();
+        _deploys.Dispose();
+    }
+
+    static async Task<AppUpdate> GuardAsync(Func<Task<AppUpdate>> change)
+    {
+        try
+        {
+            return await change();
+        }
+        catch (Exception fault) when (
+            fault is FilesException or TimeoutException or AskTimeoutException or UnauthorizedAccessException
+                or (IOException and not BadHttpRequestException))
+        {
+            throw new Refusal(
+                fault is FilesException { Error: FilesError.OverQuota } ? Refusal.OverLimit : Refusal.Unavailable,
+                $"the app is unchanged, because storage failed: {fault.Message}");
+        }
+    }
+
+    /// <summary>Does the remaining checks, and changes nothing.</summary>
+    async Task<Plan> PrepareAsync(
+        Signer user, AppManifest manifest, AppArchive? archive, DeployOptions options, CancellationToken cancel)
+    {
+        var missing = await _buckets.CheckAsync(user, manifest, cancel);
+        var found = await RetryAsync(AppCalls.Get(manifest.Name), cancel);
+        var live = found.Code == AppRows.NoSuchApp ? null : AppCalls.ReadApp(found);
+        // The code is about to run with the secrets, which may be newer than the first check.
+        if (live?.Secrets.Count > 0)
+            AppSecrets.RequireReader(user, services.Account, live.Name);
+
+        var package = archive is null ? null : new AppPackage(archive, runner);
+        manifest = manifest with { CreatedAt = time.GetUtcNow().ToUnixTimeMilliseconds() };
+        manifest = package is null ? manifest : await package.BuildAsync(manifest, cancel);
+        ManifestRules.Check(manifest);
+        var plan = new Plan(manifest, options, package?.Contents ?? [], missing).Inheriting(live);
+        await CheckCodeAsync(new(manifest, live?.Secrets ?? new Dictionary<string, string>()), package?.Code, cancel);
+        return plan;
+    }
+
+    async Task CheckCodeAsync(AppProgram program, IReadOnlyDictionary<string, byte[]>? code, CancellationToken cancel)
+    {
+        if (program.Manifest.Main is not null && (await runner.LoadAsync(program, code, cancel)).Exports is { } exports)
+            ManifestRules.CheckExports(program.Manifest, exports);
+    }
+
+    async Task<AppUpdate> CommitAsync(Signer user, Plan plan, CancellationToken cancel)
+    {
+        await ReservedBucket.EnsureAsync(files, services.Account, cancel);
+        var lease = AppCalls.Read<UploadLease>(await RetryAsync(FileCleanup.BeginUpload(), CancellationToken.None));
+        try
+        {
+            await appFiles.StoreAsync(lease, plan.Contents, cancel);
+            var notes = await _buckets.CreateAsync(plan.MissingBuckets, cancel);
+            var answer = await RetryAsync(AppCalls.Deploy(plan.Manifest, user, plan.Options, lease.Id), cancel);
+            return await FinishAsync(AppCalls.ReadUpdate(answer), notes, cancel);
+        }
+        catch
+        {
+            await services.AskAsync(FileCleanup.EndUpload(lease.Id), CancellationToken.None);
+            throw;
+        }
+        finally
+        {
+            _sweeper.Schedule(SweepAfter);
+        }
+    }
+
+    async Task<AppUpdate> FinishAsync(AppUpdate update, List<string> notes, CancellationToken cancel)
+    {
+        notes.AddRange(update.Notes);
+        if (update.AffectsBuckets && !await BucketTriggers.SyncAsync(services, files, cancel))
+            notes.Add("the changes to bucket triggers are not in effect yet; the nodes keep trying");
+        return update with { Notes = notes };
+    }
+
+    /// <summary>Repeats a call that is safe to repeat, so that a change of the table's leader fails no deploy.
+    /// </summary>
+    async Task<Answer> RetryAsync(Call call, CancellationToken cancel)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            var answer = await services.AskAsync(call, cancel);
+            if (answer.Message != RequestExecutor.OutcomeUnknown.Message || attempt == AttemptsMax)
+                return attempt > 1 && answer.Code == Refusal.Unavailable ? RequestExecutor.OutcomeUnknown : answer;
+        }
+    }
+
+    sealed record Plan(
+        AppManifest Manifest, DeployOptions Options, List<AppContent> Contents, List<string> MissingBuckets)
+    {
+        /// <summary>A file that is not uploaded must belong to the live version. That version must stay live until
+        /// the switch, or the file could be deleted in between.</summary>
+        public Plan Inheriting(DeployedApp? live)
+        {
+            var inherited = Manifest.Files().Except(Contents.Select(content => content.File)).ToList();
+            if (inherited.Count == 0)
+                return this;
+            return live is not null && !inherited.Except(live.Manifest.Files()).Any()
+                ? this with { Options = Options with { ExpectedRevision = Options.ExpectedRevision ?? live.Revision } }
+                : throw new Refusal(AppCalls.RevisionChanged, "the app's files were changed meanwhile; try again");
+        }
+    }
+}

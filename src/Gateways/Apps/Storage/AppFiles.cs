@@ -1,0 +1,135 @@
+using System.Security.Cryptography;
+using System.Text.Json;
+using QuilActors.Gateways.Files;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Gateways.Apps;
+
+/// <summary>A file that is about to be stored.</summary>
+sealed record AppContent(AppFile File, Func<Stream> Open)
+{
+    public static AppContent Of(string path, byte[] bytes)
+        => new(AppFiles.Describe(path, bytes), () => new MemoryStream(bytes, writable: false));
+}
+
+/// <summary>The content-addressed files of all apps, in the reserved bucket. Failures are those of
+/// <see cref="FilesClient"/>. Thread-safe.</summary>
+sealed class AppFiles(FilesClient files, BlockBuffers buffers, TimeProvider time)
+{
+    const string Prefix = "files/";
+
+    /// <summary>Concurrent writes share their replication, which is what makes a large site fast.</summary>
+    const int ParallelMax = 32;
+
+    readonly BlockWriter _writer = new(files, buffers, time);
+
+    public static string KeyOf(string sha256) => Prefix + sha256;
+
+    public static AppFile Describe(string path, ReadOnlySpan<byte> content)
+        => new(path, Convert.ToHexStringLower(SHA256.HashData(content)), content.Length);
+
+    /// <summary>The ETag of the result identifies the upload, not the content.</summary>
+    public Task<ObjectInfo> FindAsync(AppFile file, CancellationToken cancel) => FindAsync(file.Sha256, cancel);
+
+    public Task<byte[]> ReadAsync(AppFile file, CancellationToken cancel) => ReadAsync(file.Sha256, cancel);
+
+    /// <summary>Reads a whole file and verifies its hash.</summary>
+    public async Task<byte[]> ReadAsync(string sha256, CancellationToken cancel)
+    {
+        var info = await FindAsync(sha256, cancel);
+        var content = new byte[info.Size];
+        using var output = new MemoryStream(content);
+        await new BlockReader(files).CopyAsync(info, 0, info.Size, output, cancel);
+        return Describe("", content).Sha256 == sha256 ? content
+            : throw new FilesException(FilesError.Integrity, $"{AppNames.Bucket}/{info.Key} does not match its hash");
+    }
+
+    public async Task<AppFile[]> ReadIndexAsync(AppFile index, CancellationToken cancel)
+        => JsonSerializer.Deserialize(await ReadAsync(index, cancel), AppJson.Default.AppFileArray)!;
+
+    /// <summary>Stores the files that are missing.</summary>
+    public async Task StoreAsync(UploadLease lease, IEnumerable<AppContent> contents, CancellationToken cancel)
+    {
+        if (lease.Unfinished is { } batch)
+            await DeleteAsync(batch, cancel);
+        await ForEachAsync(contents.DistinctBy(content => content.File.Sha256), StoreAsync, cancel);
+    }
+
+    /// <summary>The hashes and ETags of up to 1,000 files, in order. An empty list marks the end.</summary>
+    public async Task<List<KeyValuePair<string, string>>> ListAsync(string afterSha256, CancellationToken cancel)
+    {
+        var page = await files.AskAsync<ObjectPage>(
+            new ListObjects(AppNames.Bucket, Prefix, "", KeyOf(afterSha256), FilesLimits.ListItemsMax), cancel);
+        return [.. page.Items.Select(item => KeyValuePair.Create(item.Key[Prefix.Length..], item.ETag))];
+    }
+
+    public Task DeleteAsync(DeletionBatch batch, CancellationToken cancel)
+        => ForEachAsync(batch.ETags, DeleteAsync, cancel);
+
+    /// <summary>The work must be idempotent. It is retried, so that one of thousands of files does not fail a deploy
+    /// when the store is busy for a moment.</summary>
+    Task ForEachAsync<T>(IEnumerable<T> items, Func<T, CancellationToken, Task> work, CancellationToken cancel)
+    {
+        var options = new ParallelOptions { MaxDegreeOfParallelism = ParallelMax, CancellationToken = cancel };
+        return Parallel.ForEachAsync(items, options, async (item, token) =>
+        {
+            for (var attempt = 1; ; attempt++)
+            {
+                try
+                {
+                    await work(item, token);
+                    return;
+                }
+                catch (FilesException failed) when (
+                    attempt < 3 && failed.Error is FilesError.Busy or FilesError.NoQuorum or FilesError.ConditionRace)
+                {
+                    await Task.Delay(TimeSpan.FromSeconds(attempt), time, token);
+                }
+            }
+        });
+    }
+
+    /// <summary>Content never changes, so the local copy is as good as a quorum read, and needs no majority.</summary>
+    async Task<ObjectInfo> FindAsync(string sha256, CancellationToken cancel)
+        => await HeadAsync(sha256, isEventual: true, cancel)
+            ?? await files.AskAsync<ObjectInfo>(new HeadObject(AppNames.Bucket, KeyOf(sha256)), cancel);
+
+    async Task<ObjectInfo?> HeadAsync(string sha256, bool isEventual, CancellationToken cancel)
+    {
+        try
+        {
+            return await files.AskAsync<ObjectInfo>(
+                new HeadObject(AppNames.Bucket, KeyOf(sha256)) { IsEventual = isEventual }, cancel);
+        }
+        catch (FilesException absent) when (absent.Error is FilesError.NoSuchKey or FilesError.NoSuchBucket)
+        {
+            return null;
+        }
+    }
+
+    async Task StoreAsync(AppContent content, CancellationToken cancel)
+    {
+        if (await HeadAsync(content.File.Sha256, isEventual: false, cancel) is not null)
+            return;
+        await using var stream = content.Open();
+        var begin = new BeginUpload(
+            AppNames.Bucket, KeyOf(content.File.Sha256), "application/octet-stream", FilesLimits.NoNotes);
+        // With a random ETag, the delayed deletion of an earlier copy cannot match this one.
+        await _writer.PutAsync(begin, stream.ReadAsync, () => new(RandomNumberGenerator.GetBytes(16)), cancel);
+    }
+
+    async Task DeleteAsync(KeyValuePair<string, string> file, CancellationToken cancel)
+    {
+        try
+        {
+            await files.AskAsync<ObjectDeleted>(new DeleteObject(AppNames.Bucket, KeyOf(file.Key))
+            {
+                Condition = new() { Match = [file.Value] },
+            }, cancel);
+        }
+        catch (FilesException gone) when (gone.Error is FilesError.NoSuchKey or FilesError.ConditionFailed)
+        {
+            // Another node has deleted this copy.
+        }
+    }
+}
