@@ -1,5 +1,5 @@
 # A node in a container. BASE is any image with the ASP.NET Core 10 runtime and apt-get; SDK builds the program, NODE
-# (20.19 or later) the dashboard.
+# (20.19 or later) the dashboard and the JavaScript runtime.
 ARG NODE=docker.io/library/node:22
 ARG SDK=mcr.microsoft.com/dotnet/sdk:10.0
 ARG BASE=mcr.microsoft.com/dotnet/aspnet:10.0
@@ -9,10 +9,16 @@ WORKDIR /ui
 COPY src/Host/ui .
 RUN npm ci --no-audit --no-fund && npm run build
 
+FROM ${NODE} AS javascript
+WORKDIR /js
+COPY src/Sandbox/js .
+RUN npm ci --ignore-scripts --no-audit --no-fund && npm run build
+
 FROM ${SDK} AS build
 WORKDIR /source
 COPY . .
 COPY --from=dashboard /ui/dist src/Host/ui/dist
+COPY --from=javascript /js/dist src/Sandbox/js/dist
 # Analyzers judge the source where it is written.
 RUN dotnet publish src/Cli -c Release -o /app --nologo -p:RunAnalyzers=false -p:GenerateDocumentationFile=false
 
@@ -23,8 +29,8 @@ RUN apt-get update \
 COPY --from=build /app /app
 COPY hocon /etc/quil
 RUN printf '#!/bin/sh\nexec dotnet /app/quil.dll "$@"\n' > /usr/local/bin/quil && chmod 755 /usr/local/bin/quil
-ENV QUIL_HOME=/var/lib/quil
+ENV QUIL_HOME=/var/lib/quil QUIL_CODE_CACHE=/var/lib/quil/code-cache
 VOLUME /var/lib/quil
-EXPOSE 8336 8600 8601 8602
+EXPOSE 8336 8600 8601 8602 8606
 ENTRYPOINT ["quil"]
 CMD ["run"]

@@ -12,6 +12,7 @@ static class DoctorCommand
             // A clock comparison between nodes is more reliable than the local check.
             findings.AddRange(MachineChecks.Run(home).Where(
                 machine => machine.Health != Health.Ok || network.All(found => found.Check != machine.Check)));
+            findings.Add(await MachineChecks.AppsAsync());
             findings.AddRange(network);
             context.Printer(parsed).List(findings, FindingJson.Default.Finding,
                 new("CHECK", static f => f.Check), new("STATE", static f => f.Health.ToString().ToLowerInvariant()),

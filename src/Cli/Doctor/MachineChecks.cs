@@ -1,6 +1,7 @@
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Vdf;
+using QuilActors.Sandbox;
 
 namespace QuilActors.Cli.Doctor;
 
@@ -13,6 +14,17 @@ static class MachineChecks
 
     public static IEnumerable<Finding> Run(string home)
         => [Sodium(), Gmp(), Delay(ProfileOf(home)), Clock(DateTime.UtcNow), Disk(home)];
+
+    /// <summary>Never a fault, because a node works without apps.</summary>
+    public static async Task<Finding> AppsAsync()
+    {
+        const string check = "app sandbox";
+        if (await RunnerClient.FindProblemAsync() is { } problem)
+            return Finding.Warning(check, problem, "fix this or use another machine; here only static sites work");
+        return JavaScriptFiles.IsAvailable
+            ? Finding.Good(check, "runs JavaScript and WASI programs")
+            : Finding.Warning(check, "built without npm, so it cannot run JavaScript", JavaScriptFiles.Remedy);
+    }
 
     static Finding Sodium()
     {

@@ -1,0 +1,20 @@
+namespace QuilActors.Sandbox;
+
+/// <summary>Spaces out the starts of a runner that keeps failing.</summary>
+sealed class RestartBackoff
+{
+    static readonly TimeSpan IntervalMin = TimeSpan.FromMilliseconds(250), IntervalMax = TimeSpan.FromSeconds(8);
+    static readonly TimeSpan HealthyAfter = TimeSpan.FromMinutes(1);
+
+    TimeSpan _lastStart = -HealthyAfter, _interval;
+
+    /// <summary>Schedules a start, and returns how long it must wait.</summary>
+    public TimeSpan NextDelay(TimeSpan now)
+    {
+        var elapsed = now - _lastStart;
+        var delay = elapsed < _interval ? _interval - elapsed : TimeSpan.Zero;
+        _interval = elapsed >= HealthyAfter ? IntervalMin : _interval < IntervalMax ? 2 * _interval : IntervalMax;
+        _lastStart = now + delay;
+        return delay;
+    }
+}

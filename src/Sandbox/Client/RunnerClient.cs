@@ -1,0 +1,140 @@
+using System.Runtime.CompilerServices;
+using System.Text;
+
+namespace QuilActors.Sandbox;
+
+/// <summary>Runs guests in a child process, which starts on first use. It never loads Wasmtime into the node.</summary>
+/// <param name="cacheFolder">For compiled code; see <see cref="CacheFolder"/>.</param>
+/// <param name="warn">Receives what the operator should know.</param>
+sealed class RunnerClient(
+    string cacheFolder, Func<AppFile, CancellationToken, Task<byte[]>> readFile, Action<string> warn)
+    : IGuestRunner, IAsyncDisposable
+{
+    const int ParallelLoads = 4, AttemptsMax = 2;
+
+    static readonly AppLimits StripLimits = AppLimits.Highest with { Time = TimeSpan.FromMinutes(2) };
+
+    readonly RunnerSupervisor _runners = new(cacheFolder, warn);
+    readonly ProgramReader _reader = new(readFile);
+    readonly SemaphoreSlim _loadSlots = new(ParallelLoads);
+    readonly Dictionary<Bytes32, Task<LoadedProgram>> _loading = [];
+
+    // Loading is deterministic, so a description stays valid when the runner evicts the program or restarts.
+    readonly ConditionalWeakTable<AppProgram, LoadedProgram> _descriptions = [];
+
+    /// <summary>Null while no runner is alive.</summary>
+    public int? ProcessId => _runners.Current?.Id;
+
+    /// <summary>The user's cache folder, which lets all nodes of a machine share one compilation of QuickJS.</summary>
+    /// <param name="fallback">For a user without a home folder.</param>
+    public static string CacheFolder(string fallback)
+    {
+        if (Environment.GetEnvironmentVariable("QUIL_CODE_CACHE") is { Length: > 0 } chosen)
+            return Path.GetFullPath(chosen);
+        if (Environment.GetEnvironmentVariable("XDG_CACHE_HOME") is { } caches && Path.IsPathRooted(caches))
+            return Path.Combine(caches, "quil", "code");
+        var home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
+        return home is "" or "/" ? fallback : Path.Combine(home, ".cache", "quil", "code");
+    }
+
+    /// <summary>Starts and stops a runner. Returns why this machine cannot run guests, or null if it can.</summary>
+    public static async Task<string?> FindProblemAsync()
+    {
+        await using var runners = new RunnerSupervisor(cacheFolder: "", warn: _ => { });
+        try
+        {
+            await runners.GetAsync();
+            return null;
+        }
+        catch (Refusal refusal)
+        {
+            return refusal.Message;
+        }
+    }
+
+    public async Task<GuestResult> RunAsync(GuestCall call, IGuestHost host)
+    {
+        var request = CallRequest.Of(call);
+        if (_runners.Current is { } runner && await runner.TryRunAsync(request, host) is { } result)
+            return result;
+        try
+        {
+            return await LoadAndRunAsync(request, host, () => _reader.ReadAsync(call.Program, unstored: null));
+        }
+        catch (Refusal refusal)
+        {
+            return new(CallOutcome.Unavailable, refusal.Message);
+        }
+    }
+
+    public async Task<LoadedProgram> LoadAsync(
+        AppProgram program, IReadOnlyDictionary<string, byte[]>? files, CancellationToken cancel)
+    {
+        if (_descriptions.TryGetValue(program, out var known))
+            return known;
+        var loaded = await LoadOnceAsync(program.Id, () => _reader.ReadAsync(program, files)).WaitAsync(cancel);
+        _descriptions.AddOrUpdate(program, loaded);
+        return loaded;
+    }
+
+    public async Task<string> StripTypesAsync(string path, string source, CancellationToken cancel)
+    {
+        var message = GuestMessage.Of(new() { ["kind"] = "strip", ["path"] = path }, Encoding.UTF8.GetBytes(source));
+        if (message.Body.Length > AppLimits.MessageBytesMax)
+        {
+            throw new Refusal(IGuestRunner.InvalidCode, $"{path}: a TypeScript file may have at most "
+                + $"{AppLimits.MessageBytesMax >> 20} MiB; compile it to JavaScript in the build command");
+        }
+        var stripper = ProgramSource.TypeStripper;
+        var request = new CallRequest(stripper.Id, message, StripLimits, Seed: default, StartedAt: 0, IsFresh: false);
+        var result = await LoadAndRunAsync(request, host: null, () => Task.FromResult(stripper)).WaitAsync(cancel);
+        return result.Outcome switch
+        {
+            CallOutcome.Ok => Encoding.UTF8.GetString(result.Output.Body.Span),
+            CallOutcome.RunnerLost or CallOutcome.Unavailable => throw new Refusal(Refusal.Unavailable, result.Detail),
+            _ => throw result.ToRefusal(path, StripLimits),
+        };
+    }
+
+    public ValueTask DisposeAsync() => _runners.DisposeAsync();
+
+    async Task<GuestResult> LoadAndRunAsync(CallRequest request, IGuestHost? host, Func<Task<ProgramSource>> read)
+    {
+        for (var attempt = 0; attempt < AttemptsMax; attempt++)
+        {
+            await LoadOnceAsync(request.ProgramId, read);
+            if (_runners.Current is { } runner && await runner.TryRunAsync(request, host) is { } result)
+                return result;
+        }
+        throw new Refusal(Refusal.Unavailable, "the app runner could not keep the program loaded");
+    }
+
+    /// <summary>Concurrent callers share one load, which continues if they give up.</summary>
+    Task<LoadedProgram> LoadOnceAsync(Bytes32 id, Func<Task<ProgramSource>> read)
+    {
+        lock (_loading)
+            return _loading.GetValueOrDefault(id) ?? (_loading[id] = Task.Run(() => ReadAndLoadAsync(id, read)));
+    }
+
+    async Task<LoadedProgram> ReadAndLoadAsync(Bytes32 id, Func<Task<ProgramSource>> read)
+    {
+        await _loadSlots.WaitAsync();
+        try
+        {
+            var source = await read();
+            for (var attempt = 0; attempt < AttemptsMax; attempt++)
+            {
+                var runner = await _runners.GetAsync();
+                if (await runner.TryLoadAsync(source) is { } loaded)
+                    return loaded;
+            }
+            throw new Refusal(Refusal.Unavailable, "the app runner ended while it loaded the program");
+        }
+        finally
+        {
+            _loadSlots.Release();
+            lock (_loading)
+                _loading.Remove(id);
+        }
+    }
+}

@@ -1,0 +1,58 @@
+using System.Diagnostics;
+
+namespace QuilActors.Sandbox;
+
+/// <summary>Starts a runner when one is needed and none is alive. Thread-safe.</summary>
+sealed class RunnerSupervisor(string cacheFolder, Action<string> warn) : IAsyncDisposable
+{
+    readonly CancellationTokenSource _stop = new();
+    readonly Stopwatch _age = Stopwatch.StartNew();
+    readonly RestartBackoff _backoff = new();
+    readonly Lock _gate = new();
+    Task<RunnerProcess>? _starting;
+    volatile RunnerProcess? _latest;
+
+    public RunnerProcess? Current => _latest is { IsAlive: true } runner ? runner : null;
+
+    /// <exception cref="Refusal">The runner did not start.</exception>
+    public Task<RunnerProcess> GetAsync()
+    {
+        lock (_gate)
+        {
+            if (_starting is null || (_starting.IsCompleted && Current is null))
+            {
+                // The runner outlives the request that happens to start it.
+                using (ExecutionContext.SuppressFlow())
+                    _starting = Task.Run(StartAsync);
+            }
+            return _starting;
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        if (_starting is Task starting)
+            await starting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (_latest is { } runner)
+            await runner.Ended;
+    }
+
+    async Task<RunnerProcess> StartAsync()
+    {
+        try
+        {
+            await Task.Delay(_backoff.NextDelay(_age.Elapsed), _stop.Token);
+            return _latest = await RunnerProcess.StartAsync(cacheFolder, warn, _stop.Token);
+        }
+        catch (Exception) when (_stop.IsCancellationRequested)
+        {
+            throw new Refusal(Refusal.Unavailable, "the node is stopping");
+        }
+        catch (Refusal refusal)
+        {
+            warn(refusal.Message);
+            throw;
+        }
+    }
+}

@@ -1,0 +1,44 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+
+namespace QuilActors.Sandbox;
+
+/// <summary>Starts this assembly as a process that ends when its standard input closes.</summary>
+static class ChildProcess
+{
+    public const string RunVerb = "run", CompileVerb = "compile";
+
+    // Other variables may hold the node's keys.
+    static readonly string[] InheritedVariables = ["TMPDIR", "TEMP", "SystemRoot", "LD_LIBRARY_PATH"];
+
+    /// <exception cref="Refusal">The process could not be created.</exception>
+    public static Process Start(params string[] arguments)
+    {
+        var dotnet = Path.GetFullPath("../../../dotnet", RuntimeEnvironment.GetRuntimeDirectory());
+        var start = new ProcessStartInfo(dotnet, [typeof(ChildProcess).Assembly.Location, .. arguments])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        foreach (var name in start.Environment.Keys.Except(InheritedVariables).ToArray())
+            start.Environment.Remove(name);
+        start.Environment["DOTNET_EnableDiagnostics"] = "0";
+        try
+        {
+            return Process.Start(start)!;
+        }
+        catch (Win32Exception fault)
+        {
+            throw new Refusal(Refusal.Unavailable, $"the app runner did not start: {fault.Message}");
+        }
+    }
+
+    /// <summary>In the child: blocks until the parent closes the pipe or ends.</summary>
+    public static void WaitForParent()
+    {
+        using var input = Console.OpenStandardInput();
+        input.CopyTo(Stream.Null);
+    }
+}

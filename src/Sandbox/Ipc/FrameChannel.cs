@@ -1,0 +1,81 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Net.Sockets;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+
+namespace QuilActors.Sandbox;
+
+/// <summary>Length-prefixed frames on a socket, with one system call for each small frame. The runner uses the blocking
+/// methods and the node the asynchronous ones. All throw <see cref="IOException"/> when the peer is gone.</summary>
+sealed class FrameChannel(Socket socket) : IDisposable
+{
+    const int HeaderBytes = 5, BufferBytes = 32 << 10, PayloadBytesMax = 2 * AppLimits.CodeBytesMax;
+
+    readonly NetworkStream _stream = new(socket, ownsSocket: true);
+    readonly byte[] _input = new byte[BufferBytes];
+    ArrayBufferWriter<byte> _output = new();
+    int _buffered;
+
+    /// <summary>Starts the frame that the next send transmits.</summary>
+    public CanonicalWriter Begin(FrameKind kind)
+    {
+        _output.ResetWrittenCount();
+        var writer = new CanonicalWriter(_output);
+        writer.U8((byte)kind);
+        writer.U32(0);
+        return writer;
+    }
+
+    public void Send() => _stream.Write(Finish().Span);
+
+    public ValueTask SendAsync() => _stream.WriteAsync(Finish());
+
+    public Frame Receive()
+    {
+        while (_buffered < HeaderBytes)
+            Advance(_stream.Read(_input.AsSpan(_buffered)));
+        var frame = TakeBuffered(out var missing);
+        _stream.ReadExactly(missing.Span);
+        return frame;
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<Frame> ReceiveAsync()
+    {
+        while (_buffered < HeaderBytes)
+            Advance(await _stream.ReadAsync(_input.AsMemory(_buffered)));
+        var frame = TakeBuffered(out var missing);
+        if (!missing.IsEmpty)
+            await _stream.ReadExactlyAsync(missing);
+        return frame;
+    }
+
+    public void Dispose() => _stream.Dispose();
+
+    void Advance(int count) => _buffered += count > 0 ? count : throw new EndOfStreamException();
+
+    Memory<byte> Finish()
+    {
+        var frame = MemoryMarshal.AsMemory(_output.WrittenMemory);
+        BinaryPrimitives.WriteInt32BigEndian(frame.Span[1..], frame.Length - HeaderBytes);
+        if (frame.Length > BufferBytes)
+            _output = new();
+        return frame;
+    }
+
+    /// <param name="missing">The end of the payload, which the caller has yet to read.</param>
+    Frame TakeBuffered(out Memory<byte> missing)
+    {
+        var (kind, length) = ((FrameKind)_input[0], BinaryPrimitives.ReadInt32BigEndian(_input.AsSpan(1)));
+        if (length is < 0 or > PayloadBytesMax)
+            throw new IOException($"a frame has {length} bytes; the limit is {PayloadBytesMax}");
+        var payload = GC.AllocateUninitializedArray<byte>(length);
+        var present = Math.Min(length, _buffered - HeaderBytes);
+        _input.AsSpan(HeaderBytes, present).CopyTo(payload);
+        _buffered -= HeaderBytes + present;
+        _input.AsSpan(HeaderBytes + present, _buffered).CopyTo(_input);
+        missing = payload.AsMemory(present);
+        return new(kind, payload);
+    }
+}

@@ -1,0 +1,62 @@
+using QuilActors.Crypto.Memory;
+
+namespace QuilActors.Sandbox;
+
+/// <summary>Owns a runner's engines, programs and idle instances. Thread-safe.</summary>
+sealed class ProgramHost(CodeCache cache) : IDisposable
+{
+    readonly WasmEngine _deterministic = new(EngineOptions.Deterministic);
+    readonly Lazy<WasmEngine> _fast = new(() => new(EngineOptions.Metering));
+    readonly ProgramCache _programs = new(TimeProvider.System);
+    readonly InstancePool _instances = new(TimeProvider.System);
+    readonly Lock _scriptEngineGate = new();
+    bool _hasGarbage;
+
+    ScriptEngine ScriptEngine
+    {
+        get
+        {
+            lock (_scriptEngineGate)
+                return field ??= new(_deterministic, cache);
+        }
+    }
+
+    public IGuestProgram? Find(Bytes32 id) => _programs.Find(id);
+
+    /// <exception cref="Refusal">The program cannot be loaded.</exception>
+    public IGuestProgram Load(ProgramSource source)
+    {
+        if (Find(source.Id) is { } loaded)
+            return loaded;
+        try
+        {
+            IGuestProgram program = source.IsJavaScript
+                ? new ScriptProgram(ScriptEngine, _instances, source)
+                : new WasiProgram(source.HasReceipts ? _deterministic : _fast.Value, cache, source);
+            _programs.Add(source.Id, program);
+            _programs.Trim();
+            return program;
+        }
+        finally
+        {
+            Volatile.Write(ref _hasGarbage, true);
+        }
+    }
+
+    /// <summary>Returns unused memory to the operating system. An idle process would never collect it.</summary>
+    public void Trim()
+    {
+        if (!(_instances.Trim() | _programs.Trim() | Interlocked.Exchange(ref _hasGarbage, false)))
+            return;
+        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+        GC.WaitForPendingFinalizers();
+        NativeHeap.Trim();
+    }
+
+    public void Dispose()
+    {
+        _deterministic.Dispose();
+        if (_fast.IsValueCreated)
+            _fast.Value.Dispose();
+    }
+}

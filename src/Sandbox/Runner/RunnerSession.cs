@@ -1,0 +1,75 @@
+using QuilActors.Crypto.Threads;
+
+namespace QuilActors.Sandbox;
+
+/// <summary>The runner's end of a connection: a thread that serves either one load, or calls in sequence.</summary>
+sealed class RunnerSession(FrameChannel channel, ProgramHost programs) : INodeChannel
+{
+    public void Serve()
+    {
+        try
+        {
+            var frame = channel.Receive();
+            if (frame.Kind == FrameKind.Load)
+            {
+                Load(frame.ReadSource()).Send();
+                return;
+            }
+            NativePriority.LowerCurrentThread();
+            for (; ; frame = channel.Receive())
+                Run(frame.ReadCall()).Send();
+        }
+        catch (IOException)
+        {
+            // The node closed the connection.
+        }
+        finally
+        {
+            channel.Dispose();
+        }
+    }
+
+    public HostResponse Ask(GuestMessage request)
+    {
+        channel.Write(FrameKind.HostCall, request).Send();
+        var frame = channel.Receive();
+        return frame.Kind == FrameKind.DeadlinePassed ? throw GuestFault.TimedOut : frame.ReadHostResponse();
+    }
+
+    public void SendEarlyOutput(GuestMessage output) => channel.Write(FrameKind.EarlyOutput, output).Send();
+
+    /// <summary>An unexpected exception fails its own request, and not the calls of other apps.</summary>
+    static Refusal ToRefusal(Exception fault)
+    {
+        if (fault is Refusal refusal)
+            return refusal;
+        Console.Error.WriteLine(fault.ToString().ReplaceLineEndings(" "));
+        return new(Refusal.Unavailable, $"the app runner failed: {fault.Message}");
+    }
+
+    FrameChannel Load(ProgramSource source)
+    {
+        try
+        {
+            return channel.Write(programs.Load(source).Description);
+        }
+        catch (Exception fault)
+        {
+            return channel.Write(ToRefusal(fault));
+        }
+    }
+
+    FrameChannel Run(CallRequest request)
+    {
+        try
+        {
+            return programs.Find(request.ProgramId) is { } program
+                ? channel.Write(program.Run(request, this))
+                : channel.Write(FrameKind.NotLoaded);
+        }
+        catch (Exception fault)
+        {
+            return channel.Write(new GuestResult(CallOutcome.Unavailable, ToRefusal(fault).Message));
+        }
+    }
+}

@@ -1,0 +1,53 @@
+using System.Runtime.InteropServices;
+
+namespace QuilActors.Sandbox;
+
+/// <summary>The entry point of the runner and compiler processes.</summary>
+static class SandboxProgram
+{
+    static int Main(string[] arguments)
+    {
+        // Ctrl+C reaches the whole process group, but the node must be able to finish its calls first.
+        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal => signal.Cancel = true);
+        RaiseOutOfMemoryScore();
+        try
+        {
+            return arguments switch
+            {
+                [ChildProcess.RunVerb, var cacheFolder] => RunnerServer.Run(cacheFolder),
+                [ChildProcess.CompileVerb, var options, var isUserCode]
+                    => Compiler.Run(Enum.Parse<EngineOptions>(options), bool.Parse(isUserCode)),
+                _ => Fail("this program is started by a node; use quil instead"),
+            };
+        }
+        catch (Exception fault) when (fault is DllNotFoundException or BadImageFormatException)
+        {
+            return Fail($"Wasmtime does not load on {RuntimeInformation.RuntimeIdentifier}; "
+                + "apps with code need Linux with glibc, macOS or Windows, on x64 or arm64");
+        }
+        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+        {
+            return Fail(fault.Message);
+        }
+    }
+
+    static int Fail(string reason)
+    {
+        Console.Error.WriteLine(reason);
+        return 1;
+    }
+
+    /// <summary>When the machine runs out of memory, the kernel should end this process and not the node.</summary>
+    static void RaiseOutOfMemoryScore()
+    {
+        try
+        {
+            if (OperatingSystem.IsLinux())
+                File.WriteAllText("/proc/self/oom_score_adj", "1000");
+        }
+        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+        {
+            // Some containers forbid it.
+        }
+    }
+}

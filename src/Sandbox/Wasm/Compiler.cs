@@ -1,0 +1,88 @@
+using System.Diagnostics;
+using QuilActors.Crypto.Threads;
+using Wasmtime;
+
+namespace QuilActors.Sandbox;
+
+/// <summary>Compiles a module in a process of its own, because a compilation cannot be interrupted.</summary>
+static class Compiler
+{
+    const int InvalidModuleExit = 2, ProcessorSecondsMax = 120, MemoryGibibytesMax = 4;
+
+    /// <summary>Elapsed time, which matters only on an overloaded machine.</summary>
+    public static TimeSpan TimeMax => TimeSpan.FromMinutes(10);
+
+    /// <summary>Returns the serialized native code.</summary>
+    /// <exception cref="Refusal">The module is invalid or exceeds a limit, or the process failed.</exception>
+    public static byte[] Compile(EngineOptions options, string name, byte[] module, bool isUserCode)
+    {
+        using var process = ChildProcess.Start(ChildProcess.CompileVerb, $"{options}", $"{isUserCode}");
+        using var input = process.StandardInput.BaseStream;
+        using var output = process.StandardOutput.BaseStream;
+        using var code = new MemoryStream();
+        string? reason = null;
+        process.ErrorDataReceived += (_, line) => reason ??= line.Data;
+        process.BeginErrorReadLine();
+        input.Write(BitConverter.GetBytes(module.Length));
+        input.Write(module);
+        input.Flush();
+        output.CopyTo(code);
+        process.WaitForExit();
+        return process.ExitCode switch
+        {
+            0 => code.ToArray(),
+            InvalidModuleExit when isUserCode => throw new Refusal(IGuestRunner.InvalidCode, $"{name}: {reason}"),
+            var exit => throw new Refusal(Refusal.Unavailable, $"compiling {name} failed: {reason} (exit code {exit})"),
+        };
+    }
+
+    /// <summary>The main method of the compiler process.</summary>
+    public static int Run(EngineOptions options, bool isUserCode)
+    {
+        using var input = new BinaryReader(Console.OpenStandardInput());
+        var bytes = input.ReadBytes(input.ReadInt32());
+        new Thread(EnforceLimits) { IsBackground = true }.Start();
+        if (isUserCode)
+            NativePriority.LowerCurrentThread();
+        using var engine = new WasmEngine(options);
+        try
+        {
+            using var module = Module.FromBytes(engine.Native, "module", bytes);
+            using var output = Console.OpenStandardOutput();
+            output.Write(module.Serialize());
+            return 0;
+        }
+        catch (WasmtimeException fault)
+        {
+            var lines = fault.Message.Split('\n', StringSplitOptions.TrimEntries);
+            Console.Error.WriteLine(string.Join(' ', lines.Where(line => line.Length > 0)));
+            return InvalidModuleExit;
+        }
+    }
+
+    public static string? ExceededLimit(TimeSpan processorTime, long memoryBytes)
+        => processorTime.TotalSeconds > ProcessorSecondsMax ? $"{ProcessorSecondsMax} s of processor time"
+            : memoryBytes > (long)MemoryGibibytesMax << 30 ? $"{MemoryGibibytesMax} GiB of memory"
+            : null;
+
+    static void EnforceLimits()
+    {
+        var age = Stopwatch.StartNew();
+        var parent = new Thread(ChildProcess.WaitForParent) { IsBackground = true };
+        parent.Start();
+        while (!parent.Join(TimeSpan.FromMilliseconds(200)))
+        {
+            if (ExceededLimit(Environment.CpuUsage.TotalTime, Environment.WorkingSet) is { } limit)
+                Exit(InvalidModuleExit, $"compiling takes more than {limit}; build a smaller, optimized module");
+            if (age.Elapsed > TimeMax)
+                Exit(1, "the machine is too busy");
+        }
+        Environment.Exit(1);
+    }
+
+    static void Exit(int code, string reason)
+    {
+        Console.Error.WriteLine(reason);
+        Environment.Exit(code);
+    }
+}

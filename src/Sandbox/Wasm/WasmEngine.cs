@@ -1,0 +1,103 @@
+using System.Diagnostics;
+using Wasmtime;
+
+namespace QuilActors.Sandbox;
+
+[Flags]
+enum EngineOptions
+{
+    None = 0,
+
+    /// <summary>Fuel and deadlines. Only benchmarks omit this, to measure its cost.</summary>
+    Metering = 1,
+
+    /// <summary>Makes floating-point results identical on all processors, at up to twice the time.</summary>
+    CanonicalNaNs = 2,
+
+    Deterministic = Metering | CanonicalNaNs,
+}
+
+/// <summary>A Wasmtime engine with the sandbox's settings, and the timer that interrupts its guests.</summary>
+sealed class WasmEngine : IDisposable
+{
+    /// <summary>For threads that run guests. Recursion ends the process unless this exceeds the guest's stack.
+    /// </summary>
+    public const int ThreadStackBytes = 8 << 20;
+
+    // Increase this after changing a setting, a fuel charge or anything else that a guest can observe. It invalidates
+    // cached code, and makes older receipts uncheckable instead of different.
+    const int HostVersion = 1;
+
+    // Wasmtime panics above 2 MiB.
+    const int GuestStackBytes = 2 << 20;
+
+    const int TableElementsMax = 1_000_000, InstancesMax = 16;
+
+    static readonly TimeSpan EpochLength = TimeSpan.FromMilliseconds(100);
+
+    readonly Stopwatch _age = Stopwatch.StartNew();
+    readonly Lock _gate = new();
+    readonly Timer _timer;
+    long _epoch;
+    bool _isDisposed;
+
+    public WasmEngine(EngineOptions options)
+    {
+        Options = options;
+        Native = new(new Config()
+            .WithFuelConsumption(IsMetered)
+            .WithEpochInterruption(IsMetered)
+            .WithCraneliftNaNCanonicalization(options.HasFlag(EngineOptions.CanonicalNaNs))
+            .WithMaximumStackSize(GuestStackBytes)
+            .WithSignalsBasedTraps(!OperatingSystem.IsWindows())
+            .WithMacosMachPorts(false)
+            .WithGc(false)
+            .WithExceptions(false)
+            .WithWasmThreads(false)
+            .WithRelaxedSIMD(false, false)
+            .WithMemory64(false)
+            .WithMultiMemory(false));
+        _timer = new(_ => AdvanceEpoch(), null, EpochLength, EpochLength);
+    }
+
+    public Wasmtime.Engine Native { get; }
+
+    public EngineOptions Options { get; }
+
+    public bool IsMetered => (Options & EngineOptions.Metering) != 0;
+
+    public Bytes32 Id => JoinedHash.Of(System.Text.Encoding.UTF8.GetBytes(
+        $"wasmtime {typeof(Store).Assembly.GetName().Version}, host {HostVersion}, options {(int)Options}"));
+
+    public Store NewStore(long memoryBytes)
+    {
+        var store = new Store(Native);
+        store.SetLimits(memoryBytes, TableElementsMax, InstancesMax, tables: 1, memories: 1);
+        return store;
+    }
+
+    /// <summary>Interrupts the store's guest once <paramref name="time"/> has passed, and never earlier.</summary>
+    public void SetDeadline(Store store, TimeSpan time)
+    {
+        var epochs = (_age.Elapsed + time).Ticks / EpochLength.Ticks + 1 - Volatile.Read(ref _epoch);
+        store.SetEpochDeadline((ulong)Math.Max(0, epochs));
+    }
+
+    public void Dispose()
+    {
+        lock (_gate)
+            _isDisposed = true;
+        _timer.Dispose();
+        Native.Dispose();
+    }
+
+    /// <summary>Catches up with the clock, because timers run late on a busy machine.</summary>
+    void AdvanceEpoch()
+    {
+        lock (_gate)
+        {
+            for (; !_isDisposed && _epoch < _age.Elapsed.Ticks / EpochLength.Ticks; _epoch++)
+                Native.IncrementEpoch();
+        }
+    }
+}
