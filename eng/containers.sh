@@ -56,6 +56,15 @@ check_dashboard() { # admin port
   curl -sS --fail -o /dev/null "http://127.0.0.1:$1/$script" || fail "the dashboard at port $1 has no script"
 }
 
+check_app() { # the ports of apps
+  local port
+  compose exec -T n1 sh -c 'cd /tmp && quil app new hello && quil app deploy hello' >/dev/null || fail 'quil app deploy'
+  for port in "$@"; do
+    curl -sS --fail --retry 10 --retry-all-errors -o /dev/null -H 'Host: hello.localhost' "http://127.0.0.1:$port/" ||
+      fail "port $port does not serve the app"
+  done
+}
+
 start() { # services that must become healthy
   compose up -d >/dev/null 2>&1 || fail 'docker compose up'
   local service
@@ -86,7 +95,8 @@ check_network() {
   for port in 8601 8611 8621; do
     check_dashboard $port
   done
-  say 'S3 and dashboards answer'
+  check_app 8606 8616 8626
+  say 'S3, dashboards and a JavaScript app answer'
   kill_each n1:8610 n2:8600 n3:8600
   compose down --volumes --timeout 40 >/dev/null 2>&1
 }

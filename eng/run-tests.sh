@@ -38,7 +38,7 @@ for project in tests/*.Tests; do
   project=$(basename "$project" .Tests)
   case $project in
     Cli | Host | Simulation | Protocols | Actors) ;;
-    Architecture | Crypto | Hocon) queue+=("6 $project") ;;
+    Architecture | Crypto | Hocon | Sandbox) queue+=("6 $project") ;;
     *) queue[0]+=" $project" ;;
   esac
 done

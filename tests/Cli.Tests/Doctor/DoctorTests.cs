@@ -33,7 +33,7 @@ public sealed class DoctorTests : IDisposable
     public async Task It_looks_at_libraries_clock_disk_and_network()
     {
         var (_, findings, _) = await Run();
-        foreach (var check in (string[])["libsodium", "libgmp", "clock", "disk", "network"])
+        foreach (var check in (string[])["libsodium", "libgmp", "clock", "disk", "app sandbox", "network"])
             Assert.Equal(["check", "health", "found", "fix"], Of(findings, check).Select(static p => p.Key));
         Assert.Equal("Ok", Of(findings, "libsodium")["health"]!.GetValue<string>());
     }

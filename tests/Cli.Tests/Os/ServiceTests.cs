@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net.WebSockets;
 using System.Security.Cryptography.X509Certificates;
@@ -242,23 +241,5 @@ public sealed class ServiceTests(RunningNetwork network, Xunit.Abstractions.ITes
         await client.WaitForExitAsync();
         Assert.True(client.ExitCode == 0,
             $"{program} {(limit.IsCancellationRequested ? "took too long" : "failed")}: {await errors}");
-    }
-}
-
-/// <summary>A slow test that needs an external client. It is skipped unless the shell command succeeds.</summary>
-sealed class ClientFactAttribute : FactAttribute
-{
-    /// <summary>xUnit constructs each attribute several times during discovery.</summary>
-    static readonly ConcurrentDictionary<string, bool> Results = new();
-
-    public ClientFactAttribute(string probe) => Skip = SkipReason(probe);
-
-    public static string? SkipReason(string probe)
-        => Tier.SlowSkipReason ?? (Results.GetOrAdd(probe, Succeeds) ? null : $"needs a tool; `{probe}` failed");
-
-    static bool Succeeds(string probe)
-    {
-        using var shell = Process.Start("bash", ["-c", $"({probe}) >/dev/null 2>&1"]);
-        return shell.WaitForExit(RunningNetwork.Patience) && shell.ExitCode == 0;
     }
 }

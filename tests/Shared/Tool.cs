@@ -1,0 +1,23 @@
+using System.Diagnostics;
+
+namespace QuilActors.Tests.Shared;
+
+/// <summary>Runs an external program to its end.</summary>
+static class Tool
+{
+    public static Task<string> RunAsync(string program, params string[] arguments)
+        => RunAsync(new ProcessStartInfo(program, arguments));
+
+    /// <summary>Asserts that it succeeds, and returns its standard output.</summary>
+    public static async Task<string> RunAsync(ProcessStartInfo start)
+    {
+        start.RedirectStandardOutput = start.RedirectStandardError = true;
+        using var process = Process.Start(start)!;
+        using var limit = new CancellationTokenSource(Hang.Limit);
+        using var kill = limit.Token.Register(() => process.Kill(entireProcessTree: true));
+        var said = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
+        await process.WaitForExitAsync();
+        Assert.True(process.ExitCode == 0, $"{start.FileName} exited with {process.ExitCode}: {string.Concat(said)}");
+        return said[0];
+    }
+}
