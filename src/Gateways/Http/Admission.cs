@@ -30,7 +30,8 @@ sealed class Admission(AdmissionLimits limits, Func<bool> isLagging, TimeProvide
         LinkedListNode<(string Account, TaskCompletionSource Turn)> place;
         lock (_lock)
         {
-            if (_waiting.Count == 0 && MayRun(account))
+            // Requests that wait for their own account's limit do not hold up other accounts.
+            if (MayRun(account) && !_waiting.Any(earlier => MayRun(earlier.Account)))
             {
                 Start(account);
                 return new Pass(this, account);
