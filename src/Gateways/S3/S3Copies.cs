@@ -115,7 +115,7 @@ sealed class S3Copies(
         {
             throw new S3Exception(new S3Error("InvalidRequest", 400, "a delete marker cannot be copied"));
         }
-        if (ReadConditions.Check(request, ReadConditions.CopySource, info) != ReadVerdict.Holds)
+        if (ReadConditions.Of(request, info).Check(ReadConditions.CopySource) != ReadVerdict.Holds)
             throw new S3Exception(S3Error.PreconditionFailed("a condition on the source does not hold"));
         if (info.Version is not null)
             request.Http.Response.Headers[SourceHeader + "-version-id"] = info.Version;

@@ -16,7 +16,7 @@ sealed class S3Reads(FilesClient files, S3Rights rights, S3Encryption encryption
         CheckConditions(request, info);
         var part = request.Number("partNumber", 1, FilesLimits.PartsMax, 0);
         var range = part > 0 ? RangeOfPart(info, part)
-            : ReadConditions.IsRangeOf(request, info) ? ByteRange.Read(request.Signed.Header("range"), info.Size)
+            : ReadConditions.Of(request, info).AllowsRange ? ByteRange.Read(request.Signed.Header("range"), info.Size)
             : null;
         if (range is { Length: 0 } && part == 0)
             throw new S3Exception(new S3Error("InvalidRange", 416, "the object ends before the range")
@@ -129,7 +129,7 @@ sealed class S3Reads(FilesClient files, S3Rights rights, S3Encryption encryption
 
     static void CheckConditions(S3Request request, ObjectInfo info)
     {
-        switch (ReadConditions.Check(request, ReadConditions.Plain, info))
+        switch (ReadConditions.Of(request, info).Check(ReadConditions.Plain))
         {
             case ReadVerdict.Fails:
                 throw new S3Exception(S3Error.PreconditionFailed("a condition of the request does not hold"));
