@@ -35,7 +35,7 @@ public sealed class Query
     {
         using var prepared = new SparqlText(text, request, isUpdate: false);
         var parsed = prepared.Parse(new SparqlQueryParser { QueryOptimisation = false }.Parse);
-        var binder = new Binder(request.Budget);
+        var binder = new Binder(request.Budget, request.Parameters);
         Form = parsed.QueryType switch
         {
             SparqlQueryType.Ask => QueryForm.Ask,

@@ -24,7 +24,7 @@ public sealed class Update
     {
         using var prepared = new SparqlText(text, request, isUpdate: true);
         var commands = prepared.Parse(new SparqlUpdateParser { QueryOptimisation = false }.Parse).Commands.ToList();
-        (_request, _binder, _base) = (request, new Binder(request.Budget), prepared.Base);
+        (_request, _binder, _base) = (request, new(request.Budget, request.Parameters), prepared.Base);
         _operations = commands.ConvertAll(OperationOf);
         Reads = !commands.TrueForAll(static command => command is InsertDataCommand or DeleteDataCommand);
     }

@@ -17,7 +17,7 @@ namespace QuilActors.Storage.Sparql.Parsing;
 /// <summary>Converts dotNetRdf's syntax tree to patterns for the planner: assigns each variable a row slot, converts
 /// nodes to terms and computes what each part binds. It avoids the library's ToAlgebra, which moves a FILTER out of its
 /// GRAPH.</summary>
-sealed class Binder(QueryBudget budget)
+sealed class Binder(QueryBudget budget, Dictionary<string, Term> parameters)
 {
     const int PatternsMax = 4096;
     const int ValuesRowsMax = 100_000;
@@ -191,6 +191,7 @@ sealed class Binder(QueryBudget budget)
         _ when !System.Runtime.CompilerServices.RuntimeHelpers.TryEnsureSufficientExecutionStack()
             => throw PreparedText.TooDeep(),
         null => throw Foreign("an empty expression"),
+        VariableTerm named when parameters.TryGetValue(named.Name, out var given) => new Constant(given),
         VariableTerm variable => new VariableUse(Variable(variable.Name)),
         ConstantTerm constant => new Constant(Nodes.TermOf(constant.Node)),
         ExistsFunction test => new Exists(Group(test.Pattern), test.MustExist),

@@ -25,6 +25,7 @@ sealed class SparqlText : PreparedText
     readonly HashSet<string> _variables = [];
     readonly Stack<int> _bindDepths = new();
     readonly QueryBudget _budget;
+    readonly ParameterText? _parameters;
     readonly bool _isUpdate;
     int _operators;
     int _keys;
@@ -36,6 +37,7 @@ sealed class SparqlText : PreparedText
     public SparqlText(string text, SparqlRequest request, bool isUpdate) : base(new StringReader(text), request.Base)
     {
         (_budget, _isUpdate) = (request.Budget, isUpdate);
+        _parameters = request.Parameters.Count > 0 ? new ParameterText(request.Parameters) : null;
         if (Encoding.UTF8.GetByteCount(text) > _budget.Limits.TextBytes)
             throw _budget.Limits.TextTooLong();
         foreach (var (name, iri) in RdfNames.Known)
@@ -57,7 +59,7 @@ sealed class SparqlText : PreparedText
                 ? token.Fault("this is a query, not an update", "use `quil hg query`, or send it as query=")
                 : token.Fault("this is an update, not a query", "use `quil hg update`, or POST it as update=");
         }
-        var piece = Rewritten(token) ?? base.Write(token);
+        var piece = _parameters?.Replace(token, Last, Depth, _isValues) ?? Rewritten(token) ?? base.Write(token);
         _isValues = token.Is("VALUES") || (_isValues && !token.Is("{"));
         _hasVerb = !(Depth == 0 && token.Is(";"))
             && (_hasVerb || (token.Kind == TokenKind.Word && !token.IsAny("PREFIX", "BASE")));

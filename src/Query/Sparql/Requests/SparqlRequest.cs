@@ -20,6 +20,10 @@ public sealed class SparqlRequest(QueryBudget budget, Instant now, Random random
 
     public BlankNodes Blanks { get; } = new(random.GetHexString(20, lowercase: true));
 
+    /// <summary>Valid IRIs and literals that replace the variables of these names, given without the <c>?</c>.
+    /// </summary>
+    internal Dictionary<string, Term> Parameters { get; set; } = [];
+
     internal Random Random { get; } = random;
 
     internal Term NowTerm => field ??= Term.OfTime(now.UnixMilliseconds);
