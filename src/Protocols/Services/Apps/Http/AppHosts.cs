@@ -1,0 +1,42 @@
+using System.Net;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>Maps host names to apps.</summary>
+/// <param name="domain">The operator's parent domain for all apps, in lower case; null for none.</param>
+sealed class AppHosts(string? domain)
+{
+    const string Local = "localhost";
+
+    readonly string[] _parents = [domain ?? Local, Local];
+
+    public string HostOf(string app) => $"{app}.{_parents[0]}";
+
+    /// <summary>A name directly below a parent domain always means the app of that name, so that no other app can claim
+    /// it. The names under which the dashboard is served never mean an app.</summary>
+    /// <param name="host">Without a port.</param>
+    public DeployedApp? Find(AppDirectory apps, string host)
+    {
+        host = Normalize(host);
+        return NameIn(host) is { } name ? apps.Find(name)
+            : host == Local || IPAddress.IsValid(host) ? null
+            : apps.FindByHost(host);
+    }
+
+    /// <summary>Whether a cookie that this host sets for its domain could reach other apps.</summary>
+    public bool SharesDomain(string host)
+        => _parents.Any(parent => $".{Normalize(host)}".EndsWith($".{parent}", StringComparison.Ordinal));
+
+    static string Normalize(string host) => host.TrimEnd('.').ToLowerInvariant();
+
+    string? NameIn(string host)
+    {
+        var dot = host.IndexOf('.', StringComparison.Ordinal);
+        foreach (var parent in _parents)
+        {
+            if (dot > 0 && host.AsSpan(dot + 1).SequenceEqual(parent))
+                return host[..dot];
+        }
+        return null;
+    }
+}

@@ -1,0 +1,53 @@
+using System.Net;
+using QuilActors.Protocols.Peers;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>An entry of an outbound list: an origin, an origin whose host begins with <c>*.</c>, or <c>*</c>.</summary>
+/// <param name="Host">In lower-case ASCII. An IPv6 address has no brackets.</param>
+sealed record OutboundOrigin(string Scheme, string Host, int Port)
+{
+    /// <summary>The valid forms, for error messages.</summary>
+    public const string Forms = "an origin such as https://api.example or https://*.example:8443, or *";
+
+    static readonly OutboundOrigin Any = new("", "*", 0);
+
+    /// <summary>Null if the host is a name.</summary>
+    public IPAddress? Address => IPAddress.TryParse(Host, out var address) ? IpReach.Plain(address) : null;
+
+    /// <summary>Null if the text is none of the valid forms.</summary>
+    public static OutboundOrigin? Parse(string text)
+    {
+        text = text.Trim();
+        if (text == Any.Host)
+            return Any;
+        var plain = text.Replace("://*.", "://", StringComparison.Ordinal);
+        if (!Uri.TryCreate(plain, UriKind.Absolute, out var url) || url is not { PathAndQuery: "/", Fragment: "" }
+            || Of(url) is not { } origin)
+            return null;
+        return plain == text ? origin : origin.Address is null ? origin with { Host = "*." + origin.Host } : null;
+    }
+
+    /// <summary>Null unless the URL is HTTP or HTTPS, has a valid host, and contains no user name.</summary>
+    public static OutboundOrigin? Of(Uri url)
+    {
+        try
+        {
+            return url is { Scheme: "http" or "https", UserInfo: "", Port: > 0 }
+                ? new(url.Scheme, url.IdnHost.TrimEnd('.').ToLowerInvariant(), url.Port)
+                : null;
+        }
+        catch (UriFormatException)
+        {
+            return null;
+        }
+    }
+
+    public bool Covers(OutboundOrigin target) => this == Any || this == target
+        || (Host is ['*', .. var suffix] && (Scheme, Port) == (target.Scheme, target.Port)
+            && target.Host.EndsWith(suffix, StringComparison.Ordinal));
+
+    public override string ToString() => this == Any ? Host
+        : $"{Scheme}://{(Host.Contains(':') ? $"[{Host}]" : Host)}"
+            + ((Scheme, Port) is ("http", 80) or ("https", 443) ? "" : $":{Port}");
+}

@@ -1,0 +1,55 @@
+using System.Net;
+using System.Net.Sockets;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Peers;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>Decides where apps may send requests. A name can resolve to any address, so origins and addresses are
+/// checked separately.</summary>
+/// <param name="allowed">The operator's list.</param>
+sealed class OutboundRules(IReadOnlyList<OutboundOrigin> allowed)
+{
+    const string Setting = "quil.apps.outbound";
+
+    static readonly IPNetwork GlobalIpv6 = IPNetwork.Parse("2000::/3"), Nat64 = IPNetwork.Parse("64:ff9b::/96");
+
+    /// <summary>Special-purpose ranges (RFC 6890) beyond those of <see cref="IpReach"/>, and Azure's host agent.
+    /// </summary>
+    static readonly IPNetwork[] Special = Array.ConvertAll<string, IPNetwork>(
+    [
+        "192.0.0.0/24", "192.0.2.0/24", "192.88.99.0/24", "198.18.0.0/15", "198.51.100.0/24", "203.0.113.0/24",
+        "2001::/23", "2001:db8::/32", "2002::/16", "3fff::/20", "168.63.129.16/32",
+    ], IPNetwork.Parse);
+
+    /// <param name="ofApp">The app's list.</param>
+    /// <exception cref="Refusal">The URL is invalid, or one of the two lists lacks its origin.</exception>
+    public OutboundOrigin RequireOrigin(Uri url, IReadOnlyList<string> ofApp)
+    {
+        var origin = OutboundOrigin.Of(url)
+            ?? throw Input.Wrong("the URL", "HTTP or HTTPS, with a valid host and without a user name or password");
+        var operatorNeeds = allowed.Any(entry => entry.Covers(origin))
+            ? "" : $"; the node's operator must add \"{origin}\" to {Setting}";
+        var appNeeds = ofApp.Any(entry => OutboundOrigin.Parse(entry)?.Covers(origin) == true)
+            ? "" : $"; app.conf needs: outbound += \"{origin}\"";
+        return appNeeds + operatorNeeds is { Length: > 0 } needs
+            ? throw new Refusal(Refusal.Denied, $"requests to {origin} are not allowed{needs}")
+            : origin;
+    }
+
+    /// <summary>The addresses of a host to which the node may connect.</summary>
+    /// <exception cref="Refusal">There is none. The message does not reveal what the name resolves to.</exception>
+    public IPAddress[] RequireAddresses(string host, int port, IEnumerable<IPAddress> found)
+        => found.Select(IpReach.Plain).Where(address => Allows(address, port)).ToArray() is { Length: > 0 } usable
+            ? usable
+            : throw new Refusal(Refusal.Denied, $"{host} has no public address; the node's operator must add its IP "
+                + $"address and port to {Setting}, as in \"http://ADDRESS:{port}\"");
+
+    bool Allows(IPAddress address, int port)
+        => IsPublic(address) || allowed.Any(entry => entry.Port == port && address.Equals(entry.Address));
+
+    static bool IsPublic(IPAddress address) => Nat64.Contains(address)
+        ? IsPublic(new IPAddress(address.GetAddressBytes().AsSpan(^4)))
+        : IpReach.Of(address) == Reach.Everywhere && !Special.Any(net => net.Contains(address))
+            && (address.AddressFamily == AddressFamily.InterNetwork || GlobalIpv6.Contains(address));
+}
