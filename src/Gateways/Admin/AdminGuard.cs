@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Sparql;
+using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Admin;
 
@@ -46,7 +47,7 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
             if ((BearerIn(header) ?? BasicIn(http)?.Password) is { } given && IsToken(given))
                 return;
         }
-        else if (http.Request.Cookies[CookieName(http)] is { } cookie && IsSession(cookie))
+        else if (SessionIn(http) is { } cookie)
         {
             var changes = !HttpMethods.IsGet(http.Request.Method) && !HttpMethods.IsHead(http.Request.Method);
             if (!changes || Same(http.Request.Headers[CsrfHeader].ToString(), Csrf(cookie)))
@@ -99,7 +100,7 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
 
     /// <summary>The caller's session. Its CSRF token is empty if there is no session.</summary>
     public SessionView Session(HttpContext http)
-        => http.Request.Cookies[CookieName(http)] is { } cookie && IsSession(cookie)
+        => SessionIn(http) is { } cookie
             ? new SessionView(Csrf(cookie), allowWrite, hasCluster)
             : new SessionView("", AllowWrite: false);
 
@@ -123,7 +124,21 @@ sealed class AdminGuard(string token, bool allowWrite, bool hasCluster, TimeProv
     static bool IsLocalSocket(HttpContext http) => http.Features.Get<LocalSocketFeature>() is not null;
 
     /// <summary>Cookies are not scoped by port, so each node on a host needs its own cookie name.</summary>
-    static string CookieName(HttpContext http) => $"quil_session_{http.Request.Host.Port}";
+    static string CookieName(HttpContext http) => $"{CookieRules.SessionPrefix}{http.Request.Host.Port}";
+
+    /// <summary>SameSite lets a browser attach the cookie to requests from other ports and subdomains, where apps and
+    /// buckets serve pages.</summary>
+    static bool IsFromOtherOrigin(HttpRequest request) => request.Headers["Sec-Fetch-Site"].ToString() switch
+    {
+        "same-origin" or "none" => false,
+        "" => request.Headers.Origin.Count > 0
+            && !request.Headers.Origin.ToString().EndsWith($"://{request.Host}", StringComparison.OrdinalIgnoreCase),
+        _ => true,
+    };
+
+    string? SessionIn(HttpContext http)
+        => http.Request.Cookies[CookieName(http)] is { } cookie && IsSession(cookie) && !IsFromOtherOrigin(http.Request)
+            ? cookie : null;
 
     bool IsToken(string given)
         => CryptographicOperations.FixedTimeEquals(_token, Encoding.UTF8.GetBytes(given.Trim()));
