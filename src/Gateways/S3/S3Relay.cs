@@ -3,6 +3,7 @@ using System.Globalization;
 using Microsoft.AspNetCore.Http.Features;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Metrics;
+using QuilActors.Protocols.Services.Apps;
 using Yarp.ReverseProxy.Forwarder;
 
 namespace QuilActors.Gateways.S3;
@@ -19,6 +20,9 @@ public sealed record S3Place(
 /// <summary>The address of a client, if it has one, and whether it speaks TLS.</summary>
 sealed record S3Origin(string? Address, bool IsSecure);
 
+/// <summary>Marks a relayed request that arrived on the apps' port.</summary>
+sealed class AppRequestFeature;
+
 /// <summary>A reverse proxy for a node on several machines. It forwards each S3 request unchanged, so that its
 /// signature stays valid, to the machine that runs the node. Requests wait while the node moves.</summary>
 /// <param name="find">Where the node runs; it waits until it runs somewhere.</param>
@@ -31,6 +35,13 @@ public sealed class S3Relay(
 {
     /// <summary>The status returned by a machine that does not run the node.</summary>
     public const int NotHere = StatusCodes.Status421MisdirectedRequest;
+
+    /// <summary>Every response of an app's code has this header, which tells its 421 from <see cref="NotHere"/>.
+    /// </summary>
+    internal const string AppCallHeader = "x-quil-call";
+
+    /// <summary>An internal header that carries the <see cref="AppRequestFeature"/>.</summary>
+    const string ForApp = "x-quil-for-app";
 
     /// <summary>An internal header: the request had no Content-Length, which HttpClient would add.</summary>
     const string NoLength = "x-quil-no-length";
@@ -57,11 +68,21 @@ public sealed class S3Relay(
         ActivityTimeout = 2 * SilenceMax,
     };
 
+    static readonly ForwarderRequestConfig _appConfig
+        = _config with { ActivityTimeout = AppLimits.Highest.Time + SilenceMax };
+
     int _waiting;
+
+    /// <summary>Sends the relay's own errors on the apps' port, where XML would be out of place.</summary>
+    internal Func<HttpContext, S3Error, Task>? RefuseAppAsync { get; init; }
+
+    internal static bool IsForApp(HttpContext http) => http.Features.Get<AppRequestFeature>() is not null;
 
     /// <summary>Restores a forwarded request to what its client sent.</summary>
     public static void Restore(HttpContext http)
     {
+        if (http.Request.Headers.Remove(ForApp))
+            http.Features.Set(new AppRequestFeature());
         if (http.Request.Headers.Remove(NoLength))
             http.Request.ContentLength = null;
         if (http.Request.Headers.Remove(Client, out var client)
@@ -109,8 +130,8 @@ public sealed class S3Relay(
             if (body is not null)
             {
                 await body.FinishAsync();
-                metrics.Request(
-                    "s3", "Relay", http.Response.StatusCode, Stopwatch.GetElapsedTime(started).TotalSeconds);
+                metrics.Request(IsForApp(http) ? "apps" : "s3", "Relay", http.Response.StatusCode,
+                    Stopwatch.GetElapsedTime(started).TotalSeconds);
             }
         }
     }
@@ -143,8 +164,8 @@ public sealed class S3Relay(
     /// <returns>False if the request had no effect and can be retried on another machine.</returns>
     async Task<bool> TryAsync(HttpContext http, S3Place place, ClientBody body)
     {
-        var copy = new Copy();
-        var error = await forwarder.SendAsync(http, place.Address, place.Client!, _config, copy, place.Ended);
+        var (copy, config) = (new Copy(), IsForApp(http) ? _appConfig : _config);
+        var error = await forwarder.SendAsync(http, place.Address, place.Client!, config, copy, place.Ended);
         if (http.RequestAborted.IsCancellationRequested || http.Response.HasStarted
             || (error == ForwarderError.None && !copy.WasNotThere))
             return true;
@@ -172,7 +193,7 @@ public sealed class S3Relay(
     static bool HasBody(HttpContext http)
         => http.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody == true;
 
-    static async Task RefuseAsync(HttpContext http, S3Error error)
+    async Task RefuseAsync(HttpContext http, S3Error error)
     {
         if (http.Response.HasStarted)
         {
@@ -181,7 +202,9 @@ public sealed class S3Relay(
         }
         if (error.RetryAfterSeconds > 0)
             http.Response.Headers.RetryAfter = error.RetryAfterSeconds.ToString(CultureInfo.InvariantCulture);
-        await S3Xml.SendAsync(http, S3Xml.Error(http, error), error.Status);
+        await (IsForApp(http) && RefuseAppAsync is not null
+            ? RefuseAppAsync(http, error)
+            : S3Xml.SendAsync(http, S3Xml.Error(http, error), error.Status));
     }
 
     /// <summary>Keeps target and headers as they are.</summary>
@@ -210,6 +233,9 @@ public sealed class S3Relay(
             var (from, isSecure) = ClientOf(httpContext);
             proxyRequest.Headers.Remove(Client);
             proxyRequest.Headers.TryAddWithoutValidation(Client, $"{(isSecure ? "https" : "http")} {from ?? "-"}");
+            proxyRequest.Headers.Remove(ForApp);
+            if (IsForApp(httpContext))
+                proxyRequest.Headers.TryAddWithoutValidation(ForApp, "1");
             // The other machine asks for the body only if it runs the node.
             if (HasBody(httpContext))
                 proxyRequest.Headers.ExpectContinue = true;
@@ -221,7 +247,7 @@ public sealed class S3Relay(
         public override ValueTask<bool> TransformResponseAsync(
             HttpContext httpContext, HttpResponseMessage? proxyResponse, CancellationToken cancellationToken)
         {
-            WasNotThere = (int?)proxyResponse?.StatusCode == NotHere;
+            WasNotThere = (int?)proxyResponse?.StatusCode == NotHere && !proxyResponse.Headers.Contains(AppCallHeader);
             return WasNotThere
                 ? ValueTask.FromResult(false)
                 : base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);

@@ -1,0 +1,99 @@
+using Akka.Actor;
+using Microsoft.Extensions.Logging;
+using QuilActors.Actors.Ports;
+using QuilActors.Gateways.Files;
+using QuilActors.Gateways.Services;
+using QuilActors.Gateways.SigV4;
+using QuilActors.Protocols.Services.Apps;
+using QuilActors.Storage.Graphs;
+
+namespace QuilActors.Gateways.Apps;
+
+/// <summary>The parts of a running node on which the app platform is built.</summary>
+/// <param name="Os">/user/os.</param>
+sealed record NodeServices(
+    IActorRef Os, FilesClient Files, ServicesClient Services, GraphDatabase Graphs, IAccessKeys RootKeys,
+    TimeProvider Time, ILoggerFactory Logs);
+
+/// <summary>The gateway side of a node's apps. Each part is created at its first use, so a node without apps loads none
+/// of them. Thread-safe.</summary>
+sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
+{
+    const int UploadBlocksMax = 8;
+
+    readonly Lock _gate = new();
+    readonly Stack<object> _created = new();
+
+    /// <summary>Parses app.conf. Absent settings take their values from the manifest, if one is given.</summary>
+    public required Func<byte[], AppManifest?, AppManifest> ParseConf { get; init; }
+
+    /// <summary>Holds archives during a deploy.</summary>
+    public required string TempFolder { get; init; }
+
+    /// <summary>The operator's parent domain for all apps; null for none.</summary>
+    public string? Domain { get; init; }
+
+    /// <summary>The origins that the operator allows.</summary>
+    public IReadOnlyList<OutboundOrigin> Outbound { get; init; } = [];
+
+    public required IOutboundNetwork Network { get; init; }
+
+    /// <summary>The apps' port; null while it is not open.</summary>
+    public int? Port { get; set; }
+
+    public IGuestRunner Runner => ports.Runner;
+
+    public AppsClient Client => field ?? Create(ref field, () => new AppsClient(node.Os, ports));
+
+    public AppFiles Files => field ?? Create(ref field, () => new AppFiles(node.Files, Buffers, node.Time));
+
+    public AppDeployer Deployer => field ?? Create(ref field, () => new AppDeployer(
+        node.Services, node.Files, Files, Runner, conf => ParseConf(conf, null), TempFolder, node.Time,
+        node.Logs.CreateLogger<AppDeployer>()));
+
+    public IAppObjects Objects => field ?? Create(ref field, () => new AppObjects(Access));
+
+    public IAppBindings Bindings => field
+        ?? Create(ref field, () => new AppBindings(Access, node.Services, node.Graphs, new(() => OutboundClient)));
+
+    public AppGateway Gateway => field ?? Create(ref field, () => new AppGateway(
+        new ServedApps(ports.Directory, Client.IsCompleteAsync, Client.InvokeAsync), new AppHosts(Domain),
+        new PrivateAppGuard(node.Services, node.RootKeys, node.Time), new SiteServer(Sites),
+        node.Logs.CreateLogger<AppGateway>()));
+
+    BlockBuffers Buffers => field ?? Create(ref field, () => new BlockBuffers(UploadBlocksMax, node.Time));
+
+    ObjectAccess Access
+        => field ?? Create(ref field, () => new ObjectAccess(node.Files, node.Services, Buffers, node.Time));
+
+    SiteFiles Sites => field ?? Create(ref field, () => new SiteFiles(Files, Access, node.Time));
+
+    OutboundClient OutboundClient
+        => field ?? Create(ref field, () => new OutboundClient(new OutboundRules(Outbound), Network));
+
+    /// <summary>An app's URL on this node, without a final slash; null if the node has no port for apps.</summary>
+    public string? UrlOf(string name)
+        => Port is { } port ? $"http://{new AppHosts(Domain).HostOf(name)}{(port == 80 ? "" : $":{port}")}" : null;
+
+    public async ValueTask DisposeAsync()
+    {
+        object[] parts;
+        lock (_gate)
+            parts = [.. _created];
+        foreach (var part in parts.OfType<IAsyncDisposable>())
+            await part.DisposeAsync();
+        foreach (var part in parts.OfType<IDisposable>())
+            part.Dispose();
+    }
+
+    T Create<T>(ref T? part, Func<T> create)
+        where T : class
+    {
+        lock (_gate)
+        {
+            if (part is null)
+                _created.Push(part = create());
+            return part;
+        }
+    }
+}

@@ -1,0 +1,116 @@
+using Microsoft.AspNetCore.Connections;
+using Microsoft.Extensions.Logging;
+using QuilActors.Actors.Apps;
+using QuilActors.Gateways.Files;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Gateways.Apps;
+
+/// <summary>The apps of a node, as the gateway uses them.</summary>
+/// <param name="IsCompleteAsync">Whether an app that the directory lacks is known not to exist.</param>
+sealed record ServedApps(
+    AppDirectory Directory, Func<ValueTask<bool>> IsCompleteAsync, Func<InvokeApp, Task<AppCallResult>> InvokeAsync);
+
+/// <summary>Handles the requests on the apps' port: finds the app by host name, authenticates the client of a private
+/// app, and responds with a static file or with the output of the app's code.</summary>
+sealed class AppGateway(ServedApps apps, AppHosts hosts, PrivateAppGuard guard, SiteServer sites, ILogger log)
+{
+    const int LabelCharsMax = 200;
+
+    /// <summary>An app's half holds the largest bodies of the 16 calls that it runs at once by default.</summary>
+    public BodyBudget Bodies { get; init; } = new(256 << 20);
+
+    public async Task HandleAsync(HttpContext http)
+    {
+        var body = HttpEvent.HasBody(http.Request) ? ClientBody.Attach(http, ClientBody.SilenceMax) : null;
+        try
+        {
+            // HttpRequest.Host would decode an international name, which manifests hold in ASCII.
+            var host = new HostString(http.Request.Headers.Host.ToString()).Host;
+            var app = hosts.Find(apps.Directory, host) ?? await FindAgainAsync(host);
+            if (app.IsDisabled)
+                throw new AppHttpError(503, "AppDisabled", $"the app is disabled; see `quil app enable {app.Name}`");
+            await ServeAsync(http, app, host);
+        }
+        catch (Exception e) when (e is ConnectionResetException || http.RequestAborted.IsCancellationRequested)
+        {
+            http.Abort();
+        }
+        catch (Exception exception)
+        {
+            await (AppHttpError.From(exception) ?? Report(http, exception)).SendAsync(http);
+        }
+        if (body is not null)
+            await body.FinishAsync();
+    }
+
+    async Task<DeployedApp> FindAgainAsync(string host)
+    {
+        var isComplete = await apps.IsCompleteAsync();
+        return hosts.Find(apps.Directory, host) ?? throw (isComplete
+            ? new AppHttpError(404, "NoSuchApp",
+                $"no app is served at '{host}'; use {hosts.HostOf("NAME")} or a name in the app's http.hosts")
+            : AppHttpError.Unavailable("this node has not read the list of apps yet; try again"));
+    }
+
+    async Task ServeAsync(HttpContext http, DeployedApp app, string host)
+    {
+        using var memory = Bodies.Open(app.Serial);
+        GuestMessage? request = app.Manifest.Http.IsPublic ? null : await guard.ReadAsync(http, app, memory);
+        var (method, path) = (http.Request.Method, http.Request.Path.Value ?? "");
+        var isForSite = !SitePaths.IsForCode(app.Manifest, method, path);
+        if (isForSite && await sites.TryServeAsync(http, app, path))
+            return;
+        if (app.Manifest.Main is null)
+        {
+            if (!await sites.TryServeNotFoundAsync(http, app))
+                await new AppHttpError(404, "NotFound", "the site has no such file").SendAsync(http);
+            return;
+        }
+        request ??= await HttpEvent.ReadAsync(http, isPublic: true, memory);
+        if (await InvokeAsync(http, app, request.Value, path) is not { } response)
+            return;
+        memory.Add(response.Body.Length);
+        WriteHead(http.Response, response, host);
+        if (!isForSite || response is not { Status: 404, ContentLength: null or 0 }
+            || !await sites.TryServeNotFoundAsync(http, app))
+            await ResponseBody.SendAsync(http, response.Body);
+    }
+
+    /// <returns>Null if the call failed, and the error has been sent.</returns>
+    async Task<GuestResponse?> InvokeAsync(HttpContext http, DeployedApp app, GuestMessage request, string path)
+    {
+        var (method, response) = (http.Request.Method, default(GuestResponse));
+        // The query is not logged, because it often contains tokens.
+        var label = $"{method} {path}";
+        var result = await apps.InvokeAsync(new InvokeApp(app, request)
+        {
+            Label = label[..Math.Min(label.Length, LabelCharsMax)],
+            AllowsEarlyOutput = true,
+            CheckOutput = output => response = new GuestResponse(output, isHead: method == "HEAD"),
+        });
+        if (!result.IsOk)
+        {
+            await AppHttpError.Of(result.Outcome, app.Name, result.CallId).SendAsync(http);
+            return null;
+        }
+        http.Response.Headers[AppHttpError.CallHeader] = result.CallId;
+        return response;
+    }
+
+    void WriteHead(HttpResponse target, GuestResponse response, string host)
+    {
+        (target.StatusCode, target.ContentLength) = (response.Status, response.ContentLength);
+        foreach (var (name, given) in response.Headers)
+        {
+            if ((name == "set-cookie" ? CookieRules.ForClient(given, hosts.SharesDomain(host)) : given) is { } value)
+                target.Headers.Append(name, value);
+        }
+    }
+
+    AppHttpError Report(HttpContext http, Exception exception)
+    {
+        Log.RequestFailed(log, http.TraceIdentifier, exception);
+        return new AppHttpError(500, "InternalError", $"the node failed; search its log for {http.TraceIdentifier}");
+    }
+}

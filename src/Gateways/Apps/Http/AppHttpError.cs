@@ -1,0 +1,74 @@
+using System.Text.Json.Nodes;
+using QuilActors.Gateways.S3;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Gateways.Apps;
+
+/// <summary>An error that the node, not an app, sends on the apps' port. Anybody may read its message.</summary>
+sealed class AppHttpError(int status, string code, string message) : Exception(message)
+{
+    public const string CallHeader = S3Relay.AppCallHeader, CodeHeader = "x-quil-error";
+
+    /// <summary>A header to send with it.</summary>
+    public (string Name, string Value)? Header { get; init; }
+
+    public static AppHttpError Busy()
+        => new(429, nameof(CallOutcome.TooManyRequests), "the app has too many requests in progress; try again");
+
+    public static AppHttpError Denied(string message) => new(403, Refusal.Denied, message);
+
+    public static AppHttpError Unavailable(string message) => new(503, nameof(CallOutcome.Unavailable), message);
+
+    /// <summary>Leaves out the cause, which may contain the app's data.</summary>
+    public static AppHttpError Of(CallOutcome outcome, string app, string callId)
+    {
+        var (status, what) = outcome switch
+        {
+            CallOutcome.TooManyRequests => (429, "the app has too many calls in progress"),
+            CallOutcome.BadAnswer or CallOutcome.AnswerTooLarge => (502, "the app's response cannot be sent"),
+            CallOutcome.RunnerLost or CallOutcome.Unavailable
+                => (503, "the node could not complete the call, which may have had effects"),
+            CallOutcome.TimedOut => (504, "the app did not respond in time"),
+            _ => (500, "the app failed"),
+        };
+        return new(status, $"{outcome}", $"{what}; see `quil app logs {app} --call {callId}`")
+        {
+            Header = (CallHeader, callId),
+        };
+    }
+
+    /// <summary>Null for an unexpected exception.</summary>
+    public static AppHttpError? From(Exception exception) => exception switch
+    {
+        AppHttpError known => known,
+        BadHttpRequestException bad => new(bad.StatusCode, "BadRequest", bad.Message),
+        _ => S3Error.From(exception)?.Status switch
+        {
+            503 => Unavailable("the node is busy, or cannot reach a majority of the members; try again"),
+            400 or 403 => Denied("the app may not read this file; check the policy and the key of its site's bucket"),
+            _ => null,
+        },
+    };
+
+    public async Task SendAsync(HttpContext http)
+    {
+        var response = http.Response;
+        if (response.HasStarted)
+        {
+            http.Abort();
+            return;
+        }
+        var body = Answer.Utf8(new JsonObject { ["code"] = code, ["message"] = Message });
+        response.Clear();
+        (response.StatusCode, response.ContentType, response.ContentLength) = (status, "application/json", body.Length);
+        response.Headers[CodeHeader] = code;
+        response.Headers.CacheControl = "no-store";
+        response.Headers.XContentTypeOptions = "nosniff";
+        if (status == StatusCodes.Status429TooManyRequests)
+            response.Headers.RetryAfter = "1";
+        if (Header is var (name, value))
+            response.Headers[name] = value;
+        await response.Body.WriteAsync(body);
+    }
+}

@@ -1,0 +1,57 @@
+using System.Security.Cryptography;
+using QuilActors.Gateways.S3;
+using QuilActors.Gateways.Services;
+using QuilActors.Gateways.SigV4;
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Gateways.Apps;
+
+/// <summary>Authenticates requests to private apps with SigV4, as Lambda does for function URLs.</summary>
+sealed class PrivateAppGuard(ServicesClient services, IAccessKeys rootKeys, TimeProvider time)
+{
+    const string Service = "lambda", Action = "lambda:InvokeFunctionUrl";
+    const string HashHeader = "x-amz-content-sha256", Unsigned = "UNSIGNED-PAYLOAD";
+
+    /// <summary>Returns the request as an event. The signature covers the body, but a body is read only for a key that
+    /// has the permission, and after the signature check if the client has declared its hash.</summary>
+    /// <exception cref="AppHttpError">The request is not allowed.</exception>
+    public async Task<GuestMessage> ReadAsync(HttpContext http, DeployedApp app, BodyBudget.Lease memory)
+    {
+        var request = S3Request.Read(http, [], out var invalid) ?? throw new BadHttpRequestException(invalid!.Message);
+        if (Authenticator.ClaimOf(request.Signed, request.Query) is not { Scope.Service: Service } claim)
+        {
+            throw AppHttpError.Denied($"the app is private: sign the request with SigV4 for the service {Service}, "
+                + "or set http.public = true in app.conf");
+        }
+        var signer = await AuthorizeAsync(claim.AccessKeyId, app, request.Aborted);
+        var declared = request.Signed.Headers.GetValueOrDefault(HashHeader)
+            ?? request.Query.GetValueOrDefault("X-Amz-Content-Sha256");
+        if (declared is not null)
+            CheckSignature(declared);
+        var message = await HttpEvent.ReadAsync(http, isPublic: false, memory);
+        if (declared != Unsigned && Convert.ToHexStringLower(SHA256.HashData(message.Body.Span)) is var actual
+            && actual != declared)
+            CheckSignature(actual);
+        return message;
+
+        void CheckSignature(string bodyHash)
+        {
+            var now = new Instant(time.GetUtcNow().UtcTicks);
+            if (Authenticator.CheckWhole(request.Signed, claim, signer.Secret, bodyHash, now) is { } failure)
+                throw new AppHttpError(403, $"{failure.Error}", failure.Message);
+        }
+    }
+
+    async Task<Signer> AuthorizeAsync(string keyId, DeployedApp app, CancellationToken cancel)
+    {
+        var arn = AppNames.Arn(services.Account, app.Name);
+        var signer = rootKeys.Secret(keyId) is { } secret ? Signer.Root(secret)
+            : await services.FindAsync(keyId, cancel)
+                ?? throw new AppHttpError(403, nameof(AuthError.InvalidAccessKeyId), "the access key is unknown");
+        return signer.Denial(Action, arn) is null
+            ? signer
+            : throw AppHttpError.Denied($"the key's user needs the permission {Action} on {arn}");
+    }
+}
