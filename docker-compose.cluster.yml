@@ -1,6 +1,7 @@
 # Makes n1 of docker-compose.yml one node on three machines, with a database for its journal:
 #   docker compose -f docker-compose.yml -f docker-compose.cluster.yml up --build [--scale worker=4]
 #   S3 gateways   http://127.0.0.1:8600, :8700, :8800: the same node, whichever of its machines leads
+#   apps          http://NAME.localhost:8606, :8706, :8806: likewise
 #   dashboards    docker compose exec n1 quil dashboard --node n1/m1    prints an address; so for m2 and m3
 #   machines      docker compose exec n1 quil cluster ls --node n1/m1
 x-machine: &machine
@@ -61,7 +62,7 @@ services:
     <<: *machine
     command: ["run", "--config", "/var/lib/quil/n1/m2/node.conf", "--set", "quil.node.data=/data"]
     volumes: ["home:/var/lib/quil", "secret:/secret:ro", "m2:/data"]
-    ports: ["127.0.0.1:8700:8600", "127.0.0.1:8701:8601"]
+    ports: ["127.0.0.1:8700:8600", "127.0.0.1:8701:8601", "127.0.0.1:8706:8606"]
     healthcheck: &health
       test: ["CMD", "curl", "-fsS", "http://127.0.0.1:8601/readyz"]
       interval: 5s
@@ -76,7 +77,7 @@ services:
     <<: *machine
     command: ["run", "--config", "/var/lib/quil/n1/m3/node.conf", "--set", "quil.node.data=/data"]
     volumes: ["home:/var/lib/quil", "secret:/secret:ro", "m3:/data"]
-    ports: ["127.0.0.1:8800:8600", "127.0.0.1:8801:8601"]
+    ports: ["127.0.0.1:8800:8600", "127.0.0.1:8801:8601", "127.0.0.1:8806:8606"]
     healthcheck: *health
     networks:
       quil:

@@ -1,6 +1,7 @@
 # Three nodes in containers. `docker compose up --build`, then on this machine:
 #   keys          eval "$(docker compose exec -T n1 quil env | grep AWS)"
 #   S3 gateways   http://127.0.0.1:8600, :8610, :8620
+#   apps          http://NAME.localhost:8606, :8616, :8626
 #   dashboards    docker compose exec n1 quil dashboard --node n1    prints an address; so for n2 and n3
 x-node: &node
   build: .
@@ -24,7 +25,7 @@ services:
     <<: *node
     command: ["run", "--config", "/var/lib/quil/n1/node.conf", "--set", "quil.node.data=/data"]
     volumes: ["home:/var/lib/quil", "n1:/data"]
-    ports: ["127.0.0.1:8600:8600", "127.0.0.1:8601:8601", "127.0.0.1:8602:8602"]
+    ports: ["127.0.0.1:8600:8600", "127.0.0.1:8601:8601", "127.0.0.1:8602:8602", "127.0.0.1:8606:8606"]
     healthcheck: &health
       test: ["CMD", "curl", "-fsS", "http://127.0.0.1:8601/readyz"]
       interval: 5s
@@ -39,7 +40,7 @@ services:
     <<: *node
     command: ["run", "--config", "/var/lib/quil/n2/node.conf", "--set", "quil.node.data=/data"]
     volumes: ["home:/var/lib/quil", "n2:/data"]
-    ports: ["127.0.0.1:8610:8610", "127.0.0.1:8611:8611", "127.0.0.1:8612:8612"]
+    ports: ["127.0.0.1:8610:8610", "127.0.0.1:8611:8611", "127.0.0.1:8612:8612", "127.0.0.1:8616:8616"]
     healthcheck:
       <<: *health
       test: ["CMD", "curl", "-fsS", "http://127.0.0.1:8611/readyz"]
@@ -51,7 +52,7 @@ services:
     <<: *node
     command: ["run", "--config", "/var/lib/quil/n3/node.conf", "--set", "quil.node.data=/data"]
     volumes: ["home:/var/lib/quil", "n3:/data"]
-    ports: ["127.0.0.1:8620:8620", "127.0.0.1:8621:8621", "127.0.0.1:8622:8622"]
+    ports: ["127.0.0.1:8620:8620", "127.0.0.1:8621:8621", "127.0.0.1:8622:8622", "127.0.0.1:8626:8626"]
     healthcheck:
       <<: *health
       test: ["CMD", "curl", "-fsS", "http://127.0.0.1:8621/readyz"]

@@ -3,7 +3,6 @@ using System.Reflection;
 using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Event;
-using Microsoft.Extensions.Logging;
 using QuilActors.Actors;
 using QuilActors.Actors.Admin;
 using QuilActors.Actors.Comms;
@@ -14,13 +13,8 @@ using QuilActors.Actors.Net;
 using QuilActors.Actors.Proving;
 using QuilActors.Actors.Systems;
 using QuilActors.Gateways.Admin;
-using QuilActors.Gateways.Files;
-using QuilActors.Gateways.Metrics;
-using QuilActors.Gateways.Mqtt;
-using QuilActors.Gateways.S3;
-using QuilActors.Gateways.Services;
+using QuilActors.Host.Apps;
 using QuilActors.Host.Cluster;
-using QuilActors.Host.Listeners;
 using QuilActors.Host.Logging;
 using QuilActors.Host.Net;
 using QuilActors.Host.Settings;
@@ -38,10 +32,6 @@ public sealed class Node : IAsyncDisposable
 {
     /// <summary>The journal's name in a node's data folder.</summary>
     public const string JournalFile = DataFolder.JournalFile;
-
-    /// <summary>The maximum number of request body blocks being read, and likewise being replicated. More would cost
-    /// memory without adding speed.</summary>
-    const int BodyBlocksMax = 8;
 
     readonly Stack<Func<ValueTask>> _cleanups = new();
 
@@ -132,6 +122,8 @@ public sealed class Node : IAsyncDisposable
         Own(vdfMeter, mixMeter);
         var vdfMetrics = new VdfMetrics(vdfMeter);
         var prover = VdfProverActor.Props(vdf, VdfSetup.Prover(settings.Vdf, disk, vdfMetrics));
+        var apps = new NodeApps(settings, line => _system!.Log.Warning("{0}", line));
+        _cleanups.Push(apps.DisposeAsync);
         var ports = new NodePorts
         {
             Identity = identity,
@@ -157,6 +149,7 @@ public sealed class Node : IAsyncDisposable
             {
                 Elsewhere = cluster is null ? null : one => cluster.CheckElsewhere(one, WorkerChecks.Patience),
             }),
+            Apps = apps.Ports,
             Feed = feed,
             Net = Net(settings.P2p),
             Topics = settings.Gossip,
@@ -187,7 +180,8 @@ public sealed class Node : IAsyncDisposable
             home.Start(system, feed);
             if (store.Actors.Database?.DurabilityWarning is { } warning)
                 system.Log.Warning("{0}", warning);
-        }, cancel => ServeAsync(settings, ports, actors!, HandoverOf(store, moved), cluster, cancel));
+        }, cancel => new NodeGateways(settings, ports, _system!, actors!, cluster, _cleanups.Push)
+            .StartAsync(apps, HandoverOf(store, moved), _skipDrain.Token, cancel));
         _cleanups.Push(async () =>
         {
             await host.StopAsync(CancellationToken.None);
@@ -277,97 +271,6 @@ public sealed class Node : IAsyncDisposable
             })
             : null;
 
-    async Task<GatewayServer> ServeAsync(
-        NodeSettings settings, NodePorts ports, NodeActors actors, Handover? handover, MachineCluster? cluster,
-        CancellationToken cancel)
-    {
-        var logs = LoggerFactory.Create(builder =>
-            builder.SetMinimumLevel(Microsoft.Extensions.Logging.LogLevel.Warning)
-            .AddProvider(new ServerLog(_system!)));
-        var meter = new Meter("quil");
-        var metrics = new MetricsText(m => m.Name.StartsWith("quil", StringComparison.Ordinal));
-        NodeMetrics.Register(meter, metrics, ports.Feed);
-        Own(logs, meter, metrics, ActorMeters.Attach(_system!));
-        var files = new FilesClient(async (message, cancellation) =>
-        {
-            try
-            {
-                return await actors.Files.Ask<object>(message, Deadlines.Files, cancellation);
-            }
-            catch (AskTimeoutException e)
-            {
-                throw new TimeoutException(e.Message, e);
-            }
-        })
-        { System = _system };
-        var rootKey = new RootAccessKey(AccessKey.Read(settings.Node.AccessKeyFile));
-        var time = new NetworkTimeProvider(_system!);
-        var s3 = new S3Gateway(
-            new S3Settings
-            {
-                OwnerId = ports.Genesis.Filter.ToString(),
-                FormerOwnerId = ports.Identity.Address.ToString(),
-                Limits = new AdmissionLimits { BodyBlocksMax = BodyBlocksMax },
-            },
-            files, rootKey,
-            () => IsLagging(ports, time), time, new GatewayMetrics(meter), logs.CreateLogger<S3Gateway>())
-        { Services = ServicesClient.Of(actors.Files, new(ports.Genesis.Filter, ports.ClusterKey)) };
-        var buffers = new BlockBuffers(BodyBlocksMax, TimeProvider.System);
-        var graphs = GraphSetup.Open(settings.Node.Data, settings.Hg.Query, ports, actors.Shards, _system!);
-        _cleanups.Push(graphs.DisposeAsync);
-        var tls = cluster is null || settings.Mqtt.TlsListen is not null ? GatewayTls.Of(settings) : null;
-        var mqtt = new MqttGateway(actors.Files, rootKey, meter, settings.Mqtt.Origins);
-        OpenMqtt(settings.Mqtt.Listen, mqtt, null);
-        OpenMqtt(settings.Mqtt.TlsListen, mqtt, tls);
-        var admin = new AdminContext
-        {
-            Graphs = graphs,
-            System = _system!,
-            Actors = actors,
-            Feed = ports.Feed,
-            Views = new AdminViews(ports.Admin),
-            Files = files,
-            Services = s3.Services,
-            RootKeys = rootKey,
-            Mqtt = mqtt,
-            Buffers = buffers,
-            Metrics = metrics,
-            Token = AdminAccess.Token(settings.Admin.TokenFile),
-            IsOpenToOthers = !System.Net.IPAddress.IsLoopback(settings.Admin.Listen.Address),
-            AllowWrite = settings.Admin.AllowWrite,
-            Handover = handover,
-            Genesis = ports.Genesis,
-            Cluster = cluster?.Access,
-            DashboardUrl = AdminAccess.DashboardUrl(settings.Admin.Listen),
-            Config = settings.Listing,
-            JournalBytes = () => new DirectoryInfo(settings.Node.Data).EnumerateFiles(JournalFile + "*")
-                .Sum(file => file.Length),
-        };
-        if (cluster is not null)
-            _cleanups.Push(cluster.Gateway.Serve(s3.HandleAsync, _skipDrain.Token).DisposeAsync);
-        return await GatewayServer.StartAsync(
-            new GatewayListeners(
-                cluster is null ? settings.Gateway.Listen : null, settings.Admin.Listen, settings.Admin.Socket)
-            { Tls = cluster is null ? tls : null },
-            s3, admin, logs, cancel);
-    }
-
-    /// <summary>A port conflict does not prevent startup, because <c>quil up</c> also assigns MQTT ports to networks
-    /// whose ports were chosen without them.</summary>
-    void OpenMqtt(System.Net.IPEndPoint? listen, MqttGateway gateway, GatewayTls? tls)
-    {
-        try
-        {
-            if (listen is not null)
-                _cleanups.Push(MqttPort.Open(listen, gateway, tls).DisposeAsync);
-        }
-        catch (ListenerException e)
-        {
-            _system!.Log.Warning("{0}; continuing without it; to enable it, set quil.mqtt.{1} to another port",
-                e.Message, tls is null ? "listen" : "tls-listen");
-        }
-    }
-
     void Own(params IDisposable[] parts)
         => _cleanups.Push(() =>
         {
@@ -375,11 +278,6 @@ public sealed class Node : IAsyncDisposable
                 part.Dispose();
             return ValueTask.CompletedTask;
         });
-
-    /// <summary>The newest frame is over two slots old.</summary>
-    static bool IsLagging(NodePorts ports, TimeProvider time)
-        => ports.Feed.Status?.Head is not { } head || time.GetUtcNow().UtcTicks - head.Timestamp.Ticks
-            > 2 * ports.Genesis.Profile.SlotMilliseconds * TimeSpan.TicksPerMillisecond;
 
     static NetSettings Net(P2pSettings p2p) => new()
     {

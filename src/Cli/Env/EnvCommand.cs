@@ -62,6 +62,7 @@ static class EnvCommand
         ["adminPort"] = node.AdminPort,
         ["p2pPort"] = node.P2pPort,
         ["mqttPort"] = node.MqttPort,
+        ["appsPort"] = node.AppsPort,
         ["tlsPort"] = hasTls ? node.TlsPort : null,
         ["mqttTlsPort"] = hasTls ? node.MqttTlsPort : null,
     }.Tidy();

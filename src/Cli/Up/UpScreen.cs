@@ -24,6 +24,7 @@ sealed class UpScreen(CliContext context, ParseResult parsed)
         foreach (var node in layout.Nodes)
             Row(node == first ? "S3 gateway" : $"  {node.Name}", GatewaysOf(node, layout));
         Row("MQTT", layout.HasTls ? $"{first.MqttUrl}  {first.MqttTlsUrl}" : first.MqttUrl);
+        Row("apps", $"http://NAME.localhost:{first.AppsPort}");
         Row("data", layout.Home);
         Row("environment", $"eval \"$({Quil("env", layout)})\"");
         Row("", "");

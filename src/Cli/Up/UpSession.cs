@@ -26,6 +26,8 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
         foreach (var node in layout.Nodes.Where(
             node => layout.HasTls && !FreePort.Is(System.Net.IPAddress.Loopback, node.MqttTlsPort)))
             context.Complain($"quil: port {node.MqttTlsPort} is in use, so {node.Name} has no port for MQTT over TLS");
+        foreach (var node in layout.Nodes.Where(node => !FreePort.Is(System.Net.IPAddress.Loopback, node.AppsPort)))
+            context.Complain($"quil: port {node.AppsPort} is in use, so {node.Name} does not serve apps over HTTP");
         DevnetSetup.Prepare(layout);
         using var devnet = new Devnet(layout, options.AllowWrite, options.Sets);
         using var sampler = new NodeSampler(devnet.Nodes);

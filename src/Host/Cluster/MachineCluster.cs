@@ -229,6 +229,7 @@ public sealed class MachineCluster : IAsyncDisposable
             Gateway = await MachineGateway.StartAsync(
                 settings.Gateway.Listen, settings.Cluster, View, Certificate, Disk, NullLoggerFactory.Instance,
                 GatewayTls.Of(settings));
+            await Gateway.OpenAppsAsync(settings.Apps.Listen, _log.Info);
             if (settings.Journal.Store == JournalStoreSetting.Postgres
                 && settings.Cluster.Roles.HasFlag(MachineRoles.Worker))
                 _shards = new MachineShards(settings, _self, Disks.Blobs, _log);

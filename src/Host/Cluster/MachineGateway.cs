@@ -7,16 +7,19 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Metrics;
 using QuilActors.Gateways.S3;
+using QuilActors.Host.Listeners;
 using QuilActors.Host.Settings;
 using QuilActors.Storage.Ports;
 using Yarp.ReverseProxy.Forwarder;
 
 namespace QuilActors.Host.Cluster;
 
-/// <summary>The S3 endpoint of a cluster machine. It listens for the life of the process and relays requests to the
-/// leader, over mutual TLS if that is another machine.</summary>
+/// <summary>The S3 and app endpoints of a cluster machine. It listens for the life of the process and relays requests
+/// to the leader, over mutual TLS if that is another machine.</summary>
 sealed class MachineGateway : IAsyncDisposable
 {
     /// <summary>How long a request waits for a leader: longer than a failover, shorter than a client's
@@ -26,6 +29,7 @@ sealed class MachineGateway : IAsyncDisposable
     readonly Meter _meter = new("quil.relay");
     readonly LeaderRouter _node;
     readonly List<WebApplication> _servers = [];
+    S3Relay? _relay;
 
     MachineGateway(ClusterView view, ClusterCertificate certificate)
     {
@@ -35,6 +39,9 @@ sealed class MachineGateway : IAsyncDisposable
 
     /// <summary>The relay's metrics, served while this machine is on standby.</summary>
     public MetricsText Metrics { get; }
+
+    /// <summary>Null if the port for apps is not open.</summary>
+    public AppsPort? Apps { get; private set; }
 
     /// <summary>Begins to listen for clients and for the other machines.</summary>
     /// <exception cref="ListenerException">A port cannot be bound.</exception>
@@ -47,10 +54,14 @@ sealed class MachineGateway : IAsyncDisposable
         {
             var edge = GatewayServer.BuildEdge(
                 logs, clients, https, static services => services.AddHttpForwarder(), LocalNodeHandler.DrainTimeout);
-            var relay = new S3Relay(
+            gateway._relay = new S3Relay(
                 gateway._node.FindAsync, edge.Services.GetRequiredService<IHttpForwarder>(),
-                new GatewayMetrics(gateway._meter), WaitMax);
-            edge.Run(relay.HandleAsync);
+                new GatewayMetrics(gateway._meter), WaitMax)
+            {
+                RefuseAppAsync = static (http, error) => (error.Status == 503 ? AppHttpError.Unavailable(error.Message)
+                    : new AppHttpError(error.Status, error.Code, error.Message)).SendAsync(http),
+            };
+            edge.Run(gateway._relay.HandleAsync);
             await gateway.StartAsync(edge, "gateway", GatewayServer.AddressOf(clients, https));
 
             var streams = new IPEndPoint(cluster.Listen.Address, cluster.Listen.Port + 1);
@@ -74,6 +85,15 @@ sealed class MachineGateway : IAsyncDisposable
         }
     }
 
+    /// <summary>Relays the apps' port too. The leader tells its requests apart by <see cref="S3Relay.IsForApp"/>.
+    /// </summary>
+    public async Task OpenAppsAsync(IPEndPoint? listen, Action<string> warn)
+        => Apps = await AppsPort.TryOpenAsync(listen, http =>
+        {
+            http.Features.Set(new AppRequestFeature());
+            return _relay!.HandleAsync(http);
+        }, NullLoggerFactory.Instance, warn);
+
     /// <summary>Serves requests locally until the result is disposed, which drains those in flight.</summary>
     /// <param name="answer">Answers a request.</param>
     /// <param name="hurry">Cancelled when another machine may already lead.</param>
@@ -82,8 +102,10 @@ sealed class MachineGateway : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        var apps = Apps?.DisposeAsync().AsTask() ?? Task.CompletedTask;
         foreach (var server in _servers)
             await GatewayServer.StopAsync(server);
+        await apps;
         await _node.DisposeAsync();
         Metrics.Dispose();
         _meter.Dispose();

@@ -33,6 +33,8 @@ public sealed record NodeSettings(
 
     public MqttSettings Mqtt { get; init; } = new(null, []);
 
+    internal AppsSettings Apps { get; init; } = new(null, null, [], new());
+
     /// <summary>Budgets of SPARQL.</summary>
     public required HgSettings Hg { get; init; }
 

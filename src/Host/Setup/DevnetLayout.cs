@@ -82,6 +82,8 @@ public sealed record NodeLayout(string Name, string Folder, int GatewayPort, int
 
     public string MqttTlsUrl => $"mqtts://127.0.0.1:{MqttTlsPort}";
 
+    internal int AppsPort => GatewayPort + Settings.AppsSettings.PortOffset;
+
     /// <summary>The ports that the node needs in order to start.</summary>
     public IReadOnlyList<int> Ports => [GatewayPort, AdminPort, P2pPort];
 }

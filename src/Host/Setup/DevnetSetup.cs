@@ -83,6 +83,8 @@ public static class DevnetSetup
         var listen = hosts is null ? IPAddress.Loopback
             : hosts.Any(host => host.AddressFamily == AddressFamily.InterNetworkV6) ? IPAddress.IPv6Any
             : IPAddress.Any;
+        // On one host, the P2P port of n1's fourth machine is also n4's usual port for apps.
+        var appsPort = node.AppsPort + (hosts is null && peers.Any(peer => peer.Port == node.AppsPort) ? 1 : 0);
         var text = new StringBuilder()
             .AppendLine("# Written by `quil up`; a change here is overwritten at its next start.")
             .AppendLine("quil {")
@@ -95,6 +97,7 @@ public static class DevnetSetup
             .Append(layout.HasTls ? $"  gateway.tls.listen = \"{new IPEndPoint(listen, node.TlsPort)}\"\n" : "")
             .AppendLine($"  mqtt {{ listen = \"{new IPEndPoint(listen, node.MqttPort)}\" }}")
             .Append(layout.HasTls ? $"  mqtt.tls-listen = \"{new IPEndPoint(listen, node.MqttTlsPort)}\"\n" : "")
+            .AppendLine($"  apps {{ listen = \"{new IPEndPoint(listen, appsPort)}\" }}")
             .AppendLine($"  admin {{ listen = \"{new IPEndPoint(listen, node.AdminPort)}\", socket = \"./quil.sock\"")
             .AppendLine("          token-file = \"./admin.token\" }")
             .AppendLine("}")

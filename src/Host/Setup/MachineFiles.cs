@@ -58,6 +58,7 @@ static class MachineFiles
               p2p.listen = "{{Listen(machine.P2pPort)}}"
               gateway.listen = "{{Listen(machine.GatewayPort)}}"
               mqtt.listen = "{{Listen(machine.GatewayPort + MqttOffset)}}"
+              apps.listen = "{{Listen(machine.AppsPort)}}"
               admin { listen = "{{Listen(machine.AdminPort)}}", socket = "./quil.sock", token-file = "./admin.token" }
             }
             {{StorageSettings.IncludeIn(machine.Folder)}}

@@ -1,0 +1,39 @@
+using QuilActors.Gateways.Apps;
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Host.Apps;
+
+/// <summary>Forwards to implementations that do not exist when the actors start: the runner is created for the first
+/// app, and the platform is built on those actors.</summary>
+sealed class DeferredPorts(Lazy<IGuestRunner> runner, Task<AppPlatform> platform)
+    : IGuestRunner, IAppBindings, IAppObjects
+{
+    public Task<GuestResult> RunAsync(GuestCall call, IGuestHost host) => runner.Value.RunAsync(call, host);
+
+    public Task<LoadedProgram> LoadAsync(
+        AppProgram program, IReadOnlyDictionary<string, byte[]>? files, CancellationToken cancel)
+        => runner.Value.LoadAsync(program, files, cancel);
+
+    public Task<string> StripTypesAsync(string path, string source, CancellationToken cancel)
+        => runner.Value.StripTypesAsync(path, source, cancel);
+
+    public async Task<GuestMessage> CallAsync(HostCall call, CancellationToken cancel)
+        => await (await platform).Bindings.CallAsync(call, cancel);
+
+    public async Task<AppObject?> GetAsync(
+        Signer user, string bucket, string key, int bytesMax, CancellationToken cancel)
+        => await (await platform).Objects.GetAsync(user, bucket, key, bytesMax, cancel);
+
+    public async Task<bool> PutAsync(
+        Signer user, string bucket, string key, ReadOnlyMemory<byte> content, bool onlyIfAbsent,
+        CancellationToken cancel)
+        => await (await platform).Objects.PutAsync(user, bucket, key, content, onlyIfAbsent, cancel);
+
+    public async Task<IReadOnlyList<AppObjectInfo>> ListAsync(
+        Signer user, string bucket, string prefix, string? after, CancellationToken cancel)
+        => await (await platform).Objects.ListAsync(user, bucket, prefix, after, cancel);
+
+    public async Task DeleteAsync(Signer user, string bucket, string key, CancellationToken cancel)
+        => await (await platform).Objects.DeleteAsync(user, bucket, key, cancel);
+}

@@ -1,0 +1,59 @@
+using System.Diagnostics.Metrics;
+using QuilActors.Actors.Ports;
+using QuilActors.Gateways.Apps;
+using QuilActors.Host.Settings;
+using QuilActors.Protocols.Services.Apps;
+using QuilActors.Sandbox;
+
+namespace QuilActors.Host.Apps;
+
+/// <summary>Composes a node's app platform in two steps: the ports before the actors start, and the gateway side after.
+/// </summary>
+sealed class NodeApps : IAsyncDisposable
+{
+    readonly TaskCompletionSource<AppPlatform> _platform = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    readonly Meter _meter = new("quil.apps");
+    readonly NodeSettings _settings;
+    readonly Lazy<IGuestRunner> _runner;
+
+    public NodeApps(NodeSettings settings, Action<string> warn)
+    {
+        _settings = settings;
+        _runner = new(() => new RunnerClient(RunnerClient.CacheFolder(FolderOf("code")),
+            async (file, cancel) => await (await _platform.Task).Files.ReadAsync(file, cancel), warn));
+        var deferred = new DeferredPorts(_runner, _platform.Task);
+        Ports = new AppPorts(deferred, deferred, deferred)
+        {
+            Slots = settings.Apps.Slots,
+            JobSlots = Math.Max(1, Environment.ProcessorCount / 2),
+            Meter = _meter,
+        };
+    }
+
+    public AppPorts Ports { get; }
+
+    /// <summary>Creates the platform, which the caller disposes of.</summary>
+    public AppPlatform Connect(NodeServices node)
+    {
+        var platform = new AppPlatform(node, Ports)
+        {
+            ParseConf = AppConf.Parse,
+            TempFolder = FolderOf("uploads"),
+            Domain = _settings.Apps.Domain,
+            Outbound = _settings.Apps.Outbound,
+            Network = new OutboundSockets(),
+        };
+        _platform.SetResult(platform);
+        return platform;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _platform.TrySetCanceled();
+        if (_runner is { IsValueCreated: true, Value: IAsyncDisposable runner })
+            await runner.DisposeAsync();
+        _meter.Dispose();
+    }
+
+    string FolderOf(string purpose) => Path.Combine(_settings.Node.Data, "apps", purpose);
+}

@@ -1,0 +1,24 @@
+using System.Net;
+using System.Net.Sockets;
+using QuilActors.Gateways.Apps;
+using QuilActors.Host.Net;
+
+namespace QuilActors.Host.Apps;
+
+/// <inheritdoc cref="IOutboundNetwork"/>
+sealed class OutboundSockets : IOutboundNetwork
+{
+    const int AddressesMax = 8;
+
+    public Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancel)
+        => Dns.GetHostAddressesAsync(host, cancel);
+
+    public async Task<Stream> ConnectAsync(IPAddress[] addresses, int port, CancellationToken cancel)
+    {
+        var socket = await HappyEyeballs.ConnectAsync(
+            [.. HappyEyeballs.Interleave(addresses).Take(AddressesMax).Select(one => new IPEndPoint(one, port))],
+            TimeSpan.FromMilliseconds(250), TimeProvider.System, cancel);
+        socket.NoDelay = true;
+        return new NetworkStream(socket, ownsSocket: true);
+    }
+}

@@ -1,0 +1,78 @@
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Hosting.Server.Features;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using QuilActors.Gateways.S3;
+
+namespace QuilActors.Host.Listeners;
+
+/// <summary>The HTTP server for apps. It is Kestrel without a web host, which would add a service container to every
+/// node and a trace activity to every request.</summary>
+sealed class AppsPort : IHttpApplication<HttpContext>, IAsyncDisposable
+{
+    /// <summary>Anonymous clients must not use up the file descriptors that peers and the journal need.</summary>
+    const int ConnectionsMax = 8_192;
+
+    static readonly TimeSpan DrainTime = TimeSpan.FromSeconds(5);
+
+    readonly KestrelServer _server;
+    readonly RequestDelegate _handle;
+
+    AppsPort(IPEndPoint listen, RequestDelegate handle, ILoggerFactory logs)
+    {
+        var options = new KestrelServerOptions { Limits = { MaxConcurrentConnections = ConnectionsMax } };
+        S3Gateway.Configure(options);
+        options.Listen(listen, static port => port.Protocols = HttpProtocols.Http1);
+        var sockets = Options.Create(new SocketTransportOptions { MaxReadBufferSize = 64 << 10 });
+        _server = new KestrelServer(Options.Create(options), new SocketTransportFactory(sockets, logs), logs);
+        _handle = handle;
+    }
+
+    /// <summary>Null if the port cannot be bound. The node then continues, because its other ports may have been chosen
+    /// without this one in mind.</summary>
+    /// <param name="listen">Null opens no port.</param>
+    public static async Task<AppsPort?> TryOpenAsync(
+        IPEndPoint? listen, RequestDelegate handle, ILoggerFactory logs, Action<string> warn)
+    {
+        if (listen is null)
+            return null;
+        var port = new AppsPort(listen, handle, logs);
+        try
+        {
+            await port._server.StartAsync(port, CancellationToken.None);
+            return port;
+        }
+        catch (Exception e) when (e is IOException or SocketException)
+        {
+            await port.DisposeAsync();
+            warn($"{new ListenerException("server for apps", $"{listen}", e).Message}; continuing without it; "
+                + "to enable it, set quil.apps.listen to another port");
+            return null;
+        }
+    }
+
+    /// <summary>The bound port.</summary>
+    public int Number
+        => BindingAddress.Parse(_server.Features.GetRequiredFeature<IServerAddressesFeature>().Addresses.First()).Port;
+
+    public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
+
+    public Task ProcessRequestAsync(HttpContext context) => _handle(context);
+
+    public void DisposeContext(HttpContext context, Exception? exception)
+    {
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        using var limit = new CancellationTokenSource(DrainTime);
+        await _server.StopAsync(limit.Token);
+        _server.Dispose();
+    }
+}

@@ -1,0 +1,173 @@
+using System.Diagnostics.Metrics;
+using System.Net;
+using Akka.Actor;
+using Akka.Event;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+using QuilActors.Actors;
+using QuilActors.Actors.Admin;
+using QuilActors.Actors.Inspection;
+using QuilActors.Gateways.Admin;
+using QuilActors.Gateways.Apps;
+using QuilActors.Gateways.Files;
+using QuilActors.Gateways.Metrics;
+using QuilActors.Gateways.Mqtt;
+using QuilActors.Gateways.S3;
+using QuilActors.Gateways.Services;
+using QuilActors.Host.Apps;
+using QuilActors.Host.Cluster;
+using QuilActors.Host.Listeners;
+using QuilActors.Host.Logging;
+using QuilActors.Host.Settings;
+using QuilActors.Host.Setup;
+
+namespace QuilActors.Host;
+
+/// <summary>Builds the gateways of a node whose actors have started, and opens their ports.</summary>
+/// <param name="onStop">Registers a cleanup. The node runs them in reverse order.</param>
+sealed class NodeGateways(
+    NodeSettings settings, NodePorts ports, ActorSystem system, NodeActors actors, MachineCluster? cluster,
+    Action<Func<ValueTask>> onStop)
+{
+    /// <summary>The maximum number of request body blocks being read, and likewise being replicated. More would cost
+    /// memory without adding speed.</summary>
+    const int BodyBlocksMax = 8;
+
+    /// <param name="skipDrain">Cancelled when another machine may already lead.</param>
+    public async Task<GatewayServer> StartAsync(
+        NodeApps apps, Handover? handover, CancellationToken skipDrain, CancellationToken cancel)
+    {
+        var meter = Own(new Meter("quil"));
+        var metrics = Own(new MetricsText(m => m.Name.StartsWith("quil", StringComparison.Ordinal)));
+        NodeMetrics.Register(meter, metrics, ports.Feed);
+        Own(ActorMeters.Attach(system));
+        var node = OpenServices();
+        var platform = apps.Connect(node);
+        onStop(platform.DisposeAsync);
+        var s3 = BuildS3(node, platform, meter);
+        var tls = cluster is null || settings.Mqtt.TlsListen is not null ? GatewayTls.Of(settings) : null;
+        var mqtt = new MqttGateway(actors.Files, node.RootKeys, meter, settings.Mqtt.Origins);
+        OpenMqtt(settings.Mqtt.Listen, mqtt, null);
+        OpenMqtt(settings.Mqtt.TlsListen, mqtt, tls);
+        var admin = BuildAdmin(node, metrics) with { Mqtt = mqtt, Apps = platform, Handover = handover };
+        if (cluster is not null)
+            onStop(cluster.Gateway.Serve(ServeRelayed, skipDrain).DisposeAsync);
+        var server = await GatewayServer.StartAsync(
+            new GatewayListeners(
+                cluster is null ? settings.Gateway.Listen : null, settings.Admin.Listen, settings.Admin.Socket)
+            { Tls = cluster is null ? tls : null },
+            s3, admin, node.Logs, cancel);
+        // Opened last, so that its default port cannot displace one that the settings name.
+        platform.Port = (cluster is null ? await OpenAppsAsync(ServeApp, node.Logs) : cluster.Gateway.Apps)?.Number;
+        return server;
+
+        Task ServeApp(HttpContext http) => platform.Gateway.HandleAsync(http);
+
+        Task ServeRelayed(HttpContext http) => S3Relay.IsForApp(http) ? ServeApp(http) : s3.HandleAsync(http);
+    }
+
+    NodeServices OpenServices()
+    {
+        var logs = Own(LoggerFactory.Create(builder => builder
+            .SetMinimumLevel(Microsoft.Extensions.Logging.LogLevel.Warning).AddProvider(new ServerLog(system))));
+        var rootKey = new RootAccessKey(AccessKey.Read(settings.Node.AccessKeyFile));
+        var graphs = GraphSetup.Open(settings.Node.Data, settings.Hg.Query, ports, actors.Shards, system);
+        onStop(graphs.DisposeAsync);
+        return new NodeServices(actors.Files, new FilesClient(AskFilesAsync) { System = system },
+            ServicesClient.Of(actors.Files, new(ports.Genesis.Filter, ports.ClusterKey)), graphs, rootKey,
+            new NetworkTimeProvider(system), logs);
+    }
+
+    async Task<object> AskFilesAsync(object message, CancellationToken cancel)
+    {
+        try
+        {
+            return await actors.Files.Ask<object>(message, Deadlines.Files, cancel);
+        }
+        catch (AskTimeoutException e)
+        {
+            throw new TimeoutException(e.Message, e);
+        }
+    }
+
+    S3Gateway BuildS3(NodeServices node, AppPlatform platform, Meter meter)
+    {
+        var lambda = new Lazy<LambdaGateway>(() => new(platform, node.Services, node.Files));
+        var s3 = new S3Settings
+        {
+            OwnerId = ports.Genesis.Filter.ToString(),
+            FormerOwnerId = ports.Identity.Address.ToString(),
+            Limits = new AdmissionLimits { BodyBlocksMax = BodyBlocksMax },
+        };
+        return new S3Gateway(s3, node.Files, node.RootKeys, () => IsLagging(node.Time), node.Time,
+            new GatewayMetrics(meter), node.Logs.CreateLogger<S3Gateway>())
+        {
+            Services = node.Services,
+            Lambda = request => lambda.Value.HandleAsync(request),
+        };
+    }
+
+    AdminContext BuildAdmin(NodeServices node, MetricsText metrics) => new()
+    {
+        Graphs = node.Graphs,
+        System = system,
+        Actors = actors,
+        Feed = ports.Feed,
+        Views = new AdminViews(ports.Admin),
+        Files = node.Files,
+        Services = node.Services,
+        RootKeys = node.RootKeys,
+        Buffers = new BlockBuffers(BodyBlocksMax, TimeProvider.System),
+        Metrics = metrics,
+        Token = AdminAccess.Token(settings.Admin.TokenFile),
+        IsOpenToOthers = !IPAddress.IsLoopback(settings.Admin.Listen.Address),
+        AllowWrite = settings.Admin.AllowWrite,
+        Genesis = ports.Genesis,
+        Cluster = cluster?.Access,
+        DashboardUrl = AdminAccess.DashboardUrl(settings.Admin.Listen),
+        Config = settings.Listing,
+        JournalBytes = () => new DirectoryInfo(settings.Node.Data).EnumerateFiles(DataFolder.JournalFile + "*")
+            .Sum(file => file.Length),
+    };
+
+    async Task<AppsPort?> OpenAppsAsync(RequestDelegate serve, ILoggerFactory logs)
+    {
+        var port = await AppsPort.TryOpenAsync(
+            settings.Apps.Listen, serve, logs, line => system.Log.Warning("{0}", line));
+        if (port is not null)
+            onStop(port.DisposeAsync);
+        return port;
+    }
+
+    /// <summary>A port conflict does not prevent startup, because <c>quil up</c> also assigns MQTT ports to networks
+    /// whose ports were chosen without them.</summary>
+    void OpenMqtt(IPEndPoint? listen, MqttGateway gateway, GatewayTls? tls)
+    {
+        try
+        {
+            if (listen is not null)
+                onStop(MqttPort.Open(listen, gateway, tls).DisposeAsync);
+        }
+        catch (ListenerException e)
+        {
+            system.Log.Warning("{0}; continuing without it; to enable it, set quil.mqtt.{1} to another port",
+                e.Message, tls is null ? "listen" : "tls-listen");
+        }
+    }
+
+    /// <summary>The newest frame is over two slots old.</summary>
+    bool IsLagging(TimeProvider time)
+        => ports.Feed.Status?.Head is not { } head || time.GetUtcNow().UtcTicks - head.Timestamp.Ticks
+            > 2 * ports.Genesis.Profile.SlotMilliseconds * TimeSpan.TicksPerMillisecond;
+
+    T Own<T>(T part)
+        where T : IDisposable
+    {
+        onStop(() =>
+        {
+            part.Dispose();
+            return ValueTask.CompletedTask;
+        });
+        return part;
+    }
+}

@@ -1,0 +1,58 @@
+using System.Net;
+using QuilActors.Hocon;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Host.Settings;
+
+/// <param name="Listen">Null: apps are not served over HTTP.</param>
+/// <param name="Domain">In lower case; null for none.</param>
+sealed record AppsSettings(IPEndPoint? Listen, string? Domain, IReadOnlyList<OutboundOrigin> Outbound, SlotLimits Slots)
+{
+    /// <summary>The distance from the gateway's port to the default port for apps.</summary>
+    public const int PortOffset = 6;
+}
+
+/// <summary>Reads <c>quil.apps</c>.</summary>
+static class AppsReader
+{
+    public static AppsSettings Read(HoconReader c, IPEndPoint gateway, SettingsProblems problems)
+    {
+        var settings = new AppsSettings(Listen(c, gateway, problems), Domain(c, problems), Outbound(c, problems),
+            new SlotLimits(c.Int("calls", atLeast: 2, atMost: 1_024), c.Int("calls-per-app", atLeast: 1, atMost: 1_024),
+                c.Bytes("memory", atLeast: 256 << 20)));
+        c.Done();
+        return settings;
+    }
+
+    static IPEndPoint? Listen(HoconReader c, IPEndPoint gateway, SettingsProblems problems)
+        => c.TextOrNull("listen")?.Trim().ToLowerInvariant() switch
+        {
+            null => null,
+            "auto" => gateway.Port + AppsSettings.PortOffset is <= IPEndPoint.MaxPort and var port
+                ? new IPEndPoint(IPAddress.Loopback, port) : null,
+            _ => SettingsLoader.EndPoint(c, "listen", problems),
+        };
+
+    static string? Domain(HoconReader c, SettingsProblems problems)
+    {
+        if (c.TextOrNull("domain") is not { } text)
+            return null;
+        var domain = text.Trim().TrimStart('*').Trim('.').ToLowerInvariant();
+        if (Uri.CheckHostName(domain) != UriHostNameType.Dns || !System.Text.Ascii.IsValid(domain))
+            problems.Add($"{c.FullPath}.domain", $"'{text}' must be a domain name in ASCII, such as apps.example");
+        return domain;
+    }
+
+    static List<OutboundOrigin> Outbound(HoconReader c, SettingsProblems problems)
+    {
+        var origins = new List<OutboundOrigin>();
+        foreach (var text in c.TextList("outbound"))
+        {
+            if (OutboundOrigin.Parse(text) is { } origin)
+                origins.Add(origin);
+            else
+                problems.Add($"{c.FullPath}.outbound", $"'{text}' must be {OutboundOrigin.Forms}");
+        }
+        return origins;
+    }
+}
