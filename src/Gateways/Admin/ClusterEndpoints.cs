@@ -79,6 +79,8 @@ sealed class ClusterEndpoints(ClusterAccess? cluster, bool allowWrite) : IComman
         if (!allowWrite)
             throw AdminException.WriteDisabled("change its machines");
         var asked = await AdminReply.ReadAsync(http, AdminJson.Default.MachineRequest, BodyBytesMax);
+        if (asked is null && http.Request.ContentLength > 0)
+            throw AdminException.BadRequest("""the body must be empty, or JSON such as {"machine":"m2"}""");
         var name = asked?.Machine is { Length: > 0 } given
             ? given
             : state.Machines.FirstOrDefault(one => one.Machine.Address == state.Self)?.Machine.Name;
