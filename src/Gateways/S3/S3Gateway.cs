@@ -64,6 +64,9 @@ public sealed class S3Gateway
     /// <summary>The services that share this port, which also hold users' access keys; null for none.</summary>
     public ServicesClient? Services { get; init; }
 
+    /// <inheritdoc cref="ServiceGateway.Lambda"/>
+    internal Func<LambdaRequest, Task>? Lambda { get; set; }
+
     /// <summary>Configures the listener: 32 KiB of headers, no limit on body size or rate, a 60 s idle timeout and
     /// UTF-8 response headers.</summary>
     public static void Configure(KestrelServerOptions options)
@@ -108,7 +111,8 @@ public sealed class S3Gateway
             if (claim is not null && ServiceGateway.Serves(claim.Scope.Service))
             {
                 operation = null;
-                await LazyInitializer.EnsureInitialized(ref _others, () => new(Services!, _keys, _time, _metrics, _log))
+                await LazyInitializer.EnsureInitialized(
+                    ref _others, () => new(Services!, _keys, _time, _metrics, _log) { Lambda = Lambda })
                     .HandleAsync(request, claim, requestId);
                 return;
             }

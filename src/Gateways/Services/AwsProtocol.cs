@@ -6,7 +6,7 @@ using QuilActors.Protocols.Os.Services;
 namespace QuilActors.Gateways.Services;
 
 /// <summary>The AWS wire protocol of one request: JSON with a target header (SQS, KMS), the query protocol with XML
-/// responses (older SQS clients, IAM, STS), or REST-JSON (Scheduler).</summary>
+/// responses (older SQS clients, IAM, STS), or REST-JSON (Scheduler, Lambda).</summary>
 sealed class AwsProtocol(AwsRequest request, string service, string requestId)
 {
     public const string UnknownKey = "InvalidClientTokenId", WrongSignature = "SignatureDoesNotMatch";
@@ -49,9 +49,10 @@ sealed class AwsProtocol(AwsRequest request, string service, string requestId)
         (_, Refusal.NoAction) => (IsForm ? code : "UnknownOperationException", 400),
         ("kms" or "scheduler", Refusal.Invalid or Refusal.Missing or "InvalidMessageContents")
             => ("ValidationException", 400),
-        ("kms" or "scheduler", Refusal.Denied) => ("AccessDeniedException", 403),
-        ("kms" or "scheduler", UnknownKey) => ("UnrecognizedClientException", 403),
-        ("kms" or "scheduler", WrongSignature) => ("InvalidSignatureException", 403),
+        ("kms" or "scheduler" or "lambda", Refusal.Denied) => ("AccessDeniedException", 403),
+        ("kms" or "scheduler" or "lambda", UnknownKey) => ("UnrecognizedClientException", 403),
+        ("kms" or "scheduler" or "lambda", WrongSignature) => ("InvalidSignatureException", 403),
+        ("lambda", _) => LambdaErrors.NameOf(code),
         ("kms", Refusal.OverLimit) => ("LimitExceededException", 400),
         ("kms", Refusal.Unavailable) => ("DependencyTimeoutException", 503),
         ("kms", Refusal.Failed) => ("KMSInternalException", 500),

@@ -14,26 +14,36 @@ namespace QuilActors.Gateways.Services;
 sealed class ServiceGateway(
     ServicesClient services, IAccessKeys rootKeys, TimeProvider time, GatewayMetrics metrics, ILogger log)
 {
-    const int SmallBytesMax = 32 << 10;
+    const int SmallBytesMax = 32 << 10, LargeBytesMax = 6 << 20;
 
     // Thousands of clients may poll. A body is buffered before its signature is checked, so few may be large.
     readonly Admission _small = new(new() { RunningMax = 4_096, RunningPerAccountMax = 2_048 }, () => false, time);
     readonly Admission _large = new(new() { RunningMax = 24, RunningPerAccountMax = 16 }, () => false, time);
+    readonly Admission _code = new(new() { RunningMax = 3, RunningPerAccountMax = 2 }, () => false, time);
 
-    public static bool Serves(string service) => service is "sqs" or "kms" or "iam" or "sts" or "scheduler";
+    /// <summary>Runs the operations of the Lambda API; null on a node that cannot run apps.</summary>
+    public Func<LambdaRequest, Task>? Lambda { get; init; }
+
+    public static bool Serves(string service)
+        => service is "sqs" or "kms" or "iam" or "sts" or "scheduler" or "lambda";
 
     /// <exception cref="Refusal">The body exceeds the size limit of a call.</exception>
     public static async Task<byte[]> ReadAsync(HttpRequest request, CancellationToken cancel)
+        => await TryReadAsync(request, Call.InputBytesMax, cancel)
+            ?? throw Input.Wrong("the request", $"at most {Call.InputBytesMax} bytes");
+
+    /// <returns>Null if the body is too large.</returns>
+    static async Task<byte[]?> TryReadAsync(HttpRequest request, int bytesMax, CancellationToken cancel)
     {
         var body = new ArrayBufferWriter<byte>((int)Math.Min(request.ContentLength ?? 0, SmallBytesMax) + 1);
-        while (Math.Max(body.WrittenCount, request.ContentLength ?? 0) <= Call.InputBytesMax)
+        while (Math.Max(body.WrittenCount, request.ContentLength ?? 0) <= bytesMax)
         {
             var count = await request.Body.ReadAsync(body.GetMemory(), cancel);
             if (count == 0)
                 return body.WrittenSpan.ToArray();
             body.Advance(count);
         }
-        throw Input.Wrong("the request", $"at most {Call.InputBytesMax} bytes");
+        return null;
     }
 
     public async Task HandleAsync(AwsRequest request, Claim claim, string requestId)
@@ -45,16 +55,27 @@ sealed class ServiceGateway(
             var signer = rootKeys.Secret(claim.AccessKeyId) is { } secret ? Signer.Root(secret)
                 : await services.FindAsync(claim.AccessKeyId, request.Aborted)
                     ?? throw new Refusal(AwsProtocol.UnknownKey, "no such access key is known here");
-            var isLarge = http.Request.ContentLength > SmallBytesMax || http.Request.Headers.TransferEncoding.Count > 0;
-            using var pass = await (isLarge ? _large : _small).EnterAsync(claim.AccessKeyId, request.Aborted)
+            var route = service == "lambda" ? LambdaRoute.Of(request) : null;
+            using var pass = await AdmissionOf(http.Request, route).EnterAsync(claim.AccessKeyId, request.Aborted)
                 ?? throw new Refusal(Refusal.Unavailable, "too many requests are waiting; try again");
-            var body = await ReadAsync(http.Request, request.Aborted);
+            var body = route is null ? await ReadAsync(http.Request, request.Aborted)
+                : await TryReadAsync(http.Request, route.BodyBytesMax, request.Aborted) ?? throw new Refusal(
+                    LambdaRequest.TooLarge, $"a request for {route.Action} must be at most {route.BodyBytesMax} bytes");
             if (Authenticator.CheckWhole(request.Signed, claim, signer.Secret,
                 Convert.ToHexStringLower(SHA256.HashData(body)), new Instant(time.GetUtcNow().UtcTicks)) is { } wrong)
                 throw new Refusal(AwsProtocol.WrongSignature, wrong.Message);
-            (action, var input) = dialect.Read(body);
-            await dialect.AnswerAsync(action, await services.RunAsync(
-                signer, service, action, request.Origin, input, request.Aborted));
+            if (route is null)
+            {
+                (action, var input) = dialect.Read(body);
+                await dialect.AnswerAsync(action, await services.RunAsync(
+                    signer, service, action, request.Origin, input, request.Aborted));
+            }
+            else
+            {
+                action = route.Action;
+                http.Response.Headers["x-amzn-requestid"] = requestId;
+                await (Lambda ?? throw Refusal.UnknownAction(action))(new LambdaRequest(request, route, signer, body));
+            }
         }
         catch (Exception) when (http.RequestAborted.IsCancellationRequested)
         {
@@ -75,5 +96,12 @@ sealed class ServiceGateway(
             await dialect.RefuseAsync(refusal ?? new(Refusal.Failed, "the node failed; its log has the request id"));
         }
         metrics.Request(service, action, http.Response.StatusCode, time.GetElapsedTime(started).TotalSeconds);
+    }
+
+    Admission AdmissionOf(HttpRequest request, LambdaRoute? route)
+    {
+        var declared = request.Headers.TransferEncoding.Count > 0 ? long.MaxValue : request.ContentLength ?? 0;
+        var bytes = Math.Min(declared, route?.BodyBytesMax ?? Call.InputBytesMax);
+        return bytes > LargeBytesMax ? _code : bytes > SmallBytesMax ? _large : _small;
     }
 }

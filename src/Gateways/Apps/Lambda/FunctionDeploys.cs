@@ -1,0 +1,71 @@
+using System.Text.Json.Nodes;
+using QuilActors.Gateways.Services;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Gateways.Apps;
+
+/// <summary>The Lambda operations that set a function's code or configuration.</summary>
+sealed class FunctionDeploys(AppPlatform platform, FunctionStore store, LambdaRequest request, FunctionArn function)
+{
+    readonly Input _input = request.Input;
+
+    public async Task<JsonObject> CreateAsync()
+    {
+        var manifest = FunctionManifests.Create(function, _input);
+        var tags = Labels.Tagged([], _input.Map("Tags", Labels.ValueCharsMax));
+        if (tags.Count > 0)
+            request.Authorize("TagResource", function.In(store.Account));
+        var publishes = _input.Flag("Publish");
+        using var code = await ReadCodeAsync(_input.Object("Code"));
+        var update = await store.CreateAsync(WithCode(manifest, code), code);
+        if (tags.Count > 0)
+            await store.RunAsync("TagResource", function, new() { ["Tags"] = tags.ToJson() });
+        var created = publishes ? await PublishAsync(update) : Describe(update);
+        created["FunctionArn"] = function.In(store.Account);
+        return created;
+    }
+
+    public async Task<JsonObject> UpdateCodeAsync()
+    {
+        var publishes = _input.Flag("Publish");
+        using var code = await ReadCodeAsync(_input);
+        if (_input.Flag("DryRun"))
+        {
+            WithCode((await store.GetAsync(function)).Manifest, code);
+            return await store.RunAsync("GetFunctionConfiguration", function, []);
+        }
+        var update = await store.UpdateAsync(function, app => WithCode(app.Manifest, code), code);
+        return publishes ? await PublishAsync(update) : Describe(update);
+    }
+
+    public async Task<JsonObject> UpdateConfigurationAsync() => Describe(await store.UpdateAsync(function,
+        app => FunctionManifests.WithMain(FunctionManifests.Configure(app.Manifest, _input),
+            path => app.Manifest.Code.Any(file => file.Path == path))));
+
+    AppManifest WithCode(AppManifest manifest, AppArchive code)
+    {
+        manifest = FunctionManifests.WithMain(manifest, code.Has);
+        return FunctionManifests.WithConf(manifest, code.ReadConf() is { } conf
+            ? platform.ParseConf(conf, new() { Name = manifest.Name, Main = manifest.Main, Function = manifest.Function })
+            : null);
+    }
+
+    async Task<AppArchive> ReadCodeAsync(Input code)
+    {
+        FunctionManifests.RejectUnsupported(code);
+        code.Reject("the code is read from the object's current version", "S3ObjectVersion");
+        if (!code.Has("S3Bucket"))
+            return AppArchive.Open(code.Bytes("ZipFile", AppLimits.CodeBytesMax));
+        var (bucket, key) = (code.Required("S3Bucket"), code.Required("S3Key"));
+        var zip = await platform.Objects.GetAsync(request.User, bucket, key, AppLimits.CodeBytesMax, request.Aborted)
+            ?? throw new Refusal(Refusal.Invalid, $"there is no object s3://{bucket}/{key}");
+        return AppArchive.Open(zip.Content.ToArray());
+    }
+
+    Task<JsonObject> PublishAsync(AppUpdate update)
+        => store.RunAsync(FunctionService.PublishDeployed, function, new() { ["AppVersion"] = update.App.Version });
+
+    JsonObject Describe(AppUpdate update) => FunctionView.Configuration(store.Account, update.App, update.Manifest);
+}

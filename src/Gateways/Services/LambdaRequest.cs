@@ -1,0 +1,51 @@
+using System.Text.Json.Nodes;
+using QuilActors.Gateways.Http;
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Services;
+
+namespace QuilActors.Gateways.Services;
+
+/// <summary>An authenticated request to the Lambda API.</summary>
+sealed class LambdaRequest(AwsRequest request, LambdaRoute route, Signer user, byte[] body)
+{
+    public const string TooLarge = "RequestTooLargeException", Throttled = "TooManyRequestsException";
+
+    public HttpContext Http => request.Http;
+
+    public LambdaRoute Route => route;
+
+    public Signer User => user;
+
+    public byte[] Body => body;
+
+    /// <summary>The parameters from body, query and path. The body of an invocation is its payload instead.</summary>
+    public Input Input { get; } = Merge(request, route, route.Action == LambdaRoute.Invoke ? [] : body);
+
+    /// <summary>Not the gateway's response timeout, because compiling and running have longer limits.</summary>
+    public CancellationToken Aborted => Http.RequestAborted;
+
+    public void Authorize(string action, string resource)
+    {
+        if (user.Denial($"lambda:{action}", resource) is { } denial)
+            throw new Refusal(Refusal.Denied, denial);
+    }
+
+    public async Task RespondAsync(int status, ReadOnlyMemory<byte> json = default)
+    {
+        Http.Response.StatusCode = status;
+        if (status == StatusCodes.Status204NoContent)
+            return;
+        (Http.Response.ContentType, Http.Response.ContentLength) = ("application/json", json.Length);
+        await Http.Response.Body.WriteAsync(json, Aborted);
+    }
+
+    static Input Merge(AwsRequest request, LambdaRoute route, byte[] body)
+    {
+        var fields = JsonNode.Parse(Input.Parse(body).ToString())!.AsObject();
+        foreach (var (name, value) in request.Query.Concat(route.PathParameters(request)))
+            fields[name] = value;
+        if (request.Query.ContainsKey("tagKeys"))
+            fields["TagKeys"] = request.Http.Request.Query["tagKeys"].ToJson(key => key);
+        return Input.Parse(Answer.Utf8(fields));
+    }
+}

@@ -1,0 +1,125 @@
+using System.Text.Json.Nodes;
+using QuilActors.Protocols.Os.Services;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>The operations of the Lambda API that need no deploy: reads, tags, versions and aliases. Only the gateway
+/// calls them, after it has authorized the request.</summary>
+sealed class FunctionService(TableTransaction tx, Input input)
+{
+    public const string Service = "lambda";
+
+    /// <summary>Publishes the version that a deploy has just made, even if another deploy has followed.</summary>
+    public const string PublishDeployed = nameof(PublishDeployed);
+
+    FunctionArn Function => field ??= FunctionNames.Read(input, tx.Account);
+
+    AppRow App => field ??= AppRows.Find(tx, Function.App) is { } app && AppRows.Manifest(tx, app).IsFunction(Function)
+        ? app : throw FunctionNames.Missing(Function.In(tx.Account));
+
+    FunctionVersions Versions => new(tx, App);
+
+    string TagsKey => AppRows.DataPrefix(App.Serial) + "lambda/tags";
+
+    Dictionary<string, string> Tags => tx.Get<FunctionTagsRow>(TagsKey)?.Tags ?? [];
+
+    /// <summary>The version of the app that a published version or an alias stands for.</summary>
+    public static int Resolve(TableTransaction tx, long serial, string? qualifier)
+    {
+        var app = AppRows.Require(tx, serial);
+        return new FunctionVersions(tx, app).Resolve(qualifier)?.AppVersion ?? app.Version;
+    }
+
+    public JsonObject Run(string action) => action switch
+    {
+        "GetFunction" => new()
+        {
+            ["Configuration"] = Describe(Function.Qualifier),
+            ["Code"] = new JsonObject { ["RepositoryType"] = "S3" },
+            ["Tags"] = Tags.ToJson().UnlessEmpty(),
+        },
+        "GetFunctionConfiguration" => Describe(Function.Qualifier),
+        "ListFunctions" => ListFunctions(),
+        "ListTags" => new() { ["Tags"] = Tags.ToJson() },
+        "TagResource" => SetTags(Tags.Tagged(input.Map("Tags", Labels.ValueCharsMax))),
+        "UntagResource" => SetTags(Tags.Without(input.Texts("TagKeys"))),
+        "PublishVersion" => PublishLive(),
+        PublishDeployed => Describe(Versions.Publish((int)input.RequiredNumber("AppVersion", 1, int.MaxValue), null)),
+        "ListVersionsByFunction" => ListVersions(),
+        "DeleteFunction" => Empty(() => Versions.Delete(Function.Qualifier ?? FunctionNames.Latest)),
+        "CreateAlias" => Describe(Versions.CreateAlias(input)),
+        "GetAlias" => Describe(Versions.Alias(input.Required("Name"))),
+        "UpdateAlias" => Describe(Versions.UpdateAlias(Versions.Alias(input.Required("Name")), input)),
+        "DeleteAlias" => Empty(() => Versions.DeleteAlias(input.Required("Name"))),
+        "ListAliases" => ListAliases(),
+        "GetEventSourceMapping" => EventSourceMappings.Get(tx, input.Required("UUID")),
+        "ListEventSourceMappings" => EventSourceMappings.List(tx, input),
+        _ => throw Refusal.UnknownAction(action),
+    };
+
+    static JsonObject Empty(Action change)
+    {
+        change();
+        return [];
+    }
+
+    JsonObject SetTags(Dictionary<string, string> tags) => Empty(() => tx.Put(TagsKey, new FunctionTagsRow(tags)));
+
+    JsonObject PublishLive()
+    {
+        FunctionNames.RequireRevision(input, App.Revision);
+        var hash = FunctionView.CodeSha256(AppRows.Manifest(tx, App));
+        if (input.Text("CodeSha256") is { } expected && expected != hash)
+            throw Input.Wrong("CodeSha256", $"that of the current code, {hash}");
+        return Describe(Versions.Publish(App.Version, input.Text("Description", 256)));
+    }
+
+    JsonObject ListFunctions()
+    {
+        input.Reject("use ListVersionsByFunction", "FunctionVersion");
+        var (apps, next) = tx.Page<AppRow>(AppRows.Prefix, input.Text("Marker"), input.PageSize());
+        return new()
+        {
+            ["Functions"] = apps.Select(app => (App: app, Manifest: AppRows.Manifest(tx, app)))
+                .Where(one => one.Manifest.Main is not null)
+                .ToJson(one => FunctionView.Configuration(tx.Account, one.App, one.Manifest)),
+            ["NextMarker"] = next,
+        };
+    }
+
+    JsonObject ListVersions()
+    {
+        var marker = input.Text("Marker");
+        JsonArray versions = marker is null ? [(JsonNode)Describe(FunctionNames.Latest)] : [];
+        var (rows, next) = tx.Page<PublishedVersionRow>(
+            Versions.VersionPrefix, marker, input.PageSize() - versions.Count);
+        rows.ForEach(row => versions.Add((JsonNode)Describe(row)));
+        return new() { ["Versions"] = versions, ["NextMarker"] = next };
+    }
+
+    JsonObject ListAliases()
+    {
+        var version = input.Text("FunctionVersion");
+        var (aliases, next) = tx.Page<FunctionAliasRow>(Versions.AliasPrefix, input.Text("Marker"), input.PageSize(),
+            alias => version is null || alias.Version == version);
+        return new() { ["Aliases"] = aliases.ToJson(Describe), ["NextMarker"] = next };
+    }
+
+    JsonObject Describe(PublishedVersionRow version) => Describe($"{version.Number}");
+
+    JsonObject Describe(string? qualifier)
+    {
+        var published = Versions.Resolve(qualifier);
+        var manifest = AppRows.Manifest(tx, App.Serial, published?.AppVersion ?? App.Version);
+        return FunctionView.Configuration(tx.Account, App, manifest, qualifier, published);
+    }
+
+    JsonObject Describe(FunctionAliasRow alias) => new()
+    {
+        ["AliasArn"] = new FunctionArn(Function.Name, alias.Name).In(tx.Account),
+        ["Name"] = alias.Name,
+        ["FunctionVersion"] = alias.Version,
+        ["Description"] = alias.Description,
+        ["RevisionId"] = $"{alias.Revision}",
+    };
+}
