@@ -1,0 +1,86 @@
+using QuilActors.Protocols.Os.Services;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>Exists for each app that has actor rows.</summary>
+/// <param name="Bytes">The memory of those rows.</param>
+/// <param name="WakeAt">The time of the app's one table alarm, which serves all of its actors.</param>
+sealed record ActorUsageRow(string App, long Bytes = 0, long? WakeAt = null);
+
+/// <summary>The rows of one app's actors, with their memory accounted for. Keys are relative to the app.</summary>
+sealed class ActorRows(TableTransaction tx, string app, long serial)
+{
+    readonly string _prefix = UsageKey(serial) + "/";
+
+    public TableTransaction Transaction => tx;
+
+    public string App => app;
+
+    public long Serial => serial;
+
+    /// <summary>The bytes that this transaction has added; negative if it has freed some.</summary>
+    public long Growth { get; private set; }
+
+    /// <returns>Null if the app has no actor rows.</returns>
+    public static ActorRows? Find(TableTransaction tx, long serial)
+        => tx.Get<ActorUsageRow>(UsageKey(serial)) is { } usage ? new(tx, usage.App, serial) : null;
+
+    public byte[]? this[string key] => tx.Rows[_prefix + key];
+
+    public T? Get<T>(string key) => tx.Get<T>(_prefix + key);
+
+    public int Count(string prefix) => tx.Rows.CountUnder(_prefix + prefix);
+
+    /// <summary>The keys with a prefix, in order and without that prefix.</summary>
+    public IEnumerable<string> Keys(string prefix, string from = "")
+        => tx.Rows.Under(_prefix + prefix, from).Select(row => row.Key[(_prefix.Length + prefix.Length)..]);
+
+    public void Put<T>(string key, T value) => Measure(() => tx.Put(_prefix + key, value));
+
+    public void PutBytes(string key, byte[] value) => Measure(() => tx.PutBytes(_prefix + key, value));
+
+    public void Remove(string key) => Measure(() => tx.Remove(_prefix + key));
+
+    public void RequireSpace()
+    {
+        if (Growth > 0 && tx.Get<long>(TableTransaction.ActorBytesKey) + Growth > ActorLimits.TotalBytesMax)
+        {
+            throw new Refusal(Refusal.OverLimit, $"the actors of all apps have reached their limit of "
+                + $"{ActorLimits.TotalBytesMax >> 20} MiB; remove some with `quil app actor rm`");
+        }
+    }
+
+    /// <summary>Ends the changes: updates the totals and moves the table alarm.</summary>
+    public void Save(long? wakeAt)
+    {
+        var before = tx.Get<ActorUsageRow>(UsageKey(serial)) ?? new(app);
+        var after = new ActorUsageRow(app, before.Bytes + Growth, wakeAt);
+        if (Growth != 0)
+            tx.Put(TableTransaction.ActorBytesKey, tx.Get<long>(TableTransaction.ActorBytesKey) + Growth);
+        if (after.Bytes == 0)
+            tx.Remove(UsageKey(serial));
+        else if (after != before)
+            tx.Put(UsageKey(serial), after);
+        if (before.WakeAt is { } previous && previous != wakeAt)
+            tx.ClearAlarm(previous, ActorStateService.Alarm, $"{serial}");
+        if (wakeAt is { } next && next != before.WakeAt)
+            tx.SetAlarm(next, ActorStateService.Alarm, $"{serial}");
+        Growth = 0;
+    }
+
+    public void DiscardAll()
+    {
+        Growth = -tx.Get<ActorUsageRow>(UsageKey(serial))!.Bytes;
+        Save(wakeAt: null);
+        tx.Discard(_prefix);
+    }
+
+    static string UsageKey(long serial) => $"app-actors/{serial:x}";
+
+    void Measure(Action change)
+    {
+        var before = tx.Rows.Bytes;
+        change();
+        Growth += tx.Rows.Bytes - before;
+    }
+}
