@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
@@ -78,21 +77,7 @@ sealed class ServiceRun(
 
     public Task<byte[]> ReadAsync(string file, int bytesMax) => NamedFile.ReadAsync(file, bytesMax, cancel);
 
-    /// <summary>Reads a file as UTF-8, unless a byte order mark names another encoding.</summary>
-    public async Task<string> ReadTextAsync(string file)
-    {
-        using var reader = new StreamReader(
-            new MemoryStream(await ReadAsync(file, TextBytesMax)), new UTF8Encoding(false, throwOnInvalidBytes: true));
-        try
-        {
-            return await reader.ReadToEndAsync(cancel);
-        }
-        catch (DecoderFallbackException)
-        {
-            throw new CliException(ExitCode.Usage, "NoText", $"{file} is not valid text",
-                "save it as UTF-8, or use base64");
-        }
-    }
+    public Task<string> ReadTextAsync(string file) => NamedFile.ReadTextAsync(file, TextBytesMax, cancel);
 
     /// <summary>The text itself; for a dash, standard input without its last line end.</summary>
     public async Task<string> TextAsync(string text)

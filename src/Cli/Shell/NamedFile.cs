@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace QuilActors.Cli.Shell;
 
 /// <summary>Validates and reads local files that are named on the command line.</summary>
@@ -24,6 +26,23 @@ static class NamedFile
         => Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(path))) && !Directory.Exists(path)
             ? path
             : Require(path, hint);
+
+    /// <summary>Reads a file as UTF-8, unless a byte order mark names another encoding.</summary>
+    public static async Task<string> ReadTextAsync(string file, int bytesMax, CancellationToken cancel)
+    {
+        using var reader = new StreamReader(
+            new MemoryStream(await ReadAsync(file, bytesMax, cancel)),
+            new UTF8Encoding(false, throwOnInvalidBytes: true));
+        try
+        {
+            return await reader.ReadToEndAsync(cancel);
+        }
+        catch (DecoderFallbackException)
+        {
+            throw new CliException(ExitCode.Usage, "NoText", $"{file} is not valid text",
+                "save it as UTF-8, or use base64");
+        }
+    }
 
     /// <summary>All bytes of a file; <c>-</c> is standard input.</summary>
     /// <exception cref="CliException">It cannot be read, or is too large.</exception>
