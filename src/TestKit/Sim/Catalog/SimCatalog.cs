@@ -37,7 +37,7 @@ public class SimCatalog : ISimCatalog
         _systems.Add(House, run =>
         {
             run.Part(world => HouseNetwork.Build(
-                world, run.Scenario.Nodes, DurabilityCatalog.Adapt(run.Scenario, SettingsOf(run.Scenario) with
+                world, run.Scenario.Nodes, DurabilityCatalog.Adapt(run, SettingsOf(run.Scenario) with
                 {
                     Crypto = run.Scenario.Crypto,
                     ShardBits = run.Scenario.Workload.Count > 0 ? ShardBits : 0,

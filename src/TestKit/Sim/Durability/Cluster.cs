@@ -76,6 +76,18 @@ sealed class Cluster
         return operation;
     }
 
+    public bool Finish(Operation operation, Answer answer)
+    {
+        operation.Finish(answer.Code switch
+        {
+            "" => OperationResult.Ok,
+            Refusal.Unavailable or Refusal.Failed => OperationResult.Unknown,
+            _ => OperationResult.Aborted,
+        }, World.Now);
+        operation.Remark = answer.IsRefusal ? $"{answer.Code}: {answer.Message}" : null;
+        return operation.IsOk;
+    }
+
     /// <summary>Fails the run if there is a violation and the scenario names the check.</summary>
     public void Check(string check, string subject, string? violation)
     {
@@ -140,6 +152,10 @@ sealed class Cluster
 
     /// <returns>Null if the node is down, dies or does not answer in time.</returns>
     public Task<object?> AskAsync(SimNode node, Func<NodeActors, IActorRef> target, object request)
+        => RunAsync(node, async actors => await Asking.Ask<object>(target(actors), request, Deadlines.Files));
+
+    /// <inheritdoc cref="AskAsync"/>
+    public Task<object?> RunAsync(SimNode node, Func<NodeActors, Task<object?>> request)
     {
         if (node is not { IsUp: true, View: HouseView view, Process: { } process })
             return Task.FromResult<object?>(null);
@@ -155,7 +171,7 @@ sealed class Cluster
         {
             try
             {
-                Complete(await Asking.Ask<object>(target(view.Actors), request, Deadlines.Files));
+                Complete(await request(view.Actors));
             }
             catch (AskTimeoutException)
             {
@@ -167,9 +183,11 @@ sealed class Cluster
 
     public Task<object?> FilesAsync(SimNode node, object request) => AskAsync(node, actors => actors.Files, request);
 
-    public async Task<Answer> CallAsync(SimNode node, string service, string action, JsonObject input)
-        => (await FilesAsync(node, new MakeCall(Call.Of(service, action, input))) as CallAnswered)?.Answer
-            ?? Answer.Unavailable("no answer");
+    public Task<Answer> CallAsync(SimNode node, string service, string action, JsonObject input)
+        => CallAsync(node, Call.Of(service, action, input));
+
+    public async Task<Answer> CallAsync(SimNode node, Call call)
+        => (await FilesAsync(node, new MakeCall(call)) as CallAnswered)?.Answer ?? Answer.Unavailable("no answer");
 
     async Task GuardAsync(Func<Task> work)
     {

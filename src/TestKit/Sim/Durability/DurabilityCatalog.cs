@@ -1,5 +1,6 @@
 using QuilActors.Actors.Chain;
 using QuilActors.Protocols.Frames;
+using QuilActors.TestKit.Sim.Apps;
 using QuilActors.TestKit.Sim.House;
 using QuilActors.TestKit.Sim.Scenarios;
 
@@ -8,7 +9,7 @@ namespace QuilActors.TestKit.Sim.Durability;
 /// <summary>The scenario names of the checked clients, the incidents and their checks.</summary>
 static class DurabilityCatalog
 {
-    const string Chat = "chat", NobodyIsKicked = "nobody-is-kicked";
+    const string Chat = "chat", AppActors = "actors", Triggers = "triggers", NobodyIsKicked = "nobody-is-kicked";
 
     static readonly (string Kind, Action<ScenarioRun, WorkloadSettings> Add)[] Workloads =
     [
@@ -20,6 +21,9 @@ static class DurabilityCatalog
         ("keys", (run, settings) => Services(run).AddKeys(settings)),
         ("leases", (run, settings) => Services(run).AddLeases(settings)),
         (Chat, (run, settings) => new ChatWorkload(Cluster.Of(run), IncidentsOf(run)).Add(settings)),
+        (AppActors, (run, settings) => run.Part(_ => new ActorWorkload(Cluster.Of(run), Apps(run))).Add(settings)),
+        (Triggers, (run, settings) => run.Part(_ => new TriggerWorkload(Cluster.Of(run), Apps(run))).Add(settings)),
+        ("redeploys", (run, settings) => Apps(run).AddRedeploys(settings)),
         ("crashes", Incident(incidents => incidents.CrashAsync())),
         ("partitions", Incident(incidents => incidents.PartitionAsync())),
         ("wiped-disks", Incident(incidents => incidents.WipeAsync())),
@@ -33,7 +37,7 @@ static class DurabilityCatalog
     [
         ObjectClient.Survive, ObjectClient.Intact, ObjectClient.WritesLinearizable, ObjectClient.ReadsLinearizable,
         ObjectWorkloads.OneWinner, ServiceWorkloads.InOrder, ServiceWorkloads.KeysSurvive, ServiceWorkloads.TokensRise,
-        ChatWorkload.InOrder,
+        ChatWorkload.InOrder, ActorWorkload.CountOnce, TriggerWorkload.InOrder,
     ];
 
     static readonly string[] HitNames =
@@ -41,6 +45,9 @@ static class DurabilityCatalog
         ObjectWorkloads.Stored, ObjectWorkloads.Swapped, ObjectWorkloads.Conflicted, ObjectWorkloads.Retried,
         ObjectWorkloads.BucketKept, ObjectWorkloads.BucketGone, ObjectWorkloads.LifecycleRan,
         ServiceWorkloads.Delivered, ServiceWorkloads.KeyUsed, ServiceWorkloads.Granted, ChatWorkload.Delivered,
+        ActorWorkload.Called, ActorWorkload.Sent, ActorWorkload.AlarmFired, ActorWorkload.RolledBack,
+        ActorWorkload.RanAgain, TriggerWorkload.MessageHandled, TriggerWorkload.UploadHandled, TriggerWorkload.Retried,
+        AppDeployments.Redeployed,
         SimLsmStore.Flushed, SimLsmStore.Merged, SimLsmStore.Reopened,
         Incidents.Crashed, Incidents.Partitioned, Incidents.Wiped, Incidents.Restored, Incidents.StaleQuorum,
         Incidents.Damaged, Incidents.ClockAhead, Incidents.ClockBehind, Incidents.Joined, Incidents.Paused,
@@ -67,12 +74,13 @@ static class DurabilityCatalog
 
     /// <summary>With one of these workloads, nodes have the services and the LSM, and all dial each other. Two shards,
     /// slots of twice the length and short storage proofs keep a seed cheap.</summary>
-    public static HouseSettings Adapt(Scenario scenario, HouseSettings settings)
-        => !scenario.Workload.Any(workload => Workloads.Any(known => known.Kind == workload.Kind)) ? settings
+    public static HouseSettings Adapt(ScenarioRun run, HouseSettings settings)
+        => !run.Scenario.Workload.Any(workload => Workloads.Any(known => known.Kind == workload.Kind)) ? settings
             : settings with
             {
                 HasServices = true,
-                Talks = scenario.Workload.Any(workload => workload.Kind == Chat),
+                Talks = run.Scenario.Workload.Any(workload => workload.Kind == Chat),
+                Apps = run.Scenario.Workload.Any(workload => workload.Kind is AppActors or Triggers) ? Code(run) : null,
                 FlushBytes = 8 << 10,
                 Dials = int.MaxValue,
                 ShardBits = 1,
@@ -97,6 +105,10 @@ static class DurabilityCatalog
         => (run, settings) => IncidentsOf(run).Add(settings, incident);
 
     static Incidents IncidentsOf(ScenarioRun run) => run.Part(_ => new Incidents(Cluster.Of(run)));
+
+    static SimApps Code(ScenarioRun run) => run.Part(_ => new SimApps());
+
+    static AppDeployments Apps(ScenarioRun run) => run.Part(_ => new AppDeployments(Cluster.Of(run), Code(run)));
 
     static ObjectWorkloads Objects(ScenarioRun run) => run.Part(_ => new ObjectWorkloads(Cluster.Of(run)));
 

@@ -46,6 +46,9 @@ sealed class Operation(OperationKind kind, string node, TimeSpan start)
     /// <summary>The value that a conditional write replaces.</summary>
     public string? Expected { get; init; }
 
+    /// <summary>The total with which a counter responded.</summary>
+    public int? Total { get; set; }
+
     /// <summary>The error, for reports.</summary>
     public string? Remark { get; set; }
 

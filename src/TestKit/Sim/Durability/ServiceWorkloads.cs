@@ -45,7 +45,7 @@ sealed class ServiceWorkloads(Cluster cluster)
         var grant = cluster.Begin(Lease, OperationKind.Write, node);
         var answer = await cluster.CallAsync(node, "lease", "Acquire",
             new() { ["Name"] = Lease, ["Owner"] = cluster.NewName("owner-"), ["TtlSeconds"] = LeaseSeconds });
-        if (!Finish(grant, answer))
+        if (!cluster.Finish(grant, answer))
             return;
         var token = (long)answer.Open()["Token"]!;
         grant.Value = $"{token}";
@@ -54,7 +54,7 @@ sealed class ServiceWorkloads(Cluster cluster)
         if (random.Chance(0.3))
             return;
         node = cluster.Pick(random);
-        Finish(cluster.Begin(Lease, OperationKind.Remove, node, grant.Value),
+        cluster.Finish(cluster.Begin(Lease, OperationKind.Remove, node, grant.Value),
             await cluster.CallAsync(node, "lease", "Release", new() { ["Name"] = Lease, ["Token"] = token }));
     });
 
@@ -62,7 +62,7 @@ sealed class ServiceWorkloads(Cluster cluster)
     {
         var (node, group) = (cluster.Pick(random), random.Pick(Groups));
         var body = cluster.NewName($"{group}.");
-        Finish(cluster.Begin(group, OperationKind.Write, node, body), await SqsAsync(node, "SendMessage",
+        cluster.Finish(cluster.Begin(group, OperationKind.Write, node, body), await SqsAsync(node, "SendMessage",
             new() { ["MessageBody"] = body, ["MessageGroupId"] = group, ["MessageDeduplicationId"] = body }));
     }
 
@@ -72,7 +72,7 @@ sealed class ServiceWorkloads(Cluster cluster)
         var node = cluster.Pick(random);
         var receive = new Operation(OperationKind.Read, node.Name, cluster.World.Now);
         var answer = await SqsAsync(node, "ReceiveMessage", new() { ["VisibilityTimeout"] = 5 });
-        if (!Finish(receive, answer) || answer.Open()["Messages"]?[0] is not { } message)
+        if (!cluster.Finish(receive, answer) || answer.Open()["Messages"]?[0] is not { } message)
             return receive.Remark ?? "the queue has no visible message";
         receive.Value = (string)message["Body"]!;
         var group = receive.Value.Split('.')[0];
@@ -83,7 +83,7 @@ sealed class ServiceWorkloads(Cluster cluster)
         if (!cluster.IsPastHorizon && random.Chance(0.1))
             return null;
         node = cluster.Pick(random);
-        Finish(cluster.Begin(group, OperationKind.Remove, node, receive.Value),
+        cluster.Finish(cluster.Begin(group, OperationKind.Remove, node, receive.Value),
             await SqsAsync(node, "DeleteMessage", new() { ["ReceiptHandle"] = (string?)message["ReceiptHandle"] }));
         return null;
     }
@@ -112,14 +112,14 @@ sealed class ServiceWorkloads(Cluster cluster)
         var (node, material) = (cluster.Pick(random), Convert.ToBase64String(random.Bytes(32)));
         var create = new Operation(OperationKind.Write, node.Name, cluster.World.Now) { Value = material };
         var answer = await cluster.CallAsync(node, Call.Inner, KeyService.Keep, new() { ["Material"] = material });
-        if (!Finish(create, answer))
+        if (!cluster.Finish(create, answer))
             return;
         var id = (string)answer.Open()["KeyMetadata"]!["KeyId"]!;
         cluster.History(id).Add(create);
         _keys.Add((id, material));
         if (!random.Chance(0.3))
             return;
-        Finish(cluster.Begin(id, OperationKind.Remove, node, "in 7 days"), await cluster.CallAsync(
+        cluster.Finish(cluster.Begin(id, OperationKind.Remove, node, "in 7 days"), await cluster.CallAsync(
             node, "kms", "ScheduleKeyDeletion", new() { ["KeyId"] = id, ["PendingWindowInDays"] = 7 }));
     }
 
@@ -128,7 +128,7 @@ sealed class ServiceWorkloads(Cluster cluster)
         var read = cluster.Begin(key.Id, OperationKind.Read, node);
         var answer = await cluster.CallAsync(node, Call.Inner, KeyService.Lend,
             new() { ["KeyId"] = key.Id, ["For"] = "Encrypt", ["Context"] = new JsonObject() });
-        if (Finish(read, answer))
+        if (cluster.Finish(read, answer))
         {
             read.Value = (string)answer.Open()["Material"]!;
             cluster.World.Hit(KeyUsed);
@@ -141,17 +141,5 @@ sealed class ServiceWorkloads(Cluster cluster)
         }
         cluster.Check(KeysSurvive, key.Id, HistoryChecks.Register(cluster.History(key.Id)));
         return read;
-    }
-
-    bool Finish(Operation operation, Answer answer)
-    {
-        operation.Finish(answer.Code switch
-        {
-            "" => OperationResult.Ok,
-            Refusal.Unavailable or Refusal.Failed => OperationResult.Unknown,
-            _ => OperationResult.Aborted,
-        }, cluster.World.Now);
-        operation.Remark = answer.IsRefusal ? $"{answer.Code}: {answer.Message}" : null;
-        return operation.IsOk;
     }
 }

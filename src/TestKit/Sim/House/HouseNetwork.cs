@@ -135,6 +135,7 @@ public sealed class HouseNetwork
             Keep = _settings.Keep,
             Mix = _settings.Mix,
             HasServices = _settings.HasServices,
+            Apps = _settings.Apps?.PortsOf(context, () => ((HouseView)context.Node.View!).Actors.Files),
             RandomBytes = context.RandomBytes,
             Vault = _settings.Talks
                 ? new(new SnapshotKeySlots(context.System.Events().Snapshots!),

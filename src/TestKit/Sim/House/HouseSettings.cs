@@ -2,6 +2,7 @@ using QuilActors.Actors.Comms.Mix;
 using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Vdf;
+using QuilActors.TestKit.Sim.Apps;
 using QuilActors.TestKit.Sim.Scenarios;
 
 namespace QuilActors.TestKit.Sim.House;
@@ -66,6 +67,9 @@ public sealed record HouseSettings
 
     /// <summary>Whether nodes have queues, keys and the other services.</summary>
     internal bool HasServices { get; init; }
+
+    /// <summary>The code of apps, which need <see cref="HasServices"/>; null for nodes that run none.</summary>
+    internal SimApps? Apps { get; init; }
 
     /// <summary>Bytes of operations after which the shards flush to LSM files; null keeps all in memory.</summary>
     internal long? FlushBytes { get; init; }

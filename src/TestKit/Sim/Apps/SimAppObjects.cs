@@ -1,0 +1,85 @@
+using System.Security.Cryptography;
+using Akka.Actor;
+using QuilActors.Actors;
+using QuilActors.Actors.Os;
+using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.TestKit.Sim.Apps;
+
+/// <summary>The objects of a simulated node's object store. Rights are not checked, because gateways do that.
+/// </summary>
+sealed class SimAppObjects(Func<IActorRef> os) : IAppObjects
+{
+    public async Task<AppObject?> GetAsync(
+        Signer user, string bucket, string key, int bytesMax, CancellationToken cancel)
+    {
+        try
+        {
+            var (info, content) = (await AskAsync<ObjectInfo>(new HeadObject(bucket, key)), new List<byte>());
+            if (info.Size > (ulong)bytesMax)
+                throw new Refusal(IAppObjects.TooLarge, $"{key} has more than {bytesMax} bytes");
+            for (var number = 0u; number < info.BlockCount; number++)
+                content.AddRange((await AskAsync<BlockRead>(new ReadBlock(info, number))).Plaintext.Span);
+            return new(InfoOf(info), content.ToArray());
+        }
+        catch (Refusal refusal) when (refusal.Code == nameof(FilesError.NoSuchKey))
+        {
+            return null;
+        }
+    }
+
+    public async Task<bool> PutAsync(
+        Signer user, string bucket, string key, ReadOnlyMemory<byte> content, bool onlyIfAbsent,
+        CancellationToken cancel)
+    {
+        var condition = onlyIfAbsent ? new() { NoneMatch = [ObjectCondition.Any] } : ObjectCondition.None;
+        try
+        {
+            await UploadAsync(new BeginUpload(bucket, key, "", FilesLimits.NoNotes) { Condition = condition }, content);
+            return true;
+        }
+        catch (Refusal refusal) when (refusal.Code == nameof(FilesError.ConditionFailed))
+        {
+            return false;
+        }
+    }
+
+    public async Task<IReadOnlyList<AppObjectInfo>> ListAsync(
+        Signer user, string bucket, string prefix, string? after, CancellationToken cancel)
+        => [.. (await AskAsync<ObjectPage>(new ListObjects(bucket, prefix, "", after ?? "", FilesLimits.ListItemsMax)))
+            .Items.Select(InfoOf)];
+
+    public Task DeleteAsync(Signer user, string bucket, string key, CancellationToken cancel)
+        => AskAsync<ObjectDeleted>(new DeleteObject(bucket, key));
+
+    public async Task UploadAsync(BeginUpload begin, ReadOnlyMemory<byte> content)
+    {
+        var upload = (await AskAsync<UploadBegun>(begin)).UploadId;
+        foreach (var (number, block) in content.ToArray().Chunk(FilesLimits.BlockBytes).Index())
+            await AskAsync<BlockStored>(new StoreBlock(upload, (uint)number, block));
+        await AskAsync<ObjectStored>(new CompleteUpload(upload, MD5.HashData(content.Span), (ulong)content.Length));
+    }
+
+    static AppObjectInfo InfoOf(ObjectInfo info) => new(info.Key, info.ETag, (long)info.Size);
+
+    async Task<T> AskAsync<T>(object request)
+    {
+        try
+        {
+            return await Asking.Ask<object>(os(), request, Deadlines.Files) switch
+            {
+                T expected => expected,
+                FilesFailed { Error: FilesError.NoSuchKey or FilesError.NoSuchBucket or FilesError.ConditionFailed } no
+                    => throw new Refusal($"{no.Error}", no.Message),
+                var other => throw new Refusal(Refusal.Unavailable, (other as FilesFailed)?.Message ?? $"{other}"),
+            };
+        }
+        catch (AskTimeoutException late)
+        {
+            throw new Refusal(Refusal.Unavailable, late.Message);
+        }
+    }
+}

@@ -1,0 +1,42 @@
+using System.Text.Json.Nodes;
+using Akka.Actor;
+using QuilActors.Actors;
+using QuilActors.Actors.Apps;
+using QuilActors.Actors.Ports;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.TestKit.Sim.Apps;
+
+/// <summary>Stands in for an app's code. It gets each event and returns the output. An exception fails the call, as it
+/// does in JavaScript.</summary>
+delegate Task<GuestMessage> SimHandler(SimGuest guest);
+
+/// <summary>The code of a simulated network's apps, as C# handlers. Everything else is the production code.</summary>
+sealed class SimApps
+{
+    /// <summary>By the name of the app.</summary>
+    public Dictionary<string, SimHandler> Handlers { get; } = [];
+
+    public SlotLimits Slots { get; init; } = new();
+
+    /// <summary>The virtual time before a handler starts.</summary>
+    public TimeSpan CallTime { get; init; } = TimeSpan.FromMilliseconds(2);
+
+    /// <summary>Sends an <c>invoke</c> event through a node's /user/os. Null if it does not know the app.</summary>
+    public static async Task<AppCallResult?> InvokeAsync(IActorRef os, string name, JsonNode? payload)
+        => await Asking.Ask<object>(os, new GetAppScope(), Deadlines.Files) is AppScope scope
+            && scope.Ports.Directory.Find(name) is { } app
+            ? await scope.Calls.InvokeAsync(new(app, SimGuest.MessageOf(new() { ["kind"] = "invoke" }, payload)))
+            : null;
+
+    /// <param name="context">The process that is starting.</param>
+    /// <param name="os">Gives its /user/os, once that exists.</param>
+    public AppPorts PortsOf(SimNodeContext context, Func<IActorRef> os)
+    {
+        var objects = new SimAppObjects(os);
+        return new(new SimGuestRunner(this, context.Node, context.System), new SimBindings(os, objects), objects)
+        {
+            Slots = Slots,
+        };
+    }
+}
