@@ -14,12 +14,13 @@ public sealed partial class DependencyTests
         ["Engine"] = [],
         ["Protocols"] = ["Crypto"],
         ["Query"] = ["Protocols"],
+        ["Sandbox"] = ["Protocols"],
         ["Storage"] = ["Query", "Protocols"],
         ["Actors"] = ["Protocols", "Storage"],
         ["Gateways"] = ["Actors", "Protocols", "Storage", "Query"],
-        ["Host"] = ["Gateways", "Actors", "Storage", "Query", "Protocols", "Crypto", "Hocon"],
+        ["Host"] = ["Gateways", "Sandbox", "Actors", "Storage", "Query", "Protocols", "Crypto", "Hocon"],
         ["Client"] = ["Query", "Protocols"],
-        ["Cli"] = ["Host", "Client", "Hocon", "Protocols", "TestKit"],
+        ["Cli"] = ["Host", "Sandbox", "Client", "Hocon", "Protocols", "TestKit"],
         ["TestKit"] = ["Actors", "Storage", "Protocols", "Hocon"],
     };
 
