@@ -1,12 +1,12 @@
 // Trains a logistic regression by gradient descent. After deploying, with NAME as the name in app.conf:
 //
 //   quil app invoke NAME
-//   quil app job run NAME --over training/rows/ --out training/models/ --rounds 20
+//   quil app job run NAME --over training/rows/ --out training/models/ --rounds 15
 //
 // The job prints the key of its result, which `quil fs cat` shows.
 import { dot, generateFiles } from './data.js';
 
-const LEARNING_RATE = 8;
+const LEARNING_RATE = 24;
 const sum = (items, valueOf) => items.reduce((total, item) => total + valueOf(item), 0);
 
 export default {

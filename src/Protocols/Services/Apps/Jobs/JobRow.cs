@@ -9,12 +9,11 @@ enum JobState { Listing, Running, Succeeded, Failed, Cancelled }
 sealed record JobLocation(string Bucket, string Prefix)
 {
     const int PrefixCharsMax = 300;
-    const string Scheme = "s3://";
 
-    /// <summary>Reads <c>BUCKET</c> or <c>BUCKET/PREFIX</c>, with or without <c>s3://</c>.</summary>
+    /// <summary>Reads <c>BUCKET</c> or <c>BUCKET/PREFIX</c>, optionally after <c>fs://</c> or <c>s3://</c>.</summary>
     public static JobLocation Parse(string text)
     {
-        var path = text.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) ? text[Scheme.Length..] : text;
+        var path = text.Split("://", 2) is ["fs" or "s3", var rest] ? rest : text;
         var parts = path.Split('/', 2);
         var location = new JobLocation(parts[0], parts.ElementAtOrDefault(1) ?? "");
         if (!Input.IsName(location.Bucket, 63, "-.") || location.Prefix.Length > PrefixCharsMax)

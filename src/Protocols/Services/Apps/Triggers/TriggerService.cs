@@ -73,12 +73,14 @@ sealed class TriggerService(TableTransaction tx, Input input)
         => AppQueues.SendEvent(
             tx, app.Name, app.Serial, Content.OfEvent(new(EventOrigin.Invocation, qualifier), payload, hops));
 
+    /// <summary>The name must be spelled as in policies, or another spelling would get past a Deny.</summary>
     static AppRow AppOf(TableTransaction tx, FunctionArn function)
-        => WithCode(tx, AppRows.Require(tx, function.App), function.Qualifier);
+        => AppRows.Find(tx, function.App) is { } app && AppRows.Manifest(tx, app).IsFunction(function)
+            ? WithCode(tx, app, function.Qualifier) : throw FunctionNames.Missing(function.In(tx.Account));
 
     static AppRow WithCode(TableTransaction tx, AppRow app, string? qualifier)
     {
-        var version = qualifier is null ? app.Version : FunctionService.Resolve(tx, app.Serial, qualifier);
+        var version = FunctionService.Resolve(tx, app.Serial, qualifier);
         return AppRows.Manifest(tx, app.Serial, version).Main is not null ? app
             : throw new Refusal(Refusal.Invalid, $"the app {app.Name} is a static site and has no code to invoke");
     }
