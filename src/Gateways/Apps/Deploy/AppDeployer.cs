@@ -59,9 +59,8 @@ sealed class AppDeployer(
     public Task<AppUpdate> RollbackAsync(Signer user, string name, int? version, CancellationToken cancel)
         => GuardAsync(async () =>
         {
-            if (user.Denial("lambda:UpdateFunctionCode", AppNames.Arn(services.Account, name)) is { } denial)
-                throw new Refusal(Refusal.Denied, denial);
             var now = AppCalls.ReadDescription(await RetryAsync(AppCalls.Describe(name), cancel));
+            Authorize(user, "lambda:UpdateFunctionCode", now.Manifest);
             var number = version ?? VersionRetention.RollbackTarget(now.App, now.Versions);
             var target = AppCalls.ReadApp(await RetryAsync(AppCalls.Get(name, number), cancel));
             var missing = await _buckets.CheckAsync(user, target.Manifest, cancel);
@@ -84,9 +83,8 @@ sealed class AppDeployer(
     public async Task<AppUpdate> SetSecretAsync(
         Signer user, string name, string secret, string? value, CancellationToken cancel)
     {
-        if (user.Denial("lambda:UpdateFunctionConfiguration", AppNames.Arn(services.Account, name)) is { } denial)
-            throw new Refusal(Refusal.Denied, denial);
         var app = AppCalls.ReadApp(await RetryAsync(AppCalls.Get(name), cancel));
+        Authorize(user, "lambda:UpdateFunctionConfiguration", app.Manifest);
         var secrets = AppSecrets.With(app.Secrets, app.Manifest, secret, value);
         try
         {
@@ -120,6 +118,13 @@ sealed class AppDeployer(
                 fault is FilesException { Error: FilesError.OverQuota } ? Refusal.OverLimit : Refusal.Unavailable,
                 $"the app is unchanged, because storage failed: {fault.Message}");
         }
+    }
+
+    /// <summary>The table checks this too, but only after the app's code has run.</summary>
+    void Authorize(Signer user, string action, AppManifest app)
+    {
+        if (user.Denial(action, AppNames.Arn(services.Account, app.FunctionName)) is { } denial)
+            throw new Refusal(Refusal.Denied, denial);
     }
 
     /// <summary>Does the remaining checks, and changes nothing.</summary>

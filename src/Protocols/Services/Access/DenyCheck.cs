@@ -30,6 +30,7 @@ static class DenyCheck
         ("sqs:ReceiveMessage", ["sqs:PeekMessages"]),
         ("kms:ReEncryptFrom", ["kms:ReEncrypt"]),
         ("kms:CreateGrant", ["kms:ShareKey"]),
+        ("lambda:InvokeFunction", ["lambda:Invoke"]),
     ];
 
     /// <exception cref="Refusal">With <paramref name="code"/>.</exception>
@@ -73,7 +74,8 @@ static class DenyCheck
         {
             [_, _, "s3" or "graph", ..] => ["arn", "aws", fields[2], "", ""],
             [_, _, "iam", ..] => ["arn", "aws", "iam", "", account],
-            [_, _, "sqs" or "kms" or "scheduler" or "iot", ..] => ["arn", "aws", fields[2], Account.Region, account],
+            [_, _, "sqs" or "kms" or "scheduler" or "iot" or "lambda" or "secretsmanager", ..]
+                => ["arn", "aws", fields[2], Account.Region, account],
             _ => [],
         };
         var isAligned = true;

@@ -38,6 +38,9 @@ sealed record AppManifest
     /// <summary>Null unless the version was created through the Lambda API.</summary>
     public FunctionSettings? Function { get; init; }
 
+    /// <summary>The name in ARNs, and therefore in policies.</summary>
+    public string FunctionName => Function?.Name ?? Name;
+
     public bool IsJavaScript => Main is { } main && Path.GetExtension(main) is ".js" or ".mjs" or ".cjs" or ".ts";
 
     /// <summary>The stored files that it refers to, without those that the site's index lists.</summary>
@@ -117,4 +120,11 @@ sealed record AppLimits(long Fuel, long MemoryBytes, TimeSpan Time)
 /// <summary>The settings of a Lambda function that have no counterpart in app.conf.</summary>
 /// <param name="Handler">As in <c>index.handler</c>: the module, and after the last dot the export to call.</param>
 /// <param name="Archive">The zip file as it was uploaded.</param>
-sealed record FunctionSettings(string Runtime, string Handler, string Role, string Description, AppFile Archive);
+sealed record FunctionSettings(string Runtime, string Handler, string Role, string Description, AppFile Archive)
+{
+    /// <summary>As the client spelled it, which may be with upper case and underscores.</summary>
+    public string? Name { get; init; }
+
+    /// <summary>In milliseconds since 1970; null if the function has no URL.</summary>
+    public long? UrlCreatedAt { get; init; }
+}

@@ -19,9 +19,10 @@ static class AppNames
 
     /// <summary>Whether an existing or future app could own a queue of this name.</summary>
     public static bool IsReservedQueue(string queue)
-        => queue.Split('-') is ["app", _, .., "events" or "dead" or "actors.fifo"] or ["app", _, .., "job", _];
+        => queue.Split('-') is ["app", _, .., "events" or "dead" or "actors.fifo"];
 
-    public static string Arn(Account account, string app) => account.Arn("lambda", $"function:{app}");
+    /// <param name="function">See <see cref="AppManifest.FunctionName"/>.</param>
+    public static string Arn(Account account, string function) => account.Arn("lambda", $"function:{function}");
 
     public static string User(string app) => $"app-{app}";
 

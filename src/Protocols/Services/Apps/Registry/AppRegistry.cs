@@ -41,8 +41,16 @@ sealed class AppRegistry(TableTransaction tx, Input input)
     AppRow App(string action)
     {
         var name = input.Required("Name");
-        tx.Authorize("lambda:" + action, AppNames.Arn(tx.Account, name));
+        Authorize(action, AppRows.Find(tx, name), name);
         return AppRows.Require(tx, name);
+    }
+
+    void Authorize(string action, AppRow? app, string nameIfAbsent)
+    {
+        if (tx.User == Call.Root)
+            return;
+        var function = app is null ? nameIfAbsent : AppRows.Manifest(tx, app).FunctionName;
+        tx.Authorize("lambda:" + action, AppNames.Arn(tx.Account, function));
     }
 
     JsonObject Get(AppRow app) => AppFeed.Write(tx, app, Version
@@ -62,7 +70,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
         if (lease is { } id && !FileCleanup.TryEndLease(tx, id))
             return Repeated(old, id);
         var action = options.Action ?? (old is null || options.MustBeNew ? "CreateFunction" : UpdateCode);
-        tx.Authorize("lambda:" + action, AppNames.Arn(tx.Account, manifest.Name));
+        Authorize(action, options.MustBeNew ? null : old, manifest.FunctionName);
         ManifestRules.Check(manifest);
         if (options.MustBeNew && old is not null)
             throw new Refusal(AppCalls.AppExists, $"the app '{old.Name}' exists");

@@ -56,9 +56,9 @@ static class AppRights
     }
 
     /// <summary>A public app lets anybody run its code, like a function URL without authentication.</summary>
-    public static void RequireMayPublish(TableTransaction tx, string app)
+    public static void RequireMayPublish(TableTransaction tx, string function)
     {
-        var arn = AppNames.Arn(tx.Account, app);
+        var arn = AppNames.Arn(tx.Account, function);
         if (!tx.Allows(tx.User, "lambda:UpdateFunctionUrlConfig", arn))
             tx.Authorize("lambda:CreateFunctionUrlConfig", arn);
     }

@@ -18,7 +18,7 @@ sealed class VersionSwitch(TableTransaction tx, AppRow app)
         var policy = AppRights.Delegate(tx, manifest);
         AppSecrets.RequireUsable(tx, app, manifest);
         if (manifest.Http.IsPublic && _old?.Http.IsPublic != true)
-            AppRights.RequireMayPublish(tx, app.Name);
+            AppRights.RequireMayPublish(tx, (_old ?? manifest).FunctionName);
         ReleaseHosts();
         ClaimHosts(manifest);
         var notes = CreateQueues(manifest);
