@@ -1,0 +1,81 @@
+using System.Security.Cryptography;
+using Microsoft.Extensions.Logging.Abstractions;
+using QuilActors.Gateways.Apps;
+using QuilActors.Gateways.Files;
+using QuilActors.Gateways.Services;
+using QuilActors.Gateways.Tests.Fakes;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Gateways.Tests.Apps;
+
+/// <summary>The deploy pipeline on an object store and a service table in memory. Code is not run.</summary>
+sealed class DeployRig : IGuestRunner, IAsyncDisposable
+{
+    readonly Lock _gate = new();
+    readonly Account _account = new(default, new byte[32]);
+
+    public DeployRig()
+    {
+        var (time, log) = (TimeProvider.System, NullLogger.Instance);
+        var services = new ServicesClient((call, _) => Task.FromResult(Reply(call, Ask(call))), _account, time);
+        var client = new FilesClient((message, _) => Task.FromResult(Store.Answer(message)));
+        Files = new(client, new(4, time), time);
+        Sweeper = new(services, Files, time, log);
+        Deployer = new(services, client, Files, this, _ => throw new NotSupportedException(), "", time, log);
+    }
+
+    public FakeFiles Store { get; } = new();
+
+    public AppFiles Files { get; }
+
+    public AppFileSweeper Sweeper { get; }
+
+    public AppDeployer Deployer { get; }
+
+    public Rows Rows { get; private set; } = Rows.Empty;
+
+    /// <summary>Can replace the response to a call that has been carried out.</summary>
+    public Func<Call, Answer, Answer> Reply { get; set; } = static (_, answer) => answer;
+
+    public Answer Ask(Call call)
+    {
+        lock (_gate)
+        {
+            var tx = new TableTransaction(
+                Rows, _account, 1_800_000_000_000, RandomNumberGenerator.GetBytes, RowJson.Of);
+            try
+            {
+                (var output, Rows) = (ServiceDispatcher.Run(tx, call), tx.Rows);
+                return Answer.Of(output);
+            }
+            catch (Refusal refusal)
+            {
+                return refusal.Answer;
+            }
+        }
+    }
+
+    public async Task<AppUpdate> DeployAsync(AppManifest manifest, byte[]? zip)
+    {
+        using var archive = zip is null ? null : AppArchive.Open(zip);
+        return await Deployer.DeployAsync(IAppObjects.Root, manifest, archive, new(), default);
+    }
+
+    public Task<LoadedProgram> LoadAsync(
+        AppProgram program, IReadOnlyDictionary<string, byte[]>? files, CancellationToken cancel)
+        => Task.FromResult(new LoadedProgram(default, default, ["fetch"]));
+
+    public Task<string> StripTypesAsync(string path, string source, CancellationToken cancel)
+        => Task.FromResult($"stripped {source}");
+
+    public Task<GuestResult> RunAsync(GuestCall call, IGuestHost host) => throw new NotSupportedException();
+
+    public async ValueTask DisposeAsync()
+    {
+        await Sweeper.DisposeAsync();
+        await Deployer.DisposeAsync();
+    }
+}
