@@ -92,7 +92,7 @@ sealed class NodeGateways(
 
     S3Gateway BuildS3(NodeServices node, AppPlatform platform, Meter meter)
     {
-        var lambda = new Lazy<LambdaGateway>(() => new(platform, node.Services, node.Files));
+        var lambda = new Lazy<LambdaGateway>(() => new(platform, node.Services));
         var s3 = new S3Settings
         {
             OwnerId = ports.Genesis.Filter.ToString(),

@@ -28,6 +28,8 @@ sealed class AppGateway(ServedApps apps, AppHosts hosts, PrivateAppGuard guard, 
             // HttpRequest.Host would decode an international name, which manifests hold in ASCII.
             var host = new HostString(http.Request.Headers.Host.ToString()).Host;
             var app = hosts.Find(apps.Directory, host) ?? await FindAgainAsync(host);
+            if (app.Manifest.Function is { UrlCreatedAt: null })
+                throw new AppHttpError(404, "NoSuchApp", "the function has no URL; call CreateFunctionUrlConfig");
             if (app.IsDisabled)
                 throw new AppHttpError(503, "AppDisabled", $"the app is disabled; see `quil app enable {app.Name}`");
             await ServeAsync(http, app, host);

@@ -46,7 +46,7 @@ sealed class PrivateAppGuard(ServicesClient services, IAccessKeys rootKeys, Time
 
     async Task<Signer> AuthorizeAsync(string keyId, DeployedApp app, CancellationToken cancel)
     {
-        var arn = AppNames.Arn(services.Account, app.Name);
+        var arn = AppNames.Arn(services.Account, app.Manifest.FunctionName);
         var signer = rootKeys.Secret(keyId) is { } secret ? Signer.Root(secret)
             : await services.FindAsync(keyId, cancel)
                 ?? throw new AppHttpError(403, nameof(AuthError.InvalidAccessKeyId), "the access key is unknown");

@@ -26,8 +26,8 @@ sealed class SiteFiles(AppFiles deployed, ObjectAccess objects, TimeProvider tim
     public Task<SiteFile?> FindAsync(DeployedApp app, string path, CancellationToken cancel) => app.Manifest.Site switch
     {
         { Index: { } index } => FindDeployedAsync(app, index, path, cancel),
-        { Bucket: { } bucket } site when ObjectRules.IsKey(site.Prefix + path)
-            => FindObjectAsync(app, bucket, site.Prefix + path, cancel),
+        { Bucket: { } bucket } site when SitePaths.KeyOf(site, path) is var key && ObjectRules.IsKey(key)
+            => FindObjectAsync(app, bucket, key, cancel),
         _ => Task.FromResult<SiteFile?>(null),
     };
 

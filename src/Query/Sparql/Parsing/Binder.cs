@@ -216,7 +216,8 @@ sealed class Binder(QueryBudget budget, Dictionary<string, Term> parameters)
 
     void RequireNew(BindPattern bind, Variables known)
     {
-        if (known.Has(bind.Variable))
+        // A parameter is assigned its one value in each SELECT that lists it.
+        if (known.Has(bind.Variable) && !parameters.ContainsKey(Names[bind.Variable][1..]))
             throw new GraphException(GraphFault.Syntax, $"AS needs a new variable, not {Names[bind.Variable]}");
     }
 

@@ -12,7 +12,11 @@ static class SitePaths
     /// <summary>Whether a request goes to the code without a look at the site.</summary>
     public static bool IsForCode(AppManifest manifest, string method, string path) => manifest.Main is not null
         && (manifest.Site is null || method is not ("GET" or "HEAD")
-            || manifest.Http.Routes.Any(route => Statement.Matches(route, path)));
+            || manifest.Http.Routes.Any(route => Statement.Matches(Uri.UnescapeDataString(route), path)));
+
+    /// <summary>A site's prefix is always a folder, so that <c>www</c> does not publish <c>www-private</c>.</summary>
+    public static string KeyOf(AppSite site, string file)
+        => site.Prefix is null or "" or [.., '/'] ? site.Prefix + file : $"{site.Prefix}/{file}";
 
     /// <summary>The files that may answer a path, in order. The index page of a folder that was requested without its
     /// final slash needs a redirect, or its relative links would break.</summary>
