@@ -296,6 +296,8 @@ public class AdmissionTests
         var waits = admission.EnterAsync("a", default).AsTask();
         Assert.False(waits.IsCompleted);
         Assert.Equal(3, admission.Running);
+        Assert.True(admission.EnterAsync("b", default).AsTask().IsCompletedSuccessfully);
+        Assert.Equal(4, admission.Running);
     }
 
     [Fact]

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
+using QuilActors.Gateways.S3;
 using QuilActors.Host.Cluster;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
@@ -47,6 +48,27 @@ public sealed class MachineGatewayTests : IAsyncLifetime
                     Assert.Equal($"{leader.Machine.Name} {machine.Url.Authority}", await machine.GetAsync());
             }
             Tell(null);
+        }
+    }
+
+    [Fact]
+    public async Task The_port_alone_marks_a_request_for_an_app_and_an_apps_421_is_not_retried()
+    {
+        await using var stay = _machines[0].Gateway.Serve(http =>
+        {
+            http.Response.StatusCode = S3Relay.NotHere;
+            http.Response.Headers[S3Relay.AppCallHeader] = "id";
+            return http.Response.WriteAsync($"{S3Relay.IsForApp(http)} {http.Request.Host}");
+        });
+        Tell(_machines[0].Machine with { Epoch = 1 });
+        using var client = new HttpClient { DefaultRequestHeaders = { { "Host", "a" }, { "x-quil-for-app", "1" } } };
+        foreach (var machine in _machines)
+        {
+            await machine.Gateway.OpenAppsAsync(new IPEndPoint(IPAddress.Loopback, 0), Assert.Fail);
+            using var ofApp = await client.GetAsync($"http://127.0.0.1:{machine.Gateway.Apps!.Number}");
+            using var ofS3 = await client.GetAsync(machine.Url);
+            Assert.Equal("True a", await ofApp.Content.ReadAsStringAsync());
+            Assert.Equal("False a", await ofS3.Content.ReadAsStringAsync());
         }
     }
 

@@ -31,6 +31,17 @@ public sealed class DevnetSetupTests : IDisposable
         Assert.DoesNotContain(Folders(), OwnerOnly.IsOpen);
     }
 
+    [Fact]
+    public void On_one_host_every_node_and_machine_has_its_own_port_for_apps()
+    {
+        var layout = new DevnetLayout(_layout.Home, 4, _layout.BasePort);
+        DevnetSetup.Prepare(layout, machines: 4);
+        var all = DevnetSetup.ConfigFiles(layout, machines: 4)
+            .Select(file => SettingsLoader.Read(SettingsLoader.LoadTree([file], [], _ => null))).ToList();
+        Assert.Equal([8606, 8706, 8806, 8906, 8616, 8626, 8637], all.Select(one => one.Apps.Listen!.Port));
+        Assert.Empty(all.Select(one => one.Apps.Listen).Intersect(all.Select(one => one.P2p.Listen)));
+    }
+
     [Theory]
     [InlineData("10.0.0.1,10.0.0.2", "0.0.0.0", "/ip4/10.0.0.2/tcp/")]
     [InlineData("fd00::1,fd00::2", "::", "/ip6/fd00::2/tcp/")]
@@ -39,6 +50,7 @@ public sealed class DevnetSetupTests : IDisposable
         DevnetSetup.Prepare(_layout, [.. hosts.Split(',').Select(IPAddress.Parse)]);
         var settings = SettingsLoader.Read(SettingsLoader.LoadTree([_layout.Nodes[0].ConfigFile], [], _ => null));
         Assert.Equal(IPAddress.Parse(listen), settings.P2p.Listen.Address);
+        Assert.Equal(new IPEndPoint(IPAddress.Parse(listen), 8606), settings.Apps.Listen);
         var bootstrap = Assert.Single(settings.P2p.Bootstrap);
         Assert.StartsWith(peer, bootstrap, StringComparison.Ordinal);
         Assert.True(Multiaddr.TryParse(bootstrap, out _));

@@ -1,0 +1,38 @@
+using QuilActors.Hocon;
+using QuilActors.Host.Settings;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Host.Tests.Settings;
+
+public sealed class AppsReaderTests
+{
+    [Fact]
+    public void By_default_apps_have_no_outbound_network()
+    {
+        Assert.Empty(Load().Outbound);
+        Assert.Equal(new SlotLimits(), Load().Slots);
+    }
+
+    [Theory]
+    [InlineData("gateway.listen=\"0.0.0.0:8610\"", "127.0.0.1:8616")]
+    [InlineData("gateway.listen=\"0.0.0.0:65535\"", null)]
+    [InlineData("apps.listen=\"0.0.0.0:80\"", "0.0.0.0:80")]
+    [InlineData("apps.listen=null", null)]
+    public void Settings_without_a_port_for_apps_get_one_on_loopback(string set, string? listen)
+        => Assert.Equal(listen, Load(set).Listen?.ToString());
+
+    [Fact]
+    public void The_domain_may_be_written_as_in_a_DNS_zone()
+        => Assert.Equal("apps.example", Load("apps.domain=\"*.Apps.Example.\"").Domain);
+
+    [Theory]
+    [InlineData("apps.listen=8606", "an address with a port")]
+    [InlineData("apps.domain=\"https://apps.example\"", "such as apps.example")]
+    [InlineData("apps.outbound=[api.example]", "'api.example' must be an origin such as")]
+    public void An_invalid_value_names_the_rule(string set, string rule) => Assert.Contains(
+        rule, Assert.Single(Assert.Throws<SettingsException>(() => Load(set)).Problems).Message,
+        StringComparison.Ordinal);
+
+    static AppsSettings Load(params string[] sets)
+        => SettingsLoader.Read(SettingsLoader.LoadTree([], sets.Select(set => "quil." + set), _ => null)).Apps;
+}

@@ -1,0 +1,83 @@
+using System.Text;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Protocols.Tests.Services.Apps;
+
+public sealed class AppHttpRulesTests
+{
+    [Theory]
+    [InlineData("shop.localhost", "shop")]
+    [InlineData("SHOP.Apps.Example.", "shop")]
+    [InlineData("blog.example", "blog")]
+    [InlineData("a.shop.localhost", null)]
+    [InlineData("future.apps.example", null)]
+    [InlineData("localhost", null)]
+    [InlineData("127.0.0.1", null)]
+    [InlineData("[::1]", null)]
+    [InlineData("", null)]
+    public void An_app_cannot_claim_the_host_of_another_app_or_of_the_dashboard(string host, string? expected)
+    {
+        var apps = new AppDirectory();
+        apps.Set(App("shop"));
+        apps.Set(App(
+            "blog", "blog.example", "shop.apps.example", "future.apps.example", "localhost", "127.0.0.1", "[::1]"));
+        Assert.Equal(expected, new AppHosts("apps.example").Find(apps, host)?.Name);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("Hello")]
+    [InlineData("{}")]
+    [InlineData("{\"status\":200")]
+    [InlineData("{\"status\":101}")]
+    [InlineData("{\"status\":\"\\ud800\"}")]
+    [InlineData("""{"status":200,"headers":{}}""")]
+    [InlineData("""{"status":200,"headers":[["a"]]}""")]
+    [InlineData("""{"status":200,"headers":[["a",1]]}""")]
+    [InlineData("""{"status":200,"headers":[["a b","c"]]}""")]
+    [InlineData("""{"status":200,"headers":[["a","b\r\nc: d"]]}""")]
+    [InlineData("""{"status":200,"headers":[["a","\ud800"]]}""")]
+    public void A_malformed_response_is_refused(string output)
+        => Assert.Throws<Refusal>(() => new GuestResponse(new(Encoding.UTF8.GetBytes(output)), isHead: false));
+
+    [Theory]
+    [InlineData("a=1; DOMAIN = localhost; Path=/", true, "a=1; Path=/")]
+    [InlineData("domain=1", true, "domain=1")]
+    [InlineData("a=1; Domain=shop.example", false, "a=1; Domain=shop.example")]
+    [InlineData(" quil_session_8601=x", false, null)]
+    [InlineData("=quil_session_8601=x", false, null)]
+    public void A_cookie_reaches_neither_other_apps_nor_the_dashboard(string given, bool isShared, string? sent)
+        => Assert.Equal(sent, CookieRules.ForClient(given, isShared));
+
+    [Theory]
+    [InlineData("/", "index.html app.html")]
+    [InlineData("/a", "a a/index.html app.html")]
+    [InlineData("/a/", "a/index.html app.html")]
+    [InlineData("//a", "app.html")]
+    [InlineData("/../a", "app.html")]
+    [InlineData("", "app.html")]
+    public void A_path_names_a_file_then_an_index_page_then_the_fallback(string path, string files)
+        => Assert.Equal(files.Split(' '), SitePaths.Candidates(path, "app.html").Select(one => one.File));
+
+    [Fact]
+    public void An_app_gets_half_of_the_memory_for_bodies_and_unread_responses_count()
+    {
+        var budget = new BodyBudget(100);
+        using BodyBudget.Lease first = budget.Open(1), second = budget.Open(2), third = budget.Open(3);
+        Assert.True(first.TryAdd(50));
+        Assert.False(first.TryAdd(1));
+        second.Add(60);
+        Assert.False(third.TryAdd(1));
+        second.Dispose();
+        Assert.True(third.TryAdd(50));
+    }
+
+    static DeployedApp App(string name, params string[] hosts) => new()
+    {
+        Serial = 1,
+        Version = 1,
+        Manifest = new() { Name = name, Http = new(true, hosts, []) },
+        User = IAppObjects.Root,
+    };
+}
