@@ -1,0 +1,169 @@
+using QuilActors.Hocon;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Host.Apps;
+
+/// <summary>Builds a manifest from the keys of app.conf. It keeps the manifest as it was after each key, so that a
+/// violation of <see cref="ManifestRules"/> can be reported at the line that causes it.</summary>
+sealed class AppConfReader(HoconReader root, AppManifest? defaults)
+{
+    /// <summary>Bounds the work for one section. <see cref="ManifestRules"/> may allow fewer.</summary>
+    const int EntriesMax = 256;
+
+    readonly List<(HoconReader Section, string? Key, AppManifest After)> _steps = [];
+
+    // The placeholders keep the intermediate manifests valid until their keys are read.
+    AppManifest _app = defaults ?? new() { Name = "app", Main = "index.js" };
+
+    public AppManifest Read()
+    {
+        var name = defaults is null ? root.Text("name") : root.TextOrNull("name") ?? defaults.Name;
+        Set(root, "name", _app with { Name = name.Trim().ToLowerInvariant() });
+        ReadSection("site", ReadSite);
+        Set(root, "main", _app with { Main = PathOf(root, "main") ?? defaults?.Main });
+        ReadSection("http", ReadHttp);
+        ReadSection("limits", ReadLimits);
+        foreach (var (variable, value) in Entries("vars", root.TextEntries))
+        {
+            var vars = new Dictionary<string, string>(_app.Vars) { [variable] = value };
+            Set(root.Child("vars"), variable, _app with { Vars = vars });
+        }
+        foreach (var (binding, section) in Entries("bindings", root.Children))
+            ReadBinding(binding, section);
+        foreach (var section in Entries("triggers", root.List))
+            ReadTrigger(section);
+        Set(root, "outbound", _app with { Outbound = root.TextListOrNull("outbound") ?? _app.Outbound });
+        Set(root, "receipts", _app with { HasReceipts = root.BoolOrNull("receipts") ?? _app.HasReceipts });
+        Set(root, "warm-up", _app with { WarmUp = root.TextOrNull("warm-up")?.Trim() ?? _app.WarmUp });
+        root.Done();
+        return _app;
+    }
+
+    public void CheckRules()
+    {
+        if (ViolationOf(_app) is not { } violation)
+            return;
+        var (section, key, _) = _steps.First(step => ViolationOf(step.After) == violation);
+        section.Reject(violation, key);
+    }
+
+    static string? ViolationOf(AppManifest manifest)
+    {
+        try
+        {
+            ManifestRules.Check(manifest);
+            return null;
+        }
+        catch (Refusal refusal)
+        {
+            return refusal.Message;
+        }
+    }
+
+    void Set(HoconReader section, string? key, AppManifest changed) => _steps.Add((section, key, _app = changed));
+
+    /// <summary>An absent section is read too, so that its keys can be suggested for misplaced ones.</summary>
+    void ReadSection(string key, Action<HoconReader> read)
+    {
+        var section = root.ChildOrEmpty(key);
+        read(section);
+        section.Done();
+    }
+
+    IReadOnlyList<T> Entries<T>(string key, Func<string, IReadOnlyList<T>> read)
+    {
+        var entries = root.Has(key) ? read(key) : [];
+        if (entries.Count <= EntriesMax)
+            return entries;
+        root.Reject($"has {entries.Count} entries, but app.conf may have at most {EntriesMax} in a section", key);
+        return [];
+    }
+
+    void ReadSite(HoconReader section)
+    {
+        var site = new AppSite
+        {
+            Folder = PathOf(section, "folder"),
+            Bucket = section.TextOrNull("bucket")?.Trim(),
+            Prefix = section.TextOrNull("prefix"),
+            Fallback = PathOf(section, "fallback")?.TrimStart('/'),
+        };
+        if (root.Has("site"))
+            Set(section, null, _app with { Site = site });
+    }
+
+    void ReadHttp(HoconReader section)
+    {
+        void SetHttp(string key, AppHttp http) => Set(section, key, _app with { Http = http });
+
+        if (section.BoolOrNull("public") is { } isPublic)
+            SetHttp("public", _app.Http with { IsPublic = isPublic });
+        if (section.TextListOrNull("hosts") is { } hosts)
+            SetHttp("hosts", _app.Http with { Hosts = [.. hosts.Select(host => host.ToLowerInvariant()).Distinct()] });
+        if (section.TextListOrNull("routes") is { } routes)
+            SetHttp("routes", _app.Http with { Routes = routes });
+    }
+
+    void ReadLimits(HoconReader section)
+    {
+        void SetLimits(string key, AppLimits limits) => Set(section, key, _app with { Limits = limits });
+
+        if (section.LongOrNull("fuel") is { } fuel)
+            SetLimits("fuel", _app.Limits with { Fuel = fuel });
+        if (section.BytesOrNull("memory") is { } memory)
+            SetLimits("memory", _app.Limits with { MemoryBytes = memory });
+        if (section.DurationOrNull("time") is { } time)
+            SetLimits("time", _app.Limits with { Time = time });
+    }
+
+    void ReadBinding(string name, HoconReader section)
+    {
+        var (kind, target) = KindOf<BindingKind>(section);
+        var binding = new AppBinding(
+            name, kind, target, PrefixOf(section, kind == BindingKind.Bucket), section.BoolOrNull("write") ?? false);
+        // Ignoring "write = false" would suggest a restriction that does not exist.
+        if (kind is not (BindingKind.Bucket or BindingKind.Graph) && section.Has("write") && !binding.CanWrite)
+            section.Reject("only buckets and graphs can be read-only; remove this key", "write");
+        Set(section, null, _app with { Bindings = [.. _app.Bindings.Where(other => other.Name != name), binding] });
+        section.Done();
+    }
+
+    void ReadTrigger(HoconReader section)
+    {
+        var (kind, source) = KindOf<TriggerKind>(section);
+        var trigger = new AppTrigger(kind, source, PrefixOf(section, kind == TriggerKind.Bucket || source == ""));
+        trigger = trigger with { BatchSize = section.IntOrNull("batch-size") ?? trigger.BatchSize };
+        Set(section, null, _app with { Triggers = [.. _app.Triggers, trigger] });
+        section.Done();
+    }
+
+    static string PrefixOf(HoconReader section, bool isAllowed)
+    {
+        if (section.Has("prefix") && !isAllowed)
+            section.Reject("only buckets have a prefix; remove this key", "prefix");
+        return section.TextOrNull("prefix") ?? "";
+    }
+
+    /// <summary>Reads the one key that is named after a member of the enum.</summary>
+    static (TKind Kind, string Value) KindOf<TKind>(HoconReader section)
+        where TKind : struct, Enum
+    {
+        var keys = Array.ConvertAll(Enum.GetNames<TKind>(), static name => name.ToLowerInvariant());
+        if (Array.FindAll(keys, section.Has) is [var key])
+            return (Enum.Parse<TKind>(key, ignoreCase: true), section.Text(key).Trim());
+        section.Reject($"needs exactly one of {string.Join(", ", keys)}");
+        return (default, "");
+    }
+
+    /// <summary>Accepts a leading <c>./</c>, a trailing slash and backslashes. An absolute path stays absolute.
+    /// </summary>
+    static string? PathOf(HoconReader section, string key)
+    {
+        var path = section.TextOrNull(key)?.Trim().Replace('\\', '/');
+        if (path is null or "" or ['/', ..])
+            return path;
+        var parts = Array.FindAll(path.Split('/'), static part => part is not ("" or "."));
+        return parts.Length == 0 ? "." : string.Join('/', parts);
+    }
+}

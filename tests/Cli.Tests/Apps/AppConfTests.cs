@@ -1,0 +1,89 @@
+using System.Text;
+using QuilActors.Cli.Tests.Reference;
+using QuilActors.Host.Apps;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Cli.Tests.Apps;
+
+public sealed class AppConfTests
+{
+    const string Minimal = "name = shop\nmain = index.js\n";
+
+    static AppManifest Parse(string text, AppManifest? defaults = null)
+        => AppConf.Parse(Encoding.UTF8.GetBytes(text), defaults);
+
+    static string ErrorOf(string text) => Assert.Throws<Refusal>(() => Parse(text)).Message;
+
+    [Fact]
+    public void The_example_of_the_manual_is_read_completely()
+    {
+        var app = Parse(File.ReadAllText(Checkout.PathOf("docs/APPS.md")).Split("```hocon")[1].Split("```")[0]);
+        Assert.Equal(("shop", "src/index.ts", "public"), (app.Name, app.Main, app.Site!.Folder));
+        Assert.Equal((true, "/api/*", "EUR"), (app.Http.IsPublic, app.Http.Routes.Single(), app.Vars["CURRENCY"]));
+        Assert.Equal(
+            [new("PHOTOS", BindingKind.Bucket, "photos", "shop/", true), new("ORDERS", BindingKind.Queue, "orders")],
+            app.Bindings);
+        Assert.Equal([new(TriggerKind.Queue, "orders"), new(TriggerKind.Schedule, "0 3 * * *")], app.Triggers);
+        Assert.Equal(AppLimits.Default with { MemoryBytes = 256 << 20, Time = TimeSpan.FromSeconds(10) }, app.Limits);
+    }
+
+    [Fact]
+    public void An_app_is_private_by_default() => Assert.False(Parse(Minimal + "http.hosts = a.example").Http.IsPublic);
+
+    [Theory]
+    [InlineData("utf-8")]
+    [InlineData("utf-16")]
+    [InlineData("utf-16BE")]
+    public void A_file_from_Windows_is_normalized(string encodingName)
+    {
+        var text = "\uFEFFname = Shop \r\nmain = \".\\\\src\\\\app.js\"\r\nsite.folder = ./public/\r\n"
+            + "http.hosts = [Shop.Example]\r\nvars { CITY = Zürich, ZIP = 0810 }\r\n";
+        var app = AppConf.Parse(Encoding.GetEncoding(encodingName).GetBytes(text));
+        Assert.Equal(("shop", "src/app.js", "public"), (app.Name, app.Main, app.Site!.Folder));
+        Assert.Equal(("shop.example", "Zürich", "0810"), (app.Http.Hosts[0], app.Vars["CITY"], app.Vars["ZIP"]));
+    }
+
+    [Theory]
+    [InlineData("trigers = []", "did you mean \"triggers\"?")]
+    [InlineData("public = true", "did you mean \"http.public\"?")]
+    [InlineData("bindings.A { bucket = photos, wirte = true }", "did you mean \"write\"?")]
+    [InlineData("bindings.A { bucket = photos, queue = orders }", "exactly one of bucket, queue")]
+    [InlineData("bindings.A { queue = orders, write = false }", "only buckets and graphs")]
+    [InlineData("bindings.A { topic = news, prefix = a }", "only buckets have a prefix")]
+    [InlineData("bindings.A { bucket = quil-apps }", "reserved")]
+    [InlineData("triggers = [{ queue = orders, batch-size = 11 }]", "1 to 10")]
+    [InlineData("limits.time = 30", "needs a unit")]
+    [InlineData("limits.memory = 2 GiB", "1024 MiB")]
+    [InlineData("vars.A = [1]", "must be a string")]
+    [InlineData("vars.my-name = 1", "my-name")]
+    [InlineData("main = ../index.js", "relative path")]
+    [InlineData("name = my_shop", "my_shop")]
+    [InlineData("vars.A = ${PATH}", "not allowed")]
+    [InlineData("vars.A = ${?PATH}", "not allowed")]
+    [InlineData("include \"other.conf\"", "not allowed")]
+    public void An_error_names_its_line_and_the_rule(string line, string rule)
+    {
+        var error = ErrorOf($"{Minimal}{line}\nreceipts = on");
+        Assert.StartsWith("app.conf:3:", error);
+        Assert.Contains(rule, error);
+    }
+
+    [Fact]
+    public void Name_and_main_are_optional_only_with_defaults()
+    {
+        Assert.Contains("name: is missing", ErrorOf("main = index.js"));
+        Assert.Contains("needs main or site", ErrorOf("name = shop"));
+        var app = Parse("vars.B = 2\nlimits.fuel = 7", Parse(Minimal + "vars.A = 1\nlimits.time = 3 s"));
+        Assert.Equal(("shop", "index.js", 2), (app.Name, app.Main, app.Vars.Count));
+        Assert.Equal((7, 3), (app.Limits.Fuel, app.Limits.Time.Seconds));
+    }
+
+    [Fact]
+    public void Size_is_bounded()
+    {
+        Assert.Contains("larger than 64 KiB", ErrorOf(Minimal + new string(' ', 64 << 10)));
+        var vars = string.Concat(Enumerable.Range(0, 257).Select(i => $"vars.V{i} = 1\n"));
+        Assert.Contains("at most 256", ErrorOf(Minimal + vars));
+    }
+}
