@@ -24,6 +24,9 @@ public sealed record AdminContext
     /// <summary>Client for queues, keys and the other services; null omits their route.</summary>
     public Services.ServicesClient? Services { get; init; }
 
+    /// <summary>Null if the node does not run apps.</summary>
+    internal Apps.AppPlatform? Apps { get; init; }
+
     /// <summary>Root access keys, which the graph routes accept like the admin token; null for none.</summary>
     public SigV4.IAccessKeys? RootKeys { get; init; }
 

@@ -38,6 +38,8 @@ public sealed class AdminGateway
             new LookupEndpoints(context),
             new Sparql.SparqlEndpoints(context.Graphs),
             new ClusterEndpoints(context.Cluster, context.AllowWrite), new ServiceEndpoints(context.Services),
+            new AppEndpoints(context), new AppCallEndpoints(context), new AppActorEndpoints(context),
+            new AppJobEndpoints(context), new AppReceiptEndpoints(context),
             mqtt,
         ]);
     }

@@ -53,9 +53,10 @@ static class CliPage
         page.Add(MarkdownPage.Escape(Describe(command)).TrimEnd('.') + ".");
         if (command.Aliases.Count > 0)
             page.Add($"Also called {Code(command.Aliases.Order(StringComparer.Ordinal))}.");
-        if (command.Arguments.Count > 0)
-            page.Add($"    {path} {string.Join(' ', command.Arguments.Select(Usage))}");
-        page.Table(["Parameter", "Default", "Description"], [.. command.Arguments.Select(Row), .. options]);
+        var arguments = command.Arguments.Where(argument => !argument.Hidden).ToList();
+        if (arguments.Count > 0)
+            page.Add($"    {path} {string.Join(' ', arguments.Select(Usage))}");
+        page.Table(["Parameter", "Default", "Description"], [.. arguments.Select(Row), .. options]);
         foreach (var child in command.Subcommands)
             Add(page, "###", $"{path} {child.Name}", child);
     }

@@ -11,7 +11,7 @@ namespace QuilActors.Cli.Tests.Reference;
 /// named components, and it treats a constructor parameter as required even if the API omits it when null.</summary>
 sealed class JsonSchemas
 {
-    readonly XmlComments _comments = new(typeof(AdminJson).Assembly);
+    readonly XmlComments _comments = new(typeof(AdminJson).Assembly, typeof(Gateways.Admin.AdminGateway).Assembly);
     readonly Dictionary<string, Type> _types = [];
     readonly SortedDictionary<string, JsonNode?> _components = new(StringComparer.Ordinal);
 
@@ -78,6 +78,7 @@ sealed class JsonSchemas
         HexConverter => Typed("string", "pattern", "^[0-9a-f]{64}$"),
         InstantConverter => Typed("string", "format", "date-time"),
         AddressConverter or JsonConverter<string> => Typed("string"),
+        Protocols.Services.Apps.EmbeddedJsonConverter => [],
         JsonConverter<byte[]> => Typed("string", "contentEncoding", "base64"),
         JsonConverter<bool> => Typed("boolean"),
         JsonConverter<byte> or JsonConverter<ushort> or JsonConverter<int> => Typed("integer"),

@@ -14,10 +14,10 @@ static class RouteCatalog
     public static RouteDescription[] All() =>
     [
         .. General(), .. Chain(), .. Membership(), .. Objects(), .. Graphs(), .. Services(), .. Coins(), .. Chat(),
-        .. Identities(), .. Inspection(), .. Journal(),
+        .. Identities(), .. Inspection(), .. Journal(), .. AppRouteCatalog.All(),
     ];
 
-    static RouteDescription Route(string route, string summary, params RouteBody[] responses)
+    public static RouteDescription Route(string route, string summary, params RouteBody[] responses)
         => new(route, summary, responses);
 
     static RouteParameter Limit(string name, int max, int absent, int min = 1)

@@ -1,0 +1,103 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using QuilActors.Actors.Apps;
+using QuilActors.Gateways.Apps;
+using QuilActors.Gateways.Http;
+using QuilActors.Gateways.Services;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Gateways.Admin;
+
+/// <summary>Routes that call an app and read its log. Both work without a quorum. A guest's output is only returned
+/// inside JSON, so a browser never renders it under the dashboard's origin.</summary>
+sealed class AppCallEndpoints(AdminContext context) : ICommandPalette
+{
+    public string Name => "app-call";
+
+    public IReadOnlyList<PaletteCommand> Commands =>
+    [
+        context.AppRoute("quil app logs", HttpMethods.Get, "apps/{app}/logs", LogsAsync),
+        context.AppRoute("quil app invoke", HttpMethods.Post, "apps/{app}/invoke", InvokeAsync),
+    ];
+
+    async Task<DeployedApp> FindAsync(HttpContext http, AppPlatform apps)
+    {
+        var name = AppRoutes.Name(http);
+        return apps.Client.Directory.Find(name)
+            ?? AppCalls.ReadApp(await context.Services!.AskAsync(AppCalls.Get(name), http.RequestAborted));
+    }
+
+    async Task LogsAsync(HttpContext http, AppPlatform apps)
+    {
+        var seconds = NodeEndpoints.Number(http, "seconds", 0, int.MaxValue, absent: -1);
+        var query = new AppLogQuery((await FindAsync(http, apps)).Name)
+        {
+            Since = seconds < 0 ? null : TimeSpan.FromSeconds(seconds),
+            CallId = AppRoutes.Query(http, "call") is { } id ? CallRules.ParseId(id) : null,
+            Cursor = http.Request.Query["cursor"].FirstOrDefault(),
+            Limit = (int)NodeEndpoints.Number(http, "limit", 1, AppLogQuery.LimitMax, absent: 100),
+        };
+        var page = await apps.Client.ReadLogsAsync(query, http.RequestAborted);
+        await AdminReply.JsonAsync(http, AppViews.LogOf(page), AppViewJson.Default.AppLogPageView);
+    }
+
+    async Task InvokeAsync(HttpContext http, AppPlatform apps)
+    {
+        var app = await FindAsync(http, apps);
+        if (app.IsDisabled)
+            throw new Refusal("AppDisabled", $"the app {app.Name} is disabled");
+        if (app.Manifest.Main is null)
+            throw AdminException.BadRequest($"the app {app.Name} is a static site and has no code to call");
+        var body = await ServiceGateway.ReadAsync(http.Request, http.RequestAborted);
+        var isHttp = (AppRoutes.Query(http, "path") ?? AppRoutes.Query(http, "method")) is not null
+            || await ServesOnlyHttpAsync(apps, app, http.RequestAborted);
+        var call = await apps.Client.InvokeAsync(isHttp ? HttpCall(http, apps, app, body) : JsonCall(app, body));
+        var view = new AppInvocationView(call.CallId, app.Version, $"{call.Outcome}", call.Detail,
+            call.IsOk && isHttp ? new GuestResponse(call.Output, isHead: false).Status : null,
+            call.IsOk ? Encoding.UTF8.GetString(call.Output.Body.Span) : "", call.Result.Log,
+            call.Duration.TotalSeconds, call.Result.FuelUsed, call.Result.MemoryBytes);
+        await AdminReply.JsonAsync(http, view, AppViewJson.Default.AppInvocationView);
+    }
+
+    static async Task<bool> ServesOnlyHttpAsync(AppPlatform apps, DeployedApp app, CancellationToken cancel)
+        => (await apps.Runner.LoadAsync(app.Program, null, cancel)).Exports is { } exports
+            && exports.Contains("fetch") && !exports.Contains("handler");
+
+    static InvokeApp JsonCall(DeployedApp app, byte[] body) => body.Length == 0 || IsJson(body)
+        ? new(app, GuestMessage.Of(new() { ["kind"] = "invoke" }, body.Length == 0 ? "{}"u8 : body))
+        : throw AdminException.BadRequest("the payload must be JSON, such as {\"name\":\"Ada\"}");
+
+    static InvokeApp HttpCall(HttpContext http, AppPlatform apps, DeployedApp app, byte[] body)
+    {
+        var method = AppRoutes.Query(http, "method")?.ToUpperInvariant() ?? (body.Length == 0 ? "GET" : "POST");
+        var origin = apps.UrlOf(app.Name) ?? $"http://{app.Name}.localhost";
+        var path = AppRoutes.Query(http, "path")?.TrimStart('/');
+        if (!method.All(char.IsAsciiLetter) || !Uri.TryCreate($"{origin}/{path}", UriKind.Absolute, out var url))
+            throw AdminException.BadRequest("the method and path must be like GET and /api?a=1");
+        var headers = new JsonArray((JsonNode)new JsonArray("host", url.Authority));
+        if (body.Length > 0)
+            headers.Add((JsonNode)new JsonArray("content-type", IsJson(body) ? "application/json" : "text/plain"));
+        JsonObject head = new() { ["kind"] = "http", ["method"] = method, ["url"] = url.AbsoluteUri };
+        head["headers"] = headers;
+        return new(app, GuestMessage.Of(head, body))
+        {
+            Label = $"{method} {url.AbsolutePath}",
+            CheckOutput = static output => _ = new GuestResponse(output, isHead: false),
+        };
+    }
+
+    static bool IsJson(byte[] body)
+    {
+        try
+        {
+            JsonDocument.Parse(body).Dispose();
+            return true;
+        }
+        catch (JsonException)
+        {
+            return false;
+        }
+    }
+}

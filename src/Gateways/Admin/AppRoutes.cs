@@ -1,0 +1,51 @@
+using QuilActors.Gateways.Apps;
+using QuilActors.Gateways.Http;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Gateways.Admin;
+
+/// <summary>Declares the admin routes for apps, which run with root permissions.</summary>
+static class AppRoutes
+{
+    /// <summary>A route whose handler gets the app platform and may throw a <see cref="Refusal"/>.</summary>
+    public static PaletteCommand AppRoute(
+        this AdminContext context, string verbs, string method, string route,
+        Func<HttpContext, AppPlatform, Task> handle) => new(verbs, method, route, async http =>
+        {
+            try
+            {
+                await handle(http, context.Apps ?? throw AdminException.NotFound("this node does not run apps"));
+            }
+            catch (Refusal refusal)
+            {
+                throw ErrorOf(refusal);
+            }
+        });
+
+    /// <summary>The route parameter <c>{app}</c>.</summary>
+    public static string Name(HttpContext http) => $"{http.Request.RouteValues["app"]}".ToLowerInvariant();
+
+    /// <summary>A query parameter; null if it is absent or empty.</summary>
+    public static string? Query(HttpContext http, string name)
+        => http.Request.Query[name].ToString() is { Length: > 0 } value ? value : null;
+
+    static AdminException ErrorOf(Refusal refusal)
+    {
+        var (status, code, hint) = refusal.Code switch
+        {
+            Refusal.Unavailable => (503, AdminErrors.Unavailable, "see `quil status`"),
+            Refusal.Failed => (500, AdminErrors.Internal, "see `quil log`"),
+            Refusal.Denied => (403, AdminErrors.Denied, ""),
+            "NoSuchApp" => (404, AdminErrors.NotFound, "see `quil app ls`"),
+            "NoSuchVersion" => (404, AdminErrors.NotFound, "see `quil app show`"),
+            "AppDisabled" => (409, AdminErrors.Conflict, "see `quil app enable`"),
+            AppCalls.AppExists or AppCalls.RevisionChanged or Refusal.OverLimit => (409, AdminErrors.Conflict, ""),
+            var other when other.StartsWith("NoSuch", StringComparison.Ordinal)
+                || other.Contains("NotFound", StringComparison.Ordinal) => (404, AdminErrors.NotFound, ""),
+            var other when other.Contains("Conflict", StringComparison.Ordinal) => (409, AdminErrors.Conflict, ""),
+            _ => (400, AdminErrors.BadRequest, ""),
+        };
+        return new AdminException(status, code, refusal.Message, hint);
+    }
+}

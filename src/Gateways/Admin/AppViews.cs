@@ -1,0 +1,45 @@
+using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Gateways.Admin;
+
+/// <summary>Converts the registry's rows and the members' reports to the JSON of the admin API.</summary>
+static class AppViews
+{
+    public static AppView Of(AppRow app, AppManifest manifest, string? url, IReadOnlyList<MemberApps> members) => new(
+        app.Name, app.Version, app.IsDisabled, manifest.Http.IsPublic, url,
+        [.. members.Select(member => NodeOf(app, member))]);
+
+    public static AppDetailView DetailOf(AppDescription app, string? url, IReadOnlyList<MemberApps> members) => new(
+        Of(app.App, app.Manifest, url, members), SettingsOf(app.Manifest),
+        [.. app.Versions.Reverse().Select(static version => new AppVersionView(version.Number,
+            Instant.FromUnixMilliseconds(version.Created), version.DeployedBy is "" ? "root" : version.DeployedBy))],
+        app.Secrets, app.DeadLetters, AppNames.DeadLetterQueue(app.App.Name));
+
+    public static AppLogPageView LogOf(AppLogPage page) => new(
+        [.. page.Lines.Select(static line => new AppLogLineView(
+            Instant.FromUnixMilliseconds(line.Time), line.Node, line.CallId, line.Version, line.Text, line.Outcome))],
+        page.Cursor, page.HasMore, page.Unreachable);
+
+    static AppNodeView NodeOf(AppRow app, MemberApps member)
+    {
+        if (member.Apps?.FirstOrDefault(usage => usage.Serial == app.Serial) is not { } served)
+        {
+            return new(member.Node, member.Apps is null ? AppNodeView.Unreachable : AppNodeView.Outdated,
+                Version: null, Running: 0, Calls: 0, new Dictionary<string, long>(), Fuel: 0, Seconds: 0);
+        }
+        var errors = served.Outcomes.Where(static one => one is { Key: not nameof(CallOutcome.Ok), Value: > 0 });
+        return new(member.Node, served.Revision >= app.Revision ? AppNodeView.Current : AppNodeView.Outdated,
+            served.Version, served.Running, served.Calls, errors.ToDictionary(), served.Fuel, served.Seconds);
+    }
+
+    static AppSettingsView SettingsOf(AppManifest manifest) => new(
+        manifest.Main, manifest.Site is { } site ? site.Folder ?? $"fs://{site.Bucket}/{site.Prefix}" : null,
+        manifest.Http.Hosts, manifest.Http.Routes, manifest.Vars,
+        [.. manifest.Bindings.Select(static one
+            => new AppBindingView(one.Name, $"{one.Kind}".ToLowerInvariant(), one.Target, one.Prefix, one.CanWrite))],
+        [.. manifest.Triggers.Select(static one
+            => new AppTriggerView($"{one.Kind}".ToLowerInvariant(), one.Source, one.Prefix, one.IsDisabled))],
+        manifest.Outbound, new(manifest.Limits.Fuel, manifest.Limits.MemoryBytes, manifest.Limits.Time.TotalSeconds),
+        manifest.HasReceipts);
+}

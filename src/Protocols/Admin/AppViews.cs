@@ -1,0 +1,95 @@
+using System.Text.Json.Serialization;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Admin;
+
+/// <summary>An app and its live version.</summary>
+/// <param name="Url">Its address on this node; omitted if the node has no port for apps.</param>
+/// <param name="IsPublic">Whether HTTP requests need no signature.</param>
+/// <param name="Nodes">All members of the network.</param>
+sealed record AppView(
+    string Name, int Version, bool IsDisabled, bool IsPublic, string? Url, IReadOnlyList<AppNodeView> Nodes);
+
+/// <summary>An app on one member. The counters restart with the node.</summary>
+/// <param name="State">current, outdated (it has not applied the last change) or unreachable.</param>
+/// <param name="Version">The version that it serves, if any.</param>
+/// <param name="Errors">The number of failed calls by outcome.</param>
+/// <param name="Seconds">The total duration of the calls.</param>
+sealed record AppNodeView(
+    string Node, string State, int? Version, int Running, long Calls, IReadOnlyDictionary<string, long> Errors,
+    long Fuel, double Seconds)
+{
+    public const string Current = "current", Outdated = "outdated", Unreachable = "unreachable";
+}
+
+/// <summary>A page of apps, sorted by name.</summary>
+/// <param name="Next">The cursor of the next page, if there is one.</param>
+sealed record AppPageView(IReadOnlyList<AppView> Items, string? Next);
+
+/// <summary>An app with its settings and history.</summary>
+/// <param name="Versions">Newest first.</param>
+/// <param name="Secrets">Only their names.</param>
+/// <param name="DeadLetters">The number of messages in the app's dead-letter queue.</param>
+sealed record AppDetailView(
+    AppView App, AppSettingsView Settings, IReadOnlyList<AppVersionView> Versions, IReadOnlyList<string> Secrets,
+    int DeadLetters, string DeadLetterQueue);
+
+/// <summary>The settings of an app's live version.</summary>
+/// <param name="Site">A folder, or fs://BUCKET/PREFIX.</param>
+sealed record AppSettingsView(
+    string? Main, string? Site, IReadOnlyList<string> Hosts, IReadOnlyList<string> Routes,
+    IReadOnlyDictionary<string, string> Vars, IReadOnlyList<AppBindingView> Bindings,
+    IReadOnlyList<AppTriggerView> Triggers, IReadOnlyList<string> Outbound, AppLimitsView Limits, bool HasReceipts);
+
+/// <param name="Kind">bucket, queue, topic, graph, key or actor.</param>
+sealed record AppBindingView(string Name, string Kind, string Target, string Prefix, bool CanWrite);
+
+/// <param name="Kind">queue, schedule, bucket or topic.</param>
+sealed record AppTriggerView(string Kind, string Source, string Prefix, bool IsDisabled);
+
+/// <summary>The resources that one call may use.</summary>
+sealed record AppLimitsView(long Fuel, long MemoryBytes, double Seconds);
+
+/// <param name="User">Who deployed it.</param>
+sealed record AppVersionView(int Version, Instant Deployed, string User);
+
+/// <summary>An app after a change, which is committed even if some nodes are pending.</summary>
+/// <param name="Nodes">The members that have applied the change.</param>
+/// <param name="PendingNodes">The members that have not confirmed it.</param>
+/// <param name="Notes">Messages for the user, such as which queues were created.</param>
+sealed record AppChangeView(
+    string Name, int Version, bool IsDisabled, bool IsPublic, string? Url, IReadOnlyList<string> Nodes,
+    IReadOnlyList<string> PendingNodes, IReadOnlyList<string> Notes);
+
+/// <param name="Time">When the call ended.</param>
+/// <param name="CallId">Empty for a line that belongs to no call.</param>
+/// <param name="Outcome">Only in the last line of a call: Ok or an error code.</param>
+sealed record AppLogLineView(Instant Time, string Node, string CallId, int Version, string Text, string? Outcome);
+
+/// <summary>The merged log lines of all members, oldest first.</summary>
+/// <param name="Cursor">Selects the lines that follow these.</param>
+/// <param name="HasMore">Whether such lines exist already.</param>
+/// <param name="Unreachable">The members whose lines are missing.</param>
+sealed record AppLogPageView(
+    IReadOnlyList<AppLogLineView> Items, string Cursor, bool HasMore, IReadOnlyList<string> Unreachable);
+
+/// <summary>The result of one call of an app.</summary>
+/// <param name="Outcome">Ok or an error code.</param>
+/// <param name="Detail">The cause of a failure.</param>
+/// <param name="Status">The status of the response to an HTTP event.</param>
+/// <param name="Body">The output, decoded as UTF-8.</param>
+sealed record AppInvocationView(
+    string CallId, int Version, string Outcome, string Detail, int? Status, string Body, string Log, double Seconds,
+    long Fuel, long MemoryBytes);
+
+/// <summary>The JSON of the routes for apps, with the conventions of <see cref="AdminJson"/>.</summary>
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    Converters = [typeof(InstantConverter)])]
+[JsonSerializable(typeof(AppPageView))]
+[JsonSerializable(typeof(AppDetailView))]
+[JsonSerializable(typeof(AppChangeView))]
+[JsonSerializable(typeof(AppLogPageView))]
+[JsonSerializable(typeof(AppInvocationView))]
+sealed partial class AppViewJson : JsonSerializerContext;
