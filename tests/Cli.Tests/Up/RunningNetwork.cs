@@ -6,19 +6,27 @@ namespace QuilActors.Cli.Tests.Up;
 
 /// <summary>Three real nodes shared by a test collection, because starting them costs more than most tests. This is the
 /// only network of the default tier. Each test must use its own names and leave all nodes running.</summary>
-public sealed class RunningNetwork : IAsyncLifetime
+public class RunningNetwork : IAsyncLifetime
 {
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
-    Devnet Devnet { get; set; } = null!;
+    internal Devnet Devnet { get; private set; } = null!;
+
+    public DevnetLayout Layout => Devnet.Layout;
+
+    /// <summary>The only address that apps may fetch. A test starts its own server there.</summary>
+    public string OutboundUrl { get; private set; } = "";
 
     public string Home { get; } = Directory.CreateTempSubdirectory("quil-test-").FullName;
 
+    protected virtual int NodeCount => 3;
+
     public async Task InitializeAsync()
     {
-        var layout = RealNodes.FreeLayout(Home, 3) with { HasTls = true };
+        var layout = RealNodes.FreeLayout(Home, NodeCount) with { HasTls = true };
         DevnetSetup.Prepare(layout);
-        Devnet = new Devnet(layout, allowWrite: false);
+        OutboundUrl = $"http://127.0.0.1:{layout.BasePort + 9}";
+        Devnet = new Devnet(layout, allowWrite: false, [$"quil.apps.outbound={OutboundUrl}"]);
         Devnet.Start();
         await WaitForFramesAsync();
     }
@@ -63,6 +71,9 @@ public sealed class RunningNetwork : IAsyncLifetime
             await WaitForFramesAsync();
         }
     }
+
+    /// <summary>Called before a test deletes its resources, which needs a quorum.</summary>
+    internal virtual Task PrepareForCleanupAsync() => Task.CompletedTask;
 
     async Task WaitForFramesAsync()
     {
