@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using QuilActors.Cli.Actor;
+using QuilActors.Cli.Apps;
 using QuilActors.Cli.Backup;
 using QuilActors.Cli.Chat;
 using QuilActors.Cli.Cluster;
@@ -114,7 +115,7 @@ static class CommandTree
         foreach (var command in (Command[])[
             UpCommand.Build(context), RunCommand.Build(context), InitCommand.Build(context),
             LabCommand.BuildStop(context), StatusCommand.Build(context), DashboardCommand.Build(context),
-            EnvCommand.Build(context), FsCommand.Build(context),
+            EnvCommand.Build(context), AppCommand.Build(context), FsCommand.Build(context),
             LookupVerbs.AddTo(HypergraphCommand.Build(context), context),
             chat.Build(), EarnCommand.Build(context), TokenCommand.Build(context), ActorCommand.Build(context),
             LabCommand.Build(context), SimCommand.Build(context), DoctorCommand.Build(context)])

@@ -70,8 +70,7 @@ sealed class BackupFile(CliContext context)
             return PassphraseFile.ReadLines(file)[0];
         if (context.Environment(Variable)?.Trim() is { Length: > 0 } given)
             return given;
-        var hasTerminal = ReferenceEquals(context.Error, Console.Error) && !Console.IsInputRedirected;
-        if (!hasTerminal || Typed("passphrase of the backup: ") is not { Length: > 0 } typed)
+        if (!HiddenInput.IsTerminal(context) || Typed("passphrase of the backup: ") is not { Length: > 0 } typed)
         {
             throw new CliException(ExitCode.Usage, "NoPassphrase", "a backup needs a passphrase",
                 $"type one at a terminal, use --passphrase-file, or set {Variable}");
@@ -80,31 +79,5 @@ sealed class BackupFile(CliContext context)
             : throw new CliException(ExitCode.Usage, "NoPassphrase", "the two passphrases differ", "try again");
     }
 
-    string Typed(string prompt)
-    {
-        // As a signal, Ctrl-C would only request cancellation, which does not interrupt ReadKey.
-        Console.TreatControlCAsInput = true;
-        context.Error.Write(prompt);
-        try
-        {
-            var typed = new StringBuilder();
-            for (ConsoleKeyInfo key; (key = Console.ReadKey(intercept: true)).Key != ConsoleKey.Enter;)
-            {
-                if (key.KeyChar is '\u0003' or '\u0004')
-                    throw new CliException(ExitCode.Interrupted, "Interrupted", "no passphrase was given");
-                if (key.Key == ConsoleKey.Backspace && typed.Length > 0)
-                    typed.Length -= char.IsLowSurrogate(typed[^1]) ? 2 : 1;
-                else if (key.KeyChar == '\u0015')
-                    typed.Clear();
-                else if (key.KeyChar == '\t' || !char.IsControl(key.KeyChar))
-                    typed.Append(key.KeyChar);
-            }
-            return typed.ToString().Trim();
-        }
-        finally
-        {
-            Console.TreatControlCAsInput = false;
-            context.Error.WriteLine();
-        }
-    }
+    string Typed(string prompt) => HiddenInput.Read(context, prompt, "passphrase");
 }

@@ -29,7 +29,7 @@ abstract class ServiceCommand(CliContext context, string service)
         => new(title, item => ServiceRun.TextOf(item[field]), right);
 
     /// <summary>A time in whole seconds, as 90, 90s, 15m, 2h or 4d; null when it is not given.</summary>
-    protected static Option<long?> Seconds(string name, string description) => new(name)
+    public static Option<long?> Seconds(string name, string description) => new(name)
     {
         Description = description,
         HelpName = "time",

@@ -109,6 +109,17 @@ sealed class CliContext(TextWriter output, TextWriter error, Func<string, string
         return File.Exists(own) ? own : null;
     }
 
+    /// <summary>All of <see cref="Input"/>.</summary>
+    /// <exception cref="CliException">It is too long.</exception>
+    public async Task<string> ReadInputAsync(int charsMax, CancellationToken cancel)
+    {
+        var text = new char[charsMax + 1];
+        // A read of the console ignores cancellation.
+        var length = await Input.ReadBlockAsync(text.AsMemory(), cancel).AsTask().WaitAsync(cancel);
+        return length <= charsMax ? new string(text, 0, length)
+            : throw new CliException(ExitCode.Usage, "TooLarge", $"standard input has more than {charsMax} characters");
+    }
+
     public void Say(ParseResult parsed, string message)
     {
         if (!parsed.GetValue(Options.Quiet))

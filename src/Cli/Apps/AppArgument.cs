@@ -1,0 +1,22 @@
+namespace QuilActors.Cli.Apps;
+
+/// <summary>The argument that names an app. Like a host name, it is case-insensitive.</summary>
+sealed class AppArgument : Argument<string>
+{
+    public AppArgument()
+        : base("app")
+    {
+        Description = "app name";
+        CustomParser = result =>
+        {
+            // Shells complete the app's folder with a trailing slash.
+            var name = result.Tokens[0].Value.Trim().TrimEnd('/').ToLowerInvariant();
+            if (name.Length == 0 || !name.All(static c => char.IsAsciiLetterOrDigit(c) || c == '-'))
+                result.AddError($"'{result.Tokens[0].Value}' is not an app name; use letters, digits and hyphens");
+            return name;
+        };
+    }
+
+    /// <summary>The app's route in the admin API, followed by <paramref name="rest"/>.</summary>
+    public string Route(ParseResult parsed, string rest = "") => $"apps/{parsed.GetValue(this)}{rest}";
+}

@@ -1,0 +1,50 @@
+namespace QuilActors.Cli.Apps;
+
+/// <summary>Requests a change of an app, and reports which nodes have applied it.</summary>
+static class ChangeClient
+{
+    /// <summary>Waits as long as the node is alive, because a change may have to compile code.</summary>
+    public static async Task<AppChangeView> SendAsync(
+        AdminClient admin, HttpMethod method, string route, CancellationToken cancel, string text = "")
+    {
+        using var body = new StringContent(text);
+        return await admin.UploadAsync(method, route, body, AppViewJson.Default.AppChangeView, cancel);
+    }
+
+    public static async Task<AppChangeView> DeployAsync(AdminClient admin, Stream zip, CancellationToken cancel)
+    {
+        zip.Position = 0;
+        using var body = new StreamContent(zip) { Headers = { ContentType = new("application/zip") } };
+        return await admin.UploadAsync(HttpMethod.Post, "apps", body, AppViewJson.Default.AppChangeView, cancel);
+    }
+
+    public static void ReportVersion(CliContext context, ParseResult parsed, AppChangeView change)
+    {
+        Report(context, parsed, change, $"{change.Name}, version {change.Version},", change.Url);
+        if (change.IsDisabled)
+            context.Say(parsed, $"the app is disabled; resume it with `quil app enable {change.Name}`");
+        else if (change.Url is null)
+            context.Say(parsed, "this node has no HTTP port for apps; see the setting quil.apps.listen");
+        else if (!change.IsPublic)
+            context.Say(parsed, "HTTP requests must be signed, unless app.conf has `http.public = true`");
+    }
+
+    public static void Report(
+        CliContext context, ParseResult parsed, AppChangeView change, string summary, string? url = null)
+    {
+        var print = context.Printer(parsed);
+        if (!print.IsTable)
+        {
+            print.One(change, AppViewJson.Default.AppChangeView);
+            return;
+        }
+        foreach (var note in change.Notes)
+            context.Say(parsed, note);
+        var members = change.Nodes.Count + change.PendingNodes.Count;
+        var line = members == 0 ? summary.TrimEnd(',')
+            : $"{summary} on {change.Nodes.Count} of {Units.Count(members, "node")}";
+        context.PrintWrapped(url is null ? line : $"{line}: {url}");
+        if (change.PendingNodes.Count > 0)
+            context.Say(parsed, $"{string.Join(", ", change.PendingNodes)} will apply the change after catching up");
+    }
+}

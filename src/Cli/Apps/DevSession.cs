@@ -1,0 +1,120 @@
+using System.Security.Cryptography;
+using QuilActors.Cli.Up;
+
+namespace QuilActors.Cli.Apps;
+
+/// <summary>Deploys an app after each edit and prints its log. A failed deploy is reported, and the session continues.
+/// </summary>
+/// <param name="conf">The path of app.conf.</param>
+sealed class DevSession(CliContext context, ParseResult parsed, ChildNode node, AdminClient admin, string conf)
+{
+    static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
+
+    readonly ProjectWatcher _watcher = new(Path.GetDirectoryName(AppProject.FullPath(conf))!);
+    AppLogReader? _log;
+
+    /// <summary>The hash of the last zip file, if its deploy succeeded.</summary>
+    byte[] _deployed = [];
+
+    /// <exception cref="CliException">The node has ended.</exception>
+    public async Task RunAsync(CancellationToken cancel)
+    {
+        using var tick = new PeriodicTimer(PollInterval);
+        var isReady = false;
+        while (await tick.WaitForNextTickAsync(cancel))
+        {
+            if (node.HasEnded)
+            {
+                // This waits for the node's last output, which has the cause.
+                await node.WhenEnded(cancel);
+                throw node.WhyEnded();
+            }
+            isReady = isReady || await IsReadyAsync(cancel);
+            if (isReady && _watcher.Poll())
+                await TryDeployAsync(cancel);
+            await PrintLogAsync(cancel);
+        }
+    }
+
+    /// <summary>Listing apps succeeds once the node listens and its service table has a leader.</summary>
+    async Task<bool> IsReadyAsync(CancellationToken cancel)
+    {
+        try
+        {
+            await admin.GetAsync("apps", AppViewJson.Default.AppPageView, cancel);
+            return true;
+        }
+        catch (CliException e) when (IsTemporary(e))
+        {
+            return false;
+        }
+    }
+
+    async Task TryDeployAsync(CancellationToken cancel)
+    {
+        try
+        {
+            var project = AppProject.Load(conf);
+            _watcher.Manifest = project.Manifest;
+            if (project.Build is not null)
+                await BuildAsync(project, cancel);
+            await UploadAsync(project, cancel);
+        }
+        catch (CliException e) when (!cancel.IsCancellationRequested)
+        {
+            _deployed = [];
+            context.Complain($"quil: {e.Message}{(e.Hint is null ? "" : $"\nhint: {e.Hint}")}");
+            context.Say(parsed, $"{(_log is null ? "" : "the last good version keeps running; ")}waiting for a change");
+        }
+    }
+
+    async Task BuildAsync(AppProject project, CancellationToken cancel)
+    {
+        try
+        {
+            await AppBuild.RunAsync(project, line => context.Say(parsed, line), cancel);
+        }
+        finally
+        {
+            _watcher.OnBuildEnded();
+        }
+    }
+
+    async Task UploadAsync(AppProject project, CancellationToken cancel)
+    {
+        await using var zip = await AppPacker.PackAsync(project, context.Complain, cancel);
+        var hash = await SHA256.HashDataAsync(zip, cancel);
+        if (hash.AsSpan().SequenceEqual(_deployed))
+            return;
+        var change = await ChangeClient.DeployAsync(admin, zip, cancel);
+        _deployed = hash;
+        ChangeClient.ReportVersion(context, parsed, change);
+        if (_log?.App == change.Name)
+            return;
+        var oldName = _log?.App;
+        _log = new AppLogReader(context, admin, context.Printer(parsed), change.Name);
+        // After a rename, the old app would compete for the messages of the triggers.
+        if (oldName is not null)
+            await ChangeClient.SendAsync(admin, HttpMethod.Delete, $"apps/{oldName}?withData=true", cancel);
+    }
+
+    async Task PrintLogAsync(CancellationToken cancel)
+    {
+        try
+        {
+            if (_log is not null)
+                await _log.PrintNewAsync(cancel);
+        }
+        catch (CliException e) when (e.ExitCode == ExitCode.NotFound)
+        {
+            // The app was removed from another terminal. The next edit deploys it again.
+            (_log, _deployed) = (null, []);
+        }
+        catch (CliException e) when (IsTemporary(e))
+        {
+            // The next poll gets the lines, or finds that the node has ended.
+        }
+    }
+
+    static bool IsTemporary(CliException e) => e.ExitCode is ExitCode.Unavailable or ExitCode.Timeout;
+}

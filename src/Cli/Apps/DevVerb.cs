@@ -1,0 +1,74 @@
+using System.Net;
+using System.Runtime.InteropServices;
+using QuilActors.Cli.Node;
+using QuilActors.Cli.Up;
+using QuilActors.Host.Setup;
+
+namespace QuilActors.Cli.Apps;
+
+/// <summary><c>quil app dev</c>: starts a temporary network of one node for a <see cref="DevSession"/>.</summary>
+static class DevVerb
+{
+    const int DefaultBasePort = 10_600, PortStep = 20, PortAttempts = 10;
+
+    public static Command Build(CliContext context)
+    {
+        var folder = ChangeVerbs.FolderArgument();
+        var basePort = NumberOption.Of(
+            "--base-port", "gateway port of the node; apps use this plus 6", 1_300, 65_000, DefaultBasePort);
+        var sets = ConfigOptions.SetOption("one setting of the node");
+        return Verb.Plain("dev", "Run an app on a temporary node; redeploy on change", async (parsed, cancel) =>
+        {
+            var conf = AppProject.FindConf(parsed.GetValue(folder)!);
+            var attempts = parsed.GetResult(basePort) is { Implicit: false } ? 1 : PortAttempts;
+            var home = Directory.CreateTempSubdirectory("quil-").FullName;
+            try
+            {
+                var layout = FreeLayout(home, parsed.GetValue(basePort), attempts);
+                DevnetSetup.Prepare(layout);
+                using var node = new ChildNode(layout.Nodes[0], allowWrite: false, parsed.GetValue(sets));
+                context.Say(parsed, "starting a temporary node; Ctrl-C stops it and deletes its data\n"
+                    + $"other commands reach it with --home {home}");
+                await RunAsync(context, parsed, node, conf, cancel);
+                return ExitCode.Ok;
+            }
+            finally
+            {
+                Directory.Delete(home, recursive: true);
+            }
+        }, folder, basePort, sets);
+    }
+
+    static DevnetLayout FreeLayout(string home, int basePort, int attempts)
+        => Enumerable.Range(0, attempts).Select(i => new DevnetLayout(home, 1, basePort + i * PortStep))
+            .FirstOrDefault(static layout => layout.Nodes[0].Ports.Append(layout.Nodes[0].AppsPort)
+                .All(static port => FreePort.Is(IPAddress.Loopback, port)))
+            ?? throw new CliException(ExitCode.Usage, "PortInUse", $"the ports for base port {basePort} are in use",
+                "choose others with --base-port N");
+
+    static async Task RunAsync(
+        CliContext context, ParseResult parsed, ChildNode node, string conf, CancellationToken cancel)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal =>
+        {
+            signal.Cancel = true;
+            stop.Cancel();
+        });
+        using var admin = AdminClient.ForSocket(
+            node.Layout.AdminSocket, TimeSpan.FromSeconds(parsed.GetValue(context.Options.Timeout)));
+        node.TryStart();
+        try
+        {
+            await new DevSession(context, parsed, node, admin, conf).RunAsync(stop.Token);
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            // Ctrl-C is the normal way to end this command.
+        }
+        finally
+        {
+            await node.StopAsync(silence: TimeSpan.FromSeconds(2), most: TimeSpan.FromSeconds(5));
+        }
+    }
+}

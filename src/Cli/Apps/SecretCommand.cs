@@ -1,0 +1,55 @@
+using System.Text.Json.Nodes;
+using QuilActors.Cli.Os;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Cli.Apps;
+
+/// <summary><c>quil app secret</c>. A value is never an argument, because shells record those.</summary>
+static class SecretCommand
+{
+    /// <summary>More than a node accepts, so that the node reports its own limit.</summary>
+    const int InputCharsMax = 1 << 18;
+
+    public static Command Build(CliContext context)
+    {
+        var app = new AppArgument();
+        var name = new Argument<string>("name") { Description = "the name in env, such as API_KEY" };
+        // A usage error would repeat a value that was passed by mistake.
+        var extra = new Argument<string[]>("extra") { Hidden = true, Arity = ArgumentArity.ZeroOrMore };
+
+        async Task ChangeAsync(ParseResult parsed, AdminClient admin, bool isSet, CancellationToken cancel)
+        {
+            var secret = parsed.GetValue(name)!.Trim();
+            if (!ManifestRules.IsIdentifier(secret) || isSet && parsed.GetValue(extra) is [_, ..])
+                throw new CliException(ExitCode.Usage, "Usage", $"give one name of {ManifestRules.Identifier}",
+                    "a secret's value comes from standard input");
+            var value = isSet ? await ReadValueAsync(context, cancel) : "";
+            var change = await ChangeClient.SendAsync(admin, isSet ? HttpMethod.Put : HttpMethod.Delete,
+                app.Route(parsed, $"/secrets/{secret}"), cancel, value);
+            ChangeClient.Report(context, parsed, change, $"{secret} is {(isSet ? "set" : "deleted")}");
+        }
+
+        return Verb.Group("secret", "Manage an app's secrets, which are never shown",
+            Verb.Ask(context, "set", "Set a secret from standard input",
+                (parsed, admin, _, cancel) => ChangeAsync(parsed, admin, isSet: true, cancel), app, name, extra),
+            Verb.Ask(context, "ls", "List the names of the secrets", async (parsed, admin, print, cancel) =>
+            {
+                var detail = await admin.GetAsync(app.Route(parsed), AppViewJson.Default.AppDetailView, cancel);
+                print.List([.. detail.Secrets.Select(static secret => new JsonObject { ["name"] = secret })],
+                    ServiceJson.Default.JsonObject, new Column<JsonObject>("SECRET", static row => $"{row["name"]}"));
+            }, app),
+            Verb.Ask(context, "rm", "Delete a secret",
+                (parsed, admin, _, cancel) => ChangeAsync(parsed, admin, isSet: false, cancel), app, name));
+    }
+
+    static async Task<string> ReadValueAsync(CliContext context, CancellationToken cancel)
+    {
+        var value = HiddenInput.IsTerminal(context)
+            ? HiddenInput.Read(context, "value: ", "value")
+            : (await context.ReadInputAsync(InputCharsMax, cancel)).TrimEnd('\r', '\n');
+        if (value.Contains('\uFFFD', StringComparison.Ordinal))
+            throw new CliException(ExitCode.Usage, "NoText", "the secret is not valid text", "encode it with base64");
+        return value.Length > 0 ? value : throw new CliException(ExitCode.Usage, "Usage",
+            "the secret is empty", "pipe its value into this command, or delete it with `quil app secret rm`");
+    }
+}

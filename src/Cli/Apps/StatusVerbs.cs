@@ -1,0 +1,79 @@
+namespace QuilActors.Cli.Apps;
+
+/// <summary><c>quil app ls|show</c>.</summary>
+static class StatusVerbs
+{
+    public static Command List(CliContext context)
+        => Verb.Ask(context, "ls", "List apps with their calls and errors", async (parsed, admin, print, cancel) =>
+        {
+            var apps = new List<AppView>();
+            for (string? cursor = ""; cursor is not null;)
+            {
+                var page = await admin.GetAsync(
+                    $"apps?cursor={Uri.EscapeDataString(cursor)}", AppViewJson.Default.AppPageView, cancel);
+                apps.AddRange(page.Items);
+                cursor = page.Next;
+            }
+            print.List(apps, AppViewJson.Default.AppView,
+                new("APP", app => app.Name), new("VERSION", app => $"{app.Version}", Right: true), new("STATE", State),
+                new("NODES", app => $"{app.Nodes.Count(node => node.State == AppNodeView.Current)}/{app.Nodes.Count}"),
+                new("CALLS", app => $"{app.Nodes.Sum(node => node.Calls)}", Right: true),
+                new("ERRORS", app => $"{app.Nodes.Sum(node => node.Errors.Values.Sum())}", Right: true),
+                new("URL", app => app.Url ?? ""));
+            if (apps.Count == 0 && print.IsTable)
+                context.Say(parsed, "no apps yet; try `quil app new hello && quil app deploy hello`");
+        });
+
+    public static Command Show(CliContext context)
+    {
+        var app = new AppArgument();
+        return Verb.Ask(context, "show", "Show an app's settings, nodes and versions",
+            async (parsed, admin, print, cancel) =>
+            {
+                var detail = await admin.GetAsync(app.Route(parsed), AppViewJson.Default.AppDetailView, cancel);
+                print.One(detail, AppViewJson.Default.AppDetailView,
+                    [.. Fields(detail).Where(static line => line.Value.Length > 0)]);
+                if (print.IsTable)
+                    PrintTables(context, print, detail);
+            }, app);
+    }
+
+    static string State(AppView app) => app.IsDisabled ? "disabled" : app.IsPublic ? "public" : "private";
+
+    static (string Name, string Value)[] Fields(AppDetailView detail)
+    {
+        var (app, settings, limits) = (detail.App, detail.Settings, detail.Settings.Limits);
+        return
+        [
+            ("app", app.Name), ("version", $"{app.Version}"), ("state", State(app)), ("url", app.Url ?? ""),
+            ("hosts", string.Join(", ", settings.Hosts)), ("main", settings.Main ?? ""), ("site", settings.Site ?? ""),
+            ("routes", string.Join(", ", settings.Routes)),
+            .. settings.Vars.Select(static pair => ("variable", $"{pair.Key} = {pair.Value}")),
+            ("secrets", string.Join(", ", detail.Secrets)),
+            .. settings.Bindings.Select(static one => ("binding",
+                $"{one.Name}: {one.Kind} {WithPrefix(one.Target, one.Prefix)}{(one.CanWrite ? ", writable" : "")}")),
+            .. settings.Triggers.Select(static one => ("trigger",
+                $"{one.Kind} {WithPrefix(one.Source, one.Prefix)}{(one.IsDisabled ? ", disabled" : "")}")),
+            ("outbound", string.Join(", ", settings.Outbound)), ("receipts", settings.HasReceipts ? "on" : ""),
+            ("limits", string.Create(CultureInfo.InvariantCulture,
+                $"{limits.Fuel:N0} fuel, {Units.Bytes(limits.MemoryBytes)}, {limits.Seconds} s")),
+            ("dead letters", detail.DeadLetters == 0 ? "0"
+                : $"{detail.DeadLetters}; see `quil queue peek {detail.DeadLetterQueue}`"),
+        ];
+    }
+
+    static string WithPrefix(string name, string prefix) => prefix.Length == 0 ? name : $"{name}/{prefix}";
+
+    static void PrintTables(CliContext context, Printer print, AppDetailView detail)
+    {
+        context.Print("");
+        print.Table(detail.App.Nodes, new("NODE", node => node.Node), new("STATE", node => node.State),
+            new("VERSION", node => $"{node.Version}", Right: true),
+            new("RUNNING", node => node.Version is null ? "" : $"{node.Running}", Right: true),
+            new("CALLS", node => node.Version is null ? "" : $"{node.Calls}", Right: true),
+            new("ERRORS", node => string.Join(", ", node.Errors.Select(error => $"{error.Value} {error.Key}"))));
+        context.Print("");
+        print.Table(detail.Versions, new("VERSION", one => $"{one.Version}"), new("DEPLOYED", one => one.Deployed),
+            new("BY", one => one.User), new("LIVE", one => one.Version == detail.App.Version ? "yes" : ""));
+    }
+}
