@@ -21,7 +21,7 @@ async function checkLoadingAndFailure(page) {
   await page.waitForSelector(".query");
   await page.route(isData, async route => route.fulfill({ status: 503, json: { error: { message: await message } } }));
   for (const name of ["", "consensus", "earnings", "shards", "files", "chat", "services", "mesh", "actors", "journal",
-    "machines", "members"]) {
+    "apps", "machines", "members"]) {
     respond("an earlier failure");
     hold();
     await open(page, name);
@@ -45,7 +45,7 @@ async function checkLoadingAndFailure(page) {
 }
 
 async function checkEmpty(page) {
-  await page.route(/\/api\/v1\/(mesh|chat|shards|earnings\/.*)$/, route => route.fulfill({ json: { items: [] } }));
+  await page.route(/\/api\/v1\/(mesh|chat|shards|apps|earnings\/.*)$/, route => route.fulfill({ json: { items: [] } }));
   await patch(page, "earnings", { nowUnits: "0" });
   await page.evaluate(() => {
     const { fillText } = CanvasRenderingContext2D.prototype;
@@ -57,7 +57,7 @@ async function checkEmpty(page) {
     };
   });
   for (const [name, text] of [["mesh", "has not joined any topic"], ["chat", "No other node"], ["shards", "No shards"],
-    ["earnings", "Nothing was earned"], ["", "No recent earnings."]]) {
+    ["earnings", "Nothing was earned"], ["apps", "No apps yet"], ["", "No recent earnings."]]) {
     await open(page, name);
     await see(page, text);
   }

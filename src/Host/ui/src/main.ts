@@ -1,5 +1,6 @@
 import { Actor, Earnings, Frame, get, MeshChange, openSession, session, Status } from "./api";
 import { Actors } from "./actors";
+import { Apps } from "./apps";
 import { Chat } from "./chat";
 import { Consensus } from "./consensus";
 import { el, svg, text } from "./dom";
@@ -47,6 +48,7 @@ class App {
     root.append(el("header", {}, logo, el("span", { class: "brand" }, "QuilActors"), this.nav,
       this.name, this.phase, theme), this.note, this.health, this.view.root);
     this.addLink("/", "Overview", this.overview);
+    this.addLink("/apps", "Apps", new Apps(() => this.view.reload()));
     this.addLink("/consensus", "Consensus", this.consensus);
     this.addLink("/earnings", "Earnings", this.earnings);
     this.addLink("/members", "Members", new Members());

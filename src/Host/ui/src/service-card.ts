@@ -17,9 +17,9 @@ export interface Listing<T> {
   from: [string, string] | ((page: unknown) => Promise<[T[], unknown]>);
   columns: string[];
   empty: string;
-  cells(item: T): (string | number | undefined)[];
+  cells(item: T): (Node | string | number | undefined)[];
   acts(item: T): Action[];
-  add: Action;
+  add?: Action;
 }
 
 export function call<T>(operation: string, input: object = {}): Promise<T> {
@@ -39,7 +39,7 @@ export class ServiceCard<T> {
   constructor(private readonly listing: Listing<T>) {
     this.rows = table([...listing.columns, ""], listing.empty);
     this.root = card(listing.title, "",
-      this.button(listing.add), this.rows.root, this.pages, this.trouble, this.outcome);
+      listing.add && this.button(listing.add), this.rows.root, this.pages, this.trouble, this.outcome);
   }
 
   async load(): Promise<void> {
@@ -52,7 +52,8 @@ export class ServiceCard<T> {
         return;
       this.rows.rows(items.map(item => {
         const cells = this.listing.cells(item);
-        return [...cells, el("div", { class: "acts" }, ...this.listing.acts(item).map(a => this.button(a, cells[0])))];
+        const subject = cells[0] instanceof Node ? cells[0].textContent! : cells[0];
+        return [...cells, el("div", { class: "acts" }, ...this.listing.acts(item).map(a => this.button(a, subject)))];
       }));
       const turn = (name: string, page?: unknown) => this.button({ name, run: async () => void (this.page = page) });
       this.pages.replaceChildren(...this.page ? [turn("first page")] : [], ...next ? [turn("next page", next)] : []);

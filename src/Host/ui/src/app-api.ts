@@ -1,0 +1,39 @@
+/** The JSON of the admin API's routes for apps. */
+
+export interface AppNode {
+  node: string; state: "current" | "outdated" | "unreachable"; version?: number; running: number; calls: number;
+  errors: Record<string, number>; seconds: number;
+}
+export interface App {
+  name: string; version: number; isDisabled: boolean; isPublic: boolean; url?: string; nodes: AppNode[];
+}
+export interface AppSettings {
+  main?: string; site?: string; hosts: string[]; routes: string[]; vars: Record<string, string>; outbound: string[];
+  bindings: { name: string; kind: string; target: string; prefix: string; canWrite: boolean }[];
+  triggers: { kind: string; source: string; prefix: string; isDisabled: boolean }[];
+  limits: { fuel: number; memoryBytes: number; seconds: number }; hasReceipts: boolean;
+}
+export interface AppVersion { version: number; deployed: string; user: string }
+export interface AppDetail {
+  app: App; settings: AppSettings; versions: AppVersion[]; secrets: string[]; deadLetters: number;
+  deadLetterQueue: string;
+}
+export interface AppLogLine { time: string; node: string; callId: string; text: string; outcome?: string }
+export interface AppLogPage { items: AppLogLine[]; unreachable: string[] }
+export interface AppActor { class: string; id: string; keys: number; bytes: number; alarm?: string }
+export interface AppJob {
+  id: string; state: string; over: string; round: number; rounds: number; mapped: number; objects: number;
+  started: string; ended?: string; result?: string; error?: string;
+}
+export interface Paged<T> { items: T[]; next?: string }
+
+const sum = (values: number[]) => values.reduce((total, value) => total + value, 0);
+
+export function totals({ nodes }: App) {
+  return {
+    nodes: `${nodes.filter(node => node.state === "current").length} of ${nodes.length}`,
+    calls: sum(nodes.map(node => node.calls)),
+    errors: sum(nodes.flatMap(node => Object.values(node.errors))),
+    seconds: sum(nodes.map(node => node.seconds)),
+  };
+}

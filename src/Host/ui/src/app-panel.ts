@@ -1,0 +1,148 @@
+import { get, post } from "./api";
+import { AppActor, AppDetail, AppJob, AppNode, AppSettings, AppVersion, Paged, totals } from "./app-api";
+import { AppLog } from "./app-log";
+import { card, el, stat, table } from "./dom";
+import { bytes, group, time } from "./format";
+import { call, Listing, ServiceCard } from "./service-card";
+
+interface DeadLetter {
+  Body: string; Attributes: { SentTimestamp: string }; MessageAttributes?: Record<string, { StringValue?: string }>;
+}
+
+const previewChars = 200;
+
+/** The cards that describe one app. */
+export class AppPanel {
+  private readonly stats = ["live version", "calls", "errors", "mean call time", "dead letters"].map(stat);
+  private readonly nodes = table(["node", "state", "version", "running", "calls", "errors"], "No node has reported.");
+  private readonly settings = table(["setting", "value"], "");
+  private readonly triggers = table(["kind", "source", "state"], "No triggers.");
+  private readonly log: AppLog;
+  private readonly lists: ServiceCard<unknown>[];
+  readonly root: HTMLElement;
+  private detail?: AppDetail;
+
+  constructor(readonly name: string, private readonly reload: () => void) {
+    this.log = new AppLog(name);
+    this.lists = [this.versions(), actorsOf(name), this.deadLetters(), jobsOf(name)]
+      .map(listing => new ServiceCard<unknown>(listing));
+    const [versions, actors, ...wide] = this.lists.map(list => list.root);
+    wide.forEach(one => one.classList.add("wide"));
+    this.root = el("div", { class: "app-panel" },
+      card(name, "app-summary", el("div", { class: "stats" }, ...this.stats.map(one => one.root)),
+        el("p", { class: "dim" }, "Each node counts calls from its last start.")),
+      card("Nodes", "", this.nodes.root), this.log.root, versions, card("Settings", "", this.settings.root),
+      card("Triggers", "", this.triggers.root), actors, ...wide);
+  }
+
+  /** The log is loaded independently, because it needs no quorum. */
+  async load(): Promise<void> {
+    await Promise.all([this.log.load(), this.loadDetail()]);
+  }
+
+  private async loadDetail(): Promise<void> {
+    this.show(await get<AppDetail>(`apps/${this.name}`));
+    for (const list of this.lists) {
+      if (this.root.isConnected)
+        await list.load();
+    }
+  }
+
+  private show(detail: AppDetail): void {
+    const { calls, errors, seconds } = totals(detail.app);
+    const mean = calls === 0 ? "–" : `${(1000 * seconds / calls).toFixed(1)} ms`;
+    [group(detail.app.version), group(calls), group(errors), mean, group(detail.deadLetters)]
+      .forEach((value, at) => this.stats[at].set(value));
+    this.nodes.rows(detail.app.nodes.map(nodeRow));
+    this.triggers.rows(detail.settings.triggers.map(trigger => [trigger.kind, within(trigger.source, trigger.prefix),
+      trigger.isDisabled || detail.app.isDisabled ? "paused" : "active"]));
+    const [before, after] = [this.detail, detail].map(one => JSON.stringify([one?.settings, one?.secrets]));
+    if (before !== after)
+      this.settings.rows(settingRows(detail.settings, detail.secrets));
+    this.detail = detail;
+  }
+
+  private versions(): Listing<AppVersion & { isLive: boolean }> {
+    return {
+      title: "Versions", columns: ["version", "deployed", "by"], empty: "No versions.",
+      from: async () => [
+        this.detail!.versions.map(one => ({ ...one, isLive: one.version === this.detail!.app.version })), undefined,
+      ],
+      cells: one => [one.isLive ? el("b", {}, `${one.version} (live)`) : one.version, time(one.deployed), one.user],
+      acts: ({ version, isLive }) => isLive ? [] : [{
+        name: "make live", warning: "this version's code, site and settings go live on all nodes",
+        run: () => post(`apps/${this.name}/rollback?version=${version}`).then(this.reload),
+      }],
+    };
+  }
+
+  private deadLetters(): Listing<DeadLetter> {
+    return {
+      title: "Oldest dead letters", columns: ["sent", "cause", "message"], empty: "No dead letters.",
+      from: async () => {
+        const { deadLetters, deadLetterQueue: QueueUrl } = this.detail!;
+        const input = { QueueUrl, MaxNumberOfMessages: 10, MessageAttributeNames: ["All"] };
+        const peeked = deadLetters === 0 ? {} : await call<{ Messages?: DeadLetter[] }>("sqs/PeekMessages", input);
+        return [peeked.Messages ?? [], undefined];
+      },
+      cells: ({ Body, Attributes, MessageAttributes }) => [
+        time(new Date(Number(Attributes.SentTimestamp)).toISOString()), MessageAttributes?.ERROR_MESSAGE?.StringValue,
+        Body.length > previewChars ? `${Body.slice(0, previewChars)}…` : Body,
+      ],
+      acts: letter => [{ name: "show", run: async () => JSON.stringify(letter, null, 2) }],
+    };
+  }
+}
+
+function actorsOf(app: string): Listing<AppActor> {
+  return {
+    title: "Actors", columns: ["class", "id", "keys", "size", "alarm"], empty: "No actor has stored state.",
+    from: async after => {
+      const query = after ? `?after=${encodeURIComponent(String(after))}` : "";
+      const page = await get<Paged<AppActor>>(`apps/${app}/actors${query}`);
+      return [page.items, page.next];
+    },
+    cells: one => [one.class, one.id, group(one.keys), bytes(one.bytes), one.alarm && time(one.alarm)],
+    acts: () => [],
+  };
+}
+
+function jobsOf(app: string): Listing<AppJob> {
+  return {
+    title: "Jobs", columns: ["job", "state", "input", "progress", "started", "result"], empty: "No jobs.",
+    from: async () => [(await get<Paged<AppJob>>(`apps/${app}/jobs`)).items, undefined],
+    cells: job => [
+      job.id, el("span", { class: job.state === "Failed" ? "error figure" : "figure" }, job.state), job.over,
+      `round ${job.round} of ${job.rounds}, ${group(job.mapped)} of ${group(job.objects)} objects`,
+      time(job.started), job.error ?? job.result,
+    ],
+    acts: ({ id, ended }) => ended ? [] : [
+      { name: "cancel", warning: "the job cannot be resumed", run: () => post(`apps/${app}/jobs/${id}/cancel`) },
+    ],
+  };
+}
+
+function nodeRow({ node, state, version, running, calls, errors }: AppNode): (string | Node)[] {
+  const failures = Object.entries(errors).map(([outcome, count]) => `${group(count)} ${outcome}`).join(", ");
+  return [node, el("span", { class: state === "current" ? "" : "warn" }, state),
+    ...version === undefined ? ["–", "–", "–", "–"]
+      : [group(version), group(running), group(calls), failures ? el("span", { class: "error" }, failures) : "0"]];
+}
+
+function settingRows(settings: AppSettings, secrets: string[]): (string | undefined)[][] {
+  const { fuel, memoryBytes, seconds } = settings.limits;
+  return [
+    ["main", settings.main], ["site", settings.site], ["hosts", settings.hosts.join(", ")],
+    ["routes", settings.routes.join(", ")], ["outbound", settings.outbound.join(", ")],
+    ["limits", settings.main && `${group(fuel)} fuel, ${bytes(memoryBytes)}, ${seconds} s`],
+    ["receipts", settings.hasReceipts ? "on" : ""],
+    ...settings.bindings.map(one =>
+      [`env.${one.name}`, `${one.kind} ${within(one.target, one.prefix)}${one.canWrite ? ", writable" : ""}`]),
+    ...Object.entries(settings.vars).map(([name, value]) => [`env.${name}`, JSON.stringify(value)]),
+    ...secrets.map(name => [`env.${name}`, "secret"]),
+  ].filter(([, value]) => value);
+}
+
+function within(name: string, prefix: string): string {
+  return prefix === "" ? name : `${name}/${prefix}`;
+}

@@ -1,0 +1,71 @@
+import "./apps.css";
+import { get, post } from "./api";
+import { App, Paged, totals } from "./app-api";
+import { AppPanel } from "./app-panel";
+import { el } from "./dom";
+import { group } from "./format";
+import { Action, ServiceCard } from "./service-card";
+
+/** The list of apps, and the details of the one that the URL selects. */
+export class Apps {
+  private readonly list = new ServiceCard<App & { isSelected: boolean }>({
+    title: "Apps", empty: "No apps yet. Create one with: quil app new hello && quil app deploy hello",
+    columns: ["app", "state", "version", "nodes", "calls", "errors", "address"],
+    from: async cursor => {
+      const page = await get<Paged<App>>(cursor ? `apps?cursor=${encodeURIComponent(String(cursor))}` : "apps");
+      this.select(page.items.map(app => app.name));
+      return [page.items.map(app => ({ ...app, isSelected: app.name === this.panel?.name })), page.next];
+    },
+    cells: app => {
+      const { nodes, calls, errors } = totals(app);
+      return [
+        this.nameButton(app.name, app.isSelected), stateOf(app), app.version, nodes, group(calls),
+        el("span", { class: errors > 0 ? "error" : "" }, group(errors)),
+        app.url && el("a", { href: app.url, target: "_blank", rel: "noopener noreferrer" }, app.url),
+      ];
+    },
+    acts: app => [switchOf(app)],
+  });
+  readonly root = el("main", { class: "services apps" }, this.list.root);
+  readonly pollMilliseconds = 3000;
+  private panel?: AppPanel;
+
+  constructor(private readonly reload: () => void) {}
+
+  async load(): Promise<void> {
+    await this.list.load();
+    await this.panel?.load();
+  }
+
+  /** Falls back to the first app if the URL names none of these. */
+  private select(names: string[]): void {
+    const name = names.find(one => one === new URLSearchParams(location.search).get("app")) ?? names.at(0);
+    if (name === this.panel?.name)
+      return;
+    this.panel?.root.remove();
+    this.panel = name === undefined ? undefined : new AppPanel(name, this.reload);
+    if (this.panel)
+      this.root.append(this.panel.root);
+  }
+
+  private nameButton(name: string, isSelected: boolean): HTMLElement {
+    const button = el("button", { type: "button", class: "link", "aria-pressed": String(isSelected) }, name);
+    button.addEventListener("click", () => {
+      history.pushState(null, "", `/apps?app=${name}`);
+      this.select([name]);
+      this.reload();
+    });
+    return button;
+  }
+}
+
+function stateOf(app: App): HTMLElement {
+  return el("span", { class: "figure" }, el("span", { class: app.isDisabled ? "dot" : "dot running" }),
+    app.isDisabled ? "disabled" : app.isPublic ? "public" : "private");
+}
+
+function switchOf({ name, isDisabled }: App): Action {
+  return isDisabled
+    ? { name: "enable", run: () => post(`apps/${name}/enable`) }
+    : { name: "disable", warning: "its requests fail and its triggers pause", run: () => post(`apps/${name}/disable`) };
+}
