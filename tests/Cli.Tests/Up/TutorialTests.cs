@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using QuilActors.Cli.Tests.Apps;
 using QuilActors.Cli.Tests.Os;
 using QuilActors.Cli.Tests.Reference;
 using QuilActors.Tests.Shared;
@@ -19,7 +20,7 @@ public sealed class TutorialTests
         exec dotnet "$TUTORIAL_PROGRAM" "$@" --timeout 120
         """;
 
-    [Fact]
+    [JavaScriptFact]
     public Task The_commands_print_what_the_page_shows() => FollowAsync(section => section != Aws);
 
     [ClientFact("aws --version")]
@@ -81,7 +82,7 @@ public sealed class TutorialTests
         start.Environment["AWS_SHARED_CREDENTIALS_FILE"] = "/dev/null";
         start.Environment["AWS_EC2_METADATA_DISABLED"] = "true";
         start.Environment["PYTHONWARNINGS"] = "ignore";
-        start.Environment["no_proxy"] = "127.0.0.1";
+        start.Environment["no_proxy"] = "127.0.0.1,localhost";
         return Process.Start(start)!;
     }
 
