@@ -1,0 +1,114 @@
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Protocols.Tests.Services.Apps;
+
+public sealed class AppLogTests
+{
+    const long Now = 100_000;
+
+    static readonly AppLogQuery Query = new("shop");
+    static readonly string Large = new('x', AppLimits.LogBytesMax);
+
+    readonly AppLogs[] _members = [new(1L << 40), new(2L << 40), new(3L << 40)];
+
+    [Fact]
+    public void A_follower_gets_each_line_once_despite_outages_and_wrong_clocks()
+    {
+        var (random, written, read) = (new Random(1), new List<(string, string)>(), new List<AppLogLine>());
+        var page = Read(Query);
+        for (var round = 0; round < 100 || page.HasMore || page.Unreachable.Count > 0; round++)
+        {
+            for (var left = round < 100 ? random.Next(12) : 0; left > 0; left--)
+            {
+                var member = random.Next(3);
+                Add(member, $"{written.Count}", random.Next(1_000));
+                written.Add(($"n{member}", $"{written.Count}"));
+            }
+            page = Read(Query with { Cursor = page.Cursor, Limit = 5 }, down: random.Next(6));
+            read.AddRange(page.Lines);
+        }
+        Assert.Equal(written.OrderBy(line => line.Item1),
+            read.OrderBy(line => line.Node).Select(line => (line.Node, line.Text)));
+    }
+
+    [Fact]
+    public void A_query_selects_the_newest_lines_or_those_of_an_age_or_a_call()
+    {
+        for (var i = 0; i < 10; i++)
+            Add(i % 3, $"{i}", Now - 1_000 * (10 - i), $"call{i}");
+        Assert.Equal("7 8 9", TextOf(Query with { Limit = 3 }));
+        Assert.Equal("", TextOf(Query with { Cursor = Read(Query with { Limit = 3 }).Cursor }));
+        Assert.Equal("5 6", TextOf(Query with { Since = TimeSpan.FromSeconds(5), Limit = 2 }));
+        Assert.Equal("4", TextOf(Query with { CallId = "call4" }));
+        Assert.Equal("n1", Assert.Single(Read(Query, down: 1).Unreachable));
+        Assert.Throws<Refusal>(() => Read(Query with { Cursor = "not a cursor!" }));
+    }
+
+    [Fact]
+    public void A_cursor_from_before_a_restart_skips_nothing()
+    {
+        Add(0, "before");
+        var cursor = Read(Query).Cursor;
+        _members[0] = new AppLogs(5);
+        Add(0, "after");
+        Assert.Equal("after", TextOf(Query with { Cursor = cursor }));
+    }
+
+    [Fact]
+    public void A_flood_is_bounded_and_a_follower_is_told_of_the_gap()
+    {
+        var cursor = Read(Query).Cursor;
+        for (var i = 0; i < 100; i++)
+            Add(0, Large);
+        Assert.InRange(_members[0].Bytes, AppLogs.BytesPerAppMax / 2, AppLogs.BytesPerAppMax);
+        Assert.StartsWith("earlier lines were dropped", TextOf(Query with { Cursor = cursor, Limit = 1 }));
+    }
+
+    [Fact]
+    public void Many_flooding_apps_are_bounded_together_and_leave_a_quiet_log_alone()
+    {
+        Add(0, "quiet");
+        for (var i = 0; i < 4_000; i++)
+            _members[0].Add(App(serial: 2 + i % 100), Now, "", Large, null);
+        Assert.InRange(_members[0].Bytes, AppLogs.BytesMax / 2, AppLogs.BytesMax);
+        Assert.Equal("quiet", TextOf(Query));
+    }
+
+    [Fact]
+    public void A_call_ends_with_one_closing_line_and_cannot_control_the_terminal()
+    {
+        var failure = CallRules.Explain(new(CallOutcome.OutOfFuel), AppLimits.Default, App().Manifest);
+        _members[0].Add(App(), Now, "id", "a\e[2J\r\nb\n",
+            new("GET /\n", failure.Outcome, failure.Detail, TimeSpan.FromMilliseconds(3), 7, 1 << 20));
+        var lines = Read(Query).Lines;
+        Assert.Equal([null, null, "OutOfFuel"], lines.Select(line => line.Outcome));
+        Assert.Equal(@"a\u001b[2J", lines[0].Text);
+        Assert.Equal(@"GET /\u000a: OutOfFuel in 3.0 ms, version 1, fuel 7, memory 1.0 MiB: "
+            + "the limit is 2000000000 units of fuel; raise limits.fuel in app.conf", lines[2].Text);
+    }
+
+    static DeployedApp App(long serial = 1)
+        => new() { Serial = serial, Version = 1, Manifest = new() { Name = "shop" }, User = IAppObjects.Root };
+
+    static AppPeerMessage Transfer(AppPeerMessage message) => AppPeerMessage.Decode(message.Encode())!;
+
+    void Add(int member, string text, long time = Now, string call = "")
+        => _members[member].Add(App(), time, call, text, null);
+
+    string TextOf(AppLogQuery query) => string.Join(' ', Read(query).Lines.Select(line => line.Text));
+
+    AppLogPage Read(AppLogQuery query, int down = -1)
+    {
+        var merge = new AppLogMerge(query);
+        return merge.Merge([.. _members.Select(Ask)]);
+
+        MemberLog Ask(AppLogs logs, int member)
+        {
+            var key = CallTape.HashOf(new byte[member]);
+            var request = Transfer(new() { GetLog = new(query, merge.PositionOf(key)) }).GetLog!;
+            var response = Transfer(new() { Log = logs.After(1, request.Position).Select(request.Query, Now) });
+            return new MemberLog(key, $"n{member}", member == down ? null : response.Log);
+        }
+    }
+}
