@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using QuilActors.Crypto.Sodium;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Bench.Gossip;
 
@@ -35,7 +36,8 @@ sealed class GossipSuite : IBenchSuite
     public IReadOnlyList<BenchResult> Run(Action<string> note)
     {
         _note = note;
-        _js = JsPackages.Install(note);
+        note("installing js-libp2p");
+        _js = NpmPackages.Install("tests/Interop", "bench/QuilActors.Bench/Gossip/js");
         if (_rows.Contains("signed-1k"))
             Signed();
         if (_rows.Contains("unsigned-1k"))
