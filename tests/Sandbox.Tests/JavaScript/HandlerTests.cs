@@ -1,0 +1,107 @@
+using static QuilActors.Sandbox.Tests.JavaScript.Guests;
+
+namespace QuilActors.Sandbox.Tests.JavaScript;
+
+public sealed class HandlerTests
+{
+    const string Batch = """
+        {'kind':'queue','queue':'q','arn':'arn:q','messages':[
+          {'id':'a','body':'[1]','timestamp':5,'attempts':1,'source':'queue'},
+          {'id':'b','body':'text','timestamp':5,'attempts':2,'source':'queue'}]}
+        """;
+
+    const string Cart = """
+        export class Cart {
+          constructor(ctx) { this.ctx = ctx; }
+          async add(n) { return [this.ctx.id, await this.ctx.storage.get('sum') ?? n]; }
+          forget() { this.ctx.storage.put('a', 1); }
+        }
+        """;
+
+    [JavaScriptTheory]
+    [InlineData("if (a.body[0] !== 1 || b.body !== 'text') throw 'wrong';", "[]")]
+    [InlineData("a.retry(); a.ack();", "['a']")]
+    [InlineData("batch.retryAll(); b.ack();", "['a']")]
+    [InlineData("a.ack(); throw new Error();", "['b']")]
+    [InlineData("ctx.waitUntil(new Promise(r => setTimeout(r, 5)).then(b.retry));", "['b']")]
+    public async Task A_queue_handler_decides_about_each_message(string code, string retry)
+    {
+        var guest = new TestGuest($"export function queue(batch, _, ctx) {{ const [a, b] = batch.messages; {code} }}");
+        Assert.Equal($"{{'retry':{retry}}}", (await guest.SendAsync(Batch)).Output.Show());
+    }
+
+    [JavaScriptFact]
+    public async Task An_actor_exposes_only_its_own_methods()
+    {
+        var guest = new TestGuest(Cart);
+        Assert.Equal("['c',3]", await guest.BodyAsync(ActorEvent("add")));
+        foreach (var name in (string[])["constructor", "toString", "ctx", "missing"])
+            Assert.Contains("has no method", (await guest.SendAsync(ActorEvent(name), CallOutcome.Exception)).Detail);
+    }
+
+    [JavaScriptFact]
+    public async Task A_failed_write_without_await_fails_the_transaction()
+    {
+        var guest = new TestGuest(Cart).Responding("{'error':{'code':'OverLimit','message':'too large'}}");
+        Assert.Contains("too large", (await guest.SendAsync(ActorEvent("forget"), CallOutcome.Exception)).Detail);
+    }
+
+    [JavaScriptFact]
+    public async Task Reduce_receives_all_pages_of_results()
+    {
+        var guest = new TestGuest("export const reduce = (all, last) => [all, last];").Responding("{}|[1,2]", "{}|[3]");
+        Assert.Equal("[[1,2,3],9]", await guest.BodyAsync("{'kind':'reduce','round':2,'count':3,'previous':9}"));
+        Assert.Equal("{'op':'job.results','from':2}", guest.HostCalls.Last().Show());
+    }
+
+    [JavaScriptFact]
+    public async Task A_Lambda_handler_receives_payload_2() => AssertJson(
+        """
+        {'version':'2.0','rawPath':'/a%20b','queryStringParameters':{'q':'1,2'},'cookies':['a=1','b=2'],'body':'aGk=',
+         'isBase64Encoded':true,'requestContext':{'requestId':'call','http':{'method':'PUT'}}}
+        """,
+        await TestGuest.Handler("return event;").Responding("{'id':'call'}").BodyAsync(
+            "{'kind':'http','method':'PUT','url':'http://a/a%20b?q=1&q=2','headers':[['Cookie','a=1; b=2']]}|hi"));
+
+    [JavaScriptFact]
+    public async Task A_Lambda_result_becomes_a_response()
+    {
+        var guest = TestGuest.Handler("""
+            const headers = { 'Content-Type': 'a/b' };
+            return { statusCode: 201, headers, cookies: ['a', 'b'], body: 'aGk=', isBase64Encoded: true };
+            """);
+        Assert.Equal(
+            "{'status':201,'headers':[['content-type','a/b'],['set-cookie','a'],['set-cookie','b']]}|hi",
+            (await guest.SendAsync()).Output.Show());
+    }
+
+    [JavaScriptFact]
+    public async Task Batch_item_failures_must_name_messages_of_the_batch()
+    {
+        static TestGuest Failing(string id)
+            => TestGuest.Handler($"return {{ batchItemFailures: [{{ itemIdentifier: {id} }}] }};");
+        Assert.Equal("{'retry':['b']}", (await Failing("event.Records[1].messageId").SendAsync(Batch)).Output.Show());
+        await Failing("'other'").SendAsync(Batch, CallOutcome.BadAnswer);
+    }
+
+    [JavaScriptFact]
+    public async Task A_Lambda_handler_receives_topic_messages_one_by_one()
+    {
+        var guest = TestGuest.Handler("if (event[0] === 1) throw new Error();");
+        var result = await guest.SendAsync(Batch.Replace(":'queue'}", ":'topic'}"));
+        Assert.Equal("{'retry':['a']}", result.Output.Show());
+    }
+
+    [JavaScriptFact]
+    public async Task Logging_a_Lambda_context_does_not_reveal_secrets()
+    {
+        var guest = TestGuest.Handler("console.log(context); return [context.env.TOKEN, process.env.TOKEN];");
+        guest.Secrets["TOKEN"] = "canary";
+        var result = await guest.ExpectAsync(CallOutcome.Ok);
+        Assert.Equal("['canary','canary']", Show(result.Output.Body));
+        Assert.Contains("functionName: 'test'", result.Log);
+        Assert.DoesNotContain("canary", result.Log);
+    }
+
+    static string ActorEvent(string method) => $"{{'kind':'actor','class':'Cart','id':'c','method':'{method}'}}|[3]";
+}

@@ -1,0 +1,5 @@
+import { build } from 'esbuild';
+
+await build({
+  entryPoints: ['plain.js', 'hono.js', 'libraries.js', 'web-apis.js'], bundle: true, format: 'esm', outdir: 'dist',
+});
