@@ -1,4 +1,5 @@
 using QuilActors.Bench;
+using QuilActors.Bench.Apps;
 using QuilActors.Bench.Cluster;
 using QuilActors.Bench.Comms;
 using QuilActors.Bench.Consensus;
@@ -28,7 +29,7 @@ IBenchSuite[] suites =
     new VdfSuite(), new MerkleSuite(), new GossipSuite(), new CrowdSuite(), new JournalSuite(),
     new ChurnSuite("churn"), new ChurnSuite("soak", TimeSpan.FromMinutes(10)), new SimSuite(), new S3Suite(),
     new ClusterSuite(), new ConsensusSuite(), new ObliviousSuite(), new RatchetSuite(), new MixSuite(),
-    new HypergraphSuite(), new OsSuite(),
+    new HypergraphSuite(), new OsSuite(), new AppsSuite(),
 ];
 var json = args.Length == 3 && args[1] == "-o" && args[2] == "json";
 if (args.Length is not (1 or 3) || (args.Length == 3 && !json)

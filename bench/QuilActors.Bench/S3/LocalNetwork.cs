@@ -48,6 +48,11 @@ sealed class LocalNetwork : IDisposable
     /// <summary>For files on the disk of the nodes.</summary>
     public string Folder => _home.FullName;
 
+    public NodeLayout FirstNode => _layout.Nodes[0];
+
+    /// <summary>The parent of the nodes' processes.</summary>
+    public int ProcessId => _up.Id;
+
     /// <summary>A client of the first node, or of another server that gets the same requests.</summary>
     public S3Client Connect(string? server = null)
         => new(new Uri(server ?? _layout.Nodes[0].GatewayUrl), AccessKey.Read(_layout.AccessKeyFile));
@@ -68,7 +73,7 @@ sealed class LocalNetwork : IDisposable
         }
     }
 
-    Process Quil(params string[] words) => Process.Start(new ProcessStartInfo(
+    public Process Quil(params string[] words) => Process.Start(new ProcessStartInfo(
         Environment.ProcessPath!, [Path.Combine(AppContext.BaseDirectory, "quil.dll"), .. words, "--home", Folder])
     { RedirectStandardOutput = true })!;
 }

@@ -1,0 +1,6 @@
+// Prints the processor time and memory that Node.js needs to start and serve one request.
+import app from './dist/hono.js';
+
+await (await app.fetch(new Request(`http://bench.localhost${process.argv[2]}`))).text();
+const { user, system } = process.cpuUsage();
+console.log(JSON.stringify({ microseconds: user + system, bytes: process.memoryUsage.rss() }));
