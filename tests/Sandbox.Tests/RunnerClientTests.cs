@@ -65,14 +65,13 @@ public sealed class RunnerClientTests : IAsyncLifetime
     public async Task A_runner_that_hangs_is_killed()
     {
         await _guest.ValueAsync();
-        var limits = _guest.Limits;
         await Tool.RunAsync("sh", "-c", $"kill -STOP {ProcessId}");
         await Eventually.TrueAsync(async () => (await Tool.RunAsync("sh", "-c", $"cat /proc/{ProcessId}/task/*/stat"))
             .Contains("(guest) T", StringComparison.Ordinal));
-        _guest.Limits = limits with { Time = TimeSpan.FromMilliseconds(1) };
+        _guest.CallLimits = _guest.Limits with { Time = TimeSpan.FromMilliseconds(1) };
         var result = await _guest.ExpectAsync(CallOutcome.RunnerLost);
         Assert.Contains("5 s overdue", result.Detail, StringComparison.Ordinal);
-        _guest.Limits = limits;
+        _guest.CallLimits = null;
         await _guest.ValueAsync();
     }
 

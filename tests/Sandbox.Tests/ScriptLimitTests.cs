@@ -26,13 +26,24 @@ public sealed class ScriptLimitTests
     [InlineData("const down = async () => await down() + 1; await down();")]
     [InlineData("JSON.parse('['.repeat(200000));")]
     [InlineData("let a = []; for (let i = 0; i < 100000; i++) a = [a]; a.flat(Infinity);")]
-    [InlineData("let a = []; for (let i = 0; i < 100000; i++) a = [a]; JSON.stringify(a);")]
+    [InlineData("let a = []; for (let i = 0; i < 100000; i++) a = [a]; structuredClone(a);")]
     public async Task Unbounded_recursion_ends_only_its_own_call(string code)
     {
         var guest = TestGuest.Handler($"if (event) {{ {code} }} return 1;");
         var result = await guest.InvokeAsync("true");
         Assert.Matches("^(StackOverflow|Exception RangeError)", $"{result.Outcome} {result.Detail}");
         Assert.Equal("1", await guest.ValueAsync("false"));
+    }
+
+    [JavaScriptFact]
+    public async Task Fuel_may_run_out_inside_a_host_function()
+    {
+        var guest = TestGuest.Handler("for (;;) console.log(event);");
+        for (var fuel = 1; fuel < 1_000_000; fuel += 19_997)
+        {
+            guest.CallLimits = guest.Limits with { Fuel = fuel };
+            await guest.ExpectAsync(CallOutcome.OutOfFuel, $"\"{new string('é', 500)}\"");
+        }
     }
 
     [JavaScriptFact]

@@ -43,6 +43,9 @@ sealed class TestGuest : IGuestHost
 
     public AppLimits Limits { get => Manifest.Limits; set => Manifest = Manifest with { Limits = value }; }
 
+    /// <summary>Overrides the limits without changing the program.</summary>
+    public AppLimits? CallLimits { get; set; }
+
     public Dictionary<string, string> Secrets { get; } = [];
 
     public bool IsFresh { get; set; }
@@ -83,7 +86,7 @@ sealed class TestGuest : IGuestHost
     }
 
     public Task<GuestResult> RunAsync(GuestMessage message)
-        => Runner.RunAsync(new(Program, message, Limits, JoinedHash.Of([Seed]), Now, IsFresh), this);
+        => Runner.RunAsync(new(Program, message, CallLimits ?? Limits, JoinedHash.Of([Seed]), Now, IsFresh), this);
 
     public Task<GuestResult> InvokeAsync(string json = "null") => RunAsync(Message("""{"kind":"invoke"}""", json));
 
@@ -94,7 +97,7 @@ sealed class TestGuest : IGuestHost
     public async Task<GuestResult> ExpectAsync(CallOutcome outcome, string json = "null")
     {
         var result = await InvokeAsync(json);
-        Assert.True(result.Outcome == outcome, $"{result.Outcome} instead of {outcome}: {result.Detail}\n{result.Log}");
+        Assert.True(result.Outcome == outcome, $"{result.Outcome} instead of {outcome}: {result.Detail}");
         return result;
     }
 

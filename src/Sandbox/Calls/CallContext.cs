@@ -57,8 +57,7 @@ sealed class CallContext(WasmEngine engine, Store store, CallRequest request, IN
     public GuestResult? Run(Action guest)
     {
         store.SetData(this);
-        if (engine.IsMetered)
-            store.Fuel = (ulong)request.Limits.Fuel;
+        Refuel();
         engine.SetDeadline(store, request.Limits.Time);
         try
         {
@@ -81,6 +80,12 @@ sealed class CallContext(WasmEngine engine, Store store, CallRequest request, IN
         FuelUsed = engine.IsMetered ? request.Limits.Fuel - (long)store.Fuel : 0,
         MemoryBytes = Memory?.GetLength() ?? 0,
     };
+
+    public void Refuel()
+    {
+        if (engine.IsMetered)
+            store.Fuel = (ulong)request.Limits.Fuel;
+    }
 
     public void Charge(long fuel)
     {

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Wasmtime;
 
 namespace QuilActors.Sandbox;
 
@@ -13,10 +12,7 @@ static class CallResults
     {
         GuestFault { Result.Outcome: CallOutcome.Exception } uncaught => OfException("Uncaught", uncaught.Message),
         GuestFault named => named.Result,
-        TrapException { Type: TrapCode.OutOfFuel } => GuestFault.OutOfFuel.Result,
-        TrapException { Type: TrapCode.Interrupt } => GuestFault.TimedOut.Result,
-        TrapException { Type: TrapCode.StackOverflow } => new(CallOutcome.StackOverflow, "the call stack is exhausted"),
-        var other => new(CallOutcome.Trap, Truncate(CauseFirst(other.Message))),
+        var trap => OfTrap(trap.Message),
     };
 
     public static GuestResult OfOutput(GuestMessage output)
@@ -102,9 +98,18 @@ static class CallResults
         }
     }
 
-    /// <summary>Wasmtime puts the backtrace first.</summary>
-    static string CauseFirst(string message)
-        => string.Join('\n', message.Split("Caused by:", 2, StringSplitOptions.TrimEntries).Reverse());
+    /// <summary>Reads the message, because a trap loses its code when it passes through a host function.</summary>
+    static GuestResult OfTrap(string message)
+    {
+        var parts = message.Split("Caused by:", StringSplitOptions.TrimEntries);
+        return parts[^1] switch
+        {
+            "wasm trap: all fuel consumed by WebAssembly" => GuestFault.OutOfFuel.Result,
+            "wasm trap: interrupt" => GuestFault.TimedOut.Result,
+            "wasm trap: call stack exhausted" => GuestFault.StackOverflow.Result,
+            var cause => new(CallOutcome.Trap, Truncate(parts is [.., var frames, _] ? $"{cause}\n{frames}" : cause)),
+        };
+    }
 
     static string Truncate(string text) => text.Length > DetailCharsMax ? text[..DetailCharsMax] + "..." : text;
 }

@@ -9,5 +9,7 @@ sealed class GuestFault(CallOutcome outcome, string detail) : Exception(detail)
 
     public static GuestFault TimedOut => new(CallOutcome.TimedOut, "the call did not finish in time");
 
+    public static GuestFault StackOverflow => new(CallOutcome.StackOverflow, "the call stack is exhausted");
+
     public GuestResult Result => new(outcome, Message);
 }

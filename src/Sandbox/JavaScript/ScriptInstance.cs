@@ -53,6 +53,9 @@ sealed class ScriptInstance(ScriptEngine engine, ProgramSource source, long memo
         var host = new PreludeHost(_js, engine, source, _prelude);
         var call = new CallContext(engine.Wasm, _store, request, node) { Memory = _js.Memory, Owner = host };
         var failure = call.Run(host.Dispatch);
+        // Side modules do not check the C stack, which then runs past address zero.
+        if (failure is { Outcome: CallOutcome.Trap } && (int)_js.StackPointer.GetValue()! < StackBytes / 2)
+            failure = GuestFault.StackOverflow.Result;
         var result = call.WithUsage(failure ?? call.ReadOutput());
         IsReusable = failure is null && !IsFull(result) && result.Outcome != CallOutcome.OutOfMemory;
         return result.UnlessOutOfMemory(IsFull(result));

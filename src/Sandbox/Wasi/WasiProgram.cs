@@ -40,6 +40,8 @@ sealed class WasiProgram : IGuestProgram
         {
             var instance = _linker.Instantiate(store, _module);
             call.Memory = instance.GetMemory("memory");
+            // Initial data is mapped on some systems and copied on others, which must not affect the fuel used.
+            call.Refuel();
             instance.GetAction("_start")!();
         });
         var result = call.WithUsage(failure ?? ResultAtExit(call));
