@@ -10,7 +10,8 @@ namespace QuilActors.Actors.Apps;
 /// <param name="App">The version that is to handle the messages.</param>
 /// <param name="Slot">For <see cref="InvokeApp.Slot"/>; null if the poller has no pool.</param>
 [Secret]
-sealed record ReceivedBatch(DeployedApp App, IReadOnlyList<AppMessage> Messages, IDisposable? Slot);
+sealed record ReceivedBatch(
+    DeployedApp App, HandlerVersion Version, IReadOnlyList<AppMessage> Messages, IDisposable? Slot);
 
 /// <summary>Runs outside any actor's context.</summary>
 /// <returns>Settlements in the order of the messages. A message without one is left as it is.</returns>
@@ -70,7 +71,7 @@ sealed class QueuePoller : AppWorker
         claimed(received.HasMore);
         foreach (var note in received.Notes)
             Scope.Calls.Log(app, note);
-        return received.Messages.Count == 0 ? []
-            : await _settings.Handler(new(await GetVersionAsync(app, received.Version), received.Messages, slot));
+        return received.Messages.Count == 0 ? [] : await _settings.Handler(
+            new(await GetVersionAsync(app, received.Version.Number), received.Version, received.Messages, slot));
     }
 }

@@ -112,7 +112,9 @@ abstract class SignalWorker : ReceiveActor, IWithTimers, IInspectable
         else if (!Timers.IsTimerActive(nameof(PauseEnded)))
         {
             _pauseMs = Math.Clamp(2 * _pauseMs, PauseMsMin, PauseMsMax);
-            Timers.StartSingleTimer(nameof(PauseEnded), new PauseEnded(), TimeSpan.FromMilliseconds(_pauseMs));
+            // Jitter spreads out the workers that one schedule time or one outage has started together.
+            var pause = TimeSpan.FromMilliseconds(_pauseMs * (1 - (Scope.RandomBytes(1)[0] / 512.0)));
+            Timers.StartSingleTimer(nameof(PauseEnded), new PauseEnded(), pause);
         }
     }
 

@@ -56,6 +56,7 @@ sealed class TriggerSupervisor : Keeper
         {
             Label = batch.Label,
             Slot = received.Slot,
+            Function = (received.Version.FunctionVersion, received.Version.Arn),
             Hops = received.Messages[0].Hops,
             CheckOutput = output => batch.RetriesIn(output),
         });

@@ -119,7 +119,8 @@ public sealed class EventTriggerTests
         _world.Deploy();
         foreach (var qualifier in (string?[])["stable", null, "stable"])
             _world.Do(TriggerCalls.InvokeLater(Name, qualifier, "{}"u8));
-        Assert.Equal((1, 2), (Receive().Version, Receive().Version));
+        Assert.Equal(new(1, "1", $"{Function}:stable", 60), Receive().Version);
+        Assert.Equal(new(2, "$LATEST", Function, 60), Receive().Version);
         lambda.Do("DeleteAlias", alias);
         Assert.Contains("stable", Assert.Single(Receive().Notes), StringComparison.Ordinal);
         Assert.Single(_world.Peek(Dead));

@@ -20,15 +20,16 @@ sealed class MessageReceiver(TableTransaction tx, ReceiveRequest request)
     {
         if (AppRows.Find(tx, request.Serial) is not { IsDisabled: false } app || app.Version != request.Version)
             throw new Refusal(Outdated, $"the app {request.App} has changed");
+        var version = VersionOf(app, request.Qualifier);
         if (FindQueue() is not { } queue)
-            return new([], app.Version, false, []);
-        var (messages, version) = (new Messages(tx, queue), VersionOf(request.Qualifier) ?? app.Version);
-        var taken = messages.Receive(
-            request.BatchSize, SecondsFor(version), null, waits: false, one => TryAdd(one, messages.ContentOf(one)));
-        if (taken.Count > 0 && Route(queue, taken) is { } other && other != version)
+            return new([], version, false, []);
+        var messages = new Messages(tx, queue);
+        var taken = messages.Receive(request.BatchSize, version.VisibilitySeconds, null, waits: false,
+            one => TryAdd(one, messages.ContentOf(one)));
+        if (taken.Count > 0 && Route(app, queue, taken) is { } other)
         {
             version = other;
-            taken.ForEach(message => messages.Hide(message, SecondsFor(other)));
+            taken.ForEach(message => messages.Hide(message, other.VisibilitySeconds));
         }
         messages.UpdateSignal();
         var received = taken.Zip(_batch, (one, read) => new AppMessage(
@@ -65,13 +66,14 @@ sealed class MessageReceiver(TableTransaction tx, ReceiveRequest request)
 
     /// <summary>Finds the version that the messages name. Those that cannot be delivered become dead letters and are
     /// removed from the list.</summary>
-    int? Route(QueueRow queue, List<Message> taken)
+    HandlerVersion? Route(AppRow app, QueueRow queue, List<Message> taken)
     {
         try
         {
-            return _batch[0].Content is { Hops: < AppLimits.HopsMax } content ? VersionOf(content.Origin?.Qualifier)
-                : throw new Refusal(Refusal.OverLimit,
+            if (_batch[0].Content.Hops >= AppLimits.HopsMax)
+                throw new Refusal(Refusal.OverLimit,
                     $"a chain of {AppLimits.HopsMax} calls caused it; check whether a handler triggers itself");
+            return _batch[0].Content.Origin?.Qualifier is { } qualifier ? VersionOf(app, qualifier) : null;
         }
         catch (Refusal refusal)
         {
@@ -81,9 +83,13 @@ sealed class MessageReceiver(TableTransaction tx, ReceiveRequest request)
         }
     }
 
-    int? VersionOf(string? qualifier)
-        => qualifier is null ? null : FunctionService.Resolve(tx, request.Serial, qualifier);
-
-    long SecondsFor(int version)
-        => (long)Math.Ceiling(AppRows.Manifest(tx, request.Serial, version).Limits.Time.TotalSeconds) + MarginSeconds;
+    HandlerVersion VersionOf(AppRow app, string? qualifier)
+    {
+        var published = new FunctionVersions(tx, app).Resolve(qualifier);
+        var number = published?.AppVersion ?? app.Version;
+        var manifest = AppRows.Manifest(tx, app.Serial, number);
+        return new(number, published is null ? FunctionNames.Latest : $"{published.Number}",
+            new FunctionArn(manifest.FunctionName, qualifier).In(tx.Account),
+            (int)Math.Ceiling(manifest.Limits.Time.TotalSeconds) + MarginSeconds);
+    }
 }

@@ -9,12 +9,16 @@ sealed record AsyncInvocation(string App, string? Qualifier, byte[] Payload);
 /// <param name="Qualifier">The Lambda version or alias that handles messages which name none.</param>
 sealed record ReceiveRequest(string App, long Serial, int Version, string Queue, int BatchSize, string? Qualifier);
 
+/// <summary>The version of the app that handles a batch.</summary>
+/// <param name="FunctionVersion">Its name in the Lambda API.</param>
+/// <param name="Arn">The function's ARN, with the qualifier that selected the version.</param>
+sealed record HandlerVersion(int Number, string FunctionVersion, string Arn, int VisibilitySeconds);
+
 /// <param name="Messages">They share a hop count and can be handled by one call.</param>
-/// <param name="Version">The version of the app that handles them.</param>
 /// <param name="HasMore">Whether the queue's signal is still set.</param>
 /// <param name="Notes">Lines for the app's log.</param>
 sealed record ReceiveResponse(
-    IReadOnlyList<AppMessage> Messages, int Version, bool HasMore, IReadOnlyList<string> Notes);
+    IReadOnlyList<AppMessage> Messages, HandlerVersion Version, bool HasMore, IReadOnlyList<string> Notes);
 
 /// <param name="Settlements">In the order in which the messages were received.</param>
 sealed record SettleRequest(string App, long Serial, IReadOnlyList<Settlement> Settlements);
