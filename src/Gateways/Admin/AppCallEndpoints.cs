@@ -36,7 +36,7 @@ sealed class AppCallEndpoints(AdminContext context) : ICommandPalette
         {
             Since = seconds < 0 ? null : TimeSpan.FromSeconds(seconds),
             CallId = AppRoutes.Query(http, "call") is { } id ? CallRules.ParseId(id) : null,
-            Cursor = http.Request.Query["cursor"].FirstOrDefault(),
+            Cursor = AppRoutes.Query(http, "cursor"),
             Limit = (int)NodeEndpoints.Number(http, "limit", 1, AppLogQuery.LimitMax, absent: 100),
         };
         var page = await apps.Client.ReadLogsAsync(query, http.RequestAborted);
