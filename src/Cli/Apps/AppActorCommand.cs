@@ -69,7 +69,7 @@ sealed class AppActorCommand(CliContext context)
         }
         else if (print.Format == OutputFormat.Yaml)
         {
-            print.Document(JsonNode.Parse(actor.ToLine(), null, new() { MaxDepth = ActorDocument.DepthMax }));
+            print.Document(JsonNode.Parse(actor.ToLine(), null, new() { MaxDepth = ActorLimits.DocumentDepthMax }));
         }
         else
         {

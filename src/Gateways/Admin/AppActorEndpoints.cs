@@ -100,7 +100,7 @@ sealed record AppActorStatePageView(IReadOnlyList<ActorDocument> Items, string? 
 sealed record AppActorCountView(int Count);
 
 [JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, MaxDepth = ActorDocument.DepthMax,
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, MaxDepth = ActorLimits.DocumentDepthMax,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     Converters = [typeof(InstantConverter), typeof(EmbeddedJsonConverter)],
     GenerationMode = JsonSourceGenerationMode.Metadata)]

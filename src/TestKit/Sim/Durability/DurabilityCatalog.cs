@@ -9,7 +9,8 @@ namespace QuilActors.TestKit.Sim.Durability;
 /// <summary>The scenario names of the checked clients, the incidents and their checks.</summary>
 static class DurabilityCatalog
 {
-    const string Chat = "chat", AppActors = "actors", Triggers = "triggers", NobodyIsKicked = "nobody-is-kicked";
+    const string Chat = "chat", AppActors = "actors", Triggers = "triggers", Jobs = "jobs";
+    const string NobodyIsKicked = "nobody-is-kicked";
 
     static readonly (string Kind, Action<ScenarioRun, WorkloadSettings> Add)[] Workloads =
     [
@@ -23,6 +24,7 @@ static class DurabilityCatalog
         (Chat, (run, settings) => new ChatWorkload(Cluster.Of(run), IncidentsOf(run)).Add(settings)),
         (AppActors, (run, settings) => run.Part(_ => new ActorWorkload(Cluster.Of(run), Apps(run))).Add(settings)),
         (Triggers, (run, settings) => run.Part(_ => new TriggerWorkload(Cluster.Of(run), Apps(run))).Add(settings)),
+        (Jobs, (run, settings) => run.Part(_ => new JobWorkload(Cluster.Of(run), Apps(run))).Add(settings)),
         ("redeploys", (run, settings) => Apps(run).AddRedeploys(settings)),
         ("crashes", Incident(incidents => incidents.CrashAsync())),
         ("partitions", Incident(incidents => incidents.PartitionAsync())),
@@ -47,7 +49,7 @@ static class DurabilityCatalog
         ServiceWorkloads.Delivered, ServiceWorkloads.KeyUsed, ServiceWorkloads.Granted, ChatWorkload.Delivered,
         ActorWorkload.Called, ActorWorkload.Sent, ActorWorkload.AlarmFired, ActorWorkload.RolledBack,
         ActorWorkload.RanAgain, TriggerWorkload.MessageHandled, TriggerWorkload.UploadHandled, TriggerWorkload.Retried,
-        AppDeployments.Redeployed,
+        JobWorkload.Succeeded, AppDeployments.Redeployed,
         SimLsmStore.Flushed, SimLsmStore.Merged, SimLsmStore.Reopened,
         Incidents.Crashed, Incidents.Partitioned, Incidents.Wiped, Incidents.Restored, Incidents.StaleQuorum,
         Incidents.Damaged, Incidents.ClockAhead, Incidents.ClockBehind, Incidents.Joined, Incidents.Paused,
@@ -80,7 +82,7 @@ static class DurabilityCatalog
             {
                 HasServices = true,
                 Talks = run.Scenario.Workload.Any(workload => workload.Kind == Chat),
-                Apps = run.Scenario.Workload.Any(workload => workload.Kind is AppActors or Triggers) ? Code(run) : null,
+                Apps = run.Scenario.Workload.Any(one => one.Kind is AppActors or Triggers or Jobs) ? Code(run) : null,
                 FlushBytes = 8 << 10,
                 Dials = int.MaxValue,
                 ShardBits = 1,

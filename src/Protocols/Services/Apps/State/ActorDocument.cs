@@ -11,8 +11,6 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <param name="Alarm">In milliseconds since 1970.</param>
 sealed record ActorDocument(string Class, string Id, IReadOnlyDictionary<string, byte[]> State, long? Alarm = null)
 {
-    public const int DepthMax = ActorLimits.JsonDepthMax + 5;
-
     internal ActorKey Key => new(Class, Id);
 
     internal int Bytes => State.Sum(entry => ActorLimits.BytesOf(entry.Key, entry.Value));
@@ -21,7 +19,8 @@ sealed record ActorDocument(string Class, string Id, IReadOnlyDictionary<string,
     /// <exception cref="Refusal">A document is invalid. The message has its line.</exception>
     public static List<ActorDocument> ParseAll(ReadOnlySpan<byte> json)
     {
-        var reader = new Utf8JsonReader(json, new() { AllowMultipleValues = true, MaxDepth = DepthMax });
+        var reader = new Utf8JsonReader(
+            json, new() { AllowMultipleValues = true, MaxDepth = ActorLimits.DocumentDepthMax });
         var (documents, seen, start) = (new List<ActorDocument>(), new HashSet<ActorKey>(), 0);
         try
         {
@@ -80,7 +79,7 @@ sealed class EmbeddedJsonConverter : JsonConverter<byte[]>
 /// <summary>The format of exported files.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, PropertyNameCaseInsensitive = true,
-    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, MaxDepth = ActorDocument.DepthMax,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, MaxDepth = ActorLimits.DocumentDepthMax,
     RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true,
     UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow, Converters = [typeof(EmbeddedJsonConverter)],
     GenerationMode = JsonSourceGenerationMode.Metadata)]

@@ -5,6 +5,9 @@ static class ActorLimits
 {
     public const int NameCharsMax = 128, IdCharsMax = 256, KeyCharsMax = 512, JsonDepthMax = 128;
 
+    /// <summary>For JSON that embeds values.</summary>
+    public const int DocumentDepthMax = JsonDepthMax + 5;
+
     /// <summary>For one actor, as measured by <see cref="BytesOf"/>.</summary>
     public const int StateBytesMax = 1 << 20;
 
