@@ -45,6 +45,14 @@ public sealed class AppInvokerTests : VirtualTest
     }
 
     [Fact]
+    public void Reservations_leave_most_of_the_queue_to_requests()
+    {
+        for (var i = 0; i < 300; i++)
+            Do(() => _ = _invoker.ReserveAsync(Request.App, SlotPool.Handlers));
+        Assert.Equal(64, _activity.Slots(SlotPool.Handlers).Waiting);
+    }
+
+    [Fact]
     public void An_early_output_is_returned_while_the_call_keeps_its_slot()
     {
         _guest.Run = async (call, host) =>

@@ -22,7 +22,7 @@ sealed class AppInvoker(
     }
 
     public Task<IDisposable?> ReserveAsync(DeployedApp app, SlotPool pool)
-        => activity.Slots(pool).EnterAsync(app.Name, app.Manifest.Limits.MemoryBytes).AsTask();
+        => activity.Slots(pool).ReserveAsync(app.Name, app.Manifest.Limits.MemoryBytes);
 
     public void Log(DeployedApp app, string text, string? callId = null) => activity.Log(app, text, callId ?? "");
 

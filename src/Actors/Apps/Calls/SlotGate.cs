@@ -11,6 +11,7 @@ sealed class SlotGate(ActorSystem system, SlotLimits limits)
     readonly ActorSystem _system = system;
     readonly Lock _lock = new();
     readonly SlotScheduler _scheduler = new(limits);
+    int _reserving;
     bool _hasTimer;
 
     public SlotLimits Limits { get; } = limits;
@@ -40,6 +41,16 @@ sealed class SlotGate(ActorSystem system, SlotLimits limits)
             StartTimer();
             return new(decided);
         }
+    }
+
+    /// <summary>Like <see cref="EnterAsync"/>, for work that can be tried again later. It may fill only a quarter of
+    /// the queue, so that many triggers that fire together do not displace requests.</summary>
+    public async Task<IDisposable?> ReserveAsync(string app, long memoryBytes)
+    {
+        var slot = Interlocked.Increment(ref _reserving) <= Math.Max(1, Limits.Waiting / 4)
+            ? await EnterAsync(app, memoryBytes) : null;
+        Interlocked.Decrement(ref _reserving);
+        return slot;
     }
 
     void StartTimer()

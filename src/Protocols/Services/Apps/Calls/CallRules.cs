@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Apps;
 
@@ -29,9 +30,9 @@ static class CallRules
     }
 
     /// <summary>Returns the canonical form of an id that a user has typed.</summary>
-    /// <exception cref="Os.Services.Refusal">It is not a UUID.</exception>
+    /// <exception cref="Refusal">It is not a UUID.</exception>
     public static string ParseId(string text) => Guid.TryParse(text, out var id) ? id.ToString()
-        : throw Os.Services.Input.Wrong($"the call id '{text}'", "a UUID, as in the response header x-quil-call");
+        : throw Input.Wrong($"the call id '{text}'", "a UUID, as in the response header x-quil-call");
 
     public static GuestResult NoSlot(SlotPool pool, SlotLimits slots) => new(CallOutcome.TooManyRequests,
         $"no slot became free: this node runs {slots.Calls} such calls at once, {slots.CallsPerApp} per app, within "
@@ -44,13 +45,13 @@ static class CallRules
         if (result.Outcome == CallOutcome.Ok)
             return result;
         var detail = result.Detail.Length > DetailCharsMax ? result.Detail[..DetailCharsMax] + "..." : result.Detail;
-        var limit = LimitOf(result.Outcome, limits, isFunction: manifest.Function is not null);
+        var limit = LimitOf(result.Outcome, limits, manifest);
         return result with { Detail = $"{limit}\n{detail}".Trim() };
     }
 
-    static string LimitOf(CallOutcome outcome, AppLimits limits, bool isFunction)
+    static string LimitOf(CallOutcome outcome, AppLimits limits, AppManifest manifest)
     {
-        var highest = AppLimits.Highest;
+        var (highest, isFunction) = (AppLimits.Highest, manifest.Function is not null);
         return outcome switch
         {
             CallOutcome.OutOfFuel => $"the limit is {limits.Fuel} units of fuel; "
@@ -58,7 +59,7 @@ static class CallRules
             CallOutcome.OutOfMemory => $"the limit is {limits.MemoryBytes / 1048576.0:0.#} MiB of memory; "
                 + Remedy(limits.MemoryBytes < highest.MemoryBytes, "memory", "MemorySize"),
             CallOutcome.TimedOut => $"the limit is {limits.Time.TotalSeconds:0.###} s; "
-                + Remedy(limits.Time < highest.Time, "time", "Timeout"),
+                + Remedy(limits.Time < highest.Time && limits.Time == manifest.Limits.Time, "time", "Timeout"),
             CallOutcome.StackOverflow => "the stack has a fixed size; use less recursion",
             CallOutcome.AnswerTooLarge => $"the limit is {AppLimits.MessageBytesMax >> 20} MiB and cannot be raised; "
                 + "serve large files from a site, or in ranges",
