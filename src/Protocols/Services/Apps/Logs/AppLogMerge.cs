@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Wire;
 

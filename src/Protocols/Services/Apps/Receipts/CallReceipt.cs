@@ -1,4 +1,5 @@
 using System.Text.Json;
+using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 

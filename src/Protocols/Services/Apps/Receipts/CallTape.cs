@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
+using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Services.Apps;
