@@ -38,11 +38,8 @@ static class ManifestRules
     {
         foreach (var actor in manifest.Bindings.Where(one => one.Kind == BindingKind.Actor))
             RequireExport(actor.Target, $"bindings.{actor.Name}", $"export class {actor.Target} {{ ... }}");
-        // A Lambda-style handler receives every kind of event.
-        if (exports.Contains("handler"))
-            return;
-        if (manifest.Http.Routes.Count > 0 || exports.Count == 0)
-            RequireHandler("fetch", "request", exports.Count == 0 ? "serving requests" : "http.routes");
+        if (manifest.Http.Routes.Count > 0)
+            RequireHandler("fetch", "request", "http.routes");
         foreach (var trigger in manifest.Triggers.Where(one => one is { Qualifier: null, IsDisabled: false }))
         {
             var (name, argument) = trigger.Kind == TriggerKind.Schedule ? ("scheduled", "event") : ("queue", "batch");
