@@ -16,10 +16,11 @@ sealed class AppNetwork : IDisposable
 {
     static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
-    public AppNetwork(int nodes = 3, ulong seed = 1, SimApps? apps = null)
+    public AppNetwork(int nodes = 3, ulong seed = 1, SimApps? apps = null, HouseSettings? house = null)
     {
         (World, Apps) = (World.Create(seed), apps ?? new());
-        House = HouseNetwork.Build(World, nodes, new() { HasServices = true, Apps = Apps, Dials = nodes });
+        House = HouseNetwork.Build(
+            World, nodes, (house ?? new()) with { HasServices = true, Apps = Apps, Dials = nodes });
         Run(10);
     }
 
