@@ -16,7 +16,7 @@ public sealed class AppRuntimeTests : IDisposable
 {
     static readonly AppManifest Shop = new() { Name = "shop", Main = "index.js" };
 
-    readonly AppNetwork _net = new();
+    readonly AppNetwork _net = new(house: new() { AdminTurn = TimeSpan.FromSeconds(1) });
 
     FaultBuilder Now => _net.World.At(_net.World.Now);
 
@@ -95,14 +95,12 @@ public sealed class AppRuntimeTests : IDisposable
     public void A_runner_that_keeps_failing_is_a_warning()
     {
         _net.Deploy(Shop, _ => throw new SimTrapException(CallOutcome.RunnerLost));
-        for (var call = 0; call < 3; call++)
+        for (var call = 0; call < 6; call++)
         {
             _net.Invoke("shop");
             _net.Run(2);
         }
-        Assert.True(_net.World.RunUntil(
-            () => First.Feed!.Status?.Health?.Issues.Any(one => one is { Check: HealthModel.Apps, IsFault: false })
-                == true, TimeSpan.FromMinutes(5)));
+        Assert.Contains(First.Feed!.Status!.Health!.Issues, one => one is { Check: HealthModel.Apps, IsFault: false });
     }
 
     [Fact]
