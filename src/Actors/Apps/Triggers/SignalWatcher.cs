@@ -44,7 +44,7 @@ sealed class SignalWatcher : ReceiveActor, IWithTimers, IInspectable
 
     public static Props Props(AppScope scope) => NodeProps.Of(() => new SignalWatcher(scope));
 
-    public static ActorSelection Find(AppScope scope) => scope.System.ActorSelection(scope.Os.Path / "apps" / Name);
+    public static ICanTell Find(AppScope scope) => scope.System.ActorSelection(scope.Os.Path / "apps" / Name);
 
     public IReadOnlyDictionary<string, object?> Inspect()
         => new Dictionary<string, object?> { ["signals"] = _subscribers.Count, ["cursor"] = _cursor };
