@@ -17,8 +17,6 @@ export function appFrames(error: Error): string {
 }
 
 export function describeFailure(thrown: unknown): Failure {
-  // QuickJS throws null when it cannot even allocate the error.
-  if (thrown === null) return { name: 'InternalError', message: 'out of memory', stack: '', outcome: 'OutOfMemory' };
   if (!(thrown instanceof Error)) {
     return { name: 'Error', message: typeof thrown === 'string' ? thrown : part('inspect').inspect(thrown), stack: '' };
   }
