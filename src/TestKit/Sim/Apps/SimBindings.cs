@@ -3,7 +3,7 @@ using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Os.Services;
-using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Os.Buckets;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 
