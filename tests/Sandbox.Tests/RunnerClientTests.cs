@@ -105,6 +105,16 @@ public sealed class RunnerClientTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Invalid_code_is_not_loaded_again_for_every_call()
+    {
+        var reads = 0;
+        _guest.Runner = new("", (_, _) => Task.FromResult(new byte[++reads]), _ => { });
+        Assert.Contains("not a WebAssembly module", await _guest.LoadErrorAsync(), StringComparison.Ordinal);
+        await _guest.ExpectAsync(CallOutcome.Unavailable);
+        Assert.Equal(1, reads);
+    }
+
+    [Fact]
     public async Task The_runner_cleans_up_and_exits_when_its_node_is_gone()
     {
         using var process = ChildProcess.Start(ChildProcess.RunVerb, "");

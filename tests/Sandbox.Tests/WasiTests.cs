@@ -51,6 +51,16 @@ public sealed class WasiTests
     }
 
     [Fact]
+    public async Task Host_calls_beyond_the_limit_do_not_reach_the_node()
+    {
+        var guest = Wat.Command(
+            "(loop (br_if 0 (i32.eq (call $ask (i32.const 32) (i32.const 3)) (i32.const 3)))) (call $head)"
+            + Wat.RelayHostCall);
+        Assert.Contains("TooManyCalls", await guest.ValueAsync(), StringComparison.Ordinal);
+        Assert.Equal(AppLimits.HostCallsMax, guest.HostCalls.Count);
+    }
+
+    [Fact]
     public async Task An_oversized_host_call_does_not_reach_the_node()
     {
         var guest = Wat.Command("call $head "

@@ -20,6 +20,7 @@ sealed class CallContext(WasmEngine engine, Store store, CallRequest request, IN
 
     readonly ArrayBufferWriter<byte> _output = new();
     ulong _randomRequests;
+    int _hostCalls;
 
     public CallRequest Request => request;
 
@@ -138,6 +139,9 @@ sealed class CallContext(WasmEngine engine, Store store, CallRequest request, IN
             return GuestMessage.Error("TooLarge", $"a host call of {length} bytes {SizeRule}");
         if (node is null)
             return GuestMessage.Error("NotAvailable", "host calls are not available while the app is loading");
+        // The node would refuse it too, but a guest that keeps trying must not cost the node any time.
+        if (++_hostCalls > AppLimits.HostCallsMax)
+            return CallRules.TooManyHostCalls;
         var response = node.Ask(message);
         Now = response.Time * NanosecondsPerMillisecond;
         Charge(response.Message.Bytes.Length);

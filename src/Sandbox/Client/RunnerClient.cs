@@ -10,14 +10,15 @@ sealed class RunnerClient(
     string cacheFolder, Func<AppFile, CancellationToken, Task<byte[]>> readFile, Action<string> warn)
     : IGuestRunner, IAsyncDisposable
 {
-    const int ParallelLoads = 4, AttemptsMax = 2;
+    const int AttemptsMax = 2;
 
     static readonly AppLimits StripLimits = AppLimits.Highest with { Time = TimeSpan.FromMinutes(2) };
 
     readonly RunnerSupervisor _runners = new(cacheFolder, warn);
     readonly ProgramReader _reader = new(readFile);
-    readonly SemaphoreSlim _loadSlots = new(ParallelLoads);
-    readonly Dictionary<Bytes32, Task<LoadedProgram>> _loading = [];
+
+    // Separate, so that long compilations do not delay JavaScript apps.
+    readonly LoadQueue _scriptLoads = new(new(4)), _wasiLoads = new(new(3));
 
     // Loading is deterministic, so a description stays valid when the runner evicts the program or restarts.
     readonly ConditionalWeakTable<AppProgram, LoadedProgram> _descriptions = [];
@@ -26,15 +27,16 @@ sealed class RunnerClient(
     public int? ProcessId => _runners.Current?.Id;
 
     /// <summary>The user's cache folder, which lets all nodes of a machine share one compilation of QuickJS.</summary>
-    /// <param name="fallback">For a user without a home folder.</param>
+    /// <param name="fallback">For a user without a writable home folder.</param>
     public static string CacheFolder(string fallback)
     {
         if (Environment.GetEnvironmentVariable("QUIL_CODE_CACHE") is { Length: > 0 } chosen)
             return Path.GetFullPath(chosen);
-        if (Environment.GetEnvironmentVariable("XDG_CACHE_HOME") is { } caches && Path.IsPathRooted(caches))
-            return Path.Combine(caches, "quil", "code");
-        var home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
-        return home is "" or "/" ? fallback : Path.Combine(home, ".cache", "quil", "code");
+        var caches = Environment.GetEnvironmentVariable("XDG_CACHE_HOME") is { Length: > 0 } configured
+            ? configured
+            : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".cache");
+        var shared = Path.Combine(caches, "quil", "code");
+        return Path.IsPathRooted(shared) && CodeCache.TryCreatePrivate(shared) ? shared : fallback;
     }
 
     /// <summary>Starts and stops a runner. Returns why this machine cannot run guests, or null if it can.</summary>
@@ -59,7 +61,7 @@ sealed class RunnerClient(
             return result;
         try
         {
-            return await LoadAndRunAsync(request, host, () => _reader.ReadAsync(call.Program, unstored: null));
+            return await LoadAndRunAsync(request, host, () => QueueLoadAsync(call.Program, files: null));
         }
         catch (Refusal refusal)
         {
@@ -72,7 +74,7 @@ sealed class RunnerClient(
     {
         if (_descriptions.TryGetValue(program, out var known))
             return known;
-        var loaded = await LoadOnceAsync(program.Id, () => _reader.ReadAsync(program, files)).WaitAsync(cancel);
+        var loaded = await QueueLoadAsync(program, files).WaitAsync(cancel);
         _descriptions.AddOrUpdate(program, loaded);
         return loaded;
     }
@@ -87,7 +89,8 @@ sealed class RunnerClient(
         }
         var stripper = ProgramSource.TypeStripper;
         var request = new CallRequest(stripper.Id, message, StripLimits, Seed: default, StartedAt: 0, IsFresh: false);
-        var result = await LoadAndRunAsync(request, host: null, () => Task.FromResult(stripper)).WaitAsync(cancel);
+        Task LoadStripper() => _scriptLoads.RunAsync(stripper.Id, () => SendAsync(stripper));
+        var result = await LoadAndRunAsync(request, host: null, LoadStripper).WaitAsync(cancel);
         return result.Outcome switch
         {
             CallOutcome.Ok => Encoding.UTF8.GetString(result.Output.Body.Span),
@@ -98,43 +101,29 @@ sealed class RunnerClient(
 
     public ValueTask DisposeAsync() => _runners.DisposeAsync();
 
-    async Task<GuestResult> LoadAndRunAsync(CallRequest request, IGuestHost? host, Func<Task<ProgramSource>> read)
+    async Task<GuestResult> LoadAndRunAsync(CallRequest request, IGuestHost? host, Func<Task> load)
     {
         for (var attempt = 0; attempt < AttemptsMax; attempt++)
         {
-            await LoadOnceAsync(request.ProgramId, read);
+            await load();
             if (_runners.Current is { } runner && await runner.TryRunAsync(request, host) is { } result)
                 return result;
         }
         throw new Refusal(Refusal.Unavailable, "the app runner could not keep the program loaded");
     }
 
-    /// <summary>Concurrent callers share one load, which continues if they give up.</summary>
-    Task<LoadedProgram> LoadOnceAsync(Bytes32 id, Func<Task<ProgramSource>> read)
-    {
-        lock (_loading)
-            return _loading.GetValueOrDefault(id) ?? (_loading[id] = Task.Run(() => ReadAndLoadAsync(id, read)));
-    }
+    Task<LoadedProgram> QueueLoadAsync(AppProgram program, IReadOnlyDictionary<string, byte[]>? files)
+        => (program.Manifest.IsJavaScript ? _scriptLoads : _wasiLoads)
+            .RunAsync(program.Id, async () => await SendAsync(await _reader.ReadAsync(program, files)));
 
-    async Task<LoadedProgram> ReadAndLoadAsync(Bytes32 id, Func<Task<ProgramSource>> read)
+    async Task<LoadedProgram> SendAsync(ProgramSource source)
     {
-        await _loadSlots.WaitAsync();
-        try
+        for (var attempt = 0; attempt < AttemptsMax; attempt++)
         {
-            var source = await read();
-            for (var attempt = 0; attempt < AttemptsMax; attempt++)
-            {
-                var runner = await _runners.GetAsync();
-                if (await runner.TryLoadAsync(source) is { } loaded)
-                    return loaded;
-            }
-            throw new Refusal(Refusal.Unavailable, "the app runner ended while it loaded the program");
+            var runner = await _runners.GetAsync();
+            if (await runner.TryLoadAsync(source) is { } loaded)
+                return loaded;
         }
-        finally
-        {
-            _loadSlots.Release();
-            lock (_loading)
-                _loading.Remove(id);
-        }
+        throw new Refusal(Refusal.Unavailable, "the app runner ended while it loaded the program");
     }
 }

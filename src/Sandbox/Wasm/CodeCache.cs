@@ -13,7 +13,7 @@ sealed class CodeCache(string folder, Action<string> warn, long bytesMax = 1L <<
     const string Extension = ".quilcode";
 
     /// <summary>Creates the folder if necessary, and tells whether only its owner has access.</summary>
-    static bool TryCreatePrivate(string folder)
+    public static bool TryCreatePrivate(string folder)
     {
         try
         {
