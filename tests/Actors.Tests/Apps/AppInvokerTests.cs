@@ -39,7 +39,7 @@ public sealed class AppInvokerTests : VirtualTest
         Assert.False(refused.IsCompleted);
         var admitted = Start(Request);
         Assert.Equal(CallOutcome.TooManyRequests, Await(() => refused).Outcome);
-        Assert.Contains("quil.apps.calls", Log());
+        Assert.Contains("quil.apps.calls", AppLog());
         Do(slot.Dispose);
         Assert.True(Await(() => admitted).IsOk);
     }
@@ -62,10 +62,10 @@ public sealed class AppInvokerTests : VirtualTest
             return Ok with { Log = $"slept {(woken.Time - call.StartedAt) / 1000} s" };
         };
         Assert.True(Invoke(Request with { AllowsEarlyOutput = true }).IsOk);
-        Assert.Equal((1, ""), (_activity.Usage()[0].Running, Log()));
+        Assert.Equal((1, ""), (_activity.Usage()[0].Running, AppLog()));
         Run(4 * Second);
         Assert.Equal(0, _activity.Usage()[0].Running);
-        Assert.StartsWith("slept 3 s", Log());
+        Assert.StartsWith("slept 3 s", AppLog());
     }
 
     [Theory]
@@ -107,7 +107,7 @@ public sealed class AppInvokerTests : VirtualTest
         Expect<SetBucket>();
         var result = Await(() => call);
         Assert.Equal((CallOutcome.Unavailable, 0), (result.Outcome, result.Output.Bytes.Length));
-        Assert.Matches("fresh: True\n.*receipt was not stored", Log());
+        Assert.Matches("fresh: True\n.*receipt was not stored", AppLog());
     }
 
     [Fact]
@@ -132,7 +132,7 @@ public sealed class AppInvokerTests : VirtualTest
             _ports.Directory.Remove("shop");
             _activity.Prune(newestSerial);
             _ports.Directory.Set(Request.App);
-            return Log();
+            return AppLog();
         }
     }
 
@@ -162,7 +162,7 @@ public sealed class AppInvokerTests : VirtualTest
 
     AppCallResult Invoke(InvokeApp request) => Await(() => _invoker.InvokeAsync(request));
 
-    string Log() => string.Join('\n', _activity.ReadLog(new(new("shop"), null)).Entries
+    string AppLog() => string.Join('\n', _activity.ReadLog(new(new("shop"), null)).Entries
         .SelectMany(entry => entry.Lines("n1")).Select(line => line.Text));
 
     sealed class ScriptedGuest : IGuestRunner, IAppBindings
