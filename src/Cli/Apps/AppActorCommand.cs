@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using QuilActors.Gateways.Admin;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
@@ -59,7 +58,7 @@ sealed class AppActorCommand(CliContext context)
     async Task ShowAsync(ParseResult parsed, AdminClient admin, Printer print, CancellationToken cancel)
     {
         var actor = (await admin.GetAsync(Route(parsed, "/actors/state", parsed.GetValue(_class), parsed.GetValue(_id)),
-            AppActorJson.Default.AppActorStatePageView, cancel)).Items[0];
+            ActorDocumentJson.Default.AppActorStatePageView, cancel)).Items[0];
         if (print.IsTable)
         {
             print.Fields([("class", actor.Class), ("id", actor.Id),
@@ -84,7 +83,7 @@ sealed class AppActorCommand(CliContext context)
         {
             (var actors, after) = await admin.GetAsync(
                 Route(parsed, "/actors/state", parsed.GetValue(_anyClass), parsed.GetValue(_anyId), after),
-                AppActorJson.Default.AppActorStatePageView, cancel);
+                ActorDocumentJson.Default.AppActorStatePageView, cancel);
             // Escaping for a terminal would change the size of the values, so a file gets them unchanged.
             foreach (var line in actors.Select(actor => actor.ToLine()))
                 await context.Output.WriteLineAsync(context.TerminalWidth is null ? line : Plain.Line(line));

@@ -1,4 +1,3 @@
-using System.Text.Json.Serialization;
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Services;
@@ -42,7 +41,7 @@ sealed class AppActorEndpoints(AdminContext context) : ICommandPalette
     {
         var page = await AskAsync<ActorDocument>(http, ActorCalls.Export(AppRoutes.Name(http), SelectionOf(http)));
         await AdminReply.JsonAsync(
-            http, new(page.Items, page.Next?.ToString()), AppActorJson.Default.AppActorStatePageView);
+            http, new(page.Items, page.Next?.ToString()), ActorDocumentJson.Default.AppActorStatePageView);
     }
 
     async Task ImportAsync(HttpContext http, AppPlatform platform)
@@ -75,36 +74,3 @@ sealed class AppActorEndpoints(AdminContext context) : ICommandPalette
     async Task<ActorBatch<T>> AskAsync<T>(HttpContext http, Call call)
         => ActorCalls.Read<ActorBatch<T>>(await context.Services!.AskAsync(call, http.RequestAborted));
 }
-
-/// <summary>An actor of an app that has stored values or an alarm.</summary>
-/// <param name="Class">The name of its class.</param>
-/// <param name="Id">Its id within the class.</param>
-/// <param name="Keys">The number of stored values.</param>
-/// <param name="Bytes">The size of its state, as counted against the limit.</param>
-/// <param name="Changed">The time of its last write.</param>
-/// <param name="Alarm">The time of its alarm.</param>
-sealed record AppActorView(string Class, string Id, int Keys, int Bytes, Instant Changed, Instant? Alarm);
-
-/// <summary>A page of actors.</summary>
-/// <param name="Items">Sorted by class and id.</param>
-/// <param name="Next">The parameter <c>after</c> for the next page; absent on the last.</param>
-sealed record AppActorPageView(IReadOnlyList<AppActorView> Items, string? Next);
-
-/// <summary>A page of actors with their state.</summary>
-/// <param name="Items">Sorted by class and id.</param>
-/// <param name="Next">The parameter <c>after</c> for the next page; absent on the last.</param>
-sealed record AppActorStatePageView(IReadOnlyList<ActorDocument> Items, string? Next);
-
-/// <summary>The result of an import or a removal.</summary>
-/// <param name="Count">The number of actors.</param>
-sealed record AppActorCountView(int Count);
-
-[JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, MaxDepth = ActorLimits.DocumentDepthMax,
-    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-    Converters = [typeof(InstantConverter), typeof(EmbeddedJsonConverter)],
-    GenerationMode = JsonSourceGenerationMode.Metadata)]
-[JsonSerializable(typeof(AppActorPageView))]
-[JsonSerializable(typeof(AppActorStatePageView))]
-[JsonSerializable(typeof(AppActorCountView))]
-sealed partial class AppActorJson : JsonSerializerContext;

@@ -64,6 +64,11 @@ sealed record ActorDocument(string Class, string Id, IReadOnlyDictionary<string,
     }
 }
 
+/// <summary>A page of actors with their state.</summary>
+/// <param name="Items">Sorted by class and id.</param>
+/// <param name="Next">The parameter <c>after</c> for the next page; absent on the last.</param>
+sealed record AppActorStatePageView(IReadOnlyList<ActorDocument> Items, string? Next = null);
+
 /// <summary>Embeds bytes that are JSON, unchanged.</summary>
 sealed class EmbeddedJsonConverter : JsonConverter<byte[]>
 {
@@ -83,5 +88,5 @@ sealed class EmbeddedJsonConverter : JsonConverter<byte[]>
     RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true,
     UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow, Converters = [typeof(EmbeddedJsonConverter)],
     GenerationMode = JsonSourceGenerationMode.Metadata)]
-[JsonSerializable(typeof(ActorDocument))]
+[JsonSerializable(typeof(AppActorStatePageView))]
 sealed partial class ActorDocumentJson : JsonSerializerContext;
