@@ -1,5 +1,4 @@
 using System.IO.Compression;
-using QuilActors.Gateways.Apps;
 using QuilActors.Host.Apps;
 using QuilActors.Protocols.Services.Apps;
 
@@ -47,8 +46,8 @@ static class AppPacker
         if (manifest.Site?.Folder is { } site && !files.Exists(file => ProjectFiles.IsWithin(file.Path, site)))
             throw Missing($"site.folder = {site}, but {project.Folder} has no files to upload there");
         var bytes = files.Sum(static file => file.File.Length);
-        return bytes <= AppArchive.BytesMax ? files : throw new CliException(ExitCode.Usage, "TooLarge",
-            $"the app has {Units.Bytes(bytes)}, but the limit is {Units.Bytes(AppArchive.BytesMax)}",
+        return bytes <= AppUpload.BytesMax ? files : throw new CliException(ExitCode.Usage, "TooLarge",
+            $"the app has {Units.Bytes(bytes)}, but the limit is {Units.Bytes(AppUpload.BytesMax)}",
             "serve large files from a bucket, with site.bucket");
     }
 
@@ -57,7 +56,7 @@ static class AppPacker
             || ProjectFiles.IsWithin(manifest.Site?.Folder, path) || ProjectFiles.IsWithin(path, manifest.Site?.Folder);
 
     static bool NeedsFile(AppManifest manifest, string path) => path != AppConf.FileName && (path == manifest.Main
-        || ProjectFiles.IsWithin(path, manifest.Site?.Folder) || manifest.IsJavaScript && AppArchive.IsCode(path));
+        || ProjectFiles.IsWithin(path, manifest.Site?.Folder) || manifest.IsJavaScript && AppUpload.IsCode(path));
 
     static CliException Missing(string message)
         => new(ExitCode.Usage, "NoFile", message, "correct the path in app.conf, or create it with a `build` command");
