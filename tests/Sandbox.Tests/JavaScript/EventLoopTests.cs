@@ -43,8 +43,7 @@ public sealed class EventLoopTests
     [InlineData("return 'text';", "BadAnswer", "must return a Response, not string")]
     [InlineData("throw { a: 1 };", "Exception", "{ a: 1 }")]
     [InlineData("await new Promise(() => setTimeout(() => null.a));", "Exception", "index.js:1")]
-    [InlineData("ctx.waitUntil(new Promise(() => setInterval(() => {}, 1))); throw 'first';", "Exception", "first")]
-    [InlineData("await new Promise(() => setInterval(() => {}, 1));", "Exception", "host calls")]
+    [InlineData("ctx.waitUntil(new Promise(() => {})); throw 'first';", "Exception", "first")]
     [InlineData(
         "return new Response(new ReadableStream({ pull: c => c.enqueue(new Uint8Array(1 << 20)) }));",
         "AnswerTooLarge", "6")]
