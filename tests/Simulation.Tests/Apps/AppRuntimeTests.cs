@@ -63,7 +63,11 @@ public sealed class AppRuntimeTests : IDisposable
         var directory = Runtime(2).Scope.Ports.Directory;
         Assert.Same(Assert.Single(directory.All()), directory.FindByHost("shop.example"));
         for (var node = 2; node >= 0; node--)
+        {
             _net.Invoke("shop", node, node);
+            // The clocks of the nodes differ slightly.
+            _net.Run(2);
+        }
         Assert.Equal(["2", "1", "0"], Logs().Lines.Where(line => line.Outcome is null).Select(line => line.Text));
     }
 
