@@ -1,4 +1,3 @@
-using QuilActors.Gateways.Admin;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Services.Apps;
 using static QuilActors.Cli.Tests.Reference.RouteCatalog;
@@ -58,8 +57,8 @@ static class AppRouteCatalog
         return
         [
             Route("GET apps/{app}/actors", "List actors that have state", json.AppActorPageView).With(type, id, after),
-            Route("GET apps/{app}/actors/state", "Export the state of actors", json.AppActorStatePageView)
-                .With(type, id, after),
+            Route("GET apps/{app}/actors/state", "Export the state of actors",
+                ActorDocumentJson.Default.AppActorStatePageView).With(type, id, after),
             Route("PUT apps/{app}/actors/state", "Import the state of actors", json.AppActorCountView)
                 .Takes("application/x-ndjson").With(Flag("replace", "Overwrite actors that already have state.")),
             Route("DELETE apps/{app}/actors", "Delete the state of actors", json.AppActorCountView)

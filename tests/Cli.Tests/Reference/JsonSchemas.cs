@@ -11,7 +11,7 @@ namespace QuilActors.Cli.Tests.Reference;
 /// named components, and it treats a constructor parameter as required even if the API omits it when null.</summary>
 sealed class JsonSchemas
 {
-    readonly XmlComments _comments = new(typeof(AdminJson).Assembly, typeof(Gateways.Admin.AdminGateway).Assembly);
+    readonly XmlComments _comments = new(typeof(AdminJson).Assembly);
     readonly Dictionary<string, Type> _types = [];
     readonly SortedDictionary<string, JsonNode?> _components = new(StringComparer.Ordinal);
 

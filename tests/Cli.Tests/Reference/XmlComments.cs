@@ -3,11 +3,11 @@ using System.Xml.Linq;
 
 namespace QuilActors.Cli.Tests.Reference;
 
-/// <summary>The documentation comments of assemblies as Markdown; empty where a member has none.</summary>
-sealed class XmlComments(params Assembly[] assemblies)
+/// <summary>An assembly's documentation comments as Markdown; empty where a member has none.</summary>
+sealed class XmlComments(Assembly assembly)
 {
-    readonly ILookup<string, XElement> _members = assemblies
-        .Select(one => XDocument.Load(Path.ChangeExtension(one.Location, "xml"), LoadOptions.PreserveWhitespace))
+    readonly ILookup<string, XElement> _members = XDocument
+        .Load(Path.ChangeExtension(assembly.Location, "xml"), LoadOptions.PreserveWhitespace)
         .Descendants("member").ToLookup(member => member.Attribute("name")!.Value);
 
     public string Of(Type type) => Summary($"T:{type.FullName}");
