@@ -4,6 +4,7 @@ using QuilActors.Gateways.Files;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Tests.Shared;
 
 namespace QuilActors.Gateways.Tests.Apps;
 
@@ -53,7 +54,8 @@ public sealed class AppDeployerTests
     public async Task A_large_site_takes_no_room_in_the_table_and_only_changed_files_are_uploaded()
     {
         await using var rig = new DeployRig();
-        var pages = Enumerable.Range(0, 10_000).Select(number => ($"{number}.html", $"page {number}")).ToArray();
+        var pages = Enumerable.Range(0, Tier.Count(fast: 200, all: 10_000, soak: 40_000))
+            .Select(number => ($"{number}.html", $"page {number}")).ToArray();
         await rig.DeployAsync(Site, TestZip.Of(pages));
         var uploads = 0;
         rig.Store.Change = answer =>
