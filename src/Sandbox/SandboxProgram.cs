@@ -17,7 +17,7 @@ static class SandboxProgram
                 [ChildProcess.RunVerb, var cacheFolder] => RunnerServer.Run(cacheFolder),
                 [ChildProcess.CompileVerb, var options, var isUserCode]
                     => Compiler.Run(Enum.Parse<EngineOptions>(options), bool.Parse(isUserCode)),
-                _ => Fail("this program is started by a node; use quil instead"),
+                _ => Fail("only a node of the same version can start it; restart the node after an upgrade"),
             };
         }
         catch (Exception fault) when (fault is DllNotFoundException or BadImageFormatException)

@@ -7,7 +7,8 @@ namespace QuilActors.Sandbox;
 /// <summary>Starts this assembly as a process that ends when its standard input closes.</summary>
 static class ChildProcess
 {
-    public const string RunVerb = "run", CompileVerb = "compile";
+    /// <summary>The number is the version of the protocol, since quil may be upgraded under a running node.</summary>
+    public const string RunVerb = "run/1", CompileVerb = "compile/1";
 
     // Other variables may hold the node's keys.
     static readonly string[] InheritedVariables = ["TMPDIR", "TEMP", "SystemRoot", "LD_LIBRARY_PATH"];
@@ -16,7 +17,10 @@ static class ChildProcess
     public static Process Start(params string[] arguments)
     {
         var dotnet = Path.GetFullPath("../../../dotnet", RuntimeEnvironment.GetRuntimeDirectory());
-        var start = new ProcessStartInfo(dotnet, [typeof(ChildProcess).Assembly.Location, .. arguments])
+        // Only the main program's list of dependencies is published, and it locates the native libraries.
+        var dependencies = $"{AppContext.GetData("APP_CONTEXT_DEPS_FILES")}".Split(';')[0];
+        var program = typeof(ChildProcess).Assembly.Location;
+        var start = new ProcessStartInfo(dotnet, ["exec", "--depsfile", dependencies, program, .. arguments])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,

@@ -1,6 +1,6 @@
 namespace QuilActors.Sandbox;
 
-/// <summary>The messages between a node and its runner. Both are the same build, so the format has no version.
+/// <summary>The messages between a node and its runner. A change needs a new <see cref="ChildProcess.RunVerb"/>.
 /// </summary>
 enum FrameKind : byte
 {
