@@ -14,7 +14,7 @@ public sealed partial class DependencyTests
         ["Engine"] = [],
         ["Protocols"] = ["Crypto"],
         ["Query"] = ["Protocols"],
-        ["Sandbox"] = ["Protocols"],
+        ["Sandbox"] = ["Protocols", "Crypto"],
         ["Storage"] = ["Query", "Protocols"],
         ["Actors"] = ["Protocols", "Storage"],
         ["Gateways"] = ["Actors", "Protocols", "Storage", "Query"],

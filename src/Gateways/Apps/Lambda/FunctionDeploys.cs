@@ -47,9 +47,9 @@ sealed class FunctionDeploys(AppPlatform platform, FunctionStore store, LambdaRe
     AppManifest WithCode(AppManifest manifest, AppArchive code)
     {
         manifest = FunctionManifests.WithMain(manifest, code.Has);
-        return FunctionManifests.WithConf(manifest, code.ReadConf() is { } conf
-            ? platform.ParseConf(conf, new() { Name = manifest.Name, Main = manifest.Main, Function = manifest.Function })
-            : null);
+        var defaults = new AppManifest { Name = manifest.Name, Main = manifest.Main, Function = manifest.Function };
+        return FunctionManifests.WithConf(
+            manifest, code.ReadConf() is { } conf ? platform.ParseConf(conf, defaults) : null);
     }
 
     async Task<AppArchive> ReadCodeAsync(Input code)

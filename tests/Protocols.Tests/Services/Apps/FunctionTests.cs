@@ -23,8 +23,8 @@ public sealed class FunctionTests
     {
         var account = _lambda.World.Account;
         text = text.Replace("ACCOUNT", account.Number, StringComparison.Ordinal);
-        Assert.Equal(
-            new FunctionArn("f", qualifier), FunctionNames.Read(Input.Parse($$"""{"FunctionName":"{{text}}"}"""), account));
+        Assert.Equal(new FunctionArn("f", qualifier),
+            FunctionNames.Read(Input.Parse($$"""{"FunctionName":"{{text}}"}"""), account));
     }
 
     [Theory]

@@ -30,7 +30,8 @@ sealed class FunctionVersions(TableTransaction tx, AppRow app)
     public PublishedVersionRow Publish(int appVersion, string? description)
     {
         var last = tx.Get<long>(_prefix + "last");
-        if (tx.Get<PublishedVersionRow>(KeyOf(last)) is { } known && ContentOf(known.AppVersion) == ContentOf(appVersion))
+        if (tx.Get<PublishedVersionRow>(KeyOf(last)) is { } known
+            && ContentOf(known.AppVersion) == ContentOf(appVersion))
             return known;
         tx.RequireFewer(VersionPrefix, VersionsMax, "published versions");
         var version = new PublishedVersionRow(last + 1, appVersion, description);

@@ -25,7 +25,8 @@ static class FunctionView
             ["CodeSha256"] = CodeSha256(manifest),
             ["Timeout"] = (long)Math.Ceiling(manifest.Limits.Time.TotalSeconds),
             ["MemorySize"] = manifest.Limits.MemoryBytes >> 20,
-            ["Environment"] = manifest.Vars.Count > 0 ? new JsonObject { ["Variables"] = manifest.Vars.ToJson() } : null,
+            ["Environment"] = manifest.Vars.Count > 0
+                ? new JsonObject { ["Variables"] = manifest.Vars.ToJson() } : null,
             ["LastModified"] = Labels.Time(manifest.CreatedAt)[..^1] + "+0000",
             ["PackageType"] = "Zip",
             ["State"] = app.IsDisabled ? "Inactive" : "Active",
