@@ -71,6 +71,7 @@ public sealed class AppRightsTests : RegistryTest
     [InlineData("s3:GetObject")]
     [InlineData("s3:PutBucketNotification")]
     [InlineData("iot:Subscribe")]
+    [InlineData("iot:RetainPublish")]
     [InlineData("graph:Write")]
     [InlineData("kms:Decrypt")]
     public void A_deploy_and_a_rollback_need_every_right_that_they_confer(string action)
@@ -78,7 +79,11 @@ public sealed class AppRightsTests : RegistryTest
         Use("kms").Do("CreateKey", new { AliasName = "alias/cards" });
         var manifest = Shop with
         {
-            Bindings = [Orders, new("G", BindingKind.Graph, "default", "", true), new("K", BindingKind.Key, "cards")],
+            Bindings =
+            [
+                Orders, new("G", BindingKind.Graph, "default", "", true), new("K", BindingKind.Key, "cards"),
+                new("T", BindingKind.Topic, "till/+"),
+            ],
             Triggers = [new(TriggerKind.Queue, "work"), new(TriggerKind.Bucket, "inbox"), new(TriggerKind.Topic, "a")],
             Site = new() { Bucket = "pages" },
             Http = new(true, [], []),

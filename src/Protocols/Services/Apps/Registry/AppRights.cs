@@ -70,6 +70,10 @@ static class AppRights
         {
             if (right.Actions.FirstOrDefault(action => !Delegation.AllowsAll(held, action, right.Resource)) is { } odd)
                 throw Lacks(right, odd, $"the policies of the user {tx.User} do not allow all of that");
+            // Whoever may publish may also retain, unless that is denied.
+            if (right.Actions is ["iot:Publish"]
+                && held.Exists(one => !one.Allows && one.MayCoverAny("iot:RetainPublish", right.Resource, null)))
+                throw Lacks(right, "iot:RetainPublish", $"the policies of the user {tx.User} deny that");
         }
     }
 
