@@ -216,8 +216,7 @@ sealed class Binder(QueryBudget budget, Dictionary<string, Term> parameters)
 
     void RequireNew(BindPattern bind, Variables known)
     {
-        // A parameter is assigned its one value in each SELECT that lists it.
-        if (known.Has(bind.Variable) && !parameters.ContainsKey(Names[bind.Variable][1..]))
+        if (known.Has(bind.Variable))
             throw new GraphException(GraphFault.Syntax, $"AS needs a new variable, not {Names[bind.Variable]}");
     }
 

@@ -24,8 +24,10 @@ sealed class ParameterText(Dictionary<string, Term> parameters)
             return null;
         if (isValues || last.Is("AS"))
             throw token.Fault($"?{token.Text} is given a value, so the query cannot assign it", "use another name");
+        // A subquery gets another name for the column, because the query around it may assign the name too.
+        var column = depth == 0 ? token.Text : $"{token.Text}__{depth}";
         return last.IsAny("LIMIT", "OFFSET") ? CountOf(term, token)
-            : depth == _columnsDepth ? $"({TextOf(term)} AS ?{token.Text})"
+            : depth == _columnsDepth ? $"({TextOf(term)} AS ?{column})"
             : depth == _keysDepth ? $"({TextOf(term)})"
             : TextOf(term);
     }
