@@ -13,6 +13,10 @@ public sealed class AppsReaderTests
         Assert.Equal(new SlotLimits(), Load().Slots);
     }
 
+    [Fact]
+    public void The_limits_on_calls_are_read() => Assert.Equal(
+        new SlotLimits(8, 3, 1 << 30), Load("apps.calls=8", "apps.calls-per-app=3", "apps.memory=1GiB").Slots);
+
     [Theory]
     [InlineData("gateway.listen=\"0.0.0.0:8610\"", "127.0.0.1:8616")]
     [InlineData("gateway.listen=\"0.0.0.0:65535\"", null)]

@@ -241,13 +241,13 @@ public sealed class SettingsLoaderTests : IDisposable
     {
         var keys = new List<string>();
         Paths((HoconObject)SettingsLoader.LoadTree([], [], _ => null).Find("quil")!, "", keys);
-        // Records of other projects hold gossip, score, comms, mix and the scrub; other tests compare them with the
-        // reference. Links are no setting.
+        // Records of other projects hold gossip, score, comms, mix, apps and the scrub; other tests compare them with
+        // the reference. Links are no setting.
         Assert.Equal(
             Properties(typeof(NodeSettings), "")
                 .Where(p => p is not ("gossip" or "links" or "comms" or "passphrasefile" or "mix"))
                 .Order(StringComparer.Ordinal),
-            keys.Where(k => k.Split('.')[0] is not ("blossomsub" or "score" or "comms" or "mix"))
+            keys.Where(k => k.Split('.')[0] is not ("blossomsub" or "score" or "comms" or "mix" or "apps"))
                 .Where(k => !k.StartsWith("files.scrub", StringComparison.Ordinal))
                 .Select(k => k.Replace("-", "", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
     }
