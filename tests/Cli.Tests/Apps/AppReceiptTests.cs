@@ -62,7 +62,7 @@ public sealed class AppReceiptTests(RunningNetwork network)
     async Task AssertAlterationsAreFoundAsync(string id)
     {
         var file = Path.Combine(network.Home, id);
-        await network.MustAsync("fs", "get", $"{AppNames.Bucket}/{SignedReceipt.KeyPrefix}{id}", file);
+        await network.MustAsync("fs", "cp", $"s3://{AppNames.Bucket}/{SignedReceipt.KeyPrefix}{id}", file);
         var (stored, genesis) = (await File.ReadAllBytesAsync(file), GenesisSetup.Read(network.Layout.GenesisFile));
         Assert.Null(Check());
         for (var at = 0; at < stored.Length; at++)

@@ -78,14 +78,14 @@ public sealed class AppLogTests
     [Fact]
     public void A_call_ends_with_one_closing_line_and_cannot_control_the_terminal()
     {
-        var failure = CallRules.Explain(new(CallOutcome.OutOfFuel), AppLimits.Default, App().Manifest);
+        var failure = CallRules.Explain(new(CallOutcome.OutOfFuel, "no fuel"), AppLimits.Default, App().Manifest);
         _members[0].Add(App(), Now, "id", "a\e[2J\r\nb\n",
             new("GET /\n", failure.Outcome, failure.Detail, TimeSpan.FromMilliseconds(3), 7, 1 << 20));
         var lines = Read(Query).Lines;
         Assert.Equal([null, null, "OutOfFuel"], lines.Select(line => line.Outcome));
         Assert.Equal(@"a\u001b[2J", lines[0].Text);
         Assert.Equal(@"GET /\u000a: OutOfFuel in 3.0 ms, version 1, fuel 7, memory 1.0 MiB: "
-            + "the limit is 2000000000 units of fuel; raise limits.fuel in app.conf", lines[2].Text);
+            + "no fuel; the limit is 2000000000 units of fuel; raise limits.fuel in app.conf", lines[2].Text);
     }
 
     static DeployedApp App(long serial = 1)

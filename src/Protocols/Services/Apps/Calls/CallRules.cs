@@ -46,7 +46,10 @@ static class CallRules
             return result;
         var detail = result.Detail.Length > DetailCharsMax ? result.Detail[..DetailCharsMax] + "..." : result.Detail;
         var limit = LimitOf(result.Outcome, limits, manifest);
-        return result with { Detail = $"{limit}\n{detail}".Trim() };
+        // The closing line of the log has only the first line of the detail.
+        var lines = detail.Trim().Split('\n', 2);
+        lines[0] += lines[0].Length > 0 && limit.Length > 0 ? $"; {limit}" : limit;
+        return result with { Detail = string.Join('\n', lines) };
     }
 
     static string LimitOf(CallOutcome outcome, AppLimits limits, AppManifest manifest)
