@@ -1,4 +1,5 @@
 using QuilActors.Hocon;
+using QuilActors.Protocols.Os.Schedules;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
 
@@ -135,7 +136,22 @@ sealed class AppConfReader(HoconReader root, AppManifest? defaults)
         var trigger = new AppTrigger(kind, source, PrefixOf(section, kind == TriggerKind.Bucket || source == ""));
         trigger = trigger with { BatchSize = section.IntOrNull("batch-size") ?? trigger.BatchSize };
         Set(section, null, _app with { Triggers = [.. _app.Triggers, trigger] });
+        if (kind == TriggerKind.Schedule)
+            CheckSchedule(section, source);
         section.Done();
+    }
+
+    /// <summary>The service table checks this too, but cannot name the line.</summary>
+    static void CheckSchedule(HoconReader section, string expression)
+    {
+        try
+        {
+            _ = Timetable.Parse(expression, "UTC", 0);
+        }
+        catch (Refusal invalid)
+        {
+            section.Reject(invalid.Message, "schedule");
+        }
     }
 
     static string PrefixOf(HoconReader section, bool isAllowed)

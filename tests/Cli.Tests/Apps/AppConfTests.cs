@@ -53,6 +53,7 @@ public sealed class AppConfTests
     [InlineData("bindings.A { topic = news, prefix = a }", "only buckets have a prefix")]
     [InlineData("bindings.A { bucket = quil-apps }", "reserved")]
     [InlineData("triggers = [{ queue = orders, batch-size = 11 }]", "1 to 10")]
+    [InlineData("triggers = [{ schedule = \"61 * * * *\" }]", "between 0 and 59")]
     [InlineData("limits.time = 30", "needs a unit")]
     [InlineData("limits.memory = 2 GiB", "1024 MiB")]
     [InlineData("vars.A = [1]", "must be a string")]
