@@ -38,7 +38,6 @@ static class AppRoutes
             Refusal.Failed => (500, AdminErrors.Internal, "see `quil log`"),
             Refusal.Denied => (403, AdminErrors.Denied, ""),
             "NoSuchApp" => (404, AdminErrors.NotFound, "see `quil app ls`"),
-            "NoSuchVersion" => (404, AdminErrors.NotFound, "see `quil app show`"),
             "AppDisabled" => (409, AdminErrors.Conflict, "see `quil app enable`"),
             AppCalls.AppExists or AppCalls.RevisionChanged or Refusal.OverLimit => (409, AdminErrors.Conflict, ""),
             var other when other.StartsWith("NoSuch", StringComparison.Ordinal)
