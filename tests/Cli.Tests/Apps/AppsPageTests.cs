@@ -26,7 +26,7 @@ public sealed class AppsPageTests(RunningNetwork network)
           async fetch(request, env) {
             if (request.method === 'GET') return new Response(env.LABEL);
             await env.FILES.put('in/a', 'a');
-            await env.CARTS.getByName(markup).add();
+            await env.CARTS.send(markup, 'add');
             console.log(markup);
             return new Response();
           },
