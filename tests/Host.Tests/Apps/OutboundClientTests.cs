@@ -75,7 +75,7 @@ public sealed class OutboundClientTests : IAsyncLifetime, IOutboundNetwork
         else if (path == "loop")
             response.Redirect("/loop");
         else if (path == "silent")
-            await Task.Delay(Timeout.Infinite, http.RequestAborted);
+            await new TaskCompletionSource().Task.WaitAsync(http.RequestAborted);
         else if (path == "large")
             await CompressAsync(new byte[AppLimits.MessageBytesMax + 1], response.Body);
         else
