@@ -3,6 +3,7 @@ import { part } from '../core/host';
 import { log } from '../core/log';
 import { Blob, File } from './blob';
 import { console } from './console';
+import { explainMissingJwk } from './crypto';
 import { fetch } from './fetch';
 import { FormData } from './form-data';
 import { warnAboutLocales } from './locale';
@@ -17,6 +18,7 @@ export function installGlobals(): void {
   Reflect.set(Error, 'stackTraceLimit', 20);
   completeUrlAndHeaders();
   installRandomness();
+  explainMissingJwk();
   warnAboutLocales();
   defineClasses({ Blob, File, FormData, Request, Response });
   define(globalThis, {
