@@ -11,7 +11,7 @@ static class HttpRows
 {
     public const string Route = "/api/users/7?q=x";
 
-    const int Connections = 8, RequestsPerRound = 10_000, WarmUpRounds = 4, Rounds = 5;
+    const int Connections = 8, RequestsPerRound = 10_000, WarmUpRounds = 2, Rounds = 5;
 
     public static IEnumerable<BenchResult> Run(string folder, Action<string> note)
     {
