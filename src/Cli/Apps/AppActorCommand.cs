@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
@@ -65,13 +66,15 @@ sealed class AppActorCommand(CliContext context)
                 ("alarm", actor.Alarm is { } time ? print.Time(Instant.FromUnixMilliseconds(time)) : "none")]);
             foreach (var (key, value) in actor.State)
                 context.Print(Plain.Line($"  {key} = {Encoding.UTF8.GetString(value)}"));
+            return;
         }
-        else if (print.Format == OutputFormat.Yaml)
+        try
         {
-            print.Document(JsonNode.Parse(actor.ToLine(), null, new() { MaxDepth = ActorLimits.DocumentDepthMax }));
+            print.Document(JsonNode.Parse(actor.ToLine()));
         }
-        else
+        catch (Exception fault) when (fault is JsonException or InvalidOperationException)
         {
+            // Deep nesting and lone surrogates cannot be reformatted. The line is valid in every format.
             context.Print(actor.ToLine());
         }
     }

@@ -48,7 +48,10 @@ public sealed class AppActorCommandTests(RunningNetwork network)
         Assert.Equal(ExitCode.Conflict, await ExitAsync("import", file));
         Assert.Equal(ExitCode.Ok, await ExitAsync("import", file, "--replace"));
         Assert.Equal("thé,rye", await app.PostAsync("/", "rye"));
-        Assert.Equal(1, (int)(await app.CommandAsync("actor rm", "Cart", "--all"))["count"]!);
+        await File.WriteAllTextAsync(file, """{"class":"Cart","id":"bob","state":{"cut":"\ud83d"}}""");
+        Assert.Equal(ExitCode.Ok, await ExitAsync("import", file));
+        Assert.Contains("\\ud83d", await network.MustAsync("app", "actor", "show", Name, "Cart", "bob", "-o", "json"));
+        Assert.Equal(2, (int)(await app.CommandAsync("actor rm", "Cart", "--all"))["count"]!);
     }
 
     async Task<int> ExitAsync(string verb, params string[] arguments)

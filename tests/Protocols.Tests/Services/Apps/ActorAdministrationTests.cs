@@ -65,6 +65,17 @@ public sealed class ActorAdministrationTests
         Assert.Equal([1, 1, 1], All<ActorSummary>(ActorCalls.List, new()).Select(one => one.Keys));
     }
 
+    [Fact]
+    public void Many_overdue_alarms_are_spread_over_ticks()
+    {
+        Import([.. Enumerable.Range(0, 250).Select(n => Parse(Line)[0] with { Id = $"{n}", Alarm = 0 })]);
+
+        _world.Skip(1);
+        Assert.Equal(200, _world.Count(ActorWorld.Queue));
+        _world.Skip(1);
+        Assert.Equal(250, _world.Count(ActorWorld.Queue));
+    }
+
     static List<ActorDocument> Parse(string text) => ActorDocument.ParseAll(Encoding.UTF8.GetBytes(text));
 
     void Import(List<ActorDocument> documents, bool replaces = false)

@@ -4,6 +4,7 @@ using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Services.Queues;
 
 namespace QuilActors.Protocols.Tests.Services.Apps;
 
@@ -66,7 +67,10 @@ sealed class ActorWorld
         => new(this, new ActorTransaction(Load(request?.Message.Actor), request ?? NewCall()));
 
     public int Count(string queue)
-        => Ask(Call.Of("sqs", "PeekMessages", new() { ["QueueUrl"] = queue })).Open()["Messages"]!.AsArray().Count;
+    {
+        var tx = NewTransaction(Call.Root);
+        return new Messages(tx, tx.Get<QueueRow>(QueueRow.Prefix + queue)!).Count;
+    }
 
     TableTransaction NewTransaction(string user)
         => new(Rows, _account, Now, count => _random.GetItems("0123456789"u8, count), RowJson.Of) { User = user };

@@ -20,7 +20,8 @@ sealed class ActorStateService(TableTransaction tx, Input input)
         rows.Save(wakeAt: null);
         new ActorStore(rows).FireAlarms();
         new RecentReplies(rows).CleanUp();
-        Save(rows);
+        // One step per tick, so that thousands of simultaneous alarms do not delay the leader's heartbeats.
+        Save(rows, firesFrom: tx.Now + 1);
     }
 
     public JsonObject Run(string action)
@@ -41,9 +42,10 @@ sealed class ActorStateService(TableTransaction tx, Input input)
         return output;
     }
 
-    static void Save(ActorRows rows)
+    static void Save(ActorRows rows, long firesFrom = 0)
     {
-        long?[] times = [new ActorStore(rows).NextDue, new RecentReplies(rows).NextCleanUp];
+        var due = new ActorStore(rows).NextDue;
+        long?[] times = [due < firesFrom ? firesFrom : due, new RecentReplies(rows).NextCleanUp];
         rows.Save(times.Min());
     }
 

@@ -17,7 +17,7 @@ sealed record ActorRow(long Store, long Version, long Changed, int Bytes = 0, Ac
 sealed class ActorStore(ActorRows rows)
 {
     const string Actors = "a/", Due = "d/";
-    const int TimeChars = 12, AlarmsPerStep = 50, AlarmCheckMs = 30_000;
+    const int TimeChars = 12, AlarmsPerStep = 200, AlarmCheckMs = 30_000;
 
     // A prefix scan misses keys that continue with U+FFFF, so this goes between a prefix and a user's text.
     const char TextMark = '=';
