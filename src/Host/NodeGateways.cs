@@ -41,10 +41,10 @@ sealed class NodeGateways(
         var metrics = Own(new MetricsText(m => m.Name.StartsWith("quil", StringComparison.Ordinal)));
         NodeMetrics.Register(meter, metrics, ports.Feed);
         Own(ActorMeters.Attach(system));
-        var node = OpenServices();
+        var node = OpenServices(meter);
         var platform = apps.Connect(node);
         onStop(platform.DisposeAsync);
-        var s3 = BuildS3(node, platform, meter);
+        var s3 = BuildS3(node, platform);
         var tls = cluster is null || settings.Mqtt.TlsListen is not null ? GatewayTls.Of(settings) : null;
         var mqtt = new MqttGateway(actors.Files, node.RootKeys, meter, settings.Mqtt.Origins);
         OpenMqtt(settings.Mqtt.Listen, mqtt, null);
@@ -66,7 +66,7 @@ sealed class NodeGateways(
         Task ServeRelayed(HttpContext http) => S3Relay.IsForApp(http) ? ServeApp(http) : s3.HandleAsync(http);
     }
 
-    NodeServices OpenServices()
+    NodeServices OpenServices(Meter meter)
     {
         var logs = Own(LoggerFactory.Create(builder => builder
             .SetMinimumLevel(Microsoft.Extensions.Logging.LogLevel.Warning).AddProvider(new ServerLog(system))));
@@ -75,7 +75,7 @@ sealed class NodeGateways(
         onStop(graphs.DisposeAsync);
         return new NodeServices(actors.Files, new FilesClient(AskFilesAsync) { System = system },
             ServicesClient.Of(actors.Files, new(ports.Genesis.Filter, ports.ClusterKey)), graphs, rootKey,
-            new NetworkTimeProvider(system), logs);
+            new NetworkTimeProvider(system), logs, new GatewayMetrics(meter));
     }
 
     async Task<object> AskFilesAsync(object message, CancellationToken cancel)
@@ -90,7 +90,7 @@ sealed class NodeGateways(
         }
     }
 
-    S3Gateway BuildS3(NodeServices node, AppPlatform platform, Meter meter)
+    S3Gateway BuildS3(NodeServices node, AppPlatform platform)
     {
         var lambda = new Lazy<LambdaGateway>(() => new(platform, node.Services));
         var s3 = new S3Settings
@@ -100,7 +100,7 @@ sealed class NodeGateways(
             Limits = new AdmissionLimits { BodyBlocksMax = BodyBlocksMax },
         };
         return new S3Gateway(s3, node.Files, node.RootKeys, () => IsLagging(node.Time), node.Time,
-            new GatewayMetrics(meter), node.Logs.CreateLogger<S3Gateway>())
+            node.Metrics, node.Logs.CreateLogger<S3Gateway>())
         {
             Services = node.Services,
             Lambda = request => lambda.Value.HandleAsync(request),

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Microsoft.Extensions.Logging;
 using QuilActors.Actors.Ports;
 using QuilActors.Gateways.Files;
+using QuilActors.Gateways.Metrics;
 using QuilActors.Gateways.Services;
 using QuilActors.Gateways.SigV4;
 using QuilActors.Protocols.Services.Apps;
@@ -13,7 +14,7 @@ namespace QuilActors.Gateways.Apps;
 /// <param name="Os">/user/os.</param>
 sealed record NodeServices(
     IActorRef Os, FilesClient Files, ServicesClient Services, GraphDatabase Graphs, IAccessKeys RootKeys,
-    TimeProvider Time, ILoggerFactory Logs);
+    TimeProvider Time, ILoggerFactory Logs, GatewayMetrics Metrics);
 
 /// <summary>The gateway side of a node's apps. Each part is created at its first use, so a node without apps loads none
 /// of them. Thread-safe.</summary>
@@ -59,7 +60,8 @@ sealed class AppPlatform(NodeServices node, AppPorts ports) : IAsyncDisposable
     public AppGateway Gateway => field ?? Create(ref field, () => new AppGateway(
         new ServedApps(ports.Directory, Client.IsCompleteAsync, Client.InvokeAsync), new AppHosts(Domain),
         new PrivateAppGuard(node.Services, node.RootKeys, node.Time), new SiteServer(Sites),
-        node.Logs.CreateLogger<AppGateway>()));
+        node.Logs.CreateLogger<AppGateway>())
+    { Metrics = node.Metrics });
 
     BlockBuffers Buffers => field ?? Create(ref field, () => new BlockBuffers(UploadBlocksMax, node.Time));
 

@@ -1,7 +1,9 @@
+using System.Diagnostics;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 using QuilActors.Actors.Apps;
 using QuilActors.Gateways.Files;
+using QuilActors.Gateways.Metrics;
 using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Gateways.Apps;
@@ -20,8 +22,12 @@ sealed class AppGateway(ServedApps apps, AppHosts hosts, PrivateAppGuard guard, 
     /// <summary>An app's half holds the largest bodies of the 16 calls that it runs at once by default.</summary>
     public BodyBudget Bodies { get; init; } = new(256 << 20);
 
+    /// <summary>Counts the requests that run no code. Calls have their own metrics.</summary>
+    public GatewayMetrics? Metrics { get; init; }
+
     public async Task HandleAsync(HttpContext http)
     {
+        var started = Stopwatch.GetTimestamp();
         var body = HttpEvent.HasBody(http.Request) ? ClientBody.Attach(http, ClientBody.SilenceMax) : null;
         try
         {
@@ -44,6 +50,15 @@ sealed class AppGateway(ServedApps apps, AppHosts hosts, PrivateAppGuard guard, 
         }
         if (body is not null)
             await body.FinishAsync();
+        if (!http.Response.Headers.ContainsKey(AppHttpError.CallHeader))
+            Count(http, Stopwatch.GetElapsedTime(started));
+    }
+
+    void Count(HttpContext http, TimeSpan duration)
+    {
+        var operation = http.Response.Headers.ContainsKey(AppHttpError.CodeHeader) ? "Refused"
+            : http.RequestAborted.IsCancellationRequested ? "Aborted" : "GetFile";
+        Metrics?.Request("apps", operation, http.Response.StatusCode, duration.TotalSeconds);
     }
 
     async Task<DeployedApp> FindAgainAsync(string host)
