@@ -25,6 +25,7 @@ sealed class ActorRetries(Instant start, TimeSpan time)
         // An attempt without the time to finish would only turn a definite failure into an unknown outcome.
         if (now + Pause + Pause < _deadline)
             return null;
-        return _isInDoubt ? ActorReply.InDoubt($"the message counts once or not at all: {reply.Message}") : reply;
+        return !_isInDoubt ? reply
+            : ActorReply.InDoubt($"the call may or may not have taken effect ({reply.Message})");
     }
 }
