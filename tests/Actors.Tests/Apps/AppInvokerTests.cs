@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.Text;
 using QuilActors.Actors.Apps;
 using QuilActors.Actors.Os;
@@ -134,6 +135,27 @@ public sealed class AppInvokerTests : VirtualTest
             _ports.Directory.Set(Request.App);
             return AppLog();
         }
+    }
+
+    [Fact]
+    public void Metrics_count_the_calls_of_an_app_by_outcome()
+    {
+        using var meter = new Meter("apps");
+        using var listener = new MeterListener();
+        List<string> series = [];
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Meter == meter)
+                listener.EnableMeasurementEvents(instrument);
+        };
+        listener.SetMeasurementEventCallback<long>(
+            (_, value, tags, _) => series.Add($"{tags[0].Value} {tags[1].Value} {value}"));
+        listener.Start();
+        AppMetrics.Register(meter, _activity);
+        Invoke(Request);
+        ProblemAfter(CallOutcome.Trap, 2, Second);
+        listener.RecordObservableInstruments();
+        Assert.Equal(["shop Ok 1", "shop Trap 2"], series);
     }
 
     static GuestMessage Text(string text) => new(Encoding.UTF8.GetBytes(text));
