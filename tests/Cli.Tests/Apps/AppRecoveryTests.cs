@@ -1,63 +1,58 @@
 using QuilActors.Cli.Shell;
+using QuilActors.Cli.Tests.Up;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Cli.Tests.Apps;
 
-public sealed class AppRecoveryTests(FaultNetwork network) : FaultTest(network)
+/// <summary>A network of one node, which cannot recover anything from a peer.</summary>
+public sealed class SingleNodeNetwork : RunningNetwork
 {
+    protected override int NodeCount => 1;
+}
+
+[Trait("speed", "slow")]
+public sealed class AppRecoveryTests(SingleNodeNetwork network) : IClassFixture<SingleNodeNetwork>, IDisposable
+{
+    readonly DirectoryInfo _backups = Directory.CreateTempSubdirectory("quil-test-");
+
     [JavaScriptFact]
-    public async Task Apps_survive_a_restart_of_all_nodes_and_a_restore_from_a_backup()
+    public async Task Apps_survive_a_restart_and_a_restore_from_a_backup()
     {
-        await using var app = new TestApp(Network, "recovered");
-        await DeployAsync("one");
+        var (node, backup) = (network.Layout.Nodes[0], Path.Combine(_backups.FullName, "backup"));
+        await using var app = new TestApp(network, "recovered");
+        await DeployAsync(app, "one");
         await app.SetSecretAsync("TOKEN", "abc");
-        await DeployAsync("two");
+        await DeployAsync(app, "two");
 
-        await KillAllAsync();
-        var backup = Directory.CreateTempSubdirectory("quil-test-");
-        try
-        {
-            var folder = Path.Combine(backup.FullName, "backup");
-            await Network.MustAsync("backup", "create", folder);
-            await Network.HealAsync();
-            await ExpectAsync("two");
+        await network.WithoutAsync(0, () => network.MustAsync("backup", "create", backup));
+        await ExpectAsync(app, "two");
 
-            await KillAllAsync();
-            foreach (var node in Network.Layout.Nodes)
-            {
-                Directory.Delete(Path.Combine(node.Folder, "data"), recursive: true);
-                await Network.MustAsync("backup", "restore", folder, "--node", node.Name);
-            }
-        }
-        finally
+        await network.WithoutAsync(0, () =>
         {
-            backup.Delete(recursive: true);
-        }
-        await Network.HealAsync();
-        await ExpectAsync("two");
+            Directory.Delete(Path.Combine(node.Folder, "data"), recursive: true);
+            return network.MustAsync("backup", "restore", backup, "--node", node.Name);
+        });
+        await ExpectAsync(app, "two");
         await Eventually.ReadAsync(
-            () => Network.RunAsync("", "app", "rollback", app.Name, "1"), result => result.Exit == ExitCode.Ok);
-        await ExpectAsync("one");
-
-        Task DeployAsync(string version) => app.Write("www/page.txt", version).WriteScript(
-            $$"""export default { fetch: (request, env) => new Response('{{version}} ' + env.TOKEN) }""",
-            "site.folder = www").DeployAsync();
-
-        async Task ExpectAsync(string version)
-        {
-            for (var node = 0; node < 3; node++)
-            {
-                await Eventually.ReadAsync(() => ReadAsync(app, "/code", node), text => text == $"{version} abc");
-                await Eventually.ReadAsync(() => ReadAsync(app, "/page.txt", node), text => text == version);
-            }
-        }
+            () => network.RunAsync("", "app", "rollback", app.Name, "1"), result => result.Exit == ExitCode.Ok);
+        await ExpectAsync(app, "one");
     }
 
-    static async Task<string> ReadAsync(TestApp app, string path, int node)
+    public void Dispose() => _backups.Delete(recursive: true);
+
+    static Task<int> DeployAsync(TestApp app, string version) => app.Write("www/page.txt", version).WriteScript(
+        $$"""export default { fetch: (request, env) => new Response('{{version}} ' + env.TOKEN) }""",
+        "site.folder = www").DeployAsync();
+
+    static async Task ExpectAsync(TestApp app, string version)
     {
-        using var response = await app.SendAsync(HttpMethod.Get, path, node: node);
+        await Eventually.ReadAsync(() => ReadAsync(app, "/code"), text => text == $"{version} abc");
+        await Eventually.ReadAsync(() => ReadAsync(app, "/page.txt"), text => text == version);
+    }
+
+    static async Task<string> ReadAsync(TestApp app, string path)
+    {
+        using var response = await app.SendAsync(HttpMethod.Get, path);
         return await response.Content.ReadAsStringAsync();
     }
-
-    Task KillAllAsync() => Task.WhenAll(Enumerable.Range(0, 3).Select(Network.KillAsync));
 }
