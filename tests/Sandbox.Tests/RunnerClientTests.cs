@@ -137,6 +137,7 @@ public sealed class RunnerClientTests : IAsyncLifetime
         }
         int[] lifetimes = [0, 0, 0, 0, 0, 0, 0, 3, 60, 0];
         Assert.Equal([0, 0.25, 0.5, 1, 2, 4, 8, 5, 0, 0.25], lifetimes.Select(Restart).ToArray());
+        Assert.Equal((true, false), (backoff.IsWaiting(now), backoff.IsWaiting(now + TimeSpan.FromSeconds(0.5))));
     }
 
     async Task KillAsync()

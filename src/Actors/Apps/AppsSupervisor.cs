@@ -19,6 +19,9 @@ sealed class AppsSupervisor : Keeper, IInspectable
 
     /// <summary>Identifies the polls of this incarnation of the actor.</summary>
     readonly object _incarnation = new();
+
+    /// <summary>The revisions that replace those in the directory once their code is compiled, by app name.</summary>
+    readonly Dictionary<string, DeployedApp> _loading = [];
     long _revision, _newestSerial;
     string? _failure;
 
@@ -27,6 +30,11 @@ sealed class AppsSupervisor : Keeper, IInspectable
         (_runtime, _directory) = (runtime, runtime.Scope.Ports.Directory);
         Receive<Retry>(_ => Poll());
         Receive<Polled>(OnPolled);
+        Receive<LoadEnded>(ended =>
+        {
+            if (_loading.GetValueOrDefault(ended.App.Name) == ended.App)
+                Switch(ended.App);
+        });
         Receive<ToAppChild>(to =>
         {
             if (Find(to.App) is { } app)
@@ -80,6 +88,7 @@ sealed class AppsSupervisor : Keeper, IInspectable
         foreach (var app in changes.Names is { } names ? _directory.All().ExceptBy(names, app => app.Name) : [])
         {
             _directory.Remove(app.Name);
+            _loading.Remove(app.Name);
             Release(app.Name);
         }
         _revision = changes.Revision;
@@ -91,6 +100,28 @@ sealed class AppsSupervisor : Keeper, IInspectable
 
     void Update(DeployedApp app)
     {
+        if (!MustLoadFirst(app))
+        {
+            Switch(app);
+            return;
+        }
+        _loading[app.Name] = app;
+        _ = _runtime.Scope.Ports.Runner.LoadAsync(app.Program, null, CancellationToken.None)
+            .PipeTo(Self, success: _ => new LoadEnded(app), failure: _ => new LoadEnded(app));
+    }
+
+    /// <summary>Compiling a WASI program can take longer than requests wait for a slot, so an app that is in use here
+    /// stays on its version meanwhile. Disabling it or making it private never waits.</summary>
+    bool MustLoadFirst(DeployedApp app)
+        => app is { IsDisabled: false, Manifest: { Main: not null, IsJavaScript: false } }
+            && _directory.Find(app.Name) is { IsDisabled: false } served
+            && served.Serial == app.Serial && served.Version != app.Version
+            && (app.Manifest.Http.IsPublic || !served.Manifest.Http.IsPublic)
+            && _runtime.Activity.Usage(app.Name) is [{ Calls: > 0 }];
+
+    void Switch(DeployedApp app)
+    {
+        _loading.Remove(app.Name);
         if (_directory.Find(app.Name)?.Serial == app.Serial)
             Find(app.Name)?.Tell(new AppChanged(app));
         else
@@ -104,6 +135,9 @@ sealed class AppsSupervisor : Keeper, IInspectable
         => Keep(name, () => AppSupervisor.Props(_runtime.Scope, _runtime.Activity, _directory.Find(name)!));
 
     sealed record Retry;
+
+    [Secret]
+    sealed record LoadEnded(DeployedApp App) : IDeadLetterSuppression;
 
     [Secret]
     sealed record Polled(object Incarnation, Answer Answer) : IDeadLetterSuppression;

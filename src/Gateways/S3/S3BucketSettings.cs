@@ -129,8 +129,9 @@ sealed class S3BucketSettings(FilesClient files, Func<ServicesClient?> services)
                 : ("queue", client.Account.Arn("sqs", rule.QueueName), "sqs:SendMessage");
             if (rule.Queue != arn)
                 throw SettingXml.Invalid($"{rule.Queue} is not a {kind} of this network");
-            if (request.IsAnonymous || user.Denial(action, arn) is not null)
-                throw new S3Exception(S3Error.Denied($"events to {arn} require {action} on it"));
+            var resource = rule.Function?.ResourceIn(client.Account) ?? arn;
+            if (request.IsAnonymous || user.Denial(action, resource) is not null)
+                throw new S3Exception(S3Error.Denied($"events to {resource} require {action} on it"));
             if (!bool.TryParse(request.Signed.Header("x-amz-skip-destination-validation"), out var skips) || !skips)
                 await TestAsync(request, client, user, rule);
         }

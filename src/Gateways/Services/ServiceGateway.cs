@@ -21,6 +21,9 @@ sealed class ServiceGateway(
     readonly Admission _large = new(new() { RunningMax = 24, RunningPerAccountMax = 16 }, () => false, time);
     readonly Admission _code = new(new() { RunningMax = 3, RunningPerAccountMax = 2 }, () => false, time);
 
+    // A function may run for minutes, during which it must not keep out the large requests of other services.
+    readonly Admission _payloads = new(new() { RunningMax = 24, RunningPerAccountMax = 16 }, () => false, time);
+
     /// <summary>Runs the operations of the Lambda API; null on a node that cannot run apps.</summary>
     public Func<LambdaRequest, Task>? Lambda { get; init; }
 
@@ -102,6 +105,6 @@ sealed class ServiceGateway(
     {
         var declared = request.Headers.TransferEncoding.Count > 0 ? long.MaxValue : request.ContentLength ?? 0;
         var bytes = Math.Min(declared, route?.BodyBytesMax ?? Call.InputBytesMax);
-        return bytes > LargeBytesMax ? _code : bytes > SmallBytesMax ? _large : _small;
+        return bytes <= SmallBytesMax ? _small : route is null ? _large : bytes > LargeBytesMax ? _code : _payloads;
     }
 }

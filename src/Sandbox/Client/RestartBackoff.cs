@@ -8,6 +8,9 @@ sealed class RestartBackoff
 
     TimeSpan _lastStart = -HealthyAfter, _interval;
 
+    /// <summary>Whether a start would have to wait.</summary>
+    public bool IsWaiting(TimeSpan now) => now - _lastStart < _interval;
+
     /// <summary>Schedules a start, and returns how long it must wait.</summary>
     public TimeSpan NextDelay(TimeSpan now)
     {

@@ -19,6 +19,9 @@ sealed class RunnerSupervisor(string cacheFolder, Action<string> warn) : IAsyncD
     {
         lock (_gate)
         {
+            // Failing at once leaves the caller time to try another member.
+            if (_starting is { IsFaulted: true } && _backoff.IsWaiting(_age.Elapsed))
+                return _starting;
             if (_starting is null || (_starting.IsCompleted && Current is null))
             {
                 // The runner outlives the request that happens to start it.

@@ -86,6 +86,26 @@ public sealed class AppRuntimeTests : IDisposable
     }
 
     [Fact]
+    public void An_app_in_use_switches_once_its_program_is_compiled_unless_a_later_change_came_first()
+    {
+        var program = Shop with { Main = "main.wasm" };
+        _net.Apps.LoadTime = TimeSpan.FromSeconds(8);
+        _net.Deploy(program, EchoAsync);
+        _net.Invoke("shop");
+        _net.Deploy(program, EchoAsync);
+        Assert.Equal((1, 2), (Served(0).Version, Served(1).Version));
+        _net.Run(5);
+        Assert.Equal(2, Served(0).Version);
+
+        _net.Deploy(program, EchoAsync);
+        _net.Call(AppCalls.SetDisabled("shop", true)).Open();
+        _net.Run(5);
+        Assert.Equal((3, true), (Served(0).Version, Served(0).IsDisabled));
+
+        DeployedApp Served(int node) => Runtime(node).Scope.Ports.Directory.Find("shop")!;
+    }
+
+    [Fact]
     public void A_restarted_supervisor_follows_the_registry_again()
     {
         _net.Deploy(Shop, EchoAsync);

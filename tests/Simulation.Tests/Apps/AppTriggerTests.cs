@@ -60,6 +60,32 @@ public sealed class AppTriggerTests
     }
 
     [Fact]
+    public void Members_that_cannot_run_the_code_cost_no_attempt_and_take_few_messages()
+    {
+        using var net = new AppNetwork();
+        var (able, refused) = (0, 0);
+        net.Deploy(Shop with { Triggers = [Orders] }, guest =>
+        {
+            if (guest.Node.Index == able)
+                return RecordAsync(guest);
+            refused++;
+            throw new SimTrapException(CallOutcome.Unavailable);
+        });
+        // The leader is the first to receive, and in one of the two rounds it is unable to work.
+        for (; able < 2; able++)
+        {
+            for (var sent = 0; sent < 40; sent++)
+            {
+                Send(net, "a");
+                net.Run(0.5);
+            }
+            net.Run(10);
+        }
+        Assert.Equal(Enumerable.Repeat("a:1", 80), _handled);
+        Assert.InRange(refused, 1, 40);
+    }
+
+    [Fact]
     public void A_bucket_trigger_survives_a_crashed_deploy_a_notification_configuration_and_a_new_bucket()
     {
         using var net = new AppNetwork();

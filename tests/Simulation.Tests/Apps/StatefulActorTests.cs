@@ -86,6 +86,16 @@ public sealed class StatefulActorTests : IDisposable
     }
 
     [Fact]
+    public void A_call_finds_the_only_member_that_can_load_the_code()
+    {
+        foreach (var able in World.Nodes)
+        {
+            _afterMethod = guest => Trap(guest.Node != able, CallOutcome.Unavailable);
+            Assert.Equal($"{able.Index + 1}", Call("add"));
+        }
+    }
+
+    [Fact]
     public void A_method_survives_one_loss_of_the_runner()
     {
         var runs = 0;

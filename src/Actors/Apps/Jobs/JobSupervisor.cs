@@ -21,21 +21,21 @@ sealed class JobSupervisor : AppWorker
 
     protected override void Report(string problem) => Scope.Calls.Log(App, $"cannot run jobs: {problem}");
 
-    protected override async Task<bool> WorkAsync(Action<bool> claimed)
+    protected override async Task<WorkOutcome> WorkAsync(Action<bool> claimed)
     {
         var app = App;
         using var slot = await Scope.Calls.ReserveAsync(app, SlotPool.Jobs);
         if (slot is null)
-            return false;
+            return WorkOutcome.Postponed;
         var claim = JobJson.Default.Decode<ClaimResponse>(await Scope.AskTableAsync(JobCalls.Claim(app.Serial)));
         claimed(claim.HasMore);
         if (claim.Part is not { } part)
-            return true;
+            return WorkOutcome.Idle;
         var running = RunAsync(app, part, slot);
         _ = RenewAsync(part, () => running.IsCompleted);
         var (status, error) = await running;
         (await AskWithRetriesAsync(JobCalls.Report(part, status, error))).Open();
-        return status != PartStatus.Postponed;
+        return status == PartStatus.Postponed ? WorkOutcome.Postponed : WorkOutcome.Performed;
     }
 
     async Task<(PartStatus, string?)> RunAsync(DeployedApp live, JobPart part, IDisposable slot)

@@ -78,14 +78,14 @@ sealed class ActorRouter(AppScope scope)
             ?? ActorReply.InDoubt($"the member that runs {actor} did not respond");
     }
 
-    /// <summary>A home can be in reach and yet unable to work, so every second retry goes to the member that would
-    /// replace it. Any member may run any actor.</summary>
+    /// <summary>A home can be in reach and yet unable to work, so every second retry goes to the next of the
+    /// members that would replace it. Any member may run any actor.</summary>
     Bytes32 MemberFor(DeployedApp app, ActorKey actor, int attempt)
     {
-        var members = scope.Peers.InReach;
-        var home = actor.HomeAmong(members, app.Name);
-        return attempt == 1 || attempt % 2 == 0 || members.Count == 1 ? home
-            : actor.HomeAmong([.. members.Where(member => member != home)], app.Name);
+        var members = scope.Peers.InReach.ToList();
+        for (var skipped = attempt % 2 == 0 ? 0 : attempt / 2 % members.Count; skipped > 0; skipped--)
+            members.Remove(actor.HomeAmong(members, app.Name));
+        return actor.HomeAmong(members, app.Name);
     }
 
     async Task<ActorReply> SendAsync(DeployedApp app, ActorRequest request)

@@ -54,12 +54,12 @@ sealed class BucketTriggerSync : SignalWorker
             => TriggerJson.Default.Decode<BucketTriggerPage>(await askTable(TriggerCalls.ListBuckets(next)));
     }
 
-    protected override async Task<bool> WorkAsync(Action<bool> claimed)
+    protected override async Task<WorkOutcome> WorkAsync(Action<bool> claimed)
     {
         await Scope.System.Delay(StartDelay);
         await RunAsync(call => Scope.AskTableAsync(call), message => Scope.Os.Ask<object>(message, Deadlines.Shards));
         claimed(false);
-        return true;
+        return WorkOutcome.Performed;
     }
 
     protected override void Report(string problem)

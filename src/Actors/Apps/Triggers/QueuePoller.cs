@@ -48,30 +48,39 @@ sealed class QueuePoller : AppWorker
     protected override void Report(string problem)
         => Scope.Calls.Log(App, $"cannot process the queue {_settings.Queue}: {problem}");
 
-    protected override async Task<bool> WorkAsync(Action<bool> claimed)
+    protected override async Task<WorkOutcome> WorkAsync(Action<bool> claimed)
     {
         var app = App;
-        var settlements = await HandleAsync(app, claimed);
-        if (settlements is null or [])
-            return settlements is not null;
+        IReadOnlyList<Settlement> settlements;
+        using (var slot = _settings.Pool is { } pool ? await Scope.Calls.ReserveAsync(app, pool) : null)
+        {
+            if (slot is null && _settings.Pool is not null)
+                return WorkOutcome.Postponed;
+            var received = await ReceiveAsync(app);
+            claimed(received.HasMore);
+            if (received.Messages.Count == 0)
+                return WorkOutcome.Idle;
+            settlements = await _settings.Handler(
+                new(await GetVersionAsync(app, received.Version.Number), received.Version, received.Messages, slot));
+        }
+        return settlements.Count == 0 ? WorkOutcome.Performed : await SettleAsync(app, settlements);
+    }
+
+    async Task<ReceiveResponse> ReceiveAsync(DeployedApp app)
+    {
+        var received = TriggerJson.Default.Decode<ReceiveResponse>(await Scope.AskTableAsync(
+            TriggerCalls.Receive(app, _settings.Queue, _settings.BatchSize, _settings.Qualifier)));
+        foreach (var note in received.Notes)
+            Scope.Calls.Log(app, note);
+        return received;
+    }
+
+    async Task<WorkOutcome> SettleAsync(DeployedApp app, IReadOnlyList<Settlement> settlements)
+    {
         var settled = (await AskWithRetriesAsync(TriggerCalls.Settle(app, settlements))).Open();
         foreach (var note in settled[nameof(MessageSettler.Notes)]!.AsArray())
             Scope.Calls.Log(app, (string)note!);
-        return settlements.Any(one => one.Kind != SettlementKind.Postponed);
-    }
-
-    /// <returns>Null if no slot became free.</returns>
-    async Task<IReadOnlyList<Settlement>?> HandleAsync(DeployedApp app, Action<bool> claimed)
-    {
-        using var slot = _settings.Pool is { } pool ? await Scope.Calls.ReserveAsync(app, pool) : null;
-        if (slot is null && _settings.Pool is not null)
-            return null;
-        var received = TriggerJson.Default.Decode<ReceiveResponse>(await Scope.AskTableAsync(
-            TriggerCalls.Receive(app, _settings.Queue, _settings.BatchSize, _settings.Qualifier)));
-        claimed(received.HasMore);
-        foreach (var note in received.Notes)
-            Scope.Calls.Log(app, note);
-        return received.Messages.Count == 0 ? [] : await _settings.Handler(
-            new(await GetVersionAsync(app, received.Version.Number), received.Version, received.Messages, slot));
+        return settlements.All(one => one.Kind == SettlementKind.Postponed)
+            ? WorkOutcome.Postponed : WorkOutcome.Performed;
     }
 }

@@ -6,6 +6,19 @@ using QuilActors.Protocols.Services.Apps;
 
 namespace QuilActors.Actors.Apps;
 
+/// <summary>How one run of a <see cref="SignalWorker"/> ended.</summary>
+enum WorkOutcome
+{
+    /// <summary>The backoff ends.</summary>
+    Performed,
+
+    /// <summary>There was nothing to claim. The backoff stays, because the node may still be unable to work.</summary>
+    Idle,
+
+    /// <summary>This node could not do the work, and backs off.</summary>
+    Postponed,
+}
+
 /// <summary>Claims and performs work while a signal is set, and does nothing otherwise. One claim is under way at a
 /// time, and failures cause exponential backoff. Work that has begun is completed even if the actor stops.</summary>
 abstract class SignalWorker : ReceiveActor, IWithTimers, IInspectable
@@ -55,8 +68,8 @@ abstract class SignalWorker : ReceiveActor, IWithTimers, IInspectable
     /// <summary>Starts in the actor's context, and continues outside it.</summary>
     /// <param name="claimed">Lets the next run start. Its argument says whether the signal was still set. A run that
     /// ends without calling it is repeated.</param>
-    /// <returns>False, or a <see cref="Refusal"/>, to back off.</returns>
-    protected abstract Task<bool> WorkAsync(Action<bool> claimed);
+    /// <exception cref="Refusal">Counts as <see cref="WorkOutcome.Postponed"/>.</exception>
+    protected abstract Task<WorkOutcome> WorkAsync(Action<bool> claimed);
 
     /// <summary>Called once for a lasting failure.</summary>
     protected abstract void Report(string problem);
@@ -87,8 +100,8 @@ abstract class SignalWorker : ReceiveActor, IWithTimers, IInspectable
         (_hasWork, _claiming) = (false, run);
         _runs.Add(run);
         _ = WorkAsync(hasMore => self.Tell(new Claimed(run, hasMore), self)).PipeTo(self,
-            success: isOk => new Finished(run, isOk, null),
-            failure: fault => new Finished(run, false, fault.GetBaseException()));
+            success: outcome => new Finished(run, outcome, null),
+            failure: fault => new Finished(run, WorkOutcome.Postponed, fault.GetBaseException()));
     }
 
     void EndClaim(object run, bool hasMore)
@@ -104,7 +117,9 @@ abstract class SignalWorker : ReceiveActor, IWithTimers, IInspectable
         if (finished.Fault is { } fault && fault.Message != _problem)
             OnNewFault(fault);
         _problem = finished.Fault?.Message;
-        if (finished.IsOk)
+        if (finished.Outcome == WorkOutcome.Idle)
+            Next();
+        else if (finished.Outcome == WorkOutcome.Performed)
         {
             _pauseMs = 0;
             Resume();
@@ -128,7 +143,7 @@ abstract class SignalWorker : ReceiveActor, IWithTimers, IInspectable
 
     sealed record Claimed(object Run, bool HasMore) : IDeadLetterSuppression;
 
-    sealed record Finished(object Run, bool IsOk, Exception? Fault) : IDeadLetterSuppression;
+    sealed record Finished(object Run, WorkOutcome Outcome, Exception? Fault) : IDeadLetterSuppression;
 
     sealed record PauseEnded;
 }

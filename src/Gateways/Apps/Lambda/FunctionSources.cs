@@ -32,7 +32,7 @@ sealed class FunctionSources(AppPlatform platform, FunctionStore store, LambdaRe
         if (_input.Has("FunctionName"))
         {
             var target = FunctionNames.Read(_input, store.Account);
-            request.Authorize(request.Route.Action, target.In(store.Account));
+            request.Authorize(request.Route.Action, target.ResourceIn(store.Account));
             await store.GetAsync(target);
         }
         var update = await store.UpdateAsync(

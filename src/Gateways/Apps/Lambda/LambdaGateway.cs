@@ -14,7 +14,8 @@ sealed class LambdaGateway(AppPlatform platform, ServicesClient services)
     {
         var (store, action) = (new FunctionStore(platform, services, request), request.Route.Action);
         var function = await FunctionOfAsync(request, store);
-        request.Authorize(action == LambdaRoute.Invoke ? "InvokeFunction" : action, function?.In(store.Account) ?? "*");
+        request.Authorize(
+            action == LambdaRoute.Invoke ? "InvokeFunction" : action, function?.ResourceIn(store.Account) ?? "*");
         if (action == LambdaRoute.Invoke)
         {
             await new FunctionInvocation(platform.Client, store, request, function!).RunAsync();
@@ -33,7 +34,6 @@ sealed class LambdaGateway(AppPlatform platform, ServicesClient services)
         if (action is "GetEventSourceMapping" or "UpdateEventSourceMapping" or "DeleteEventSourceMapping")
             return FunctionArn.Parse((string)(await store.RunAsync("GetEventSourceMapping"))["FunctionArn"]!);
         var function = FunctionNames.Read(request.Input, store.Account);
-        // $LATEST is authorized as the function itself, so that it cannot get around a Deny.
         if (function.Qualifier is null || (function.Qualifier == FunctionNames.Latest && action != "DeleteFunction"))
             return new(function.Name);
         return action is LambdaRoute.Invoke or "GetFunction" or "GetFunctionConfiguration" or "DeleteFunction"

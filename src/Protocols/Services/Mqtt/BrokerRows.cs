@@ -169,5 +169,8 @@ enum JobKind
 /// <param name="Text">The topic, the filter or the user.</param>
 /// <param name="From">The row key at which to resume.</param>
 /// <param name="Hops">The hop count of a message that an app published.</param>
+/// <param name="SkipsQueues">The message was accepted although the table was full, as any number of wills may be.
+/// </param>
 sealed record Job(
-    JobKind Kind, long Subject, string? Text = null, StoredPublication? Post = null, string? From = null, int Hops = 0);
+    JobKind Kind, long Subject, string? Text = null, StoredPublication? Post = null, string? From = null, int Hops = 0,
+    bool SkipsQueues = false);

@@ -13,14 +13,14 @@ sealed record QueueSubscriber(string Name, string User, EventOrigin Origin)
     public void Unsubscribe(TableTransaction tx, string filter) => tx.Remove(KeyOf(filter));
 
     /// <summary>The broker has accepted the publication, so this cannot refuse it for lack of space.</summary>
-    public void Deliver(Broker broker, StoredPublication post, int hops)
+    public void Deliver(Broker broker, Job job)
     {
-        var (tx, message) = (broker.Transaction, Publication.Decode(broker.BytesOf(post)));
-        if (tx.Get<QueueRow>(QueueRow.Prefix + Name) is { } queue
+        var (tx, message) = (broker.Transaction, Publication.Decode(broker.BytesOf(job.Post!)));
+        if (!job.SkipsQueues && tx.Get<QueueRow>(QueueRow.Prefix + Name) is { } queue
             && tx.Allows(User, "iot:Receive", tx.Account.Arn("iot", "topic/" + message.Topic)))
         {
             var origin = Origin with { Subject = message.Topic };
-            new Messages(tx, queue).Append(Content.OfEvent(origin, message.Payload, hops));
+            new Messages(tx, queue).Append(Content.OfEvent(origin, message.Payload, job.Hops));
         }
     }
 

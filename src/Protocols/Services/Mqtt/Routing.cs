@@ -17,10 +17,11 @@ static class Routing
     public static Job Accept(this Broker broker, byte[] bytes, Publication message, long publisher)
     {
         var isRetained = message.Retain && broker.HasRoomFor(message);
+        var isFull = !broker.HasRoom();
         var post = broker.Keep(bytes, message);
         if (isRetained)
             broker.Retain(message.Topic, message.Payload.Length == 0 ? null : post);
-        return new Job(JobKind.Spread, publisher, message.Topic, post);
+        return new Job(JobKind.Spread, publisher, message.Topic, post, SkipsQueues: isFull);
     }
 
     /// <param name="post">Null for none.</param>
@@ -105,7 +106,7 @@ static class Routing
                 broker.ChargeRead();
                 var subscription = broker.Transaction.Read<Subscription>(row);
                 if (subscription.Queue is { } queue)
-                    queue.Deliver(broker, post, job.Hops);
+                    queue.Deliver(broker, job);
                 else if (subscription.Group != 0)
                     broker.OfferToGroup(subscription.Group, post);
                 else if (!subscription.IsSuspended && (!subscription.NoLocal || subscription.Session != job.Subject))

@@ -47,7 +47,8 @@ sealed record Target(string Arn, string Body, string? Group, string? DeadLetters
     /// <summary>The permission needed to send to a target.</summary>
     public static (string Action, string Resource) RightFor(Account account, string arn)
         => TopicOf(arn) is { } topic ? ("iot:Publish", account.Arn("iot", "topic/" + topic))
-            : (FunctionArn.Parse(arn) is null ? "sqs:SendMessage" : FunctionArn.InvokeAction, arn);
+            : FunctionArn.Parse(arn) is { } function ? (FunctionArn.InvokeAction, function.ResourceIn(account))
+            : ("sqs:SendMessage", arn);
 }
 
 /// <summary>Queues an asynchronous invocation, or throws a <see cref="Refusal"/>.</summary>

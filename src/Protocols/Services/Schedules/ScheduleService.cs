@@ -81,9 +81,9 @@ sealed class ScheduleService(TableTransaction tx, Input input)
 
     void RequireFunction(string arn)
     {
-        if (FunctionArn.Parse(arn)?.In(tx.Account) != arn)
+        if (FunctionArn.Parse(arn) is not { } function || function.In(tx.Account) != arn)
             throw Input.Wrong("a target", $"a function of this network, {new FunctionArn("NAME").In(tx.Account)}");
-        tx.Authorize(FunctionArn.InvokeAction, arn);
+        tx.Authorize(FunctionArn.InvokeAction, function.ResourceIn(tx.Account));
     }
 
     JsonObject Save(ScheduleRow? old)

@@ -22,6 +22,9 @@ sealed class SimApps
     /// <summary>The virtual time before a handler starts.</summary>
     public TimeSpan CallTime { get; init; } = TimeSpan.FromMilliseconds(2);
 
+    /// <summary>The virtual time that <see cref="IGuestRunner.LoadAsync"/> takes.</summary>
+    public TimeSpan LoadTime { get; set; }
+
     /// <summary>Sends an <c>invoke</c> event through a node's /user/os. Null if it does not know the app.</summary>
     public static async Task<AppCallResult?> InvokeAsync(IActorRef os, string name, JsonNode? payload)
         => await Asking.Ask<object>(os, new GetAppScope(), Deadlines.Files) is AppScope scope

@@ -30,9 +30,13 @@ sealed class SimGuestRunner(SimApps apps, SimNode node, ActorSystem system) : IG
         }
     }
 
-    public Task<LoadedProgram> LoadAsync(
+    public async Task<LoadedProgram> LoadAsync(
         AppProgram program, IReadOnlyDictionary<string, byte[]>? files, CancellationToken cancel)
-        => Task.FromResult(new LoadedProgram(default, program.Id, null));
+    {
+        if (apps.LoadTime > TimeSpan.Zero)
+            await system.Delay(apps.LoadTime);
+        return new LoadedProgram(default, program.Id, null);
+    }
 
     public Task<string> StripTypesAsync(string path, string source, CancellationToken cancel)
         => throw new Refusal(IGuestRunner.InvalidCode, $"{path}: a simulation does not run TypeScript");

@@ -1,7 +1,9 @@
 using System.Text;
+using QuilActors.Protocols.Os.Buckets;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Wire;
 using static QuilActors.Protocols.Tests.Services.Apps.TriggerWorld;
 
 namespace QuilActors.Protocols.Tests.Services.Apps;
@@ -82,12 +84,14 @@ public sealed class EventTriggerTests
         Assert.Throws<Refusal>(() => TriggerCalls.InvokeLater(Name, null, [.. payload, 0]));
     }
 
-    [Fact]
-    public void A_schedule_invokes_a_function_while_its_user_may()
+    [Theory]
+    [InlineData("")]
+    [InlineData(":$LATEST")]
+    public void A_schedule_invokes_a_function_while_its_user_may(string suffix)
     {
         _world.Deploy();
         var user = new TestUser(_world.Table, "ann", "scheduler:* sqs:*");
-        var target = new { Arn = Function, Input = "7" };
+        var target = new { Arn = Function + suffix, Input = "7" };
         var schedule = new { Name = "s", ScheduleExpression = "* * * * *", Target = target };
         user.Use("scheduler").Refuses(Refusal.Denied, "CreateSchedule", schedule);
         user.Put("Allow", "scheduler:* lambda:InvokeFunction").Open();
@@ -95,8 +99,32 @@ public sealed class EventTriggerTests
         _world.Sqs.Skip(120);
         Assert.Equal(("7:1", "7:1"), (_world.Handle(), _world.Handle()));
         user.Deny("lambda:InvokeFunction", Function);
+        user.Use("scheduler").Refuses(Refusal.Denied, "CreateSchedule", schedule with { Name = "t" });
         _world.Sqs.Skip(60);
         Assert.Equal("", _world.Handle());
+    }
+
+    [Fact]
+    public void Clearing_retained_messages_does_not_grow_a_full_table()
+    {
+        var world = new TriggerWorld(bytesMax: 100_000);
+        world.Deploy(new AppTrigger(TriggerKind.Topic, "t"));
+        Clear();
+        Assert.Equal(":1", world.Handle());
+        world.Do(TriggerCalls.InvokeLater(Name, null, new byte[100_000]));
+        Clear();
+        Assert.Single(world.Peek(Events));
+
+        void Clear()
+            => (world.Sqs with { Service = "ipc" }).Do("Publish", new { Topic = "t", Text = "", Retain = true });
+    }
+
+    [Fact]
+    public void A_bucket_event_is_kept_while_the_leader_does_not_know_its_service()
+    {
+        var sent = new BucketEvent("", "{}", 0);
+        var answer = _world.Ask(sent.ToCall() with { Service = "of-a-later-release" });
+        Assert.False(EventOutbox.IsOver(sent, answer, Instant.FromUnixMilliseconds(60_000)));
     }
 
     [Fact]

@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <summary>Reads the ways in which Lambda clients name a function, and defines Lambda's error codes.</summary>
 static class FunctionNames
 {
-    public const string Latest = "$LATEST";
+    public const string Latest = FunctionArn.Latest;
 
     public const string NotFound = "ResourceNotFoundException", Conflict = "ResourceConflictException";
     public const string PreconditionFailed = "PreconditionFailedException";
