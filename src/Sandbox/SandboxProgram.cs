@@ -7,8 +7,10 @@ static class SandboxProgram
 {
     static int Main(string[] arguments)
     {
-        // Ctrl+C reaches the whole process group, but the node must be able to finish its calls first.
-        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal => signal.Cancel = true);
+        // These often reach the whole process group, but the node must be able to finish its calls first.
+        using var interrupt = Ignore(PosixSignal.SIGINT);
+        using var terminate = Ignore(PosixSignal.SIGTERM);
+        using var hangUp = Ignore(PosixSignal.SIGHUP);
         RaiseOutOfMemoryScore();
         try
         {
@@ -30,6 +32,9 @@ static class SandboxProgram
             return Fail(fault.Message);
         }
     }
+
+    static PosixSignalRegistration Ignore(PosixSignal signal)
+        => PosixSignalRegistration.Create(signal, context => context.Cancel = true);
 
     static int Fail(string reason)
     {

@@ -76,6 +76,19 @@ public sealed class RunnerClientTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Signals_that_stop_a_node_let_its_calls_finish()
+    {
+        _guest.Host = async request =>
+        {
+            await Tool.RunAsync("sh", "-c", $"for name in INT TERM HUP; do kill -s $name {ProcessId}; done");
+            return request;
+        };
+        await _guest.ValueAsync();
+        await _guest.ValueAsync();
+        Assert.False(_warning.Task.IsCompleted);
+    }
+
+    [Fact]
     public async Task Calls_run_concurrently_and_each_reaches_only_its_own_host()
     {
         const int Calls = 64;

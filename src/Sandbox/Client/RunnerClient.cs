@@ -36,6 +36,9 @@ sealed class RunnerClient(
             ? configured
             : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".cache");
         var shared = Path.Combine(caches, "quil", "code");
+        // Under sudo the variables may name another user's home, from which root must not load native code.
+        if (Environment.IsPrivilegedProcess && !shared.StartsWith("/root/", StringComparison.Ordinal))
+            return fallback;
         return Path.IsPathRooted(shared) && CodeCache.TryCreatePrivate(shared) ? shared : fallback;
     }
 
