@@ -16,7 +16,8 @@ await withBrowser(async newPage => {
   const row = card("Apps").locator("tr", { hasText: "page-shop" });
 
   await page.goto(address);
-  await page.waitForSelector(".pill:not(:empty)");
+  await page.waitForSelector(".page[data-state=ready]");
+  assert.doesNotMatch(await card("Objects").innerText(), /quil-apps/);
   await page.click("nav a[href='/apps']");
   await press("page-shop");
   for (const [name, text] of [["Log", markup], ["Actors", markup], ["Oldest dead letters", markup],

@@ -31,8 +31,8 @@ export class AppPanel {
     this.root = el("div", { class: "app-panel" },
       card(name, "app-summary", el("div", { class: "stats" }, ...this.stats.map(one => one.root)),
         el("p", { class: "dim" }, "Each node counts calls from its last start.")),
-      card("Nodes", "", this.nodes.root), this.log.root, versions, card("Settings", "", this.settings.root),
-      card("Triggers", "", this.triggers.root), actors, ...wide);
+      card("Nodes", "", this.nodes.root), this.log.root, versions,
+      card("Settings", "app-settings", this.settings.root), card("Triggers", "", this.triggers.root), actors, ...wide);
   }
 
   /** The log is loaded independently, because it needs no quorum. */

@@ -130,7 +130,9 @@ export class Overview {
     this.storage.free.set(bytes(use.freeBytes), `of ${bytes(use.diskBytes)}`);
     this.storage.journal.set(bytes(use.journalBytes));
     const rows = [];
-    for (const bucket of (await get<Items<Bucket>>("buckets")).items.slice(0, 10)) {
+    // The files of apps are named by their hashes, and would crowd out the user's objects.
+    const buckets = (await get<Items<Bucket>>("buckets")).items.filter(one => one.name !== "quil-apps");
+    for (const bucket of buckets.slice(0, 10)) {
       const page = await get<Items<StoredObject>>(`objects?bucket=${encodeURIComponent(bucket.name)}&max=10`);
       if (page.items.length === 0)
         rows.push([bucket.name, el("span", { class: "dim" }, "empty"), "", "", time(bucket.created)]);
