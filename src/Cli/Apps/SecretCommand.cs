@@ -42,10 +42,20 @@ static class SecretCommand
                 (parsed, admin, _, cancel) => ChangeAsync(parsed, admin, isSet: false, cancel), app, name));
     }
 
+    static string Prompt(CliContext context)
+    {
+        var (line, hasMore) = (HiddenInput.Read(context, "value: ", "value"), false);
+        // The shell would run the remaining lines of pasted text.
+        while (Console.KeyAvailable)
+            hasMore |= !char.IsWhiteSpace(Console.ReadKey(intercept: true).KeyChar);
+        return !hasMore ? line : throw new CliException(ExitCode.Usage, "Usage",
+            "the prompt takes only one line, so the secret was not set", "redirect the value from a file with < FILE");
+    }
+
     static async Task<string> ReadValueAsync(CliContext context, CancellationToken cancel)
     {
         var value = HiddenInput.IsTerminal(context)
-            ? HiddenInput.Read(context, "value: ", "value")
+            ? Prompt(context)
             : (await context.ReadInputAsync(InputCharsMax, cancel)).TrimEnd('\r', '\n');
         if (value.Contains('\uFFFD', StringComparison.Ordinal))
             throw new CliException(ExitCode.Usage, "NoText", "the secret is not valid text", "encode it with base64");
