@@ -15,7 +15,8 @@ static class SecretCommand
         var app = new AppArgument();
         var name = new Argument<string>("name") { Description = "the name in env, such as API_KEY" };
         // A usage error would repeat a value that was passed by mistake.
-        var extra = new Argument<string[]>("extra") { Hidden = true, Arity = ArgumentArity.ZeroOrMore };
+        var extra = new Argument<string[]>("extra")
+        { Description = "refused without being printed", Hidden = true, Arity = ArgumentArity.ZeroOrMore };
 
         async Task ChangeAsync(ParseResult parsed, AdminClient admin, bool isSet, CancellationToken cancel)
         {
