@@ -26,7 +26,7 @@ sealed class WasmEngine : IDisposable
 
     // Increase this after changing a setting, a fuel charge or anything else that a guest can observe. It invalidates
     // cached code, and makes older receipts uncheckable instead of different.
-    const int HostVersion = 1;
+    const int HostVersion = 2;
 
     // Wasmtime panics above 2 MiB.
     const int GuestStackBytes = 2 << 20;
@@ -52,6 +52,8 @@ sealed class WasmEngine : IDisposable
             .WithSignalsBasedTraps(!OperatingSystem.IsWindows())
             .WithMacosMachPorts(false)
             .WithGc(false)
+            // The C API aborts the process when it describes an import or export with such a type.
+            .WithFunctionReferences(false)
             .WithExceptions(false)
             .WithWasmThreads(false)
             .WithRelaxedSIMD(false, false)
