@@ -27,6 +27,9 @@ export QUIL_FAST= # read by tests/Shared/Tier.cs
 # A test that hangs is ended and named, unless long runs are asked for.
 [ -n "$long" ] || arguments+=(--blame-hang-timeout 15m --blame-hang-dump-type none)
 
+# All test nodes share one compilation of the JavaScript engine, even for an account without a usable home folder.
+export QUIL_CODE_CACHE=${QUIL_CODE_CACHE:-$PWD/artifacts/code-cache}
+
 mkdir -p artifacts/test-results
 results=$(mktemp -d "$PWD/artifacts/test-results/run-XXXXXX")
 
