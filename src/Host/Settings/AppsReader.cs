@@ -15,23 +15,31 @@ sealed record AppsSettings(IPEndPoint? Listen, string? Domain, IReadOnlyList<Out
 /// <summary>Reads <c>quil.apps</c>.</summary>
 static class AppsReader
 {
-    public static AppsSettings Read(HoconReader c, IPEndPoint gateway, SettingsProblems problems)
+    public static AppsSettings Read(HoconReader c, NodeSettings node, SettingsProblems problems)
     {
-        var settings = new AppsSettings(Listen(c, gateway, problems), Domain(c, problems), Outbound(c, problems),
+        var settings = new AppsSettings(Listen(c, node, problems), Domain(c, problems), Outbound(c, problems),
             new SlotLimits(c.Int("calls", atLeast: 2, atMost: 1_024), c.Int("calls-per-app", atLeast: 1, atMost: 1_024),
                 c.Bytes("memory", atLeast: 256 << 20)));
         c.Done();
         return settings;
     }
 
-    static IPEndPoint? Listen(HoconReader c, IPEndPoint gateway, SettingsProblems problems)
+    static IPEndPoint? Listen(HoconReader c, NodeSettings node, SettingsProblems problems)
         => c.TextOrNull("listen")?.Trim().ToLowerInvariant() switch
         {
             null => null,
-            "auto" => gateway.Port + AppsSettings.PortOffset is <= IPEndPoint.MaxPort and var port
-                ? new IPEndPoint(IPAddress.Loopback, port) : null,
+            "auto" => DefaultEndPoint(node),
             _ => SettingsLoader.EndPoint(c, "listen", problems),
         };
+
+    /// <summary>Null if another setting has the port. A cluster machine binds those only when it leads.</summary>
+    static IPEndPoint? DefaultEndPoint(NodeSettings node)
+    {
+        var port = node.Gateway.Listen.Port + AppsSettings.PortOffset;
+        IPEndPoint?[] others = [node.P2p.Listen, node.Admin.Listen, node.Mqtt.Listen, node.Mqtt.TlsListen];
+        return port > IPEndPoint.MaxPort || others.Any(other => other?.Port == port) ? null
+            : new IPEndPoint(IPAddress.Loopback, port);
+    }
 
     static string? Domain(HoconReader c, SettingsProblems problems)
     {

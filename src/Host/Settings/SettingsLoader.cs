@@ -49,12 +49,11 @@ public static class SettingsLoader
         var quil = new HoconReader(tree, "quil", problems);
         var journal = ReadJournal(quil.Child("journal"), problems);
         var comms = quil.Child("comms");
-        var gateway = ReadGateway(quil.Child("gateway"), problems);
         var settings = new NodeSettings(
             ReadIdentity(quil.Child("node")), journal,
             ReadP2p(quil.Child("p2p"), problems),
             VdfReader.Read(quil.Child("vdf"), problems), ReadOs(quil.Child("os")),
-            gateway, ReadAdmin(quil.Child("admin"), problems),
+            ReadGateway(quil.Child("gateway"), problems), ReadAdmin(quil.Child("admin"), problems),
             SettingsListing.Of(tree),
             GossipReader.Read(quil.Child("blossomsub"), quil.Child("score"), problems),
             ReadFiles(quil.Child("files")))
@@ -65,8 +64,8 @@ public static class SettingsLoader
             Cluster = ClusterReader.Read(quil.Child("cluster"), journal.Store, problems),
             Mix = MixReader.Read(quil.Child("mix"), problems),
             Mqtt = ReadMqtt(quil.Child("mqtt"), problems),
-            Apps = AppsReader.Read(quil.Child("apps"), gateway.Listen, problems),
         };
+        settings = settings with { Apps = AppsReader.Read(quil.Child("apps"), settings, problems) };
         if (settings is { Mqtt.TlsListen: not null, Gateway.Tls: null })
             problems.Add("quil.mqtt.tls-listen", "needs quil.gateway.tls.listen too, because it uses that certificate");
         quil.Done();

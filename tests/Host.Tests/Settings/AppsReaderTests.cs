@@ -21,6 +21,7 @@ public sealed class AppsReaderTests
     [InlineData("gateway.listen=\"0.0.0.0:8610\"", "127.0.0.1:8616")]
     [InlineData("gateway.listen=\"0.0.0.0:65535\"", null)]
     [InlineData("apps.listen=\"0.0.0.0:80\"", "0.0.0.0:80")]
+    [InlineData("admin.listen=\"127.0.0.1:8606\"", null)]
     [InlineData("apps.listen=null", null)]
     public void Settings_without_a_port_for_apps_get_one_on_loopback(string set, string? listen)
         => Assert.Equal(listen, Load(set).Listen?.ToString());
