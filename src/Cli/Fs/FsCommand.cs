@@ -1,5 +1,5 @@
 using System.Net.Http.Headers;
-using Microsoft.AspNetCore.StaticFiles;
+using QuilActors.Host.Apps;
 
 namespace QuilActors.Cli.Fs;
 
@@ -91,8 +91,7 @@ static class FsCommand
             path = path with { Key = path.Key + Path.GetFileName(source) };
         await using var file = new FileStream(source, FileMode.Open, FileAccess.Read, FileShare.Read, CopyBufferBytes);
         using var body = new StreamContent(file, CopyBufferBytes);
-        body.Headers.ContentType = MediaTypeHeaderValue.Parse(new FileExtensionContentTypeProvider()
-            .TryGetContentType(path.Key, out var type) ? type : "application/octet-stream");
+        body.Headers.ContentType = MediaTypeHeaderValue.Parse(AppUpload.ContentTypeOf(path.Key));
         var stored = await admin.UploadAsync(
             HttpMethod.Put, path.ObjectRoute, body, AdminJson.Default.ObjectView, cancel);
         if (print.IsTable)

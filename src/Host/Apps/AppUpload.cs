@@ -2,7 +2,7 @@ using QuilActors.Gateways.Apps;
 
 namespace QuilActors.Host.Apps;
 
-/// <summary>The node's rules for archives, for the command line, which does not reference the gateways.</summary>
+/// <summary>The node's rules for uploads, for the command line, which does not reference the gateways.</summary>
 static class AppUpload
 {
     /// <inheritdoc cref="AppArchive.BytesMax"/>
@@ -10,4 +10,7 @@ static class AppUpload
 
     /// <inheritdoc cref="AppArchive.IsCode"/>
     public static bool IsCode(string path) => AppArchive.IsCode(path);
+
+    /// <inheritdoc cref="ContentTypes.Of"/>
+    public static string ContentTypeOf(string path) => ContentTypes.Of(path);
 }
