@@ -35,7 +35,8 @@ const isRelative = (specifier: string) => /^\.\.?(\/|$)/.test(specifier);
 
 function importError(base: string, specifier: string): Error {
   const reason = isRelative(specifier)
-    ? 'the app has no such file. Names are case-sensitive.'
+    ? 'the app has no such file. Names are case-sensitive, files in site.folder cannot be imported, and JavaScript '
+      + 'must import TypeScript with the .ts extension.'
     : 'only relative imports work, and Node.js modules are not available. Bundle npm packages with the build command '
       + 'in app.conf, for example with esbuild.';
   const error = new Error(`Cannot import "${specifier}": ${reason}`);
