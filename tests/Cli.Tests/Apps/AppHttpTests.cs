@@ -40,7 +40,7 @@ public sealed class AppHttpTests(RunningNetwork network)
             using var part = await app.SendAsync(
                 HttpMethod.Get, "/ä.mp4", null, 2, ("Range", "bytes=1000000-"), ("If-Range", head.Headers.ETag!.Tag));
             Assert.Equal("bytes 1000000-2499999/2500000", part.Content.Headers.ContentRange?.ToString());
-            Assert.True((await part.Content.ReadAsByteArrayAsync()).SequenceEqual(video[1_000_000..]));
+            Assert.True((await part.Content.ReadAsByteArrayAsync()).SequenceEqual(video.AsSpan(1_000_000)));
         }
     }
 

@@ -17,11 +17,11 @@ sealed class FunctionService(TableTransaction tx, Input input)
     AppRow App => field ??= AppRows.Find(tx, Function.App) is { } app && AppRows.Manifest(tx, app).IsFunction(Function)
         ? app : throw FunctionNames.Missing(Function.In(tx.Account));
 
-    FunctionVersions Versions => new(tx, App);
+    FunctionVersions Published => new(tx, App);
 
     string TagsKey => AppRows.DataPrefix(App.Serial) + "lambda/tags";
 
-    Dictionary<string, string> Tags => tx.Get<FunctionTagsRow>(TagsKey)?.Tags ?? [];
+    Dictionary<string, string> StoredTags => tx.Get<FunctionTagsRow>(TagsKey)?.Tags ?? [];
 
     /// <summary>The version of the app that a published version or an alias stands for.</summary>
     public static int Resolve(TableTransaction tx, long serial, string? qualifier)
@@ -36,21 +36,21 @@ sealed class FunctionService(TableTransaction tx, Input input)
         {
             ["Configuration"] = Describe(Function.Qualifier),
             ["Code"] = new JsonObject { ["RepositoryType"] = "S3" },
-            ["Tags"] = Tags.ToJson().UnlessEmpty(),
+            ["Tags"] = StoredTags.ToJson().UnlessEmpty(),
         },
         "GetFunctionConfiguration" => Describe(Function.Qualifier),
         "ListFunctions" => ListFunctions(),
-        "ListTags" => new() { ["Tags"] = Tags.ToJson() },
-        "TagResource" => SetTags(Tags.Tagged(input.Map("Tags", Labels.ValueCharsMax))),
-        "UntagResource" => SetTags(Tags.Without(input.Texts("TagKeys"))),
+        "ListTags" => new() { ["Tags"] = StoredTags.ToJson() },
+        "TagResource" => SetTags(StoredTags.Tagged(input.Map("Tags", Labels.ValueCharsMax))),
+        "UntagResource" => SetTags(StoredTags.Without(input.Texts("TagKeys"))),
         "PublishVersion" => PublishLive(),
-        PublishDeployed => Describe(Versions.Publish((int)input.RequiredNumber("AppVersion", 1, int.MaxValue), null)),
+        PublishDeployed => Describe(Published.Publish((int)input.RequiredNumber("AppVersion", 1, int.MaxValue), null)),
         "ListVersionsByFunction" => ListVersions(),
-        "DeleteFunction" => Empty(() => Versions.Delete(Function.Qualifier ?? FunctionNames.Latest)),
-        "CreateAlias" => Describe(Versions.CreateAlias(input)),
-        "GetAlias" => Describe(Versions.Alias(input.Required("Name"))),
-        "UpdateAlias" => Describe(Versions.UpdateAlias(Versions.Alias(input.Required("Name")), input)),
-        "DeleteAlias" => Empty(() => Versions.DeleteAlias(input.Required("Name"))),
+        "DeleteFunction" => Empty(() => Published.Delete(Function.Qualifier ?? FunctionNames.Latest)),
+        "CreateAlias" => Describe(Published.CreateAlias(input)),
+        "GetAlias" => Describe(Published.Alias(input.Required("Name"))),
+        "UpdateAlias" => Describe(Published.UpdateAlias(Published.Alias(input.Required("Name")), input)),
+        "DeleteAlias" => Empty(() => Published.DeleteAlias(input.Required("Name"))),
         "ListAliases" => ListAliases(),
         "GetEventSourceMapping" => EventSourceMappings.Get(tx, input.Required("UUID")),
         "ListEventSourceMappings" => EventSourceMappings.List(tx, input),
@@ -71,7 +71,7 @@ sealed class FunctionService(TableTransaction tx, Input input)
         var hash = FunctionView.CodeSha256(AppRows.Manifest(tx, App));
         if (input.Text("CodeSha256") is { } expected && expected != hash)
             throw Input.Wrong("CodeSha256", $"that of the current code, {hash}");
-        return Describe(Versions.Publish(App.Version, input.Text("Description", 256)));
+        return Describe(Published.Publish(App.Version, input.Text("Description", 256)));
     }
 
     JsonObject ListFunctions()
@@ -92,7 +92,7 @@ sealed class FunctionService(TableTransaction tx, Input input)
         var marker = input.Text("Marker");
         JsonArray versions = marker is null ? [(JsonNode)Describe(FunctionNames.Latest)] : [];
         var (rows, next) = tx.Page<PublishedVersionRow>(
-            Versions.VersionPrefix, marker, input.PageSize() - versions.Count);
+            Published.VersionPrefix, marker, input.PageSize() - versions.Count);
         rows.ForEach(row => versions.Add((JsonNode)Describe(row)));
         return new() { ["Versions"] = versions, ["NextMarker"] = next };
     }
@@ -100,7 +100,7 @@ sealed class FunctionService(TableTransaction tx, Input input)
     JsonObject ListAliases()
     {
         var version = input.Text("FunctionVersion");
-        var (aliases, next) = tx.Page<FunctionAliasRow>(Versions.AliasPrefix, input.Text("Marker"), input.PageSize(),
+        var (aliases, next) = tx.Page<FunctionAliasRow>(Published.AliasPrefix, input.Text("Marker"), input.PageSize(),
             alias => version is null || alias.Version == version);
         return new() { ["Aliases"] = aliases.ToJson(Describe), ["NextMarker"] = next };
     }
@@ -109,7 +109,7 @@ sealed class FunctionService(TableTransaction tx, Input input)
 
     JsonObject Describe(string? qualifier)
     {
-        var published = Versions.Resolve(qualifier);
+        var published = Published.Resolve(qualifier);
         var manifest = AppRows.Manifest(tx, App.Serial, published?.AppVersion ?? App.Version);
         return FunctionView.Configuration(tx.Account, App, manifest, qualifier, published);
     }

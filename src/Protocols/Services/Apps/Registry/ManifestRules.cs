@@ -165,7 +165,7 @@ static class ManifestRules
                 break;
             case BindingKind.Graph:
                 CheckLiteral($"{key}.graph", target);
-                Require(target.Length > 0 && !target.AsSpan().ContainsAny(" <>\"{}|^`\\"),
+                Require(target.Length > 0 && !target.Any(" <>\"{}|^`\\".Contains),
                     $"{key}.graph", target, "own, default, a short name or an IRI");
                 break;
             case BindingKind.Key:
