@@ -38,7 +38,7 @@ public sealed class OutboundRulesTests
     {
         var url = new Uri("https://api.example/?token=secret");
         Assert.Equal("api.example", Rules("*").RequireOrigin(url, ["https://api.example"]).Host);
-        Assert.EndsWith("not allowed; app.conf needs: outbound += \"https://api.example\"",
+        Assert.EndsWith("not allowed; app.conf needs: outbound = [\"https://api.example\"]",
             Assert.Throws<Refusal>(() => Rules("*").RequireOrigin(url, [])).Message, StringComparison.Ordinal);
         Assert.EndsWith("must add \"https://api.example\" to quil.apps.outbound",
             Assert.Throws<Refusal>(() => Rules().RequireOrigin(url, ["*"])).Message, StringComparison.Ordinal);

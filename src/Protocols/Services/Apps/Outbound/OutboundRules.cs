@@ -31,7 +31,7 @@ sealed class OutboundRules(IReadOnlyList<OutboundOrigin> allowed)
         var operatorNeeds = allowed.Any(entry => entry.Covers(origin))
             ? "" : $"; the node's operator must add \"{origin}\" to {Setting}";
         var appNeeds = ofApp.Any(entry => OutboundOrigin.Parse(entry)?.Covers(origin) == true)
-            ? "" : $"; app.conf needs: outbound += \"{origin}\"";
+            ? "" : $"; app.conf needs: outbound = [\"{origin}\"]";
         return appNeeds + operatorNeeds is { Length: > 0 } needs
             ? throw new Refusal(Refusal.Denied, $"requests to {origin} are not allowed{needs}")
             : origin;
