@@ -37,7 +37,8 @@ static class CommandTree
 {
     public static async Task<int> RunAsync(CliContext context, IReadOnlyList<string> arguments)
     {
-        var root = Build(context);
+        // A node would keep the compiled code of all other commands in memory for as long as it runs.
+        var root = arguments is ["run", ..] ? BuildRoot(context, RunCommand.Build(context)) : Build(context);
         var parsed = root.Parse(arguments);
         if (UsageErrors.Of(parsed) is { Count: > 0 } faults)
         {
@@ -106,20 +107,14 @@ static class CommandTree
 
     public static RootCommand Build(CliContext context)
     {
-        var root = new RootCommand("QuilActors: a node of a decentralised platform, built as actors");
-        // `quil version` is listed already.
-        root.Options.OfType<VersionOption>().Single().Hidden = true;
-        foreach (var option in context.Options.All)
-            root.Add(option);
         var chat = new ChatCommand(context);
-        foreach (var command in (Command[])[
+        var root = BuildRoot(context,
             UpCommand.Build(context), RunCommand.Build(context), InitCommand.Build(context),
             LabCommand.BuildStop(context), StatusCommand.Build(context), DashboardCommand.Build(context),
             EnvCommand.Build(context), AppCommand.Build(context), FsCommand.Build(context),
             LookupVerbs.AddTo(HypergraphCommand.Build(context), context),
             chat.Build(), EarnCommand.Build(context), TokenCommand.Build(context), ActorCommand.Build(context),
-            LabCommand.Build(context), SimCommand.Build(context), DoctorCommand.Build(context)])
-            root.Add(command);
+            LabCommand.Build(context), SimCommand.Build(context), DoctorCommand.Build(context));
         new ShortHelp(
             ("privacy", [KeyCommand.Build(context), MixCommand.Build(context, chat.Send(Protocols.Comms.Route.Mix))]),
             ("services", Os.ServiceCommand.BuildAll(context)),
@@ -132,6 +127,18 @@ static class CommandTree
             ("tools", [
                 VdfCommand.Build(context), TokenomicsCommand.Build(context), ImportGenesisCommand.Build(context),
                 CompletionCommand.Build(context), VersionCommand.Build(context)])).AddTo(root);
+        return root;
+    }
+
+    static RootCommand BuildRoot(CliContext context, params Command[] commands)
+    {
+        var root = new RootCommand("QuilActors: a node of a decentralised platform, built as actors");
+        // `quil version` is listed already.
+        root.Options.OfType<VersionOption>().Single().Hidden = true;
+        foreach (var option in context.Options.All)
+            root.Add(option);
+        foreach (var command in commands)
+            root.Add(command);
         return root;
     }
 
