@@ -44,6 +44,7 @@ sealed class UpScreen(CliContext context, ParseResult parsed)
     /// <summary>Commands to try next, with the options that select this network.</summary>
     public IReadOnlyList<string> Suggestions(DevnetLayout layout) =>
     [
+        $"{Quil("app new hello", layout)}, then {Quil("app deploy hello", layout)}",
         Quil("actor tree", layout), $"{Quil("lab kill n2", layout)}, then {Quil("lab restart n2", layout)}",
     ];
 

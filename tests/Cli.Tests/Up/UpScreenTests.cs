@@ -18,7 +18,10 @@ public sealed class UpScreenTests
         var quil = launcher ?? "quil";
         var screen = new UpScreen(context, new RootCommand().Parse([]));
         Assert.Equal(
-            [$"{quil} actor tree{option}", $"{quil} lab kill n2{option}, then {quil} lab restart n2{option}"],
+            [
+                $"{quil} app new hello{option}, then {quil} app deploy hello{option}",
+                $"{quil} actor tree{option}", $"{quil} lab kill n2{option}, then {quil} lab restart n2{option}",
+            ],
             screen.Suggestions(new DevnetLayout(home, 3, DevnetLayout.DefaultBasePort)));
     }
 }
