@@ -44,6 +44,7 @@ public sealed class BindingTests
     [JavaScriptTheory]
     [InlineData("env.Bucket.put('k', { a: 1 })", "must be a string")]
     [InlineData("env.Bucket.put('k', 'a', { onlyIf: { uploadedBefore: new Date() } })", "uploadedBefore")]
+    [InlineData("env.Bucket.put('k', 'a', { onlyIf: new Headers({ 'if-unmodified-since': 'x' }) })", "Unmodified")]
     [InlineData("env.Queue.send({ a: new Map() })", "has no Map")]
     [InlineData("env.Graph.query('', { a: null })", "The value of ?a")]
     [InlineData("env.Actor.getByName(null).add()", "id of an actor")]

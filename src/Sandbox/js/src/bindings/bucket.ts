@@ -28,7 +28,9 @@ function toCondition(onlyIf?: Quil.Condition | Headers): Quil.Condition | undefi
   const { etagMatches, etagDoesNotMatch, ...others } = onlyIf instanceof Headers
     ? { etagMatches: onlyIf.get('if-match'), etagDoesNotMatch: onlyIf.get('if-none-match')?.replace(/^W\//, '') }
     : onlyIf;
-  const [other] = Object.keys(others);
+  // Ignoring If-Modified-Since only costs a transfer, but ignoring If-Unmodified-Since could overwrite an object.
+  const hasDate = onlyIf instanceof Headers && !etagMatches && onlyIf.has('if-unmodified-since');
+  const [other] = hasDate ? ['If-Unmodified-Since'] : Object.keys(others);
   if (other) throw new TypeError(`The condition ${other} is not supported. Use etagMatches or etagDoesNotMatch.`);
   return { etagMatches: unquote(etagMatches), etagDoesNotMatch: unquote(etagDoesNotMatch) };
 }
