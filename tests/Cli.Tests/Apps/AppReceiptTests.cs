@@ -22,7 +22,7 @@ public sealed class AppReceiptTests(RunningNetwork network)
             if (n % 20 === 1) await env.DATA.put(name, crypto.randomUUID());
             if (n % 20 === 2) await new Promise(done => setTimeout(done, 5));
             if (n % 20 === 3) throw new Error(`${Math.random()}`);
-            if (n % 20 === 4) console.log('x'.repeat(3e6).split('y').length);
+            if (n % 20 === 4) console.log(new Uint8Array(3e6).fill(1).length);
             const stored = n % 20 === 5 && await (await env.DATA.get('1'))?.text();
             return Response.json([++calls, stored, Date.now(), Math.random(), crypto.randomUUID()]);
           },
@@ -34,8 +34,10 @@ public sealed class AppReceiptTests(RunningNetwork network)
     [JavaScriptFact]
     public async Task Another_node_verifies_every_call_without_repeating_its_effects()
     {
+        // The loop must run out of fuel before it runs out of time, even on a busy machine.
         await using var app = await TestApp.DeployAsync(network, "receipts", Script,
-            "receipts = on\nbindings.DATA { bucket = receipts-data, write = true }");
+            "receipts = on\nbindings.DATA { bucket = receipts-data, write = true }\n"
+            + "limits { fuel = 100000000, time = 15 min }");
         var ids = new string[Calls];
         await Parallel.ForAsync(0, Calls, Clients, async (n, _) =>
         {
