@@ -35,7 +35,8 @@ public sealed class LostDiskTests
         await cluster[1].AskShardsAsync<ShardList>(new GetShards());
         while (!Array.TrueForAll(await Task.WhenAll(Enumerable.Range(0, 3).Select(node
                 => cluster[node].AskAsync(new ListObjects("docs", "", "", "", 100)))),
-            answer => answer is ObjectPage page && page.Items.Count == before + after + 1))
+            answer => answer is ObjectPage page && page.Items.Count == before + after + 1)
+            || !await HaveEqualVersionsAsync(cluster))
             patience.Token.ThrowIfCancellationRequested();
         await cluster[0].UploadAsync("docs", "later", [3]);
         for (var node = 0; node < 3; node++)
@@ -51,6 +52,16 @@ public sealed class LostDiskTests
         await PastTests.GoOnAsync(cluster, chain, async () =>
             (await cluster[1].AskShardsAsync<ShardList>(new GetShards())).Items
                 .All(static shard => shard.Versions.Count == 0 || shard.CommittedFrame > 0));
+    }
+
+    /// <summary>Equal listings do not show that every replica has left the losing branch. Without frames, a replica
+    /// needs a read of its own to compare logs, and until then it fails the reads of the others.</summary>
+    static async Task<bool> HaveEqualVersionsAsync(TestCluster cluster)
+    {
+        var lists = await Task.WhenAll(
+            Enumerable.Range(0, 3).Select(node => cluster[node].AskShardsAsync<ShardList>(new GetShards())));
+        return lists.All(list => list.Items.Zip(lists[0].Items).All(pair
+            => pair.First.Versions.ToHashSet().SetEquals(pair.Second.Versions)));
     }
 
     static async Task LoseAsync(TestCluster cluster, StateVerdict verdict, int written)
