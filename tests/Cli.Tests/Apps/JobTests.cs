@@ -45,7 +45,7 @@ public sealed class JobTests(FaultNetwork network) : FaultTest(network)
 
     static async Task<byte[]> TrainOnOneNodeAsync()
     {
-        var single = new SingleNode();
+        var single = new SingleNodeNetwork();
         try
         {
             await single.InitializeAsync();
@@ -71,10 +71,5 @@ public sealed class JobTests(FaultNetwork network) : FaultTest(network)
         var path = Path.Combine(nodes.Home, $"{job["id"]}.json");
         await nodes.MustAsync("fs", "cp", $"fs://{job["result"]}", path);
         return await File.ReadAllBytesAsync(path);
-    }
-
-    sealed class SingleNode : RunningNetwork
-    {
-        protected override int NodeCount => 1;
     }
 }
