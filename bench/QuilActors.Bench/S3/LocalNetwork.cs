@@ -9,7 +9,7 @@ namespace QuilActors.Bench.S3;
 /// <summary>The nodes of <c>quil up</c> on free ports, with a temporary folder that goes when they go.</summary>
 sealed class LocalNetwork : IDisposable
 {
-    const int Nodes = 3, FirstPort = 37_000, PortsEach = 10;
+    const int FirstPort = 37_000, PortsEach = 200;
     static readonly TimeSpan StartMax = TimeSpan.FromMinutes(2), StopMax = TimeSpan.FromSeconds(10);
 
     readonly DirectoryInfo _home = Directory.CreateTempSubdirectory("quil-bench-");
@@ -18,14 +18,15 @@ sealed class LocalNetwork : IDisposable
     readonly DevnetLayout _layout;
     readonly Process _up;
 
-    public LocalNetwork()
+    public LocalNetwork(int nodes = 3, params string[] upOptions)
     {
         var taken = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Select(at => at.Port).ToList();
         _layout = Enumerable.Range(0, 100)
-            .Select(i => new DevnetLayout(_home.FullName, Nodes, FirstPort + i * Nodes * PortsEach))
+            .Select(i => new DevnetLayout(_home.FullName, nodes, FirstPort + i * PortsEach))
             .First(layout => !layout.Nodes.SelectMany(node => node.Ports).Any(taken.Contains));
         // Should this process be killed, the nodes end after an hour.
-        _up = Quil("up", "--nodes", $"{Nodes}", "--base-port", $"{_layout.BasePort}", "--for", "1h", "-o", "jsonl");
+        _up = Quil(["up", "--nodes", $"{nodes}", "--base-port", $"{_layout.BasePort}", "--for", "1h", "-o", "jsonl",
+            .. upOptions]);
         _signals = [.. ((PosixSignal[])[PosixSignal.SIGINT, PosixSignal.SIGTERM])
             .Select(signal => PosixSignalRegistration.Create(signal, _ => Dispose()))];
         var (haveMet, isDecided) = (false, new ManualResetEventSlim());
@@ -33,7 +34,7 @@ sealed class LocalNetwork : IDisposable
         _up.OutputDataReceived += (_, line) =>
         {
             haveMet |= line.Data is { } status
-                && JsonNode.Parse(status)?["peers"] is JsonArray peers && peers.All(met => (int)met! == Nodes - 1);
+                && JsonNode.Parse(status)?["peers"] is JsonArray peers && peers.All(met => (int)met! >= nodes - 1);
             if (haveMet || line.Data is null)
                 isDecided.Set();
         };
