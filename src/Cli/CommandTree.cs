@@ -23,6 +23,7 @@ using QuilActors.Cli.Run;
 using QuilActors.Cli.Shard;
 using QuilActors.Cli.Sim;
 using QuilActors.Cli.Status;
+using QuilActors.Cli.Stripes;
 using QuilActors.Cli.Token;
 using QuilActors.Cli.Up;
 using QuilActors.Cli.Vdf;
@@ -120,7 +121,8 @@ static class CommandTree
             ("services", Os.ServiceCommand.BuildAll(context)),
             ("network", [
                 NodeCommand.Build(context), MeshCommand.Build(context), FrameCommand.Build(context),
-                ShardCommand.Build(context), ClusterCommand.Build(context), BackupCommand.Build(context)]),
+                ShardCommand.Build(context), ClusterCommand.Build(context)]),
+            ("storage", [new StorageVerbs(context).Build(), BackupCommand.Build(context)]),
             ("inspection", [
                 LogCommand.Build(context), EventsCommand.Build(context), JournalCommand.Build(context),
                 SnapshotCommand.Build(context), DeadLettersCommand.Build(context), PaletteCommand.Build(context)]),

@@ -39,7 +39,7 @@ public sealed class AdminGateway
             new Sparql.SparqlEndpoints(context.Graphs),
             new ClusterEndpoints(context.Cluster, context.AllowWrite), new ServiceEndpoints(context.Services),
             new AppEndpoints(context), new AppCallEndpoints(context), new AppActorEndpoints(context),
-            new AppJobEndpoints(context), new AppReceiptEndpoints(context),
+            new AppJobEndpoints(context), new AppReceiptEndpoints(context), new StripeEndpoints(context),
             mqtt,
         ]);
     }

@@ -82,7 +82,7 @@ sealed class AppEndpoints(AdminContext context) : ICommandPalette
 
     static async Task RemoveAsync(HttpContext http, AppPlatform apps)
     {
-        var withData = bool.TryParse(AppRoutes.Query(http, "withData"), out var isSet) && isSet;
+        var withData = AdminReply.Flag(http, "withData");
         var update = await apps.Deployer.RemoveAsync(Root, AppRoutes.Name(http), withData, http.RequestAborted);
         await ReplyAsync(http, update, url: null,
             () => apps.Client.WaitForRemovalAsync(update.App.Name, update.App.Serial, http.RequestAborted));

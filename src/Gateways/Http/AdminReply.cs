@@ -107,6 +107,9 @@ static class AdminReply
         }
     }
 
+    /// <summary>Whether a query parameter is <c>true</c>.</summary>
+    public static bool Flag(HttpContext http, string name) => bool.TryParse(http.Request.Query[name], out var on) && on;
+
     public static Task ErrorAsync(HttpContext http, AdminException error)
     {
         if (http.Response.HasStarted)

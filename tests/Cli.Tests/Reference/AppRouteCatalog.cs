@@ -13,8 +13,6 @@ static class AppRouteCatalog
     public static IEnumerable<RouteDescription> All() => Apps().Concat(Calls()).Concat(Actors()).Concat(Jobs())
         .Select(route => route.Route.Contains("{app}") ? route.With(Text("app", "The app's name.")) : route);
 
-    static RouteParameter Flag(string name, string description) => OneOf(name, description, "true", "false");
-
     static RouteDescription[] Apps() =>
     [
         Route("GET apps", "List apps", Json.AppPageView).With(Text("cursor", "`next` of the previous page.")),

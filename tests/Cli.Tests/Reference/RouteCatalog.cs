@@ -14,7 +14,7 @@ static class RouteCatalog
     public static RouteDescription[] All() =>
     [
         .. General(), .. Chain(), .. Membership(), .. Objects(), .. Graphs(), .. Services(), .. Coins(), .. Chat(),
-        .. Identities(), .. Inspection(), .. Journal(), .. AppRouteCatalog.All(),
+        .. Identities(), .. Inspection(), .. Journal(), .. AppRouteCatalog.All(), .. StorageRouteCatalog.All(),
     ];
 
     public static RouteDescription Route(string route, string summary, params RouteBody[] responses)

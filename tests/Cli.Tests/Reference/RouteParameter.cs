@@ -23,6 +23,8 @@ sealed record RouteParameter(string Name, string Description, JsonObject Schema)
     public static RouteParameter OneOf(string name, string description, params string[] values)
         => new(name, description, new() { ["type"] = "string", ["enum"] = JsonSchemas.Strings(values) });
 
+    public static RouteParameter Flag(string name, string description) => OneOf(name, description, "true", "false");
+
     public static RouteParameter Number(string name, string description, int min = 0)
         => new(name, description, new() { ["type"] = "integer", ["format"] = "int64", ["minimum"] = min });
 

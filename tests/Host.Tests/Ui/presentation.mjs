@@ -9,6 +9,7 @@ const isData = url => /^\/api\/v1\/(?!session|events)/.test(url.pathname);
 export async function checkPresentation(page) {
   await checkLoadingAndFailure(page);
   await checkEmpty(page);
+  await checkStorage(page);
   await checkMenu(page);
   await checkFormats(page);
 }
@@ -21,7 +22,7 @@ async function checkLoadingAndFailure(page) {
   await page.waitForSelector(".query");
   await page.route(isData, async route => route.fulfill({ status: 503, json: { error: { message: await message } } }));
   for (const name of ["", "consensus", "earnings", "shards", "files", "chat", "services", "mesh", "actors", "journal",
-    "apps", "machines", "members"]) {
+    "apps", "storage", "machines", "members"]) {
     respond("an earlier failure");
     hold();
     await open(page, name);
@@ -63,6 +64,21 @@ async function checkEmpty(page) {
   }
   await page.waitForFunction(() => window.axisLabels.length > 1);
   assert.equal(await page.evaluate(() => Math.max(...window.axisLabels)), 1);
+}
+
+async function checkStorage(page) {
+  const holder = { addresses: [], sizeBytes: 4096, usedBytes: 1024, pieces: 8, damagedPieces: 0 };
+  await page.route("**/storage/status", route => route.fulfill({ json: {
+    code: "4/6", steward: "n1", capacityBytes: 2 ** 40, freeBytes: 2 ** 39, stripedBytes: 2 ** 39, unstripedBytes: 0,
+    stripes: 8, degradedStripes: 6, unreadableStripes: 0, weakest: { available: 5, needed: 4, total: 6 },
+    holders: [{ ...holder, name: "h1", state: "Faulty", reason: "<b>wrong</b> bytes" }],
+    work: [{ kind: "Repair", done: 2, total: 8 }], problems: ["add one holder"],
+  } }));
+  await open(page, "storage");
+  for (const text of ["1.0 TiB", "It can lose 1 more.", "2 of 8 stripes", "<b>wrong</b> bytes", "add one holder"])
+    await see(page, text);
+  assert.equal(await page.locator(".pieces .available").count(), 5);
+  assert.equal(await page.locator(".work progress").evaluate(bar => bar.position), 0.25);
 }
 
 async function checkMenu(page) {

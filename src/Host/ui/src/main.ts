@@ -16,6 +16,7 @@ import { Files } from "./files";
 import { Query } from "./query";
 import { Services } from "./services";
 import { Shards } from "./shards";
+import { Storage } from "./storage";
 
 class App {
   private readonly overview = new Overview();
@@ -54,6 +55,7 @@ class App {
     this.addLink("/members", "Members", new Members());
     this.addLink("/shards", "Shards", new Shards());
     this.addLink("/files", "Files", new Files());
+    this.addLink("/storage", "Storage", new Storage());
     this.addLink("/chat", "Chat", new Chat());
     this.addLink("/query", "Query", new Query());
     this.addLink("/services", "Services", new Services());

@@ -1,0 +1,19 @@
+namespace QuilActors.Cli.Shell;
+
+/// <summary>An option whose value is a size with a unit, as in the settings.</summary>
+static class SizeOption
+{
+    public static Option<long?> Create(string name, string description) => new(name)
+    {
+        Description = description,
+        HelpName = "size",
+        CustomParser = result =>
+        {
+            var text = result.Tokens[0].Value;
+            if (Hocon.Units.TryBytes(text, out var bytes, out _) && bytes > 0)
+                return bytes;
+            result.AddError($"{name} must be a size such as 64MiB, 500GB or 2TiB, not '{text}'");
+            return null;
+        },
+    };
+}
