@@ -12,6 +12,7 @@ using QuilActors.Bench.Oblivious;
 using QuilActors.Bench.Os;
 using QuilActors.Bench.S3;
 using QuilActors.Bench.Sim;
+using QuilActors.Bench.Stripes;
 using QuilActors.Bench.Vdf;
 
 // Modes of the gossip suite's own processes; not for people.
@@ -29,7 +30,7 @@ IBenchSuite[] suites =
     new VdfSuite(), new MerkleSuite(), new GossipSuite(), new CrowdSuite(), new JournalSuite(),
     new ChurnSuite("churn"), new ChurnSuite("soak", TimeSpan.FromMinutes(10)), new SimSuite(), new S3Suite(),
     new ClusterSuite(), new ConsensusSuite(), new ObliviousSuite(), new RatchetSuite(), new MixSuite(),
-    new HypergraphSuite(), new OsSuite(), new AppsSuite(),
+    new HypergraphSuite(), new OsSuite(), new AppsSuite(), new StorageSuite(),
 ];
 var json = args.Length == 3 && args[1] == "-o" && args[2] == "json";
 if (args.Length is not (1 or 3) || (args.Length == 3 && !json)

@@ -91,10 +91,10 @@ sealed class S3Suite : IBenchSuite
     }
 
     /// <summary>How often a second the clients together do something, each on a thread of its own.</summary>
-    static double Rate(int times, Action one)
+    public static double Rate(int times, Action one, int clients = Clients)
     {
         var (left, begun) = (times, Stopwatch.GetTimestamp());
-        Blocking.Wait([.. Enumerable.Range(0, Clients).Select(_ => Task.Factory.StartNew(() =>
+        Blocking.Wait([.. Enumerable.Range(0, clients).Select(_ => Task.Factory.StartNew(() =>
         {
             while (Interlocked.Decrement(ref left) >= 0)
                 one();
