@@ -13,10 +13,16 @@ sealed record CheckReplication(object Ticket);
 /// <param name="Holders">Empty until this node has caught up itself.</param>
 sealed record ReplicationProgress(object Ticket, IReadOnlyList<Bytes32> Holders) : IDeadLetterSuppression;
 
+/// <summary>To /user/shards: wait until a majority has every batch that this node has now, including unacknowledged
+/// ones. Every later quorum read then sees what this node has read. Answer: whether that happened in time.</summary>
+sealed record AwaitReplicated;
+
 /// <summary>Answers <see cref="CheckReplication"/>. The target is fixed by one quorum read, so that it is reached
 /// although writes go on. Part of the region's actor.</summary>
 sealed class ReplicationBarrier(ShardSettings settings, IActorRef region, QuorumReadCoordinator rounds)
 {
+    static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+
     readonly HgClient _client = new(settings.Net, settings.RequestDeadline);
     (object Ticket, ShardPlacement Placement, ulong View)? _current;
     IReadOnlyList<Bytes32> _holders = [];
@@ -50,6 +56,29 @@ sealed class ReplicationBarrier(ShardSettings settings, IActorRef region, Quorum
         (_isBusy, _holders) = (false, ended.Holders ?? []);
         if (ended.Holders is not null)
             _target ??= rounds.OwnState;
+    }
+
+    /// <summary>The answer to <see cref="AwaitReplicated"/>.</summary>
+    public async Task<bool> AwaitMajorityAsync(ActorSystem system, ShardPlacement placement, ReplicaRing ring)
+    {
+        if (rounds.IsClosed || rounds.OwnState is not { IsTrusted: true } target)
+            return false;
+        var needed = (ring.Members.Count / 2) + (ring.Members.Contains(Own) ? 0 : 1);
+        var (deadline, isOver) = (Clock.Steady(system) + Deadlines.Write, false);
+        var isReached = await new Quorum(needed, [.. ring.Others.Select(CatchesUpAsync)]).Reached;
+        Volatile.Write(ref isOver, true);
+        return isReached;
+
+        async Task<bool> CatchesUpAsync(Bytes32 member)
+        {
+            while (!Volatile.Read(ref isOver) && Clock.Steady(system) < deadline)
+            {
+                if (await HasBatchesAsync(member, target, placement))
+                    return true;
+                await system.Delay(PollInterval);
+            }
+            return false;
+        }
     }
 
     /// <summary>The answer to <see cref="GetBlockBacklog"/>.</summary>

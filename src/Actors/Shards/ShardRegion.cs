@@ -248,6 +248,8 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         Receive<CaughtUp>(_rounds.OnCaughtUp);
         Receive<BaselineRead>(_rounds.OnBaseline);
         Receive<CheckReplication>(check => Sender.Tell(_barrier.Check(check.Ticket, Serving.Placement, _ring)));
+        Receive<AwaitReplicated>(request
+            => _ = _barrier.AwaitMajorityAsync(_system, Serving.Placement, _ring).PipeTo(Sender));
         Receive<SnapshotAdopted>(_ => _barrier.Reset());
         Receive<ReplicationBarrier.StepEnded>(_barrier.On);
         Receive<StateVerdict>(_ => CatchUpIfBehind());
