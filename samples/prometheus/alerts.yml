@@ -80,3 +80,27 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has not completed a scrub for a week"
+      - alert: QuilStripesUnreadable
+        expr: quil_storage_stripes_unreadable > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} reports objects that too few holders can serve"
+      - alert: QuilStripesAtRisk
+        expr: quil_storage_spare_pieces_min == 0 and quil_storage_stripes_degraded > 0
+        for: 15m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} reports stripes that cannot lose another piece"
+      - alert: QuilStorageWarning
+        expr: quil_health{check="storage"} > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has trouble with holders; see quil storage status"
+      - alert: QuilHoldersFilling
+        expr: quil_storage_free_bytes < 0.1 * quil_storage_capacity_bytes
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has less than 10 % of its holders' capacity left"

@@ -95,6 +95,7 @@ sealed class HealthProbes(
             Disk = settings.Disk(),
             MissingBlocks = _blocks.Missing,
             LostBlocks = _blocks.Lost,
+            StorageProblems = feed.Storage.Problems,
             RecentRepairs = _repairs.Growth(_blocks.Repaired, Now),
             RecentProofs =
                 (_accepted.Growth((long)status.ProofsAccepted, Now), _missed.Growth((long)status.ProofsMissed, Now)),

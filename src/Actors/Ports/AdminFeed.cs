@@ -10,6 +10,7 @@ public sealed class AdminFeed
 {
     readonly TaskCompletionSource<string> _chainStopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     volatile NodeVitals _vitals = NodeVitals.None;
+    volatile StorageStatusView _storage = new();
     volatile bool _areShardsRead;
     volatile NodeStatus? _status;
     volatile EarningsView? _earnings;
@@ -89,6 +90,13 @@ public sealed class AdminFeed
     {
         get => _vitals;
         set => _vitals = value;
+    }
+
+    /// <summary>The steward's newest report; written by /user/storage.</summary>
+    internal StorageStatusView Storage
+    {
+        get => _storage;
+        set => _storage = value;
     }
 
     public EventRing Events { get; } = new();

@@ -24,6 +24,7 @@ public static class NodeMetrics
     {
         RegisterRouter(meter, text, feed);
         HealthMetrics.Register(meter, feed);
+        StorageMetrics.Register(meter, feed);
         meter.CreateObservableGauge("quil_frame_height", () => (long)(feed.Status?.Head?.Number ?? 0),
             description: "Number of the head frame.");
         meter.CreateObservableGauge("quil_final_frame", () => feed.Status?.Final is { } final

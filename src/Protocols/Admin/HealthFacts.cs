@@ -43,6 +43,9 @@ sealed record HealthFacts
 
     public int LostBlocks { get; init; }
 
+    /// <summary>Problems of holders and stripes, the most serious first.</summary>
+    public IReadOnlyList<string> StorageProblems { get; init; } = [];
+
     public long RecentRepairs { get; init; }
 
     public (long Accepted, long Missed) RecentProofs { get; init; }

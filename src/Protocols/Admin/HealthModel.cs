@@ -10,12 +10,12 @@ static class HealthModel
     public const string Startup = "startup", Chain = "chain", Component = "component", Membership = "membership",
         Quorum = "quorum", Shards = "shards", Services = "services", Learner = "learner", Clock = "clock",
         Disk = "disk", Blocks = "blocks", Repairs = "repairs", Finality = "finality", Proofs = "proofs",
-        Release = "release", Apps = "apps";
+        Release = "release", Apps = "apps", Storage = "storage";
 
     public static readonly IReadOnlyList<string> Checks =
     [
         Startup, Chain, Component, Membership, Quorum, Shards, Services, Learner, Clock, Disk, Blocks, Repairs,
-        Finality, Proofs, Release, Apps,
+        Finality, Proofs, Release, Apps, Storage,
     ];
 
     public static readonly TimeSpan RepairWindow = TimeSpan.FromHours(1), ProofWindow = TimeSpan.FromMinutes(5);
@@ -120,6 +120,8 @@ static class HealthModel
         if (facts.MissingBlocks > 0)
             yield return Warning(Blocks, $"{CountOf(facts.MissingBlocks)} missing or damaged here, awaiting repair",
                 "make sure that all members run; `quil fs check` names the objects");
+        if (facts.StorageProblems is [var worst, ..])
+            yield return Warning(Storage, worst, "see `quil storage status`");
         if (facts.RecentRepairs > 0)
             yield return Warning(Repairs, $"{CountOf(facts.RecentRepairs)} repaired in the last hour",
                 "check this node's disk, and run `quil fs check`");

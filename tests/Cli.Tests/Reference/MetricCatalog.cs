@@ -36,6 +36,24 @@ static class MetricCatalog
             new("quil_scrub_bytes_total"),
             new("quil_scrub_completed_timestamp_seconds"),
         ]),
+        new("Stripes and holders", """
+            Every member exports the steward's figures for the whole account, so do not add them up. These series exist
+            from the start, and are 0 without holders.
+            """,
+        [
+            new("quil_storage_capacity_bytes"),
+            new("quil_storage_free_bytes"),
+            new("quil_storage_striped_bytes"),
+            new("quil_storage_unstriped_bytes"),
+            new("quil_storage_retired_bytes"),
+            new("quil_storage_stripes"),
+            new("quil_storage_stripes_degraded"),
+            new("quil_storage_stripes_unreadable"),
+            new("quil_storage_spare_pieces_min", Remark: "Negative if a stripe is unreadable."),
+            new("quil_storage_unknown_pieces"),
+            new("quil_storage_holders", "state", "`state` is as in `quil storage status`."),
+            new("quil_storage_recovery_point_timestamp_seconds"),
+        ]),
         new("Gateways", "A standby machine exports only `quil_gateway_*` and `quil_metrics_overflow_total`.",
         [
             new("quil_gateway_requests_total", "service op code", "A standby reports its requests as `Relay`."),

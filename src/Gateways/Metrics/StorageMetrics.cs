@@ -1,0 +1,35 @@
+using System.Diagnostics.Metrics;
+using QuilActors.Actors.Admin;
+
+namespace QuilActors.Gateways.Metrics;
+
+/// <summary>The steward's figures about stripes and holders.</summary>
+static class StorageMetrics
+{
+    public static void Register(Meter meter, AdminFeed feed)
+    {
+        Gauge("quil_storage_capacity_bytes", now => now.CapacityBytes, "Bytes of blocks that the holders can store.");
+        Gauge("quil_storage_free_bytes", now => now.FreeBytes, "Bytes of further blocks that fit on the holders.");
+        Gauge("quil_storage_striped_bytes", now => now.StripedBytes, "Size of the live blocks in stripes.");
+        Gauge("quil_storage_unstriped_bytes", now => now.UnstripedBytes, "Size of the blocks that await striping.");
+        Gauge("quil_storage_retired_bytes", now => now.RetiredBytes, "Bytes on holders that await deletion.");
+        Gauge("quil_storage_stripes", now => now.Stripes, "Stripes in use.");
+        Gauge("quil_storage_stripes_degraded", now => now.DegradedStripes, "Stripes with an unavailable piece.");
+        Gauge("quil_storage_stripes_unreadable", now => now.UnreadableStripes,
+            "Stripes with too few available pieces to be read.");
+        Gauge("quil_storage_spare_pieces_min", now => (now.Weakest?.Available - now.Weakest?.Needed) ?? 0,
+            "Pieces that the weakest stripe can still lose.");
+        Gauge("quil_storage_unknown_pieces", now => now.UnknownPieces,
+            "Pieces of no known stripe whose deletion an operator must confirm.");
+        Gauge("quil_storage_recovery_point_timestamp_seconds",
+            now => (now.RecoveryPoint?.Time.UnixMilliseconds ?? 0) / 1000,
+            "When the newest recovery point was made; 0 if there is none.");
+        meter.CreateObservableGauge("quil_storage_holders", () => Enum.GetValues<HolderCondition>().Select(state
+            => new Measurement<int>(feed.Storage.Holders.Count(holder => holder.State == state),
+                new KeyValuePair<string, object?>("state", $"{state}".ToLowerInvariant()))),
+            description: "Holders, by state.");
+
+        void Gauge(string name, Func<StorageStatusView, long> read, string description)
+            => meter.CreateObservableGauge(name, () => read(feed.Storage), description: description);
+    }
+}
