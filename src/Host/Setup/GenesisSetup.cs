@@ -42,7 +42,8 @@ public static class GenesisSetup
         }
         catch (GenesisException e)
         {
-            throw new SetupException($"{path}: {e.Message}", "copy the file again from another node of the network");
+            throw new SetupException($"{path}: {e.Message}",
+                e.IsTooNew ? UnsupportedLevelException.Remedy : "copy the file again from another node of the network");
         }
     }
 
@@ -63,7 +64,8 @@ public static class GenesisSetup
         var seed = RandomNumberGenerator.GetBytes(32);
         var genesis = new Genesis(profile with { IndexSteps = IndexSteps }, FilterTag.Of(seed),
             DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), seed, Vocabulary.App,
-            DevnetShardBits, keys);
+            DevnetShardBits, keys)
+        { Level = ChainLevel.Highest };
         SettingsFile.Write(path, Encoding.UTF8.GetBytes(GenesisFile.ToJson(genesis)));
         return genesis;
     }

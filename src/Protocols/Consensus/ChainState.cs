@@ -63,12 +63,19 @@ public sealed class ChainState
     /// <summary>Null until the first reshard request.</summary>
     public Resharding? Resharding { get; private set; }
 
+    /// <summary>The <see cref="ChainLevel"/> under which the children of this state's frame are validated.</summary>
+    internal int Level { get; private set; } = ChainLevel.Initial;
+
     /// <summary>H_qa/state(ledgerRoot || <see cref="RestRoot"/>).</summary>
     public Bytes32 StateRoot => (_stateRoot ??= new(RootOf(Coins.Root, RestRoot))).Value;
 
-    /// <summary>The root of everything but the coins. Successions are hashed in only if there are any, so chains
-    /// without them keep their roots.</summary>
-    internal Bytes32 RestRoot => Successions.IsEmpty ? ShardsRoot : RootOf(ShardsRoot, Successions.Root);
+    /// <summary>The root of everything but the coins. The level is hashed in only above the initial one, so older
+    /// chains keep their roots.</summary>
+    internal Bytes32 RestRoot
+        => Level == ChainLevel.Initial ? SuccessionsRoot : RootOf(SuccessionsRoot, ChainLevel.Encode(Level));
+
+    /// <summary>Likewise, successions are hashed in only if there are any.</summary>
+    Bytes32 SuccessionsRoot => Successions.IsEmpty ? ShardsRoot : RootOf(ShardsRoot, Successions.Root);
 
     /// <summary>Likewise, the resharding state is hashed in only if there is one.</summary>
     Bytes32 ShardsRoot => Resharding is null ? EntriesRoot : RootOf(EntriesRoot, Resharding.Root);
@@ -93,6 +100,7 @@ public sealed class ChainState
         {
             Checkpoints = Checkpoints,
             Final = Final,
+            Level = Level,
             PendingChanges = PendingChanges,
             Successions = Successions,
             Resharding = Resharding,
@@ -113,6 +121,13 @@ public sealed class ChainState
     {
         var next = Copy();
         (next.Resharding, next._stateRoot) = (resharding, null);
+        return next;
+    }
+
+    internal ChainState WithLevel(int level)
+    {
+        var next = Copy();
+        (next.Level, next._stateRoot) = (level, null);
         return next;
     }
 

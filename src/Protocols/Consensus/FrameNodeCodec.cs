@@ -29,15 +29,16 @@ static class FrameNodeCodec
 
     /// <summary>Flags of an encoded node. Older formats lack the sections for coins or votes, and their
     /// flags.</summary>
-    const int IsChallenge = 1, HasCoins = 2, HasVotes = 4, HasSuccessions = 8, HasResharding = 16;
+    const int IsChallenge = 1, HasCoins = 2, HasVotes = 4, HasSuccessions = 8, HasResharding = 16, HasLevel = 32;
 
     public static void Write(CanonicalWriter writer, FrameNode node)
     {
+        var hasLevel = node.State.Level > ChainLevel.Initial || !node.State.PendingChanges.LevelVotes.IsEmpty;
         node.Frame.Write(writer);
         writer.U128(node.CumulativeWork);
         writer.U8((byte)(HasCoins | HasVotes | (node.IsChallenge ? IsChallenge : 0)
             | (node.State.Successions.IsEmpty ? 0 : HasSuccessions)
-            | (node.State.Resharding is null ? 0 : HasResharding)));
+            | (node.State.Resharding is null ? 0 : HasResharding) | (hasLevel ? HasLevel : 0)));
         writer.Bytes(node.MasterOutputY.Span);
         WriteState(writer, node.State);
         WriteCoins(writer, node.State);
@@ -45,6 +46,8 @@ static class FrameNodeCodec
         if (!node.State.Successions.IsEmpty)
             node.State.Successions.Write(writer);
         node.State.Resharding?.Write(writer);
+        if (hasLevel)
+            WriteLevel(writer, node.State);
         WriteMesh(writer, node.Mesh);
         writer.Count(node.Pending.Count());
         foreach (var frame in node.Pending)
@@ -68,6 +71,8 @@ static class FrameNodeCodec
             state = state.With(Successions.Read(ref reader));
         if ((flags & HasResharding) != 0)
             state = state.With(Resharding.Read(ref reader));
+        if ((flags & HasLevel) != 0)
+            state = ReadLevel(ref reader, state);
         var mesh = ReadMesh(ref reader);
         var pending = reader.List(PendingMax, PendingBytesMin, static (ref r) => ReadPending(ref r));
         var headers = ReadHeaders(ref reader);
@@ -223,6 +228,26 @@ static class FrameNodeCodec
         return state.WithCheckpoints([.. checkpoints]).WithMembership(ring, PendingRingChanges.None)
             .WithFinality(
                 final, new PendingRingChanges(tallied, changed, [.. waiting], admitted.ToImmutableSortedDictionary()));
+    }
+
+    static void WriteLevel(CanonicalWriter writer, ChainState state)
+    {
+        writer.U8((byte)state.Level);
+        writer.Count(state.PendingChanges.LevelVotes.Count);
+        foreach (var (member, level) in state.PendingChanges.LevelVotes)
+        {
+            writer.B32(member);
+            writer.U8((byte)level);
+        }
+    }
+
+    static ChainState ReadLevel(ref CanonicalReader reader, ChainState state)
+    {
+        var level = reader.U8();
+        var votes = ImmutableSortedDictionary.CreateBuilder<Bytes32, int>();
+        for (var left = reader.Count(ConsensusLimits.MembersMax, Bytes32.Length + 1); left > 0; left--)
+            votes[reader.B32()] = reader.U8();
+        return state.WithLevel(level).WithMembership(state.PendingChanges with { LevelVotes = votes.ToImmutable() });
     }
 
     static void WriteMesh(CanonicalWriter writer, MeshEpoch mesh)

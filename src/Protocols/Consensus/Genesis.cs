@@ -26,15 +26,27 @@ public sealed record Genesis(
 
     readonly Memo _memo = new();
     readonly RecoveryCell _recovery = new();
+    readonly Bytes32? _firstFilter;
 
     /// <summary>A modified copy must recompute its ring.</summary>
     Genesis(Genesis original)
     {
         (Profile, Filter, TimeMs, Seed) = (original.Profile, original.Filter, original.TimeMs, original.Seed);
         (App, ShardBits, MemberKeys) = (original.App, original.ShardBits, original.MemberKeys);
+        (Level, AccountEpoch, _firstFilter) = (original.Level, original.AccountEpoch, original._firstFilter);
         _recovery = original._recovery;
         _memo = new Memo();
     }
+
+    /// <summary>The <see cref="ChainLevel"/> at frame 0.</summary>
+    internal int Level { get; init; } = ChainLevel.Initial;
+
+    /// <summary>0 for an account's first network. Each restore from the holders creates one with a higher epoch.
+    /// </summary>
+    internal uint AccountEpoch { get; init; }
+
+    /// <summary>The filter of the account's first network, from which its names and keys are derived.</summary>
+    internal Bytes32 FirstFilter { get => _firstFilter ?? Filter; init => _firstFilter = value; }
 
     /// <summary>The newest recovery ordered by the operators. It is not part of the genesis file.</summary>
     public Recovery? Recovery { get => _recovery.Newest; init => _recovery = new RecoveryCell { Newest = value }; }
@@ -71,7 +83,7 @@ public sealed record Genesis(
 
     /// <summary>The selector of frame 0, which identifies the network.</summary>
     public Bytes32 FirstSelector()
-        => (_memo.First ??= new StrongBox<Bytes32>(FirstHeader(ChainState.First(Ring())).Selector())).Value;
+        => (_memo.First ??= new StrongBox<Bytes32>(FirstHeader(FirstState()).Selector())).Value;
 
     /// <summary>The difficulty, in squarings, of a child of this parent.</summary>
     public uint DifficultyBehind(FrameHeader parent) => Profile.AdjustedDifficultyMax is { } max
@@ -85,6 +97,8 @@ public sealed record Genesis(
         return ProverRing.Of(MemberKeys.SelectMany(key => shards.Select(shard => new Member(
             shard, ChainHashes.AddressOf(key), key, 0, 0, MemberState.Active, 0))));
     }
+
+    internal ChainState FirstState() => ChainState.First(Ring()).WithLevel(Level);
 
     internal FrameHeader FirstHeader(ChainState state) => new(
         Filter, 0, Bytes32.Zero, 0, TimeMs, Profile.DataDifficulty, Bytes32.Zero, Bytes32.Zero, state.StateRoot,

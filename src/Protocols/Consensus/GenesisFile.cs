@@ -7,10 +7,15 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Consensus;
 
 /// <summary>A genesis file that cannot be used; the message names the field and what it must be.</summary>
-public sealed class GenesisException(string message) : Exception(message);
+public sealed class GenesisException(string message) : Exception(message)
+{
+    /// <summary>The file may be valid, but needs a newer program.</summary>
+    internal bool IsTooNew { get; init; }
+}
 
-/// <summary>The genesis file: JSON with format, profile, filter, time, seed, app, shardBits, members, and indexSteps
-/// unless it is 0. Unknown fields are errors, since a node that ignores one may leave the network.</summary>
+/// <summary>The genesis file: JSON with format, profile, filter, time, seed, app, shardBits, members, and optionally
+/// indexSteps, level, accountEpoch and firstFilter. Unknown fields are errors, since a node that ignores one may leave
+/// the network.</summary>
 public static class GenesisFile
 {
     public const string Format = "quilactors-genesis/1";
@@ -18,7 +23,10 @@ public static class GenesisFile
     const string TimeFormat = "yyyy-MM-dd'T'HH:mm:ss.fff'Z'";
 
     static readonly string[] Fields =
-        ["format", "profile", "filter", "time", "seed", "app", "shardBits", "indexSteps", "members"];
+    [
+        "format", "profile", "filter", "time", "seed", "app", "shardBits", "indexSteps", "level", "accountEpoch",
+        "firstFilter", "members",
+    ];
 
     public static string ToJson(Genesis genesis)
     {
@@ -36,6 +44,12 @@ public static class GenesisFile
             json.WriteNumber("shardBits", genesis.ShardBits);
             if (genesis.Profile.IndexSteps > 0)
                 json.WriteNumber("indexSteps", genesis.Profile.IndexSteps);
+            if (genesis.Level > ChainLevel.Initial)
+                json.WriteNumber("level", genesis.Level);
+            if (genesis.AccountEpoch > 0)
+                json.WriteNumber("accountEpoch", genesis.AccountEpoch);
+            if (genesis.FirstFilter != genesis.Filter)
+                json.WriteString("firstFilter", genesis.FirstFilter.ToString());
             json.WriteStartArray("members");
             foreach (var key in genesis.MemberKeys)
                 json.WriteStringValue(key.ToString());
@@ -63,6 +77,8 @@ public static class GenesisFile
     {
         if (root.ValueKind != JsonValueKind.Object)
             throw new GenesisException("the file must contain a JSON object");
+        // First, since a higher level may have fields that this program does not know.
+        var level = Level(root);
         foreach (var property in root.EnumerateObject())
         {
             if (!Fields.Contains(property.Name))
@@ -79,8 +95,24 @@ public static class GenesisFile
         var filter = Hash(root, "filter");
         if (filter.IsZero)
             throw new GenesisException("filter must not be zero, which is reserved for the master clock");
-        return new Genesis(profile, filter, Time(root), Seed(root), Hash(root, "app"),
-            Number(root, "shardBits", ConsensusLimits.ShardBitsMax), Members(root));
+        var genesis = new Genesis(profile, filter, Time(root), Seed(root), Hash(root, "app"),
+            Number(root, "shardBits", ConsensusLimits.ShardBitsMax), Members(root))
+        {
+            Level = level,
+            AccountEpoch = root.TryGetProperty("accountEpoch", out _)
+                ? (uint)Number(root, "accountEpoch", int.MaxValue) : 0,
+        };
+        return root.TryGetProperty("firstFilter", out _)
+            ? genesis with { FirstFilter = Hash(root, "firstFilter") } : genesis;
+    }
+
+    static int Level(JsonElement root)
+    {
+        if (!root.TryGetProperty("level", out _))
+            return ChainLevel.Initial;
+        var level = Number(root, "level", ChainLevel.Max, ChainLevel.Initial);
+        return level <= ChainLevel.Highest ? level
+            : throw new GenesisException(new UnsupportedLevelException(level).Message) { IsTooNew = true };
     }
 
     static JsonElement Field(JsonElement root, string name, JsonValueKind kind)
@@ -115,10 +147,10 @@ public static class GenesisFile
         }
     }
 
-    static int Number(JsonElement root, string name, int max)
-        => Field(root, name, JsonValueKind.Number).TryGetInt32(out var number) && number >= 0 && number <= max
+    static int Number(JsonElement root, string name, int max, int min = 0)
+        => Field(root, name, JsonValueKind.Number).TryGetInt32(out var number) && number >= min && number <= max
             ? number
-            : throw new GenesisException($"{name} must be 0 to {max}");
+            : throw new GenesisException($"{name} must be {min} to {max}");
 
     static IReadOnlyList<Bytes32> Members(JsonElement root)
     {

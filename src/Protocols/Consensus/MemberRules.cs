@@ -20,9 +20,16 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
     public bool IsValid(MemberOp op, FrameNode parent) => IsSigned(op) && IsAllowed(op, parent.State, parent.Number);
 
     /// <summary>Whether the request is well-formed and signed, regardless of the chain's state.</summary>
-    public bool IsSigned(MemberOp op) => op.Filter == genesis.Filter
-        && (op.Subject.IsZero ? op.Wish != MemberWish.Admit : op.Wish is MemberWish.Admit or MemberWish.Join)
+    public bool IsSigned(MemberOp op) => op.Filter == genesis.Filter && HasValidSubject(op)
         && signatures.Verify(op.PublicKey.ToArray(), op.SignedHash().ToArray(), op.Signature.Span);
+
+    static bool HasValidSubject(MemberOp op) => op.Wish switch
+    {
+        MemberWish.Join => true,
+        MemberWish.Admit => !op.Subject.IsZero,
+        MemberWish.Level => ChainLevel.Decode(op.Subject) > ChainLevel.Initial,
+        _ => op.Subject.IsZero,
+    };
 
     /// <summary>Whether this sponsor's admission of the key would have an effect after the head.</summary>
     public static bool IsWanted(Bytes32 sponsor, Bytes32 key, FrameNode head) => IsWanted(sponsor, key, head.State);
@@ -54,8 +61,9 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
     /// <summary>Selects the membership requests that a child of the parent includes.</summary>
     /// <param name="known">Requests whose signatures have been verified.</param>
     public IReadOnlyList<MemberOp> Cut(FrameNode parent, IEnumerable<MemberOp> known)
-        => [.. known.Where(op => IsAllowed(op, parent.State, parent.Number)).OrderBy(op => op.Address)
-            .ThenByDescending(op => op.Frame).DistinctBy(op => op.Address).Take(FrameLimits.MemberOpsMax)];
+        => [.. LevelVotes.OnlyWithQuorum(parent.State, [.. known.Where(op => IsAllowed(op, parent.State, parent.Number))
+                .OrderBy(op => op.Address).ThenByDescending(op => op.Frame)])
+            .DistinctBy(op => op.Address).Take(FrameLimits.MemberOpsMax)];
 
     /// <summary>Selects the evidence of equivocation that a child of the parent includes.</summary>
     public IReadOnlyList<Evidence> Cut(FrameNode parent, IEnumerable<Evidence> known)
@@ -120,7 +128,8 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
             moves = moves with { Waiting = moves.Waiting.Dequeue() };
             ring = next ?? ring;
         }
-        return ring == state.Ring && moves == state.PendingChanges ? state : state.WithMembership(ring, moves);
+        return LevelVotes.Tally(
+            ring == state.Ring && moves == state.PendingChanges ? state : state.WithMembership(ring, moves));
     }
 
     static bool ActiveMembersDiffer(ProverRing left, ProverRing right)
@@ -188,6 +197,11 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
         var member = ring.Find(Bytes32.Zero, address);
         if (change.Step == RingChangeKind.Admit)
             return Admit(ring, ref moves, address, change.Subject, frame);
+        if (change.Step == RingChangeKind.Level)
+        {
+            moves = moves with { LevelVotes = moves.LevelVotes.SetItem(address, ChainLevel.Decode(change.Subject)) };
+            return null;
+        }
         if (member is null || (change.Step <= RingChangeKind.Admit && change.Asked <= member.Asked && member.Asked > 0))
             return null;
         var state = member.Member.State;
@@ -270,6 +284,8 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
             (MemberWish.Pause, MemberState.Active) => true,
             (MemberWish.Resume, MemberState.Paused) => true,
             (MemberWish.Admit, MemberState.Active) => IsWanted(op.Address, op.Subject, state),
+            (MemberWish.Level, MemberState.Active)
+                => LevelVotes.IsNew(state, op.Address, ChainLevel.Decode(op.Subject)),
             _ => false,
         };
     }

@@ -20,6 +20,8 @@ enum RingChangeKind : byte
 
     /// <summary>It equivocated.</summary>
     Kick,
+
+    Level = MemberWish.Level,
 }
 
 /// <summary>A membership change included in a frame. It takes effect once that frame is final, so two branches that
@@ -27,7 +29,7 @@ enum RingChangeKind : byte
 /// <param name="Frame">Number of that frame.</param>
 /// <param name="Step">The kind of change.</param>
 /// <param name="PublicKey">The member concerned, or the sponsor of an admission.</param>
-/// <param name="Subject">The key being admitted.</param>
+/// <param name="Subject">The key being admitted, or the level voted for.</param>
 /// <param name="Asked">Number of the head when the request was signed.</param>
 sealed record RingChange(ulong Frame, RingChangeKind Step, Bytes32 PublicKey, Bytes32 Subject, ulong Asked)
 {
@@ -56,6 +58,10 @@ sealed record PendingRingChanges(
     ImmutableSortedDictionary<Bytes32, Bytes32> Admitted)
 {
     public static PendingRingChanges None { get; } = new(0, 0, [], ImmutableSortedDictionary<Bytes32, Bytes32>.Empty);
+
+    /// <summary>The final votes for a higher level, by the member's address.</summary>
+    public ImmutableSortedDictionary<Bytes32, int> LevelVotes { get; init; }
+        = ImmutableSortedDictionary<Bytes32, int>.Empty;
 
     public bool IsWaiting(Bytes32 publicKey) => Waiting.Any(change => change.PublicKey == publicKey);
 }

@@ -25,11 +25,15 @@ public enum MemberWish : byte
 
     /// <summary>Sponsor another node's admission.</summary>
     Admit = 7,
+
+    /// <summary>Vote to raise the chain's level. Stored chain states use 8 and 9 for penalties.</summary>
+    Level = 10,
 }
 
 /// <summary>A signed membership request from a member or a candidate.</summary>
 /// <param name="Filter">The chain.</param>
-/// <param name="Subject">For Admit the candidate's public key, for Join the invitation, otherwise zero.</param>
+/// <param name="Subject">For Admit the candidate's public key, for Join the invitation, for Level the level,
+/// otherwise zero.</param>
 /// <param name="Wish">See <see cref="MemberWish"/>.</param>
 /// <param name="Frame">Number of the head at signing. A member's later request replaces an earlier one.</param>
 /// <param name="PublicKey">Ed25519.</param>

@@ -36,7 +36,7 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
     /// <param name="masters">Must contain pulse 0.</param>
     public FrameNode First(MasterLine masters)
     {
-        var state = ChainState.First(genesis.Ring());
+        var state = genesis.FirstState();
         var header = genesis.FirstHeader(state);
         return new FrameNode(
             new Frame(header, FrameBody.Empty), header.Selector(), state, 0, false, masters.First.Y)
@@ -258,6 +258,7 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
         {
             Mesh = mesh.Medians,
             Shards = parent.State.Shards.Count,
+            Credits = ProofTurns.AreInForce(parent.State) ? ProofTurns.Credits(parent, accepted, missed) : null,
         };
         var reward = rewards.Reward(paid);
         var work = ForkChoice.WorkOf(header, parent, accepted.Select(proof => proof.Prover));

@@ -1,0 +1,55 @@
+using System.Globalization;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Consensus;
+
+/// <summary>The version of a chain's rules and formats. A program reads every level up to <see cref="Highest"/>, and
+/// writes only what the level of its chain allows.</summary>
+static class ChainLevel
+{
+    public const int Initial = 1;
+
+    /// <summary>Proofs in turns, stripes on holders, and recovery points.</summary>
+    public const int Stripes = 2;
+
+    public const int Highest = Stripes;
+
+    /// <summary>A level is encoded in one byte.</summary>
+    public const int Max = byte.MaxValue;
+
+    const string ProtocolPrefix = "/quilactors/level/";
+
+    /// <summary>The protocol id by which a program announces a level above the initial one.</summary>
+    public static string ProtocolId(int level) => ProtocolPrefix + level.ToString(CultureInfo.InvariantCulture);
+
+    /// <summary>The highest level among the protocol ids of a peer.</summary>
+    public static int AnnouncedBy(IEnumerable<string> protocols) => protocols
+        .Select(static id => id.StartsWith(ProtocolPrefix, StringComparison.Ordinal) && byte.TryParse(
+            id.AsSpan(ProtocolPrefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var level)
+            ? level : Initial)
+        .Append(Initial).Max();
+
+    /// <summary>The level as a big-endian number, for votes and the state root.</summary>
+    public static Bytes32 Encode(int level)
+    {
+        var bytes = new byte[Bytes32.Length];
+        bytes[^1] = checked((byte)level);
+        return new Bytes32(bytes);
+    }
+
+    /// <returns>0 if the value is not a level.</returns>
+    public static int Decode(Bytes32 value) => value.ToArray()[^1] is var level && Encode(level) == value ? level : 0;
+}
+
+/// <summary>The network runs at a level above <see cref="ChainLevel.Highest"/>.</summary>
+sealed class UnsupportedLevelException(int level)
+    : Exception($"the network runs at level {level}, but this program supports only up to level {ChainLevel.Highest}")
+{
+    public const string Remedy = "install a newer version of quil and start the node again";
+
+    public static void ThrowIfAbove(int level)
+    {
+        if (level > ChainLevel.Highest)
+            throw new UnsupportedLevelException(level);
+    }
+}
