@@ -7,6 +7,9 @@ readonly record struct ErasureCode(int K, int N)
 {
     public const int PiecesMax = 64;
 
+    /// <summary>Shorter pieces of different stripes could be equal, and would then share a name.</summary>
+    public const int PieceBytesMin = 32;
+
     /// <summary>The size of a full encrypted block.</summary>
     public const int PieceBytesMax = (1 << 20) + 16;
 
@@ -32,7 +35,7 @@ readonly record struct ErasureCode(int K, int N)
     }
 
     /// <summary>The length of each piece of a stripe whose blocks have this size in total.</summary>
-    public int PieceLength(long dataBytes) => (int)((dataBytes + K - 1) / K);
+    public int PieceLength(long dataBytes) => Math.Max(PieceBytesMin, (int)((dataBytes + K - 1) / K));
 
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{K}/{N}");
 }

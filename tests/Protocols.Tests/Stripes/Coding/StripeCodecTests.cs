@@ -10,10 +10,11 @@ public sealed class StripeCodecTests
     [Fact]
     public void A_known_text_gives_the_known_parity()
     {
-        var pieces = StripeCodec.Encode(new(4, 6), Mask, ["Quil"u8.ToArray(), "Actors piece"u8.ToArray()]);
+        byte[][] parity = [new byte[4], new byte[4]];
 
-        Assert.Equal(["5175696c", "4163746f", "72732070", "69656365", "2d3fe507", "04c54041"],
-            pieces.Select((piece, index) => Convert.ToHexStringLower(Unmasked(index, 0, piece))));
+        ReedSolomon.Encode([.. "QuilActors piece"u8.ToArray().Chunk(4)], [.. parity]);
+
+        Assert.Equal(["2d3fe507", "04c54041"], parity.Select(piece => Convert.ToHexStringLower(piece)));
     }
 
     [IsaLFact]
@@ -75,10 +76,10 @@ public sealed class StripeCodecTests
     public void Equal_data_gives_different_pieces_in_every_position_and_stripe()
     {
         var roots = ((PieceMask[])[Mask, new(new byte[32], Bytes32.Zero)])
-            .SelectMany(mask => StripeCodec.Encode(new(1, 4), mask, [new byte[100]]))
+            .SelectMany(mask => StripeCodec.Encode(new(1, 64), mask, [new byte[1]]))
             .Select(piece => StripeCodec.RootOf(piece));
 
-        Assert.Equal(8, roots.Distinct().Count());
+        Assert.Equal(128, roots.Distinct().Count());
     }
 
     [Theory]
