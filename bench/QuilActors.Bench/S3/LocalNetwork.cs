@@ -74,6 +74,14 @@ sealed class LocalNetwork : IDisposable
         }
     }
 
+    /// <summary>Runs a command and returns the first JSON value that it prints.</summary>
+    public JsonNode Ask(params string[] words)
+    {
+        using var quil = Quil([.. words, "-o", "jsonl"]);
+        return JsonNode.Parse(quil.StandardOutput.ReadLine()
+            ?? throw new InvalidOperationException($"quil {string.Join(' ', words)} failed"))!;
+    }
+
     public Process Quil(params string[] words) => Process.Start(new ProcessStartInfo(
         Environment.ProcessPath!, [Path.Combine(AppContext.BaseDirectory, "quil.dll"), .. words, "--home", Folder])
     { RedirectStandardOutput = true })!;

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using System.Text.Json.Nodes;
 using QuilActors.Bench.S3;
 using QuilActors.Protocols.Tests.Stripes;
 
@@ -53,20 +52,13 @@ sealed class StorageSuite : IBenchSuite
 
     static void WaitForStripes(LocalNetwork network)
     {
-        Ask(network, "storage", "code", "4/6");
+        network.Ask("storage", "code", "4/6");
         var deadline = DateTime.UtcNow + StripingMax;
-        while ((long)Ask(network, "fs", "df")["storedBytes"]! > 1 << 20)
+        while ((long)network.Ask("fs", "df")["storedBytes"]! > 1 << 20)
         {
             if (DateTime.UtcNow > deadline)
                 throw new InvalidOperationException("the benchmark is void: the member still has its blocks");
             Thread.Sleep(TimeSpan.FromSeconds(5));
         }
-    }
-
-    static JsonNode Ask(LocalNetwork network, params string[] words)
-    {
-        using var quil = network.Quil([.. words, "-o", "jsonl"]);
-        return JsonNode.Parse(quil.StandardOutput.ReadLine()
-            ?? throw new InvalidOperationException($"quil {string.Join(' ', words)} failed"))!;
     }
 }
