@@ -18,6 +18,10 @@ public sealed class TableView
 
     internal IReadOnlyList<Bytes32> Voters => RaftReplica.VotersOf(_turn.Rows) ?? [];
 
+    internal Rows Rows => _turn.Rows;
+
+    internal long LeaderTerm => _turn.LeaderClock.Term;
+
     internal bool HasApps => AppRows.Any(_turn.Rows);
 
     /// <summary>False if no table contents could match the pattern. The subject is checked last, since a term from an

@@ -36,5 +36,9 @@ static class Alarms
         return (parts[2], parts[3]);
     }
 
+    /// <summary>Null for a key that is not an alarm's.</summary>
+    public static string? KindOf(string key)
+        => key.StartsWith(Prefix, StringComparison.Ordinal) ? key.Split('/', 4)[2] : null;
+
     static string KeyOf(long at, string kind, string name) => $"{Prefix}{TableTransaction.Sorted(at)}/{kind}/{name}";
 }

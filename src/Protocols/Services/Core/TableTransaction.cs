@@ -17,7 +17,7 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
     /// <summary>The row with the size of all actors' state, which has a limit of its own.</summary>
     public const string ActorBytesKey = "app-actor-bytes";
 
-    const string CounterKey = "counter";
+    public const string CounterKey = "counter";
 
     string _user = Call.Root;
     HashSet<string>? _woken;

@@ -6,7 +6,7 @@ namespace QuilActors.Protocols.Services.Mqtt;
 /// </summary>
 static class BrokerRows
 {
-    public const string Counter = "mqtt/counter", News = "mqtt/news";
+    public const string Counter = "mqtt/counter", News = "mqtt/news", Hubs = "mqtt/hub/";
     public const string Clients = "mqtt/client/", Retained = "mqtt/retained/", Jobs = "mqtt/job/";
     public const string AllFlying = "mqtt/flying/", AllWaiting = "mqtt/waiting/";
 
@@ -16,7 +16,7 @@ static class BrokerRows
     /// <summary>Followed by the filter, a NUL, and the session's number or the name of a group or queue.</summary>
     public const string Filters = "mqtt/filter/";
 
-    public static string Hub(long hub) => $"mqtt/hub/{hub:x12}";
+    public static string Hub(long hub) => $"{Hubs}{hub:x12}";
 
     public static string Links(long hub) => $"mqtt/link/{hub:x12}/";
 

@@ -1,0 +1,31 @@
+using System.Globalization;
+using System.Text;
+using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Services.Leases;
+using QuilActors.Protocols.Services.Mqtt;
+
+namespace QuilActors.Protocols.Services;
+
+/// <summary>Which rows of the service table move to new members when an account is restored.</summary>
+static class PortableRows
+{
+    /// <summary>More numbers than the old members can have issued since the rows were saved.</summary>
+    const long CounterSkip = 1L << 32;
+
+    /// <summary>All rows except the Raft voters and the named leases.</summary>
+    public static IEnumerable<Row> Of(Rows rows) => rows.Under("").Where(static row => row.Key != RaftReplica.VotersKey
+        && !row.Key.StartsWith(LeaseService.Prefix, StringComparison.Ordinal)
+        && Alarms.KindOf(row.Key) != LeaseService.Alarm);
+
+    /// <summary>Whether the row also changes while nobody uses the account.</summary>
+    public static bool IsBookkeeping(Row row) => row.Key == TableTransaction.CounterKey
+        || Alarms.KindOf(row.Key) is not null || row.Key.StartsWith(BrokerRows.Hubs, StringComparison.Ordinal);
+
+    /// <summary>Advances the counter, so that fencing tokens and sequence numbers keep rising.</summary>
+    /// <param name="epochs">How many account epochs after the saved one the new members have.</param>
+    public static Row Restored(Row row, uint epochs) => row.Key != TableTransaction.CounterKey ? row : row with
+    {
+        Value = Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture,
+            $"{long.Parse(row.Value, CultureInfo.InvariantCulture) + (epochs * CounterSkip)}")),
+    };
+}
