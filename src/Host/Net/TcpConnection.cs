@@ -84,9 +84,11 @@ sealed class TcpConnection : IPeerConnection, IConnectionEvents, IDisposable
             if (!_core.CanOpenStream)
                 return false;
             var stream = new TcpStream(this);
-            stream.Bind(_core.OpenStream(protocolIds, makeSink(stream), _transport.Now));
+            var opened = _core.OpenStream(protocolIds, makeSink(stream), _transport.Now);
+            stream.Bind(opened);
+            opened?.OpenOptimistically();
         }
-        Wake();
+        WakeHere();
         return true;
     }
 
@@ -123,11 +125,20 @@ sealed class TcpConnection : IPeerConnection, IConnectionEvents, IDisposable
     /// <summary>Requires <see cref="Gate"/>.</summary>
     internal bool HasOutput => _core.HasOutput;
 
-    /// <summary>Wakes the write loop.</summary>
-    internal void Wake() => _wake.Set();
+    /// <summary>Wakes the write loop, unless this thread is inside the core: its outermost call does so later.
+    /// </summary>
+    internal void Wake()
+    {
+        if (!Gate.IsHeldByCurrentThread)
+            _wake.Set();
+    }
 
-    /// <summary>Wakes the write loop and runs it inline, unless this thread is already inside the core.</summary>
-    internal void WakeHere() => _wake.Set(here: !Gate.IsHeldByCurrentThread && SynchronizationContext.Current is null);
+    /// <summary>Like <see cref="Wake"/>, but runs the write loop inline, which saves a thread switch.</summary>
+    internal void WakeHere()
+    {
+        if (!Gate.IsHeldByCurrentThread)
+            _wake.Set(here: SynchronizationContext.Current is null);
+    }
 
     /// <summary>Upgrades, runs both loops to their end and returns why the connection ended.
     /// <paramref name="onReady"/> is called once when the upgrade is done.</summary>
@@ -311,8 +322,10 @@ sealed class TcpConnection : IPeerConnection, IConnectionEvents, IDisposable
             fault = _core.Fault;
             output = _core.HasOutput;
         }
-        if (output || fault is not null)
+        if (fault is not null)
             Wake();
+        else if (output)
+            WakeHere();
         return (consumed, fault);
     }
 

@@ -82,6 +82,9 @@ public sealed class Connection : IYamuxEvents, IDisposable
 
     internal IConnectionEvents Events { get; }
 
+    /// <summary>Our protocols that the peer accepted when they were last proposed.</summary>
+    internal HashSet<string> Accepted { get; } = [];
+
     /// <summary>Consumes whole frames and returns where the next one starts; pass the rest again with more data. It
     /// pauses once after <see cref="IConnectionEvents.OnReady"/>, so that the owner can prepare for streams. Call it
     /// again then, even if the rest is empty.</summary>

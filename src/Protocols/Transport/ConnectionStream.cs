@@ -12,6 +12,7 @@ public sealed class ConnectionStream : IYamuxStreamEvents
     readonly Multistream _negotiation;
     readonly ArrayBufferWriter<byte> _answer = new(64);
     IStreamSink? _sink;
+    bool _isOptimistic;
 
     internal ConnectionStream(
         Connection connection, YamuxStream stream, Multistream negotiation, IStreamSink? sink, Instant deadline)
@@ -46,7 +47,7 @@ public sealed class ConnectionStream : IYamuxStreamEvents
     /// <see cref="IStreamSink.OnWritable"/>.</summary>
     public bool TryWrite(ReadOnlyMemory<byte> head, ReadOnlyMemory<byte> bytes)
     {
-        if (Protocol is null)
+        if (Protocol is null && !_isOptimistic)
             return false;
         if (_stream.UnsentBytes < TransportLimits.StreamSendBufferBytes)
             return _stream.Write(head) && _stream.Write(bytes);
@@ -61,6 +62,17 @@ public sealed class ConnectionStream : IYamuxStreamEvents
 
     /// <summary>Gives the peer credit for bytes that are used.</summary>
     public void Consume(int bytes) => _stream.Consume(bytes);
+
+    /// <summary>Opens an <see cref="IOptimisticSink"/> now, if the peer has accepted its protocol on this connection
+    /// before. Its data then follows the proposal directly, as multistream-select allows.</summary>
+    internal void OpenOptimistically()
+    {
+        if (_sink is not IOptimisticSink || _negotiation.OnlyProposal is not { } id
+            || !_connection.Accepted.Contains(id))
+            return;
+        _isOptimistic = true;
+        _sink.OnOpened(id);
+    }
 
     void IYamuxStreamEvents.OnData(ReadOnlySpan<byte> bytes)
     {
@@ -92,6 +104,8 @@ public sealed class ConnectionStream : IYamuxStreamEvents
     void IYamuxStreamEvents.OnClosed(string? fault)
     {
         _connection.OnNegotiationEnded(this);
+        if (_isOptimistic && Protocol is null)
+            _connection.Accepted.Remove(_negotiation.OnlyProposal!);
         _sink?.OnClosed(fault);
         _sink = null;
     }
@@ -102,7 +116,9 @@ public sealed class ConnectionStream : IYamuxStreamEvents
         _connection.OnNegotiationEnded(this);
         if (!IsInbound)
         {
-            _sink!.OnOpened(protocol);
+            _connection.Accepted.Add(protocol);
+            if (!_isOptimistic)
+                _sink!.OnOpened(protocol);
             return;
         }
         var sink = _connection.Events.OnInboundStream(this, protocol);

@@ -26,6 +26,9 @@ public sealed class Multistream
 
     public bool IsDone => Protocol is not null || Fault is not null;
 
+    /// <summary>The id that this side proposes, if it has no alternatives.</summary>
+    internal string? OnlyProposal => _proposals is [var only] ? only : null;
+
     /// <summary>The proposing side; ids in order of preference, at most
     /// <see cref="TransportLimits.MultistreamProposalsMax"/>.</summary>
     public static Multistream Propose(IReadOnlyList<string> protocolIds)
