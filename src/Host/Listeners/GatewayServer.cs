@@ -81,7 +81,11 @@ public sealed class GatewayServer : IAsyncDisposable
         {
             options.Listen(plain);
             tls?.AddTo(options);
-        }, add, farewell);
+        }, services =>
+        {
+            services.AddSingleton<IMemoryPoolFactory<byte>, LargeBuffers>();
+            add?.Invoke(services);
+        }, farewell);
         if (tls is not null)
             GatewayTls.ForwardScheme(app);
         return app;

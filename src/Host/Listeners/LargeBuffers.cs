@@ -1,10 +1,10 @@
 using System.Buffers;
 using Microsoft.AspNetCore.Connections;
 
-namespace QuilActors.Host.Cluster;
+namespace QuilActors.Host.Listeners;
 
-/// <summary>The memory pool for the stream port, where most bodies are 1 MiB blocks. With its default pool Kestrel
-/// would read them 4 KiB at a time.</summary>
+/// <summary>The memory pool for ports that carry large bodies. With its default pool Kestrel would read them 4 KiB at a
+/// time. An idle connection holds no buffer.</summary>
 sealed class LargeBuffers : IMemoryPoolFactory<byte>
 {
     public MemoryPool<byte> Create(MemoryPoolOptions? options = null) => new Pool();
