@@ -152,7 +152,7 @@ sealed class BlobFiles : IDisposable
     void Write(Bytes32 hash, ReadOnlyMemory<byte> data, bool isReadSoon)
     {
         var place = PathOf(hash);
-        if (TryKeep(hash, place, data.Length))
+        if (TryKeep(hash, place))
             return;
         if (_lackOfRoom(data.Length) is { } lack)
             throw lack;
@@ -192,13 +192,12 @@ sealed class BlobFiles : IDisposable
         }
     }
 
-    // Keeps an existing intact blob. A corrupt one is repaired by writing it again.
-    static bool TryKeep(Bytes32 hash, string place, int length)
+    // Keeps an existing intact blob, whatever the new bytes are. A corrupt one is repaired by writing it again.
+    static bool TryKeep(Bytes32 hash, string place)
     {
         try
         {
-            if (new FileInfo(place) is not { Exists: true } file || file.Length != length
-                || !BlobPack.HasHash(hash, File.ReadAllBytes(place)))
+            if (!File.Exists(place) || !BlobPack.HasHash(hash, File.ReadAllBytes(place)))
                 return false;
             File.SetLastWriteTimeUtc(place, TimeProvider.System.GetUtcNow().UtcDateTime);
             return true;

@@ -51,6 +51,10 @@ public sealed class BlobFolder : IBlobStore, IDisposable
 
     public ValueTask PutOwnAsync(Bytes32 hash, ReadOnlyMemory<byte> data) => PutAsync(hash, data, isReadSoon: true);
 
+    // Hashing a small blob costs little, so packs only ever receive checked bytes.
+    ValueTask IBlobStore.PutVerifiedAsync(Bytes32 hash, ReadOnlyMemory<byte> data)
+        => data.Length > SmallBytesMax ? PutAsync(hash, data, isReadSoon: false) : PutAsync(hash, data);
+
     public ValueTask<bool> ContainsAsync(Bytes32 hash) => new(_packs.Find(hash) is not null || _files.Contains(hash));
 
     public async ValueTask<byte[]?> GetAsync(Bytes32 hash)

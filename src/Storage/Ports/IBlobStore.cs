@@ -47,6 +47,9 @@ public interface IBlobStore
     /// soon.</summary>
     ValueTask PutOwnAsync(Bytes32 hash, ReadOnlyMemory<byte> data) => PutAsync(hash, data);
 
+    /// <summary>Stores another node's blob that the caller has verified, so the store need not hash it.</summary>
+    internal ValueTask PutVerifiedAsync(Bytes32 hash, ReadOnlyMemory<byte> data) => PutAsync(hash, data);
+
     /// <summary>Whether the blob is there. Its bytes are not checked.</summary>
     ValueTask<bool> ContainsAsync(Bytes32 hash);
 

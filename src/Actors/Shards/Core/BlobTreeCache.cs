@@ -15,10 +15,10 @@ sealed class BlobTreeCache
     readonly Dictionary<BlobRef, PrunedTree> _trees = [];
     readonly Queue<BlobRef> _inOrder = new();
 
-    public void Add(Bytes32 hash, ReadOnlyMemory<byte> data)
+    public void Add(Bytes32 hash, ReadOnlyMemory<byte> data, PrunedTree? known = null)
     {
         var blob = new BlobRef(hash, (uint)data.Length);
-        var tree = BlobTrees.Hash(data);
+        var tree = known ?? BlobTrees.Hash(data);
         lock (_gate)
         {
             if (!_trees.TryAdd(blob, tree))

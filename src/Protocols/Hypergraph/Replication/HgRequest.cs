@@ -47,6 +47,7 @@ public abstract record HgRequest
             11 => new GetStage(reader.U32()),
             30 => GetBlobs.Read(ref reader),
             31 => new OfferBlobs(BlobsRequest.ReadHashes(ref reader)),
+            40 => PutBlob.ReadWithRoot(ref reader, bytes),
             20 => new GetReplicaState(reader.U32()),
             21 => new FencedAppend(reader.U64(), new AppendBatches(reader.U32(), Pages.Read(ref reader))),
             22 => new GetLogRange(reader.U32()),
@@ -120,11 +121,24 @@ public sealed record GetBlob(Bytes32 Hash) : HgRequest
 /// <summary>Hands a blob over. Answer: <see cref="BlobStored"/> once it is durable.</summary>
 public sealed record PutBlob(Bytes32 Hash, ReadOnlyMemory<byte> Data) : HgRequest
 {
-    private protected override int BytesEstimate => Data.Length + 64;
+    const int HeadBytesMax = 1 + 2 * Bytes32.Length + sizeof(uint);
+
+    /// <summary>The root of the blob's chunk tree, computed by its author. The receiver needs that tree for its storage
+    /// proofs, so comparing roots detects damage without a second pass for the hash. Earlier releases refuse such a
+    /// request as malformed.</summary>
+    internal Bytes32? ChunkRoot { get; init; }
+
+    private protected override int BytesEstimate => Data.Length + HeadBytesMax;
+
+    internal static PutBlob ReadWithRoot(ref CanonicalReader reader, ReadOnlyMemory<byte> bytes)
+    {
+        var (hash, root) = (reader.B32(), reader.B32());
+        return new PutBlob(hash, Pages.ReadBlob(ref reader, bytes)) { ChunkRoot = root };
+    }
 
     public override (ReadOnlyMemory<byte> Head, ReadOnlyMemory<byte> Blob) EncodeParts()
     {
-        var head = new ArrayBufferWriter<byte>(64);
+        var head = new ArrayBufferWriter<byte>(HeadBytesMax);
         WriteHead(new CanonicalWriter(head));
         return (head.WrittenMemory, Data);
     }
@@ -137,8 +151,10 @@ public sealed record PutBlob(Bytes32 Hash, ReadOnlyMemory<byte> Data) : HgReques
 
     void WriteHead(CanonicalWriter writer)
     {
-        writer.U8(5);
+        writer.U8(ChunkRoot is null ? (byte)5 : (byte)40);
         writer.B32(Hash);
+        if (ChunkRoot is { } root)
+            writer.B32(root);
         writer.U32((uint)Data.Length);
     }
 }
