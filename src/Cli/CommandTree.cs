@@ -26,6 +26,7 @@ using QuilActors.Cli.Status;
 using QuilActors.Cli.Stripes;
 using QuilActors.Cli.Token;
 using QuilActors.Cli.Up;
+using QuilActors.Cli.Upgrade;
 using QuilActors.Cli.Vdf;
 using QuilActors.Hocon;
 using QuilActors.Host.Setup;
@@ -121,7 +122,7 @@ static class CommandTree
             ("services", Os.ServiceCommand.BuildAll(context)),
             ("network", [
                 NodeCommand.Build(context), MeshCommand.Build(context), FrameCommand.Build(context),
-                ShardCommand.Build(context), ClusterCommand.Build(context)]),
+                ShardCommand.Build(context), ClusterCommand.Build(context), UpgradeCommand.Build(context)]),
             ("storage", [new StorageVerbs(context).Build(), BackupCommand.Build(context)]),
             ("inspection", [
                 LogCommand.Build(context), EventsCommand.Build(context), JournalCommand.Build(context),

@@ -17,6 +17,7 @@ using QuilActors.Host.Cluster;
 using QuilActors.Host.Net;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Transport;
 using QuilActors.Storage.Blobs;
@@ -132,6 +133,8 @@ public sealed class Node : IAsyncDisposable
             StateMarker = await StateMarkerFile.OpenAsync(
                 settings.Node.KeyFile, store.Shared is null ? settings.Node.Data : null, store.KeySlots),
             Leases = leases,
+            SupportedLevel = () => cluster?.View.Now.SupportedLevel ?? ChainLevel.Highest,
+            RequireLevel = store.Actors.Database!.RequireLevel,
             ClusterKey = SecretFile.ReadKey(settings.Node.ClusterKeyFile),
             GarbageGrace = settings.Files.Gc.Grace,
             Quota = new(settings.Files.Quota.Bytes, settings.Files.Quota.Objects),
@@ -257,7 +260,7 @@ public sealed class Node : IAsyncDisposable
         return new NodeEnd(first == feed.ChainStopped
             ? $"the chain stopped: {await feed.ChainStopped}"
             : "an essential component failed", StandsBy: false)
-        { IsForked = feed.IsForked };
+        { IsForked = feed.IsForked, IsOutdated = feed.IsOutdated };
     }
 
     static Handover? HandoverOf(StoreSetup store, TaskCompletionSource<string> moved)
@@ -303,4 +306,7 @@ public sealed record NodeEnd(string Reason, bool StandsBy)
 {
     /// <summary>The members made two branches final: a new start would end the same way.</summary>
     public bool IsForked { get; init; }
+
+    /// <summary>The network runs at a level that this program does not support.</summary>
+    internal bool IsOutdated { get; init; }
 }

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Apps;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Services;
 using QuilActors.Actors.Shards;
@@ -97,6 +98,7 @@ sealed class HealthProbes(
             LostBlocks = _blocks.Lost,
             StorageProblems = feed.Storage.Problems,
             RecentRepairs = _repairs.Growth(_blocks.Repaired, Now),
+            ProofInterval = TimeSpan.FromMilliseconds(node.SlotMilliseconds) * active.Length,
             RecentProofs =
                 (_accepted.Growth((long)status.ProofsAccepted, Now), _missed.Growth((long)status.ProofsMissed, Now)),
         }, _blocks, _space, shards, unreachable);
@@ -141,7 +143,8 @@ sealed class HealthProbes(
     /// <summary>Finds members on an older release, and logs a warning when a new one appears.</summary>
     string[] FindOlder(IEnumerable<MemberView> members)
     {
-        var older = _older.Find(feed.Peers.IntersectBy(members.Select(static one => one.PeerId), peer => peer.Id), Now);
+        var older = _older.Find(feed.Peers.IntersectBy(members.Select(static one => one.PeerId), peer => peer.Id),
+            Now, LevelStatus.Of(system).Level);
         string[] names = [.. members.Where(one => older.Contains(one.PeerId))
             .Select(one => _views.NameOrAddress(one.Address))];
         if (names.Except(_olderNames).Any() && HealthModel.OlderRelease(names) is var issue)

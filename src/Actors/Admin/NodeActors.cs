@@ -14,6 +14,9 @@ public sealed record NodeActors(
     /// <summary>/user/lookups.</summary>
     public IActorRef Lookups { get; init; } = ActorRefs.Nobody;
 
+    /// <summary>/user/upgrade.</summary>
+    internal IActorRef Upgrade { get; init; } = ActorRefs.Nobody;
+
     /// <summary>/user/wallet.</summary>
     public IActorRef Wallet { get; init; } = ActorRefs.Nobody;
 

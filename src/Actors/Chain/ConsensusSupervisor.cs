@@ -27,7 +27,7 @@ public sealed class ConsensusSupervisor : ReceiveActor
     IReadOnlyList<Request> _left = [];
     string? _cause;
     string? _stopped;
-    bool _isForked;
+    bool _isForked, _isOutdated;
 
     ConsensusSupervisor(ChainSettings settings)
     {
@@ -57,6 +57,7 @@ public sealed class ConsensusSupervisor : ReceiveActor
         Receive<GetFinalProof>(query => Route(query, () => new FinalProof(null)));
         Receive<GetMembers>(query => Route(query, () => MemberStanding.None));
         Receive<SetAim>(query => Route(query, () => MemberStanding.None));
+        Receive<VoteForLevel>(query => Route(query, () => MemberStanding.None));
         Receive<AdmitMember>(query => Route(query, () => MemberStanding.None));
         Receive<GetShardEntries>(query => Route(query, () => new ShardEntryList(0, [])));
         Receive<SubmitRequest>(submit => Route(submit, () => new RequestRefused(
@@ -72,7 +73,9 @@ public sealed class ConsensusSupervisor : ReceiveActor
         {
             _cause = cause.Message;
             _isForked |= cause is ForkedException;
-            return cause is InvariantBrokenException or ForkedException ? Directive.Stop : Directive.Restart;
+            _isOutdated |= cause is UnsupportedLevelException;
+            return cause is InvariantBrokenException or ForkedException or UnsupportedLevelException
+                ? Directive.Stop : Directive.Restart;
         });
 
     void OnStopped(Terminated ended)
@@ -88,7 +91,7 @@ public sealed class ConsensusSupervisor : ReceiveActor
         Context.Stop(_master);
         foreach (var child in Context.GetChildren().Where(child => !child.Equals(ended.ActorRef)))
             Context.Stop(child);
-        Context.System.EventStream.Publish(new ChainStopped(_stopped, _isForked));
+        Context.System.EventStream.Publish(new ChainStopped(_stopped, _isForked) { IsOutdated = _isOutdated });
     }
 
     void OnMaster(MasterAdvanced advanced)

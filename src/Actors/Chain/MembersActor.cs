@@ -14,8 +14,8 @@ using QuilActors.Storage.Events;
 namespace QuilActors.Actors.Chain;
 
 /// <summary>filter-&lt;id&gt;/members: drives this node to the membership state that its operator set, sponsors
-/// applicants, pools membership requests, and sends the member list and the shard layout to the shards. Journal:
-/// <see cref="AimChanged"/>.</summary>
+/// applicants, votes on the level, pools membership requests, and sends the member list and the shard layout to the
+/// shards. Journal: <see cref="AimChanged"/>.</summary>
 sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPools
 {
     /// <summary>The interval, in frames, at which this node repeats a request until it is granted.</summary>
@@ -67,6 +67,12 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
         {
             _admitted.Add(admit.PublicKey);
             _asked = 0;
+            Sender.Tell(Standing());
+        });
+        Command<VoteForLevel>(vote =>
+        {
+            if (_head is { } head)
+                Vote(head, vote.Level, head.Number);
             Sender.Tell(Standing());
         });
         Command<GetMembers>(_ => Sender.Tell(Standing()));
@@ -137,6 +143,8 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
         _state = StateOf(Own);
         RenewBarrier();
         TellShards(head);
+        if (head.State.Level > LevelStatus.Of(Context.System).Level)
+            Context.System.EventStream.Publish(new LevelReached(head.State.Level));
         if (IsRecent(head))
         {
             if (ShardPlan.Of(_settings.Genesis, head.State) is { } plan)
@@ -157,6 +165,15 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
         _barrier?.Poll(Context);
         if (head.Number >= _asked + RepeatFrames)
             Ask(head);
+        if (LevelVotes.Supporting(head, _known.Values) is var (level, frame))
+            Vote(head, level, frame);
+    }
+
+    void Vote(FrameNode head, int level, ulong frame)
+    {
+        var isRepeated = _known.TryGetValue((Own, MemberWish.Level), out var last) && frame < last.Frame + RepeatFrames;
+        if (!isRepeated && level <= _settings.SupportedLevel())
+            Request(head, MemberWish.Level, ChainLevel.Encode(level), frame);
     }
 
     void Ask(FrameNode head)
@@ -171,8 +188,13 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
             subject = Invitation.Of(
                 _settings.ClusterKey.Span, _settings.Genesis.Filter, _settings.Identity.PublicKey);
         }
-        var op = new MemberOp(_settings.Genesis.Filter, subject ?? default, wish ?? MemberWish.Admit, head.Number,
-            _settings.Identity.PublicKey, default).Signed(_settings.Identity.Seed, _settings.Signatures);
+        Request(head, wish ?? MemberWish.Admit, subject ?? default, head.Number);
+    }
+
+    void Request(FrameNode head, MemberWish wish, Bytes32 subject, ulong frame)
+    {
+        var op = new MemberOp(_settings.Genesis.Filter, subject, wish, frame, _settings.Identity.PublicKey, default)
+            .Signed(_settings.Identity.Seed, _settings.Signatures);
         // Publish only what a frame can include, except Join: an applicant has no other way to reach its sponsors.
         if (wish != MemberWish.Join && !_rules.IsValid(op, head))
             return;
@@ -246,6 +268,8 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
             Filter = _settings.Genesis.Filter,
             IsVoter = head is not null && MemberRules.IsVoter(Own, head.State),
             Changed = head?.State.PendingChanges.Changed ?? 0,
+            Level = head?.State.Level ?? 0,
+            TargetLevel = head is null ? 0 : LevelVotes.Target(head.State),
             WaitsFor = _barrier?.Obstacle,
         };
     }

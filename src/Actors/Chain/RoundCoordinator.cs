@@ -213,6 +213,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
 
     void OnReady(ReelReady ready)
     {
+        UnsupportedLevelException.ThrowIfAbove(ready.Head.State.Level);
         if (ready.Begun is { Start: var start })
             _master.Tell(new BeginMasters(start.Pulse));
         foreach (var child in _children!.Followers)
@@ -226,6 +227,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
 
     void OnHead(FollowHead head)
     {
+        UnsupportedLevelException.ThrowIfAbove(head.Change.To.State.Level);
         foreach (var child in _children!.Followers)
             child.Tell(head);
         _round.OnHead(head.Change);
@@ -365,6 +367,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
         Receive<GetFinalProof>(query => Route(_children?.Finality, query, new FinalProof(null)));
         Receive<GetMembers>(Members);
         Receive<SetAim>(Members);
+        Receive<VoteForLevel>(Members);
         Receive<AdmitMember>(Members);
         Receive<GetLight>(query => Route(_children?.Voters, query, new LightRead(null)));
         Receive<GetShardEntries>(_ => Sender.Tell(_round.Head is not { } head ? new ShardEntryList(0, [])

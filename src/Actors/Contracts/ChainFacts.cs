@@ -41,7 +41,11 @@ public sealed record ChainRecovered(
 
 /// <summary>Event stream: the chain has stopped until the node is restarted. The node should shut down.</summary>
 /// <param name="IsForked">The members finalized two branches, which a restart does not fix.</param>
-public sealed record ChainStopped(string Reason, bool IsForked = false);
+public sealed record ChainStopped(string Reason, bool IsForked = false)
+{
+    /// <summary>The network runs at a level that this program does not support.</summary>
+    internal bool IsOutdated { get; init; }
+}
 
 /// <summary>Event stream: the result of a request whose frame was executed on the head's branch.</summary>
 /// <param name="RequestHash">The request's hash.</param>

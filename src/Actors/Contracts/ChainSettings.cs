@@ -60,6 +60,9 @@ public sealed record ChainSettings
     [Secret]
     public ReadOnlyMemory<byte> ClusterKey { get; init; }
 
+    /// <summary>The highest level that all machines of this node support.</summary>
+    internal Func<int> SupportedLevel { get; init; } = static () => ChainLevel.Highest;
+
     /// <summary>What frames pay.</summary>
     public required IRewardPolicy Rewards { get; init; }
 }

@@ -11,6 +11,13 @@ public sealed record SetAim(MemberAim Aim);
 /// <see cref="MemberStanding"/>.</summary>
 public sealed record AdmitMember(Bytes32 PublicKey);
 
+/// <summary>To the chain: vote once to raise the level. Answer: <see cref="MemberStanding"/>.</summary>
+sealed record VoteForLevel(int Level);
+
+/// <summary>On the event stream, with each head whose level the node has not recorded yet. A level rises only by final
+/// votes, so no reorg can prevent it.</summary>
+sealed record LevelReached(int Level);
+
 /// <summary>Asks the chain for its members. Answer: <see cref="MemberStanding"/>.</summary>
 public sealed record GetMembers
 {
@@ -30,6 +37,12 @@ public sealed record MemberStanding(
 {
     /// <summary>The frame in which the active members last changed.</summary>
     internal ulong Changed { get; init; }
+
+    /// <summary>The level at the head.</summary>
+    internal int Level { get; init; }
+
+    /// <inheritdoc cref="LevelVotes.Target"/>
+    internal int TargetLevel { get; init; }
 
     /// <summary>The data that this node's join, pause or leave waits for; null if it waits for none.</summary>
     internal string? WaitsFor { get; init; }

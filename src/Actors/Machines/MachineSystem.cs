@@ -4,6 +4,7 @@ using Akka.Cluster.Sharding;
 using Akka.Cluster.Tools.Singleton;
 using Akka.Configuration;
 using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Machines;
 
 namespace QuilActors.Actors.Machines;
@@ -99,13 +100,15 @@ public static class MachineSystem
     public static Config SettingsOf(Machine self, string listen, bool runsShards = false)
     {
         string[] roles = runsShards ? [.. RolesOf(self.Roles), ShardHomes.Role] : [.. RolesOf(self.Roles)];
+        // The level is announced as a role, which older programs ignore. They would reject a longer report.
+        var level = $"\"{ChainLevel.ProtocolId(ChainLevel.Highest)}\"";
         return ConfigurationFactory.ParseString($$"""
             akka.remote.dot-netty.tcp {
               hostname = "{{listen}}"
               port = {{self.Port}}
               public-hostname = "{{self.Host}}"
             }
-            akka.cluster.roles = [{{string.Join(", ", roles)}}]
+            akka.cluster.roles = [{{string.Join(", ", roles.Append(level))}}]
             """).WithFallback(Common);
     }
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Machines;
 
 namespace QuilActors.Actors.Machines;
@@ -107,6 +108,7 @@ public sealed class MachinesActor : ReceiveActor, IWithTimers
                 => new MachineState(Known(member), !state.Unreachable.Contains(member))
                 {
                     Lag = _lags.GetValueOrDefault(member.Address)?.At(Now) ?? default,
+                    Level = ChainLevel.AnnouncedBy(member.Roles),
                 }));
         _ports.Tell(_told);
     }

@@ -104,9 +104,12 @@ public sealed class AdminFeed
     /// <summary>Whether it stopped because the members made two branches final.</summary>
     public bool IsForked { get; private set; }
 
+    /// <summary>The network runs at a level that this program does not support.</summary>
+    internal bool IsOutdated { get; private set; }
+
     internal void StopChain(ChainStopped fact)
     {
-        IsForked = fact.IsForked;
+        (IsForked, IsOutdated) = (fact.IsForked, fact.IsOutdated);
         _chainStopped.TrySetResult(fact.Reason);
     }
 

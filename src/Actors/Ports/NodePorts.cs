@@ -36,6 +36,12 @@ public sealed record NodePorts
     /// <summary>Null: only peers can tell the node that its data is missing or rolled back.</summary>
     internal IStateMarkerStore? StateMarker { get; init; }
 
+    /// <summary>The highest level that all machines of this node support.</summary>
+    internal Func<int> SupportedLevel { get; init; } = static () => ChainLevel.Highest;
+
+    /// <summary>Durably makes programs below a level refuse this node's journal.</summary>
+    internal Func<int, Task> RequireLevel { get; init; } = static _ => Task.CompletedTask;
+
     /// <summary>Who may run which shard; its leases guard the journal's writes.</summary>
     public required IShardPlacement Leases { get; init; }
 

@@ -3,6 +3,7 @@ using QuilActors.Actors.Admin;
 using QuilActors.Actors.Chain;
 using QuilActors.Actors.Comms;
 using QuilActors.Actors.Comms.Mix;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Ledger;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Oblivious;
@@ -29,6 +30,7 @@ public static class NodeSupervisor
     {
         RegisterCodecs(system);
         NetworkTime.Of(system).RequireQuorum();
+        LevelStatus.Of(system).Raise(ports.Genesis.Level);
         RollbackStatus.Of(system).Publish(new StateVerdict(StateCheck.Pending));
         var net = system.ActorOf(PeerManager.Props(
             ports.Net with
@@ -61,6 +63,7 @@ public static class NodeSupervisor
         }, ports.HasServices ? new(ports, net, consensus, shards) : null);
         var actors = new NodeActors(net, topics, consensus, shards, files)
         {
+            Upgrade = system.ActorOf(UpgradeActor.Props(ports, net, consensus), "upgrade"),
             Wallet = system.ActorOf(WalletActor.Props(consensus, ports.Genesis, ports.Identity), "wallet"),
             Lookups = system.ActorOf(LookupsActor.Props(shards,
                 ports.Genesis.Placement, ports.RandomBytes.Invoke), "lookups"),
@@ -98,6 +101,7 @@ public static class NodeSupervisor
         Verifiers = verifiers,
         Prover = ports.VdfProver,
         Keep = ports.Keep,
+        SupportedLevel = ports.SupportedLevel,
         ServicesPath = ports.HasServices ? "/user/os/services" : null,
         ClusterKey = ports.ClusterKey,
         RandomBytes = ports.RandomBytes,

@@ -49,10 +49,32 @@ static class NetworkChecks
                 silent.Add(node);
         }
         findings.AddRange(Clock([.. answers.Select(static one => one.Status).OfType<NodeStatus>()]));
+        if (await LevelAsync(layout.Nodes.Where((_, index) => answers[index].Status is not null), cancel) is { } level)
+            findings.Add(level);
         findings.AddRange(Ports(silent));
         if (layout.NodeCount - former.Count is > 0 and var expected)
             findings.Add(Quorum(expected, expected - silent.Count));
         return findings;
+    }
+
+    static async Task<Finding?> LevelAsync(IEnumerable<NodeLayout> running, CancellationToken cancel)
+    {
+        foreach (var node in running)
+        {
+            try
+            {
+                using var admin = AdminClient.ForSocket(node.AdminSocket, AnswerWithin);
+                var view = await admin.GetAsync("upgrade", UpgradeJson.Default.UpgradeView, cancel);
+                var found = $"the network runs at level {view.Level}";
+                return UpgradeCheck.NextStep(view) is { } step
+                    ? Finding.Warning("level", found, step) : Finding.Good("level", found);
+            }
+            catch (CliException)
+            {
+                // It is still starting, or runs a program from before levels.
+            }
+        }
+        return null;
     }
 
     static Finding Settings(NodeLayout node, Func<string, string?> environment)

@@ -3,6 +3,7 @@ using QuilActors.Host;
 using QuilActors.Host.Cluster;
 using QuilActors.Host.Net;
 using QuilActors.Host.Settings;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Machines;
 
 namespace QuilActors.Cli.Run;
@@ -44,6 +45,8 @@ static class RunCommand
                 await RunAsync(settings, context.Output, isAgain, cluster, stop.Token) is { } end;)
             {
                 isAgain = true;
+                if (end.IsOutdated)
+                    throw new CliException(ExitCode.Usage, "Outdated", end.Reason, UnsupportedLevelException.Remedy);
                 if (end.IsForked)
                 {
                     throw new CliException(ExitCode.Integrity, "Forked", $"the node ended: {end.Reason}",

@@ -32,7 +32,7 @@ public sealed class AdminGateway
             new NodeEndpoints(context), new MeshEndpoints(context), new ActorEndpoints(context),
             new JournalEndpoints(context), new LogEndpoints(context), new ObjectEndpoints(context),
             new StorageEndpoints(context), new TokenEndpoints(context), new ChainEndpoints(context),
-            new ShardPlanEndpoints(context), new MemberEndpoints(context),
+            new ShardPlanEndpoints(context), new MemberEndpoints(context), new UpgradeEndpoints(context),
             new ChatEndpoints(context), new MixEndpoints(context),
             new KeyEndpoints(context), new BucketEndpoints(context),
             new LookupEndpoints(context),

@@ -43,7 +43,7 @@ static class HealthModel
     }
 
     public static HealthIssue OlderRelease(IEnumerable<string> members) => Warning(Release,
-        $"an older release runs on {string.Join(", ", members)}, and a network of mixed releases is not supported",
+        $"an older release runs on {string.Join(", ", members)}, and cannot work with this network",
         "upgrade all members to the same release");
 
     static bool IsCurrent(NodeStatus status) => status.Phase is NodePhase.Following or NodePhase.Leading;
@@ -66,7 +66,8 @@ static class HealthModel
         if (facts.AppsProblem is { } problem)
             yield return Warning(Apps, problem, "check this machine's free memory and disk space; " + SeeLog);
         var (accepted, missed) = facts.RecentProofs;
-        if (missed >= MissedProofsMin && missed > accepted)
+        // With many members or long slots, a node has only a few turns in the window.
+        if (missed >= Math.Min(MissedProofsMin, ProofWindow / facts.ProofInterval / 2) && missed > accepted)
             yield return Warning(Proofs, $"{missed} of the last {missed + accepted} storage proofs were missed",
                 "check the load on the processor, the disk and the network");
     }

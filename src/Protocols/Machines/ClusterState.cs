@@ -1,3 +1,5 @@
+using QuilActors.Protocols.Consensus;
+
 namespace QuilActors.Protocols.Machines;
 
 /// <summary>One machine's view of its node's cluster.</summary>
@@ -30,6 +32,9 @@ public sealed record ClusterState(string Self, IReadOnlyList<MachineState> Machi
     public IEnumerable<Machine> Workers => Machines.Where(static one => one.IsReachable)
         .Select(static one => one.Machine)
         .Where(one => one.Address != Self && one.Roles.HasFlag(MachineRoles.Worker));
+
+    /// <summary>The highest chain level that all machines support.</summary>
+    internal int SupportedLevel => Machines.Select(static one => one.Level).DefaultIfEmpty(ChainLevel.Initial).Min();
 
     /// <summary>Whether this machine leads.</summary>
     public bool IsLeader => IsMember && Leader?.Address == Self;
@@ -73,6 +78,9 @@ public sealed record MachineState(Machine Machine, bool IsReachable)
 {
     /// <summary>See <see cref="MachineLag"/>; zero for the local machine.</summary>
     public TimeSpan Lag { get; init; }
+
+    /// <summary>The highest chain level that its program supports.</summary>
+    internal int Level { get; init; } = ChainLevel.Initial;
 
     internal bool IsLike(MachineState other) => IsReachable == other.IsReachable
         && Machine with { Load = 0, MemoryBytes = 0 } == other.Machine with { Load = 0, MemoryBytes = 0 };

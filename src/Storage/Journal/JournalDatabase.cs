@@ -52,6 +52,10 @@ public abstract class JournalDatabase
     /// <summary>The SQL clause that locks a lease row against takeover until the transaction ends.</summary>
     internal virtual string Shared => "";
 
+    /// <summary>Durably makes programs that do not support this chain level refuse the database.</summary>
+    /// <exception cref="JournalFaultException">It could not be stored.</exception>
+    internal virtual Task RequireLevel(int level) => Task.CompletedTask;
+
     /// <summary>Translates a database error, adding a remedy if one is known.</summary>
     internal abstract JournalFaultException Typed(DbException e);
 

@@ -82,6 +82,14 @@ sealed class SqliteFile : JournalDatabase, IDisposable
 
     internal override JournalFaultException Typed(DbException e) => SqliteFaults.Typed(Name, (SqliteException)e);
 
+    internal override Task RequireLevel(int level) => Use(async connection =>
+    {
+        var own = (WriteLockConnection)connection;
+        await own.AcquireWriteLockAsync();
+        SqliteSchema.RequireLevel(own, level);
+        return true;
+    });
+
     internal override Task<IReadOnlyList<string>> Check(DbConnection connection)
         => Task.FromResult<IReadOnlyList<string>>(SqliteSchema.Faults(connection));
 

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Globalization;
 using Microsoft.Data.Sqlite;
+using QuilActors.Protocols.Consensus;
 
 namespace QuilActors.Storage.Journal;
 
@@ -8,6 +9,8 @@ namespace QuilActors.Storage.Journal;
 /// tables.</summary>
 static class SqliteSchema
 {
+    /// <summary>The version at the initial chain level. Each further level adds one, because every release refuses a
+    /// higher version before it changes anything.</summary>
     const int Version = 2;
 
     const string EventColumns = """
@@ -88,10 +91,11 @@ static class SqliteSchema
                 path, (found as string)?.ReplaceLineEndings(" ") ?? "the check gave no answer");
         }
         var version = Convert.ToInt64(Scalar(connection, "PRAGMA user_version"), CultureInfo.InvariantCulture);
-        if (version > Version)
+        if (version > VersionAt(ChainLevel.Highest))
         {
             throw new JournalFaultException(path, string.Create(CultureInfo.InvariantCulture,
-                $"its schema has version {version}, but this program supports {Version}"), "use a newer program");
+                $"its schema has version {version}, but this program supports {VersionAt(ChainLevel.Highest)}"),
+                "use a newer program");
         }
         if (version < Version)
         {
@@ -103,6 +107,14 @@ static class SqliteSchema
             Execute(connection, $"BEGIN IMMEDIATE; {FoldTail} COMMIT");
         Execute(connection, DropIndexes);
     }
+
+    public static void RequireLevel(SqliteConnection connection, int level)
+    {
+        if (Scalar(connection, "PRAGMA user_version") is long version && version < VersionAt(level))
+            Execute(connection, string.Create(CultureInfo.InvariantCulture, $"PRAGMA user_version={VersionAt(level)}"));
+    }
+
+    static int VersionAt(int level) => Version + level - ChainLevel.Initial;
 
     /// <summary>Checks pages, indexes and column constraints, and returns one line per problem.</summary>
     public static IReadOnlyList<string> Faults(DbConnection connection)

@@ -74,6 +74,33 @@ static class PostgresSchema
         END $make$;
         """;
 
+    /// <summary>The session setting with the highest chain level that the program supports.</summary>
+    public const string LevelSetting = "quil.level";
+
+    // Every writer needs a lease, so refusing leases locks out older programs, including those from before levels.
+    const string LevelGuard = $"""
+        CREATE TABLE IF NOT EXISTS chain_level(level INTEGER PRIMARY KEY);
+        CREATE OR REPLACE FUNCTION level_guard() RETURNS trigger LANGUAGE plpgsql AS $guard$
+        DECLARE
+          supported integer := coalesce(nullif(current_setting('{LevelSetting}', true), ''), '1');
+          required integer := (SELECT max(level) FROM chain_level);
+        BEGIN
+          IF supported < required THEN
+            RAISE EXCEPTION 'the network runs at level %, but this program supports only up to level %; '
+              'install a newer version of quil', required, supported USING ERRCODE = 'QL002';
+          END IF;
+          RETURN NULL;
+        END $guard$;
+        DO $make$
+        BEGIN
+          IF NOT EXISTS (
+            SELECT 1 FROM pg_trigger WHERE tgname = 'level_guard' AND tgrelid = 'shard_lease'::regclass) THEN
+            CREATE TRIGGER level_guard BEFORE INSERT OR UPDATE ON shard_lease FOR EACH STATEMENT
+              WHEN (current_setting('application_name') = 'quil') EXECUTE FUNCTION level_guard();
+          END IF;
+        END $make$;
+        """;
+
     public const string Create = $"""
         CREATE TABLE IF NOT EXISTS journal(
           ordering BIGINT GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
@@ -122,6 +149,7 @@ static class PostgresSchema
           seen BIGINT NOT NULL);
         {Guard}
         {ShardGuard}
+        {LevelGuard}
         """;
 
     /// <summary>Takes the creation lock for this transaction and creates the schema only if it is missing, so a user

@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Globalization;
 using LinqToDB;
 using Npgsql;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Storage.Journal;
 using QuilActors.Storage.Placement;
 
@@ -35,6 +36,7 @@ sealed class PostgresSessions : JournalDatabase, IAsyncDisposable
             {
                 Options = $"-c idle_in_transaction_session_timeout={IdleInTransactionMilliseconds}"
                     + $" -c statement_timeout={StatementMilliseconds}"
+                    + $" -c {PostgresSchema.LevelSetting}={ChainLevel.Highest}"
                     // Whatever the server's default is: an acknowledged event must be on its disk.
                     + " -c synchronous_commit=on",
                 ApplicationName = "quil",
@@ -74,6 +76,12 @@ sealed class PostgresSessions : JournalDatabase, IAsyncDisposable
 
     /// <summary>Events and snapshots are written from now on only to shards whose lease this process holds.</summary>
     public void WriteFor(string process) => Guard(PostgresSchema.HolderSetting, process);
+
+    internal override Task RequireLevel(int level) => Run(async connection =>
+    {
+        await using var add = Command(connection, "INSERT INTO chain_level VALUES($1) ON CONFLICT DO NOTHING", level);
+        return await add.ExecuteNonQueryAsync();
+    });
 
     void Guard(string setting, string value)
     {

@@ -69,6 +69,9 @@ static class RouteCatalog
         Route("POST members/resume", "Request to resume this node's membership", Json.MembersView),
         Route("POST members/leave", "Request to leave the network", Json.MembersView),
         Route("POST members/admit", "Approve an applicant", Json.MembersView).TakesJson(Json.AdmitRequest, "who"),
+        Route("GET upgrade", "Get the levels of the network and its members", UpgradeJson.Default.UpgradeView),
+        Route("POST upgrade/finish", "Vote to raise the level; repeat until it rises", UpgradeJson.Default.UpgradeView)
+            .TakesJson(UpgradeJson.Default.FinishUpgradeRequest),
         Route("GET shards", "List shards", Json.Shards),
         Route("GET shards/{id}", "Get a shard", Json.ShardView).With(Text("id", "The shard's number or address.")),
         Route("GET shards/plan", "Get the progress of resharding", Json.ShardPlanView),

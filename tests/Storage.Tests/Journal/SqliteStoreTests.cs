@@ -342,12 +342,26 @@ public sealed class SqliteStoreTests : IDisposable
     long Pages(string pragma) => (long)Query("PRAGMA " + pragma)!;
 
     [Fact]
+    public async Task A_higher_chain_level_raises_the_schema_version_for_good()
+    {
+        await using (var store = Open())
+        {
+            await store.Database.RequireLevel(1);
+            Assert.Equal(2L, Query("PRAGMA user_version"));
+            await store.Database.RequireLevel(2);
+        }
+        await using (var store = Open())
+            await store.Database.RequireLevel(1);
+        Assert.Equal(3L, Query("PRAGMA user_version"));
+    }
+
+    [Fact]
     public async Task A_newer_schema_is_refused_and_left_alone()
     {
         await Open().DisposeAsync();
-        Query("PRAGMA user_version=3");
+        Query("PRAGMA user_version=4");
         var refused = Assert.Throws<JournalFaultException>(() => Open());
-        Assert.Contains("version 3, but this program supports 2", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("version 4, but this program supports 3", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
