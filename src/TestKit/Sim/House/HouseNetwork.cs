@@ -47,7 +47,8 @@ public sealed class HouseNetwork
             new Bytes32(world.Stream("filter").Bytes(KeyBytes)),
             new Instant(NodeClock.StartUtcTicks).UnixMilliseconds, world.Stream("genesis").Bytes(KeyBytes),
             Vocabulary.App, settings.ShardBits,
-            [.. _identities.SkipLast(settings.Newcomers).Select(identity => identity.PublicKey).Order()]);
+            [.. _identities.SkipLast(settings.Newcomers).Select(identity => identity.PublicKey).Order()])
+        { Level = settings.Level };
         Invariants = new ChainInvariants(world, this);
     }
 
@@ -130,6 +131,7 @@ public sealed class HouseNetwork
             Blobs = context.Node.Blobs,
             StateMarker = context.Node.StateMarker,
             Leases = context.Leases,
+            SupportedLevel = () => _settings.SupportedLevel(context.Node),
             ClusterKey = _clusterKey,
             GarbageGrace = TimeSpan.FromSeconds(30),
             Keep = _settings.Keep,

@@ -1,0 +1,143 @@
+#!/usr/bin/env bash
+# Rehearses docs/UPGRADE.md on a temporary network. Four nodes of an old program are replaced one at a time while a client
+# writes through all of them, and one is put back. Every acknowledged object must then be readable through each node.
+#   eng/rolling-upgrade.sh OLD NEW    each a built checkout, or a quil executable
+#   BASE_PORT=18600  PAUSE=1 (seconds between writes)  PATIENCE=600 (seconds per step)  KEEP=
+#   WITHOUT=1    finish while n4 still runs the old program, and upgrade it afterwards
+set -euo pipefail
+[ $# = 2 ] || { echo "usage: $0 OLD NEW" >&2; exit 2; }
+old=$1 new=$2 port=${BASE_PORT:-18600} patience=${PATIENCE:-600} pids=()
+work=$(mktemp -d)
+home=$work/home
+
+say() { printf '%4ds  %s\n' "$SECONDS" "$1"; }
+fail() { say "FAILED: $1" >&2; exit 1; }
+become() { # program, arguments...
+  if [ -d "$1" ]; then exec dotnet "$1/src/Cli/bin/Release/net10.0/quil.dll" "${@:2}"; else exec "$@"; fi
+}
+q() { (become "$new" "$@" --home "$home"); }
+port_of() { echo $((port + 10 * ($1 - 1))); }
+http() { curl --noproxy '*' -sS --fail-with-body -m 30 "$@"; }
+s3() { # node, path, options...
+  http --aws-sigv4 aws:amz:us-east-1:s3 -K "$work/credentials" -H 'x-amz-content-sha256: UNSIGNED-PAYLOAD' \
+    "${@:3}" "http://127.0.0.1:$(port_of "$1")/rolling$2"
+}
+is_ready() { http "http://127.0.0.1:$(($(port_of "$1") + 1))/readyz"; }
+writes_through() { grep -c "^$1-" "$work/acknowledged" || true; }
+has_more_than() { [ "$(writes_through "$1")" -gt "$2" ]; }
+has_ended() { ! kill -0 "$1"; }
+level_of() { http --unix-socket "$home/n$1/quil.sock" http://localhost/api/v1/upgrade | grep -o '"level":[0-9]*'; }
+has_level() { [ "$(level_of "$1")" = "$2" ]; }
+checksums() { find "$home/n$1/data" -type f ! -name '*lock' -exec cksum {} + | sort; }
+
+finish() {
+  local status=$?
+  for job in $(jobs -p); do kill "$job" 2>/dev/null || true; done
+  wait
+  if [ $status = 0 ] && [ -z "${KEEP:-}" ]; then rm -rf "$work"; else say "homes and logs are in $work"; fi
+}
+trap finish EXIT
+
+wait_for() { # what, command...
+  local end=$((SECONDS + patience)) what=$1; shift
+  until "$@" >"$work/last" 2>&1; do
+    [ $SECONDS -lt $end ] || fail "timed out waiting for $what: $(cat "$work/last")"
+    sleep 1
+  done
+}
+
+start() { become "$2" run --config "$home/n$1/node.conf" >>"$work/n$1.log" 2>&1 & pids[$1]=$!; }
+stop() { kill "${pids[$1]}"; wait "${pids[$1]}" || fail "n$1 did not stop cleanly"; }
+
+serves() {
+  wait_for "n$1 to be ready" is_ready "$1"
+  wait_for "writes through n$1" has_more_than "$1" $(($(writes_through "$1") + 1))
+}
+
+replace() { # node, program
+  say "restarting n$1 with $2"
+  stop "$1"
+  start "$1" "$2"
+  serves "$1"
+}
+
+write() {
+  local count=0 node size
+  until [ -e "$work/enough" ]; do
+    count=$((count + 1)) node=$((count % 4 + 1)) size=$((count % 15 ? (count % 3 ? 700 : 70000) : 1200000))
+    head -c $size /dev/urandom >"$work/objects/$node-$count"
+    if s3 $node "/$node-$count" -T "$work/objects/$node-$count" >>"$work/write-errors" 2>&1; then echo "$node-$count"; fi
+    sleep "${PAUSE:-1}"
+  done
+}
+
+compare() {
+  local key keys
+  keys=$(cat "$work/acknowledged")
+  for key in $keys; do
+    s3 "$1" "/$key" --retry 5 -o "$work/back" || fail "n$1 lacks $key"
+    cmp -s "$work/back" "$work/objects/$key" || fail "$key differs through n$1"
+  done
+  say "n$1 returned all $(wc -w <<<"$keys") acknowledged objects"
+}
+
+is_refused_for() {
+  local status=0
+  q upgrade finish >"$work/refusal" 2>&1 || status=$?
+  [ $status = 5 ] && grep -q "$1" "$work/refusal" || fail "finish ended with $status: $(cat "$work/refusal")"
+  say "$(head -1 "$work/refusal")"
+}
+
+old_program_refuses() {
+  local before status=0
+  stop "$1"
+  before=$(checksums "$1")
+  start "$1" "$old"
+  wait_for "the old program to refuse the home" has_ended "${pids[$1]}"
+  wait "${pids[$1]}" || status=$?
+  [ $status = 2 ] || fail "the old program ended with $status"
+  [ "$before" = "$(checksums "$1")" ] || fail "the old program changed the data of n$1"
+  say "the old program refuses n$1 and changes nothing: $(tail -2 "$work/n$1.log" | tr '\n' ' ')"
+  start "$1" "$new"
+}
+
+say "starting four nodes with $old"
+(become "$old" init --nodes 4 --base-port "$port" --home "$home") >/dev/null
+for node in 1 2 3 4; do start $node "$old"; done
+for node in 1 2 3 4; do wait_for "n$node to be ready" is_ready $node; done
+keys=$(q env | grep AWS_)
+eval "$keys"
+echo "user = \"$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY\"" >"$work/credentials"
+s3 1 "" -X PUT --retry 5 >/dev/null
+mkdir "$work/objects"
+: >"$work/acknowledged"
+write >>"$work/acknowledged" &
+writer=$!
+serves 1
+
+replace 1 "$new"
+replace 2 "$new"
+is_refused_for n3
+replace 3 "$new"
+replace 2 "$old"
+compare 2
+replace 2 "$new"
+is_refused_for n4
+if [ -n "${WITHOUT:-}" ]; then
+  q upgrade finish --without n4
+  serves 1
+  replace 4 "$new"
+else
+  replace 4 "$new"
+  q upgrade finish
+fi
+level=$(level_of 1)
+for node in 2 3 4; do wait_for "n$node to reach $level" has_level $node "$level"; done
+old_program_refuses 3
+serves 3
+
+touch "$work/enough"
+wait $writer
+for node in 1 2 3 4; do compare $node; done
+[ "$(q shard members | grep -cw Active)" = 4 ] || fail "not four active members: $(q shard members)"
+say "passed"
