@@ -273,14 +273,14 @@ public sealed class AdminViews(AdminSettings settings)
         FileShardId = stat.FileShardId,
         Blocks = [.. stat.Blocks.Select(block => new BlockView(
             block.Number, block.Address, block.Size, block.ShardId, block.Holders,
-            [.. block.Holders.Select(NameOf)]))],
+            [.. block.Holders.Select(NameOf)]) { Stripe = block.Stripe })],
     };
 
     static ScoreTermView[] TermsOf(ProverEarnings own)
     {
         var terms = new List<ScoreTermView>
         {
-            new("storage", $"{MiB(own.StorageBytes)} MiB proved in this frame", own.StorageScore),
+            new("storage", $"{MiB(own.StorageBytes)} MiB proved", own.StorageScore),
         };
         if (own.LeaderScore > 0)
             terms.Add(new("leader", "made this frame", own.LeaderScore));

@@ -140,9 +140,12 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         }
     }
 
-    ProveStorage ChallengeOf(FrameNode frame, ShardCommit shard, Bytes32 prover) => new(
-        frame.Number, frame.Selector, frame.MasterOutputY, shard.Entry, shard.Cut, prover, frame.Header.Filter,
-        _profile.StorageSteps, _profile.IndexSteps);
+    ProveStorage ChallengeOf(FrameNode frame, ShardCommit shard, Bytes32 prover)
+    {
+        var size = ProofSize.At(frame.State, _profile);
+        return new(frame.Number, frame.Selector, frame.MasterOutputY, shard.Entry, shard.Cut, prover,
+            frame.Header.Filter, size.Chunks, size.IndexEntries);
+    }
 
     void OnProved(StorageProved proved)
     {

@@ -6,7 +6,7 @@ namespace QuilActors.Actors.Chain;
 
 /// <summary>Verified work proofs with their bodies, by challenging frame. Peers ask the prover first, so a node keeps
 /// its own bodies as long as a frame may need them, however many members there are. Other provers' bodies are limited
-/// by size, and the oldest are evicted first.</summary>
+/// by size and by the number of frames, and the oldest are evicted first.</summary>
 /// <param name="self">Consensus address of this node.</param>
 sealed class WorkPool(Bytes32 self)
 {
@@ -82,7 +82,7 @@ sealed class WorkPool(Bytes32 self)
         }
         _others.Add((proof.Frame, proof.Selector));
         OthersBytes += proof.Body.Length;
-        while (_others.Count > 1 && OthersBytes > BytesMax)
+        while (_others.Count > ConsensusLimits.ReelFrames || (_others.Count > 1 && OthersBytes > BytesMax))
             Forget(_others, isOwn: false);
     }
 

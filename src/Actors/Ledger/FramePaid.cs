@@ -5,7 +5,8 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Ledger;
 
 /// <summary>Ledger event: a frame joined the head's branch. It records the rewards and their inputs, except the mesh
-/// medians, whose contribution is in the provers' scores.</summary>
+/// medians, whose contribution is in the provers' scores. From chain level 2 on, the storage credits follow the other
+/// fields.</summary>
 /// <param name="Work">Without mesh scores.</param>
 /// <param name="SlotMilliseconds">The chain's slot length.</param>
 /// <param name="EpochFrames">The chain's epoch length.</param>
@@ -36,6 +37,8 @@ sealed record FramePaid(EmissionComputed Emission, FrameWork Work, int SlotMilli
         writer.U32((uint)Work.Shards);
         writer.U32((uint)SlotMilliseconds);
         writer.U32((uint)EpochFrames);
+        if (Work.Credits is { } credits)
+            Canonical.WriteList(writer, credits);
     }
 
     public static FramePaid Read(ref CanonicalReader reader)
@@ -44,6 +47,9 @@ sealed record FramePaid(EmissionComputed Emission, FrameWork Work, int SlotMilli
         var proofs = reader.List(FrameLimits.WorkSummariesMax, ProofBytesExact, static (ref r)
             => new AcceptedProof(r.B32(), r.B32(), r.U64(), (int)r.U32(), (int)r.U32()));
         var work = new FrameWork(leader, proofs, reader.U64(), (int)reader.U32()) { Shards = (int)reader.U32() };
-        return new FramePaid(emission, work, (int)reader.U32(), (int)reader.U32());
+        var (slot, epoch) = ((int)reader.U32(), (int)reader.U32());
+        var credits = reader.Remaining == 0 ? null
+            : Canonical.ReadList<StorageCredit>(ref reader, FrameLimits.RewardedMax, StorageCredit.BytesExact);
+        return new FramePaid(emission, work with { Credits = credits }, slot, epoch);
     }
 }

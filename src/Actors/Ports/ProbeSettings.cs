@@ -8,4 +8,6 @@ namespace QuilActors.Actors;
 sealed record ProbeSettings(IReadOnlyList<Bytes32> Founders, ShardPlacement Placement, bool HasServices)
 {
     public bool RunsApps { get; init; }
+
+    public int SlotMilliseconds { get; init; } = 1_000;
 }

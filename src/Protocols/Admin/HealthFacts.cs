@@ -49,4 +49,7 @@ sealed record HealthFacts
     public long RecentRepairs { get; init; }
 
     public (long Accepted, long Missed) RecentProofs { get; init; }
+
+    /// <summary>The time between two challenges of this node, if the members take turns.</summary>
+    public TimeSpan ProofInterval { get; init; } = TimeSpan.FromSeconds(1);
 }

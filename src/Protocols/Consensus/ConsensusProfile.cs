@@ -50,14 +50,14 @@ public sealed record ConsensusProfile
     /// <summary>Connected peers that a node needs to lead, capped at the number of other members.</summary>
     public required int PeersToLeadMin { get; init; }
 
-    /// <summary>k: chunks opened by a storage proof.</summary>
+    /// <summary>k: chunks opened by a storage proof. From chain level 2 on, a byte budget lowers it.</summary>
     public required int StorageSteps { get; init; }
 
     /// <summary>Index entries that a storage proof opens in addition to chunks. Set in the genesis file, since older
     /// networks open none.</summary>
     public int IndexSteps { get; init; }
 
-    /// <summary>The interval, in frames, at which a shard is challenged.</summary>
+    /// <summary>The interval, in frames, at which a shard is challenged at chain level 1.</summary>
     public ulong ChallengeFrames { get; init; } = 1;
 
     /// <summary>D_o: pulses between the one a frame names and the one that orders its requests.</summary>

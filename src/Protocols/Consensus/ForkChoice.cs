@@ -5,9 +5,9 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Consensus;
 
 /// <summary>The fork choice rule: the heaviest branch wins. A frame weighs work(f) = floor(T_f * (7 * rho + 3 * pi) /
-/// 10), where T is its difficulty, rho the leader's closeness to the parent's selector and pi the share of members with
-/// work in it. The weight depends only on the frame and its branch: it does not decay, and the previous choice plays no
-/// part.</summary>
+/// 10), where T is its difficulty, rho the leader's closeness to the parent's selector and pi the share of the
+/// challenged members with work in it. The weight depends only on the frame and its branch: it does not decay, and the
+/// previous choice plays no part.</summary>
 static class ForkChoice
 {
     static readonly BigInteger HalfCircle = BigInteger.One << 255;
@@ -16,13 +16,18 @@ static class ForkChoice
     /// <param name="parent">Its parent.</param>
     /// <param name="active">Distinct provers with work in the frame that is new on the branch.</param>
     public static UInt128 WorkOf(FrameHeader header, FrameNode parent, IEnumerable<Bytes32> active)
+        => header.Difficulty * (7 * Rho(header.Prover, parent.Selector) + 3 * Pi(parent, active)) / 10;
+
+    static UInt128 Pi(FrameNode parent, IEnumerable<Bytes32> active)
     {
+        // Only one member is challenged at a time.
+        if (ProofTurns.AreInForce(parent.State))
+            return active.Any() ? UInt128.One << 32 : UInt128.Zero;
         var members = parent.State.Ring.Active(Bytes32.Zero);
         var count = Math.Min(members.Count, ConsensusLimits.ActivityMembersMax);
         var provers = active.ToHashSet();
         var present = provers.Count == 0 ? 0 : members.Take(count).Count(member => provers.Contains(member.Address));
-        var pi = count == 0 ? UInt128.Zero : ((UInt128)present << 32) / (UInt128)count;
-        return header.Difficulty * (7 * Rho(header.Prover, parent.Selector) + 3 * pi) / 10;
+        return count == 0 ? UInt128.Zero : ((UInt128)present << 32) / (UInt128)count;
     }
 
     /// <summary>rho = (2^255 - dist(prover, selector(parent))) * 2^32 / 2^255.</summary>

@@ -36,8 +36,7 @@ public sealed class ProverRing
 
     public RingMember? Find(Bytes32 shard, Bytes32 address)
         => _byShard.TryGetValue(shard, out var members)
-            ? members.FirstOrDefault(member => member.Address == address)
-            : null;
+            && members.AsSpan().BinarySearch(new ByAddress(address)) is >= 0 and var place ? members[place] : null;
 
     /// <summary>Active members by rank.</summary>
     public IReadOnlyList<RingMember> Active(Bytes32 shard)
@@ -106,8 +105,9 @@ public sealed class ProverRing
 
     /// <summary>Counts the answers to one frame's challenges: those who proved, those who did not. A member of the
     /// filter answered when it answered for any shard.</summary>
+    /// <param name="inTurns">Whether <see cref="ProofTurns"/> are in force.</param>
     internal ProverRing WithProofResults(
-        ulong frame, IReadOnlyList<AcceptedProof> accepted, IReadOnlyList<MissedProof> missed)
+        ulong frame, IReadOnlyList<AcceptedProof> accepted, IReadOnlyList<MissedProof> missed, bool inTurns)
     {
         if (accepted.Count == 0 && missed.Count == 0)
             return this;
@@ -115,14 +115,16 @@ public sealed class ProverRing
         foreach (var proof in accepted)
             Change(next, proof.ShardId, proof.Prover, member => member.Answered(frame));
         foreach (var proof in missed)
-            Change(next, proof.ShardId, proof.Prover, member => member.Missed());
+            Change(next, proof.ShardId, proof.Prover, Miss);
         var answered = accepted.Select(proof => proof.Prover).ToHashSet();
         foreach (var prover in answered.Order())
             Change(next, Bytes32.Zero, prover, member => member.Answered(frame));
         var silent = missed.Select(proof => proof.Prover).Distinct().Where(prover => !answered.Contains(prover));
         foreach (var prover in silent.Order())
-            Change(next, Bytes32.Zero, prover, member => member.Missed());
+            Change(next, Bytes32.Zero, prover, Miss);
         return new ProverRing(next.ToImmutable());
+
+        RingMember Miss(RingMember member) => inTurns ? member.MissedTurn(frame) : member.Missed();
     }
 
     /// <summary>Applies a change to one member in the filter and in every shard.</summary>
@@ -173,6 +175,11 @@ public sealed class ProverRing
             shards[shard] = members.SetItem(i, change(members[i]));
             return;
         }
+    }
+
+    readonly record struct ByAddress(Bytes32 Address) : IComparable<RingMember>
+    {
+        public int CompareTo(RingMember? other) => Address.CompareTo(other!.Address);
     }
 
     sealed record Order(Bytes32 Selector, IReadOnlyList<RingMember> Members);

@@ -37,6 +37,9 @@ public sealed record RingMember(Member Member, ulong MissRun, Bytes32 Key, Bytes
 
     internal RingMember Missed() => this with { MissRun = MissRun + 1 };
 
+    /// <summary>Records a miss and its frame, so that the next turn goes to another member or shard.</summary>
+    internal RingMember MissedTurn(ulong frame) => Having(Member with { LastActive = frame }).Missed();
+
     /// <summary>Rank: joinFrame ascending, seniority descending, address ascending.</summary>
     internal static int ByRank(RingMember left, RingMember right)
     {

@@ -46,11 +46,15 @@ public sealed record ChunkProof(MultiProof List, IReadOnlyList<BlobOpening> Blob
 
     /// <summary>Verifies that these are the entry's chunks at these ascending indices.</summary>
     public bool Opens(ShardEntry entry, IReadOnlyList<uint> numbers, IReadOnlyList<ReadOnlyMemory<byte>> chunks)
+        => Opens(entry.ChunkRoot, entry.LeafCount, numbers, chunks);
+
+    internal bool Opens(
+        Bytes32 chunkRoot, uint leafCount, IReadOnlyList<uint> numbers, IReadOnlyList<ReadOnlyMemory<byte>> chunks)
     {
         if (Blobs.Count == 0)
         {
             return List.Indices.SequenceEqual(numbers)
-                && List.Verify(entry.ChunkRoot, entry.LeafCount, chunks) == MultiProofReject.None;
+                && List.Verify(chunkRoot, leafCount, chunks) == MultiProofReject.None;
         }
         var leaves = new List<ReadOnlyMemory<byte>>(Blobs.Count);
         var opened = 0;
@@ -65,7 +69,7 @@ public sealed record ChunkProof(MultiProof List, IReadOnlyList<BlobOpening> Blob
             opened += count;
         }
         return opened == numbers.Count && List.Fold(leaves, out var list) == MultiProofReject.None
-            && RootOf(List.LeafCount, list) == entry.ChunkRoot;
+            && RootOf(List.LeafCount, list) == chunkRoot;
     }
 
     public void Write(ref CanonicalWriter writer)

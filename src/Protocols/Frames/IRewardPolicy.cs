@@ -29,13 +29,20 @@ public sealed record FrameWork(
 
     /// <summary>The number of shards that have an entry.</summary>
     public int Shards { get; init; }
+
+    /// <summary>What the members proved at their latest turns, summed per member. Null at chain level 1, where a frame
+    /// pays only for its own proofs.</summary>
+    internal IReadOnlyList<StorageCredit>? Credits { get; init; }
+
+    /// <summary>The storage that the frame pays for, at any chain level.</summary>
+    internal IEnumerable<StorageCredit> PaidStorage => Credits ?? Proofs.Select(StorageCredit.Of);
 }
 
 /// <summary>Score and units of one prover in one frame.</summary>
 /// <param name="Prover">Consensus address.</param>
 /// <param name="StorageScore">Q32.32.</param>
 /// <param name="LeaderScore">Q32.32.</param>
-/// <param name="StorageBytes">Bytes of the shards it proved.</param>
+/// <param name="StorageBytes">Bytes of the shards that it is paid for.</param>
 /// <param name="Proofs">Accepted proofs.</param>
 /// <param name="Units">Earned; 8,000,000,000 are one QUIL.</param>
 public sealed record ProverReward(

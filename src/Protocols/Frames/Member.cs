@@ -22,7 +22,7 @@ public enum MemberState : byte
 /// <param name="Seniority">+1 per frame with an accepted proof, less penalties.</param>
 /// <param name="State">See <see cref="MemberState"/>.</param>
 /// <param name="LastActive">Number of the newest frame with an accepted proof of it; its join frame before that.
-/// </param>
+/// From chain level 2 on, a missed turn also sets it.</param>
 public sealed record Member(
     Bytes32 Shard, Bytes32 Address, Bytes32 PublicKey, ulong JoinFrame, ulong Seniority, MemberState State,
     ulong LastActive) : ICanonical<Member>

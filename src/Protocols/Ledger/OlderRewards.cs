@@ -9,7 +9,7 @@ public sealed class PreDuskReward : IRewardPolicy
 {
     public const ulong UnitsPerIncrement = 1_200_000;
 
-    public FrameReward Reward(FrameWork work) => Paid(work, work.Proofs.Select(proof => proof.Prover)
+    public FrameReward Reward(FrameWork work) => Paid(work, work.PaidStorage.Select(credit => credit.Prover)
         .Append(work.Leader).Distinct().Select(prover => (prover, (UInt128)UnitsPerIncrement)));
 
     /// <summary>These policies have no scores: the emission is the sum of the payments.</summary>
@@ -33,9 +33,9 @@ public sealed class MintReward : IRewardPolicy
     public static UInt128 UnitsOf(int scale, int ring)
         => ring >= 128 ? 0 : (UInt128)(1024 / (ScaleMax / scale)) * Emission.UnitsPerQuil >> ring;
 
-    public FrameReward Reward(FrameWork work) => PreDuskReward.Paid(work, work.Proofs.GroupBy(proof => proof.Prover)
-        .Select(proofs => (
-            proofs.Key, UnitsOf(Math.Min(ScaleMax, proofs.Count()), proofs.Min(proof => proof.Ring)))));
+    public FrameReward Reward(FrameWork work)
+        => PreDuskReward.Paid(work, work.PaidStorage.GroupBy(credit => credit.Prover).Select(own => (own.Key,
+            UnitsOf(Math.Min(ScaleMax, own.Sum(credit => credit.Shards)), own.Min(credit => credit.Ring)))));
 }
 
 /// <summary>Policy of 2.1: by the share of the world that a prover holds, halved with each ring.</summary>
@@ -70,8 +70,8 @@ public sealed class PomwReward(ulong emissionDifficulty) : IRewardPolicy
         if (work.WorldStateBytes == 0 || work.Shards == 0)
             return PreDuskReward.Paid(work, []);
         var basis = Emission.Basis(emissionDifficulty, work.WorldStateBytes);
-        return PreDuskReward.Paid(work, work.Proofs.GroupBy(proof => proof.Prover).Select(proofs => (
-            proofs.Key, proofs.Aggregate(UInt128.Zero, (sum, proof) => checked(sum + OfRing(
-                proof.Bytes, proof.Ring, basis, work.WorldStateBytes, work.Shards))) / RingMembers)));
+        return PreDuskReward.Paid(work, work.PaidStorage.GroupBy(credit => credit.Prover).Select(own => (
+            own.Key, own.Aggregate(UInt128.Zero, (sum, credit) => checked(sum + OfRing(
+                credit.Bytes, credit.Ring, basis, work.WorldStateBytes, work.Shards))) / RingMembers)));
     }
 }

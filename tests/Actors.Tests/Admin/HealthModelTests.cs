@@ -37,6 +37,8 @@ public sealed class HealthModelTests
         Expect(true, "repairs", new() { RecentRepairs = 1 });
         Expect(true, "release", new() { OlderMembers = ["n2"] });
         Expect(true, "proofs", new() { RecentProofs = (10, 100) });
+        Expect(true, "proofs", new() { RecentProofs = (0, 4), ProofInterval = Minute });
+        Expect(true, null, new() { RecentProofs = (0, 4), ProofInterval = Minute / 20 });
         Expect(true, null, new() { RecentProofs = (100, 30), Leaderless = Minute / 60, Disk = (11, 100) });
     }
 

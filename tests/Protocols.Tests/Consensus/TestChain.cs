@@ -19,7 +19,8 @@ sealed class TestChain
     byte _salt;
 
     /// <param name="recovery">From this frame on the first two members go on alone.</param>
-    public TestChain(int members = 3, int shardBits = 0, ulong? recovery = null, ConsensusProfile? profile = null)
+    public TestChain(int members = 3, int shardBits = 0, ulong? recovery = null, ConsensusProfile? profile = null,
+        int level = ChainLevel.Initial)
     {
         for (var i = 1; i <= members; i++)
         {
@@ -27,7 +28,8 @@ sealed class TestChain
             _seeds[new Bytes32(Ed25519.PublicKeyFromSeed(seed))] = seed;
         }
         Genesis = new Genesis(profile ?? ConsensusProfile.Devnet, Fill(0xaa), GenesisMs, new byte[] { 1 }, Fill(0xbb),
-            shardBits, [.. _seeds.Keys.Order()]);
+            shardBits, [.. _seeds.Keys.Order()])
+        { Level = level };
         if (recovery is { } from)
             Genesis = Genesis with { Recovery = new Recovery(Genesis.Filter, from, [.. Genesis.MemberKeys.Take(2)]) };
         Rules = new ChainRules(Genesis, new ScoreUnitReward(1_000, 160_000));
@@ -148,9 +150,9 @@ sealed class TestChain
     public ShardEntry Entry(uint chunks)
         => new(Shard, ContentRoot, ListRoot.OfLeafHashes(Leaves(chunks)), chunks, 64UL * chunks, default, 0);
 
-    public ShardUpdate Update(uint chunks, ulong baseFrame, ulong sequence, int signers = 4)
+    public ShardUpdate Update(uint chunks, ulong baseFrame, ulong sequence, int signers = 4, Bytes32? shard = null)
     {
-        var entry = Entry(chunks);
+        var entry = Entry(chunks) with { ShardId = shard ?? Shard };
         var cut = new[] { new AuthorCut(Fill(3), sequence) };
         var hash = ShardUpdate.SignedHash(entry, baseFrame, cut).ToArray();
         return ShardUpdate.Assemble(entry, baseFrame, cut, Addresses, Addresses.Take(signers).ToDictionary(
@@ -168,11 +170,11 @@ sealed class TestChain
     public static FrameBody Body(IEnumerable<Request>? requests = null, IEnumerable<WorkSummary>? work = null) => new(
         [.. (requests ?? []).OrderBy(request => request.RequestHash())], [.. (work ?? []).Order(WorkOrder.Instance)]);
 
-    public WorkProof Prove(FrameNode challenge, Bytes32 prover)
+    public WorkProof Prove(FrameNode challenge, Bytes32 prover, int steps = 64)
     {
         var shard = challenge.State.Shards[Shard];
-        var walk = new StorageChallenge(
-            StorageChallenge.SeedOf(challenge.MasterOutputY, Genesis.Filter, Shard, prover), shard.Entry.LeafCount, 64);
+        var walk = new StorageChallenge(StorageChallenge.SeedOf(challenge.MasterOutputY, Genesis.Filter, Shard, prover),
+            shard.Entry.LeafCount, steps);
         while (walk.NextIndex is { } index)
             walk.Give(Chunk(index));
         var body = walk.ToBody(shard.Entry, indices => new ChunkProof(

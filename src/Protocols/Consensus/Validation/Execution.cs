@@ -106,9 +106,10 @@ sealed class Execution
         }
         while (!seen.IsEmpty && seen[0].Expires < frame.Number)
             seen = seen.Remove(seen[0]);
-        State = State.With(
-            frame.Number, shards, State.Ring.WithProofResults(frame.Number, frame.Accepted, frame.Missed),
-            Scored(coins.Scores, frame.Reward), seen, coins.Coins).With(State.Successions.Aged(frame.Number));
+        var ring = State.Ring.WithProofResults(
+            frame.Number, frame.Accepted, frame.Missed, ProofTurns.AreInForce(State));
+        State = State.With(frame.Number, shards, ring, Scored(coins.Scores, frame.Reward), seen, coins.Coins)
+            .With(State.Successions.Aged(frame.Number));
     }
 
     RequestResult Reshard(Request request)

@@ -87,10 +87,13 @@ public sealed class StorageChallenge
     /// <param name="entry">The challenged entry.</param>
     /// <param name="prove">Makes the proof for the rising indices of the walk.</param>
     public StorageBody ToBody(ShardEntry entry, Func<IReadOnlyList<uint>, ChunkProof> prove)
+        => ToBody(entry.ShardId, entry.ChunkRoot, prove);
+
+    /// <summary>The body for any content that has an id and a chunk root.</summary>
+    internal StorageBody ToBody(Bytes32 id, Bytes32 chunkRoot, Func<IReadOnlyList<uint>, ChunkProof> prove)
     {
         Invariant.Require(IsComplete, "a walk is complete before it becomes a body");
-        return new StorageBody(
-            entry.ShardId, entry.ChunkRoot, _leafCount, (ushort)Steps, [.. _chunks], prove([.. _indices.Order()]));
+        return new StorageBody(id, chunkRoot, _leafCount, (ushort)Steps, [.. _chunks], prove([.. _indices.Order()]));
     }
 
     void Take(uint index)
@@ -113,19 +116,25 @@ public sealed class StorageChallenge
 public static class StorageProofRules
 {
     public static WorkReject Verify(StorageBody body, ShardEntry entry, Bytes32 seed, int stepsMax)
+        => Verify(body, entry.ShardId, entry.ChunkRoot, entry.LeafCount, seed, stepsMax);
+
+    /// <summary>Verifies the body for any content that has an id and a chunk root.</summary>
+    internal static WorkReject Verify(
+        StorageBody body, Bytes32 id, Bytes32 chunkRoot, uint leafCount, Bytes32 seed, int stepsMax)
     {
-        if (body.ShardId != entry.ShardId || body.Root != entry.ChunkRoot || body.LeafCount != entry.LeafCount)
+        if (body.ShardId != id || body.Root != chunkRoot || body.LeafCount != leafCount)
             return WorkReject.WrongRoot;
-        if (entry.LeafCount == 0)
+        if (leafCount == 0)
             return WorkReject.NotAssigned;
-        var steps = StorageChallenge.StepsOf(entry.LeafCount, stepsMax);
+        var steps = StorageChallenge.StepsOf(leafCount, stepsMax);
         if (body.Steps != steps || body.Chunks.Count != steps || body.Chunks.Any(chunk => chunk.IsEmpty))
             return WorkReject.BadChunkCount;
-        var walk = new StorageChallenge(seed, entry.LeafCount, stepsMax);
+        var walk = new StorageChallenge(seed, leafCount, stepsMax);
         foreach (var chunk in body.Chunks)
             walk.Give(chunk);
         var order = Enumerable.Range(0, steps).OrderBy(i => walk.Indices[i]).ToArray();
-        return body.Proof.Opens(entry, [.. order.Select(i => walk.Indices[i])], [.. order.Select(i => body.Chunks[i])])
+        return body.Proof.Opens(
+            chunkRoot, leafCount, [.. order.Select(i => walk.Indices[i])], [.. order.Select(i => body.Chunks[i])])
             ? WorkReject.None
             : WorkReject.BadMultiproof;
     }

@@ -23,12 +23,16 @@ enum WorkAudit
 /// state.</summary>
 public static class WorkRules
 {
-    /// <summary>The challenges of a frame: every shard with chunks whose turn it is, for each of its Active provers.
-    /// </summary>
+    /// <summary>The challenges of a frame. At chain level 1 these are all Active provers of every shard that has
+    /// chunks and is due. Later levels challenge one prover for one shard.</summary>
     public static IEnumerable<(ShardCommit Shard, RingMember Prover)> Challenges(
         FrameNode frame, ConsensusProfile profile)
-        => !frame.IsChallenge ? [] : frame.State.Shards.Values.Where(shard => IsDue(shard.Entry, frame, profile))
+    {
+        if (ProofTurns.AreInForce(frame.State))
+            return ProofTurns.DueAt(frame) is { } turn ? [turn] : [];
+        return !frame.IsChallenge ? [] : frame.State.Shards.Values.Where(shard => IsDue(shard.Entry, frame, profile))
             .SelectMany(shard => frame.State.Ring.Signers(shard.Entry.ShardId).Select(prover => (shard, prover)));
+    }
 
     /// <summary>Until when provers keep the bodies of a frame's work, and the frame joins only with them. Bodies are
     /// not journaled, so after that the work needs witnesses or is recomputed from this node's replica.</summary>
@@ -47,8 +51,7 @@ public static class WorkRules
             return WorkReject.WrongFrame;
         var shardId = summary.Segments[0];
         var member = challenge.State.Ring.Find(shardId, summary.Prover);
-        if (member is not { Member.State: MemberState.Active }
-            || !challenge.State.Shards.TryGetValue(shardId, out var shard) || !IsDue(shard.Entry, challenge, profile))
+        if (member is not { Member.State: MemberState.Active } || !IsChallenged(member, challenge, profile))
             return WorkReject.NotAssigned;
         return (signatures ?? SignatureScheme.Ed25519).Verify(
             member.Member.PublicKey.ToArray(), summary.SignedHash().ToArray(), summary.Signature.Span)
@@ -86,9 +89,10 @@ public static class WorkRules
         var (entry, _, baseFrame, _) = challenge.State.Shards[proof.Segments[0]];
         var seed = StorageChallenge.SeedOf(
             challenge.MasterOutputY, proof.Filter, entry.ShardId, proof.Prover);
-        return profile.IndexSteps > 0 && !IndexProof.Opens(index, entry, baseFrame, seed, profile.IndexSteps)
+        var size = ProofSize.At(challenge.State, profile);
+        return profile.IndexSteps > 0 && !IndexProof.Opens(index, entry, baseFrame, seed, size.IndexEntries)
             ? WorkReject.BadIndexProof
-            : StorageProofRules.Verify(body, entry, seed, profile.StorageSteps);
+            : StorageProofRules.Verify(body, entry, seed, size.Chunks);
     }
 
     /// <summary>A prover's answer, not signed yet. Index and chunks are one answer with one signature, so frames do not
@@ -106,6 +110,11 @@ public static class WorkRules
     }
 
     static WorkKind KindOf(ConsensusProfile profile) => profile.IndexSteps > 0 ? WorkKind.Index : WorkKind.Storage;
+
+    static bool IsChallenged(RingMember inShard, FrameNode frame, ConsensusProfile profile)
+        => ProofTurns.AreInForce(frame.State)
+            ? ProofTurns.DueAt(frame)?.Prover.Key == inShard.Key
+            : frame.State.Shards.TryGetValue(inShard.Member.Shard, out var shard) && IsDue(shard.Entry, frame, profile);
 
     /// <summary>Shard addresses are hashes, so challenges spread evenly over the frames.</summary>
     static bool IsDue(ShardEntry entry, FrameNode frame, ConsensusProfile profile) => entry.LeafCount > 0
