@@ -29,6 +29,9 @@ public sealed record FilesSettings
     /// <summary>The chain's start and frame duration, since staleness is reported in frames.</summary>
     public (Instant Begun, TimeSpan Slot) Frames { get; init; } = (default, TimeSpan.FromSeconds(1));
 
+    /// <summary>Holds the derived data that grows with the number of objects.</summary>
+    internal IndexStore Indexes { get; init; } = IndexStore.InMemory;
+
     public FilesQuota Quota { get; init; } = new();
 
     /// <summary>32 secret bytes, the same on every node, that encrypt the object keys.</summary>

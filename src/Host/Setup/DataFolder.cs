@@ -1,4 +1,5 @@
 using QuilActors.Crypto.Memory;
+using QuilActors.Protocols.Hypergraph;
 using QuilActors.Storage.Blobs;
 using QuilActors.Storage.Journal;
 
@@ -13,6 +14,8 @@ static class DataFolder
 
     /// <exception cref="IOException">The folder is locked by another process or cannot be read.</exception>
     public static BlobFolder OpenBlobs(string data) => new(BlobsOf(data), forget: PageCache.Forget);
+
+    internal static IndexStore OpenIndexes(string data) => new(new ScratchFile(data));
 
     /// <summary>Creates the folder or restricts it to its owner. Call it before writing anything there.</summary>
     public static void Make(string data)

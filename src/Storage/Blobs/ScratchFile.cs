@@ -1,0 +1,136 @@
+using Microsoft.Win32.SafeHandles;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Storage.Blobs;
+
+/// <summary>A page file without a name, so that the operating system frees it however the process ends. It is created
+/// with the first page and never synced. A page is a linked list of slots, whose links and checksums are in memory.
+/// </summary>
+/// <param name="folder">An existing folder, which selects the disk.</param>
+sealed class ScratchFile(string folder) : IPageFile
+{
+    const int SlotBytes = IPageFile.SlotBytes, NoSlot = -1;
+
+    /// <summary>The file grows by this many slots between checks of the free space.</summary>
+    const int CheckedSlots = 256;
+
+    static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
+
+    readonly Lock _gate = new();
+    readonly List<(int Next, uint Sum)> _slots = [];
+    readonly Stack<int> _free = new();
+    SafeFileHandle? _file;
+    long? _failedAt;
+
+    /// <summary>The pages stand in for memory, so losing one ends the process. The next start rebuilds them.</summary>
+    public Action<string> OnDamage { get; init; } = Environment.FailFast;
+
+    public Func<string, SafeFileHandle> Create { get; init; } = CreateUnnamed;
+
+    /// <summary>The file may take half of the journal's reserve, so that it has room when uploads stop.</summary>
+    public Func<DriveInfo, bool> HasRoom { get; init; }
+        = static drive => drive.AvailableFreeSpace > Math.Min(BlobFolder.ReserveBytes, drive.TotalSize / 4) / 2;
+
+    public int? TryWrite(ReadOnlySpan<byte> page)
+    {
+        var first = NoSlot;
+        try
+        {
+            while (!page.IsEmpty)
+            {
+                var part = page[((page.Length - 1) / SlotBytes * SlotBytes)..];
+                if (Allocate(first, Checksum.Of(part)) is not { } slot)
+                    break;
+                first = slot;
+                WriteSlot(slot, part);
+                page = page[..^part.Length];
+            }
+        }
+        // A limit on the size of files is reported as an argument error.
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            lock (_gate)
+                _failedAt = TimeProvider.System.GetTimestamp();
+        }
+        if (page.IsEmpty)
+            return first;
+        Free(first);
+        return null;
+    }
+
+    public void Read(int handle, Span<byte> page)
+    {
+        try
+        {
+            while (!page.IsEmpty)
+            {
+                var part = page[..Math.Min(page.Length, SlotBytes)];
+                handle = ReadSlot(handle, part);
+                page = page[part.Length..];
+            }
+        }
+        catch (IOException e)
+        {
+            OnDamage($"cannot read a temporary index in {folder}: {e.Message}; check the disk and restart the node");
+            throw;
+        }
+    }
+
+    public void Free(int handle)
+    {
+        lock (_gate)
+        {
+            for (; handle != NoSlot; handle = _slots[handle].Next)
+                _free.Push(handle);
+        }
+    }
+
+    static SafeFileHandle CreateUnnamed(string folder)
+    {
+        var path = Path.Combine(folder, $"scratch-{Guid.NewGuid():N}");
+        var file = File.OpenHandle(path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.Delete,
+            FileOptions.RandomAccess);
+        File.Delete(path);
+        return file;
+    }
+
+    int? Allocate(int next, uint sum)
+    {
+        lock (_gate)
+        {
+            if (_failedAt is { } at && TimeProvider.System.GetElapsedTime(at) < RetryAfter)
+                return null;
+            if (_free.TryPop(out var slot))
+            {
+                _slots[slot] = (next, sum);
+                return slot;
+            }
+            if (_slots.Count % CheckedSlots == 0 && !HasRoom(new DriveInfo(Path.GetFullPath(folder))))
+                return null;
+            _file ??= Create(folder);
+            _slots.Add((next, sum));
+            return _slots.Count - 1;
+        }
+    }
+
+    // Writing only part of a slot would make the kernel read the rest first.
+    void WriteSlot(int slot, ReadOnlySpan<byte> part)
+    {
+        Span<byte> padded = stackalloc byte[SlotBytes];
+        part.CopyTo(padded);
+        RandomAccess.Write(_file!, padded, (long)slot * SlotBytes);
+    }
+
+    // Returns the next slot.
+    int ReadSlot(int slot, Span<byte> part)
+    {
+        var read = RandomAccess.Read(_file!, part, (long)slot * SlotBytes);
+        var sum = Checksum.Of(part);
+        lock (_gate)
+        {
+            return read == part.Length && sum == _slots[slot].Sum ? _slots[slot].Next
+                : throw new IOException("a page does not match its checksum");
+        }
+    }
+}
