@@ -57,6 +57,9 @@ static class FileReads
             return ShardClient.FailureOf(answer);
         return new ObjectStat(info, file.Address, file.Shard,
             [.. blocks.Select((block, i) => new BlockStat((uint)i, block.Address, block.Body.Size, block.Shard,
-                [.. (holders.GetValueOrDefault(block.Address) ?? []).Intersect(copies.Holders[block.Body.Hash])]))]);
+                [.. (holders.GetValueOrDefault(block.Address) ?? []).Intersect(copies.Holders[block.Body.Hash])])
+            {
+                Stripe = copies.Striped?.Stripes.GetValueOrDefault(block.Body.Hash),
+            })]);
     }
 }

@@ -11,7 +11,7 @@ namespace QuilActors.Actors.Files;
 /// end inside a large object.</summary>
 static class ObjectCheck
 {
-    const int VersionsMax = 256;
+    const int VersionsMax = 256, ReadsMax = 16;
     const long BytesMax = 32 << 20;
 
     /// <summary>Reads the catalogue before it first waits.</summary>
@@ -24,6 +24,7 @@ static class ObjectCheck
             new CheckBlobs([.. blocks.Select(static block => block.Hash).OfType<Bytes32>()]), Deadlines.Files);
         if (answer is not BlobsChecked found)
             return ShardClient.FailureOf(answer);
+        found = found with { Missing = [.. found.Missing, .. await UnreadableAsync(shards, found.Striped)] };
         return page with
         {
             Items = [.. blocks.GroupBy(block => (block.Key, block.Version, State: StateOf(block.Hash, found)))
@@ -31,6 +32,19 @@ static class ObjectCheck
                 .Select(group => new DamageView(request.Bucket, group.Key.Key, group.Key.Version,
                     group.Key.State!.Value, [.. group.Select(static block => block.Number)]))],
         };
+    }
+
+    // A striped block is never reported as lost, because its holders may return.
+    static async Task<List<Bytes32>> UnreadableAsync(IActorRef shards, IReadOnlyList<Bytes32> striped)
+    {
+        var unreadable = new List<Bytes32>();
+        foreach (var hashes in striped.Chunk(ReadsMax))
+        {
+            var answers = await Task.WhenAll(
+                hashes.Select(hash => shards.Ask<object>(new ReadBlob(hash), Deadlines.Files)));
+            unreadable.AddRange(hashes.Where((_, i) => answers[i] is not BlobBytes));
+        }
+        return unreadable;
     }
 
     static CheckPage Plan(ObjectCatalog catalog, CheckRequest request, List<Block> blocks)

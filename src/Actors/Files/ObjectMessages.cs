@@ -161,4 +161,7 @@ public sealed record ObjectStat(ObjectInfo Info, Bytes32 FileVertex, uint FileSh
 /// <param name="ShardId">The shard of the vertex.</param>
 /// <param name="Holders">Consensus addresses of the members known to hold the vertex and its bytes.</param>
 public sealed record BlockStat(
-    uint Number, Bytes32 Address, uint Size, uint ShardId, IReadOnlyList<Bytes32> Holders);
+    uint Number, Bytes32 Address, uint Size, uint ShardId, IReadOnlyList<Bytes32> Holders)
+{
+    internal Protocols.Admin.BlockStripeView? Stripe { get; init; }
+}

@@ -11,8 +11,6 @@ sealed class AtomSubscribers(ShardGeneration shards)
     /// <summary>Every subscriber knows what every shard holds.</summary>
     public bool AreTold => _untold.Count == 0;
 
-    public IReadOnlyList<SubscribeAtoms> All => _subscribers;
-
     public void Add(SubscribeAtoms subscriber)
     {
         _subscribers.Remove(subscriber);

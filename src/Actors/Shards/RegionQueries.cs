@@ -16,23 +16,29 @@ static class RegionQueries
                 ?? Task.FromResult(
                     ShardViews.NotHere(new ShardName(placement.App, placement.First + (uint)number))))));
 
-    /// <summary>Combines the shards' answers for each blob; the largest value wins.</summary>
+    /// <summary>Combines the shards' answers for each blob.</summary>
     /// <param name="shards">By number; null for one that does not run here.</param>
     /// <param name="question">Which blobs.</param>
-    public static async Task<object> StandingsAsync(IReadOnlyList<IActorRef?> shards, FindStandings question)
+    /// <param name="serving">How many of the shards serve. The rest are being filled by resharding.</param>
+    public static async Task<object> StandingsAsync(
+        IReadOnlyList<IActorRef?> shards, FindStandings question, int serving)
     {
         if (shards.Contains(null))
             return new ShardFailed(ShardFault.Busy, "some shards are not running");
         try
         {
             var answers = await Task.WhenAll(shards.Select(shard => shard!.Ask<BlobStandings>(question, Patience)));
-            return new BlobStandings([.. question.Hashes.Select((_, i) => answers.Max(answer => answer.Items[i]))],
+            return new BlobStandings([.. question.Hashes.Select((_, i) => BlobStandingRules.MergeGenerations(
+                    Merge(answers.Take(serving), i), Merge(answers.Skip(serving), i)))],
                 answers.Min(answer => answer.Begun));
         }
         catch (AskTimeoutException e)
         {
             return new ShardFailed(ShardFault.Busy, e.Message);
         }
+
+        static BlobStanding Merge(IEnumerable<BlobStandings> answers, int blob)
+            => answers.Select(answer => answer.Items[blob]).Aggregate(BlobStanding.Unknown, BlobStandingRules.Merge);
     }
 
     public static async Task<AtomList> AtomsAsync(IReadOnlyList<IActorRef> shards, ListAtoms list)

@@ -33,6 +33,10 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
     readonly ReplicationBarrier _barrier;
     readonly ReshardRequest _reshard;
 
+    /// <summary>Survives a restart. Otherwise quorum reads would succeed while the subscribers miss all changes.
+    /// </summary>
+    readonly List<SubscribeAtoms> _subscriptions;
+
     /// <summary>The hosts of retired shards, until their actors have stopped.</summary>
     readonly Dictionary<uint, ShardHost> _ending = [];
     IActorRef _resharding = ActorRefs.Nobody;
@@ -42,9 +46,9 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
     ReplicaRing _ring;
     ulong _head;
 
-    ShardRegion(ShardSettings settings)
+    ShardRegion(ShardSettings settings, List<SubscribeAtoms> subscriptions)
     {
-        _settings = settings;
+        (_settings, _subscriptions) = (settings, subscriptions);
         _ring = new ReplicaRing(settings.Signer.PublicKey, settings.CurrentMembers);
         _blobs = Context.ActorOf(BlobManager.Props(settings), "blobs");
         _sweeper = Context.ActorOf(BlobSweeper.Props(settings.Blobs), "sweeper");
@@ -73,7 +77,11 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
     /// <summary>The serving generation and, during resharding, the next one.</summary>
     IEnumerable<ShardGeneration> Both => ((ShardGeneration?[])[_serving, _next]).OfType<ShardGeneration>();
 
-    public static Props Props(ShardSettings settings) => NodeProps.Of(() => new ShardRegion(settings));
+    public static Props Props(ShardSettings settings)
+    {
+        List<SubscribeAtoms> subscriptions = [];
+        return NodeProps.Of(() => new ShardRegion(settings, subscriptions));
+    }
 
     public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
     {
@@ -154,7 +162,7 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
             return;
         var before = _serving;
         (_serving, _next, _stage) = (_next ?? Start(placement), null, ChangeoverStage.Copying);
-        foreach (var subscriber in before?.Subscribers.All ?? [])
+        foreach (var subscriber in _subscriptions)
             Serving.Subscribers.Add(subscriber);
         Retire(before);
         _rounds.Reopen();
@@ -322,7 +330,12 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
                 shards[shards.Placement.ShardOf(message.Key.Id.Data)].Tell(message);
         });
         Receive<AtomVisibility>(message => Of(message.Watcher)?[message.Watcher].Tell(message));
-        Receive<SubscribeAtoms>(message => Serving.Subscribers.Add(message));
+        Receive<SubscribeAtoms>(message =>
+        {
+            _subscriptions.Remove(message);
+            _subscriptions.Add(message);
+            Serving.Subscribers.Add(message);
+        });
         Receive<InitialAtomsSent>(message =>
         {
             Serving.Subscribers.OnTold(message);
@@ -365,8 +378,8 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
     void Queries()
     {
         Receive<FindStandings>(message => _ = RegionQueries.StandingsAsync([.. Both.SelectMany(static shards
-            => shards.Placement.Numbers.Select(one => shards.IsUp(one) ? shards[one].Actor : null))], message)
-            .PipeTo(Sender));
+            => shards.Placement.Numbers.Select(one => shards.IsUp(one) ? shards[one].Actor : null))], message,
+            (int)Serving.Placement.ShardCount).PipeTo(Sender));
         Receive<GetDiskSpace>(_blobs.Forward);
         Receive<BlobQuery>(_blobs.Forward);
         Receive<BlobsUnheld>(message => Serving.Tell(message));

@@ -4,9 +4,10 @@ namespace QuilActors.Cli.Fs;
 static class DiskCommands
 {
     public static Command Df(CliContext context) => Verb.Plain(
-        "df", "Show the disk usage of each node", async (parsed, cancel) =>
+        "df", "Show the disk usage of each node and holder", async (parsed, cancel) =>
         {
             var found = new List<StorageView>();
+            IReadOnlyList<StorageHolderView>? holders = null;
             CliException? missing = null;
             foreach (var admin in context.Admins(parsed))
             {
@@ -15,6 +16,7 @@ static class DiskCommands
                     try
                     {
                         found.Add(await admin.GetAsync("storage", AdminJson.Default.StorageView, cancel));
+                        holders ??= context.Printer(parsed).IsTable ? await HoldersAsync(admin, cancel) : [];
                     }
                     catch (CliException e) when (e.ExitCode is ExitCode.Unavailable or ExitCode.Timeout)
                     {
@@ -34,8 +36,33 @@ static class DiskCommands
                 new("JOURNAL", use => Units.Bytes(use.JournalBytes), Right: true),
                 new("FREE", use => Units.Bytes(use.FreeBytes), Right: true),
                 new("DISK", use => Units.Bytes(use.DiskBytes), Right: true));
+            if (holders is { Count: > 0 })
+                PrintHolders(context, context.Printer(parsed), holders);
             return ExitCode.Ok;
         });
+
+    // Null for a node of a release without holders.
+    static async Task<IReadOnlyList<StorageHolderView>?> HoldersAsync(AdminClient admin, CancellationToken cancel)
+    {
+        try
+        {
+            return (await new Stripes.StorageClient(admin, cancel).StatusAsync()).Holders;
+        }
+        catch (CliException e) when (e.ExitCode == ExitCode.NotFound)
+        {
+            return null;
+        }
+    }
+
+    static void PrintHolders(CliContext context, Printer print, IReadOnlyList<StorageHolderView> holders)
+    {
+        context.Print("");
+        print.Table(holders, new("HOLDER", one => one.Name),
+            new("STORED", one => Units.Bytes(one.UsedBytes), Right: true),
+            new("PIECES", one => $"{one.Pieces}", Right: true),
+            new("FREE", one => Units.Bytes(Math.Max(0, one.SizeBytes - one.UsedBytes)), Right: true),
+            new("SIZE", one => Units.Bytes(one.SizeBytes), Right: true));
+    }
 
     public static Command Gc(CliContext context)
     {

@@ -178,10 +178,13 @@ static class FsCommand
                 new("VERTEX", b => b.Address.ToString(), Short: b => $"{b.Address.ToShortString()}.."),
                 new("SIZE", b => Units.Bytes(b.Size), Right: true),
                 new("SHARD", b => b.ShardId.ToString(CultureInfo.InvariantCulture), Right: true),
-                new("HOLDERS", b => string.Join(' ', b.Holders.Select((h, i) =>
-                    b.HolderNames.Count > i && b.HolderNames[i].Length > 0 ? b.HolderNames[i] : h.ToShortString()))));
+                new("HOLDERS", HoldersOf));
         }, path, version);
     }
+
+    static string HoldersOf(BlockView block) => string.Join(' ', block.Holders
+        .Select((key, i) => block.HolderNames.ElementAtOrDefault(i) is [_, ..] name ? name : key.ToShortString())
+        .Concat(block.Stripe is { } stripe ? [$"{stripe.Code} on", .. stripe.Holders] : []));
 
     static Command Rm(CliContext context)
     {

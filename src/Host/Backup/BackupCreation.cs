@@ -44,6 +44,7 @@ sealed class BackupCreation(IReadOnlyList<BackupSource> sources, Action<string> 
             _losses.AddRange(await JournalKeys.FindMissingSlotsAsync(writer.Folder, writer.Files));
             var blocks = AddBlocks(writer, cancel);
             NoteGaps(saved, genesis.MemberKeys.Count);
+            await NoteHoldersAsync();
             var manifest = new BackupManifest(BackupManifest.CurrentFormat, created, $"{genesis.Filter}",
                 [.. saved.Union(_holds.Keys).Select(static source => source.Folder)], blocks, _notes, _losses,
                 writer.Files);
@@ -166,6 +167,18 @@ sealed class BackupCreation(IReadOnlyList<BackupSource> sources, Action<string> 
         _losses.AddRange(collector.UnreadablePacks.Select(
             static pack => $"a part of {pack} cannot be read: blocks that only that part held are missing"));
         return collector.Count;
+    }
+
+    async Task NoteHoldersAsync()
+    {
+        var holders = new SortedSet<string>(StringComparer.Ordinal);
+        foreach (var source in _holds.Keys)
+            holders.UnionWith(await BlobCollector.HoldersAsync(source.Blobs));
+        if (holders.Count == 0)
+            return;
+        _notes.Add($"striped blocks are not included: they are on the holders {string.Join(", ", holders)}");
+        _notes.Add("if all members are restored from it, an object is readable only if its stripes have not been "
+            + "deleted or rewritten since; `quil account restore` has no such limit, so keep the 24 words too");
     }
 
     void NoteGaps(List<BackupSource> saved, int founders)

@@ -94,4 +94,13 @@ public sealed record ObjectStatView
 /// <param name="HolderNames">Their names, empty where unknown; same order.</param>
 public sealed record BlockView(
     uint Number, Bytes32 Address, uint Size, uint ShardId, IReadOnlyList<Bytes32> Holders,
-    IReadOnlyList<string> HolderNames);
+    IReadOnlyList<string> HolderNames)
+{
+    /// <summary>The stripe that has the block, if any. Members then release their copies.</summary>
+    public BlockStripeView? Stripe { get; init; }
+}
+
+/// <param name="Id">Data address of the Stripe vertex.</param>
+/// <param name="Code">Its erasure code, such as 4/6.</param>
+/// <param name="Holders">The name of each piece's holder, whether it is reachable or not.</param>
+public sealed record BlockStripeView(Bytes32 Id, string Code, IReadOnlyList<string> Holders);

@@ -50,7 +50,7 @@ public sealed class OsSchema : ISchemaRules
     /// <summary>Each upload's File has a unique address, and its blocks' addresses derive from that.</summary>
     public bool IsUsedOnce(string typeIri)
         => typeIri is Vocabulary.File or Vocabulary.Block or Vocabulary.FileBlocks or Vocabulary.BucketEvent
-            or WriteIntent.Type;
+            or WriteIntent.Type or Vocabulary.Stripe or Vocabulary.Pin;
 
     /// <summary>An atom's fields and registers as human-readable pairs, by prefixed name.</summary>
     public static IReadOnlyDictionary<string, string> Describe(AtomContent content, Func<Bytes32, Value?> register)
@@ -95,6 +95,8 @@ public sealed class OsSchema : ISchemaRules
                     pairs[property] = text;
                 break;
         }
+        if (register(StripedMark.Property) is { } striped)
+            pairs["osx:striped"] = striped.ToString();
         return pairs;
     }
 

@@ -1,6 +1,7 @@
 using Microsoft.Win32.SafeHandles;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Blobs;
+using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Backup;
 
@@ -23,6 +24,10 @@ sealed class BlobCollector(Func<string, SafeFileHandle> open, BlobPack.ReadAt? r
 
     /// <summary>Packs in which some record headers could not be read, so that the affected blobs are unknown.</summary>
     public IEnumerable<string> UnreadablePacks => _unreadable;
+
+    /// <summary>The names of the holders that keep the blocks which a folder has released.</summary>
+    public static async Task<string[]> HoldersAsync(string root) => HoldersNote.Parse(
+        await new BlobNotes(Path.Combine(root, "notes"), static _ => null).ReadAsync(HoldersNote.Name));
 
     /// <summary>The blobs of a folder that no earlier folder supplied.</summary>
     public IEnumerable<(Bytes32 Hash, byte[] Data)> Read(string root)

@@ -14,6 +14,7 @@ enum SearchOutcome
     /// <summary>A source supplied it, and the local disk refused it.</summary>
     NotStored,
     Removed,
+    Striped,
     NotFound,
 }
 
@@ -94,6 +95,8 @@ sealed class BlobFetcher(HgClient client, LocalBlobs local, IScheduler clock)
             search.Denied.Add(source);
         if (copy.State == CopyState.Removed)
             search.Outcome = SearchOutcome.Removed;
+        if (copy.State == CopyState.Striped)
+            search.Outcome = SearchOutcome.Striped;
         if (copy.State != CopyState.Intact)
             return;
         try

@@ -27,14 +27,21 @@ sealed class BlobManager : ReceiveActor, IWithTimers
     /// <summary>Ticks after which shards that restarted hear of unheld blocks again.</summary>
     const int RepeatTicks = 5;
 
+    const int QueuedReadsMax = 512;
+
     /// <summary>A long copy reports back this often, so that whoever asked for it does not time out.</summary>
     static readonly TimeSpan FetchBudget = TimeSpan.FromSeconds(5);
+
+    /// <summary>For this long after striping has freed space, a full disk counts as a passing overload.</summary>
+    static readonly TimeSpan StripingFor = TimeSpan.FromMinutes(2);
 
     readonly ShardSettings _settings;
     readonly HgClient _client;
     readonly BlobTransfers _transfers;
     readonly LocalBlobs _local;
     readonly BlobFetcher _fetcher;
+    readonly StripedBlobs _striped;
+    readonly Queue<(ReadBlob Read, IActorRef Sender, TimeSpan Expires)> _reads = new();
     readonly BlobRepairs _repairs = new(Context.GetLogger());
     readonly IActorRef _region = Context.Parent;
     readonly IActorRef _self = Context.Self;
@@ -43,7 +50,8 @@ sealed class BlobManager : ReceiveActor, IWithTimers
     ScrubProgress _scrub;
     bool _hasInventory, _isRetrying;
     long _ticks;
-    int _open;
+    int _open, _openReads;
+    TimeSpan _stripingUntil;
 
     public BlobManager(ShardSettings settings)
     {
@@ -52,10 +60,17 @@ sealed class BlobManager : ReceiveActor, IWithTimers
         _transfers = new BlobTransfers(_client, Context.System, Self);
         _local = new LocalBlobs(settings, _region, Self);
         _fetcher = new BlobFetcher(_client, _local, Context.System.Scheduler);
+        _striped = new StripedBlobs(settings, Context.System);
         OnMembers(settings.CurrentMembers);
         Receive<SetMembers>(OnMembers);
         Receive<StoreBlob>(message => Start(() => StoreAsync(message, _members)));
-        Receive<ReadBlob>(message => Start(() => ReadAsync(message, _sources)));
+        Receive<ReadBlob>(OnRead);
+        Receive<SetStripeReader>(message =>
+        {
+            _settings.StripeReader = message.Reader;
+            _region.Tell(SweepSoon.Instance);
+        });
+        Receive<StripedBlobsFreed>(_ => _stripingUntil = Now + StripingFor);
         Receive<GetDiskSpace>(_ => Start(async () => await _settings.Blobs.SpaceAsync()));
         Receive<FindMissing>(message
             => Start(async () => new BlobsMissing(await _local.FindMissingAsync(NotListed(message.Hashes)))));
@@ -65,6 +80,11 @@ sealed class BlobManager : ReceiveActor, IWithTimers
         Receive<RemoteRequest>(message => Start(() => AnswerAsync(message), Unavailable));
         Repairing();
         Receive<Finished>(_ => _open--);
+        Receive<ReadFinished>(_ =>
+        {
+            _openReads--;
+            StartReads();
+        });
         Receive<TransferEnded>(_transfers.OnEnded);
         Receive<DiskRefused>(refused =>
         {
@@ -194,6 +214,30 @@ sealed class BlobManager : ReceiveActor, IWithTimers
 
     HashSet<Bytes32> Listed(IEnumerable<Bytes32> hashes) => [.. hashes.Where(Missing.Contains)];
 
+    // Reads that may wait for holders have a limit of their own, so that they cannot hold up writes.
+    void OnRead(ReadBlob read)
+    {
+        if (!_striped.IsInUse) Start(() => ReadAsync(read, _sources));
+        else if (_reads.Count < QueuedReadsMax) _reads.Enqueue((read, Sender, Now + Deadlines.Sync));
+        else Sender.Tell(Busy);
+        StartReads();
+    }
+
+    void StartReads()
+    {
+        while (_openReads < RequestsMax && _reads.TryDequeue(out var next))
+        {
+            if (next.Expires <= Now)
+            {
+                next.Sender.Tell(Busy);
+                continue;
+            }
+            _openReads++;
+            _ = Run(() => ReadAsync(next.Read, _sources), next.Sender)
+                .PipeTo(Self, success: () => new ReadFinished(), failure: _ => new ReadFinished());
+        }
+    }
+
     void Start(Func<Task<object>> work, object? whenBusy = null)
     {
         if (_open >= RequestsMax)
@@ -202,11 +246,12 @@ sealed class BlobManager : ReceiveActor, IWithTimers
             return;
         }
         _open++;
-        _ = Run(work, Sender).PipeTo(Self);
+        _ = Run(work, Sender).PipeTo(Self, success: () => new Finished());
     }
 
-    async Task<object> Run(Func<Task<object>> work, IActorRef sender)
+    async Task Run(Func<Task<object>> work, IActorRef sender)
     {
+        var isStriping = Now < _stripingUntil;
         try
         {
             var result = await work();
@@ -216,14 +261,15 @@ sealed class BlobManager : ReceiveActor, IWithTimers
         catch (BlobStoreException e)
         {
             TellOfDisk(e);
-            sender.Tell(new ShardFailed(FaultOf(e), e.Message), _self);
+            sender.Tell(e.Fault == BlobFault.DiskFull && isStriping
+                ? new ShardFailed(ShardFault.Busy, "the disk is full until more blocks are striped")
+                : new ShardFailed(FaultOf(e), e.Message), _self);
         }
-        return Finished.Instance;
     }
 
     async Task<object> StoreAsync(StoreBlob message, IReadOnlyList<Bytes32> members)
     {
-        var request = new PutBlob(message.Hash, message.Data);
+        var request = new PutBlob(message.Hash, message.Data) { ChunkRoot = message.Tree?.Root };
         var demand = new BlobDemand();
         var others = Others(members);
         // The local copy counts only if this node is an active member.
@@ -234,7 +280,7 @@ sealed class BlobManager : ReceiveActor, IWithTimers
         try
         {
             await _settings.Blobs.PutOwnAsync(message.Hash, message.Data);
-            _settings.Fresh.Add(message.Hash, message.Data);
+            _settings.Fresh.Add(message.Hash, message.Data, message.Tree);
             isKept = await copies.Reached;
         }
         finally
@@ -250,16 +296,23 @@ sealed class BlobManager : ReceiveActor, IWithTimers
     async Task<object> ReadAsync(ReadBlob message, IReadOnlyList<Bytes32> sources)
     {
         var hash = message.Hash;
-        var (data, damage) = await _local.ReadAsync(hash, message.Into);
+        var (data, damage) = await _local.ReadAsync(hash, message.Into, message.SkipsHash);
         if (damage == BlobDamage.None)
             return new BlobBytes(hash, data);
+        if (_striped.IsInUse && await _striped.AskAsync(new ReadStriped(message, false)) is not NotStriped and var read)
+            return read;
         var search = new BlobSearch(hash, damage) { WantsData = true };
         await _fetcher.FetchAsync([search], sources, _settings.RequestDeadline, FetchBudget);
-        _self.Tell(await ReportAsync([search]), _self);
-        return search.Outcome is SearchOutcome.Stored or SearchOutcome.NotStored
-            ? new BlobBytes(hash, search.Data)
-            : new ShardFailed(ShardFault.Integrity,
-                $"no reachable replica has block {hash.ToShortString()}; see `quil fs check`");
+        var report = await ReportAsync([search]);
+        var isFound = search.Outcome is SearchOutcome.Stored or SearchOutcome.NotStored;
+        var mayBeStriped = _striped.IsInUse || search.Outcome == SearchOutcome.Striped
+            || report.Standings.Any(static one => one.Standing.IsStriped());
+        if (!isFound && mayBeStriped
+            && await _striped.AskAsync(new ReadStriped(message, true)) is not NotStriped and var last)
+            return last;
+        _self.Tell(report, _self);
+        return isFound ? new BlobBytes(hash, search.Data) : new ShardFailed(ShardFault.Integrity,
+            $"no reachable replica has block {hash.ToShortString()}; see `quil fs check`");
     }
 
     async Task<RepairReport> CheckAsync(IReadOnlyList<Bytes32> hashes, IReadOnlyList<Bytes32> sources)
@@ -271,11 +324,19 @@ sealed class BlobManager : ReceiveActor, IWithTimers
             if (damage == BlobDamage.None) intact.Add(hash);
             else searches.Add(new BlobSearch(hash, damage));
         }
+        var standings = (await ReportAsync(searches)).Standings;
+        var striped = standings.Where(static one => one.Standing.IsStriped()).ToList();
+        // While the shards do not answer, a block that no member has may be striped rather than lost.
+        HashSet<Bytes32> skipped = standings.Count == 0 && _striped.IsInUse
+            ? [.. searches.Select(static one => one.Hash)]
+            : [.. striped.Select(static one => one.Hash)];
+        searches.RemoveAll(search => skipped.Contains(search.Hash));
         await _fetcher.FetchAsync(searches, sources, _settings.WriteDeadline, Deadlines.Sync);
-        return await ReportAsync(searches) with { Intact = intact };
+        var report = await ReportAsync(searches);
+        return report with { Intact = intact, Striped = [.. skipped], Standings = [.. striped, .. report.Standings] };
     }
 
-    // A block that was deleted meanwhile is neither damaged nor lost.
+    // A block that was deleted or striped meanwhile is neither damaged nor lost.
     async Task<RepairReport> ReportAsync(List<BlobSearch> searches)
     {
         Bytes32[] hashes = [.. searches.Select(static one => one.Hash)];
@@ -335,8 +396,10 @@ sealed class BlobManager : ReceiveActor, IWithTimers
             }
             return found;
         }));
-        return new BlobsLocated(
-            held.SelectMany(static one => one).ToLookup(static one => one.Hash, static one => one.Holder));
+        var striped = _striped.IsInUse ? await _striped.AskAsync(new LocateStriped(hashes)) : null;
+        return striped is ShardFailed ? striped : new BlobsLocated(
+            held.SelectMany(static one => one).ToLookup(static one => one.Hash, static one => one.Holder),
+            striped as StripesLocated);
     }
 
     async Task<object> AnswerAsync(RemoteRequest message)
@@ -376,7 +439,7 @@ sealed class BlobManager : ReceiveActor, IWithTimers
 
     async Task<HgReply> PutAsync(PutBlob put, LentBytes? lent)
     {
-        await _local.KeepAsync(put.Hash, put.Data);
+        await _local.KeepAsync(put);
         lent?.GiveBack();
         return new BlobStored();
     }
@@ -406,8 +469,7 @@ sealed class BlobManager : ReceiveActor, IWithTimers
         public static readonly DiskFullExpired Instance = new();
     }
 
-    sealed class Finished
-    {
-        public static readonly Finished Instance = new();
-    }
+    sealed record Finished;
+
+    sealed record ReadFinished;
 }

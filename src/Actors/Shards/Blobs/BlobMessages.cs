@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Commitments;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Wire;
 
@@ -9,6 +10,9 @@ sealed record StoreBlob(Bytes32 Hash, ReadOnlyMemory<byte> Data)
 {
     /// <summary>The pooled buffer of Data, shared with transfers that continue after the answer.</summary>
     public LentBytes? Lent { get; init; }
+
+    /// <summary>The chunk tree of Data, if the sender computed it together with the hash.</summary>
+    public PrunedTree? Tree { get; init; }
 }
 
 sealed record BlobKept(Bytes32 Hash);
@@ -19,6 +23,10 @@ sealed record ReadBlob(Bytes32 Hash)
 {
     /// <summary>A destination of exactly the blob's length; null to allocate one.</summary>
     public Memory<byte>? Into { get; init; }
+
+    /// <summary>A local copy or a stripe is read without checking the blob's hash. The caller must authenticate the
+    /// bytes, and repeat the request without this flag if that fails.</summary>
+    public bool SkipsHash { get; init; }
 }
 
 sealed record BlobBytes(Bytes32 Hash, ReadOnlyMemory<byte> Data);
@@ -32,7 +40,7 @@ sealed record BlobsMissing(IReadOnlyList<Bytes32> Hashes);
 /// <see cref="BlobsFetched"/>.</summary>
 sealed record FetchBlobs(IReadOnlyList<Bytes32> Hashes, Bytes32 Peer);
 
-/// <param name="All">Each is stored, removed, or listed as missing because the peer lacks it too.</param>
+/// <param name="All">Each is stored, removed, striped, or listed as missing because the peer lacks it too.</param>
 /// <param name="HasMore">The copy is making progress: ask again.</param>
 sealed record BlobsFetched(bool All, bool HasMore = false);
 
@@ -82,14 +90,18 @@ sealed record CheckBlobs(IReadOnlyList<Bytes32> Hashes) : BlobQuery;
 
 /// <param name="Missing">Not repaired yet; another node may have them.</param>
 sealed record BlobsChecked(
-    IReadOnlyList<Bytes32> Repaired, IReadOnlyList<Bytes32> Missing, IReadOnlyList<Bytes32> Lost);
+    IReadOnlyList<Bytes32> Repaired, IReadOnlyList<Bytes32> Missing, IReadOnlyList<Bytes32> Lost)
+{
+    /// <summary>Not checked, because they are not here and may be striped.</summary>
+    public IReadOnlyList<Bytes32> Striped { get; init; } = [];
+}
 
 /// <summary>Asks each member which of these it has. Answer: <see cref="BlobsLocated"/> or <see cref="ShardFailed"/>.
 /// </summary>
 sealed record LocateBlobs(IReadOnlyList<Bytes32> Hashes) : BlobQuery;
 
 /// <param name="Holders">Consensus addresses, by the blob's hash.</param>
-sealed record BlobsLocated(ILookup<Bytes32, Bytes32> Holders);
+sealed record BlobsLocated(ILookup<Bytes32, Bytes32> Holders, StripesLocated? Striped = null);
 
 /// <summary>From the blob manager through the region to every shard: all blocks that no active member has.</summary>
 sealed record BlobsUnheld(IReadOnlyList<Bytes32> Hashes);

@@ -12,6 +12,9 @@ sealed record RepairReport(IReadOnlyList<BlobSearch> Searches)
     /// <summary>Local copies that were verified.</summary>
     public IReadOnlyList<Bytes32> Intact { get; init; } = [];
 
+    /// <summary>Blocks that were not searched for, because they may be striped.</summary>
+    public IReadOnlyList<Bytes32> Striped { get; init; } = [];
+
     /// <summary>Whether the shards need the blobs, as far as that is known.</summary>
     public IReadOnlyList<(Bytes32 Hash, BlobStanding Standing)> Standings { get; init; } = [];
 }
@@ -40,7 +43,10 @@ sealed class BlobRepairs(ILoggingAdapter log)
     {
         var bad = report.Searches.Select(static one => one.Hash).Where(Missing.Contains).ToLookup(Missing.IsLost);
         var repaired = report.Searches.Where(static one => one.Outcome == SearchOutcome.Stored);
-        return new BlobsChecked([.. repaired.Select(static one => one.Hash)], [.. bad[false]], [.. bad[true]]);
+        return new BlobsChecked([.. repaired.Select(static one => one.Hash)], [.. bad[false]], [.. bad[true]])
+        {
+            Striped = report.Striped,
+        };
     }
 
     void Take(BlobSearch search, TimeSpan now)
@@ -52,7 +58,7 @@ sealed class BlobRepairs(ILoggingAdapter log)
             BlobDamage.Unreadable => "unreadable",
             _ => "missing",
         };
-        if (search.Outcome is SearchOutcome.Stored or SearchOutcome.Removed)
+        if (search.Outcome is SearchOutcome.Stored or SearchOutcome.Removed or SearchOutcome.Striped)
         {
             if ((Missing.Remove(hash) || wasHere) && search.Outcome == SearchOutcome.Stored)
             {

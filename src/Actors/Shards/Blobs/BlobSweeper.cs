@@ -111,7 +111,7 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
         {
             var isNeeded = standings.Items[i] switch
             {
-                BlobStanding.Gone => false,
+                BlobStanding.Gone or BlobStanding.Striped => false,
                 BlobStanding.Unknown => !isOrphan(i, standings.Begun),
                 _ => true,
             };
@@ -127,6 +127,8 @@ sealed class BlobSweeper : ReceiveActor, IWithTimers, IInspectable
                 ShardLog.NotSwept(Context, e.Message);
             }
         }
+        if (standings.Items.Contains(BlobStanding.Striped))
+            _region.Tell(new StripedBlobsFreed());
         return true;
     }
 

@@ -26,10 +26,28 @@ sealed class LocalBlobs(ShardSettings settings, IActorRef region, IActorRef keep
         settings.Fresh.Add(hash, data);
     }
 
-    public async Task<(ReadOnlyMemory<byte> Data, BlobDamage Damage)> ReadAsync(Bytes32 hash, Memory<byte>? into = null)
+    /// <summary>Stores a blob that a member sent, verified by its chunk root if the request has one.</summary>
+    public async Task KeepAsync(PutBlob put)
+    {
+        if (put.ChunkRoot is not { } root)
+        {
+            await KeepAsync(put.Hash, put.Data);
+            return;
+        }
+        var tree = BlobTrees.Hash(put.Data);
+        if (tree.Root != root)
+            throw new BlobStoreException(BlobFault.Integrity, $"blob {put.Hash} does not match its chunk root");
+        await settings.Blobs.PutVerifiedAsync(put.Hash, put.Data);
+        settings.Fresh.Add(put.Hash, put.Data, tree);
+    }
+
+    public async Task<(ReadOnlyMemory<byte> Data, BlobDamage Damage)> ReadAsync(
+        Bytes32 hash, Memory<byte>? into = null, bool skipsHash = false)
     {
         try
         {
+            if (skipsHash && into is { } whole && await settings.Blobs.ReadAsync(hash, 0, whole) == whole.Length)
+                return (whole, BlobDamage.None);
             if (into is { } memory)
                 return (memory, await settings.Blobs.GetAsync(hash, memory) ? BlobDamage.None : BlobDamage.Missing);
             var data = await settings.Blobs.GetAsync(hash);
@@ -95,6 +113,7 @@ sealed class LocalBlobs(ShardSettings settings, IActorRef region, IActorRef keep
         {
             if (standings is null) copies[i] = new BlobCopy(CopyState.Unknown);
             else if (standings[n] == BlobStanding.Gone) copies[i] = new BlobCopy(CopyState.Removed);
+            else if (standings[n].IsStriped()) copies[i] = new BlobCopy(CopyState.Striped);
             else if (standings[n] == BlobStanding.Held) needed.Add(get.Hashes[i]);
         }
         if (needed.Count > 0)

@@ -13,6 +13,7 @@ namespace QuilActors.Actors.Shards;
 public sealed record ShardSettings
 {
     readonly StrongBox<SetMembers?> _currentMembers = new();
+    readonly StrongBox<IActorRef?> _stripeReader = new();
 
     /// <summary>The node's key: author of its batches, signer of entries.</summary>
     public required IOpSigner Signer { get; init; }
@@ -82,6 +83,9 @@ public sealed record ShardSettings
             App = genesis.App,
         };
 
+    /// <summary>Holds the derived data that grows with the number of objects.</summary>
+    internal IndexStore Indexes { get; init; } = IndexStore.InMemory;
+
     internal ScrubSettings Scrub { get; init; } = new();
 
     /// <summary>The lost keys that the operator has replaced so far.</summary>
@@ -93,6 +97,13 @@ public sealed record ShardSettings
     {
         get => _currentMembers.Value ?? new SetMembers(Members);
         set => _currentMembers.Value = value;
+    }
+
+    /// <summary>Null without holders. It is kept here so that it survives a restart of the blob manager.</summary>
+    internal IActorRef? StripeReader
+    {
+        get => _stripeReader.Value;
+        set => _stripeReader.Value = value;
     }
 
     internal BlobTreeCache Fresh { get; } = new();

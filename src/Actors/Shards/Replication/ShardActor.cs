@@ -465,6 +465,8 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         {
             _holds = Holds();
             _holds.OnRecovered(_replica.Versions);
+            if (_compactor.Newest is { Entry.IsLast: false } newest)
+                _holds.OnCommitted(newest.Cut);
             _feed.TellGone(before);
             _feed.Flush(Context.Parent);
             Context.Parent.Tell(new ShardStatus(_name.Number, Tips));

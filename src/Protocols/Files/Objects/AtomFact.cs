@@ -19,6 +19,9 @@ public sealed record AtomFact(uint Shard, AtomContent Content, bool Alive, Value
 
     public static IReadOnlyDictionary<Bytes32, string> NoSettings { get; } = new Dictionary<Bytes32, string>();
 
+    /// <summary>All ops of the atom; null in the last report of a purged one.</summary>
+    internal AtomHistory? History { get; init; }
+
     /// <summary>What a shard says of an atom; null when there is no record of it.</summary>
     public static AtomFact? Of(uint shard, AtomHistory? atom, ISchemaRules rules)
         => atom is { Record: { } record, Content: { } content }
@@ -26,6 +29,7 @@ public sealed record AtomFact(uint Shard, AtomContent Content, bool Alive, Value
                 rules.RegisterOf(content.TypeIri) is { } property ? atom.Get(property) : null)
             {
                 Author = record.Author,
+                History = atom,
                 Settings = SettingsIn(atom, content.TypeIri),
             }
             : null;

@@ -38,9 +38,13 @@ public sealed class AtomHistory
     /// <summary>Whether the atom has a single record, which is an RDF statement.</summary>
     public bool IsStatement => (Traits & AtomTraits.IsStatement) != 0;
 
+    /// <summary>Whether it has the <see cref="StripedMark"/>.</summary>
+    internal bool IsStriped => Get(StripedMark.Property) is not null;
+
     internal AtomTraits Traits
         => (Array.Exists(_ops, static op => op.Body is RemoveAtom or SetValue { Value: null })
                 ? AtomTraits.MayBeGone : AtomTraits.None)
+            | (IsStriped ? AtomTraits.IsStriped : AtomTraits.None)
             | (!IsAlive || _ops.Count(static op => op.Body is AddAtom) > 1 ? AtomTraits.None
                 : Content is { Kind: AtomKind.Vertex, TypeIri: Rdf.Statements.Type }
                     ? AtomTraits.IsOneRecord | AtomTraits.IsStatement

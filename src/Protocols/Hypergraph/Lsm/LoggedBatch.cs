@@ -19,9 +19,9 @@ sealed class LoggedBatch(Batch batch)
     /// <summary>The timestamp of the first op; null if there is none.</summary>
     public ulong? Hlc { get; } = batch.Ops.Count > 0 ? batch.Ops[0].Hlc : null;
 
-    /// <summary>It adds or removes an atom that may name a blob.</summary>
-    public bool MayChangeBlobs { get; } = batch.Ops.Any(
-        static op => op.Body is RemoveAtom or AddAtom { Content.TypeIri: not Statements.Type });
+    /// <summary>It adds, removes or marks as striped an atom that may name a blob.</summary>
+    public bool MayChangeBlobs { get; } = batch.Ops.Any(static op
+        => op.Body is RemoveAtom or AddAtom { Content.TypeIri: not Statements.Type } || StripedMark.IsSetBy(op.Body));
 
     public bool IsInMemory => _where is not IAtomFile;
 

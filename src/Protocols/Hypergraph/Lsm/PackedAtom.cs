@@ -19,6 +19,9 @@ enum AtomTraits : byte
 
     /// <summary>An LSM tombstone: it has no ops and shadows the atom's entries in older runs.</summary>
     IsTombstone = 8,
+
+    /// <summary>It has the <see cref="StripedMark"/>.</summary>
+    IsStriped = 16,
 }
 
 /// <summary>Selects the atoms of a scan. Subtrees without a match are skipped.</summary>

@@ -28,6 +28,9 @@ enum CopyState : byte
 
     /// <summary>The replica cannot tell now: its disk returned an error, or its shards are starting.</summary>
     Unknown = 3,
+
+    /// <summary>Holders keep it, so no replica needs a copy. Only from chain level 2 on.</summary>
+    Striped = 4,
 }
 
 readonly record struct BlobCopy(CopyState State, ReadOnlyMemory<byte> Data = default);
@@ -86,7 +89,7 @@ sealed record BlobsReply(IReadOnlyList<BlobCopy> Copies) : HgReply
         for (var i = 0; i < copies.Length; i++)
         {
             copies[i] = new BlobCopy((CopyState)reader.U8(), Pages.ReadBlob(ref reader, bytes));
-            if (copies[i].State > CopyState.Unknown)
+            if (copies[i].State > CopyState.Striped)
                 reader.Fail();
         }
         return new BlobsReply(copies);

@@ -79,7 +79,7 @@ sealed class MissingBlocks
             return;
         if (standing == BlobStanding.Held)
             block.KeepUntil = TimeSpan.Zero;
-        else if (standing == BlobStanding.Gone || now >= block.KeepUntil)
+        else if (standing == BlobStanding.Gone || standing.IsStriped() || now >= block.KeepUntil)
             Remove(hash);
     }
 

@@ -23,6 +23,10 @@ public static class Vocabulary
     /// <summary>A bucket event that has not been delivered to its queue yet.</summary>
     public const string BucketEvent = OsxPrefix + "BucketEvent";
 
+    /// <summary>The vertices of storage on holders.</summary>
+    internal const string Stripe = OsxPrefix + "Stripe", Holder = OsxPrefix + "Holder", Pin = OsxPrefix + "Pin",
+        Storage = OsxPrefix + "Storage";
+
     public const uint RoleFile = 0;
     public const uint RoleBlock = 1;
     public const uint RoleExtent = 2;

@@ -2,7 +2,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>Whether a shard references a blob. Across shards the largest value wins.</summary>
+/// <summary>Whether a shard references a blob. Across shards Held wins, and otherwise the largest value.
+/// </summary>
 public enum BlobStanding : byte
 {
     /// <summary>No atom is known to have referenced it.</summary>
@@ -13,11 +14,17 @@ public enum BlobStanding : byte
 
     /// <summary>It must stay.</summary>
     Held,
+
+    /// <summary>Its atom is alive, but holders keep it, so a local copy may be deleted.</summary>
+    Striped,
+
+    /// <summary>Holders keep it, but a local copy stays while challenges may ask for it.</summary>
+    Releasing,
 }
 
 /// <summary>Tracks the blobs that a shard still needs, for garbage collection. The blob of a removed atom is still part
 /// of the last committed entry, and provers may be challenged on it. It is kept until an entry without it is committed,
-/// and for a few more frames in case of a reorganisation.</summary>
+/// and for a few more frames in case of a reorganisation. So is the blob of an atom marked as striped.</summary>
 /// <param name="state">The shard's state. Changes are applied to it before they are reported here.</param>
 /// <param name="rules">Maps atoms to their blobs.</param>
 /// <param name="isCommitted">Whether a chain commits the shard's entries; if not, there are no challenges.</param>
@@ -29,7 +36,7 @@ public sealed class BlobHolds(ShardState state, ISchemaRules rules, bool isCommi
     const ulong AskedFrames = 120;
 
     readonly BlobReferenceIndex _names = new(state, rules);
-    readonly HashSet<Bytes32> _leaving = [];
+    readonly HashSet<Bytes32> _leaving = [], _leavingStriped = [];
     readonly List<Group> _groups = [];
     readonly List<(ulong? Frame, VersionVector Cut)> _committed = [];
     readonly Queue<Bytes32> _released = new();
@@ -37,6 +44,11 @@ public sealed class BlobHolds(ShardState state, ISchemaRules rules, bool isCommi
     readonly HashSet<Bytes32> _gone = [];
     bool _leftovers;
     bool _hasEntry;
+
+    // There may be millions of blobs that were striped before a restart. They are not listed, but all kept until an
+    // entry covers these versions.
+    VersionVector? _recoveredAt;
+    bool _hasKeptStriped;
 
     /// <summary>Reads and clears the flag that requests a sweep: blobs removed before the shard restarted are no longer
     /// needed, and some may still be stored.</summary>
@@ -54,9 +66,8 @@ public sealed class BlobHolds(ShardState state, ISchemaRules rules, bool isCommi
         {
             if (op.Body is AddAtom add && rules.BlobOf(add.Content) is { } named)
                 _names.Add(named.Hash, op.Key);
-            if (op.Body is AddAtom or RemoveAtom && !state.IsAlive(op.Key)
-                && state.Find(op.Key)?.Content is { } removed && rules.BlobOf(removed) is { } blob)
-                Leave(blob.Hash, versions);
+            if (op.Body is AddAtom or RemoveAtom || StripedMark.IsSetBy(op.Body))
+                LeaveIfUnneeded(op.Key, versions);
         }
     }
 
@@ -80,6 +91,7 @@ public sealed class BlobHolds(ShardState state, ISchemaRules rules, bool isCommi
         _leftovers = _released.Count > 0;
         _released.Clear();
         _groups.Clear();
+        _recoveredAt = isCommitted ? versions : null;
         if (_leaving.Count > 0)
             _groups.Add(new Group(versions, [.. _leaving], IsOld: true));
     }
@@ -111,13 +123,34 @@ public sealed class BlobHolds(ShardState state, ISchemaRules rules, bool isCommi
     }
 
     public BlobStanding StandingOf(Bytes32 hash)
-        => _leaving.Contains(hash) ? BlobStanding.Held
-            : _names.Find(hash) is var named and not BlobStanding.Unknown ? named
-            : _gone.Contains(hash) ? BlobStanding.Gone
-            : BlobStanding.Unknown;
+    {
+        var named = _names.Find(hash);
+        if (named != BlobStanding.Held && _leaving.Contains(hash))
+            return named.IsStriped() || _leavingStriped.Contains(hash) ? BlobStanding.Releasing : BlobStanding.Held;
+        if (named == BlobStanding.Striped && _recoveredAt is not null)
+        {
+            _hasKeptStriped = true;
+            return BlobStanding.Releasing;
+        }
+        return named == BlobStanding.Unknown && _gone.Contains(hash) ? BlobStanding.Gone : named;
+    }
 
     /// <summary>The next blob that this shard no longer needs.</summary>
     public bool TryTakeReleased(out Bytes32 hash) => _released.TryDequeue(out hash);
+
+    void LeaveIfUnneeded(AtomKey key, VersionVector versions)
+    {
+        // Nearly all atoms are alive and unmarked, and need not be decoded.
+        if (state.Atoms.FindPacked(key) is not { } packed
+            || (packed.Traits & (AtomTraits.IsOneRecord | AtomTraits.IsStriped)) == AtomTraits.IsOneRecord)
+            return;
+        var atom = packed.Read(state.Atoms.Words);
+        if ((atom.IsAlive && !atom.IsStriped) || atom.Content is null || rules.BlobOf(atom.Content) is not { } blob)
+            return;
+        Leave(blob.Hash, versions);
+        if (isCommitted && atom.IsStriped)
+            _leavingStriped.Add(blob.Hash);
+    }
 
     void Leave(Bytes32 hash, VersionVector versions)
     {
@@ -135,10 +168,13 @@ public sealed class BlobHolds(ShardState state, ISchemaRules rules, bool isCommi
 
     void Settle(VersionVector cut)
     {
+        if (_recoveredAt is { } recovered && cut.Covers(recovered))
+            (_recoveredAt, _leftovers) = (null, _leftovers || _hasKeptStriped);
         foreach (var group in _groups.FindAll(group => cut.Covers(group.Since)))
         {
             _groups.Remove(group);
             _leaving.ExceptWith(group.Hashes);
+            _leavingStriped.ExceptWith(group.Hashes);
             _leftovers |= group.IsOld;
             if (!group.IsOld)
                 group.Hashes.ForEach(_released.Enqueue);

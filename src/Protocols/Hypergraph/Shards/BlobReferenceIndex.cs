@@ -62,7 +62,7 @@ sealed class BlobReferenceIndex(ShardState state, ISchemaRules rules)
             _others.Remove(hash.Prefix);
     }
 
-    /// <summary>Held while one of its atoms is alive.</summary>
+    /// <summary>Held while one of its atoms is alive and not striped.</summary>
     public BlobStanding Find(Bytes32 hash)
     {
         if (!_atoms.TryGetValue(hash.Prefix, out var first))
@@ -74,9 +74,9 @@ sealed class BlobReferenceIndex(ShardState state, ISchemaRules rules)
             {
                 if (!BlobsOf(atom).Contains(hash))
                     continue;
-                if (atom.IsAlive)
+                if (atom is { IsAlive: true, IsStriped: false })
                     return BlobStanding.Held;
-                standing = BlobStanding.Gone;
+                standing = BlobStandingRules.Merge(standing, atom.IsAlive ? BlobStanding.Striped : BlobStanding.Gone);
             }
         }
         return standing;

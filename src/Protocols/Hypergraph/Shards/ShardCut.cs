@@ -28,7 +28,7 @@ sealed class ShardCut(VersionVector versions, AtomMap atoms, ISchemaRules rules)
     public ShardCut Without(IEnumerable<AtomKey> keys)
         => new(versions, atoms.With(keys.Select(static key => KeyValuePair.Create(key, (AtomHistory?)null))), rules);
 
-    /// <summary>Blobs named by vertices that are alive at the cut, in any order.</summary>
+    /// <summary>Blobs named by vertices that are alive and not striped at the cut, in any order.</summary>
     public IEnumerable<(AtomId Id, BlobRef Blob)> Blobs()
     {
         foreach (var atom in atoms.Top.Atoms(atoms.Words, AtomFilter.NoStatements))
@@ -38,12 +38,14 @@ sealed class ShardCut(VersionVector versions, AtomMap atoms, ISchemaRules rules)
         }
     }
 
-    /// <summary>Null for a vertex that names none, or is not alive.</summary>
+    /// <summary>Null for a vertex that names none, is not alive, or is striped.</summary>
     public BlobRef? BlobOf(AtomKey vertex) => atoms.FindPacked(vertex) is { } atom ? BlobOf(atom) : null;
 
     // There may be millions of atoms. Nearly all have a single record, which is read without unpacking it.
     BlobRef? BlobOf(PackedAtom atom)
     {
+        if (atom.Traits.HasFlag(AtomTraits.IsStriped))
+            return null;
         if (atom.Traits.HasFlag(AtomTraits.IsOneRecord)
             && PackedOps.TryReadRecord(atom.Ops.Span, atoms.Words, out var type, out var body))
             return rules.BlobOf(atom.Key.Kind, type, body);

@@ -1,0 +1,103 @@
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Stripes;
+
+/// <summary>Keeps the pieces of the stripes that are retired while it exists, for a recovery point.</summary>
+/// <param name="Id">Random and used once.</param>
+sealed record StoragePin(Bytes32 Id, ulong Number, Instant? Completed = null);
+
+/// <summary>Writes and reads the atoms of stripes, holders, pins and the code. All need chain level 2. Setting a
+/// register of a removed stripe or pin has no effect.</summary>
+static class StorageAtoms
+{
+    static readonly Bytes32 Holders = Property("holders"), Retired = Property("retired"), Record = Property("holder"),
+        Code = Property("code"), Completed = Property("completed");
+
+    static readonly PrefixHash HolderAddress = new("QA/os/holder/v1");
+
+    /// <summary>The vertex with the code. It exists from the first holder on, and is never removed.</summary>
+    public static AtomKey Root { get; } = KeyOf(new PrefixHash("QA/os/storage/v1").Of(ReadOnlySpan<byte>.Empty));
+
+    static AddAtom AddRoot => Add(Root.Id.Data, Vocabulary.Storage, []);
+
+    public static AtomKey KeyOf(Bytes32 address) => AtomKey.Vertex(Vocabulary.App, address);
+
+    /// <summary>Adds a stripe without its registers.</summary>
+    public static OpBody AddStripe(Stripe stripe) => Add(stripe.Id, Vocabulary.Stripe, Fields.Join(stripe.WriteBody));
+
+    public static OpBody SetHolders(Bytes32 stripe, IReadOnlyList<Bytes32> holders)
+        => Set(stripe, Holders, writer => Stripe.WriteKeys(writer, holders));
+
+    public static OpBody Retire(Bytes32 stripe, StripeRetirement retired)
+        => Set(stripe, Retired, writer => Stripe.WriteRetirement(writer, retired));
+
+    /// <summary>Removes a stripe or a pin.</summary>
+    public static OpBody Remove(Bytes32 id) => new RemoveAtom(KeyOf(id), 0);
+
+    public static OpBody AddPin(StoragePin pin)
+        => Add(pin.Id, Vocabulary.Pin, Fields.Join(writer => writer.U64(pin.Number)));
+
+    public static OpBody CompletePin(Bytes32 pin, Instant at)
+        => new SetValue(KeyOf(pin), 0, Completed, Value.OfI64(at.Ticks));
+
+    /// <summary>Adds or replaces a holder.</summary>
+    public static IReadOnlyList<OpBody> SetHolder(HolderRecord holder)
+    {
+        var address = HolderAddress.Of(holder.Key.ToArray());
+        return [AddRoot, Add(address, Vocabulary.Holder, holder.Key.ToArray()), Set(address, Record, holder.Write)];
+    }
+
+    public static OpBody RemoveHolder(Bytes32 key)
+        => new SetValue(KeyOf(HolderAddress.Of(key.ToArray())), 0, Record, null);
+
+    public static IReadOnlyList<OpBody> SetCode(ErasureCode code)
+        => [AddRoot, new SetValue(Root, 0, Code, Value.OfText(code.ToString()))];
+
+    /// <summary>Like the other readers, null for an atom that is removed, malformed or of another type.</summary>
+    public static Stripe? ReadStripe(AtomHistory? atom)
+    {
+        if (atom is not { IsAlive: true, Content: { TypeIri: Vocabulary.Stripe } content })
+            return null;
+        var stripe = Parse(content.Body.Span, (ref reader) => Stripe.ReadBody(ref reader, content.Id.Data));
+        var holders = Parse(BytesOf(atom, Holders), Stripe.ReadKeys);
+        return stripe is null ? null : stripe with
+        {
+            Holders = holders?.Length == stripe.Roots.Count ? holders : null,
+            Retired = Parse<StripeRetirement?>(BytesOf(atom, Retired), static (ref r) => Stripe.ReadRetirement(ref r)),
+        };
+    }
+
+    public static HolderRecord? ReadHolder(AtomHistory? atom)
+        => atom is { IsAlive: true, Content.TypeIri: Vocabulary.Holder }
+            ? Parse(BytesOf(atom, Record), HolderRecord.Read)
+            : null;
+
+    public static StoragePin? ReadPin(AtomHistory? atom)
+        => atom is { IsAlive: true, Content: { TypeIri: Vocabulary.Pin } content }
+            ? Parse(content.Body.Span, (ref reader) => new StoragePin(content.Id.Data, reader.U64(),
+                atom.Get(Completed) is { Tag: ValueTag.I64 } at ? new Instant(at.AsI64()) : null))
+            : null;
+
+    public static ErasureCode? ReadCode(AtomHistory? atom)
+        => ErasureCode.TryParse(atom?.Get(Code)?.ToString(), out var code) ? code : null;
+
+    static Bytes32 Property(string name) => Names.PropertyId(Vocabulary.OsxPrefix + name);
+
+    static AddAtom Add(Bytes32 address, string type, byte[] body)
+        => new(AtomContent.ChosenVertex(Vocabulary.App, address, 0, type, body));
+
+    static SetValue Set(Bytes32 address, Bytes32 property, Action<CanonicalWriter> write)
+        => new(KeyOf(address), 0, property, Value.OfBytes(Fields.Join(write)));
+
+    static ReadOnlySpan<byte> BytesOf(AtomHistory atom, Bytes32 property)
+        => atom.Get(property) is { Tag: ValueTag.Bytes } value ? value.Body.Span[sizeof(uint)..] : [];
+
+    static T? Parse<T>(ReadOnlySpan<byte> bytes, CanonicalRead<T> read)
+    {
+        var reader = new CanonicalReader(bytes);
+        var value = read(ref reader);
+        return reader.Complete ? value : default;
+    }
+}

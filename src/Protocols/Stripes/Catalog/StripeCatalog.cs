@@ -1,0 +1,145 @@
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Stripes;
+
+/// <summary>A projection of the shards: stripes, their blocks, holders, pins and the code. Facts may repeat and arrive
+/// in any order across atoms. Only holders and pins are kept in memory. Not thread-safe, and its lazy sequences are
+/// valid only until the next change.</summary>
+/// <remarks>A block that has not arrived yet looks like a deleted one. Before acting on a block's absence, catch up
+/// with a majority <i>after</i> seeing its stripe.</remarks>
+/// <param name="index">Empty, and not shared.</param>
+sealed class StripeCatalog(IOrderedIndex index)
+{
+    static readonly OsSchema Rules = new();
+
+    readonly BlockRows _blocks = new(index);
+    readonly StripeRows _stripes = new(index);
+    readonly CatalogTable _changed = new(index, CatalogRow.Changed);
+    readonly SortedDictionary<Bytes32, HolderRecord> _holders = [];
+    readonly SortedDictionary<Bytes32, StoragePin> _pins = [];
+
+    public ErasureCode? Code { get; private set; }
+
+    /// <summary>An immutable list, by name.</summary>
+    public IReadOnlyList<HolderRecord> Holders { get; private set; } = [];
+
+    /// <summary>An immutable list, by number.</summary>
+    public IReadOnlyList<StoragePin> Pins => [.. _pins.Values.OrderBy(static pin => pin.Number)];
+
+    /// <summary>At least the order of every stripe, including unconfirmed and retired ones.</summary>
+    public ulong HighestOrder { get; private set; }
+
+    public long StripeCount => _stripes.Count;
+
+    /// <summary>The size of the live blocks that are marked as striped.</summary>
+    public long StripedBytes => _blocks.StripedBytes;
+
+    public long UnstripedBytes => _blocks.UnstripedBytes;
+
+    /// <summary>Differs between catalogs. After resharding or a restart a new one reports all stripes as changed,
+    /// but not those that were removed before.</summary>
+    public object Identity { get; } = new();
+
+    public void Apply(AtomFact fact)
+    {
+        var (address, atom) = (fact.Content.Id.Data, fact.Alive ? fact.History : null);
+        switch (fact.Content.TypeIri)
+        {
+            case Vocabulary.Stripe:
+                SetStripe(address, StorageAtoms.ReadStripe(atom));
+                break;
+            case Vocabulary.Holder:
+                Set(_holders, address, StorageAtoms.ReadHolder(atom));
+                Holders = [.. _holders.Values.OrderBy(static holder => holder.Name, StringComparer.Ordinal)];
+                break;
+            case Vocabulary.Pin:
+                Set(_pins, address, StorageAtoms.ReadPin(atom));
+                break;
+            case Vocabulary.Storage when fact.Content.Key == StorageAtoms.Root:
+                Code = StorageAtoms.ReadCode(atom);
+                break;
+            default:
+                if (Rules.BlobOf(fact.Content) is { } blob && _blocks.Set(blob, address, atom))
+                    TouchStripesOf([blob]);
+                break;
+        }
+    }
+
+    public Stripe? Find(Bytes32 id) => _stripes.Find(id);
+
+    /// <summary>All stripes by id, lazily.</summary>
+    public IEnumerable<Stripe> Stripes(Bytes32? after = null) => _stripes.After(after);
+
+    /// <summary>The id of a stripe in any state that has a piece with this root.</summary>
+    public Bytes32? StripeOfPiece(Bytes32 root) => _stripes.OfPiece(root);
+
+    /// <summary>Every stripe that lists a block: the living ones first, and then the highest first.</summary>
+    public IReadOnlyList<Stripe> StripesOf(Bytes32 block)
+        => [.. _stripes.Listing(block).Select(Find).OfType<Stripe>()
+            .OrderByDescending(static stripe => (stripe.IsLiving, stripe.Rank))];
+
+    /// <summary>The live blocks of a stripe that no higher living stripe lists, whether marked or not.</summary>
+    public IReadOnlyList<BlobRef> NeededBlocks(Bytes32 id)
+    {
+        if (Find(id) is not { } stripe)
+            return [];
+        var supersedes = new Dictionary<Bytes32, bool> { [id] = false };
+        return [.. stripe.Blocks.Where(block => IsLive(block.Hash) && !_stripes.Listing(block.Hash).Any(Supersedes))];
+
+        bool Supersedes(Bytes32 other) => supersedes.TryGetValue(other, out var known)
+            ? known
+            : supersedes[other] = Find(other) is { IsLiving: true } found && found.Rank.CompareTo(stripe.Rank) > 0;
+    }
+
+    public bool IsLive(Bytes32 block) => _blocks.AtomsOf(block).Any();
+
+    /// <summary>Whether a live atom of the block is marked, so that members may have released it.</summary>
+    public bool IsStriped(Bytes32 block) => _blocks.AtomsOf(block).Any(static atom => atom.IsStriped);
+
+    /// <summary>The live Block or File vertices that name a block.</summary>
+    public IReadOnlyList<AtomKey> AtomsOf(Bytes32 block)
+        => [.. _blocks.AtomsOf(block).Select(static atom => StorageAtoms.KeyOf(atom.Address))];
+
+    /// <summary>The blocks with a live atom that is not marked, each once, oldest first, lazily.</summary>
+    public IEnumerable<UnstripedBlock> Unstriped() => _blocks.Unstriped();
+
+    /// <summary>The ops that mark the live, unmarked atoms of a stripe's blocks; none unless it is living. Write them
+    /// at once: the mark of an atom that was purged meanwhile has no effect, but is never purged itself.</summary>
+    public IReadOnlyList<OpBody> MarksOf(Bytes32 stripe) => Find(stripe) is { IsLiving: true } living
+        ? [.. living.Blocks.SelectMany(block => _blocks.AtomsOf(block.Hash)).Where(static atom => !atom.IsStriped)
+            .Select(static atom => StripedMark.Set(StorageAtoms.KeyOf(atom.Address)))]
+        : [];
+
+    /// <summary>The stripes that were added or removed, or whose registers or needed blocks may have changed, since
+    /// they were last returned. There can be only one consumer.</summary>
+    public IReadOnlyList<Bytes32> TakeChanged(int max)
+    {
+        var keys = _changed.Under([]).Take(max).Select(static row => row.Key).ToList();
+        keys.ForEach(_changed.Remove);
+        return keys.ConvertAll(static key => new Bytes32(key));
+    }
+
+    void SetStripe(Bytes32 id, Stripe? stripe)
+    {
+        if (!_stripes.Set(id, stripe, out var before))
+            return;
+        HighestOrder = Math.Max(HighestOrder, stripe?.Order ?? 0);
+        _changed.Set(id.ToArray(), []);
+        if (before is { IsLiving: true } != stripe is { IsLiving: true })
+            TouchStripesOf((stripe ?? before!).Blocks);
+    }
+
+    void TouchStripesOf(IEnumerable<BlobRef> blocks)
+    {
+        foreach (var id in blocks.SelectMany(block => _stripes.Listing(block.Hash)).Distinct().ToList())
+            _changed.Set(id.ToArray(), []);
+    }
+
+    static void Set<T>(SortedDictionary<Bytes32, T> rows, Bytes32 address, T? row) where T : class
+    {
+        if (row is null) rows.Remove(address);
+        else rows[address] = row;
+    }
+}
