@@ -129,6 +129,7 @@ public sealed class Node : IAsyncDisposable
             Genesis = genesis,
             Transport = transport,
             Blobs = cluster?.Disks.Blobs ?? disk,
+            Indexes = DataFolder.OpenIndexes(settings.Node.Data),
             Shelves = ShelfFolder.In(settings.Node.Data),
             StateMarker = await StateMarkerFile.OpenAsync(
                 settings.Node.KeyFile, store.Shared is null ? settings.Node.Data : null, store.KeySlots),

@@ -7,6 +7,7 @@ using QuilActors.Actors.Ports;
 using QuilActors.Actors.Proving;
 using QuilActors.Actors.Topics;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Ports;
@@ -29,6 +30,9 @@ public sealed record NodePorts
 
     /// <summary>Storage for the LSM's sorted runs; if null, shards keep all atoms in memory.</summary>
     public IShelfStore? Shelves { get; init; }
+
+    /// <summary>Holds the derived data that grows with the number of objects.</summary>
+    internal IndexStore Indexes { get; init; } = IndexStore.InMemory;
 
     /// <summary>Bytes of operations that the shards buffer before they flush them to <see cref="Shelves"/>.</summary>
     internal long FlushBytes { get; init; } = DefaultFlushBytes;

@@ -58,6 +58,7 @@ public static class NodeSupervisor
             Frames = (Instant.FromUnixMilliseconds(ports.Genesis.TimeMs),
                 TimeSpan.FromMilliseconds(ports.Genesis.Profile.SlotMilliseconds)),
             Quota = ports.Quota,
+            Indexes = ports.Indexes,
             ClusterKey = ports.ClusterKey,
             RandomBytes = ports.RandomBytes,
         }, ports.HasServices ? new(ports, net, consensus, shards) : null);
@@ -115,6 +116,7 @@ public static class NodeSupervisor
             Net = net,
             Chain = consensus,
             Shelves = ports.Shelves,
+            Indexes = ports.Indexes,
             Scrub = ports.Scrub,
             ReplacedKeys = ports.ReplacedKeys,
             LooseBytes = ports.FlushBytes,

@@ -121,7 +121,11 @@ sealed class MachineShards(NodeSettings settings, MachineSelf self, IBlobStore b
         system.LogTo(new MachineLog(log));
         NodeSupervisor.RegisterCodecs(system);
         var shards = ShardSettings.Of(identity, genesis, blobs, new ReportedLeases(leases, self));
-        return system.ActorOf(ShardHall.Props(shards with { Shelves = ShelfFolder.In(settings.Node.Data) }), "shards");
+        return system.ActorOf(ShardHall.Props(shards with
+        {
+            Shelves = ShelfFolder.In(settings.Node.Data),
+            Indexes = DataFolder.OpenIndexes(settings.Node.Data),
+        }), "shards");
     }
 
     async Task EndAsync()
