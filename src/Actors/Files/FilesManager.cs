@@ -54,7 +54,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     FilesManager(FilesSettings settings)
     {
         _settings = settings;
-        _atoms = new(settings.Placement, static known => new ObjectCatalog(known.Find));
+        _atoms = new(settings.Placement, known => new ObjectCatalog(known.Find, settings.Indexes));
         _catalog = _atoms.Now;
         _shards = new ShardClient(settings.Shards, settings.Placement);
         _multipart = Context.ActorOf(MultipartStore.Props(settings), "multipart");

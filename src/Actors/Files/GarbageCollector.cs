@@ -37,8 +37,8 @@ sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
     GarbageCollector(FilesSettings settings, IActorRef multipart)
     {
         _settings = settings;
-        _atoms = new(settings.Placement,
-            known => new FileGarbage(settings.Author, settings.Members, settings.GarbageGrace, known.Find));
+        _atoms = new(settings.Placement, known
+            => new FileGarbage(settings.Author, settings.Members, settings.GarbageGrace, known.Find, settings.Indexes));
         _shards = new ShardClient(settings.Shards, settings.Placement);
         (_files, _multipart) = (Context.Parent, multipart);
         Receive<AtomsChanged>(message =>

@@ -1,4 +1,4 @@
-using System.Collections.ObjectModel;
+using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os.Versions;
 using QuilActors.Protocols.Wire;
@@ -25,12 +25,7 @@ public readonly record struct BlockTotals(long LiveBlocks, long LiveBytes, long 
 ///   nodes follow at staggered times, in case the author is offline;
 /// - parts without a File, an unreferenced File, and blocks that their File does not list are garbage only if this
 ///   node wrote them and their upload is no longer open. No other node can know that.</summary>
-/// <param name="self">This node.</param>
-/// <param name="members">All nodes that hold the shards.</param>
-/// <param name="grace">How long readers may go on reading what was removed.</param>
-/// <param name="known">An atom as it was before the newest facts.</param>
-public sealed class FileGarbage(
-    Bytes32 self, IReadOnlyList<Bytes32> members, TimeSpan grace, Func<AtomKey, AtomFact?> known)
+public sealed class FileGarbage
 {
     /// <summary>The minimum delay between the end of an upload and its cleanup. Its last ops may still be in flight,
     /// for half a minute each.</summary>
@@ -42,26 +37,31 @@ public sealed class FileGarbage(
     /// <summary>How often to check whether an upload is still open.</summary>
     static readonly TimeSpan LookAgain = TimeSpan.FromMinutes(1);
 
-    readonly Bytes32[] _members = [.. members.Order()];
+    readonly Bytes32 _self;
+    readonly Bytes32[] _members;
+    readonly TimeSpan _grace;
+    readonly Func<AtomKey, AtomFact?> _known;
+    readonly TrackedFiles _files;
+    readonly OrderedIndex _suspects;
 
-    /// <summary>The capacity up to which <see cref="_files"/> is not trimmed. At startup it holds every file.</summary>
-    const int SpareMax = 4096;
-
-    // Only looked up and summed, so order does not matter. Nearly all files are settled and need no entry here.
-    readonly Dictionary<Bytes32, TrackedFile> _files = [];
-    readonly Dictionary<Bytes32, GarbageCandidate> _suspects = [];
-    readonly HashSet<Bytes32> _changed = [];
-    (long Blocks, long Bytes) _settled;
-
-    enum FileState
+    /// <param name="self">This node.</param>
+    /// <param name="members">All nodes that hold the shards.</param>
+    /// <param name="grace">How long readers may go on reading what was removed.</param>
+    /// <param name="known">An atom as it was before the newest facts.</param>
+    public FileGarbage(Bytes32 self, IReadOnlyList<Bytes32> members, TimeSpan grace, Func<AtomKey, AtomFact?> known)
+        : this(self, members, grace, known, IndexStore.InMemory)
     {
-        Unknown,
-        Alive,
-        Removed,
+    }
+
+    internal FileGarbage(
+        Bytes32 self, IReadOnlyList<Bytes32> members, TimeSpan grace, Func<AtomKey, AtomFact?> known, IndexStore store)
+    {
+        (_self, _members, _grace, _known) = (self, [.. members.Order()], grace, known);
+        (_files, _suspects) = (new TrackedFiles(store), store.CreateIndex());
     }
 
     /// <summary>Files that may have garbage.</summary>
-    public int SuspectCount => _suspects.Count;
+    public int SuspectCount => (int)_suspects.Count;
 
     /// <summary>Takes what a shard says about an atom.</summary>
     public void Apply(AtomFact fact, Instant now)
@@ -70,7 +70,7 @@ public sealed class FileGarbage(
         switch (fact.Content.TypeIri)
         {
             case Vocabulary.ObjectName:
-                OnName(FileOf(known(fact.Content.Key)), FileOf(fact), now);
+                OnName(_known(fact.Content.Key)?.Target, fact.Target, now);
                 break;
             case Vocabulary.File when FileBody.BlobOf(fact.Content.Body.Span) is { } blob:
                 OnFile(address, fact, blob.Size - BlockCipher.TagBytes, 0, now);
@@ -79,50 +79,22 @@ public sealed class FileGarbage(
                 OnFile(address, fact, 0, body.BlockCount, now);
                 break;
             case Vocabulary.Block when BlockBody.TryRead(fact.Content.Body.Span, out var block):
-                if (fact.Alive)
-                    Suspect(block.FileParent.Data, now).Add(address, new TrackedBlock(fact.Author, block.Size));
-                else
-                    Drop(block.FileParent.Data, address);
+                OnPart(block.FileParent.Data, fact, block.Size, now);
                 break;
-            case Vocabulary.FileBlocks when fact.Content.Members[0].Target.Id.Data is var file:
-                if (fact.Alive)
-                    Suspect(file, now).Add(address, fact.Author, fact.Content);
-                else
-                    Drop(file, address);
+            case Vocabulary.FileBlocks:
+                OnPart(fact.Content.Members[0].Target.Id.Data, fact, 0, now);
                 break;
             default:
                 break;
         }
     }
 
-    /// <summary>Call when the known atoms include all facts so far. Stops tracking files whose state follows from their
-    /// atoms: single-block files with one reference, and removed files with no parts left.</summary>
-    public void Settle()
-    {
-        foreach (var file in _changed)
-        {
-            if (!_files.TryGetValue(file, out var trace) || !trace.IsLike(Settled(file)))
-                continue;
-            _files.Remove(file);
-            _suspects.Remove(file);
-            Sum(trace, 1);
-        }
-        _changed.Clear();
-        if (_changed.Capacity > SpareMax)
-            _changed.TrimExcess();
-        if (_files.Capacity <= SpareMax || _files.Count >= _files.Capacity / 4)
-            return;
-        _files.TrimExcess();
-        _suspects.TrimExcess();
-    }
+    /// <summary>Call when the known atoms include all facts so far. Stops tracking removed files with no parts left.
+    /// </summary>
+    public void Settle() => _files.RemoveGone();
 
     /// <summary>Whether any garbage has waited long enough, without checking for open uploads.</summary>
-    public bool IsDue(Instant now)
-    {
-        foreach (var file in _suspects.Keys.Where(file => !HasGarbage(_files[file])).ToList())
-            _suspects.Remove(file);
-        return _suspects.Any(suspect => now - suspect.Value.Since >= WaitOf(_files[suspect.Key], suspect.Value));
-    }
+    public bool IsDue(Instant now) => Suspects().Any(one => IsDue(one.File, one.Suspicion, now));
 
     /// <summary>The atoms to remove now. They are returned again until their shards report them gone.</summary>
     /// <param name="now">The time.</param>
@@ -132,213 +104,119 @@ public sealed class FileGarbage(
     public IReadOnlyList<GarbageAtom> Take(Instant now, IReadOnlySet<Bytes32> open, int max, bool atOnce = false)
     {
         var due = new List<GarbageAtom>();
-        foreach (var (file, suspicion) in _suspects.ToList().OrderBy(static suspect => suspect.Key))
+        foreach (var (address, file, suspicion) in Suspects().TakeWhile(_ => due.Count < max))
         {
-            if (due.Count >= max)
-                break;
-            var trace = _files[file];
-            if (!HasGarbage(trace))
-                _suspects.Remove(file);
-            else if (trace.State != FileState.Removed && (open.Contains(file) || !suspicion.IsClosed))
-                _suspects[file] = new GarbageCandidate(now, IsClosed: !open.Contains(file));
-            else if (now - suspicion.Since >= WaitOf(trace, suspicion)
-                || (atOnce && trace.State == FileState.Removed))
-                due.AddRange(GarbageOf(file, trace));
+            if (file.State != TrackedState.Removed && (open.Contains(address) || !suspicion.IsClosed))
+                _suspects.PutRow(address.ToArray(), new GarbageCandidate(now, IsClosed: !open.Contains(address)));
+            else if (IsDue(file, suspicion, now) || (atOnce && file.State == TrackedState.Removed))
+                due.AddRange(GarbageOf(address, file));
         }
         return due;
     }
 
-    public BlockTotals Totals()
-    {
-        var totals = new BlockTotals(_settled.Blocks, _settled.Bytes, 0, 0);
-        foreach (var trace in _files.Values)
-        {
-            var only = trace.State == FileState.Alive ? trace.OnlyBlock : 0;
-            var blocks = trace.Blocks.Count + (only > 0 ? 1 : 0);
-            var bytes = trace.Blocks.Values.Sum(block => (long)block.Size) + only;
-            totals = trace is { State: FileState.Alive, IsReferenced: true }
-                ? totals with { LiveBlocks = totals.LiveBlocks + blocks, LiveBytes = totals.LiveBytes + bytes }
-                : totals with { OtherBlocks = totals.OtherBlocks + blocks, OtherBytes = totals.OtherBytes + bytes };
-        }
-        return totals;
-    }
+    public BlockTotals Totals() => _files.Totals;
 
     /// <summary>The size of all files, except removed ones that are kept only for reads in progress.</summary>
-    public long BytesHeld() => _settled.Bytes + _files.Values.Where(static trace => trace.State != FileState.Removed)
-        .Sum(static trace => trace.Blocks.Values.Sum(static block => (long)block.Size)
-            + (trace.State == FileState.Alive ? trace.OnlyBlock : 0));
+    public long BytesHeld() => _files.BytesHeld;
 
-    void OnName(Bytes32? before, Bytes32? file, Instant now)
+    // The known atoms are ahead of the facts if the collector restarts with changes in its mailbox. A name that seems
+    // unchanged may then not be counted yet.
+    void OnName(Bytes32? before, Bytes32? after, Instant now)
     {
-        if (before == file)
-            return;
-        if (before is { } old)
-            Begin(old, now).Names--;
-        if (file is { } named)
-            Begin(named, now).Names++;
-    }
-
-    static Bytes32? FileOf(AtomFact? name)
-        => name is { Alive: true, Register.Tag: ValueTag.AtomRef } ? name.Register.AsAtom().Id.Data : null;
-
-    static bool IsVersion(AtomFact file) => file.Alive && VersionMark.Of(file.Settings) is { IsNull: false };
-
-    void Drop(Bytes32 file, Bytes32 address)
-    {
-        if (!_files.TryGetValue(file, out var trace))
-            return;
-        trace.Remove(address);
-        _changed.Add(file);
+        if (before != after && before is { } old && _files.Find(old) is { Names: > 0 } unnamed)
+            Save(old, unnamed with { Names = unnamed.Names - 1 }, now);
+        if (after is { } address && Load(address) is var named && (before != after || named.Names == 0))
+            Save(address, named with { Names = named.Names + 1 }, now);
     }
 
     void OnFile(Bytes32 address, AtomFact fact, uint onlyBlock, uint blockCount, Instant now)
-    {
-        var trace = Suspect(address, now);
-        var state = fact.Alive ? FileState.Alive : FileState.Removed;
-        if (trace.State != state)
-            Begin(address, now);
-        (trace.State, trace.Author, trace.IsVersion) = (state, fact.Author, IsVersion(fact));
-        (trace.OnlyBlock, trace.BlockCount) = (onlyBlock, blockCount);
-    }
-
-    // Restarts the file's grace period.
-    TrackedFile Begin(Bytes32 file, Instant now)
-    {
-        var trace = Suspect(file, now);
-        _suspects[file] = new GarbageCandidate(now, IsClosed: false);
-        return trace;
-    }
-
-    TrackedFile Suspect(Bytes32 file, Instant now)
-    {
-        if (!_files.TryGetValue(file, out var trace))
+        => Save(address, (_files.Find(address) ?? default) with
         {
-            trace = Settled(file);
-            Sum(trace, -1);
-            _files.Add(file, trace);
-        }
-        _changed.Add(file);
-        _suspects.TryAdd(file, new GarbageCandidate(now, IsClosed: false));
-        return trace;
-    }
+            State = fact.Alive ? TrackedState.Alive : TrackedState.Removed,
+            IsOwn = fact.Author == _self,
+            Turns = TurnsAfter(fact.Author),
+            IsVersion = fact.Alive && VersionMark.Of(fact.Settings) is { IsNull: false },
+            OnlyBlock = onlyBlock,
+            BlockCount = blockCount,
+        }, now);
 
-    // Derives the state of an untracked file from its atom.
-    TrackedFile Settled(Bytes32 file)
-        => known(AtomKey.Vertex(Vocabulary.App, file)) is not { Content: { TypeIri: Vocabulary.File } content } fact
-            ? new TrackedFile()
-            : !fact.Alive ? new TrackedFile { State = FileState.Removed, Author = fact.Author }
-            : FileBody.BlobOf(content.Body.Span) is { } blob ? new TrackedFile
-            {
-                State = FileState.Alive,
-                Author = fact.Author,
-                OnlyBlock = blob.Size - BlockCipher.TagBytes,
-                Names = IsVersion(fact) ? 0 : 1,
-                IsVersion = IsVersion(fact),
-            }
-            : new TrackedFile();
-
-    void Sum(TrackedFile settled, int sign)
+    void OnPart(Bytes32 file, AtomFact fact, uint size, Instant now)
     {
-        if (settled.State == FileState.Alive)
-            _settled = (_settled.Blocks + sign, _settled.Bytes + sign * settled.OnlyBlock);
+        TrackedPart? part = fact.Alive ? new TrackedPart(size, fact.Author == _self) : null;
+        var before = _files.SetPart(file, fact.Content.Key, part);
+        if (before != part)
+            Save(file, Load(file).With(fact.Content.Kind, before, -1).With(fact.Content.Kind, part, 1), now);
     }
 
-    TimeSpan WaitOf(TrackedFile trace, GarbageCandidate suspicion)
-        => trace.State == FileState.Removed ? grace + Turn * TurnsAfter(trace.Author)
+    // A removed file is no longer tracked, but a part of it may arrive late.
+    TrackedFile Load(Bytes32 address) => _files.Find(address)
+        ?? (_known(AtomKey.Vertex(Vocabulary.App, address)) is { Alive: false, Content.TypeIri: Vocabulary.File } fact
+            ? new TrackedFile { State = TrackedState.Removed, Turns = TurnsAfter(fact.Author) }
+            : default);
+
+    // A change of the file's state or names restarts its grace period.
+    void Save(Bytes32 address, TrackedFile file, Instant now)
+    {
+        var (before, key) = (_files.Set(address, file), address.ToArray());
+        if (file.MayHaveGarbage
+            && ((before.State, before.Names) != (file.State, file.Names) || _suspects.Find(key) is null))
+            _suspects.PutRow(key, new GarbageCandidate(now, IsClosed: false));
+        else if (before.MayHaveGarbage && !file.MayHaveGarbage)
+            _suspects.Remove(key);
+    }
+
+    // The files with garbage, by address.
+    IEnumerable<(Bytes32 Address, TrackedFile File, GarbageCandidate Suspicion)> Suspects()
+    {
+        foreach (var (key, suspicion) in _suspects.ScanRows<GarbageCandidate>([]))
+        {
+            var address = new Bytes32(key);
+            if (_files.Find(address) is { } file && GarbageOf(address, file).Any())
+                yield return (address, file, suspicion);
+        }
+    }
+
+    bool IsDue(TrackedFile file, GarbageCandidate suspicion, Instant now) => now - suspicion.Since
+        >= (file.State == TrackedState.Removed ? _grace + Turn * file.Turns
             : !suspicion.IsClosed ? LookAgain
-            : grace > LateOps ? grace : LateOps;
+            : _grace > LateOps ? _grace : LateOps);
 
     int TurnsAfter(Bytes32 author)
     {
-        var (own, first) = (Array.BinarySearch(_members, self), Array.BinarySearch(_members, author));
+        var (own, first) = (Array.BinarySearch(_members, _self), Array.BinarySearch(_members, author));
         return own < 0 || first < 0 ? 0 : (own - first + _members.Length) % _members.Length;
     }
 
-    bool HasGarbage(TrackedFile trace) => GarbageOf(default, trace).Any();
-
-    IEnumerable<GarbageAtom> GarbageOf(Bytes32 file, TrackedFile trace) => trace switch
+    IEnumerable<GarbageAtom> GarbageOf(Bytes32 address, TrackedFile file) => file switch
     {
-        { State: FileState.Removed } => Parts(trace, static _ => true),
-        { State: FileState.Unknown } => Parts(trace, author => author == self),
+        { MayHaveGarbage: false } => [],
+        { State: TrackedState.Removed } => PartsOf(address, onlyOwn: false),
+        { State: TrackedState.Unknown } => PartsOf(address, onlyOwn: true),
         // Its parts are collected once the File is removed.
-        { IsReferenced: false } => trace.Author == self
-            ? [new GarbageAtom(AtomKey.Vertex(Vocabulary.App, file), trace.OnlyBlock)]
-            : [],
-        _ => trace.Author == self ? Dropped(trace) : [],
+        { IsReferenced: false } => [new GarbageAtom(AtomKey.Vertex(Vocabulary.App, address), file.OnlyBlock)],
+        _ => Unlisted(address, file),
     };
 
-    static IEnumerable<GarbageAtom> Parts(TrackedFile trace, Func<Bytes32, bool> isMine)
-        => trace.Blocks.Where(block => isMine(block.Value.Author)).Select(OfBlock)
-            .Concat(trace.Edges.Where(edge => isMine(edge.Value.Author))
-                .Select(edge => new GarbageAtom(edge.Value.Content.Key, 0)));
+    IEnumerable<GarbageAtom> PartsOf(Bytes32 file, bool onlyOwn) => _files.PartsOf(file)
+        .Where(one => !onlyOwn || one.Part.IsOwn).Select(static one => new GarbageAtom(one.Atom, one.Part.Size));
 
-    // Blocks of parts that were stored again or not listed in the end.
-    static IEnumerable<GarbageAtom> Dropped(TrackedFile trace)
+    // Blocks of parts that were stored again or not listed in the end. None while a listed block or edge is unknown.
+    List<GarbageAtom> Unlisted(Bytes32 address, TrackedFile file)
     {
-        if (trace.Blocks.Count <= trace.BlockCount)
-            return [];
-        var used = new HashSet<Bytes32>(trace.Edges.Values.SelectMany(edge => edge.Content.Members)
-            .Where(member => member.Role == Vocabulary.RoleBlock).Select(member => member.Target.Id.Data));
-        return used.Count(trace.Blocks.ContainsKey) < trace.BlockCount
-            ? []
-            : trace.Blocks.Where(block => !used.Contains(block.Key)).Select(OfBlock);
+        var (parts, listed) = (PartsOf(address, onlyOwn: false), new HashSet<Bytes32>());
+        foreach (var edge in parts.Where(static part => part.Atom.Kind == AtomKind.Hyperedge))
+        {
+            if (_known(edge.Atom) is not { Content.Members: var members })
+                return [];
+            listed.UnionWith(members.Where(static member => member.Role == Vocabulary.RoleBlock)
+                .Select(static member => member.Target.Id.Data));
+        }
+        var unlisted = parts.Where(part => part.Atom.Kind == AtomKind.Vertex && !listed.Contains(part.Atom.Id.Data))
+            .ToList();
+        return file.Blocks - unlisted.Count < file.BlockCount ? [] : unlisted;
     }
-
-    static GarbageAtom OfBlock(KeyValuePair<Bytes32, TrackedBlock> block)
-        => new(AtomKey.Vertex(Vocabulary.App, block.Key), block.Value.Size);
 
     /// <param name="Since">When it may have become garbage, or when its upload was last looked for.</param>
     /// <param name="IsClosed">Whether no such upload was open then.</param>
     readonly record struct GarbageCandidate(Instant Since, bool IsClosed);
-
-    readonly record struct TrackedBlock(Bytes32 Author, uint Size);
-
-    /// <summary>The tracked state of a file. The maps are lazy, since most files have no block or edge atoms.</summary>
-    sealed class TrackedFile
-    {
-        SortedDictionary<Bytes32, TrackedBlock>? _blocks;
-        SortedDictionary<Bytes32, (Bytes32 Author, AtomContent Content)>? _edges;
-
-        public FileState State { get; set; }
-
-        public Bytes32 Author { get; set; }
-
-        /// <summary>Blocks that are vertices.</summary>
-        public uint BlockCount { get; set; }
-
-        /// <summary>Bytes of a block without a vertex; 0 without one.</summary>
-        public uint OnlyBlock { get; set; }
-
-        /// <summary>How many name vertices point to it.</summary>
-        public int Names { get; set; }
-
-        /// <summary>It is a version with an id, which needs no name.</summary>
-        public bool IsVersion { get; set; }
-
-        public bool IsReferenced => IsVersion || Names > 0;
-
-        public IReadOnlyDictionary<Bytes32, TrackedBlock> Blocks
-            => (IReadOnlyDictionary<Bytes32, TrackedBlock>?)_blocks ?? ReadOnlyDictionary<Bytes32, TrackedBlock>.Empty;
-
-        public IReadOnlyDictionary<Bytes32, (Bytes32 Author, AtomContent Content)> Edges
-            => (IReadOnlyDictionary<Bytes32, (Bytes32, AtomContent)>?)_edges
-                ?? ReadOnlyDictionary<Bytes32, (Bytes32, AtomContent)>.Empty;
-
-        /// <summary>Whether it has no blocks or edges and otherwise equals the other state.</summary>
-        public bool IsLike(TrackedFile other)
-            => State != FileState.Unknown && State == other.State && Names == other.Names && Author == other.Author
-                && IsVersion == other.IsVersion
-                && (State == FileState.Removed || OnlyBlock == other.OnlyBlock) && Blocks.Count + Edges.Count == 0;
-
-        public void Add(Bytes32 address, TrackedBlock block) => (_blocks ??= [])[address] = block;
-
-        public void Add(Bytes32 address, Bytes32 author, AtomContent edge)
-            => (_edges ??= [])[address] = (author, edge);
-
-        public void Remove(Bytes32 address)
-        {
-            _blocks?.Remove(address);
-            _edges?.Remove(address);
-        }
-    }
 }

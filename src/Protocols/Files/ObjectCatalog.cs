@@ -19,20 +19,31 @@ public readonly record struct BlockRow(Bytes32 Address, uint Shard, BlockBody Bo
 public sealed record CatalogPage(
     IReadOnlyList<FileRow> Files, IReadOnlyList<string> Prefixes, bool IsTruncated, string Next);
 
-/// <summary>The index over buckets, names, files and blocks of one node: derived from its shards' atoms, kept in memory
-/// in the order of listings, rebuilt when the shards recover. Facts may come in any order and more than once.
-/// </summary>
-/// <param name="known">Looks up an atom as it was before the newest facts. Files are read through it instead of being
-/// copied here.</param>
-public sealed class ObjectCatalog(Func<AtomKey, AtomFact?> known)
+/// <summary>The buckets, names, files and blocks of one node. Point reads go to the shards' atoms. Listings use an
+/// ordered index, which is rebuilt when the shards recover. Facts may come in any order and more than once.</summary>
+public sealed class ObjectCatalog
 {
+    readonly Func<AtomKey, AtomFact?> _known;
     readonly SortedDictionary<string, long> _buckets = new(Utf8Order.Instance);
     readonly Dictionary<string, IReadOnlyDictionary<Bytes32, string>> _bucketSettings = [];
     readonly Dictionary<string, BucketRules> _rules = [];
     readonly SortedDictionary<string, VersionIndex> _names = new(Utf8Order.Instance);
-    readonly Dictionary<Bytes32, BlockRow> _blocks = [];
-    readonly Dictionary<Bytes32, List<AtomContent>> _edges = [];
-    readonly RemovedFiles _removed = new();
+    readonly OrderedIndex _keys;
+    readonly FileEdges _edges;
+    readonly RemovedFiles _removed = new(1 << 18);
+
+    // A file without block vertices is read in one step, so it is needed only briefly.
+    readonly RemovedFiles _removedSmall = new(1 << 13);
+
+    /// <param name="known">Looks up an atom as it was before the newest facts. Names, files and blocks are read through
+    /// it instead of being copied here.</param>
+    public ObjectCatalog(Func<AtomKey, AtomFact?> known)
+        : this(known, IndexStore.InMemory)
+    {
+    }
+
+    internal ObjectCatalog(Func<AtomKey, AtomFact?> known, IndexStore store)
+        => (_known, _keys, _edges) = (known, store.CreateIndex(), new FileEdges(store.CreateIndex(), known));
 
     internal IntentIndex Intents { get; } = new();
 
@@ -55,18 +66,10 @@ public sealed class ObjectCatalog(Func<AtomKey, AtomFact?> known)
                     _buckets.Remove(bucket.Name);
                 break;
             case Vocabulary.ObjectName when ObjectNameBody.TryRead(fact.Content.Body.Span, out var name):
-                NamesOf(name.Bucket).Name(name.Key, fact is { Alive: true, Register.Tag: ValueTag.AtomRef }
-                    ? fact.Register.AsAtom().Id.Data
-                    : null);
+                NamesOf(name.Bucket).Name(name.Key, fact.Target);
                 break;
             case Vocabulary.File when !fact.Alive || fact.Settings.Count > 0:
                 ApplyFile(fact);
-                break;
-            case Vocabulary.Block when BlockBody.TryRead(fact.Content.Body.Span, out var block):
-                if (fact.Alive)
-                    _blocks[fact.Content.Id.Data] = new BlockRow(fact.Content.Id.Data, fact.Shard, block);
-                else
-                    _blocks.Remove(fact.Content.Id.Data);
                 break;
             case Vocabulary.FileBlocks:
                 ApplyEdge(fact);
@@ -97,15 +100,13 @@ public sealed class ObjectCatalog(Func<AtomKey, AtomFact?> known)
         => _names.Where(pair => _buckets.ContainsKey(pair.Key)).Sum(pair => pair.Value.Current.Count);
 
     /// <summary>The hyperedges of a file.</summary>
-    public IReadOnlyList<AtomKey> EdgesOf(Bytes32 file)
-        => _edges.TryGetValue(file, out var edges) ? [.. edges.Select(edge => edge.Key)] : [];
+    public IReadOnlyList<AtomKey> EdgesOf(Bytes32 file) => [.. _edges.KeysOf(file)];
 
     /// <summary>Whether any key of the bucket has a version.</summary>
     public bool HasObjects(string bucket) => _names.TryGetValue(bucket, out var names) && !names.IsEmpty;
 
     /// <summary>The address of a key's current File; null if there is none.</summary>
-    public Bytes32? CurrentFile(string bucket, string key)
-        => _names.TryGetValue(bucket, out var names) ? names.Current.Get(key) : null;
+    public Bytes32? CurrentFile(string bucket, string key) => HistoryOf(bucket, key).Current;
 
     /// <summary>The state of a key, for a read or a change.</summary>
     /// <param name="bucket">The bucket's name.</param>
@@ -115,7 +116,7 @@ public sealed class ObjectCatalog(Func<AtomKey, AtomFact?> known)
     public NameState StateOf(string bucket, string key, string? version = null, Bytes32? own = null)
     {
         var rules = RulesOf(bucket);
-        if (_names.GetValueOrDefault(bucket)?.HistoryOf(key) is not { Count: > 0 } history)
+        if (HistoryOf(bucket, key) is not { Count: > 0 } history)
             return new NameState(rules, null, false, null);
         var (newer, isThere) = version is null ? (0, true) : history.Find(version);
         var meant = isThere ? RowOf(history, newer) : null;
@@ -130,13 +131,13 @@ public sealed class ObjectCatalog(Func<AtomKey, AtomFact?> known)
 
     /// <summary>A file that is alive; null also when its atom has not come yet.</summary>
     public FileRow? File(Bytes32 address)
-        => known(AtomKey.Vertex(Vocabulary.App, address)) is { Alive: true, Content: { TypeIri: Vocabulary.File } file }
+        => _known(AtomKey.Vertex(Vocabulary.App, address)) is { Alive: true, Content: { TypeIri: Vocabulary.File } file }
             fact && FileBody.TryRead(file.Body.Span, out var body)
             ? new FileRow(address, fact.Shard, body) { Settings = fact.Settings }
             : null;
 
     /// <summary>A file that is alive or was removed recently.</summary>
-    public FileRow? FileToRead(Bytes32 address) => File(address) ?? _removed.File(address);
+    public FileRow? FileToRead(Bytes32 address) => File(address) ?? _removed.File(address) ?? _removedSmall.File(address);
 
     /// <summary>A file's blocks in order; false when some of them, or their hyperedge, are not here.</summary>
     public bool TryGetBlocks(FileRow file, out IReadOnlyList<BlockRow> blocks)
@@ -147,21 +148,12 @@ public sealed class ObjectCatalog(Func<AtomKey, AtomFact?> known)
             found.Add(only);
         if (found.Count == file.Body.BlockCount)
             return true;
-        if (!_edges.TryGetValue(file.Address, out var edges))
+        if (TopEdgeOf(file) is not { } top || !AddBlocks(top, found))
             return false;
-        var top = edges.Find(edge => edge.Members.Any(member => member.Role == Vocabulary.RoleExtent));
-        if (top is null)
+        foreach (var extent in top.Members.Where(member => member.Role == Vocabulary.RoleExtent))
         {
-            if (!AddBlocks(edges[0], found))
+            if (_edges.Read(extent.Target) is not { } edge || !AddBlocks(edge, found))
                 return false;
-        }
-        else
-        {
-            foreach (var extent in top.Members.Where(member => member.Role == Vocabulary.RoleExtent))
-            {
-                if (edges.Find(edge => edge.Key == extent.Target) is not { } edge || !AddBlocks(edge, found))
-                    return false;
-            }
         }
         return (uint)found.Count == file.Body.BlockCount;
     }
@@ -175,23 +167,18 @@ public sealed class ObjectCatalog(Func<AtomKey, AtomFact?> known)
             block = only;
             return number == 0;
         }
-        var edges = _edges.GetValueOrDefault(file.Address) ?? [];
-        if (_removed.EdgesOf(file.Address) is { Count: > 0 } removed)
-            edges = [.. edges, .. removed];
-        if (edges.Count == 0)
-            return false;
-        var top = edges.Find(edge => edge.Members.Any(member => member.Role == Vocabulary.RoleExtent));
-        var (edge, position) = (edges[0], number);
-        if (top is not null)
+        var removed = _removed.EdgesOf(file.Address);
+        var edge = removed.FirstOrDefault(FileEdges.HasExtents) ?? TopEdgeOf(file)
+            ?? (removed.Count > 0 ? removed[0] : null);
+        if (edge is not null && FileEdges.HasExtents(edge))
         {
-            var extent = top.Members.FirstOrDefault(member => member.Role == Vocabulary.RoleExtent
-                && member.Position == number / Vocabulary.EdgeBlocksMax);
-            if (edges.Find(candidate => candidate.Key == extent.Target) is not { } found)
-                return false;
-            (edge, position) = (found, number % Vocabulary.EdgeBlocksMax);
+            var extent = edge.Members.FirstOrDefault(member => member.Role == Vocabulary.RoleExtent
+                && member.Position == number / Vocabulary.EdgeBlocksMax).Target;
+            edge = removed.FirstOrDefault(one => one.Key == extent) ?? _edges.Read(extent);
+            number %= Vocabulary.EdgeBlocksMax;
         }
-        return position + 1 < edge.Members.Count
-            && _blocks.TryGetValue(edge.Members[(int)position + 1].Target.Id.Data, out block);
+        return edge is not null && number + 1L < edge.Members.Count
+            && TryReadBlock(edge.Members[(int)number + 1].Target, out block);
     }
 
     /// <summary>Lists keys in order, rolled up at the delimiter. A key whose File has not arrived is left out and
@@ -300,10 +287,26 @@ public sealed class ObjectCatalog(Func<AtomKey, AtomFact?> known)
                 new BlockBody(new AtomId(Vocabulary.App, file.Address, 0), 0, (uint)file.Body.Size, hash, 0))
             : null;
 
+    KeyHistory HistoryOf(string bucket, string key) => _names.TryGetValue(bucket, out var names) && !names.IsPlain(key)
+        ? names.HistoryOf(key)
+        : new KeyHistory(_known(AtomKey.Vertex(Vocabulary.App, Vocabulary.ObjectAddress(bucket, key)))?.Target);
+
+    AtomContent? TopEdgeOf(FileRow file) => _edges.KeysOf(file.Address).Select(_edges.Read).FirstOrDefault();
+
+    bool TryReadBlock(AtomKey key, out BlockRow block)
+    {
+        block = default;
+        if (_known(key) is not { Alive: true, Content.TypeIri: Vocabulary.Block } fact
+            || !BlockBody.TryRead(fact.Content.Body.Span, out var body))
+            return false;
+        block = new BlockRow(key.Id.Data, fact.Shard, body);
+        return true;
+    }
+
     VersionIndex NamesOf(string bucket)
     {
         if (!_names.TryGetValue(bucket, out var names))
-            _names.Add(bucket, names = new VersionIndex());
+            _names.Add(bucket, names = new VersionIndex(_keys, _names.Count));
         return names;
     }
 
@@ -316,7 +319,7 @@ public sealed class ObjectCatalog(Func<AtomKey, AtomFact?> known)
         var address = fact.Content.Id.Data;
         var before = File(address);
         if (!fact.Alive && before is not null)
-            _removed.Add(before);
+            (before.Body is { OnlyBlock: null, BlockCount: > 0 } ? _removed : _removedSmall).Add(before);
         if (before?.Mark is { } old)
             NamesOf(before.Body.Bucket).Mark(before.Body.Name, address, old, isThere: false);
         if (VersionMark.Of(fact.Settings) is { } mark && FileBody.TryRead(fact.Content.Body.Span, out var body))
@@ -327,7 +330,7 @@ public sealed class ObjectCatalog(Func<AtomKey, AtomFact?> known)
     {
         foreach (var member in edge.Members.Where(member => member.Role == Vocabulary.RoleBlock))
         {
-            if (!_blocks.TryGetValue(member.Target.Id.Data, out var block))
+            if (!TryReadBlock(member.Target, out var block))
                 return false;
             found.Add(block);
         }
@@ -337,18 +340,9 @@ public sealed class ObjectCatalog(Func<AtomKey, AtomFact?> known)
     void ApplyEdge(AtomFact fact)
     {
         var file = fact.Content.Members[0].Target.Id.Data;
-        if (!_edges.TryGetValue(file, out var edges))
-        {
-            if (!fact.Alive)
-                return;
-            _edges.Add(file, edges = []);
-        }
-        var wasAlive = edges.RemoveAll(edge => edge.Key == fact.Content.Key) > 0;
         if (fact.Alive)
-            edges.Add(fact.Content);
-        else if (wasAlive)
+            _edges.Add(file, fact.Content);
+        else if (_edges.Remove(file, fact.Content))
             _removed.Add(file, fact.Content);
-        if (edges.Count == 0)
-            _edges.Remove(file);
     }
 }

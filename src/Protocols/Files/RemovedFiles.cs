@@ -6,11 +6,9 @@ namespace QuilActors.Protocols.Files;
 
 /// <summary>A FIFO cache of recently replaced or deleted files and their block lists, so that reads in progress can
 /// finish while the blocks still exist.</summary>
-sealed class RemovedFiles
+/// <param name="placesMax">Files and members of their hyperedges that are remembered.</param>
+sealed class RemovedFiles(int placesMax)
 {
-    /// <summary>Files and members of their hyperedges that are remembered.</summary>
-    const int PlacesMax = 1 << 18;
-
     // Never enumerated, so order does not matter.
     readonly Dictionary<Bytes32, Entry> _files = [];
     readonly Queue<(Bytes32 File, int Places)> _order = new();
@@ -28,7 +26,7 @@ sealed class RemovedFiles
     {
         _order.Enqueue((file, places));
         _places += places;
-        while (_places > PlacesMax)
+        while (_places > placesMax)
         {
             var oldest = _order.Dequeue();
             _places -= oldest.Places;

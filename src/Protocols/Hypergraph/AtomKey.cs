@@ -59,6 +59,20 @@ public readonly record struct AtomKey(AtomKind Kind, AtomId Id) : IComparable<At
         Id.CopyTo(destination[1..]);
     }
 
+    /// <summary>The encodings sort like the keys.</summary>
+    internal byte[] ToArray()
+    {
+        var bytes = new byte[Length];
+        CopyTo(bytes);
+        return bytes;
+    }
+
+    internal static AtomKey Read(ReadOnlySpan<byte> bytes)
+    {
+        var reader = new CanonicalReader(bytes);
+        return Read(ref reader);
+    }
+
     internal void Write(ref CanonicalWriter writer)
     {
         Span<byte> bytes = stackalloc byte[Length];

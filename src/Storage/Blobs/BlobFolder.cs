@@ -90,11 +90,13 @@ public sealed class BlobFolder : IBlobStore, IDisposable
         }
     }
 
-    public async ValueTask<IReadOnlyList<StoredBlob>> ListAsync(byte first)
+    public ValueTask<IReadOnlyList<StoredBlob>> ListAsync(byte first) => ListAsync(first, withPacks: true);
+
+    async ValueTask<IReadOnlyList<StoredBlob>> ListAsync(byte first, bool withPacks)
     {
         try
         {
-            return await Task.Run(() => (StoredBlob[])[.. _packs.List(first), .. _files.List(first)]);
+            return await Task.Run(() => (StoredBlob[])[.. withPacks ? _packs.List(first) : [], .. _files.List(first)]);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -110,10 +112,10 @@ public sealed class BlobFolder : IBlobStore, IDisposable
             var began = TimeProvider.System.GetTimestamp();
             if (_countedAt is not { } at || TimeProvider.System.GetElapsedTime(at, began) >= _countAfter)
             {
-                _counted = default;
+                _counted = _packs.Totals;
                 for (var first = 0; first <= byte.MaxValue; first++)
                 {
-                    var blobs = await ListAsync((byte)first);
+                    var blobs = await ListAsync((byte)first, withPacks: false);
                     _counted = (_counted.Blobs + blobs.Count, _counted.Bytes + blobs.Sum(blob => blob.Length));
                 }
                 _countedAt = TimeProvider.System.GetTimestamp();

@@ -1,12 +1,13 @@
 using System.Globalization;
+using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Storage.Blobs;
 
 /// <summary>A log-structured store for small blobs. Pending writes are appended to the newest pack in a group commit.
-/// The index is in memory and is rebuilt at startup. Deletion marks a record; once a quarter of a pack is deleted,
-/// compaction moves its live blobs to the newest pack.</summary>
+/// The index is in a scratch file and is rebuilt at startup. Deletion marks a record; once a quarter of a pack is
+/// deleted, compaction moves its live blobs to the newest pack.</summary>
 sealed class BlobPacks : IDisposable
 {
     /// <summary>The size at which a new pack is started.</summary>
@@ -19,6 +20,9 @@ sealed class BlobPacks : IDisposable
     const long DeletedBytesMin = 256 << 10;
     const int MovedAtOnce = 64;
 
+    /// <summary>Records are indexed in sorted groups, so that several share one write of a page.</summary>
+    const int LoadedAtOnce = 1 << 15;
+
     readonly string _folder;
     readonly Func<long, Exception?> _lackOfRoom;
     readonly TimeProvider _time;
@@ -27,8 +31,7 @@ sealed class BlobPacks : IDisposable
     readonly SemaphoreSlim _writing = new(1);
     readonly List<PendingBlobWrite> _waiting = [];
     readonly List<BlobPack> _packs = [];
-    readonly Dictionary<Bytes32, Entry>[] _blobs = [.. Enumerable.Range(0, byte.MaxValue + 1)
-        .Select(static _ => new Dictionary<Bytes32, Entry>())];
+    readonly PackIndex _index;
     int _number;
     bool _isCompactionScheduled;
     bool _isClosed;
@@ -42,6 +45,7 @@ sealed class BlobPacks : IDisposable
         _compactionTimer = time.CreateTimer(
             _ => _ = CompactAsync(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         Directory.CreateDirectory(folder);
+        _index = new PackIndex(new IndexStore(new ScratchFile(folder), bufferedPages: 256).CreateIndex());
         var paths = Directory.GetFiles(folder, "*.pack").Order(StringComparer.Ordinal).ToList();
         foreach (var path in paths)
             Load(path, isNewest: path == paths[^1]);
@@ -49,12 +53,21 @@ sealed class BlobPacks : IDisposable
             ScheduleCompaction();
     }
 
+    public (long Blobs, long Bytes) Totals
+    {
+        get
+        {
+            lock (_gate)
+                return (_index.Count, _index.Bytes);
+        }
+    }
+
     long Now => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
     public BlobLocation? Find(Bytes32 hash)
     {
         lock (_gate)
-            return BlobsLike(hash).TryGetValue(hash, out var blob) ? blob.Place : null;
+            return _index.Find(hash)?.Place;
     }
 
     /// <summary>Stores a blob, or refreshes its timestamp if it exists.</summary>
@@ -105,10 +118,9 @@ sealed class BlobPacks : IDisposable
         BlobLocation place;
         lock (_gate)
         {
-            if (!BlobsLike(hash).Remove(hash, out var blob))
+            if (_index.Remove(hash) is not { } removed)
                 return false;
-            place = blob.Place;
-            place.Pack.LiveBytes -= place.RecordBytes;
+            place = removed;
             if (NeedsCompaction(place.Pack))
                 ScheduleCompaction();
         }
@@ -119,11 +131,8 @@ sealed class BlobPacks : IDisposable
     public List<StoredBlob> List(byte first)
     {
         var now = Now;
-        lock (_gate)
-        {
-            return [.. _blobs[first].Select(blob => new StoredBlob(
-                blob.Key, blob.Value.Place.Length, TimeSpan.FromMilliseconds(now - blob.Value.GivenMs)))];
-        }
+        return BlobsLike(first).ConvertAll(one
+            => new StoredBlob(one.Hash, one.Blob.Place.Length, TimeSpan.FromMilliseconds(now - one.Blob.GivenMs)));
     }
 
     /// <summary>Compacts packs with too much garbage. Retries later if their live blobs cannot be moved.</summary>
@@ -133,7 +142,7 @@ sealed class BlobPacks : IDisposable
         {
             foreach (var some in BlobsIn(pack).Chunk(MovedAtOnce))
             {
-                var faults = await Task.WhenAll(some.Select(blob => MoveAsync(blob.Key, blob.Value)));
+                var faults = await Task.WhenAll(some.Select(one => MoveAsync(one.Hash, one.Blob)));
                 if (!Array.Exists(faults, static fault => fault is not null))
                     continue;
                 _compactionTimer.Change(CompactionDelay, Timeout.InfiniteTimeSpan);
@@ -155,23 +164,17 @@ sealed class BlobPacks : IDisposable
         _writing.Release();
     }
 
-    Dictionary<Bytes32, Entry> BlobsLike(Bytes32 hash)
+    List<(Bytes32 Hash, PackedBlob Blob)> BlobsLike(byte first)
     {
-        Span<byte> bytes = stackalloc byte[Bytes32.Length];
-        hash.CopyTo(bytes);
-        return _blobs[bytes[0]];
+        lock (_gate)
+            return _index.List(first);
     }
 
     // Returns false if the blob was deleted concurrently.
     bool Touch(Bytes32 hash)
     {
         lock (_gate)
-        {
-            if (!BlobsLike(hash).TryGetValue(hash, out var blob))
-                return false;
-            BlobsLike(hash)[hash] = blob with { GivenMs = Now };
-            return true;
-        }
+            return _index.Touch(hash, Now);
     }
 
     void Load(string path, bool isNewest)
@@ -179,23 +182,10 @@ sealed class BlobPacks : IDisposable
         _number = int.Parse(Path.GetFileNameWithoutExtension(path), CultureInfo.InvariantCulture);
         var pack = BlobPack.Open(path);
         _packs.Add(pack);
-        foreach (var (hash, place, givenMs) in pack.Scan(isNewest))
-        {
-            if (givenMs != 0)
-                Place(hash, new Entry(place, givenMs));
-        }
-    }
-
-    // Indexes the blob's new location and returns the obsolete one.
-    BlobLocation? Place(Bytes32 hash, Entry blob)
-    {
-        var blobs = BlobsLike(hash);
-        var before = blobs.TryGetValue(hash, out var known) ? known.Place : (BlobLocation?)null;
-        if (before is { } old)
-            old.Pack.LiveBytes -= old.RecordBytes;
-        blobs[hash] = blob with { GivenMs = Math.Max(blob.GivenMs, known.GivenMs) };
-        blob.Place.Pack.LiveBytes += blob.Place.RecordBytes;
-        return before;
+        // The sort is stable, so the later of two records of a blob wins.
+        foreach (var (hash, place, givenMs) in pack.Scan(isNewest).Where(static record => record.GivenMs != 0)
+            .Chunk(LoadedAtOnce).SelectMany(static some => some.OrderBy(static record => record.Hash.Prefix)))
+            _index.Put(hash, new PackedBlob(place, givenMs));
     }
 
     async Task<Exception?> StoreAsync(PendingBlobWrite arrival)
@@ -259,7 +249,7 @@ sealed class BlobPacks : IDisposable
                 // The blob was deleted or stored again while compaction was moving it.
                 if (arrival.From is { } from && Find(arrival.Hash) != from)
                     deleted.Add(place);
-                else if (Place(arrival.Hash, new Entry(place, arrival.GivenMs)) is { } before)
+                else if (_index.Put(arrival.Hash, new PackedBlob(place, arrival.GivenMs)) is { } before)
                     deleted.Add(before);
             }
         }
@@ -314,13 +304,10 @@ sealed class BlobPacks : IDisposable
         }
     }
 
-    List<KeyValuePair<Bytes32, Entry>> BlobsIn(BlobPack pack)
-    {
-        lock (_gate)
-            return [.. _blobs.SelectMany(static blobs => blobs).Where(blob => blob.Value.Place.Pack == pack)];
-    }
+    IEnumerable<(Bytes32 Hash, PackedBlob Blob)> BlobsIn(BlobPack pack) => Enumerable.Range(0, byte.MaxValue + 1)
+        .SelectMany(first => BlobsLike((byte)first)).Where(one => one.Blob.Place.Pack == pack);
 
-    async Task<Exception?> MoveAsync(Bytes32 hash, Entry blob)
+    async Task<Exception?> MoveAsync(Bytes32 hash, PackedBlob blob)
     {
         var data = new byte[blob.Place.Length];
         try
@@ -345,11 +332,10 @@ sealed class BlobPacks : IDisposable
         {
             Invariant.Require(pack.LiveBytes == 0, "only an empty pack may be deleted");
             _packs.Remove(pack);
+            _index.Remove(pack);
         }
         pack.Delete();
     }
-
-    readonly record struct Entry(BlobLocation Place, long GivenMs);
 
     /// <summary>A pending write to a pack.</summary>
     /// <param name="Hash">Its name.</param>

@@ -88,7 +88,8 @@ public sealed class ObjectCatalogTests
         => Prop.ForAll(ArbMap.Default.ArbFor<int>(), seed =>
         {
             var random = new Random(seed);
-            var (index, expected) = (new NameIndex(), new SortedDictionary<string, Bytes32>(Utf8Order.Instance));
+            var index = new NameIndex(IndexStore.InMemory.CreateIndex(), [1]);
+            var expected = new SortedDictionary<string, Bytes32>(Utf8Order.Instance);
             for (var i = 0; i < 1500; i++)
             {
                 var key = $"{"aé😀"[random.Next(2)]}{random.Next(300)}";

@@ -54,7 +54,8 @@ public sealed class ShardContentTests
         foreach (var some in Enumerable.Range(1, 4_900).Chunk(500))
             Write(replica, 0, some.Select(Remove));
         var few = replica.ContentAt(replica.Versions);
-        Assert.Equal((100, 100), (few.BlobCount, few.Rows.Count));
+        Assert.Equal(100, few.BlobCount);
+        Assert.InRange(few.Pages.Length, 1, 2);
         Assert.Empty(trees.Lacking(few));
         Assert.Equal(Hash(new BlobTrees(), few).Root, Hash(trees, few).Root);
         Assert.Equal(blobs, Samples.BlobsOf(first.Layout));

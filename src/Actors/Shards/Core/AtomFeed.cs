@@ -11,8 +11,16 @@ sealed class AtomFeed(uint shard, ShardState state, ShardPlacement placement, IS
     /// <summary>Facts in one message.</summary>
     public const int FactsMax = 512;
 
+    /// <summary>The facts of a larger change are decoded by each subscriber as it reads them.</summary>
+    const int DecodedMax = 32_768;
+
+    /// <summary>The watches that one flush sends. After a start there is one for most blocks of the shard.</summary>
+    const int WatchesMax = 1024;
+
     readonly List<SubscribeAtoms> _subscribers = [];
-    readonly SortedDictionary<AtomKey, SortedSet<uint>> _watchers = [];
+
+    // The key is an atom followed by the shard that watches it.
+    readonly OrderedIndex _watchers = state.Indexes.CreateIndex();
 
     /// <summary>Sends a subscriber all atoms. The facts are decoded lazily; materialised in its mailbox they would take
     /// several times the shard's memory.</summary>
@@ -43,9 +51,7 @@ sealed class AtomFeed(uint shard, ShardState state, ShardPlacement placement, IS
     /// <summary>Another shard wants to know whether an atom of this one is visible.</summary>
     public AtomVisibility Watch(WatchAtom message)
     {
-        if (!_watchers.TryGetValue(message.Key, out var watchers))
-            _watchers.Add(message.Key, watchers = []);
-        watchers.Add(message.Watcher);
+        _watchers.Put([.. message.Key.ToArray(), .. BitConverter.GetBytes(message.Watcher)], []);
         return new AtomVisibility(message.Key, state.IsVisible(message.Key), message.Watcher);
     }
 
@@ -53,12 +59,20 @@ sealed class AtomFeed(uint shard, ShardState state, ShardPlacement placement, IS
     public void WatchAgain(uint restarted, IActorRef region)
     {
         foreach (var key in state.ForeignMembers().Where(key => placement.ShardOf(key.Id.Data) == restarted))
-            region.Tell(new WatchAtom(key, shard));
+            state.Watch(key);
+        Flush(region);
+    }
+
+    /// <summary>Each answer releases one more watch, so that the mailboxes stay short.</summary>
+    public void OnVisibility(AtomVisibility message, IActorRef region)
+    {
+        state.SetForeign(message.Key, message.Visible);
+        Flush(region, watches: 1);
     }
 
     /// <summary>Publishes pending changes: facts to subscribers; visibility changes and new watches to the
     /// region.</summary>
-    public void Flush(IActorRef region)
+    public void Flush(IActorRef region, int watches = WatchesMax)
     {
         var changed = new HashSet<AtomKey>();
         while (state.TryTakeTouched(out var key))
@@ -69,10 +83,10 @@ sealed class AtomFeed(uint shard, ShardState state, ShardPlacement placement, IS
         AtomKey[] touched = [.. changed.Order()];
         foreach (var key in touched)
         {
-            foreach (var watcher in _watchers.GetValueOrDefault(key) ?? [])
+            foreach (var watcher in WatchersOf(key))
                 region.Tell(new AtomVisibility(key, state.IsVisible(key), watcher));
         }
-        while (state.TryTakeWatch(out var key))
+        for (; watches > 0 && state.TryTakeWatch(out var key); watches--)
             region.Tell(new WatchAtom(key, shard));
         if (touched.Length > 0)
             Tell(touched);
@@ -90,10 +104,31 @@ sealed class AtomFeed(uint shard, ShardState state, ShardPlacement placement, IS
             Tell(new AtomsChanged(shard, page, null));
     }
 
+    IEnumerable<uint> WatchersOf(AtomKey key) => _watchers.Count == 0 ? []
+        : _watchers.Scan(key.ToArray()).Select(static entry => BitConverter.ToUInt32(entry.Key, AtomKey.Length));
+
+    // Installing a snapshot changes every atom, and their facts would not fit in memory.
+    void TellLazily(AtomKey[] keys)
+    {
+        var (atoms, withStatements) = (state.Atoms, state.AreStatementsHeard);
+        foreach (var page in keys.Chunk(FactsMax))
+        {
+            Tell(new AtomsChanged(shard, page.Select(atoms.Find)
+                .Where(atom => withStatements || atom is not { IsStatement: true })
+                .Select(atom => AtomFact.Of(shard, atom, rules)).OfType<AtomFact>(), null));
+        }
+        Tell(new AtomsChanged(shard, [], atoms) { Gone = [.. keys.Where(key => atoms.FindPacked(key) is null)] });
+    }
+
     void Tell(AtomKey[] keys)
     {
         if (_subscribers.Count == 0)
             return;
+        if (keys.Length > DecodedMax)
+        {
+            TellLazily(keys);
+            return;
+        }
         var (page, gone) = (new List<AtomFact>(), new List<AtomKey>());
         foreach (var key in keys)
         {

@@ -25,7 +25,7 @@ sealed class ContentHasher : ReceiveActor
     const long NewMin = 1024;
     const long NewShare = 8;
 
-    readonly BlobTrees _trees = new();
+    readonly BlobTrees _trees;
     readonly IBlobStore _store;
     readonly BlobTreeCache _fresh;
     readonly IActorRef _blobs;
@@ -35,7 +35,7 @@ sealed class ContentHasher : ReceiveActor
 
     public ContentHasher(ShardSettings settings, uint shard, IActorRef blobs)
     {
-        _note = NoteOf(settings, shard);
+        (_note, _trees) = (NoteOf(settings, shard), new BlobTrees(settings.Indexes));
         (_store, _fresh, _blobs) = (settings.Blobs, settings.Fresh, blobs);
         ReceiveAsync<HashContent>(async message =>
         {
@@ -48,11 +48,17 @@ sealed class ContentHasher : ReceiveActor
         => NodeProps.Of(() => new ContentHasher(settings, shard, blobs));
 
     /// <summary>Clears the saved hashes of a retired shard.</summary>
-    public static async Task ForgetAsync(ShardSettings settings, uint shard)
+    public static Task ForgetAsync(ShardSettings settings, uint shard)
+        => ClearAsync(settings.Blobs, NoteOf(settings, shard), 0);
+
+    static async Task ClearAsync(IBlobStore store, string note, int firstPart)
     {
-        if (await settings.Blobs.NoteAsync(NoteOf(settings, shard)) is { Length: > 0 })
-            await settings.Blobs.KeepNoteAsync(NoteOf(settings, shard), ReadOnlyMemory<byte>.Empty);
+        for (var part = firstPart; await store.NoteAsync(PartOf(note, part)) is { Length: > 0 }; part++)
+            await store.KeepNoteAsync(PartOf(note, part), ReadOnlyMemory<byte>.Empty);
     }
+
+    // Each part is valid by itself, so parts of different ages may be mixed. Earlier releases read only the first.
+    static string PartOf(string note, int part) => part == 0 ? note : $"{note}-{part}";
 
     static string NoteOf(ShardSettings settings, uint shard) => $"{settings.App}-{shard}";
 
@@ -101,11 +107,14 @@ sealed class ContentHasher : ReceiveActor
         _isRecalled = true;
         try
         {
-            foreach (var (blob, tree) in BlobTrees.Read(await _store.NoteAsync(_note)))
+            for (var part = 0; await _store.NoteAsync(PartOf(_note, part)) is { Length: > 0 } bytes; part++)
             {
-                // A missing blob is left out, so that reading it triggers a repair.
-                if (await _store.ContainsAsync(blob.Hash))
-                    _trees.Add(blob, tree);
+                foreach (var (blob, tree) in BlobTrees.Read(bytes))
+                {
+                    // A missing blob is left out, so that reading it triggers a repair.
+                    if (await _store.ContainsAsync(blob.Hash))
+                        _trees.Add(blob, tree);
+                }
             }
         }
         catch (BlobStoreException)
@@ -119,7 +128,10 @@ sealed class ContentHasher : ReceiveActor
         _new = 0;
         try
         {
-            await _store.KeepNoteAsync(_note, _trees.ToArray());
+            var parts = 0;
+            foreach (var bytes in _trees.ToParts())
+                await _store.KeepNoteAsync(PartOf(_note, parts++), bytes);
+            await ClearAsync(_store, _note, parts);
         }
         catch (BlobStoreException)
         {

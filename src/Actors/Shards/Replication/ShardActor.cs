@@ -105,7 +105,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
     {
         var placement = settings.Placement();
         return new ShardReplica(new ShardName(settings.App, shard), settings.Rules,
-            key => placement.ShardOf(key.Id.Data) != shard);
+            key => placement.ShardOf(key.Id.Data) != shard, settings.Indexes);
     }
 
     BlobHolds Holds() => new(_replica.State, _settings.Rules, isCommitted: _settings.Chain is not null);
@@ -659,11 +659,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         Command<Terminated>(message => _feed.Forget(message.ActorRef));
         Command<WatchAgain>(message => _feed.WatchAgain(message.Shard, Context.Parent));
         Command<WatchAtom>(message => Context.Parent.Tell(_feed.Watch(message)));
-        Command<AtomVisibility>(message =>
-        {
-            _replica.State.SetForeign(message.Key, message.Visible);
-            _feed.Flush(Context.Parent);
-        });
+        Command<AtomVisibility>(message => _feed.OnVisibility(message, Context.Parent));
         // Until the base arrives, any blob may belong to it.
         Command<FindStandings>(message => Sender.Tell(new BlobStandings(
             [.. message.Hashes.Select(hash => LacksBase ? BlobStanding.Held : _holds.StandingOf(hash))],

@@ -22,6 +22,9 @@ public sealed record AtomFact(uint Shard, AtomContent Content, bool Alive, Value
     /// <summary>All ops of the atom; null in the last report of a purged one.</summary>
     internal AtomHistory? History { get; init; }
 
+    /// <summary>The address that a live atom's register points to: a name's File.</summary>
+    internal Bytes32? Target => Alive && Register is { Tag: ValueTag.AtomRef } ? Register.AsAtom().Id.Data : null;
+
     /// <summary>What a shard says of an atom; null when there is no record of it.</summary>
     public static AtomFact? Of(uint shard, AtomHistory? atom, ISchemaRules rules)
         => atom is { Record: { } record, Content: { } content }

@@ -1,59 +1,46 @@
-using System.Collections.Immutable;
 using QuilActors.Protocols.Os.Versions;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Files.Versions;
 
-/// <summary>The versions of one key, newest first. Operations take at most logarithmic time.</summary>
-/// <param name="named">The File that the key's name vertex points to.</param>
-sealed class KeyHistory(Bytes32? named)
+/// <summary>A view of the versions of one key, newest first. An operation reads only a few pages of the index.
+/// </summary>
+sealed class KeyHistory
 {
-    static readonly ImmutableSortedSet<Entry> NoEntries = ImmutableSortedSet.Create<Entry>(Comparer<Entry>.Create(
-        static (one, other) => (other.Order, other.Tie).CompareTo((one.Order, one.Tie))));
+    readonly KeyMarks? _marks;
+    readonly KeyVersion? _null;
+    readonly int _newerThanNull;
 
-    ImmutableSortedSet<Entry> _withIds = NoEntries;
-
-    // The null version that the name points to and, temporarily, those that it superseded.
-    ImmutableSortedSet<Entry> _nulls = NoEntries;
+    /// <param name="named">The File that the key's name vertex points to.</param>
+    /// <param name="marks">Null if no File of the key has a version mark.</param>
+    public KeyHistory(Bytes32? named, KeyMarks? marks = null)
+    {
+        (_marks, Count) = (marks, (marks?.Count ?? 0) + (named is null ? 0 : 1));
+        if (named is not { } file)
+            return;
+        var version = marks?.FindNull(file) ?? new KeyVersion(0, 0, file, false);
+        (_null, _newerThanNull) = (version, marks?.CountNewer(version.Order, version.Tie) ?? 0);
+    }
 
     /// <summary>The version <c>null</c>.</summary>
-    public Bytes32? Named { get; set; } = named;
+    public Bytes32? Named => _null?.File;
 
-    /// <summary>No File has a version mark, so the name vertex alone describes the key.</summary>
-    public bool IsPlain => _withIds.IsEmpty && _nulls.IsEmpty;
-
-    public int Count => _withIds.Count + (Named is null ? 0 : 1);
+    public int Count { get; }
 
     /// <summary>The File returned by a read without a version id.</summary>
     public Bytes32? Current => Count > 0 && this[0] is { IsMarker: false } newest ? newest.File : null;
 
-    Entry? Null => Named is not { } file ? null
-        : _nulls.Count > 0 && _nulls.FirstOrDefault(entry => entry.File == file) is var marked && marked.File == file
-            ? marked : new Entry(0, 0, file, false);
-
     /// <param name="newer">The number of newer versions.</param>
-    public Entry this[int newer] => Null is not { } entry || newer < Before(entry) ? _withIds[newer]
-        : newer == Before(entry) ? entry : _withIds[newer - 1];
-
-    public void Set(Bytes32 file, VersionMark mark, bool isThere)
-    {
-        var entry = new Entry(mark.Order, file.Prefix, file, mark.IsMarker);
-        ref var entries = ref mark.IsNull ? ref _nulls : ref _withIds;
-        entries = isThere ? entries.Add(entry) : entries.Remove(entry);
-    }
+    public KeyVersion this[int newer] => _null is not { } version || newer < _newerThanNull ? _marks![newer]
+        : newer == _newerThanNull ? version : _marks![newer - 1];
 
     /// <summary>The position that a version has or had. That of a deleted <c>null</c> version is unknown; it counts as
     /// the newest, so that a listing skips nothing.</summary>
     public (int Newer, bool IsThere) Find(string id)
     {
         if (VersionIds.PlaceOf(id) is not var (order, tie))
-            return id == VersionIds.Null && Null is { } entry ? (Before(entry), true) : (0, false);
-        var wanted = new Entry(order, tie, default, false);
-        var isBehindNull = Null is { } other && NoEntries.KeyComparer.Compare(other, wanted) < 0;
-        return (Before(wanted) + (isBehindNull ? 1 : 0), _withIds.Contains(wanted));
+            return id == VersionIds.Null && _null is not null ? (_newerThanNull, true) : (0, false);
+        var isBehindNull = _null is { } other && (other.Order, other.Tie).CompareTo((order, tie)) > 0;
+        return ((_marks?.CountNewer(order, tie) ?? 0) + (isBehindNull ? 1 : 0), _marks?.Contains(order, tie) == true);
     }
-
-    int Before(Entry entry) => _withIds.IndexOf(entry) is var at && at < 0 ? ~at : at;
-
-    public readonly record struct Entry(long Order, ulong Tie, Bytes32 File, bool IsMarker);
 }

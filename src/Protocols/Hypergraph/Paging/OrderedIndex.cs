@@ -28,8 +28,8 @@ sealed class OrderedIndex : IOrderedIndex
 
     public T? RemoveRow<T>(ReadOnlySpan<byte> key) where T : unmanaged => RowOf<T>(Remove(key));
 
-    public IEnumerable<(byte[] Key, T Row)> ScanRows<T>(byte[] prefix) where T : unmanaged
-        => Scan(prefix).Select(static entry => (entry.Key, MemoryMarshal.Read<T>(entry.Value)));
+    public IEnumerable<(byte[] Key, T Row)> ScanRows<T>(byte[] prefix, byte[]? from = null) where T : unmanaged
+        => Scan(prefix, from).Select(static entry => (entry.Key, MemoryMarshal.Read<T>(entry.Value)));
 
     public byte[]? Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {

@@ -1,32 +1,50 @@
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>An atom's node in the visibility graph: its members and the edges that contain it. Nearly all atoms have
-/// neither, and need no such object.</summary>
-sealed class AtomLinks(AtomKey key)
+/// <summary>An atom's node in the visibility graph.</summary>
+/// <param name="InvisibleMembers">Distinct members of the current record that are invisible.</param>
+/// <param name="Edges">Edges of this shard whose current record has this atom as a member.</param>
+readonly record struct LinkedAtom(bool Alive, bool Visible, int InvisibleMembers = 0, int Edges = 0);
+
+/// <summary>The visibility graph of a shard: edges and their members. Other atoms have no entry.</summary>
+sealed class AtomLinks(IndexStore store)
 {
-    SortedSet<AtomKey>? _edges;
+    readonly OrderedIndex _atoms = store.CreateIndex();
 
-    public AtomKey Key => key;
+    // The key is a member followed by its edge.
+    readonly OrderedIndex _edges = store.CreateIndex();
 
-    public bool Alive { get; set; }
+    /// <summary>In ascending order.</summary>
+    public IEnumerable<(AtomKey Key, LinkedAtom Atom)> All
+        => _atoms.ScanRows<LinkedAtom>([]).Select(static entry => (AtomKey.Read(entry.Key), entry.Row));
 
-    public bool Visible { get; set; }
-
-    /// <summary>Distinct members of the current record that are invisible.</summary>
-    public int InvisibleMembers { get; set; }
-
-    /// <summary>Distinct members of the current record.</summary>
-    public IReadOnlyList<AtomKey> Members { get; set; } = [];
-
-    /// <summary>Edges of this shard whose current record has this atom as a member.</summary>
-    public IReadOnlyCollection<AtomKey> Edges => _edges ?? (IReadOnlyCollection<AtomKey>)[];
-
-    public void AddEdge(AtomKey edge) => (_edges ??= []).Add(edge);
-
-    public void RemoveEdge(AtomKey edge) => _edges?.Remove(edge);
+    public LinkedAtom this[AtomKey key]
+    {
+        get => Find(key)!.Value;
+        set => _atoms.PutRow(key.ToArray(), value);
+    }
 
     public static IReadOnlyList<AtomKey> MembersOf(AtomContent? content)
         => content is { Members: { Count: > 0 } members }
             ? [.. members.Select(static member => member.Target).Order().Distinct()]
             : [];
+
+    public LinkedAtom? Find(AtomKey key) => _atoms.Count == 0 ? null : _atoms.FindRow<LinkedAtom>(key.ToArray());
+
+    public void Remove(AtomKey key) => _atoms.Remove(key.ToArray());
+
+    public IEnumerable<AtomKey> EdgesOf(AtomKey member)
+        => _edges.Scan(member.ToArray()).Select(static entry => AtomKey.Read(entry.Key.AsSpan(AtomKey.Length)));
+
+    /// <param name="atom">The member's node before the change.</param>
+    public void Link(AtomKey member, LinkedAtom atom, AtomKey edge)
+    {
+        if (_edges.Put([.. member.ToArray(), .. edge.ToArray()], []) is null)
+            this[member] = atom with { Edges = atom.Edges + 1 };
+    }
+
+    public void Unlink(AtomKey member, AtomKey edge)
+    {
+        if (_edges.Remove([.. member.ToArray(), .. edge.ToArray()]) is not null && this[member] is var atom)
+            this[member] = atom with { Edges = atom.Edges - 1 };
+    }
 }

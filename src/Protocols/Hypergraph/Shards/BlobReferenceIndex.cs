@@ -6,21 +6,9 @@ namespace QuilActors.Protocols.Hypergraph;
 /// 64-bit prefixes of the blob hash and the trie key, and confirms a match by reading the atom.</summary>
 sealed class BlobReferenceIndex(ShardState state, ISchemaRules rules)
 {
-    readonly Dictionary<ulong, ulong> _atoms = [];
+    readonly OrderedIndex _references = state.Indexes.CreateIndex();
 
-    // Overflow for blobs that several atoms reference.
-    readonly Dictionary<ulong, List<ulong>> _others = [];
-
-    public void Add(Bytes32 hash, AtomKey atom)
-    {
-        var place = AtomMap.PlaceOf(atom).Prefix;
-        if (_atoms.TryAdd(hash.Prefix, place) || _atoms[hash.Prefix] == place)
-            return;
-        if (!_others.TryGetValue(hash.Prefix, out var others))
-            _others.Add(hash.Prefix, others = []);
-        if (!others.Contains(place))
-            others.Add(place);
-    }
+    public void Add(Bytes32 hash, AtomKey atom) => _references.Put(KeyOf(hash, atom), []);
 
     /// <summary>Indexes all atoms of the state.</summary>
     /// <returns>Blobs of atoms that were removed.</returns>
@@ -45,31 +33,15 @@ sealed class BlobReferenceIndex(ShardState state, ISchemaRules rules)
     }
 
     /// <summary>Removes the reference of a purged atom.</summary>
-    public void Remove(Bytes32 hash, AtomKey atom)
-    {
-        var place = AtomMap.PlaceOf(atom).Prefix;
-        var others = _others.GetValueOrDefault(hash.Prefix);
-        if (others?.Remove(place) != true && _atoms.TryGetValue(hash.Prefix, out var first) && first == place)
-        {
-            _atoms.Remove(hash.Prefix);
-            if (others is [.., var next])
-            {
-                _atoms.Add(hash.Prefix, next);
-                others.Remove(next);
-            }
-        }
-        if (others?.Count == 0)
-            _others.Remove(hash.Prefix);
-    }
+    public void Remove(Bytes32 hash, AtomKey atom) => _references.Remove(KeyOf(hash, atom));
 
     /// <summary>Held while one of its atoms is alive and not striped.</summary>
     public BlobStanding Find(Bytes32 hash)
     {
-        if (!_atoms.TryGetValue(hash.Prefix, out var first))
-            return BlobStanding.Unknown;
         var standing = BlobStanding.Unknown;
-        foreach (var place in _others.GetValueOrDefault(hash.Prefix, []).Prepend(first))
+        foreach (var (key, _) in _references.Scan(BitConverter.GetBytes(hash.Prefix)))
         {
+            var place = BitConverter.ToUInt64(key, sizeof(ulong));
             foreach (var atom in state.Atoms.FindLike(place).Select(atom => atom.Read(state.Atoms.Words)))
             {
                 if (!BlobsOf(atom).Contains(hash))
@@ -81,6 +53,9 @@ sealed class BlobReferenceIndex(ShardState state, ISchemaRules rules)
         }
         return standing;
     }
+
+    static byte[] KeyOf(Bytes32 hash, AtomKey atom)
+        => [.. BitConverter.GetBytes(hash.Prefix), .. BitConverter.GetBytes(AtomMap.PlaceOf(atom).Prefix)];
 
     IEnumerable<Bytes32> BlobsOf(AtomHistory atom)
         => atom.Ops.Select(static op => op.Body).OfType<AddAtom>().Select(add => rules.BlobOf(add.Content))

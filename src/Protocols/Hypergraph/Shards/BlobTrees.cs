@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using QuilActors.Protocols.Commitments;
 using QuilActors.Protocols.Wire;
 
@@ -11,19 +12,29 @@ public sealed class BlobTrees
     /// <summary>How many trees outside the layout are kept for a later cut.</summary>
     const int SpareMax = 4096;
 
+    const int PartPages = 32;
     const byte Version = 1;
 
-    // Trees that no layout uses yet.
-    readonly Dictionary<BlobRef, PrunedTree> _others = [];
-    PagedRows<NamedBlob>? _rows;
-    PagedRows<HashedBlob> _hashed = new();
-    ChunkTree? _last;
+    readonly IndexStore _store;
+
+    // Trees that no layout uses yet: the root, then the runs.
+    OrderedIndex _others;
+    HashedPage[] _last = [];
+    ChunkLayout? _followed;
+
+    public BlobTrees()
+        : this(IndexStore.InMemory)
+    {
+    }
+
+    internal BlobTrees(IndexStore store) => (_store, _others) = (store, store.CreateIndex());
 
     /// <summary>The blobs of a layout that are not hashed yet. They may be added during the enumeration.</summary>
     public IEnumerable<BlobRef> Lacking(ChunkLayout layout)
     {
         Follow(layout);
-        return Unhashed(layout).Select(row => layout.Rows[row].Blob).Where(blob => !_others.ContainsKey(blob));
+        return Compare(layout).Where(static one => one.Tree is null).Select(static one => one.Blob)
+            .Where(blob => FindOther(blob) is null);
     }
 
     /// <param name="blob">The hashed blob.</param>
@@ -31,7 +42,7 @@ public sealed class BlobTrees
     public void Add(BlobRef blob, PrunedTree tree)
     {
         Invariant.Require(tree.LeafCount == ChunkLayout.ChunksOf(blob.Size), "a blob has the size its vertex says");
-        _others[blob] = tree;
+        AddOther(blob, new HashedBlob(tree.Root, tree.Runs.Length > 1 ? tree.Runs.ToArray() : default));
     }
 
     /// <summary>Hashes the chunks of a blob.</summary>
@@ -48,40 +59,32 @@ public sealed class BlobTrees
     public ChunkTree Build(ChunkLayout layout)
     {
         Follow(layout);
-        int[] rows = [.. Unhashed(layout)];
-        foreach (var row in rows)
-        {
-            var tree = _others[layout.Rows[row].Blob];
-            _hashed.Set(row, new HashedBlob(tree.Root, tree.Runs.Length > 1 ? tree : null));
-        }
-        foreach (var row in rows)
-            _others.Remove(layout.Rows[row].Blob);
+        var (kept, used) = (_last.ToDictionary(static hashed => hashed.Page), new List<BlobRef>());
+        using var rows = Compare(layout).Where(static one => !one.HasLeft).GetEnumerator();
+        _last = Array.ConvertAll(layout.Pages, page => kept.GetValueOrDefault(page)
+            ?? new HashedPage(_store, page, [.. Enumerable.Range(0, page.Count).Select(_ => NextTree())]));
+        used.ForEach(blob => _others.Remove(KeyOf(blob)));
         if (_others.Count > SpareMax)
-            _others.Clear();
-        if (_others.Capacity > 2 * SpareMax)
-            _others.TrimExcess();
-        return _last = new ChunkTree(layout, _hashed);
+            _others = _store.CreateIndex();
+        return new ChunkTree(layout, _last);
+
+        HashedBlob NextTree()
+        {
+            rows.MoveNext();
+            var (blob, tree, _) = rows.Current;
+            // A larger index is discarded as a whole.
+            if (tree is null && _others.Count <= 4 * SpareMax)
+                used.Add(blob);
+            return tree ?? FindOther(blob) ?? throw new KeyNotFoundException($"blob {blob.Hash} is not hashed");
+        }
     }
 
     /// <summary>Encodes the trees of the last layout, so that a restart need not read the blobs: version u8, then each
     /// blob's hash, size u32 and run hashes.</summary>
-    public byte[] ToArray()
-    {
-        var count = _last?.Layout.BlobCount ?? 0;
-        var output = new ArrayBufferWriter<byte>(8 + count * 72);
-        var writer = new CanonicalWriter(output);
-        writer.U8(Version);
-        writer.Count(count);
-        for (var place = 0; place < count; place++)
-        {
-            var blob = _last!.Layout[place];
-            writer.B32(blob.Hash);
-            writer.U32(blob.Size);
-            foreach (var run in _last.TreeOf(place).Runs[..PrunedTree.RunsOf(ChunkLayout.ChunksOf(blob.Size))])
-                writer.B32(run);
-        }
-        return output.WrittenSpan.ToArray();
-    }
+    public byte[] ToArray() => Encode(_last);
+
+    /// <summary>The same in parts of at most a few megabytes, each of which <see cref="Read"/> decodes.</summary>
+    internal IEnumerable<byte[]> ToParts() => _last.Chunk(PartPages).Select(Encode);
 
     /// <summary>Decodes the output of <see cref="ToArray"/>; empty for invalid input.</summary>
     public static IReadOnlyList<(BlobRef Blob, PrunedTree Tree)> Read(ReadOnlySpan<byte> bytes)
@@ -107,16 +110,70 @@ public sealed class BlobTrees
         return reader.Complete ? trees : [];
     }
 
-    IEnumerable<int> Unhashed(ChunkLayout layout)
-        => layout.Order.Where(row => _hashed[row].Root.IsZero && layout.Rows[row].Blob.Size > 0);
+    static byte[] Encode(HashedPage[] pages)
+    {
+        var count = pages.Sum(static hashed => hashed.Page.Count);
+        var output = new ArrayBufferWriter<byte>(8 + count * 72);
+        var writer = new CanonicalWriter(output);
+        writer.U8(Version);
+        writer.Count(count);
+        foreach (var (row, tree) in pages.SelectMany(static page => page.Read()))
+        {
+            writer.B32(row.Blob.Hash);
+            writer.U32(row.Blob.Size);
+            if (tree.Runs.IsEmpty && row.Blob.Size > 0)
+                writer.B32(tree.Root);
+            foreach (var run in tree.Runs.Span)
+                writer.B32(run);
+        }
+        return output.WrittenSpan.ToArray();
+    }
 
-    // Rows are renumbered when the shard rebuilds its blob list.
+    static byte[] KeyOf(BlobRef blob) => [.. blob.Hash.ToArray(), .. BitConverter.GetBytes(blob.Size)];
+
+    void AddOther(BlobRef blob, HashedBlob tree)
+    {
+        ReadOnlySpan<Bytes32> hashes = [tree.Root, .. tree.Runs.Span];
+        _others.Put(KeyOf(blob), MemoryMarshal.AsBytes(hashes));
+    }
+
+    HashedBlob? FindOther(BlobRef blob)
+    {
+        if (blob.Size == 0)
+            return default(HashedBlob);
+        var hashes = MemoryMarshal.Cast<byte, Bytes32>(_others.Find(KeyOf(blob)).AsSpan());
+        return hashes.IsEmpty ? null : new HashedBlob(hashes[0], hashes[1..].ToArray());
+    }
+
+    // A blob that has left may return in a later cut, or belong to another vertex now.
     void Follow(ChunkLayout layout)
     {
-        if (layout.Rows == _rows)
+        if (layout == _followed)
             return;
-        for (var place = 0; _last?.Layout.Rows == _rows && place < _last?.Layout.BlobCount; place++)
-            _others[_last.Layout[place]] = _last.TreeOf(place);
-        (_rows, _hashed) = (layout.Rows, new PagedRows<HashedBlob>());
+        foreach (var (blob, tree, _) in Compare(layout).Where(static one => one.HasLeft))
+            AddOther(blob, tree!.Value);
+        _followed = layout;
+    }
+
+    /// <summary>A merge join of the pages that a layout does not share with the last one. It returns every blob of the
+    /// new pages in order, with its tree if it had one, and the blobs that have left.</summary>
+    IEnumerable<(BlobRef Blob, HashedBlob? Tree, bool HasLeft)> Compare(ChunkLayout layout)
+    {
+        using var old = _last.ExceptBy(layout.Pages, static hashed => hashed.Page)
+            .SelectMany(static page => page.Read()).GetEnumerator();
+        var hasOld = old.MoveNext();
+        foreach (var row in layout.Pages.Except(_last.Select(static hashed => hashed.Page))
+            .SelectMany(static page => page.Read()))
+        {
+            HashedBlob? tree = null;
+            for (; tree is null && hasOld && old.Current.Row.Vertex.CompareTo(row.Vertex) <= 0; hasOld = old.MoveNext())
+            {
+                if (old.Current.Row.Blob == row.Blob) tree = old.Current.Tree;
+                else yield return (old.Current.Row.Blob, old.Current.Tree, true);
+            }
+            yield return (row.Blob, tree, false);
+        }
+        for (; hasOld; hasOld = old.MoveNext())
+            yield return (old.Current.Row.Blob, old.Current.Tree, true);
     }
 }

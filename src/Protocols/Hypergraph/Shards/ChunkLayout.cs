@@ -17,52 +17,57 @@ public sealed class ChunkLayout
     /// <summary>Bytes of a whole run.</summary>
     public const int RunBytes = PrunedTree.RunLeaves * ChunkBytes;
 
-    /// <summary>The sparse index stores the first chunk number of every 16th blob.</summary>
-    const int Stride = 16;
+    readonly IndexStore _store;
 
+    // The first blob and the first chunk of each page, and then the totals.
+    readonly int[] _firstBlob;
     readonly long[] _firstLeaf;
-    readonly long _leaves;
+    volatile LoadedPage? _loaded;
 
     /// <param name="blobs">In the order of their vertices' data addresses.</param>
     public ChunkLayout(IReadOnlyList<BlobRef> blobs)
-        : this(RowsOf(blobs), [.. Enumerable.Range(0, blobs.Count)])
+        : this(IndexStore.InMemory,
+            LayoutPage.Write(IndexStore.InMemory, blobs.Select(static blob => new NamedBlob(default, 0, blob))))
     {
     }
 
-    internal ChunkLayout(PagedRows<NamedBlob> rows, int[] order)
+    internal ChunkLayout(IndexStore store, LayoutPage[] pages)
     {
-        (Rows, Order, _firstLeaf) = (rows, order, new long[order.Length / Stride + 1]);
-        for (var i = 0; i < order.Length; i++)
+        (_store, Pages, _firstBlob, _firstLeaf) = (store, pages, new int[pages.Length + 1], new long[pages.Length + 1]);
+        foreach (var (i, page) in pages.Index())
         {
-            var size = this[i].Size;
-            (_leaves, Bytes) = (_leaves + ChunksOf(size), Bytes + size);
-            if ((i + 1) % Stride == 0)
-                _firstLeaf[(i + 1) / Stride] = _leaves;
+            (_firstBlob[i + 1], _firstLeaf[i + 1]) = (_firstBlob[i] + page.Count, _firstLeaf[i] + page.Leaves);
+            Bytes += page.Bytes;
         }
     }
 
-    public int BlobCount => Order.Length;
+    public int BlobCount => _firstBlob[^1];
 
     public ulong Bytes { get; }
 
-    public uint LeafCount => checked((uint)_leaves);
+    public uint LeafCount => checked((uint)_firstLeaf[^1]);
 
-    /// <summary>Shared with the layouts of other cuts.</summary>
-    internal PagedRows<NamedBlob> Rows { get; }
+    /// <summary>Shared with the layouts of other cuts. None is empty.</summary>
+    internal LayoutPage[] Pages { get; }
 
-    /// <summary>The row of each blob.</summary>
-    internal int[] Order { get; }
-
-    public BlobRef this[int blobIndex] => Rows[Order[blobIndex]].Blob;
+    public BlobRef this[int blobIndex]
+    {
+        get
+        {
+            var (page, row) = Locate(blobIndex);
+            return RowsOf(page)[row].Blob;
+        }
+    }
 
     public static uint ChunksOf(uint bytes) => (uint)((bytes + (long)ChunkBytes - 1) / ChunkBytes);
 
     /// <summary>Number of the first chunk of a blob.</summary>
     public uint FirstLeaf(int blobIndex)
     {
-        var first = _firstLeaf[blobIndex / Stride];
-        for (var i = blobIndex - blobIndex % Stride; i < blobIndex; i++)
-            first += ChunksOf(this[i].Size);
+        var (page, row) = Locate(blobIndex);
+        var first = _firstLeaf[page];
+        foreach (ref readonly var before in row == 0 ? [] : RowsOf(page).AsSpan(0, row))
+            first += ChunksOf(before.Blob.Size);
         return (uint)first;
     }
 
@@ -72,11 +77,14 @@ public sealed class ChunkLayout
         if (leaf >= LeafCount)
             return BlobCount;
         var near = Array.BinarySearch(_firstLeaf, leaf);
-        near = near >= 0 ? near : ~near - 1;
-        var at = near * Stride;
-        for (var end = _firstLeaf[near]; (end += ChunksOf(this[at].Size)) <= leaf;)
+        var page = near >= 0 ? near : ~near - 1;
+        // A page of empty blobs has no chunks.
+        while (_firstLeaf[page + 1] <= leaf)
+            page++;
+        var (rows, at) = (RowsOf(page), 0);
+        for (var end = _firstLeaf[page]; (end += ChunksOf(rows[at].Blob.Size)) <= leaf;)
             at++;
-        return at;
+        return _firstBlob[page] + at;
     }
 
     /// <summary>The run with a chunk, and the chunk's place in it.</summary>
@@ -103,13 +111,22 @@ public sealed class ChunkLayout
         => ListRoot.LeafHash(run * PrunedTree.RunLeaves + (uint)place, chunk);
 
     internal ChunkLayout Without(IReadOnlySet<Bytes32> hashes)
-        => hashes.Count == 0 ? this : new(Rows, [.. Order.Where(row => !hashes.Contains(Rows[row].Blob.Hash))]);
-
-    static PagedRows<NamedBlob> RowsOf(IEnumerable<BlobRef> blobs)
     {
-        var rows = new PagedRows<NamedBlob>();
-        foreach (var blob in blobs)
-            rows.Add(new NamedBlob(default, 0, blob));
-        return rows;
+        return hashes.Count == 0 ? this : new(_store, [.. Pages.SelectMany(Filter)]);
+
+        LayoutPage[] Filter(LayoutPage page)
+            => Array.FindAll(page.Read(), row => !hashes.Contains(row.Blob.Hash)) is var kept
+                && kept.Length == page.Count ? [page] : LayoutPage.Write(_store, kept);
     }
+
+    internal (int Page, int Row) Locate(int blobIndex)
+    {
+        var near = Array.BinarySearch(_firstBlob, blobIndex);
+        return near >= 0 ? (near, 0) : (~near - 1, blobIndex - _firstBlob[~near - 1]);
+    }
+
+    NamedBlob[] RowsOf(int page)
+        => (_loaded is { } last && last.Number == page ? last : _loaded = new(page, Pages[page].Read())).Rows;
+
+    sealed record LoadedPage(int Number, NamedBlob[] Rows);
 }

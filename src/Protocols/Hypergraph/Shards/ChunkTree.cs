@@ -4,25 +4,19 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>The root over the chunks of a blob; zero while it is not known, and for an empty one.</summary>
-/// <param name="Large">Null if the blob is a single run, as most are; the root is then the whole tree.</param>
-readonly record struct HashedBlob(Bytes32 Root, PrunedTree? Large);
-
 /// <summary>The two-level Merkle tree of a shard's content at a cut: a tree over each blob's chunks, and one over the
 /// blob list. Its root is the ShardEntry's chunkRoot.</summary>
 public sealed class ChunkTree
 {
-    readonly PagedRows<HashedBlob> _blobs;
     readonly PrunedTree _list;
 
     /// <param name="layout">The content.</param>
-    /// <param name="blobs">The hashes over the chunks of its blobs, by its rows.</param>
-    internal ChunkTree(ChunkLayout layout, PagedRows<HashedBlob> blobs)
+    /// <param name="pages">One for each page of the layout.</param>
+    internal ChunkTree(ChunkLayout layout, HashedPage[] pages)
     {
-        (Layout, _blobs) = (layout, blobs);
-        var count = (uint)layout.BlobCount;
-        _list = new PrunedTree(count, [.. Enumerable.Range(0, PrunedTree.RunsOf(count))
-            .Select(run => ListRoot.OfLeafHashes(Run(run)))]);
+        (Layout, Pages) = (layout, pages);
+        _list = new PrunedTree((uint)layout.BlobCount,
+            [.. LeafHashes(0).Chunk(PrunedTree.RunLeaves).Select(static run => ListRoot.OfLeafHashes(run))]);
         Root = layout.LeafCount == 0 ? Bytes32.Zero : ChunkProof.RootOf(_list.LeafCount, _list.Root);
     }
 
@@ -30,10 +24,15 @@ public sealed class ChunkTree
 
     public Bytes32 Root { get; }
 
+    internal HashedPage[] Pages { get; }
+
     /// <summary>The hashes over the chunks of one of its blobs.</summary>
     public PrunedTree TreeOf(int blob)
-        => _blobs[Layout.Order[blob]] is var hashed && hashed.Large is { } tree ? tree
-            : PrunedTree.OfRun(LeavesOf(blob), hashed.Root);
+    {
+        var (page, at) = Layout.Locate(blob);
+        var (row, tree) = Pages[page].Read().ElementAt(at);
+        return tree.TreeOf(row.Blob);
+    }
 
     /// <summary>Whether these are the leaf hashes of a run of a blob's chunks.</summary>
     public bool Holds(ChunkRun run, ReadOnlySpan<Bytes32> leafHashes) => TreeOf(run.Blob).Holds(run.Run, leafHashes);
@@ -55,20 +54,27 @@ public sealed class ChunkTree
         return new ChunkProof(_list.Prove([.. blobs.Select(static blob => (uint)blob.Key)], list), [.. openings]);
     }
 
-    /// <summary>Leaf hashes of the list of blobs.</summary>
-    Bytes32[] Run(int run)
+    static Bytes32 LeafHash(int blob, uint firstChunk, uint chunks, Bytes32 root)
     {
-        var from = run * PrunedTree.RunLeaves;
-        var (hashes, first) = (new Bytes32[Math.Min(PrunedTree.RunLeaves, Layout.BlobCount - from)],
-            Layout.FirstLeaf(from));
         Span<byte> leaf = stackalloc byte[ChunkProof.LeafBytes];
-        for (var blob = from; blob < from + hashes.Length; first += LeavesOf(blob++))
-        {
-            ChunkProof.WriteLeaf(leaf, first, LeavesOf(blob), _blobs[Layout.Order[blob]].Root);
-            hashes[blob - from] = ListRoot.LeafHash((uint)blob, leaf);
-        }
-        return hashes;
+        ChunkProof.WriteLeaf(leaf, firstChunk, chunks, root);
+        return ListRoot.LeafHash((uint)blob, leaf);
     }
 
-    uint LeavesOf(int blob) => ChunkLayout.ChunksOf(Layout[blob].Size);
+    Bytes32[] Run(int run) => [.. LeafHashes(run * PrunedTree.RunLeaves).Take(PrunedTree.RunLeaves)];
+
+    /// <summary>The leaf hashes of the list of blobs, from one blob to the end.</summary>
+    IEnumerable<Bytes32> LeafHashes(int blob)
+    {
+        var first = Layout.FirstLeaf(blob);
+        for (var (page, row) = Layout.Locate(blob); page < Pages.Length; page++, row = 0)
+        {
+            for (var (rows, roots) = (Pages[page].Page.Read(), Pages[page].Roots()); row < rows.Length; row++)
+            {
+                var chunks = ChunkLayout.ChunksOf(rows[row].Blob.Size);
+                yield return LeafHash(blob++, first, chunks, roots[row]);
+                first += chunks;
+            }
+        }
+    }
 }

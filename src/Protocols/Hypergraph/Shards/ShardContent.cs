@@ -1,37 +1,25 @@
-using QuilActors.Protocols.Wire;
+using System.Runtime.InteropServices;
 
 namespace QuilActors.Protocols.Hypergraph;
 
-/// <summary>A blob and the vertex that names it; all vertices of a shard are of one application.</summary>
-readonly record struct NamedBlob(Bytes32 Data, ushort Segment, BlobRef Blob)
-{
-    public (Bytes32, ushort) Vertex => (Data, Segment);
-
-    public int CompareTo(AtomId id) => Data.CompareTo(id.Data) is not 0 and var order ? order
-        : Segment.CompareTo(id.Segment);
-}
-
-/// <summary>The blobs of a shard's live vertices, sorted by address and updated incrementally from cut to cut. Each
-/// layout shares the rows of the previous one, so it takes four bytes per blob, and only changed atoms are
-/// read.</summary>
+/// <summary>The blobs of a shard's live vertices, sorted by address and updated incrementally from cut to cut. Only
+/// changed atoms are read, and only the pages with changes are rewritten.</summary>
 sealed class ShardContent
 {
-    /// <summary>Bounds both the rows beyond twice the blob count and the removed rows that are kept for
-    /// reuse.</summary>
-    const int SpareMax = 4096;
+    /// <summary>The rows that the external sort holds in memory.</summary>
+    const int SortedAtOnce = 8192;
 
-    readonly Dictionary<(Bytes32, ushort), int> _left = [];
-    PagedRows<NamedBlob> _rows = new();
-    int[] _order;
+    /// <summary>A rewritten page with fewer rows is joined with the next.</summary>
+    const int RowsMin = LayoutPage.RowsMax / 4;
+
+    readonly IndexStore _store;
 
     /// <summary>Reads all atoms.</summary>
-    public ShardContent(ShardCut cut)
+    public ShardContent(ShardCut cut, IndexStore store)
     {
-        foreach (var (id, blob) in cut.Blobs())
-            _rows.Add(new NamedBlob(id.Data, id.Segment, blob));
-        _order = [.. Enumerable.Range(0, _rows.Count)];
-        Array.Sort(_order, (one, other) => _rows[one].Vertex.CompareTo(_rows[other].Vertex));
-        (Cut, Layout) = (cut.Versions, new ChunkLayout(_rows, _order));
+        (_store, Cut) = (store, cut.Versions);
+        var rows = cut.Blobs().Select(static one => new NamedBlob(one.Id.Data, one.Id.Segment, one.Blob));
+        Layout = new ChunkLayout(store, LayoutPage.Write(store, Sort(rows)));
     }
 
     public VersionVector Cut { get; private set; }
@@ -39,64 +27,98 @@ sealed class ShardContent
     public ChunkLayout Layout { get; private set; }
 
     /// <param name="cut">May be earlier than, later than or concurrent with the current cut.</param>
-    /// <param name="changed">A superset of the vertices whose blob differs there, without duplicates.</param>
+    /// <param name="changed">A superset of the vertices whose blob differs there, in any order.</param>
     public void MoveTo(VersionVector cut, IEnumerable<(AtomId Id, BlobRef? Blob)> changed)
     {
-        var edits = new List<(int Place, bool IsThere, int? Row)>();
-        foreach (var (id, blob) in changed.OrderBy(static one => one.Id))
-        {
-            var (place, isThere) = Find(id);
-            if ((isThere ? _rows[_order[place]].Blob : null) == blob)
-                continue;
-            edits.Add((place, isThere, blob is { } named ? RowOf(new NamedBlob(id.Data, id.Segment, named)) : null));
-            if (isThere && _left.Count == SpareMax)
-                _left.Clear();
-            if (isThere)
-                _left[(id.Data, id.Segment)] = _order[place];
-        }
+        using var edits = Sort(changed.Select(static one
+            => new NamedBlob(one.Id.Data, one.Id.Segment, one.Blob ?? Absent))).GetEnumerator();
+        if (edits.MoveNext())
+            Layout = new ChunkLayout(_store, Edit(edits));
         Cut = cut;
-        if (edits.Count == 0)
-            return;
-        _order = Edited(edits);
-        if (_rows.Count > 2L * _order.Length + SpareMax)
-            Compact();
-        Layout = new ChunkLayout(_rows, _order);
     }
 
-    (int Place, bool IsThere) Find(AtomId id)
+    /// <summary>Marks the edit of a vertex without a blob.</summary>
+    static BlobRef Absent => new(default, uint.MaxValue);
+
+    static bool Apply(List<NamedBlob> rows, NamedBlob edit)
     {
-        var (low, high) = (0, _order.Length);
-        while (low < high)
+        var at = rows.BinarySearch(edit, NamedBlob.ByVertex);
+        if (edit.Blob == (at < 0 ? Absent : rows[at].Blob))
+            return false;
+        if (at < 0) rows.Insert(~at, edit);
+        else if (edit.Blob == Absent) rows.RemoveAt(at);
+        else rows[at] = edit;
+        return true;
+    }
+
+    // The edits are at their first item. The last page also takes those beyond its end.
+    LayoutPage[] Edit(IEnumerator<NamedBlob> edits)
+    {
+        var (pages, rows, hasEdit) = (new List<LayoutPage>(), new List<NamedBlob>(), true);
+        foreach (var page in Layout.Pages.DefaultIfEmpty())
         {
-            var middle = (low + high) >>> 1;
-            if (_rows[_order[middle]].CompareTo(id) < 0) low = middle + 1;
-            else high = middle;
+            var isLast = page is null || page == Layout.Pages[^1];
+            var isChanged = rows.Count > 0;
+            if (page is not null && (isChanged || IsEdited()))
+                rows.AddRange(page.Read());
+            for (; IsEdited(); hasEdit = edits.MoveNext())
+            {
+                isChanged |= Apply(rows, edits.Current);
+                WriteBefore(edits.Current, rows, pages);
+            }
+            if (!isChanged && page is not null)
+            {
+                pages.Add(page);
+                rows.Clear();
+            }
+            if (isLast || rows.Count >= RowsMin)
+                WriteEvenly(rows, pages);
+
+            bool IsEdited() => hasEdit && (isLast || edits.Current.Vertex.CompareTo(page!.LastVertex) <= 0);
         }
-        return (low, low < _order.Length && _rows[_order[low]].CompareTo(id) == 0);
+        return [.. pages];
     }
 
-    // Reusing a row also reuses its hashes.
-    int RowOf(NamedBlob blob) => _left.Remove(blob.Vertex, out var row) && _rows[row] == blob ? row : _rows.Add(blob);
-
-    int[] Edited(List<(int Place, bool IsThere, int? Row)> edits)
+    // Bounds the memory when very many blobs are added to one page.
+    void WriteBefore(NamedBlob edit, List<NamedBlob> rows, List<LayoutPage> pages)
     {
-        var order = new int[_order.Length + edits.Sum(static one => (one.Row is null ? 0 : 1) - (one.IsThere ? 1 : 0))];
-        var (from, to) = (0, 0);
-        foreach (var (place, isThere, row) in edits)
+        if (rows.Count > 2 * LayoutPage.RowsMax && rows[LayoutPage.RowsMax].Vertex.CompareTo(edit.Vertex) <= 0)
+            pages.Add(TakePage(rows, LayoutPage.RowsMax));
+    }
+
+    void WriteEvenly(List<NamedBlob> rows, List<LayoutPage> pages)
+    {
+        for (var left = (rows.Count + LayoutPage.RowsMax - 1) / LayoutPage.RowsMax; left > 0; left--)
+            pages.Add(TakePage(rows, rows.Count / left));
+    }
+
+    LayoutPage TakePage(List<NamedBlob> rows, int count)
+    {
+        var page = new LayoutPage(_store, CollectionsMarshal.AsSpan(rows)[..count]);
+        rows.RemoveRange(0, count);
+        return page;
+    }
+
+    // An external merge sort, whose last run stays in memory.
+    IEnumerable<NamedBlob> Sort(IEnumerable<NamedBlob> rows)
+    {
+        var runs = new PriorityQueue<IEnumerator<NamedBlob>, NamedBlob>(NamedBlob.ByVertex);
+        foreach (var some in rows.Chunk(SortedAtOnce))
         {
-            _order.AsSpan(from..place).CopyTo(order.AsSpan(to));
-            (from, to) = (isThere ? place + 1 : place, to + place - from);
-            if (row is { } added)
-                order[to++] = added;
+            Array.Sort(some, NamedBlob.ByVertex);
+            Advance((some.Length < SortedAtOnce ? some
+                : LayoutPage.Write(_store, some).SelectMany(static page => page.Read())).GetEnumerator());
         }
-        _order.AsSpan(from).CopyTo(order.AsSpan(to));
-        return order;
-    }
+        while (runs.TryDequeue(out var next, out var row))
+        {
+            yield return row;
+            Advance(next);
+        }
 
-    void Compact()
-    {
-        var rows = new PagedRows<NamedBlob>();
-        (_order, _rows) = ([.. _order.Select(row => rows.Add(_rows[row]))], rows);
-        _left.Clear();
+        void Advance(IEnumerator<NamedBlob> run)
+        {
+            if (run.MoveNext())
+                runs.Enqueue(run, run.Current);
+        }
     }
 }

@@ -47,8 +47,13 @@ public sealed class ShardReplica
     (VersionVector Until, IReadOnlyList<AtomHistory> Atoms)? _purgeCandidates;
 
     public ShardReplica(ShardName shard, ISchemaRules rules, Func<AtomKey, bool> isForeign)
+        : this(shard, rules, isForeign, IndexStore.InMemory)
     {
-        (Shard, State, _rules) = (shard, new ShardState(isForeign), rules);
+    }
+
+    internal ShardReplica(ShardName shard, ISchemaRules rules, Func<AtomKey, bool> isForeign, IndexStore indexes)
+    {
+        (Shard, State, _rules) = (shard, new ShardState(isForeign, indexes), rules);
         _snapshot = new ShardCut(VersionVector.Empty, State.Atoms, rules);
     }
 
@@ -248,10 +253,10 @@ public sealed class ShardReplica
     public ChunkLayout ContentAt(VersionVector cut)
     {
         Invariant.Require(Has(cut), "the cut is between the snapshot and the newest batches");
-        _content ??= new ShardContent(At(cut));
+        _content ??= new ShardContent(At(cut), State.Indexes);
         var changed = Between(_content.Cut, cut).Concat(Between(cut, _content.Cut))
             .Where(static batch => batch.MayChangeBlobs).SelectMany(static batch => batch.Read().Ops)
-            .Select(static op => op.Key).Where(static key => key.Kind == AtomKind.Vertex).Distinct();
+            .Where(MayChangeBlob).Select(static op => op.Key).Where(static key => key.Kind == AtomKind.Vertex);
         _content.MoveTo(cut, changed.Select(key => (key.Id, At(cut).BlobOf(key))));
         return _content.Layout;
     }
@@ -329,6 +334,9 @@ public sealed class ShardReplica
             : _snapshot.Without(gone.Select(atom => atom.Key));
         return [.. gone.Select(atom => atom.Content).OfType<AtomContent>()];
     }
+
+    // Setting an ordinary register, as every upload does for its name, cannot change a vertex's blob.
+    static bool MayChangeBlob(Op op) => op.Body is AddAtom or RemoveAtom || StripedMark.IsSetBy(op.Body);
 
     ShardCut At(VersionVector cut)
     {

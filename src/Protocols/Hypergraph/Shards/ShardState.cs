@@ -14,9 +14,9 @@ public sealed class ShardState
     const int SpareMax = 4096;
 
     readonly Func<AtomKey, bool> _isForeign;
-    readonly Dictionary<AtomKey, AtomLinks> _links = [];
-    readonly Queue<AtomKey> _watches = new();
+    readonly OrderedIndex _watches;
     readonly Queue<AtomKey> _touched = new();
+    AtomLinks _links;
 
     /// <summary>A state in which every member is in the same shard.</summary>
     public ShardState()
@@ -24,7 +24,19 @@ public sealed class ShardState
     {
     }
 
-    public ShardState(Func<AtomKey, bool> isForeign) => (_isForeign, Atoms) = (isForeign, AtomMap.Empty());
+    public ShardState(Func<AtomKey, bool> isForeign)
+        : this(isForeign, IndexStore.InMemory)
+    {
+    }
+
+    internal ShardState(Func<AtomKey, bool> isForeign, IndexStore indexes)
+    {
+        (_isForeign, Atoms, Indexes) = (isForeign, AtomMap.Empty(), indexes);
+        (_links, _watches) = (new AtomLinks(indexes), indexes.CreateIndex());
+    }
+
+    /// <summary>Holds the shard's derived data.</summary>
+    internal IndexStore Indexes { get; }
 
     /// <summary>Atoms that are alive: added, and their newest incarnation not removed.</summary>
     public int AliveCount { get; private set; }
@@ -60,23 +72,23 @@ public sealed class ShardState
         var unseen = atoms.Count - atoms.Top.Counts[filter];
         foreach (var atom in Atoms.Top.Atoms(Atoms.Words, filter))
             Touch(atom.Key);
-        _links.Clear();
+        _links = new AtomLinks(Indexes);
         (Atoms, AliveCount, VisibleCount) = (atoms, unseen, unseen);
-        var edges = new List<AtomHistory>();
+        var edges = Indexes.CreateIndex();
         foreach (var packed in atoms.Top.Atoms(atoms.Words, filter))
         {
             // An edge counts as not alive until it is refreshed below.
             if (packed.Key.Kind == AtomKind.Hyperedge)
             {
-                edges.Add(packed.Read(atoms.Words));
-                _links.Add(packed.Key, new AtomLinks(packed.Key));
+                edges.Put(packed.Key.ToArray(), []);
+                _links[packed.Key] = default;
             }
             else if (packed.Traits.HasFlag(AtomTraits.IsOneRecord) || packed.Read(atoms.Words).IsAlive)
                 Count(alive: 1, visible: 1);
             Touch(packed.Key);
         }
-        foreach (var edge in edges.OrderBy(static edge => edge.Key))
-            Refresh(edge.Key, null, edge);
+        foreach (var edge in edges.Scan([]).Select(static entry => AtomKey.Read(entry.Key)))
+            Refresh(edge, null, Find(edge)!);
     }
 
     /// <summary>Rebases the state on the result of an LSM flush.</summary>
@@ -89,25 +101,18 @@ public sealed class ShardState
     {
         if (Find(key) is not { } atom)
             return;
-        if (_links.TryGetValue(key, out var links))
+        if (_links.Find(key) is { } linked)
         {
-            if (links.Visible)
-                Lower(links);
-            var members = links.Members;
-            Relink(links, null);
-            _links.Remove(key);
-            foreach (var member in members)
+            if (linked.Visible)
+                Propagate(key, visible: false);
+            foreach (var member in AtomLinks.MembersOf(atom.Content))
             {
-                if (_links[member].Edges.Count == 0 && Atoms.FindPacked(member) is null)
+                _links.Unlink(member, key);
+                if (_links[member].Edges == 0 && Atoms.FindPacked(member) is null)
                     _links.Remove(member);
             }
-            if (links.Edges.Count > 0)
-            {
-                var placeholder = new AtomLinks(key);
-                foreach (var edge in links.Edges)
-                    placeholder.AddEdge(edge);
-                _links.Add(key, placeholder);
-            }
+            if (_links[key].Edges is > 0 and var edges) _links[key] = new LinkedAtom(false, false, Edges: edges);
+            else _links.Remove(key);
         }
         else if (atom.IsAlive)
         {
@@ -121,16 +126,14 @@ public sealed class ShardState
     /// <summary>Sets the visibility of a member that is in another shard. Idempotent.</summary>
     public void SetForeign(AtomKey key, bool visible)
     {
-        if (!_isForeign(key) || !_links.TryGetValue(key, out var links) || links.Visible == visible)
-            return;
-        if (visible) Raise(links);
-        else Lower(links);
+        if (_isForeign(key) && _links.Find(key)?.Visible == !visible)
+            Propagate(key, visible);
     }
 
     /// <summary>The ops of an atom; null if it has none.</summary>
     public AtomHistory? Find(AtomKey key) => Atoms.Find(key);
 
-    public bool IsVisible(AtomKey key) => _links.TryGetValue(key, out var links) ? links.Visible : IsAlive(key);
+    public bool IsVisible(AtomKey key) => _links.Find(key)?.Visible ?? IsAlive(key);
 
     /// <summary>Whether the atom's newest incarnation was added and not removed.</summary>
     public bool IsAlive(AtomKey key)
@@ -153,26 +156,30 @@ public sealed class ShardState
 
     /// <summary>Edges that are alive but invisible: a member is missing, removed or in a cycle.</summary>
     public IEnumerable<AtomKey> Dangling()
-        => _links.Values.Where(static links => links is { Alive: true, Visible: false })
-            .Select(static links => links.Key).Order();
+        => _links.All.Where(static one => one.Atom is { Alive: true, Visible: false }).Select(static one => one.Key);
 
     /// <summary>Foreign atoms that edges of this shard have as members, ascending.</summary>
     public IEnumerable<AtomKey> ForeignMembers()
-        => _links.Values.Where(links => links.Edges.Count > 0 && _isForeign(links.Key))
-            .Select(static links => links.Key).Order();
+        => _links.All.Where(one => one.Atom.Edges > 0 && _isForeign(one.Key)).Select(static one => one.Key);
 
     /// <summary>The next foreign atom to watch; each is returned once.</summary>
-    public bool TryTakeWatch(out AtomKey key) => TryTake(_watches, out key);
+    public bool TryTakeWatch(out AtomKey key)
+    {
+        var first = _watches.Count == 0 ? null : _watches.Scan([]).First().Key;
+        key = first is null ? default : AtomKey.Read(first);
+        return first is not null && _watches.Remove(first) is not null;
+    }
+
+    /// <summary>Queues a foreign atom for <see cref="TryTakeWatch"/>.</summary>
+    internal void Watch(AtomKey key) => _watches.Put(key.ToArray(), []);
 
     /// <summary>The next atom whose record, registers or visibility changed. An atom may come more than once.</summary>
-    public bool TryTakeTouched(out AtomKey key) => TryTake(_touched, out key);
-
-    static bool TryTake(Queue<AtomKey> queue, out AtomKey key)
+    public bool TryTakeTouched(out AtomKey key)
     {
-        if (queue.TryDequeue(out key))
+        if (_touched.TryDequeue(out key))
             return true;
-        if (queue.Capacity > SpareMax)
-            queue.TrimExcess();
+        if (_touched.Capacity > SpareMax)
+            _touched.TrimExcess();
         return false;
     }
 
@@ -198,73 +205,66 @@ public sealed class ShardState
             return;
         var change = (after.IsAlive ? 1 : 0) - (wasAlive ? 1 : 0);
         var members = isSame ? null : AtomLinks.MembersOf(after.Content);
-        if (!_links.ContainsKey(key) && members is not { Count: > 0 })
+        var known = _links.Find(key);
+        if (known is null && members is not { Count: > 0 })
         {
             Count(change, change);
             return;
         }
-        var links = LinksOf(key, wasAlive);
-        if (links.Visible)
-            Lower(links);
-        if (members is not null)
-            Relink(links, members);
+        if ((_links[key] = known ?? Unlinked(wasAlive)).Visible)
+            Propagate(key, visible: false);
+        var invisible = members is null ? _links[key].InvisibleMembers : Relink(key, before?.Content, members);
         Count(change, 0);
-        links.Alive = after.IsAlive;
-        if (links is { Alive: true, InvisibleMembers: 0 })
-            Raise(links);
+        _links[key] = _links[key] with { Alive = after.IsAlive, InvisibleMembers = invisible };
+        if (after.IsAlive && invisible == 0)
+            Propagate(key, visible: true);
     }
 
     // An atom that was not linked has no members: it is visible while it is alive.
-    AtomLinks LinksOf(AtomKey key, bool isAlive)
-    {
-        if (!_links.TryGetValue(key, out var links))
-            _links.Add(key, links = new AtomLinks(key) { Alive = isAlive, Visible = isAlive });
-        return links;
-    }
+    static LinkedAtom Unlinked(bool isAlive) => new(isAlive, isAlive);
 
-    void Relink(AtomLinks links, IReadOnlyList<AtomKey>? members)
+    // Returns the number of invisible members.
+    int Relink(AtomKey edge, AtomContent? before, IReadOnlyList<AtomKey> members)
     {
-        foreach (var member in links.Members)
-            _links[member].RemoveEdge(links.Key);
-        links.Members = members ?? [];
-        links.InvisibleMembers = 0;
-        foreach (var member in links.Members)
+        foreach (var member in AtomLinks.MembersOf(before))
+            _links.Unlink(member, edge);
+        var invisible = 0;
+        foreach (var member in members)
         {
-            var target = LinksOf(member, IsAlive(member));
-            if (_isForeign(member) && target.Edges.Count == 0)
-                _watches.Enqueue(member);
-            target.AddEdge(links.Key);
-            if (!target.Visible)
-                links.InvisibleMembers++;
+            var target = _links.Find(member) ?? Unlinked(IsAlive(member));
+            if (_isForeign(member) && target.Edges == 0)
+                Watch(member);
+            _links.Link(member, target, edge);
+            invisible += target.Visible ? 0 : 1;
         }
+        return invisible;
     }
 
-    void Raise(AtomLinks first) => Propagate(first, visible: true);
-
-    void Lower(AtomLinks first) => Propagate(first, visible: false);
-
-    void Propagate(AtomLinks first, bool visible)
+    void Propagate(AtomKey first, bool visible)
     {
-        var work = new Queue<AtomLinks>();
-        Turn(first, visible, work);
+        var work = new Queue<AtomKey>();
+        Turn(first, _links[first], visible, work);
         while (work.TryDequeue(out var atom))
         {
-            foreach (var key in atom.Edges)
+            foreach (var key in _links.EdgesOf(atom))
             {
                 var edge = _links[key];
-                edge.InvisibleMembers += visible ? -1 : 1;
+                edge = edge with { InvisibleMembers = edge.InvisibleMembers + (visible ? -1 : 1) };
                 if (visible ? edge is { Alive: true, Visible: false, InvisibleMembers: 0 } : edge.Visible)
-                    Turn(edge, visible, work);
+                    Turn(key, edge, visible, work);
+                else
+                    _links[key] = edge;
             }
         }
     }
 
-    void Turn(AtomLinks atom, bool visible, Queue<AtomLinks> work)
+    void Turn(AtomKey key, LinkedAtom atom, bool visible, Queue<AtomKey> work)
     {
-        atom.Visible = visible;
-        if (!_isForeign(atom.Key))
+        _links[key] = atom with { Visible = visible };
+        if (!_isForeign(key))
             Count(0, visible ? 1 : -1);
-        Touch(atom.Key);
-        work.Enqueue(atom);
+        Touch(key);
+        if (atom.Edges > 0)
+            work.Enqueue(key);
     }
 }
