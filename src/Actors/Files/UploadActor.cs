@@ -33,13 +33,12 @@ sealed record UploadEnded(Bytes32 UploadId, object? Answer);
 /// <summary>One attempt to upload an object or a part. It encrypts blocks, has a majority store them and records their
 /// addresses, keeping only the blocks in flight in memory. Its manager learns of its end before the client
 /// does.</summary>
-sealed class UploadActor : ReceiveActor, IDisposable
+sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
 {
     const uint BlocksMax = (uint)(FilesLimits.ObjectBytesMax / FilesLimits.BlockBytes);
 
-    /// <summary>An upload must reference an otherwise unreferenced blob within this time, or the blob may have been
-    /// swept.</summary>
-    static readonly TimeSpan NamedWithin = BlobSweeper.UnnamedMax / 2;
+    /// <summary>From this size on, replicas verify a block by its chunk root.</summary>
+    const int TreeFromBytes = 64 << 10;
 
     readonly Bytes32 _id;
     readonly Bytes32 _file;
@@ -47,6 +46,8 @@ sealed class UploadActor : ReceiveActor, IDisposable
     readonly UploadGoal _goal;
     readonly BlockCipher _cipher;
     readonly ShardClient _shards;
+    readonly DeferredVertices _vertices;
+    readonly bool _mayDefer;
     readonly SortedDictionary<uint, Block> _blocks = [];
     (Instant Since, TimeSpan SyncedAt, Task<object> Synced)? _only;
     int _inFlight;
@@ -62,9 +63,13 @@ sealed class UploadActor : ReceiveActor, IDisposable
         _goal = goal;
         _cipher = new BlockCipher(objectKey, attempt);
         _shards = new ShardClient(settings.Shards, settings.Placement);
+        _vertices = new DeferredVertices(_shards);
+        // A quota counts the vertices of blocks.
+        _mayDefer = settings.Quota.Bytes is null;
         Context.SetReceiveTimeout(settings.UploadIdle);
         Receive<StoreBlock>(Store);
         Receive<BlockEnded>(OnEnded);
+        Receive<FlushDue>(_ => Flush());
         Receive<CompleteUpload>(message => Complete(message.Md5, message.Size, "", message.Notes));
         Receive<CompletePart>(message => Complete(
             message.Md5, message.Size, message.Checksum, FilesLimits.NoNotes));
@@ -84,6 +89,8 @@ sealed class UploadActor : ReceiveActor, IDisposable
         });
     }
 
+    public ITimerScheduler Timers { get; set; } = null!;
+
     public static Props Props(
         FilesSettings settings, Bytes32 id, Bytes32 file, byte[] objectKey, UInt128 attempt, UploadGoal goal)
         => NodeProps.Of(() => new UploadActor(settings, id, file, objectKey, attempt, goal));
@@ -93,6 +100,8 @@ sealed class UploadActor : ReceiveActor, IDisposable
     // Requests still in flight to this actor are answered with the result.
     void End(object result, object? toRepeat)
     {
+        // The garbage collector finds the blocks of an abandoned upload by their vertices.
+        Flush();
         _result = result;
         Context.Parent.Tell(new UploadEnded(_id, toRepeat));
     }
@@ -120,8 +129,10 @@ sealed class UploadActor : ReceiveActor, IDisposable
             Refuse(FilesError.NoSuchUpload, "the upload no longer accepts blocks");
         else if (_inFlight >= FilesLimits.BlocksInFlightMax)
             Refuse(FilesError.Busy, $"{FilesLimits.BlocksInFlightMax} blocks of the upload are in flight");
+        else if (_vertices.Failure is { } failure)
+            Sender.Tell(failure);
         else
-            Store(message.Number, Seal(message), (uint)length, message.Lent);
+            Store(message, Seal(message));
     }
 
     SealedBlock Seal(StoreBlock message)
@@ -132,8 +143,9 @@ sealed class UploadActor : ReceiveActor, IDisposable
             : _cipher.Seal(message.Number, text);
     }
 
-    void Store(uint number, SealedBlock block, uint size, LentBytes? lent)
+    void Store(StoreBlock message, SealedBlock block)
     {
+        var (number, size) = (message.Number, (uint)message.Plaintext.Length);
         // The block number is the nonce, so it must never be reused for other bytes, even after a failed attempt.
         if (_blocks.TryGetValue(number, out var known) && (known.Hash != block.Hash || known.InFlight))
         {
@@ -156,13 +168,16 @@ sealed class UploadActor : ReceiveActor, IDisposable
         var content = isOnly ? null : FileAtoms.Block(_file, number, size, block);
         _blocks[number] = new Block(block.Hash, content?.Id.Data, size, IsStored: false, InFlight: true);
         _inFlight++;
-        var sender = Sender;
-        _ = StoreAsync(content, block, lent).PipeTo(Self, success: failed => new BlockEnded(number, failed, sender));
+        var isDeferred = _mayDefer && message.MayDeferVertex;
+        var ended = new BlockEnded(number, Sender, isDeferred ? content : null, Clock.Steady(Context.System));
+        _ = StoreAsync(isDeferred ? null : content, block, message.Lent)
+            .PipeTo(Self, success: failed => ended with { Failed = failed });
     }
 
     async Task<FilesFailed?> StoreAsync(AtomContent? content, SealedBlock block, LentBytes? lent)
     {
-        var kept = await _shards.AskAsync(new StoreBlob(block.Hash, block.Blob) { Lent = lent });
+        var tree = block.Blob.Length >= TreeFromBytes ? BlobTrees.Hash(block.Blob) : null;
+        var kept = await _shards.AskAsync(new StoreBlob(block.Hash, block.Blob) { Lent = lent, Tree = tree });
         return kept is not BlobKept ? ShardClient.FailureOf(kept)
             : content is null ? null
             : await _shards.WriteAsync([new AddAtom(content)]);
@@ -176,8 +191,21 @@ sealed class UploadActor : ReceiveActor, IDisposable
             IsStored = message.Failed is null,
             InFlight = false,
         };
+        if (message is { Failed: null, Deferred: { } vertex })
+            Defer(vertex, message.Since);
         message.Sender.Tell((object?)message.Failed ?? new BlockStored(message.Number));
     }
+
+    void Defer(AtomContent vertex, Instant since)
+    {
+        _vertices.Add(vertex, since);
+        if (_vertices.Count >= DeferredVertices.CountMax)
+            Flush();
+        else if (_vertices.Count == 1)
+            Timers.StartSingleTimer(nameof(FlushDue), new FlushDue(), DeferredVertices.WaitMax);
+    }
+
+    void Flush() => _vertices.Flush(Clock.Steady(Context.System));
 
     void Complete(byte[] md5, ulong size, string checksum, IReadOnlyDictionary<string, string> notes)
     {
@@ -202,12 +230,13 @@ sealed class UploadActor : ReceiveActor, IDisposable
             return;
         }
         var now = Clock.Now(Context.System);
-        if (_only is { } only && Clock.Steady(Context.System) - only.Since > NamedWithin)
+        if (_only is { } only && Clock.Steady(Context.System) - only.Since > DeferredVertices.NamedWithin)
         {
             Refuse(FilesError.NoSuchUpload, "the upload was idle for too long");
             return;
         }
         _committing = true;
+        Flush();
         var sender = Sender;
         _ = CommitAsync(_goal, Context.Parent, md5, size, checksum, notes, now)
             .PipeTo(Self, success: answer => new CommitEnded(answer, sender),
@@ -233,6 +262,8 @@ sealed class UploadActor : ReceiveActor, IDisposable
         IReadOnlyDictionary<string, string> notes, Instant now)
     {
         Bytes32[] blocks = [.. _blocks.Values.Select(block => block.Address).OfType<Bytes32>()];
+        if (await _vertices.Flushed is { } failed)
+            return failed;
         switch (goal)
         {
             case UploadGoal.Part part:
@@ -257,7 +288,10 @@ sealed class UploadActor : ReceiveActor, IDisposable
 
     sealed record Block(Bytes32 Hash, Bytes32? Address, uint Size, bool IsStored, bool InFlight);
 
-    sealed record BlockEnded(uint Number, FilesFailed? Failed, IActorRef Sender);
+    sealed record BlockEnded(
+        uint Number, IActorRef Sender, AtomContent? Deferred, Instant Since, FilesFailed? Failed = null);
+
+    sealed record FlushDue : INotInfluenceReceiveTimeout;
 
     sealed record CommitEnded(object Answer, IActorRef Sender);
 }

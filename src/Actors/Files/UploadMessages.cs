@@ -42,6 +42,10 @@ public sealed record StoreBlock(Bytes32 UploadId, uint Number, ReadOnlyMemory<by
     /// <summary>The pooled buffer that starts with Plaintext, if the block may be encrypted in place. Null leaves the
     /// plaintext unchanged.</summary>
     public LentBytes? Lent { get; init; }
+
+    /// <summary>The answer need not wait for the block's vertex. If writing that fails, so does the whole upload, so
+    /// this suits senders that do not retry single blocks.</summary>
+    internal bool MayDeferVertex { get; init; }
 }
 
 public sealed record BlockStored(uint Number);

@@ -180,7 +180,8 @@ public sealed class BlockWriter(FilesClient files, BlockBuffers buffers, TimePro
         try
         {
             await files.AskAsync<BlockStored>(
-                new StoreBlock(uploadId, number, block.Bytes) { Lent = block.Lent }, cancellation);
+                new StoreBlock(uploadId, number, block.Bytes) { Lent = block.Lent, MayDeferVertex = true },
+                cancellation);
             // Without an answer the actor may still read the buffer.
             block.GiveBack();
         }
