@@ -17,24 +17,32 @@ static class FileReads
         ShardClient shards, ReadOnlyMemory<byte> clusterKey, FileRow file, uint number, BlockRow block,
         DataKey? dataKey)
     {
-        // After a failure the buffer is not returned to the pool: the read may still be writing to it.
-        var lent = block.Body.Size is >= LentFromBytes and <= BlockCipher.BlockBytes ? LentBytes.Take() : null;
-        var answer = await shards.AskAsync(new ReadBlob(block.Body.Hash)
-        {
-            Into = lent?.Memory[..((int)block.Body.Size + BlockCipher.TagBytes)],
-        });
-        if (answer is not BlobBytes blob)
-            return ShardClient.FailureOf(answer);
         if (!ObjectKey.TryUnwrap(clusterKey.Span, file.Address, file.Body.WrappedKey.Span, out var key))
             return new FilesFailed(FilesError.Integrity, "cannot decrypt the object's key with this cluster key");
         if (!file.Body.TryLocate(number, out var attempt, out var inAttempt))
             return new FilesFailed(FilesError.InvalidBlock, $"the object has no block {number}");
         using var cipher = new BlockCipher(dataKey?.JoinedWith(key) ?? key, attempt.Id);
-        if (lent is not null && cipher.TryOpen(inAttempt, blob.Data.Span, lent.Memory.Span))
-            return new BlockRead(number, lent.Memory[..(blob.Data.Length - BlockCipher.TagBytes)]) { Lent = lent };
-        return lent is null && cipher.TryOpen(inAttempt, blob.Data.Span, out var plaintext)
-            ? new BlockRead(number, plaintext)
-            : new FilesFailed(FilesError.Integrity, $"cannot decrypt block {number} with the object's key");
+        // After a failure the buffer is not returned to the pool: the read may still be writing to it.
+        var lent = block.Body.Size is >= LentFromBytes and <= BlockCipher.BlockBytes ? LentBytes.Take() : null;
+        var read = new ReadBlob(block.Body.Hash)
+        {
+            Into = lent?.Memory[..((int)block.Body.Size + BlockCipher.TagBytes)],
+        };
+        // Decryption authenticates the block. Its hash is needed only after a failure, to find and repair a bad copy.
+        return await TryReadAsync(read with { SkipsHash = true }) ?? await TryReadAsync(read)
+            ?? new FilesFailed(FilesError.Integrity, $"cannot decrypt block {number} with the object's key");
+
+        async Task<object?> TryReadAsync(ReadBlob request)
+        {
+            var answer = await shards.AskAsync(request);
+            if (answer is not BlobBytes { Data: var blob })
+                return ShardClient.FailureOf(answer);
+            if (lent is null)
+                return cipher.TryOpen(inAttempt, blob.Span, out var text) ? new BlockRead(number, text) : null;
+            return cipher.TryOpen(inAttempt, blob.Span, lent.Memory.Span)
+                ? new BlockRead(number, lent.Memory[..(blob.Length - BlockCipher.TagBytes)]) { Lent = lent }
+                : null;
+        }
     }
 
     /// <returns><see cref="ObjectStat"/> or <see cref="FilesFailed"/>.</returns>
