@@ -8,8 +8,6 @@ public readonly record struct BlockSlice(uint Number, int Start, int Length);
 /// <summary>Reads a range of an object, a few blocks ahead.</summary>
 public sealed class BlockReader(FilesClient files)
 {
-    const int AheadMax = 3;
-
     /// <summary>The blocks of a range, in order. Each part of a multipart object begins a new block.</summary>
     public static IEnumerable<BlockSlice> Slices(ObjectInfo info, ulong start, ulong length)
     {
@@ -45,22 +43,25 @@ public sealed class BlockReader(FilesClient files)
         {
             // One block has nothing to overlap with, and starting a stream would cost more than reading it.
             foreach (var slice in slices)
-                await WriteAsync(await ReadAsync(info, slice, cancellation), output, cancellation);
+                await WriteAsync((slice, ReadAsync(info, slice, cancellation)), output, cancellation);
             return;
         }
         var pipeline = new BlockPipeline(files.System);
-        await pipeline.RunAsync(Source.From(slices)
+        await files.ReadAhead.DownloadAsync(ahead => pipeline.RunAsync(Source.From(slices)
             .TakeWhile(_ => !pipeline.HasFailed)
-            .SelectAsync(AheadMax, slice => ReadAsync(info, slice, cancellation))
+            .SelectAsync(ahead, slice => ReadAheadAsync(info, slice, cancellation))
             .SelectAsync(1, async next
-                => !pipeline.HasFailed && await pipeline.TryAsync(WriteAsync(next, output, cancellation))));
+                => !pipeline.HasFailed && await pipeline.TryAsync(WriteAsync(next, output, cancellation)))));
     }
 
+    Task<BlockRead> ReadAsync(ObjectInfo info, BlockSlice slice, CancellationToken cancellation)
+        => files.AskAsync<BlockRead>(new ReadBlock(info, slice.Number), cancellation);
+
     /// <summary>Does not throw: a failed read counts only after the blocks before it are written.</summary>
-    async Task<(BlockSlice Slice, Task<BlockRead> Read)> ReadAsync(
+    async Task<(BlockSlice Slice, Task<BlockRead> Read)> ReadAheadAsync(
         ObjectInfo info, BlockSlice slice, CancellationToken cancellation)
     {
-        var read = files.AskAsync<BlockRead>(new ReadBlock(info, slice.Number), cancellation);
+        var read = files.ReadAhead.ReadAsync(() => ReadAsync(info, slice, cancellation), cancellation);
         await ((Task)read).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return (slice, read);
     }

@@ -24,6 +24,8 @@ public sealed class FilesClient(AskFiles ask)
     /// <summary>Runs the streams of uploads and downloads; null outside a node.</summary>
     internal ActorSystem? System { get; init; }
 
+    internal ReadAhead ReadAhead { get; } = new();
+
     /// <exception cref="FilesException">It refused or failed.</exception>
     /// <exception cref="TimeoutException">No answer in time.</exception>
     public async Task<T> AskAsync<T>(object message, CancellationToken cancellation)

@@ -70,6 +70,35 @@ public sealed class BlockPipelineTests
         Assert.Equal(Filled(1), output.ToArray());
     }
 
+    [Fact]
+    public async Task Only_a_few_downloads_at_a_time_read_far_ahead()
+    {
+        var (shared, granted, end) = (new ReadAhead(), new List<int>(), new TaskCompletionSource());
+        Task[] running = [BeginAsync(), BeginAsync(), BeginAsync()];
+        end.SetException(new IOException("the client is gone"));
+        await Assert.ThrowsAsync<IOException>(() => Task.WhenAll(running));
+        await Assert.ThrowsAsync<IOException>(BeginAsync);
+        Assert.Equal([ReadAhead.FarBlocks, ReadAhead.FarBlocks, ReadAhead.NearBlocks, ReadAhead.FarBlocks], granted);
+
+        Task BeginAsync() => shared.DownloadAsync(ahead =>
+        {
+            granted.Add(ahead);
+            return end.Task;
+        });
+    }
+
+    [Fact]
+    public async Task A_read_over_the_limit_waits_for_an_earlier_one()
+    {
+        var (shared, slow) = (new ReadAhead(), new TaskCompletionSource<BlockRead>());
+        for (var i = 0; i < ReadAhead.ReadsMax; i++)
+            _ = shared.ReadAsync(() => slow.Task, default);
+        var next = shared.ReadAsync(static () => Task.FromResult(new BlockRead(7, default)), default);
+        Assert.False(next.IsCompleted);
+        slow.SetCanceled();
+        Assert.Equal(7u, (await next.WaitAsync(Hang.Limit)).Number);
+    }
+
     static byte[] Filled(byte value) => [.. Enumerable.Repeat(value, Block)];
 
     async Task<Dictionary<uint, TaskCompletionSource<object>>> NextAsync(int count)
