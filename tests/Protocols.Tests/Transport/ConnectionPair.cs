@@ -112,7 +112,7 @@ sealed class RecordingSide : IConnectionEvents
 }
 
 /// <summary>Keeps what one stream gets; consumes at once unless told to stall.</summary>
-sealed class RecordingSink : IStreamSink
+sealed class RecordingSink : IOptimisticSink
 {
     public ConnectionStream? Stream { get; set; }
 

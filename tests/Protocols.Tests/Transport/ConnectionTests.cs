@@ -68,6 +68,33 @@ public sealed class ConnectionTests
     }
 
     [Fact]
+    public void Data_follows_the_proposal_at_once_while_the_peer_accepts_the_protocol()
+    {
+        using var pair = new ConnectionPair();
+        pair.Run();
+        Assert.False(Send(out _));
+        Assert.True(Send(out var accepted));
+        Assert.Null(accepted.Fault);
+        Assert.Equal("ping"u8.ToArray(), pair.ListenerSide.Inbound[1].Data);
+
+        pair.ListenerSide.Protocols.Clear();
+        Assert.True(Send(out var refused));
+        Assert.Equal((1, "peer does not speak /echo"), (refused.Closings, refused.Fault));
+        Assert.False(Send(out _));
+        Assert.Equal((2, ConnectionState.Ready), (pair.ListenerSide.Inbound.Count, pair.Listener.State));
+
+        bool Send(out RecordingSink sink)
+        {
+            sink = new RecordingSink();
+            sink.Stream = pair.Dialler.OpenStream(["/echo"], sink, pair.Now);
+            sink.Stream!.OpenOptimistically();
+            var isSent = sink.Stream.TryWrite("ping"u8.ToArray());
+            pair.Run();
+            return isSent;
+        }
+    }
+
+    [Fact]
     public void A_refused_stream_is_reset()
     {
         using var pair = new ConnectionPair();

@@ -130,6 +130,16 @@ public sealed class BlobFolderTests : IDisposable
     }
 
     [Fact]
+    public async Task Bytes_that_are_not_hashed_never_replace_an_intact_blob()
+    {
+        using var store = new BlobFolder(_root);
+        var (hash, data) = Blob(1, Large);
+        await ((IBlobStore)store).PutVerifiedAsync(hash, data);
+        await ((IBlobStore)store).PutVerifiedAsync(hash, new byte[Large + 1]);
+        Assert.Equal(data, await store.GetAsync(hash));
+    }
+
+    [Fact]
     public async Task A_damaged_blob_is_noticed_and_mended_by_storing_it_again()
     {
         using var store = new BlobFolder(_root);

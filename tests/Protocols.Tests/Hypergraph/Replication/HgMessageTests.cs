@@ -14,6 +14,7 @@ public sealed class HgMessageTests
     [
         new AppendBatches(3, [new byte[] { 1, 2 }, new byte[] { 3 }]), new GetVersions(),
         new GetBatches(3, Samples.Bytes(1), 7, 1000), new GetBlob(Samples.Bytes(2)),
+        new PutBlob(Samples.Bytes(2), new byte[] { 9 }) { ChunkRoot = Samples.Bytes(3) },
         new PutBlob(Samples.Bytes(2), new byte[] { 9 }), new ProposeEntry(1, new byte[] { 1 }, Vector, 12),
         new ClaimAtom(Samples.Bytes(4), 9), new ReleaseAtom(Samples.Bytes(4), 9),
         new GetPast(1, Vector, 5), new GetVersions(3), new GetStage(3),
