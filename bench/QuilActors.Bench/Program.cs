@@ -9,6 +9,7 @@ using QuilActors.Bench.Idle;
 using QuilActors.Bench.Journal;
 using QuilActors.Bench.Mix;
 using QuilActors.Bench.Net;
+using QuilActors.Bench.Objects;
 using QuilActors.Bench.Oblivious;
 using QuilActors.Bench.Os;
 using QuilActors.Bench.S3;
@@ -32,7 +33,7 @@ IBenchSuite[] suites =
     new ChurnSuite("churn"), new ChurnSuite("soak", TimeSpan.FromMinutes(10)), new SimSuite(), new S3Suite(),
     new ClusterSuite(), new ConsensusSuite(), new ObliviousSuite(), new RatchetSuite(), new MixSuite(),
     new HypergraphSuite(), new OsSuite(), new AppsSuite(), new StorageSuite(),
-    new IdleSuite("idle", 20), new IdleSuite("idle-2gb", 2_000),
+    new IdleSuite("idle", 20), new IdleSuite("idle-2gb", 2_000), new MemorySuite(),
 ];
 var json = args.Length == 3 && args[1] == "-o" && args[2] == "json";
 if (args.Length is not (1 or 3) || (args.Length == 3 && !json)

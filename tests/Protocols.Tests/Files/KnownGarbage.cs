@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Tests.Hypergraph;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Tests.Files;
@@ -11,7 +12,7 @@ sealed class KnownGarbage
     readonly FileGarbage _garbage;
 
     public KnownGarbage(Bytes32 self, IReadOnlyList<Bytes32> members, TimeSpan grace)
-        => _garbage = new FileGarbage(self, members, grace, _known.GetValueOrDefault);
+        => _garbage = new FileGarbage(self, members, grace, _known.GetValueOrDefault, new MemoryPageFile().Store);
 
     public int SuspectCount => _garbage.SuspectCount;
 
