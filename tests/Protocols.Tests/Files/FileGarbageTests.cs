@@ -113,6 +113,19 @@ public sealed class FileGarbageTests
         Assert.Equal(default, garbage.Totals());
     }
 
+    /// <summary>A collector that restarts may get a shard's atoms from its old mailbox before the facts.</summary>
+    [Fact]
+    public void A_named_file_stays_when_the_known_atoms_are_ahead_of_the_facts()
+    {
+        AtomFact[] facts = [Fact(File(9), Nodes[0]), Fact(Block(9, 0), Nodes[0]), NameFact("k", Address(9))];
+        var garbage = new FileGarbage(Nodes[0], Nodes, Grace, key => Array.Find(facts, one => one.Content.Key == key));
+        foreach (var fact in facts.Concat(facts))
+            garbage.Apply(fact, Start);
+        garbage.Settle();
+        Assert.False(garbage.IsDue(Start + TimeSpan.FromDays(1)));
+        Assert.Equal(new BlockTotals(1, 5, 0, 0), garbage.Totals());
+    }
+
     static KnownGarbage Garbage(Bytes32 self) => new(self, Nodes, Grace);
 
     static AtomFact Fact(AtomContent content, Bytes32 author, bool alive = true)

@@ -90,7 +90,7 @@ sealed class ContactsActor : SealedActor
         {
             var wereHeard = _atoms.Now.AreHeard;
             if (_atoms.Take(changed.Shard, changed.Atoms) || wereHeard != _atoms.Now.AreHeard
-                || changed.Facts.Any(static fact => fact.Content.TypeIri == CardAtoms.Type))
+                || (wereHeard && changed.Facts.Any(static fact => fact.Content.TypeIri == CardAtoms.Type)))
                 Look();
         });
         Command<ResponseReceived>(answer =>
