@@ -149,7 +149,8 @@ sealed class BlobFiles : IDisposable
         }
     }
 
-    void Write(Bytes32 hash, ReadOnlyMemory<byte> data, bool isReadSoon)
+    /// <summary>Stores a blob on the calling thread.</summary>
+    public void Write(Bytes32 hash, ReadOnlyMemory<byte> data, bool isReadSoon)
     {
         var place = PathOf(hash);
         if (TryKeep(hash, place))
@@ -209,7 +210,7 @@ sealed class BlobFiles : IDisposable
         }
     }
 
-    string PathOf(Bytes32 hash)
+    public string PathOf(Bytes32 hash)
     {
         var name = hash.ToString();
         return Path.Combine(_root, name[..2], name[2..4], name);

@@ -1,0 +1,23 @@
+using System.Text.Json.Serialization;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Admin;
+
+/// <summary>A holder's own view of its state.</summary>
+/// <param name="Account">The public key of the account; null until it is known.</param>
+/// <param name="Revision">Of the deal; 0 before the first piece.</param>
+/// <param name="LastRequest">When a member last called; null if none has since the start.</param>
+/// <param name="Problem">A disk failure of the last ten minutes.</param>
+sealed record HolderProcessView(
+    string Name, Bytes32 Key, Bytes32? Account, uint AccountEpoch, ulong Revision, long SizeBytes, long UsedBytes,
+    long FreeBytes, long Pieces, long DamagedPieces, Instant? LastRequest, string? Problem)
+{
+    /// <summary>The addresses for <c>quil storage add</c>.</summary>
+    public IReadOnlyList<string> Addresses { get; init; } = [];
+}
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    Converters = [typeof(HexConverter), typeof(InstantConverter)])]
+[JsonSerializable(typeof(HolderProcessView))]
+sealed partial class HolderProcessJson : JsonSerializerContext;

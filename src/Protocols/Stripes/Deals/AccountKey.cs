@@ -1,0 +1,32 @@
+using System.Security.Cryptography;
+using QuilActors.Crypto.Sodium;
+using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Stripes;
+
+/// <summary>The Ed25519 key by which holders know an account. It is derived from the cluster key alone, so every member
+/// has it, and it survives a restore.</summary>
+sealed class AccountKey
+{
+    readonly byte[] _seed = new byte[Ed25519.SeedBytes];
+
+    public AccountKey(ReadOnlySpan<byte> clusterKey, SignatureScheme? signatures = null)
+    {
+        HKDF.DeriveKey(HashAlgorithmName.SHA256, clusterKey, _seed, [], "qa/account/v1"u8);
+        PublicKey = new Bytes32(Ed25519.PublicKeyFromSeed(_seed));
+        Signatures = signatures ?? SignatureScheme.Ed25519;
+    }
+
+    public Bytes32 PublicKey { get; }
+
+    /// <summary>For a simulation's signature scheme, which verifies by seed.</summary>
+    public byte[] ExportSeed() => [.. _seed];
+
+    public SignatureScheme Signatures { get; }
+
+    /// <param name="digest">A <see cref="TaggedHash"/> of what is signed.</param>
+    public byte[] Sign(Bytes32 digest) => Signatures.Sign(_seed, digest.ToArray());
+
+    public override string ToString() => PublicKey.ToString();
+}

@@ -1,0 +1,239 @@
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Stripes;
+
+/// <summary>The holder's side of <see cref="HolderRequest.ProtocolId"/>, for one account. It signs a list only if every
+/// added piece is on its disk, and deletes a listed piece only after the account has signed a list without it.
+/// </summary>
+sealed class HolderCore
+{
+    const int DeletionsPerStepMax = 32, MembersMax = 1_024;
+
+    readonly HolderOptions _options;
+    readonly IHolderDisk _disk;
+    readonly UnlistedPieces _unlisted = new();
+    readonly Dictionary<Bytes32, HolderCredential> _verified = [];
+
+    // The last revisions, each with the changes that ended it.
+    readonly List<(Bytes32 Digest, PieceList Pieces, PieceChanges Next)> _recent = [];
+
+    /// <exception cref="HolderDiskException">The disk is unreadable, or belongs to someone else.</exception>
+    public HolderCore(HolderOptions options, IHolderDisk disk)
+    {
+        (_options, _disk, Log) = (options, disk, new HolderLog(disk));
+        Scrub = new HolderScrub(disk, Log, _unlisted, options.ScrubInterval);
+        if (Log.Newest is { } bound && (bound.Holder != options.Key || bound.Account != Account))
+            throw new HolderDiskException($"the pieces belong to holder {bound.Holder} and account {bound.Account}");
+    }
+
+    public HolderLog Log { get; }
+
+    public HolderScrub Scrub { get; }
+
+    public Bytes32? Account => _options.Account ?? Log.Newest?.Account;
+
+    long UsedBytes => Log.Deal.Pieces.Bytes + _unlisted.Bytes;
+
+    /// <summary>What the settings and the disk allow.</summary>
+    public (long SizeBytes, long FreeBytes) Space()
+    {
+        var size = Math.Min(_options.SizeBytes ?? long.MaxValue, UsedBytes + _disk.FreeBytes);
+        return (size, Math.Max(0, size - UsedBytes));
+    }
+
+    /// <summary>Whether this node has shown a valid credential.</summary>
+    public bool IsMember(Bytes32 node) => _verified.ContainsKey(node);
+
+    /// <summary>Answers a request on this thread.</summary>
+    public ReadOnlyMemory<byte> Serve(Bytes32 from, byte[] request, Instant now)
+        => Begin(from, request, now).RunToEnd().Response;
+
+    /// <param name="from">The sender's key, authenticated by the transport.</param>
+    /// <param name="bytes">Must stay unchanged until the reply.</param>
+    /// <param name="now">A steady clock.</param>
+    public HolderStep Begin(Bytes32 from, ReadOnlyMemory<byte> bytes, Instant now)
+    {
+        var reader = new CanonicalReader(bytes.Span);
+        var credential = HolderCredential.Read(ref reader);
+        if (reader.Failed || !Authenticate(from, credential))
+            return HolderFault.Unauthorized;
+        if (HolderRequest.Decode(bytes[^reader.Remaining..]) is not { } request)
+            return HolderFault.Malformed;
+        return HolderStep.Guard(() => Execute(credential, request, now));
+    }
+
+    /// <summary>Deletes some dropped or expired pieces, and compacts the log. True if more work is waiting.</summary>
+    /// <exception cref="HolderDiskException">The disk failed.</exception>
+    public bool Maintain(Instant now)
+    {
+        for (var i = 0; i < DeletionsPerStepMax; i++)
+        {
+            if (_unlisted.TakeGarbage(now) is not { } root)
+            {
+                Log.CompactIfDue();
+                return false;
+            }
+            Invariant.Require(!Log.Deal.Pieces.Contains(root), "a listed piece is not deleted");
+            _disk.Delete(root);
+        }
+        return true;
+    }
+
+    bool Authenticate(Bytes32 from, HolderCredential credential)
+    {
+        if (credential.Member != from || credential.Holder != _options.Key
+            || !(Account is { } account ? credential.Account == account : _options.Founders.Contains(from)))
+            return false;
+        if (_verified.GetValueOrDefault(from) != credential && !credential.IsSigned(_options.Signatures))
+            return false;
+        if (_verified.Count >= MembersMax)
+            _verified.Clear();
+        _verified[from] = credential;
+        return true;
+    }
+
+    HolderStep Execute(HolderCredential credential, HolderRequest request, Instant now)
+    {
+        if (Log.Newest is null || credential.Epoch > Log.Newest.Epoch)
+            Log.SetNewest(credential);
+        if (request.IsWrite && credential.Epoch < Log.Newest!.Epoch)
+            return new HolderStep.Reply(HolderResponse.Of(HolderFault.Superseded, Log.Newest.Write));
+        return request switch
+        {
+            HolderRequest.Status status => Status(status),
+            HolderRequest.List list => List(list),
+            HolderRequest.Put put => Put(put, now),
+            HolderRequest.Amend amend => Amend(amend, credential),
+            HolderRequest.Get get => Get(get),
+            HolderRequest.Audit audit => Audit(audit),
+            HolderRequest.PutHeader header => PutHeader(header, credential.Epoch),
+            _ => HolderStep.Success(writer => writer.Raw(Log.Header.Span)),
+        };
+    }
+
+    HolderStep Status(HolderRequest.Status request)
+    {
+        var (size, free) = Space();
+        var changes = _recent.SkipWhile(old => old.Digest != request.Known).Select(static old => old.Next);
+        return HolderStep.Success(new HolderStatus(
+            Log.Newest!, Log.Signed, [.. changes], size, free, [.. Log.Damaged.Take(HolderStatus.DamagedMax)]).Write);
+    }
+
+    HolderStep List(HolderRequest.List request)
+    {
+        var pieces = request.Revision == Log.Deal.Digest()
+            ? Log.Deal.Pieces : _recent.Find(old => old.Digest == request.Revision).Pieces;
+        return pieces is null ? HolderFault.Conflict : HolderStep.Success(writer
+            => PieceEntry.WriteList(writer, [.. pieces.After(request.After).Take(HolderResponse.PagePiecesMax)]));
+    }
+
+    HolderStep Put(HolderRequest.Put request, Instant now)
+    {
+        var piece = new PieceEntry(request.Root, request.Piece.Length);
+        if (piece.Length is < 1 or > ErasureCode.PieceBytesMax)
+            return HolderFault.Malformed;
+        if (!Log.Deal.Pieces.Contains(piece.Root) && !_unlisted.Contains(piece.Root)
+            && UsedBytes + piece.Length > _options.SizeBytes)
+            return HolderFault.Full;
+        _unlisted.BeginWrite(piece);
+        return new HolderStep.DiskWork(() =>
+        {
+            var outcome = HolderStep.Guard(() => Write(request));
+            return new HolderStep.Update(() => OnWritten(piece, outcome, now));
+        });
+    }
+
+    HolderStep Write(HolderRequest.Put request)
+    {
+        if (StripeCodec.RootOf(request.Piece) != request.Root)
+            return HolderFault.Malformed;
+        _disk.Write(request.Root, request.Piece);
+        return HolderStep.Done;
+    }
+
+    HolderStep OnWritten(PieceEntry piece, HolderStep outcome, Instant now)
+    {
+        _unlisted.EndWrite(piece);
+        if (outcome != HolderStep.Done)
+            return outcome;
+        if (Log.Deal.Pieces.Contains(piece.Root))
+            Log.Mark([piece.Root], isDamaged: false);
+        else
+            _unlisted.Add(piece, now, isVerified: true);
+        return outcome;
+    }
+
+    HolderStep Amend(HolderRequest.Amend request, HolderCredential credential)
+    {
+        var (before, changes, next) = (Log.Deal, request.Changes, request.Next);
+        if (next.Previous != before.Digest())
+            return HolderFault.Conflict;
+        if (!next.IsSignedBy(credential.Account, request.Signature, _options.Signatures)
+            || before.Amend(changes, credential, next.Id).Manifest != next)
+            return HolderFault.Malformed;
+        if (!changes.Added.All(piece => _unlisted.CanList(piece)
+            || (before.Pieces.LengthOf(piece.Root) == piece.Length && !Log.Damaged.Contains(piece.Root))))
+            return HolderFault.Missing;
+        var signature = _options.Signatures.Sign(_options.Seed.Span, next.Digest().ToArray());
+        Log.Amend(new SignedManifest(next, request.Signature, signature), changes);
+        foreach (var root in changes.Dropped.Where(before.Pieces.Contains))
+            _unlisted.Discard(root);
+        foreach (var piece in changes.Added)
+            _unlisted.Remove(piece.Root);
+        if (_recent.Count == HolderStatus.ChangesMax)
+            _recent.RemoveAt(0);
+        _recent.Add((next.Previous, before.Pieces, changes));
+        return HolderStep.Success(writer => writer.Raw(signature));
+    }
+
+    /// <summary>Serves unlisted and damaged pieces too: the reader checks the bytes, and may have no other source.
+    /// </summary>
+    HolderStep Get(HolderRequest.Get request)
+    {
+        var (root, offset, length) = request;
+        var listed = Log.Deal.Pieces.LengthOf(root);
+        if (offset < 0 || length < 0 || (long)offset + length > (listed ?? ErasureCode.PieceBytesMax))
+            return HolderFault.Malformed;
+        return new HolderStep.DiskWork(() =>
+        {
+            var lent = _options.PoolsBuffers && length > LentBytes.Length / 4 ? LentBytes.Take() : null;
+            var response = lent?.Memory[..(1 + length)] ?? new byte[1 + length];
+            response.Span[0] = (byte)HolderFault.None;
+            if (_disk.TryRead(root, offset, response.Span[1..]))
+                return new HolderStep.Reply(response, lent);
+            lent?.GiveBack();
+            HolderStep missing = HolderFault.Missing;
+            return listed is null ? missing : Record(root, isDamaged: true, missing);
+        }, IsLong: false);
+    }
+
+    HolderStep Audit(HolderRequest.Audit request)
+    {
+        if (Log.Deal.Pieces.LengthOf(request.Root) is not { } length)
+            return HolderFault.Missing;
+        var piece = new PieceEntry(request.Root, length);
+        if (request.Chunk >= piece.Chunks)
+            return HolderFault.Malformed;
+        return new HolderStep.DiskWork(() =>
+        {
+            HolderStep reply = HolderFault.Missing;
+            var isIntact = Scrub.Verify(
+                piece, bytes => reply = HolderStep.Success(PieceProof.Create(bytes, request.Chunk).Write));
+            return Record(piece.Root, !isIntact, reply);
+        });
+    }
+
+    HolderStep PutHeader(HolderRequest.PutHeader request, uint epoch)
+    {
+        if ((epoch, request.Number).CompareTo(Log.HeaderVersion) < 0)
+            return HolderFault.Conflict;
+        Log.SetHeader((epoch, request.Number), request.Header);
+        return HolderStep.Done;
+    }
+
+    HolderStep.Update Record(Bytes32 root, bool isDamaged, HolderStep reply) => new(() =>
+    {
+        Log.Mark([root], isDamaged);
+        return reply;
+    });
+}

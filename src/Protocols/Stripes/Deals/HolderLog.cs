@@ -1,0 +1,165 @@
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Stripes;
+
+/// <summary>A holder's durable state. Each change is appended to a log before it is applied, and a snapshot replaces
+/// the log once that has doubled.</summary>
+sealed class HolderLog
+{
+    const int SlackBytes = 256 << 10, BytesPerPiece = Bytes32.Length + 4;
+
+    readonly IHolderDisk _disk;
+    readonly SortedSet<Bytes32> _damaged = [];
+    long _bytes;
+
+    /// <exception cref="HolderDiskException">The log cannot be read.</exception>
+    public HolderLog(IHolderDisk disk)
+    {
+        _disk = disk;
+        disk.ReadLog(Apply);
+        if (Deal.Pieces.Root != (Deal.Manifest?.ListRoot ?? default))
+            throw new HolderDiskException("the piece list does not match its manifest");
+    }
+
+    enum Kind : byte
+    {
+        Credential = 1,
+        Amendment,
+        Header,
+        Damage,
+        ScrubPosition,
+    }
+
+    /// <summary>Names the account and its highest epoch; null until a member has called.</summary>
+    public HolderCredential? Newest { get; private set; }
+
+    public Deal Deal { get; private set; } = Deal.None;
+
+    public SignedManifest? Signed { get; private set; }
+
+    public (uint Epoch, ulong Number) HeaderVersion { get; private set; }
+
+    public ReadOnlyMemory<byte> Header { get; private set; }
+
+    public IReadOnlySet<Bytes32> Damaged => _damaged;
+
+    public Bytes32 ScrubPosition { get; private set; }
+
+    public void SetNewest(HolderCredential credential) => Append(Record(Kind.Credential, credential.Write));
+
+    public void Amend(SignedManifest signed, PieceChanges changes) => Append(AmendmentRecord(signed, changes));
+
+    public void SetHeader((uint, ulong) version, ReadOnlyMemory<byte> header) => Append(HeaderRecord(version, header));
+
+    public void SetScrubPosition(Bytes32 root) => Append(ScrubRecord(root));
+
+    /// <summary>Ignores unlisted pieces.</summary>
+    public void Mark(IEnumerable<Bytes32> roots, bool isDamaged)
+    {
+        foreach (var batch in roots.Where(root => _damaged.Contains(root) != isDamaged && Deal.Pieces.Contains(root))
+            .Chunk(PieceChanges.CountMax))
+        {
+            // Applied first, because damage must be reported even by a disk that no longer takes writes.
+            var record = DamageRecord(batch, isDamaged);
+            Apply(record);
+            _disk.AppendLog(record);
+        }
+    }
+
+    public void CompactIfDue()
+    {
+        var snapshotBytes = BytesPerPiece * ((long)Deal.Pieces.Count + _damaged.Count);
+        if (_bytes <= 2 * snapshotBytes + SlackBytes)
+            return;
+        // Set first, so that a full disk is not tried again at once.
+        _bytes = snapshotBytes;
+        _disk.ReplaceLog(Snapshot());
+    }
+
+    IEnumerable<byte[]> Snapshot()
+    {
+        if (Newest is { } newest)
+            yield return Record(Kind.Credential, newest.Write);
+        if (Signed is { } signed)
+        {
+            foreach (var page in Deal.Pieces.Chunk(PieceChanges.CountMax).DefaultIfEmpty([]))
+                yield return AmendmentRecord(signed, new PieceChanges(page, []));
+        }
+        foreach (var page in _damaged.Chunk(PieceChanges.CountMax))
+            yield return DamageRecord(page, isDamaged: true);
+        yield return HeaderRecord(HeaderVersion, Header);
+        yield return ScrubRecord(ScrubPosition);
+    }
+
+    void Append(byte[] record)
+    {
+        _disk.AppendLog(record);
+        Apply(record);
+    }
+
+    void Apply(byte[] record)
+    {
+        _bytes += record.Length;
+        var reader = new CanonicalReader(record);
+        switch ((Kind)reader.U8())
+        {
+            case Kind.Credential:
+                Newest = HolderCredential.Read(ref reader);
+                break;
+            case Kind.Amendment:
+                Signed = SignedManifest.Read(ref reader);
+                var changes = PieceChanges.Read(ref reader);
+                Deal = new Deal(Signed.Manifest, Deal.Pieces.With(changes));
+                _damaged.ExceptWith(changes.Dropped);
+                break;
+            case Kind.Header:
+                HeaderVersion = (reader.U32(), reader.U64());
+                Header = reader.Bytes(HolderRequest.HeaderBytesMax).ToArray();
+                break;
+            case Kind.Damage:
+                Action<IEnumerable<Bytes32>> mark = reader.Flag() ? _damaged.UnionWith : _damaged.ExceptWith;
+                mark(Canonical.ReadHashes(ref reader, PieceChanges.CountMax));
+                break;
+            case Kind.ScrubPosition:
+                ScrubPosition = reader.B32();
+                break;
+            default:
+                reader.Fail();
+                break;
+        }
+        if (!reader.Complete)
+            throw new HolderDiskException("the piece list was written by a newer program");
+    }
+
+    static byte[] AmendmentRecord(SignedManifest signed, PieceChanges changes) => Record(Kind.Amendment, writer =>
+    {
+        signed.Write(writer);
+        changes.Write(writer);
+    });
+
+    static byte[] HeaderRecord((uint Epoch, ulong Number) version, ReadOnlyMemory<byte> header)
+        => Record(Kind.Header, writer =>
+        {
+            writer.U32(version.Epoch);
+            writer.U64(version.Number);
+            writer.Bytes(header.Span);
+        });
+
+    static byte[] DamageRecord(Bytes32[] roots, bool isDamaged) => Record(Kind.Damage, writer =>
+    {
+        writer.Flag(isDamaged);
+        Canonical.WriteHashes(writer, roots);
+    });
+
+    static byte[] ScrubRecord(Bytes32 root) => Record(Kind.ScrubPosition, writer => writer.B32(root));
+
+    static byte[] Record(Kind kind, Action<CanonicalWriter> fields)
+    {
+        var output = Scratch.Rent();
+        var writer = new CanonicalWriter(output);
+        writer.U8((byte)kind);
+        fields(writer);
+        return Scratch.Finish(output);
+    }
+}

@@ -1,0 +1,142 @@
+using QuilActors.Crypto.Sodium;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Stripes;
+
+/// <summary>A request to a holder. On the wire: a credential, a kind, the fields, then the <see cref="Body"/>.
+/// </summary>
+abstract record HolderRequest
+{
+    public const string ProtocolId = "/quilactors/hold/1";
+    public const int BytesMax = ErasureCode.PieceBytesMax + 1_024, HeaderBytesMax = 64 << 10;
+
+    internal enum Kind : byte
+    {
+        Status = 1,
+        List,
+        Put,
+        Amend,
+        Get,
+        Audit,
+        PutHeader,
+        GetHeader,
+    }
+
+    /// <summary>Bytes that follow the encoded fields without being copied.</summary>
+    public virtual ReadOnlyMemory<byte> Body => default;
+
+    /// <summary>Whether members of an earlier account epoch are refused.</summary>
+    public bool IsWrite => this is Put or Amend or PutHeader;
+
+    /// <summary>Everything except the <see cref="Body"/>.</summary>
+    public byte[] Encode(HolderCredential credential)
+    {
+        var output = Scratch.Rent();
+        credential.Write(new CanonicalWriter(output));
+        Write(new CanonicalWriter(output));
+        return Scratch.Finish(output);
+    }
+
+    /// <summary>Decodes what follows the credential; null if it is malformed. A body refers to the input.</summary>
+    public static HolderRequest? Decode(ReadOnlyMemory<byte> bytes)
+    {
+        var reader = new CanonicalReader(bytes.Span);
+        HolderRequest? request = (Kind)reader.U8() switch
+        {
+            Kind.Status => new Status(reader.B32()),
+            Kind.List => new List(reader.B32(), reader.Flag() ? reader.B32() : null),
+            Kind.Put => new Put(reader.B32(), bytes[^reader.Raw(reader.Remaining).Length..]),
+            Kind.Amend => new Amend(PieceChanges.Read(ref reader), DealManifest.Read(ref reader),
+                reader.Raw(Ed25519.SignatureBytes).ToArray()),
+            Kind.Get => new Get(reader.B32(), (int)reader.U32(), (int)reader.U32()),
+            Kind.Audit => new Audit(reader.B32(), reader.U32()),
+            Kind.PutHeader => new PutHeader(reader.U64(), reader.Bytes(HeaderBytesMax).ToArray()),
+            Kind.GetHeader => new GetHeader(),
+            _ => null,
+        };
+        return reader.Complete ? request : null;
+    }
+
+    protected abstract void Write(CanonicalWriter writer);
+
+    /// <param name="Known">The digest of the revision that the sender has.</param>
+    internal sealed record Status(Bytes32 Known) : HolderRequest
+    {
+        protected override void Write(CanonicalWriter writer)
+        {
+            writer.U8((byte)Kind.Status);
+            writer.B32(Known);
+        }
+    }
+
+    /// <param name="Revision">The digest of the current or a recent revision.</param>
+    internal sealed record List(Bytes32 Revision, Bytes32? After) : HolderRequest
+    {
+        protected override void Write(CanonicalWriter writer)
+        {
+            writer.U8((byte)Kind.List);
+            writer.B32(Revision);
+            writer.Flag(After is not null);
+            if (After is { } after)
+                writer.B32(after);
+        }
+    }
+
+    internal sealed record Put(Bytes32 Root, ReadOnlyMemory<byte> Piece) : HolderRequest
+    {
+        public override ReadOnlyMemory<byte> Body => Piece;
+
+        protected override void Write(CanonicalWriter writer)
+        {
+            writer.U8((byte)Kind.Put);
+            writer.B32(Root);
+        }
+    }
+
+    internal sealed record Amend(PieceChanges Changes, DealManifest Next, byte[] Signature) : HolderRequest
+    {
+        protected override void Write(CanonicalWriter writer)
+        {
+            writer.U8((byte)Kind.Amend);
+            Changes.Write(writer);
+            Next.Write(writer);
+            writer.Raw(Signature);
+        }
+    }
+
+    internal sealed record Get(Bytes32 Root, int Offset, int Length) : HolderRequest
+    {
+        protected override void Write(CanonicalWriter writer)
+        {
+            writer.U8((byte)Kind.Get);
+            writer.B32(Root);
+            writer.U32((uint)Offset);
+            writer.U32((uint)Length);
+        }
+    }
+
+    internal sealed record Audit(Bytes32 Root, uint Chunk) : HolderRequest
+    {
+        protected override void Write(CanonicalWriter writer)
+        {
+            writer.U8((byte)Kind.Audit);
+            writer.B32(Root);
+            writer.U32(Chunk);
+        }
+    }
+
+    internal sealed record PutHeader(ulong Number, ReadOnlyMemory<byte> Header) : HolderRequest
+    {
+        protected override void Write(CanonicalWriter writer)
+        {
+            writer.U8((byte)Kind.PutHeader);
+            writer.U64(Number);
+            writer.Bytes(Header.Span);
+        }
+    }
+
+    internal sealed record GetHeader : HolderRequest
+    {
+        protected override void Write(CanonicalWriter writer) => writer.U8((byte)Kind.GetHeader);
+    }
+}

@@ -1,0 +1,104 @@
+using QuilActors.Crypto.Files;
+using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Blobs;
+
+namespace QuilActors.Storage.Pieces;
+
+/// <summary>A holder's disk: a file per piece, and <c>deal.log</c>. The list is kept beside the pieces, not in a
+/// journal, so both are moved, lost and restored together. The folder is created at the first write.</summary>
+sealed class PieceFolder : IHolderDisk, IDisposable
+{
+    public const string Name = "pieces", LogName = "deal.log";
+
+    readonly string _data, _root;
+    readonly long _reserveBytes;
+    readonly RecordLogFile _log;
+    readonly Lock _opening = new();
+    BlobFiles? _files;
+
+    /// <param name="data">The node's data folder, which the caller has locked.</param>
+    /// <param name="reserveBytes">Space to leave free, capped at half of the disk.</param>
+    public PieceFolder(string data, long reserveBytes)
+    {
+        (_data, _root, _reserveBytes) = (data, Path.GetFullPath(Path.Combine(data, Name)), reserveBytes);
+        _log = new RecordLogFile(Path.Combine(_root, LogName));
+    }
+
+    public long FreeBytes => Guard(() =>
+    {
+        var drive = new DriveInfo(Directory.Exists(_root) ? _root : _data);
+        return Math.Max(0, drive.AvailableFreeSpace - Math.Min(_reserveBytes, drive.TotalSize / 2));
+    });
+
+    public void Write(Bytes32 root, ReadOnlyMemory<byte> piece)
+        => Guard(() => Open().Write(root, piece, isReadSoon: true));
+
+    public bool TryRead(Bytes32 root, int offset, Span<byte> destination)
+    {
+        try
+        {
+            using var file = NativeFiles.OpenUnlocked(Open().PathOf(root));
+            while (!destination.IsEmpty && RandomAccess.Read(file, destination, offset) is > 0 and var read)
+            {
+                destination = destination[read..];
+                offset += read;
+            }
+            return destination.IsEmpty;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return e is FileNotFoundException or DirectoryNotFoundException ? false : throw Failure(e);
+        }
+    }
+
+    public void Delete(Bytes32 root) => Guard(() => Open().Delete(root));
+
+    public IReadOnlyList<PieceEntry> List(byte first) => Guard(() => Open().List(first)
+        .ConvertAll(static file => new PieceEntry(file.Hash, int.CreateSaturating(file.Length))));
+
+    public void ReadLog(Action<byte[]> apply) => Guard(() => _log.Read(apply));
+
+    public void AppendLog(byte[] record) => Guard(() =>
+    {
+        Open();
+        _log.Append(record);
+    });
+
+    public void ReplaceLog(IEnumerable<byte[]> records) => Guard(() => _log.Replace(records));
+
+    public void Dispose() => _files?.Dispose();
+
+    BlobFiles Open()
+    {
+        lock (_opening)
+        {
+            if (_files is not null)
+                return _files;
+            _files = new BlobFiles(_root, bytes => bytes <= FreeBytes
+                ? null : new HolderDiskException($"the disk of {_root} is full", isFull: true), static _ => { });
+            NativeFiles.SyncName(_root);
+            return _files;
+        }
+    }
+
+    static void Guard(Action work) => Guard(() =>
+    {
+        work();
+        return true;
+    });
+
+    static T Guard<T>(Func<T> work)
+    {
+        try
+        {
+            return work();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw Failure(e);
+        }
+    }
+
+    static HolderDiskException Failure(Exception e) => new(e.Message, DiskFull.Is(e), e);
+}
