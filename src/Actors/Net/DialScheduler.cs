@@ -59,7 +59,7 @@ sealed class DialScheduler
             if (!_failed.TryGetValue(address, out var rest))
                 rest = new DialBackoff { Until = now };
             if (rest.Until <= now)
-                _entries.Add(new Entry(address, dial.Source, rest) { Request = wish });
+                _entries.Add(new Entry(address, dial.Source, rest) { Request = wish, BackoffMax = dial.BackoffMax });
         }
         return _entries.Count > before ? null : "it failed a moment ago";
     }
@@ -118,7 +118,7 @@ sealed class DialScheduler
             return null;
         entry.Backoff.WasReached = false;
         entry.Backoff.Lengthen(now, chance,
-            entry.Peer is { } peer && _silent.Contains(peer) ? NetLimits.RedialSilentMax : NetLimits.RedialMax);
+            entry.Peer is { } peer && _silent.Contains(peer) ? NetLimits.RedialSilentMax : entry.BackoffMax);
         if (entry.Request is { } wish)
         {
             Remember(entry);
@@ -292,6 +292,8 @@ sealed class DialScheduler
         public PeerSource Source { get; } = source;
 
         public DialBackoff Backoff { get; } = rest;
+
+        public TimeSpan BackoffMax { get; init; } = NetLimits.RedialMax;
 
         public PeerId? Peer { get; set; } = address.Peer;
 

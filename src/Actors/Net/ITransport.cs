@@ -111,6 +111,13 @@ public interface IPeerStream
     /// <summary>Half-close after what is queued.</summary>
     void CloseWrite();
 
+    /// <summary>Writes and half-closes, in one packet where the transport can.</summary>
+    internal void WriteLast(ReadOnlyMemory<byte> head, ReadOnlyMemory<byte> bytes)
+    {
+        TryWrite(head, bytes);
+        CloseWrite();
+    }
+
     void Reset(string reason);
 
     /// <summary>Gives the peer credit for bytes that are used.</summary>

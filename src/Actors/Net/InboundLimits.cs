@@ -6,6 +6,9 @@ sealed class InboundLimits
     int _pings, _channels;
     long _bytes;
 
+    /// <summary>A visitor may open streams only for the built-in protocols.</summary>
+    internal bool IsVisitor { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     internal bool TryTakePing() => TryTake(ref _pings, NetLimits.PingStreamsPerPeerMax);
 
     internal void ReleasePing() => Interlocked.Decrement(ref _pings);

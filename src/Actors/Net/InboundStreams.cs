@@ -34,8 +34,10 @@ sealed class InboundStreams(NetState state, IPeerConnection connection, InboundL
 
     IStreamSink? Registered(IPeerStream stream, ProtocolEntry protocol)
     {
+        if (limits.IsVisitor)
+            return null;
         if (!protocol.IsChannel)
-            return new RequestSink(stream, protocol, limits, session);
+            return new RequestSink(stream, protocol, limits, session) { Strangers = state.BudgetOf(connection.Remote) };
         return limits.TryTakeChannel() ? new FrameSink(stream, protocol, limits, session) : null;
     }
 }

@@ -24,5 +24,8 @@ public sealed record NetSettings
     /// <summary>How records of addresses are signed and checked.</summary>
     public SignatureScheme Signatures { get; init; } = SignatureScheme.Ed25519;
 
+    /// <summary>Whether this node asks its peers to treat it as one of their <see cref="Visitors"/>.</summary>
+    internal bool IsVisitor { get; init; }
+
     public DiscoverySettings Discovery { get; init; } = new();
 }

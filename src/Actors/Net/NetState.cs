@@ -23,6 +23,8 @@ sealed class NetState(ITransport transport, NetSettings settings, NodeIdentity i
 
     /// <summary>Indexed by the <see cref="Reach"/> of the requesting peer's address.</summary>
     volatile IdentifyInfo[] _identify = [];
+    volatile ImmutableHashSet<PeerId> _trusted = [];
+    readonly InboundLimits _strangers = new();
     ulong _recordSequence;
 
     internal ITransport Transport { get; } = transport;
@@ -44,6 +46,14 @@ sealed class NetState(ITransport transport, NetSettings settings, NodeIdentity i
 
     /// <summary>The registered protocols, excluding the built-in ones.</summary>
     internal IEnumerable<string> Protocols => _protocols.Keys;
+
+    internal void Trust(PeerId peer) => _trusted = _trusted.Add(peer);
+
+    /// <summary>Whether this node is a visitor to which the peer has not authenticated.</summary>
+    internal bool IsStranger(PeerId peer) => Settings.IsVisitor && !_trusted.Contains(peer);
+
+    /// <summary>The request budget that the peer shares with other strangers, if it is one.</summary>
+    internal InboundLimits? BudgetOf(PeerId peer) => IsStranger(peer) ? _strangers : null;
 
     internal ProtocolEntry? Find(string protocolId) => _protocols.GetValueOrDefault(protocolId);
 
@@ -101,7 +111,7 @@ sealed class NetState(ITransport transport, NetSettings settings, NodeIdentity i
         {
             Key = key,
             Listening = addresses,
-            Protocols = [.. BuiltIn, .. _protocols.Keys],
+            Protocols = [.. BuiltIn, .. _protocols.Keys, .. Settings.IsVisitor ? [Visitors.Marker] : (string[])[]],
             ProtocolVersion = IdentifyInfo.ProtocolVersionText,
             Agent = Settings.Agent,
             SignedRecord = SignedPeerRecord.Seal(key, Identity.Seed.Span, _recordSequence, addresses,

@@ -114,6 +114,9 @@ public sealed record DialOnce(IReadOnlyList<Multiaddr> Addresses, PeerSource Sou
         : this([address], source)
     {
     }
+
+    /// <summary>The longest time for which a failure makes further requests for these addresses fail.</summary>
+    internal TimeSpan BackoffMax { get; init; } = NetLimits.RedialMax;
 }
 
 /// <summary>Answers <see cref="DialOnce"/>.</summary>

@@ -13,13 +13,14 @@ namespace QuilActors.Actors.Net;
 public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
 {
     readonly NetState _state;
-    readonly Dictionary<PeerId, IActorRef> _sessions = [];
+    readonly Dictionary<PeerId, SessionUp> _sessions = [];
     readonly Dictionary<PeerId, PeerInfo> _infos = [];
     readonly Dictionary<PeerId, int> _renewalsAtStart = [];
     readonly ConnectionEnds _ends = new(), _refused = new();
     readonly IRandomSource _random;
     readonly PeerLivenessMonitor _watch;
     readonly DuplicateKeyDetector _duplicateKey = new();
+    readonly Visitors _visitors;
     int _renewals;
     IActorRef _peers = ActorRefs.Nobody;
     IActorRef _discovery = ActorRefs.Nobody;
@@ -29,6 +30,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         _state = state;
         _random = NodeChance.Of(Context.System).Random.Fork("net");
         _watch = new PeerLivenessMonitor(state.Settings.SilentAfter);
+        _visitors = new Visitors(state.Dials);
         Receive<ConnectionUp>(OnConnectionUp);
         Receive<DialFailed>(OnDialFailed);
         Receive<InboundFailed>(OnInboundFailed);
@@ -38,6 +40,8 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         {
             if (_watch.Poll(Context.System, _state.Dials))
                 Redial();
+            foreach (var idle in _visitors.Idle(Clock.Steady(Context.System)))
+                Disconnect(idle, "the visitor is idle");
         });
         Receive<ListenerBound>(OnListenerBound);
         Receive<InterfacesFound>(OnInterfaces);
@@ -57,6 +61,9 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         Receive<RegisterChannelHandler>(r => Register(new ProtocolEntry(
             r.ProtocolId, r.Handler, true, Math.Min(r.FrameBytesMax, NetLimits.MessageBytesMax), 0)));
         Receive<SendRequest>(OnSendRequest);
+        Receive<SendVisitorRequest>(OnVisitorRequest);
+        Receive<DialEnded>(_visitors.OnDialEnded);
+        Receive<TrustPeer>(trust => _state.Trust(trust.Peer));
         Receive<OpenChannel>(OnOpenChannel);
         Receive<SendFrame>(OnSendFrame);
         Receive<CloseChannel>(close => SessionOf(close.Peer)?.Forward(close));
@@ -67,6 +74,10 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
+
+    IEnumerable<PeerInfo> Peers => _infos.Values.Where(info => !_visitors.Contains(info.Id));
+
+    int PeerCount => _infos.Count - _visitors.Count;
 
     /// <summary>The props of /user/net. The actor starts the transport; the caller disposes it.</summary>
     public static Props Props(NetSettings settings, ITransport transport, NodeIdentity identity)
@@ -81,7 +92,8 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         ["listening"] = _state.Listening.Select(address => $"{address}"),
         ["told on site"] = _state.AddressesFor(Reach.Site).Select(address => $"{address}"),
         ["told everywhere"] = _state.AddressesFor(Reach.Everywhere).Select(address => $"{address}"),
-        ["peers"] = _infos.Values.OrderBy(info => info.Id).Select(info => $"{info.Id} {info.Direction}"),
+        ["peers"] = Peers.OrderBy(info => info.Id).Select(info => $"{info.Id} {info.Direction}"),
+        ["visitors"] = _visitors.Count,
         ["peers at most"] = _state.Settings.PeersMax,
         ["addresses kept"] = _state.Dials.Count,
         ["dials under way"] = _state.Dials.InFlight,
@@ -134,6 +146,8 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         {
             var now = Clock.Steady(Context.System);
             _state.Dials.OnPeerConnected(connection.Remote, now, connection.Direction == PeerDirection.Inbound);
+            if (!_infos.ContainsKey(connection.Remote) && _visitors.Expects(connection.Remote))
+                _visitors.Add(connection.Remote, now);
             _infos.TryAdd(connection.Remote, new PeerInfo(
                 connection.Remote, [connection.RemoteAddress], connection.Direction, [], "",
                 Clock.Now(Context.System), null)
@@ -144,16 +158,23 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         Redial();
     }
 
-    /// <summary>At the limit, evicts the newest unconfigured inbound peer to admit a configured one.</summary>
+    /// <summary>At the limit, evicts the newest unconfigured inbound peer to admit a configured one. A visitor
+    /// evicts its oldest stranger for anyone, so that idle connections cannot lock its account out.</summary>
     bool HasRoomFor(PeerId peer)
     {
-        if (_infos.Count < _state.Settings.PeersMax)
+        if (PeerCount < _state.Settings.PeersMax || _visitors.Expects(peer))
             return true;
-        if (!_state.Dials.IsKept(peer) || _infos.Values
+        if (Peers.Where(info => _state.IsStranger(info.Id)).OrderBy(info => (info.ConnectedSince, info.Id))
+            .ElementAtOrDefault(PeerCount - _state.Settings.PeersMax) is { } oldest)
+        {
+            Disconnect(oldest.Id, "too many peers");
+            return true;
+        }
+        if (!_state.Dials.IsKept(peer) || Peers
             .Where(info => info.Source == PeerSource.Inbound && !_state.Dials.IsKept(info.Id))
             .MaxBy(info => (info.ConnectedSince, info.Id)) is not { } stranger)
             return false;
-        SessionOf(stranger.Id)?.Tell(new DisconnectFrom(stranger.Id, "a kept peer needs its place"));
+        Disconnect(stranger.Id, "a kept peer needs its place");
         return true;
     }
 
@@ -182,11 +203,46 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
     /// <summary>Pushes identify if it changed while the session was starting.</summary>
     void OnSessionUp(SessionUp up)
     {
-        _sessions[up.Peer] = up.Session;
-        _watch.OnSessionUp(up);
+        _sessions[up.Peer] = up;
+        _visitors.OnSessionUp(up);
         if (_renewalsAtStart.Remove(up.Peer, out var atStart) && atStart != _renewals)
             up.Session.Tell(new PushIdentify());
+        if (!_visitors.Contains(up.Peer))
+            Announce(up);
+    }
+
+    void Announce(SessionUp up)
+    {
+        _watch.OnSessionUp(up);
         Context.System.EventStream.Publish(new PeerConnected(up.Peer));
+    }
+
+    void Withdraw(PeerId peer)
+    {
+        _discovery.Tell(new SessionGone(peer));
+        _watch.OnGone(peer);
+        _state.Observed.Forget(peer);
+        Context.System.EventStream.Publish(new PeerDisconnected(peer));
+    }
+
+    /// <summary>Makes a peer a visitor, or the reverse, if its identify message says so.</summary>
+    void Classify(PeerInfo info)
+    {
+        var isVisitor = info.Protocols.Contains(Visitors.Marker);
+        if (info.Protocols.Count == 0 || isVisitor == _visitors.Contains(info.Id))
+            return;
+        if (isVisitor)
+        {
+            Withdraw(info.Id);
+            if (!_visitors.Add(info.Id, Clock.Steady(Context.System)))
+                Disconnect(info.Id, "too many visitors");
+            return;
+        }
+        _visitors.Forget(info.Id);
+        if (_sessions.TryGetValue(info.Id, out var up))
+            Announce(up);
+        if (PeerCount > _state.Settings.PeersMax && !_state.Dials.IsKept(info.Id))
+            Disconnect(info.Id, "too many peers");
     }
 
     void OnDialFailed(DialFailed failed)
@@ -211,6 +267,9 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
     {
         var info = changed.Info;
         _infos[info.Id] = info;
+        Classify(info);
+        if (_visitors.Contains(info.Id))
+            return;
         _discovery.Tell(changed);
         _state.Dials.Learn(info.Id, info.DialAddresses, Clock.Steady(Context.System));
         if (_state.TryLearn(info))
@@ -220,14 +279,12 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
     /// <summary>Published by the actor that also sends peer lists, so no stale list can follow the event.</summary>
     void OnSessionGone(SessionGone gone)
     {
-        _discovery.Tell(gone);
         _sessions.Remove(gone.Peer);
-        _watch.OnGone(gone.Peer);
         _infos.Remove(gone.Peer);
-        _state.Observed.Forget(gone.Peer);
         _renewalsAtStart.Remove(gone.Peer);
         _state.Dials.OnPeerGone(gone.Peer, Clock.Steady(Context.System), NextJitter());
-        Context.System.EventStream.Publish(new PeerDisconnected(gone.Peer));
+        if (!_visitors.OnGone(gone.Peer))
+            Withdraw(gone.Peer);
         Redial();
     }
 
@@ -259,8 +316,8 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
     {
         _renewals++;
         _state.Renew((ulong)Clock.Now(Context.System).UnixMilliseconds);
-        foreach (var session in _sessions.Values)
-            session.Tell(new PushIdentify());
+        foreach (var up in _sessions.Values)
+            up.Session.Tell(new PushIdentify());
     }
 
     void OnSendRequest(SendRequest request)
@@ -269,6 +326,30 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
             session.Forward(request);
         else
             Sender.Tell(new RequestFailed(request.To, "not connected"));
+    }
+
+    void OnVisitorRequest(SendVisitorRequest visit)
+    {
+        var (request, now) = (visit.Request, Clock.Steady(Context.System));
+        _visitors.OnUsed(request.To, now);
+        if (request.To == _state.Identity.PeerId)
+            SendToOwnHandler(request);
+        else if (SessionOf(request.To) is { } session)
+            session.Forward(request);
+        else if (_visitors.Enqueue(request, Sender) && !_infos.ContainsKey(request.To))
+        {
+            _visitors.Dial(request.To, visit.Addresses, Self, now);
+            Redial();
+        }
+    }
+
+    void SendToOwnHandler(SendRequest request)
+    {
+        byte[] payload = [.. request.Payload.Span, .. request.Rest.Span];
+        if (_state.Find(request.ProtocolId) is { } protocol)
+            protocol.Handler.Forward(new RequestReceived(request.To, protocol.Id, payload));
+        else
+            Sender.Tell(new RequestFailed(request.To, $"this node does not serve {request.ProtocolId}"));
     }
 
     void OnOpenChannel(OpenChannel open)
@@ -298,7 +379,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         var address = dial.Addresses[0];
         if (address.Peer is { } peer && (peer == _state.Identity.PeerId || _infos.ContainsKey(peer)))
             Sender.Tell(new DialEnded(address, null));
-        else if (_infos.Count >= _state.Settings.PeersMax)
+        else if (PeerCount >= _state.Settings.PeersMax)
             Sender.Tell(new DialEnded(address, "too many peers"));
         else if (_state.Dials.AddOnce(dial, Sender, Clock.Steady(Context.System)) is { } fault)
             Sender.Tell(new DialEnded(address, fault));
@@ -321,7 +402,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
             Timers.Cancel(nameof(RedialDue));
     }
 
-    PeerList List() => new([.. _infos.Values.OrderBy(i => i.Id)
+    PeerList List() => new([.. Peers.OrderBy(i => i.Id)
         .Select(info => info with { Silence = _watch.SilenceOf(info.Id) })])
     {
         Self = _state.Identity.PeerId,
@@ -330,7 +411,9 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         Refused = _refused.Counts,
     };
 
-    IActorRef? SessionOf(PeerId peer) => _sessions.GetValueOrDefault(peer);
+    IActorRef? SessionOf(PeerId peer) => _sessions.GetValueOrDefault(peer)?.Session;
+
+    void Disconnect(PeerId peer, string reason) => SessionOf(peer)?.Tell(new DisconnectFrom(peer, reason));
 
     /// <summary>A random number in [0, 1).</summary>
     double NextJitter() => (_random.Next() >> 11) * (1.0 / (1ul << 53));

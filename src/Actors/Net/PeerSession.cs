@@ -194,6 +194,9 @@ sealed class PeerSession : ReceiveActor, IWithTimers
             info = info with { SignedRecord = null };
         _identified = received.IsPush ? _identified.With(info) : info;
         TellInfo();
+        _limits.IsVisitor = _identified.Protocols?.Contains(Visitors.Marker) == true;
+        if (_limits.IsVisitor)
+            return;
         Context.System.EventStream.Publish(
             new PeerIdentified(_peer, _identified.Agent ?? "", _identified.Protocols ?? []));
     }
@@ -269,7 +272,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers
             return;
         Timers.Cancel(ended.Number);
         pending.Sender.Tell(ended.Payload is { } payload
-            ? new ResponseReceived(_peer, payload)
+            ? new ResponseReceived(_peer, payload) { Lent = ended.Lent }
             : new RequestFailed(_peer, ended.Fault ?? "torn"));
     }
 
@@ -300,7 +303,8 @@ sealed class PeerSession : ReceiveActor, IWithTimers
         }
         var protocol = request.Protocol;
         _responders.Add(new Responder(Context.System, request.Stream, protocol.ResponseBytesMax,
-            Clock.Steady(Context.System) + NetLimits.ResponseDeadline));
+            Clock.Steady(Context.System) + NetLimits.ResponseDeadline)
+        { Sink = request.Sink });
         protocol.Handler.Tell(
             new RequestReceived(_peer, protocol.Id, request.Payload) { Lent = request.Lent }, _responders[^1]);
         if (!Timers.IsTimerActive(nameof(ResponseLate)))

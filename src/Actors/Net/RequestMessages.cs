@@ -25,7 +25,11 @@ public sealed record SendRequest(PeerId To, string ProtocolId, ReadOnlyMemory<by
 }
 
 /// <summary>The peer's whole answer to a <see cref="SendRequest"/>.</summary>
-public sealed record ResponseReceived(PeerId From, ReadOnlyMemory<byte> Payload);
+public sealed record ResponseReceived(PeerId From, ReadOnlyMemory<byte> Payload)
+{
+    /// <summary>The pooled buffer of a block-sized payload. The receiver may return it once, when done.</summary>
+    internal LentBytes? Lent { get; init; }
+}
 
 /// <summary>A request failed: not connected, unknown protocol, refused, too long, timed out or reset.</summary>
 public sealed record RequestFailed(PeerId To, string Reason);
@@ -39,7 +43,11 @@ public sealed record RequestReceived(PeerId From, string ProtocolId, ReadOnlyMem
 
 /// <summary>The answer to a <see cref="RequestReceived"/>, told to its Sender. After
 /// <see cref="NetLimits.ResponseDeadline"/> it is too late: the stream is reset.</summary>
-public sealed record SendResponse(ReadOnlyMemory<byte> Payload);
+public sealed record SendResponse(ReadOnlyMemory<byte> Payload)
+{
+    /// <summary>The payload's pooled buffer, which is returned once it has been sent.</summary>
+    internal LentBytes? Lent { get; init; }
+}
 
 /// <summary>Sent instead of <see cref="SendResponse"/> to reset the stream. The peer never sees the reason.</summary>
 public sealed record RefuseRequest(string Reason);

@@ -12,6 +12,8 @@ sealed class Responder(ActorSystem system, IPeerStream stream, int responseBytes
 
     public Instant Deadline => deadline;
 
+    public RequestSink? Sink { get; init; }
+
     public bool IsEnded => Volatile.Read(ref _open) is null;
 
     public override ActorPath Path => field ??= Provider.TempPath();
@@ -28,8 +30,8 @@ sealed class Responder(ActorSystem system, IPeerStream stream, int responseBytes
                 Refuse($"the response of {bytes} bytes exceeds the limit of {responseBytesMax}");
                 break;
             case SendResponse response when Interlocked.Exchange(ref _open, null) is { } open:
-                open.TryWrite(Uvarint.Encode((ulong)response.Payload.Length), response.Payload);
-                open.CloseWrite();
+                Sink?.Response = response.Lent;
+                open.WriteLast(Uvarint.Encode((ulong)response.Payload.Length), response.Payload);
                 break;
             case RefuseRequest refuse:
                 Refuse(refuse.Reason);

@@ -73,7 +73,7 @@ sealed record LookDue;
 sealed record PingReturned : IDeadLetterSuppression;
 
 sealed record InboundRequest(
-    ProtocolEntry Protocol, IPeerStream Stream, ReadOnlyMemory<byte> Payload, LentBytes? Lent)
+    ProtocolEntry Protocol, IPeerStream Stream, ReadOnlyMemory<byte> Payload, LentBytes? Lent, RequestSink Sink)
     : IDeadLetterSuppression;
 
 sealed record InboundFrame(ProtocolEntry Protocol, IPeerStream Stream, byte[] Frame, int Credit)
@@ -81,7 +81,8 @@ sealed record InboundFrame(ProtocolEntry Protocol, IPeerStream Stream, byte[] Fr
 
 sealed record InboundChannelEnded(ProtocolEntry Protocol, string Reason) : IDeadLetterSuppression;
 
-sealed record RequestEnded(long Number, ReadOnlyMemory<byte>? Payload, string? Fault) : IDeadLetterSuppression;
+sealed record RequestEnded(long Number, ReadOnlyMemory<byte>? Payload, string? Fault, LentBytes? Lent = null)
+    : IDeadLetterSuppression;
 
 sealed record RequestLate(long Number);
 

@@ -71,26 +71,46 @@ abstract class OneMessageSink(IPeerStream stream, int bytesMax) : StreamSink(str
 sealed class RequestSink(IPeerStream stream, ProtocolEntry protocol, InboundLimits limits, IActorRef session)
     : OneMessageSink(stream, protocol.InboundBytesMax)
 {
-    int _held;
+    /// <summary>Enough for a request that authenticates its sender, even while strangers use up their budget.</summary>
+    const int UnsharedBytes = 1_024;
 
-    public override void OnClosed(string? fault) => limits.ReleaseBytes(_held);
+    int _held, _shared;
+
+    /// <summary>A further budget, which all unauthenticated peers share.</summary>
+    public InboundLimits? Strangers { get; init; }
+
+    /// <summary>The response's buffer. Set it before the response is written.</summary>
+    public LentBytes? Response { get; set; }
+
+    public override void OnClosed(string? fault)
+    {
+        limits.ReleaseBytes(_held);
+        Strangers?.ReleaseBytes(_shared);
+        if (fault is null)
+            Response?.GiveBack();
+    }
 
     protected override bool TryHold(int bytes)
     {
         if (!limits.TryHoldBytes(bytes))
             return false;
         _held += bytes;
+        if (Strangers is null || _held <= UnsharedBytes)
+            return true;
+        if (!Strangers.TryHoldBytes(bytes))
+            return false;
+        _shared += bytes;
         return true;
     }
 
     protected override void OnMessage(ReadOnlyMemory<byte> message, LentBytes? lent)
-        => session.Tell(new InboundRequest(protocol, Stream, message, lent), ActorRefs.NoSender);
+        => session.Tell(new InboundRequest(protocol, Stream, message, lent, this), ActorRefs.NoSender);
 }
 
 /// <summary>Our request: writes it when open, collects the response.</summary>
 sealed class ResponseSink(
     IPeerStream stream, long number, SendRequest request, int responseBytesMax, IActorRef session)
-    : OneMessageSink(stream, responseBytesMax)
+    : OneMessageSink(stream, responseBytesMax), IOptimisticSink
 {
     // Released once written: it may be as large as a file block, and the response may be slow.
     SendRequest? _request = request;
@@ -117,15 +137,15 @@ sealed class ResponseSink(
         if (_isLarge && Stream.UnsentBytes > 0)
             Stream.Reset("answered before the request was read");
         else
-            End(message, null);
+            End(message, null, lent);
     }
 
-    void End(ReadOnlyMemory<byte>? payload, string? fault)
+    void End(ReadOnlyMemory<byte>? payload, string? fault, LentBytes? lent = null)
     {
         if (_done)
             return;
         _done = true;
-        session.Tell(new RequestEnded(number, payload, fault), ActorRefs.NoSender);
+        session.Tell(new RequestEnded(number, payload, fault, lent), ActorRefs.NoSender);
     }
 }
 

@@ -29,6 +29,16 @@ sealed class TcpStream(TcpConnection connection) : IPeerStream
         return taken;
     }
 
+    void IPeerStream.WriteLast(ReadOnlyMemory<byte> head, ReadOnlyMemory<byte> bytes)
+    {
+        lock (connection.Gate)
+        {
+            _stream?.TryWrite(head, bytes);
+            _stream?.CloseWrite();
+        }
+        connection.WakeHere();
+    }
+
     public void CloseWrite()
     {
         lock (connection.Gate)

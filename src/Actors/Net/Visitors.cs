@@ -1,0 +1,117 @@
+using Akka.Actor;
+using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Net;
+
+/// <summary>To /user/net: like <see cref="SendRequest"/>, but dials these addresses if there is no connection. A
+/// request to this node goes to its own handler, whose <see cref="SendResponse"/> is then the answer.</summary>
+sealed record SendVisitorRequest(SendRequest Request, IReadOnlyList<string> Addresses);
+
+/// <summary>To /user/net of a visitor: this peer has authenticated, so the limits for strangers do not apply.</summary>
+sealed record TrustPeer(PeerId Peer);
+
+/// <summary>The peer manager's record of visitors: nodes, such as holders, that only answer our requests. They appear
+/// in no peer list or event, so they take no part in gossip, sync or clock agreement.</summary>
+sealed class Visitors(DialScheduler dials)
+{
+    /// <summary>Listed in a visitor's identify message. No stream uses it.</summary>
+    public const string Marker = "/quilactors/visitor/1";
+
+    /// <summary>The limit for connected visitors to which this node has never sent a request.</summary>
+    public const int StrangersMax = 64;
+
+    public static readonly TimeSpan IdleAfter = TimeSpan.FromMinutes(5);
+
+    readonly SortedDictionary<PeerId, Instant> _lastUsed = [];
+    readonly HashSet<PeerId> _expected = [];
+    readonly Dictionary<PeerId, string> _lastFault = [];
+    readonly Dictionary<PeerId, List<(SendRequest Request, IActorRef Asker)>> _waiting = [];
+
+    public int Count => _lastUsed.Count;
+
+    public bool Contains(PeerId peer) => _lastUsed.ContainsKey(peer);
+
+    /// <summary>Whether a new connection counts as a visitor's until identify says otherwise.</summary>
+    public bool Expects(PeerId peer) => _expected.Contains(peer);
+
+    /// <returns>False if there are too many strangers now.</returns>
+    public bool Add(PeerId peer, Instant now)
+    {
+        _lastUsed[peer] = now;
+        return Expects(peer) || _lastUsed.Keys.Count(other => !Expects(other)) <= StrangersMax;
+    }
+
+    /// <summary>The node turned out to be an ordinary peer.</summary>
+    public void Forget(PeerId peer)
+    {
+        _lastUsed.Remove(peer);
+        _expected.Remove(peer);
+    }
+
+    /// <returns>Whether it was a visitor.</returns>
+    public bool OnGone(PeerId peer)
+    {
+        Fail(peer, "connection lost");
+        return _lastUsed.Remove(peer);
+    }
+
+    public void OnUsed(PeerId peer, Instant now)
+    {
+        if (!Contains(peer))
+            return;
+        _lastUsed[peer] = now;
+        _expected.Add(peer);
+    }
+
+    public IEnumerable<PeerId> Idle(Instant now)
+        => _lastUsed.Where(pair => now - pair.Value >= IdleAfter).Select(static pair => pair.Key);
+
+    /// <summary>Queues a request until its peer has a session. True if it is the first that waits.</summary>
+    public bool Enqueue(SendRequest request, IActorRef asker)
+    {
+        var isFirst = _waiting.TryAdd(request.To, []);
+        if (_waiting[request.To] is { Count: < NetLimits.RequestsPerPeerMax } queue)
+            queue.Add((request, asker));
+        else
+            asker.Tell(new RequestFailed(request.To, "too many requests under way"));
+        return isFirst;
+    }
+
+    /// <param name="manager">Gets the <see cref="DialEnded"/>.</param>
+    public void Dial(PeerId peer, IReadOnlyList<string> texts, IActorRef manager, Instant now)
+    {
+        Multiaddr[] addresses = [.. texts
+            .Select(text => Multiaddr.TryParse(text, out var address) ? address.WithPeer(peer) : null)
+            .OfType<Multiaddr>()];
+        if (addresses.Length == 0)
+        {
+            Fail(peer, "not connected");
+            return;
+        }
+        _expected.Add(peer);
+        // Only requests cause dials, and a holder that is back must be readable at once.
+        var dial = new DialOnce(addresses, PeerSource.Configured) { BackoffMax = NetLimits.RedialMin };
+        if (dials.AddOnce(dial, manager, now) is { } refusal)
+            Fail(peer, _lastFault.GetValueOrDefault(peer, refusal));
+    }
+
+    public void OnDialEnded(DialEnded ended)
+    {
+        if (ended is { Fault: { } fault, Address.Peer: { } peer })
+            Fail(peer, _lastFault[peer] = fault);
+    }
+
+    public void OnSessionUp(SessionUp up)
+    {
+        _lastFault.Remove(up.Peer);
+        foreach (var (request, asker) in _waiting.Remove(up.Peer, out var queue) ? queue : [])
+            up.Session.Tell(request, asker);
+    }
+
+    void Fail(PeerId peer, string reason)
+    {
+        foreach (var (_, asker) in _waiting.Remove(peer, out var queue) ? queue : [])
+            asker.Tell(new RequestFailed(peer, reason));
+    }
+}
