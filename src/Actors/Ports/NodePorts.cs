@@ -9,6 +9,7 @@ using QuilActors.Actors.Topics;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Ports;
 
@@ -54,6 +55,15 @@ public sealed record NodePorts
 
     /// <summary>How long the blocks of a deleted or overwritten object are kept for reads in progress.</summary>
     public TimeSpan GarbageGrace { get; init; } = TimeSpan.FromMinutes(10);
+
+    /// <summary>Null for a member that cannot hold pieces.</summary>
+    internal HolderPorts? Holder { get; init; }
+
+    /// <summary>Null for the defaults of the genesis profile.</summary>
+    internal StorageTuning? Storage { get; init; }
+
+    /// <summary>The content of the root access key's file, which recovery points include.</summary>
+    internal ReadOnlyMemory<byte> RootAccessKey { get; init; }
 
     internal ScrubSettings Scrub { get; init; } = new();
 

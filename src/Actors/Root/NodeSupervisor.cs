@@ -12,11 +12,13 @@ using QuilActors.Actors.Proving;
 using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Scores;
 using QuilActors.Actors.Shards;
+using QuilActors.Actors.Stripes;
 using QuilActors.Actors.Systems;
 using QuilActors.Actors.Topics;
 using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Rollback;
+using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 
@@ -62,6 +64,11 @@ public static class NodeSupervisor
             ClusterKey = ports.ClusterKey,
             RandomBytes = ports.RandomBytes,
         }, ports.HasServices ? new(ports, net, consensus, shards) : null);
+        if (ports.Holder is { } holder)
+        {
+            var own = holder with { Account = new AccountKey(ports.ClusterKey.Span).PublicKey };
+            system.ActorOf(HolderActor.Props(ports.Identity, ports.Signatures, own, net), "holder");
+        }
         var actors = new NodeActors(net, topics, consensus, shards, files)
         {
             Upgrade = system.ActorOf(UpgradeActor.Props(ports, net, consensus), "upgrade"),
@@ -76,6 +83,7 @@ public static class NodeSupervisor
         var probes = new ProbeSettings(ports.Genesis.MemberKeys, ports.Genesis.Placement, ports.HasServices)
         {
             RunsApps = ports.HasServices && ports.Apps is not null,
+            SlotMilliseconds = ports.Genesis.Profile.SlotMilliseconds,
         };
         system.ActorOf(AdminActor.Props(ports.Admin with { Probes = probes }, actors, ports.Feed), "admin");
         return actors;

@@ -1,0 +1,57 @@
+using Akka.Actor;
+using QuilActors.Actors.Shards;
+using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Stripes;
+using QuilActors.Storage.Ports;
+
+namespace QuilActors.Actors.Stripes;
+
+/// <summary>From the catalog to its parent, once: the account has, or has had, a holder.</summary>
+sealed record StorageInUse;
+
+/// <summary>/user/storage/catalog: answers <see cref="CatalogQuery"/>. It indexes nothing until the account has a
+/// holder or the first query comes, and then leaves that to a child.</summary>
+sealed class CatalogActor : ReceiveActor, IWithTimers
+{
+    static readonly TimeSpan RestartAfter = TimeSpan.FromSeconds(1);
+
+    readonly Props _indexerProps;
+    readonly IActorRef _shards;
+    IActorRef? _indexer;
+    bool _isInUse;
+
+    CatalogActor(IActorRef shards, ShardPlacement first, Props indexer)
+    {
+        (_shards, _indexerProps) = (shards, indexer);
+        Receive<AtomsChanged>(changed =>
+        {
+            if (_isInUse || first.Around(changed.Shard).ShardOf(StorageAtoms.Root.Id.Data) != changed.Shard
+                || changed.Atoms?.FindPacked(StorageAtoms.Root) is null)
+                return;
+            (_isInUse, _indexer) = (true, _indexer ?? StartIndexer());
+            Context.Parent.Tell(new StorageInUse());
+        });
+        Receive<CatalogQuery>(query => (_indexer ??= StartIndexer()).Forward(query));
+        Receive<Terminated>(_ => Timers.StartSingleTimer(nameof(Rebuild), new Rebuild(), RestartAfter));
+        Receive<Rebuild>(_ => _indexer = StartIndexer());
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    public static Props Props(NodePorts ports, IActorRef shards)
+        => Props(shards, ports.Genesis.Placement, () => ports.Indexes.CreateIndex(), ports.Blobs);
+
+    public static Props Props(IActorRef shards, ShardPlacement first, Func<IOrderedIndex> newIndex, IBlobStore blobs)
+        => NodeProps.Of(() => new CatalogActor(
+            shards, first, NodeProps.Of(() => new CatalogIndexer(shards, first, newIndex, blobs))));
+
+    protected override void PreStart() => _shards.Tell(new SubscribeAtoms(Self));
+
+    // A restarted indexer would keep its mailbox, and mistake a small update in it for a whole shard.
+    protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Stop);
+
+    IActorRef StartIndexer() => Context.Watch(Context.ActorOf(_indexerProps, "indexer"));
+
+    sealed record Rebuild;
+}
