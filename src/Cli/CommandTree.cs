@@ -9,6 +9,7 @@ using QuilActors.Cli.Earn;
 using QuilActors.Cli.Env;
 using QuilActors.Cli.Frame;
 using QuilActors.Cli.Fs;
+using QuilActors.Cli.Holder;
 using QuilActors.Cli.Hypergraph;
 using QuilActors.Cli.Journal;
 using QuilActors.Cli.Key;
@@ -123,7 +124,8 @@ static class CommandTree
             ("network", [
                 NodeCommand.Build(context), MeshCommand.Build(context), FrameCommand.Build(context),
                 ShardCommand.Build(context), ClusterCommand.Build(context), UpgradeCommand.Build(context)]),
-            ("storage", [new StorageVerbs(context).Build(), BackupCommand.Build(context)]),
+            ("storage", [new StorageVerbs(context).Build(), HolderCommand.Build(context),
+                BackupCommand.Build(context)]),
             ("inspection", [
                 LogCommand.Build(context), EventsCommand.Build(context), JournalCommand.Build(context),
                 SnapshotCommand.Build(context), DeadLettersCommand.Build(context), PaletteCommand.Build(context)]),

@@ -19,8 +19,10 @@ using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Transport;
 using QuilActors.Storage.Blobs;
+using QuilActors.Storage.Pieces;
 using QuilActors.Storage.Placement;
 using QuilActors.Storage.Shelves;
 
@@ -98,9 +100,7 @@ public sealed class Node : IAsyncDisposable
         var vdf = VdfSetup.Arithmetics(settings.Vdf);
         VdfSetup.Require(settings.Vdf, genesis.Profile);
 
-        var transport = new TcpTransport(new ConnectionIdentity(identity.PublicKey.ToArray(), identity.Seed.Span,
-            RandomNumberGenerator.GetBytes(32), settings.P2p.Security), TimeProvider.System,
-            new TcpSettings { Faults = settings.Links });
+        var transport = Transport(settings, identity);
         _cleanups.Push(transport.DisposeAsync);
         var disk = cluster?.Disk ?? OwnDisk(settings.Node.Data);
         if (!DataFolder.TryRestrict(settings.Node.Data))
@@ -137,6 +137,10 @@ public sealed class Node : IAsyncDisposable
             SupportedLevel = () => cluster?.View.Now.SupportedLevel ?? ChainLevel.Highest,
             RequireLevel = store.Actors.Database!.RequireLevel,
             ClusterKey = SecretFile.ReadKey(settings.Node.ClusterKeyFile),
+            RootAccessKey = SecretFile.Read(settings.Node.AccessKeyFile),
+            Storage = settings.Steward.Over(StorageTuning.Of(genesis.Profile)),
+            // Pieces stay on one disk, so a node that can fail over to another machine holds none.
+            Holder = store.Shared is null ? OwnPieces(settings) : null,
             GarbageGrace = settings.Files.Gc.Grace,
             Quota = new(settings.Files.Quota.Bytes, settings.Files.Quota.Objects),
             Scrub = settings.Files.Scrub,
@@ -219,6 +223,14 @@ public sealed class Node : IAsyncDisposable
         return new Vault(store.KeySlots, key, RandomNumberGenerator.GetBytes);
     }
 
+    HolderPorts OwnPieces(NodeSettings settings)
+    {
+        // The larger reserve leaves room for new blocks when pieces have filled the disk.
+        var folder = new PieceFolder(settings.Node.Data, 8 * BlobFolder.ReserveBytes);
+        Own(folder);
+        return HolderNode.PortsOf(settings.Holder, folder);
+    }
+
     BlobFolder OwnDisk(string data)
     {
         var folder = DataFolder.OpenBlobs(data);
@@ -281,7 +293,11 @@ public sealed class Node : IAsyncDisposable
             return ValueTask.CompletedTask;
         });
 
-    static NetSettings Net(P2pSettings p2p) => new()
+    internal static TcpTransport Transport(NodeSettings settings, NodeIdentity identity) => new(
+        new ConnectionIdentity(identity.PublicKey.ToArray(), identity.Seed.Span, RandomNumberGenerator.GetBytes(32),
+            settings.P2p.Security), TimeProvider.System, new TcpSettings { Faults = settings.Links });
+
+    internal static NetSettings Net(P2pSettings p2p) => new()
     {
         Listen = [new Multiaddr(
             p2p.Listen.AddressFamily == System.Net.Sockets.AddressFamily.InterNetworkV6 ? HostKind.Ip6 : HostKind.Ip4,

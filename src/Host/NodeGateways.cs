@@ -74,7 +74,7 @@ sealed class NodeGateways(
         var graphs = GraphSetup.Open(settings.Node.Data, settings.Hg.Query, ports, actors.Shards, system);
         onStop(graphs.DisposeAsync);
         return new NodeServices(actors.Files, new FilesClient(AskFilesAsync) { System = system },
-            ServicesClient.Of(actors.Files, new(ports.Genesis.Filter, ports.ClusterKey)), graphs, rootKey,
+            ServicesClient.Of(actors.Files, new(ports.Genesis.FirstFilter, ports.ClusterKey)), graphs, rootKey,
             new NetworkTimeProvider(system), logs, new GatewayMetrics(meter));
     }
 
@@ -95,7 +95,7 @@ sealed class NodeGateways(
         var lambda = new Lazy<LambdaGateway>(() => new(platform, node.Services));
         var s3 = new S3Settings
         {
-            OwnerId = ports.Genesis.Filter.ToString(),
+            OwnerId = ports.Genesis.FirstFilter.ToString(),
             FormerOwnerId = ports.Identity.Address.ToString(),
             Limits = new AdmissionLimits { BodyBlocksMax = BodyBlocksMax },
         };

@@ -74,7 +74,7 @@ public sealed class CommandTests
     [InlineData("p2p { peers-max = 64 }", 2, "FILE:1:1  p2p  is not read: it belongs under quil: quil.p2p\n")]
     [InlineData("QUIL { P2P { Peers-Max = 64 } }", 2, "FILE:1:1  QUIL  is not read; did you mean \"quil\"?\n")]
     [InlineData("quil.os.replicas = 3", 0,
-        "warning: quil.os.replicas has no effect: every member holds every block; remove it (FILE:1:")]
+        "warning: quil.os.replicas has no effect: set the redundancy with `quil storage code`; remove it (FILE:1:")]
     [InlineData("quil.P2P.Peers-Max = 64", 2, "did you mean \"p2p\"?\n")]
     [InlineData("quil.blossomsub.gossip-factor = 0,25", 2, "FILE:1:37: the end of the text where")]
     [InlineData("quil.blossomsub.heartbeat-interval = 1", 2, "needs a unit: ns, us, ms, s, m, h, d")]

@@ -32,6 +32,11 @@ static class RunCommand
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
             var parent = parsed.GetValue(ExitWithParent)
                 ? WatchStandardInput(stop, settings.Links) : Task.CompletedTask;
+            if (settings.Holder.IsStandalone)
+            {
+                await HolderNode.RunAsync(settings, context.Output, stop.Token);
+                return ExitCode.Ok;
+            }
             await using var cluster = settings.Cluster is null
                 ? null
                 : await MachineCluster.StartAsync(settings, context.Output);

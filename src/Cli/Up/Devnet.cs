@@ -9,7 +9,10 @@ namespace QuilActors.Cli.Up;
 /// <param name="layout">Folders and ports.</param>
 /// <param name="allowWrite">Whether actors may be changed from outside.</param>
 /// <param name="sets">Settings of all nodes, as pairs <c>path=value</c>.</param>
-sealed class Devnet(DevnetLayout layout, bool allowWrite, IReadOnlyList<string>? sets = null) : IDisposable
+/// <param name="holders">From <see cref="LocalHolders.Prepare"/>.</param>
+sealed class Devnet(
+    DevnetLayout layout, bool allowWrite, IReadOnlyList<string>? sets = null, IReadOnlyList<NodeLayout>? holders = null)
+    : IDisposable
 {
     /// <summary>Shutdown timeouts for a stalled node and for any node. Both are shorter than the deadline of
     /// <see cref="StopSignals"/>.</summary>
@@ -22,6 +25,11 @@ sealed class Devnet(DevnetLayout layout, bool allowWrite, IReadOnlyList<string>?
 
     public IReadOnlyList<ChildNode> Nodes { get; } = [.. layout.Nodes
         .Select(n => new ChildNode(n, allowWrite, sets))];
+
+    public IReadOnlyList<ChildNode> Holders { get; } = [.. (holders ?? [])
+        .Select(holder => new ChildNode(holder, allowWrite: false, sets))];
+
+    IEnumerable<ChildNode> All => Nodes.Concat(Holders);
 
     /// <summary>How long a restart waits. By then the node responds, has exited, or is replaying a long
     /// journal.</summary>
@@ -50,20 +58,20 @@ sealed class Devnet(DevnetLayout layout, bool allowWrite, IReadOnlyList<string>?
 
     public void Start()
     {
-        foreach (var node in Nodes)
+        foreach (var node in All)
             node.TryStart();
     }
 
-    public ChildNode? Find(string name) => Nodes.FirstOrDefault(n => n.Layout.Name == name);
+    public ChildNode? Find(string name) => All.FirstOrDefault(n => n.Layout.Name == name);
 
-    /// <summary>The first node that exited unexpectedly, if any.</summary>
-    public ChildNode? FindCrashed() => Failed() is [var first, ..] ? first : null;
+    /// <summary>The first member that exited unexpectedly, if any.</summary>
+    public ChildNode? FindCrashed() => Failed().Except(Holders).FirstOrDefault();
 
     /// <summary>All nodes that ended by themselves or could not be started.</summary>
     public IReadOnlyList<ChildNode> Failed()
     {
         lock (_downOnPurpose)
-            return [.. Nodes.Where(n => n.HasEnded && !_downOnPurpose.Contains(n))];
+            return [.. All.Where(n => n.HasEnded && !_downOnPurpose.Contains(n))];
     }
 
     public async Task KillAsync(ChildNode node, CancellationToken cancel)
@@ -115,7 +123,7 @@ sealed class Devnet(DevnetLayout layout, bool allowWrite, IReadOnlyList<string>?
     }
 
     static IEnumerable<int> PortsOf(DevnetLayout layout, NodeLayout node)
-        => layout.HasTls ? node.Ports.Append(node.TlsPort) : node.Ports;
+        => layout.HasTls && layout.Nodes.Contains(node) ? node.Ports.Append(node.TlsPort) : node.Ports;
 
     async Task WhileItStartsAsync(ChildNode node)
     {
@@ -137,14 +145,14 @@ sealed class Devnet(DevnetLayout layout, bool allowWrite, IReadOnlyList<string>?
     public async Task<IReadOnlyList<string>> StopAsync()
     {
         lock (_downOnPurpose)
-            _downOnPurpose.UnionWith(Nodes);
-        var clean = await Task.WhenAll(Nodes.Select(n => n.StopAsync(StallTimeout, StopTimeout)));
-        return [.. Nodes.Where((_, i) => !clean[i]).Select(n => n.Layout.Name)];
+            _downOnPurpose.UnionWith(All);
+        var clean = await Task.WhenAll(All.Select(n => n.StopAsync(StallTimeout, StopTimeout)));
+        return [.. All.Where((_, i) => !clean[i]).Select(n => n.Layout.Name)];
     }
 
     public void Dispose()
     {
-        foreach (var node in Nodes)
+        foreach (var node in All)
             node.Dispose();
         _oneOrder.Dispose();
     }

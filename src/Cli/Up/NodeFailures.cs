@@ -1,6 +1,6 @@
 namespace QuilActors.Cli.Up;
 
-/// <summary>Reports each failure of a node once. The network ends only when all of its nodes have failed.</summary>
+/// <summary>Reports each failure of a node once. The network ends only when all of its members have failed.</summary>
 sealed class NodeFailures(Devnet devnet, Action<string> complain)
 {
     readonly HashSet<(ChildNode Node, int Start)> _reported = [];
@@ -9,7 +9,7 @@ sealed class NodeFailures(Devnet devnet, Action<string> complain)
     /// </exception>
     public void RequireSurvivor()
     {
-        var failed = devnet.Failed();
+        var failed = devnet.Failed().Except(devnet.Holders).ToList();
         if (failed.Count == devnet.Nodes.Count)
             throw failed.MinBy(node => _reported.Contains((node, node.Starts)))!.WhyEnded();
     }

@@ -1,3 +1,4 @@
+using QuilActors.Cli.Holder;
 using QuilActors.Cli.Node;
 using QuilActors.Cli.Run;
 using QuilActors.Host.Setup;
@@ -10,6 +11,9 @@ static class UpCommand
     public static Command Build(CliContext context)
     {
         var nodes = NodesOption();
+        var holders = NumberOption.Of(
+            "--holders", "holders to start and add; a home keeps those it has", 0, HolderFiles.LocalHoldersMax, 0);
+        var holderSize = SizeOption.Create("--holder-size", "the most that each holder stores, such as 64MiB");
         var ephemeral = new Option<bool>("--ephemeral") { Description = "a new folder, deleted at the end" };
         var duration = new Option<TimeSpan?>("--for")
         {
@@ -38,7 +42,11 @@ static class UpCommand
             try
             {
                 var options = new UpOptions(parsed.GetValue(duration), parsed.GetValue(allowWrite),
-                    parsed.GetValue(sets)!);
+                    parsed.GetValue(sets)!)
+                {
+                    Holders = parsed.GetResult(holders) is { Implicit: false } ? parsed.GetValue(holders) : null,
+                    HolderBytes = HolderInitCommand.SizeOf(parsed, holderSize),
+                };
                 return await new UpSession(context, parsed, layout, options).RunAsync(cancel);
             }
             finally
@@ -46,7 +54,7 @@ static class UpCommand
                 if (isEphemeral)
                     Directory.Delete(home, recursive: true);
             }
-        }, nodes, ephemeral, duration, basePort, tls, allowWrite, sets);
+        }, nodes, holders, holderSize, ephemeral, duration, basePort, tls, allowWrite, sets);
     }
 
     public static Option<int> NodesOption() => NumberOption.Of(

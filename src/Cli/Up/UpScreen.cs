@@ -14,6 +14,9 @@ sealed class UpScreen(CliContext context, ParseResult parsed)
     int _lineLength;
     ulong? _printed;
 
+    /// <summary>Null without holders.</summary>
+    public StorageStatusView? Storage { get; init; }
+
     public async Task ShowBoxAsync(DevnetLayout layout, CancellationToken cancel)
     {
         var first = layout.Nodes[0];
@@ -25,6 +28,8 @@ sealed class UpScreen(CliContext context, ParseResult parsed)
             Row(node == first ? "S3 gateway" : $"  {node.Name}", GatewaysOf(node, layout));
         Row("MQTT", layout.HasTls ? $"{first.MqttUrl}  {first.MqttTlsUrl}" : first.MqttUrl);
         Row("apps", $"http://NAME.localhost:{first.AppsPort}");
+        if (Storage is { } storage)
+            Row("holders", $"{storage.Holders.Count}; {NextStep(storage, layout)}");
         Row("data", layout.Home);
         Row("environment", $"eval \"$({Quil("env", layout)})\"");
         Row("", "");
@@ -37,6 +42,11 @@ sealed class UpScreen(CliContext context, ParseResult parsed)
         console.Write(new Panel(rows)
         { Header = new PanelHeader($" {layout.NodeCount} nodes "), Border = BoxBorder.Rounded });
     }
+
+    string NextStep(StorageStatusView storage, DevnetLayout layout)
+        => storage.Code is { } set ? $"code {set}, see {Quil("storage status", layout)}"
+            : HolderRegistration.SuggestCode(storage.Holders.Count) is { } code
+            ? $"to start striping: {Quil($"storage code {code}", layout)}" : "striping needs at least 2";
 
     static string GatewaysOf(NodeLayout node, DevnetLayout layout)
         => layout.HasTls ? $"{node.GatewayUrl}  {node.TlsUrl}" : node.GatewayUrl;

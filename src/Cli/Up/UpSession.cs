@@ -29,7 +29,9 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
         foreach (var node in layout.Nodes.Where(node => !FreePort.Is(System.Net.IPAddress.Loopback, node.AppsPort)))
             context.Complain($"quil: port {node.AppsPort} is in use, so {node.Name} does not serve apps over HTTP");
         DevnetSetup.Prepare(layout);
-        using var devnet = new Devnet(layout, options.AllowWrite, options.Sets);
+        var holders = LocalHolders.Prepare(layout, options.Holders, options.HolderBytes,
+            skipped => context.Complain($"quil: {skipped.Message}\nhint: {skipped.Hint}"));
+        using var devnet = new Devnet(layout, options.AllowWrite, options.Sets, holders);
         using var sampler = new NodeSampler(devnet.Nodes);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal =>
@@ -50,8 +52,9 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
             }, stop.Token);
             var failures = new NodeFailures(devnet, context.Complain);
             await WaitUntilServing(devnet, sampler, failures, stop.Token);
+            var storage = holders.Count == 0 ? null : await AddHoldersAsync(devnet, stop.Token);
             if (!_jsonl)
-                await new UpScreen(context, parsed).ShowBoxAsync(layout, stop.Token);
+                await new UpScreen(context, parsed) { Storage = storage }.ShowBoxAsync(layout, stop.Token);
             var exit = await Watch(sampler, failures, stop.Token);
             // A script that runs the network for a set time learns from the exit code that a node failed.
             return !stop.IsCancellationRequested && devnet.FindCrashed() is { } failed ? throw failed.WhyEnded() : exit;
@@ -66,6 +69,19 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
             down.SetResult();
             if (control is not null)
                 await control.DisposeAsync();
+        }
+    }
+
+    async Task<StorageStatusView?> AddHoldersAsync(Devnet devnet, CancellationToken stop)
+    {
+        try
+        {
+            return await new HolderRegistration(devnet).RunAsync(stop);
+        }
+        catch (CliException e)
+        {
+            context.Complain($"quil: not all holders were added: {e.Message}\nhint: the next `quil up` tries again");
+            return null;
         }
     }
 
@@ -174,4 +190,10 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
 /// <param name="Duration">When to end by itself; null: never.</param>
 /// <param name="AllowWrite">Actors of the nodes can be changed from outside.</param>
 /// <param name="Sets">Settings of all nodes, as pairs <c>path=value</c>.</param>
-sealed record UpOptions(TimeSpan? Duration, bool AllowWrite, IReadOnlyList<string> Sets);
+sealed record UpOptions(TimeSpan? Duration, bool AllowWrite, IReadOnlyList<string> Sets)
+{
+    /// <summary>Null for the holders that the home has.</summary>
+    public int? Holders { get; init; }
+
+    public long? HolderBytes { get; init; }
+}

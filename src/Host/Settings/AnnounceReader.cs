@@ -25,7 +25,7 @@ static class AnnounceReader
         return found;
     }
 
-    static bool TryRead(string text, out Multiaddr address, out string error)
+    public static bool TryRead(string text, out Multiaddr address, out string error)
     {
         address = new Multiaddr(HostKind.Ip4, "", 0);
         if (text.StartsWith('/'))

@@ -35,6 +35,10 @@ public sealed record NodeSettings(
 
     internal AppsSettings Apps { get; init; } = new(null, null, [], new());
 
+    internal HolderSettings Holder { get; init; } = HolderSettings.Default;
+
+    internal StewardSettings Steward { get; init; } = new();
+
     /// <summary>Budgets of SPARQL.</summary>
     public required HgSettings Hg { get; init; }
 
@@ -44,7 +48,8 @@ public sealed record NodeSettings(
     /// <summary>A message for each setting that was set but has no effect.</summary>
     internal IEnumerable<string> Warnings => Listing
         .Where(static row => row is { Path: "quil.os.replicas", Origin: not SettingsListing.DefaultOrigin })
-        .Select(static row => $"{row.Path} has no effect: every member holds every block; remove it ({row.Origin})");
+        .Select(static row => $"{row.Path} has no effect: set the redundancy with `quil storage code`; "
+            + $"remove it ({row.Origin})");
 }
 
 /// <summary>The node's name, files and log level. All paths are absolute.</summary>
@@ -121,7 +126,7 @@ public enum VdfPathSetting
     Managed,
 }
 
-/// <param name="Replicas">Accepted for compatibility (1 to 7) and unused: every member holds every block.</param>
+/// <param name="Replicas">Accepted for compatibility (1 to 7) and unused.</param>
 public sealed record OsSettings(int Replicas);
 
 public sealed record FilesSettings(GarbageSettings Gc)

@@ -64,6 +64,8 @@ public static class SettingsLoader
             Cluster = ClusterReader.Read(quil.Child("cluster"), journal.Store, problems),
             Mix = MixReader.Read(quil.Child("mix"), problems),
             Mqtt = ReadMqtt(quil.Child("mqtt"), problems),
+            Holder = HolderSettings.Read(quil.Child("holder")),
+            Steward = StewardSettings.Read(quil.Child("storage")),
         };
         settings = settings with { Apps = AppsReader.Read(quil.Child("apps"), settings, problems) };
         if (settings is { Mqtt.TlsListen: not null, Gateway.Tls: null })
@@ -223,12 +225,18 @@ public static class SettingsLoader
         return settings;
     }
 
-    internal static IPEndPoint EndPoint(HoconReader c, string key, SettingsProblems problems)
+    /// <summary>Null unless the text is an IP address or localhost, with a port.</summary>
+    internal static IPEndPoint? ParseEndPoint(string text)
     {
-        var text = c.Text(key).Trim();
+        text = text.Trim();
         if (text.StartsWith(LocalName, StringComparison.OrdinalIgnoreCase))
             text = $"{IPAddress.Loopback}:{text[LocalName.Length..]}";
-        if (IPEndPoint.TryParse(text, out var endPoint) && endPoint.Port > 0)
+        return IPEndPoint.TryParse(text, out var endPoint) && endPoint.Port > 0 ? endPoint : null;
+    }
+
+    internal static IPEndPoint EndPoint(HoconReader c, string key, SettingsProblems problems)
+    {
+        if (ParseEndPoint(c.Text(key)) is { } endPoint)
             return endPoint;
         problems.Add($"{c.FullPath}.{key}",
             "must be an address with a port, e.g. 127.0.0.1:8336; 0.0.0.0 stands for all interfaces");

@@ -67,7 +67,8 @@ public static class DevnetSetup
     static void RestrictToOwner(DevnetLayout layout)
     {
         var own = new DevnetLayout(layout.Home, DevnetLayout.NodesMax, layout.BasePort).Nodes
-            .Select(node => node.Name).Append("keys").ToArray();
+            .Select(node => node.Name).Append("keys")
+            .Concat(HolderFiles.Local(layout.Home, layout.BasePort).Select(static holder => holder.Name)).ToArray();
         var entries = Directory.GetFileSystemEntries(layout.Home).Select(path => Path.GetFileName(path)).ToArray();
         foreach (var folder in own.Intersect(entries))
             OwnerOnly.TryClose(Path.Combine(layout.Home, folder));

@@ -26,14 +26,14 @@ public class RunningNetwork : IAsyncLifetime
         var layout = RealNodes.FreeLayout(Home, NodeCount) with { HasTls = true };
         DevnetSetup.Prepare(layout);
         OutboundUrl = $"http://127.0.0.1:{layout.BasePort + 9}";
-        Devnet = new Devnet(layout, allowWrite: false, [$"quil.apps.outbound={OutboundUrl}"]);
+        Devnet = CreateDevnet(layout);
         Devnet.Start();
         await WaitForFramesAsync();
     }
 
     public async Task DisposeAsync()
     {
-        await Task.WhenAll(Devnet.Nodes.Select(node => node.KillAsync(CancellationToken.None)));
+        await Task.WhenAll(Devnet.Nodes.Concat(Devnet.Holders).Select(node => node.KillAsync(CancellationToken.None)));
         Devnet.Dispose();
         Directory.Delete(Home, recursive: true);
     }
@@ -74,6 +74,9 @@ public class RunningNetwork : IAsyncLifetime
 
     /// <summary>Called before a test deletes its resources, which needs a quorum.</summary>
     internal virtual Task PrepareForCleanupAsync() => Task.CompletedTask;
+
+    internal virtual Devnet CreateDevnet(DevnetLayout layout)
+        => new(layout, allowWrite: false, [$"quil.apps.outbound={OutboundUrl}"]);
 
     async Task WaitForFramesAsync()
     {

@@ -1,0 +1,56 @@
+using QuilActors.Hocon;
+using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Host.Settings;
+
+/// <summary><c>quil.holder</c>.</summary>
+/// <param name="IsStandalone">The process is only a holder, not a member.</param>
+sealed record HolderSettings(bool IsStandalone, Bytes32? Account, long? SizeBytes, TimeSpan ScrubInterval)
+{
+    /// <summary>Room for at least one full piece.</summary>
+    public const long SizeBytesMin = 2 << 20;
+
+    public static HolderSettings Default { get; } = new(false, null, null, TimeSpan.FromDays(30));
+
+    public static HolderSettings Read(HoconReader c)
+    {
+        var text = c.TextOrNull("account");
+        var settings = new HolderSettings(
+            c.Bool("standalone"), Bytes32.TryParse(text?.Trim(), out var account) ? account : null,
+            c.BytesOrNull("size", atLeast: SizeBytesMin),
+            c.Duration("scrub-interval", TimeSpan.FromSeconds(1), TimeSpan.FromDays(365)));
+        if (text is not null && settings.Account is null)
+            c.Reject("must be the account's public key, 64 hex digits", "account");
+        else if (text is not null && !settings.IsStandalone)
+            c.Reject("needs standalone = on, because a member holds pieces only for its own account", "account");
+        c.Done();
+        return settings;
+    }
+}
+
+/// <summary><c>quil.storage</c>. A time that is null keeps the default of the network's profile.</summary>
+sealed record StewardSettings(
+    long? Rate = null, TimeSpan? StripeAfter = null, TimeSpan? AuditInterval = null, TimeSpan? LostAfter = null,
+    TimeSpan? DeleteAfter = null, TimeSpan? RecoveryInterval = null)
+{
+    public static StewardSettings Read(HoconReader c)
+    {
+        var settings = new StewardSettings(c.Bytes("rate", atLeast: 64 << 10), Time("stripe-after"),
+            Time("audit-interval"), Time("lost-after"), Time("delete-after"), Time("recovery-interval"));
+        c.Done();
+        return settings;
+
+        TimeSpan? Time(string key) => c.DurationOrNull(key, TimeSpan.FromSeconds(1), TimeSpan.FromDays(365));
+    }
+
+    public StorageTuning Over(StorageTuning defaults) => defaults with
+    {
+        Rate = Rate ?? defaults.Rate,
+        StripeAfter = StripeAfter ?? defaults.StripeAfter,
+        AuditInterval = AuditInterval ?? defaults.AuditInterval,
+        LostAfter = LostAfter ?? defaults.LostAfter,
+        DeleteAfter = DeleteAfter ?? defaults.DeleteAfter,
+        RecoveryInterval = RecoveryInterval ?? defaults.RecoveryInterval,
+    };
+}

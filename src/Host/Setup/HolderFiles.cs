@@ -1,0 +1,88 @@
+using System.Globalization;
+using System.Net;
+using System.Text;
+using System.Text.Json;
+using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Pieces;
+
+namespace QuilActors.Host.Setup;
+
+/// <summary>The key and settings of a standalone holder. Its folder needs nothing outside it, and has none of the
+/// account's secrets.</summary>
+/// <param name="Listen">For members; the admin port is the next one, on loopback.</param>
+sealed record HolderFiles(string Home, string Name, IPEndPoint Listen)
+{
+    public const int LocalHoldersMax = 64;
+
+    /// <summary>The first line of a file that <c>quil up</c> owns.</summary>
+    public const string UpHeading = "# A holder of `quil up`; a change here is overwritten at its next start.";
+
+    /// <summary>The ports below belong to the members of a local network.</summary>
+    const int PortOffset = 70;
+
+    /// <summary>A holder has no gateway, so that port repeats the admin port.</summary>
+    public NodeLayout Layout => new(Name, Path.Combine(Home, Name), Listen.Port + 1, Listen.Port + 1, Listen.Port);
+
+    public string Heading { get; init; } = "# A holder. Restart it after a change.";
+
+    /// <summary>Null if the founders in the folder's genesis name the account.</summary>
+    public Bytes32? Account { get; init; }
+
+    public long? SizeBytes { get; init; }
+
+    public string Data { get; init; } = "./data";
+
+    public IReadOnlyList<Multiaddr> Peers { get; init; } = [];
+
+    public IReadOnlyList<Multiaddr> Announce { get; init; } = [];
+
+    public string Text => $$"""
+        {{Heading}}
+        quil {
+          holder { standalone = on, size = {{Size}}
+                   account = {{(Account is { } account ? Quote(account) : "null")}} }
+          node { name = {{Quote(Name)}}, data = {{Quote(Data)}}
+                 key-file = "./node.key", genesis-file = "./genesis.json" }
+          p2p { listen = "{{Listen}}"
+                announce = [{{string.Join(", ", Announce.Select(Quote))}}]
+                bootstrap = [{{string.Join(", ", Peers.Select(Quote))}}] }
+          admin { listen = "127.0.0.1:{{Layout.AdminPort}}", socket = "./quil.sock", token-file = "./admin.token" }
+        }
+
+        """;
+
+    string Size => SizeBytes switch
+    {
+        null => "null",
+        { } bytes when bytes % (1 << 20) == 0 => string.Create(CultureInfo.InvariantCulture, $"{bytes >> 20} MiB"),
+        { } bytes => string.Create(CultureInfo.InvariantCulture, $"{bytes} B"),
+    };
+
+    /// <summary>h1, h2 and so on, on loopback ports of their own.</summary>
+    public static IEnumerable<HolderFiles> Local(string home, int basePort) => Enumerable.Range(0, LocalHoldersMax)
+        .Select(i => new HolderFiles(home, $"h{i + 1}", new(IPAddress.Loopback, basePort + PortOffset + 2 * i)));
+
+    /// <summary>Writes the settings, and creates the key unless there is one.</summary>
+    /// <exception cref="SetupException">The folder cannot be written, or has pieces but no key.</exception>
+    public void Write()
+    {
+        var pieces = Path.GetFullPath(Path.Combine(Layout.Folder, Data, PieceFolder.Name));
+        if (!File.Exists(Layout.KeyFile) && Directory.Exists(pieces))
+        {
+            throw new SetupException($"{Layout.KeyFile} is missing, but {pieces} has the pieces of a holder",
+                "copy its key back, choose another data folder, or delete the pieces to start as a new holder");
+        }
+        try
+        {
+            SecretFile.ReadOrCreateKey(Layout.KeyFile);
+            SettingsFile.Write(Layout.ConfigFile, Encoding.UTF8.GetBytes(Text));
+        }
+        catch (Exception e) when (StartErrors.Explain(e) is { } explained)
+        {
+            throw explained;
+        }
+    }
+
+    static string Quote(object value) => $"\"{JsonEncodedText.Encode(value.ToString()!)}\"";
+}
