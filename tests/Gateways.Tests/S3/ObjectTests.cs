@@ -270,6 +270,16 @@ public class ObjectTests : DocsBucketTests
     }
 
     [Fact]
+    public async Task A_range_whose_first_block_is_unavailable_gets_503()
+    {
+        Assert.Equal("200", await Client.TryAsync("PUT", "/docs/i", Random(3 << 20)));
+        Server.Files.Fault = message => message is ReadBlock { Number: 1 }
+            ? new FilesFailed(FilesError.NoQuorum, "too few holders answer")
+            : null;
+        Assert.Equal("503 SlowDown", await Client.TryAsync("GET", "/docs/i", null, ("range", "bytes=2000000-")));
+    }
+
+    [Fact]
     public async Task A_block_that_cannot_be_read_cuts_the_connection()
     {
         Assert.Equal("200", await Client.TryAsync("PUT", "/docs/i", Random(8 << 20)));
