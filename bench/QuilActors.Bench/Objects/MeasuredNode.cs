@@ -23,7 +23,12 @@ sealed class MeasuredNode : IDisposable
         var quil = Path.Combine(AppContext.BaseDirectory, "quil.dll");
         _process = Process.Start(new ProcessStartInfo(
             Environment.ProcessPath!, [quil, "run", "--config", node.ConfigFile, "--exit-with-parent"])
-        { RedirectStandardInput = true, RedirectStandardOutput = true })!;
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            // As under `quil up`.
+            Environment = { ["MALLOC_ARENA_MAX"] = "2" },
+        })!;
         _process.BeginOutputReadLine();
     }
 

@@ -49,8 +49,7 @@ sealed class MemorySuite : IBenchSuite
     static void Seed(LocalNetwork network, S3Client s3, int objects)
     {
         s3.CreateBucket(Bucket);
-        using (var stop = network.Quil("stop"))
-            stop.WaitForExit();
+        network.Stop();
         var home = new DevnetLayout(network.Folder, 1, network.FirstNode.GatewayPort);
         var seeder = new ObjectSeeder(home, Bucket, Body.Bytes);
         Blocking.Wait(seeder.WriteAsync(Enumerable.Range(0, objects).Select(KeyOf)));

@@ -58,6 +58,18 @@ sealed class LocalNetwork : IDisposable
     public S3Client Connect(string? server = null)
         => new(new Uri(server ?? _layout.Nodes[0].GatewayUrl), AccessKey.Read(_layout.AccessKeyFile));
 
+    /// <summary>Stops the nodes and keeps their data.</summary>
+    public void Stop()
+    {
+        if (_up.HasExited)
+            return;
+        using (var stop = Quil("stop"))
+            stop.WaitForExit();
+        if (!_up.WaitForExit(StopMax))
+            _up.Kill(entireProcessTree: true);
+        _up.WaitForExit();
+    }
+
     /// <summary>Stops the nodes and deletes the folder; also called when this process is told to end.</summary>
     public void Dispose()
     {
@@ -65,11 +77,7 @@ sealed class LocalNetwork : IDisposable
         {
             if (!Directory.Exists(Folder))
                 return;
-            using (var stop = Quil("stop"))
-                stop.WaitForExit();
-            if (!_up.WaitForExit(StopMax))
-                _up.Kill(entireProcessTree: true);
-            _up.WaitForExit();
+            Stop();
             _home.Delete(recursive: true);
         }
     }
