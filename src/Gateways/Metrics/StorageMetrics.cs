@@ -19,8 +19,7 @@ static class StorageMetrics
             "Stripes with too few available pieces to be read.");
         Gauge("quil_storage_spare_pieces_min", now => (now.Weakest?.Available - now.Weakest?.Needed) ?? 0,
             "Pieces that the weakest stripe can still lose.");
-        Gauge("quil_storage_unknown_pieces", now => now.UnknownPieces,
-            "Pieces of no known stripe whose deletion an operator must confirm.");
+        Gauge("quil_storage_unknown_pieces", now => now.UnknownPieces, "Pieces that belong to no known stripe.");
         Gauge("quil_storage_recovery_point_timestamp_seconds",
             now => (now.RecoveryPoint?.Time.UnixMilliseconds ?? 0) / 1000,
             "When the newest recovery point was made; 0 if there is none.");

@@ -39,7 +39,7 @@ sealed record StorageStatusView
     /// <summary>The stripe that can lose the fewest pieces; null if there are no stripes.</summary>
     public StripeHealthView? Weakest { get; init; }
 
-    /// <summary>Pieces that no known stripe lists, and that are kept until an operator confirms deletion.</summary>
+    /// <summary>Pieces that no known stripe lists. Over 1,000 are kept until an operator confirms deletion.</summary>
     public long UnknownPieces { get; init; }
 
     public IReadOnlyList<StorageHolderView> Holders { get; init; } = [];

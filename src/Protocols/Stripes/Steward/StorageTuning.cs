@@ -9,7 +9,7 @@ sealed record StorageTuning
 
     public static StorageTuning Devnet { get; } = new()
     {
-        RoundInterval = TimeSpan.FromSeconds(1),
+        RoundInterval = TimeSpan.FromSeconds(2),
         StripeAfter = TimeSpan.FromSeconds(10),
         AuditInterval = TimeSpan.FromSeconds(5),
         LostAfter = TimeSpan.FromSeconds(30),

@@ -1,0 +1,142 @@
+using QuilActors.Protocols.Admin;
+
+namespace QuilActors.Protocols.Stripes;
+
+/// <summary>The state of striping, which the backlog does not cover.</summary>
+/// <param name="WaitsFor">Null unless the last attempt failed.</param>
+/// <param name="PiecesToMove">An estimate of the rebalancing that the unstriped blocks need.</param>
+readonly record struct StripingState(string? WaitsFor, long PiecesToMove);
+
+/// <summary>Describes a steward's knowledge for operators, and tracks the progress of its work.</summary>
+sealed class StorageStatusBuilder(HolderRoster roster)
+{
+    public const string Superseded = "the account was restored on another network, so this one no longer stripes, "
+        + "repairs or deletes; copy any newer objects over, and stop it";
+
+    StorageWorkView[] _work = [];
+
+    /// <summary>Combines a member's catalog with a steward's status, which may be older or empty.</summary>
+    public static StorageStatusView Merge(CatalogSummary catalog, StorageStatusView steward) => steward with
+    {
+        Code = catalog.Code?.ToString(),
+        StripedBytes = catalog.StripedBytes,
+        UnstripedBytes = catalog.UnstripedBytes,
+        Stripes = steward.Steward is null ? catalog.Stripes : steward.Stripes,
+        Holders = [.. catalog.Holders.OrderBy(static record => record.Name.Length)
+            .Select(record => Merge(record, steward.Holders.FirstOrDefault(view => view.Key == record.Key)))],
+        RecoveryPoint = catalog.Pins.LastOrDefault(static pin => pin.Completed is not null) is { } newest
+            ? new LastRecoveryPointView(newest.Number, newest.Completed!.Value)
+            : null,
+    };
+
+    public StorageStatusView Build(string name, CatalogSummary catalog, StripeBacklog backlog, StripingState striping)
+    {
+        var (census, capacity) = (backlog.Census, catalog.Code is { } code ? roster.Capacity(code) : default);
+        _work = [.. Remaining(catalog, backlog, striping).Where(static work => work.Total > 0).Select(WithProgress)];
+        var status = Merge(catalog, new StorageStatusView
+        {
+            Steward = name,
+            CapacityBytes = capacity.Total,
+            FreeBytes = capacity.Free,
+            RetiredBytes = census.RetiredBytes,
+            Stripes = census.InUse(catalog),
+            DegradedStripes = census.Degraded,
+            UnreadableStripes = census.Unreadable.Count,
+            Weakest = census.Weakest(catalog),
+            UnknownPieces = roster.UnknownPieces,
+            Holders = [.. roster.All.Select(holder => ViewOf(holder, census.DependentsOf(holder.Key)))],
+            Work = _work,
+        });
+        return status with { Problems = roster.IsSuperseded ? [Superseded] : [.. Problems(status, catalog)] };
+    }
+
+    static StorageHolderView Merge(HolderRecord record, StorageHolderView? view)
+    {
+        var isDraining = record.State == HolderState.Draining;
+        var isCurrent = view is not null
+            && isDraining == (view.State is HolderCondition.Draining or HolderCondition.Drained);
+        return new StorageHolderView(record.Name, record.Key, record.Addresses, record.Zone,
+            isCurrent ? view!.State : isDraining ? HolderCondition.Draining : HolderCondition.Unknown, view?.Reason,
+            view?.SizeBytes ?? record.SizeBytes ?? 0, view?.UsedBytes ?? 0, view?.Pieces ?? 0, view?.DamagedPieces ?? 0);
+    }
+
+    static StorageHolderView ViewOf(HolderMonitor holder, long dependents)
+    {
+        var (record, (state, reason)) = (holder.Record, holder.Describe());
+        if (holder.IsDraining)
+            (state, reason) = (dependents > 0 ? HolderCondition.Draining : HolderCondition.Drained, holder.Failure);
+        return new StorageHolderView(record.Name, record.Key, record.Addresses, record.Zone, state, reason, holder.Size,
+            holder.Pieces.Bytes, holder.IsReachable ? holder.Pieces.Deal.Pieces.Count : dependents,
+            holder.Pieces.DamagedCount);
+    }
+
+    IEnumerable<StorageWorkView> Remaining(CatalogSummary catalog, StripeBacklog backlog, StripingState striping)
+    {
+        yield return new(StorageWorkKind.Repair, null, 0, backlog.Repairs.Count, backlog.Repairs.WaitsFor);
+        var draining = 0L;
+        foreach (var holder in roster.All)
+        {
+            var left = holder.IsDraining ? backlog.Census.DependentsOf(holder.Key) : 0;
+            draining += left;
+            yield return new(StorageWorkKind.Drain, holder.Record.Name, 0, left, backlog.Moves.WaitsFor
+                ?? backlog.Repairs.WaitsFor ?? (backlog.Census.Unreadable.Count > 0 ? "the absent holders" : null));
+            if (holder.IsReachable)
+                yield return new(StorageWorkKind.Verify, holder.Record.Name, 0, holder.Pieces.UnverifiedCount, null);
+        }
+        if (catalog.Code is not null)
+            yield return new(StorageWorkKind.Stripe, null, 0, catalog.UnstripedBytes, striping.WaitsFor);
+        yield return new(StorageWorkKind.Rebalance, null, 0,
+            Math.Max(0, backlog.Moves.Count - draining) + striping.PiecesToMove, backlog.Moves.WaitsFor);
+        yield return new(StorageWorkKind.Rewrite, null, 0, backlog.Rewrites.Count, backlog.Rewrites.WaitsFor);
+    }
+
+    /// <summary>Counts as done whatever the remainder has shrunk by since the work began.</summary>
+    StorageWorkView WithProgress(StorageWorkView left)
+    {
+        var total = Array.Find(_work, old => (old.Kind, old.Holder) == (left.Kind, left.Holder)) is { } before
+            ? Math.Max(before.Total, before.Done + left.Total)
+            : left.Total;
+        return left with { Done = total - left.Total, Total = total };
+    }
+
+    IEnumerable<string> Problems(StorageStatusView status, CatalogSummary catalog)
+    {
+        if (status.UnreadableStripes > 0)
+        {
+            yield return $"{status.UnreadableStripes} of {status.Stripes} stripes cannot be read, so no space is "
+                + "freed; bring their holders back, or delete the objects that `quil storage check` lists";
+        }
+        if (roster.IsCutOff)
+            yield return $"{status.Steward} reaches too few holders; check them, and its own network";
+        foreach (var work in status.Work.Where(static work => work.WaitsFor is not null))
+            yield return $"{TitleOf(work)} needs {work.WaitsFor}";
+        foreach (var holder in status.Holders)
+        {
+            if (RemedyFor(holder) is { } remedy)
+                yield return $"holder {holder.Name} is {$"{holder.State}".ToLowerInvariant()}; {remedy}";
+        }
+        if (roster.UnknownNeedConfirmation(catalog))
+        {
+            yield return $"{status.UnknownPieces} pieces belong to no known stripe, so the members' data may be an "
+                + "old copy; if it is current, run `quil storage prune`";
+        }
+    }
+
+    static string TitleOf(StorageWorkView work) => work.Kind switch
+    {
+        StorageWorkKind.Stripe => "striping",
+        StorageWorkKind.Drain => $"draining {work.Holder}",
+        StorageWorkKind.Rebalance => "rebalancing",
+        StorageWorkKind.Rewrite => "rewriting",
+        _ => "repair",
+    };
+
+    static string? RemedyFor(StorageHolderView holder) => holder.State switch
+    {
+        HolderCondition.Lost when holder.Pieces == 0 => $"start it, or run `quil storage rm {holder.Name}`",
+        HolderCondition.Silent or HolderCondition.Lost => $"start it, or run `quil storage drain {holder.Name}`",
+        HolderCondition.Faulty => $"check its disk, or run `quil storage drain {holder.Name}`",
+        HolderCondition.Slow => $"check its load and network, or run `quil storage drain {holder.Name}`",
+        _ => null,
+    };
+}
