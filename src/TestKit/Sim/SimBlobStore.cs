@@ -86,8 +86,10 @@ public sealed class SimBlobStore : IBlobStore
     public async ValueTask DeleteAsync(Bytes32 hash)
     {
         await _disk.DelayAsync(_disk.Latency());
-        if (_named.Remove(hash, out var file))
-            _disk.Delete(file);
+        if (!_named.Remove(hash, out var file))
+            return;
+        _disk.Delete(file);
+        Deleted.Add(hash);
     }
 
     /// <inheritdoc />
@@ -117,6 +119,9 @@ public sealed class SimBlobStore : IBlobStore
 
     /// <summary>Additional time that storing a blob takes.</summary>
     internal TimeSpan WriteDelay { get; set; }
+
+    /// <summary>The blobs that the node itself has ever deleted, as opposed to those that faults took.</summary>
+    internal HashSet<Bytes32> Deleted { get; } = [];
 
     internal IEnumerable<Bytes32> Hashes => _named.Keys;
 

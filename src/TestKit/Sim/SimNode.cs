@@ -103,6 +103,9 @@ public sealed class SimNode
     /// <summary>Starts its actors.</summary>
     internal Action<SimNodeContext> Build { get; }
 
+    /// <summary>It only stores pieces, and does not follow the chain.</summary>
+    internal bool IsHolder { get; init; }
+
     internal SimLsmStore Shelves { get; }
 
     internal SimStateMarker StateMarker => field ??= new SimStateMarker(this);

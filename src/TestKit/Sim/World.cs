@@ -51,8 +51,9 @@ public sealed class World : IDisposable
     /// <summary>All nodes ever added, by index.</summary>
     public IReadOnlyList<SimNode> Nodes => _nodes;
 
-    /// <summary>The nodes that liveness checks cover: those healed, or by default all that were not removed.</summary>
-    public IReadOnlyList<SimNode> Core => _core ??= [.. _nodes.Where(node => !node.IsRemoved)];
+    /// <summary>The nodes that liveness checks cover: those healed, or by default all but holders and removed ones.
+    /// </summary>
+    public IReadOnlyList<SimNode> Core => _core ??= [.. _nodes.Where(node => !node.IsRemoved && !node.IsHolder)];
 
     /// <summary>Virtual time since the start.</summary>
     public TimeSpan Now => new(Ticks);
@@ -118,8 +119,13 @@ public sealed class World : IDisposable
     /// <param name="name">Default n1, n2, ...</param>
     /// <param name="database">Where its events and leases are; default: on its own disk.</param>
     public SimNode AddNode(Action<SimNodeContext> build, string? name = null, SimDatabase? database = null)
+        => Add(new SimNode(this, _nodes.Count, name ?? $"n{_nodes.Count + 1}", build, database));
+
+    internal SimNode AddHolder(Action<SimNodeContext> build, string name)
+        => Add(new SimNode(this, _nodes.Count, name, build) { IsHolder = true });
+
+    SimNode Add(SimNode node)
     {
-        var node = new SimNode(this, _nodes.Count, name ?? $"n{_nodes.Count + 1}", build, database);
         _nodes.Add(node);
         _core = null;
         node.Start();
@@ -242,7 +248,7 @@ public sealed class World : IDisposable
         _core = core;
         foreach (var action in _onHeal)
             action();
-        Faults.Heal(Core);
+        Faults.Heal([.. Core, .. _nodes.Where(node => node.IsHolder)]);
         return this;
     }
 

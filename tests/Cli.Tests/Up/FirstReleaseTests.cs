@@ -26,7 +26,7 @@ public sealed class FirstReleaseTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task Its_network_goes_on_with_its_files_and_earnings_though_a_node_was_killed()
+    public async Task Its_network_keeps_its_files_and_earnings_after_a_kill_an_upgrade_and_striping()
     {
         await using (var packed = Open("home.tar.gz"))
             await TarFile.ExtractToDirectoryAsync(packed, _folder, overwriteFiles: false);
@@ -39,16 +39,12 @@ public sealed class FirstReleaseTests : IDisposable
         {
             devnet.Start();
             await RealNodes.WaitForFrames(sampler, Head, StartTime);
-            var files = Path.Combine(_folder, "files");
-            Directory.CreateDirectory(files);
             // What it stored is the version null, also behind a delete marker.
             await RealNodes.Quil(home, "fs", "versioning", "docs", "on");
             await RealNodes.Quil(home, "fs", "rm", "docs/large");
-            await RealNodes.Quil(home, "--node", "n3", "fs", "cp", "fs://docs/small", files);
-            await RealNodes.Quil(home, "--node", "n3", "fs", "cp", "fs://docs/large", files, "--version-id", "null");
-            Assert.Equal(Small, Convert.ToHexStringLower(
-                SHA256.HashData(await File.ReadAllBytesAsync(Path.Combine(files, "small")))));
-            Assert.Equal(new string('q', 66_000), await File.ReadAllTextAsync(Path.Combine(files, "large")));
+            await CheckFilesAsync(home, "before");
+            await ReleasedHome.UpgradeAndStripeAsync(layout);
+            await CheckFilesAsync(home, "striped");
             // Each frame's emission is paid whole, the old ones' too. A sample may fall between two frames.
             using var limit = new CancellationTokenSource(StartTime);
             while (UpSummary.Of(await sampler.TakeAsync(limit.Token), null) is var summary
@@ -82,4 +78,15 @@ public sealed class FirstReleaseTests : IDisposable
 
     static GZipStream Open(string sample) => new(
         File.OpenRead(Path.Combine(AppContext.BaseDirectory, "FirstRelease", sample)), CompressionMode.Decompress);
+
+    async Task CheckFilesAsync(string home, string folder)
+    {
+        var files = Path.Combine(_folder, folder);
+        Directory.CreateDirectory(files);
+        await RealNodes.Quil(home, "--node", "n3", "fs", "cp", "fs://docs/small", files);
+        await RealNodes.Quil(home, "--node", "n3", "fs", "cp", "fs://docs/large", files, "--version-id", "null");
+        Assert.Equal(Small, Convert.ToHexStringLower(
+            SHA256.HashData(await File.ReadAllBytesAsync(Path.Combine(files, "small")))));
+        Assert.Equal(new string('q', 66_000), await File.ReadAllTextAsync(Path.Combine(files, "large")));
+    }
 }

@@ -7,6 +7,7 @@ using QuilActors.Cli.Shell;
 using QuilActors.Cli.Tests.Cluster;
 using QuilActors.Cli.Up;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Admin;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Cli.Tests.Up;
@@ -61,6 +62,26 @@ sealed class ReleasedHome : IDisposable
         }
     }
 
+    /// <summary>Raises the level of a running network, makes its members holders, and waits until they have released
+    /// the blocks that they had.</summary>
+    public static async Task UpgradeAndStripeAsync(DevnetLayout layout)
+    {
+        await QuilAsync("upgrade", "finish");
+        foreach (var node in layout.Nodes)
+            await QuilAsync("storage", "add", node.Name);
+        await QuilAsync("storage", "code", $"{layout.NodeCount - 1}/{layout.NodeCount}");
+        await QuilAsync("storage", "status", "--wait");
+        foreach (var node in layout.Nodes)
+        {
+            using var admin = AdminClient.ForSocket(node.AdminSocket, RunningNetwork.Patience);
+            await Eventually.ReadAsync(
+                () => admin.GetAsync("storage", AdminJson.Default.StorageView, default), disk => disk.Blobs == 0);
+        }
+
+        Task QuilAsync(params string[] arguments) => RealNodes.Quil(layout.Home, [.. arguments, "--timeout", "180"])
+            .WaitAsync(RunningNetwork.Patience);
+    }
+
     /// <summary>Repeats an admin request while the node is unavailable, or its answer lacks the awaited text.</summary>
     public async Task<string> AskAsync(string node, string path, JsonNode? body = null, string awaited = "")
     {
@@ -91,7 +112,7 @@ sealed class ReleasedHome : IDisposable
             HashOf(Encoding.UTF8.GetBytes(string.Join('\n', lines.Order(StringComparer.Ordinal)))));
     }
 
-    async Task CheckObjectsAsync(NodeLayout node, AccessKey root)
+    public async Task CheckObjectsAsync(NodeLayout node, AccessKey root)
     {
         foreach (var one in Expected["s3"]!.AsArray())
         {

@@ -23,7 +23,7 @@ public sealed class SecondReleaseTests
     const string Journal = "n1/data/journal.db";
 
     [Fact]
-    public async Task Its_network_continues_from_snapshots_and_from_a_full_replay()
+    public async Task Its_network_continues_from_snapshots_and_from_a_full_replay_and_is_upgraded_and_striped()
     {
         using var home = new ReleasedHome("sqlite");
         // n1 starts as it was stored. n2 must compute the same roots from its events alone.
@@ -40,6 +40,8 @@ public sealed class SecondReleaseTests
             var acls = await Task.WhenAll(layout.Nodes.Select(node
                 => S3Curl.RunAsync([], AccessKey.Read(layout.AccessKeyFile), node.GatewayUrl + "/docs?acl=")));
             Assert.Contains("<Owner>", Assert.Single(acls.Distinct()), StringComparison.Ordinal);
+            await ReleasedHome.UpgradeAndStripeAsync(layout);
+            await home.CheckObjectsAsync(layout.Nodes[1], AccessKey.Read(layout.AccessKeyFile));
             await CheckNamesakeAsync(home, layout.Nodes[1].GatewayUrl + "/docs/packed");
             foreach (var (to, seenAs) in ((string, string)[])[("n1", "n2"), ("club", "club")])
             {

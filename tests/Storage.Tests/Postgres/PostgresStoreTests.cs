@@ -1,17 +1,33 @@
 using Akka.Actor;
 using Npgsql;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Shared.JournalTck;
 using QuilActors.Storage.Events;
 using QuilActors.Storage.Journal;
 using QuilActors.Storage.Ports;
 using QuilActors.Storage.Postgres;
 using QuilActors.Storage.Tests.Journal;
-using QuilActors.Shared.JournalTck;
 
 namespace QuilActors.Storage.Tests.Postgres;
 
 [Collection(PostgresTests.Name)]
 public sealed class PostgresStoreTests(PostgresDatabase database)
 {
+    [PostgresFact]
+    public async Task A_program_below_the_recorded_level_gets_no_lease()
+    {
+        await using var store = await PostgresStore.Open(await database.Fresh());
+        await using var leases = await PostgresPlacement.Open(store, "m1");
+        await store.Database.RequireLevel(ChainLevel.Highest);
+        await store.Database.RequireLevel(ChainLevel.Highest);
+        await leases.Acquire(new ShardId(1), default);
+        await store.Database.RequireLevel(ChainLevel.Max);
+        Assert.False(await leases.Renew());
+        var refused = await Assert.ThrowsAsync<JournalFaultException>(
+            () => leases.Acquire(new ShardId(2), default).AsTask());
+        Assert.Contains("runs at level 255", refused.Message, StringComparison.Ordinal);
+    }
+
     [PostgresFact]
     public async Task A_takeover_waits_for_the_open_transaction_of_the_old_owner()
     {

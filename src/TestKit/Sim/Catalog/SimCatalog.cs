@@ -43,6 +43,8 @@ public class SimCatalog : ISimCatalog
                     ShardBits = run.Scenario.Workload.Count > 0 ? ShardBits : 0,
                     Newcomers = run.Scenario.Workload.Any(workload => workload.Kind == Members) ? 1 : 0,
                 })));
+            if (run.Scenario.Holders > 0)
+                StorageOperator.Of(run).Start();
             // These checks compare with the heads at the end of the faults, so they must watch from the start.
             if (run.Scenario.Eventually.Any(check => HouseChecks.Eventually.ContainsKey(check.Name)))
                 Checks(run);
@@ -122,6 +124,8 @@ public class SimCatalog : ISimCatalog
         return settings with
         {
             SquaringTime = scenario.Squaring ?? settings.SquaringTime,
+            Level = scenario.Level,
+            Holders = scenario.Holders,
             Keep = scenario.Keep is { } frames ? new KeepRule(Frames: (ulong)frames) : KeepRule.All,
         };
     }

@@ -100,6 +100,12 @@ sealed class Cluster
     public void RecordFault(string description)
     {
         Incident = description;
+        Note(description);
+    }
+
+    /// <summary>Records a fault or change that is not a step of the members' incident.</summary>
+    public void Note(string description)
+    {
         _timeline.Add($"{World.Now} FAULT {description}");
         _run.RecordFault(description);
     }

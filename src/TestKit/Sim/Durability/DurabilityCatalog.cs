@@ -33,6 +33,13 @@ static class DurabilityCatalog
         ("damaged-blocks", Incident(incidents => incidents.DamageAsync())),
         ("wrong-clocks", Incident(incidents => incidents.WrongClockAsync())),
         ("member-changes", Incident(incidents => incidents.ChangeMembersAsync())),
+        ("shard-splits", (run, settings) => Cluster.Of(run).AddClients(settings, StorageOperator.Of(run).SplitAsync)),
+        ("holder-crashes", HolderFault(faults => faults.CrashAsync())),
+        ("holder-wipes", HolderFault(faults => faults.WipeAsync())),
+        ("holder-rollbacks", HolderFault(faults => faults.RollBackAsync())),
+        ("holder-damage", HolderFault(faults => faults.DamageAsync())),
+        ("holder-full-disks", HolderFault(faults => faults.FillAsync())),
+        ("holder-drains", HolderFault(faults => faults.DrainAsync())),
     ];
 
     static readonly string[] HistoryCheckNames =
@@ -54,6 +61,9 @@ static class DurabilityCatalog
         Incidents.Crashed, Incidents.Partitioned, Incidents.Wiped, Incidents.Restored, Incidents.StaleQuorum,
         Incidents.Damaged, Incidents.ClockAhead, Incidents.ClockBehind, Incidents.Joined, Incidents.Paused,
         Incidents.Left,
+        StorageOperator.Upgraded, StorageOperator.Split, BlockLedger.Released, BlockLedger.Retired, BlockLedger.Removed,
+        HolderFaults.Crashed, HolderFaults.Wiped, HolderFaults.RolledBack, HolderFaults.Damaged, HolderFaults.Full,
+        HolderFaults.Drained,
     ];
 
     public static void Register(
@@ -71,13 +81,15 @@ static class DurabilityCatalog
             (node, standing) => standing.State == MemberState.Kicked ? $"{node} was kicked" : null));
         eventually("members-recover", run => Holds(run, Convergence.RecoveryAsync));
         eventually("everything-reads-back", run => Holds(run, Convergence.AuditAsync));
+        eventually("stripes-whole", run => Holds(run, _ => StorageOperator.Of(run).UnsettledAsync()));
         eventually("replicas-agree", run => Holds(run, Convergence.ReplicasAsync));
     }
 
-    /// <summary>With one of these workloads, nodes have the services and the LSM, and all dial each other. Two shards,
-    /// slots of twice the length and short storage proofs keep a seed cheap.</summary>
+    /// <summary>With holders or one of these workloads, nodes have the services and the LSM, and all dial each other.
+    /// Two shards, slots of twice the length and short storage proofs keep a seed cheap.</summary>
     public static HouseSettings Adapt(ScenarioRun run, HouseSettings settings)
-        => !run.Scenario.Workload.Any(workload => Workloads.Any(known => known.Kind == workload.Kind)) ? settings
+        => settings.Holders == 0
+            && !run.Scenario.Workload.Any(workload => Workloads.Any(known => known.Kind == workload.Kind)) ? settings
             : settings with
             {
                 HasServices = true,
@@ -86,6 +98,7 @@ static class DurabilityCatalog
                 FlushBytes = 8 << 10,
                 Dials = int.MaxValue,
                 ShardBits = 1,
+                Storage = settings.Storage with { StripeAfter = TimeSpan.FromSeconds(4) },
                 Heartbeat = 2 * settings.Heartbeat,
                 Chain = settings.Chain with
                 {
@@ -105,6 +118,9 @@ static class DurabilityCatalog
 
     static Action<ScenarioRun, WorkloadSettings> Incident(Func<Incidents, Task> incident)
         => (run, settings) => IncidentsOf(run).Add(settings, incident);
+
+    static Action<ScenarioRun, WorkloadSettings> HolderFault(Func<HolderFaults, Task> fault) => (run, settings)
+        => run.Part(_ => new HolderFaults(Cluster.Of(run), StorageOperator.Of(run))).Add(settings, fault);
 
     static Incidents IncidentsOf(ScenarioRun run) => run.Part(_ => new Incidents(Cluster.Of(run)));
 

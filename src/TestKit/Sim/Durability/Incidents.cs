@@ -21,7 +21,7 @@ sealed class Incidents(Cluster cluster)
 
     readonly World _world = cluster.World;
     readonly SimRandom _random = cluster.World.Stream("incidents");
-    readonly List<(WorkloadSettings Settings, Func<Incidents, Task> Run)> _kinds = [];
+    readonly IncidentSchedule<Incidents> _schedule = new(cluster, cluster.World.Stream("incidents"));
     readonly Dictionary<SimNode, DiskBackup> _backups = [];
     readonly Dictionary<SimNode, TimeSpan> _diskLostAt = [];
     readonly HashSet<SimNode> _wiped = [];
@@ -33,9 +33,9 @@ sealed class Incidents(Cluster cluster)
 
     public void Add(WorkloadSettings settings, Func<Incidents, Task> run)
     {
-        if (_kinds.Count == 0)
+        if (_schedule.IsEmpty)
             cluster.Spawn(RunAsync);
-        _kinds.Add((settings, run));
+        _schedule.Add(settings, run);
     }
 
     public async Task CrashAsync()
@@ -144,25 +144,9 @@ sealed class Incidents(Cluster cluster)
         await WaitAsync(3, 8);
         foreach (var node in cluster.Nodes)
             _backups[node] = node.Backup();
-        while (_kinds.Count > 0)
+        while ((cluster.Incident = await _schedule.NextAsync()) is not null)
         {
-            var (delay, index) = _kinds.Select((kind, at) =>
-                (_random.Exp(TimeSpan.Zero, TimeSpan.FromSeconds(1 / kind.Settings.PerSecond)), at)).Min();
-            await cluster.SleepAsync(delay.TotalSeconds);
-            if (cluster.IsPastHorizon)
-                return;
-            var (settings, run) = _kinds[index];
-            cluster.Incident = settings.Kind;
-            if (cluster.Nodes.Count < MembersMin)
-            {
-                await JoinAsync();
-            }
-            else
-            {
-                _kinds[index] = (settings with { Count = settings.Count - 1 }, run);
-                _kinds.RemoveAll(kind => kind.Settings.Count == 0);
-                await run(this);
-            }
+            await (cluster.Nodes.Count < MembersMin ? JoinAsync() : _schedule.RunDueAsync(this));
             while ((cluster.Incident = await Convergence.HealthAsync(cluster)) is not null)
                 await cluster.SleepAsync(1);
         }

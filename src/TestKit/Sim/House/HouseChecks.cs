@@ -31,7 +31,7 @@ public sealed class HouseChecks
     internal HouseChecks(World world, HouseNetwork network)
     {
         (_world, _network) = (world, network);
-        _quorum = 2 * world.Nodes.Count / 3 + 1;
+        _quorum = 2 * world.Nodes.Count(node => !node.IsHolder) / 3 + 1;
         _finality = network.Invariants.Finality;
         world.OnHeal(() => _healedAt = _branches.Select(branch => branch.Head).DefaultIfEmpty().Max());
         world.Describe = node => $"head {HeadOf(node)} {BranchOf(node).HeadSelector.ToShortString()}";

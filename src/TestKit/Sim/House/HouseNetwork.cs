@@ -12,6 +12,7 @@ using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Scoring;
+using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Vdf;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
@@ -28,6 +29,7 @@ public sealed class HouseNetwork
     readonly World _world;
     readonly HouseSettings _settings;
     readonly List<NodeIdentity> _identities = [];
+    readonly List<SimHolder> _holders = [];
     readonly byte[] _clusterKey;
     readonly byte[] _vdfSecret;
     readonly SimSignatures _signatures = new();
@@ -55,6 +57,12 @@ public sealed class HouseNetwork
     /// <summary>The genesis shared by all nodes.</summary>
     public Genesis Genesis { get; }
 
+    internal IReadOnlyList<SimHolder> Holders => _holders;
+
+    internal ReadOnlyMemory<byte> ClusterKey => _clusterKey;
+
+    internal SignatureScheme Signatures => IsReal ? SignatureScheme.Ed25519 : _signatures;
+
     internal KeepRule Keep => _settings.Keep;
 
     internal ChainInvariants Invariants { get; }
@@ -67,7 +75,18 @@ public sealed class HouseNetwork
     {
         var network = new HouseNetwork(world, nodes, settings ?? new HouseSettings());
         world.AddNodes(nodes, network.Start);
+        for (var i = 0; i < network._settings.Holders; i++)
+            network.StartHolder();
         return network;
+    }
+
+    internal SimHolder StartHolder()
+    {
+        var account = new AccountKey(_clusterKey, Signatures);
+        _signatures.Register(account);
+        AddIdentity($"h{_holders.Count + 1}");
+        _holders.Add(new SimHolder(_world, _identities[^1], account));
+        return _holders[^1];
     }
 
     /// <summary>Makes this member publish two conflicting frames whenever it leads.</summary>
@@ -104,10 +123,10 @@ public sealed class HouseNetwork
 
     VdfArithmetics Arithmetics => _arithmetics ??= VdfArithmetics.Auto();
 
-    void AddIdentity()
+    void AddIdentity(string? name = null)
     {
         var seed = SimNode.KeyOf(_world, _identities.Count);
-        var identity = new NodeIdentity($"n{_identities.Count + 1}", seed, new OpSigner(seed).PublicKey);
+        var identity = new NodeIdentity(name ?? $"n{_identities.Count + 1}", seed, new OpSigner(seed).PublicKey);
         _identities.Add(identity);
         _signatures.Register(identity.PublicKey, seed);
     }
@@ -115,18 +134,26 @@ public sealed class HouseNetwork
     /// <summary>A node added later starts as a follower and dials the nodes added before it.</summary>
     int[] DialsOf(int index)
         => index < _dials.Length ? _dials[index]
-            : [.. Enumerable.Range(1, Math.Min(index, _settings.Dials)).Select(i => index - i)];
+            : [.. Enumerable.Range(1, index).Select(i => index - i).Where(other => !_world.Nodes[other].IsHolder)
+                .Take(_settings.Dials)];
 
-    void Start(SimNodeContext context)
+    internal NodeIdentity IdentityOf(SimNode node)
     {
-        var index = context.Node.Index;
-        while (_identities.Count <= index)
+        while (_identities.Count <= node.Index)
             AddIdentity();
-        var identity = _identities[index];
+        return _identities[node.Index];
+    }
+
+    void Start(SimNodeContext context) => Start(context, Genesis);
+
+    /// <param name="genesis">The member of a restored account has its own, and dials no other member.</param>
+    internal void Start(SimNodeContext context, Genesis genesis)
+    {
+        var (index, identity) = (context.Node.Index, IdentityOf(context.Node));
         var ports = new NodePorts
         {
             Identity = identity,
-            Genesis = Genesis,
+            Genesis = genesis,
             Transport = context.Transport(identity.PeerId),
             Blobs = context.Node.Blobs,
             StateMarker = context.Node.StateMarker,
@@ -136,6 +163,7 @@ public sealed class HouseNetwork
             GarbageGrace = TimeSpan.FromSeconds(30),
             Keep = _settings.Keep,
             Mix = _settings.Mix,
+            Storage = _settings.Storage,
             HasServices = _settings.HasServices,
             Apps = _settings.Apps?.PortsOf(context, () => ((HouseView)context.Node.View!).Actors.Files),
             RandomBytes = context.RandomBytes,
@@ -148,7 +176,7 @@ public sealed class HouseNetwork
                 : SimVdfProver.Props(_vdfSecret, _settings.SquaringTime),
             VdfVerifiers = IsReal ? VdfVerifierPool.Props(Arithmetics) : SimVdfVerifiers.Props(
                 _vdfSecret, _settings.SquaringTime * _settings.CheckSquarings),
-            Signatures = IsReal ? SignatureScheme.Ed25519 : _signatures,
+            Signatures = Signatures,
             Feed = new AdminFeed(),
             Admin = new AdminSettings { Identity = identity, Version = "sim", Turn = _settings.AdminTurn },
             Topics = new TopicsSettings
@@ -167,7 +195,7 @@ public sealed class HouseNetwork
             Net = new NetSettings
             {
                 Listen = [SimNetwork.AddressOf(context.Node)],
-                Bootstrap = [.. DialsOf(index).Select(other => SimNetwork.AddressOf(other)
+                Bootstrap = genesis.AccountEpoch > 0 ? [] : [.. DialsOf(index).Select(other => SimNetwork.AddressOf(other)
                     .WithPeer(_identities[other].PeerId))],
             },
         };

@@ -1,6 +1,7 @@
 using QuilActors.Actors.Comms.Mix;
 using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Vdf;
 using QuilActors.TestKit.Sim.Apps;
 using QuilActors.TestKit.Sim.Scenarios;
@@ -79,6 +80,11 @@ public sealed record HouseSettings
 
     /// <summary>The highest level for which a node votes.</summary>
     internal Func<SimNode, int> SupportedLevel { get; init; } = static _ => ChainLevel.Highest;
+
+    /// <summary>Holders that start with the network. The members do not know them until they are added.</summary>
+    internal int Holders { get; init; }
+
+    internal StorageTuning Storage { get; init; } = StorageTuning.Devnet;
 
     /// <summary>2^bits shards.</summary>
     public int ShardBits { get; init; }

@@ -56,6 +56,6 @@ public sealed class MemberTides
             => ((HouseView)node.View!).Actors.Consensus.Ask<MemberStanding>(new SetAim(MemberAim.Member), AskMax)));
         _changes = Math.Max(_changes, said.Max(one => one.Members.Count(member => member.Since > 0)));
         return _changes > 0 && said.All(one => one.Members.Count(
-            member => member.Member.State == MemberState.Active) == _world.Nodes.Count);
+            member => member.Member.State == MemberState.Active) == _world.Nodes.Count(one => !one.IsHolder));
     }
 }

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.TestKit.Sim.House;
@@ -11,11 +12,22 @@ sealed class SimSignatures : SignatureScheme
     const int HashBytes = 32;
 
     readonly Dictionary<Bytes32, byte[]> _seeds = [];
+    Bytes32? _registering;
 
     public void Register(Bytes32 publicKey, byte[] seed) => _seeds[publicKey] = seed;
 
+    /// <summary>Registers an account's key, whose seed is known only from what it signs with.</summary>
+    public void Register(AccountKey account)
+    {
+        _registering = account.PublicKey;
+        account.Sign(Bytes32.Zero);
+        _registering = null;
+    }
+
     public override byte[] Sign(ReadOnlySpan<byte> seed, ReadOnlySpan<byte> message)
     {
+        if (_registering is { } key)
+            Register(key, seed.ToArray());
         var signature = new byte[2 * HashBytes];
         Hash(seed, message, signature);
         signature.AsSpan(0, HashBytes).CopyTo(signature.AsSpan(HashBytes));

@@ -1,3 +1,6 @@
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Stripes;
+
 namespace QuilActors.TestKit.Sim.Scenarios;
 
 /// <summary>A run as a scenario file describes it: what is simulated, what goes wrong, and what must hold.</summary>
@@ -29,6 +32,15 @@ public sealed record Scenario
 
     /// <summary>Old frames that nodes keep; null: all.</summary>
     public int? Keep { get; init; }
+
+    /// <summary>The level of the genesis.</summary>
+    internal int Level { get; init; } = ChainLevel.Initial;
+
+    /// <summary>Holders beside the nodes. An operator adds them, after raising the level if that is needed.</summary>
+    internal int Holders { get; init; }
+
+    /// <summary>The code that the operator sets for the holders.</summary>
+    internal ErasureCode Code { get; init; } = new(2, 4);
 
     /// <summary>The scheduling strategy; null to choose by seed.</summary>
     public Chaos? Chaos { get; init; }

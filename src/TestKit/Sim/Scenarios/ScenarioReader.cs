@@ -1,6 +1,8 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using QuilActors.Hocon;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Stripes;
 
 namespace QuilActors.TestKit.Sim.Scenarios;
 
@@ -69,6 +71,7 @@ public sealed partial class ScenarioReader
             Pace = c.OneOfOrNull<Pace>("pace") ?? Pace.Slow,
             Squaring = c.DurationOrNull("squaring", TimeSpan.FromMicroseconds(1), TimeSpan.FromSeconds(1)),
             Keep = c.IntOrNull("keep", 1),
+            Level = c.IntOrNull("level", ChainLevel.Initial, ChainLevel.Highest) ?? ChainLevel.Initial,
             Chaos = ChaosOf(c),
             Workload = c.Has("workload") ? [.. c.List("workload").Select(Workload)] : [],
             Random = random,
@@ -78,7 +81,7 @@ public sealed partial class ScenarioReader
             Eventually = c.Has("eventually") ? [.. c.List("eventually").Select(Eventually)] : [],
             Sometimes = Names(c, "sometimes", _catalog.Sometimes.Keys) ?? [],
         };
-        scenario = Links(c, scenario);
+        scenario = Holders(c, Links(c, scenario));
         c.Done();
         if (scenario is { Crypto: CryptoMode.Real, Nodes: > 16 })
             _problems.Add("sim.nodes", "must be at most 16 with crypto = real");
@@ -123,6 +126,20 @@ public sealed partial class ScenarioReader
         var points = c.NumberOrNull("points", 0, 1) ?? 0.25;
         c.Done();
         return (rates, at, points);
+    }
+
+    Scenario Holders(HoconReader c, Scenario scenario)
+    {
+        var (holders, text) = (c.IntOrNull("holders", 0, ErasureCode.PiecesMax) ?? 0, c.TextOrNull("code"));
+        var code = scenario.Code;
+        if (text is not null && !ErasureCode.TryParse(text, out code))
+            return Wrong(c, "code", $"'{text}' is not an erasure code such as 2/4", scenario);
+        var needsSpare = scenario.Workload.Any(one => one.Kind.StartsWith("holder-", StringComparison.Ordinal));
+        if (needsSpare && holders <= code.N)
+            return Wrong(c, "holders", $"must be above {code.N}: faults of holders need a spare one", scenario);
+        return holders < code.N && (holders > 0 || text is not null)
+            ? Wrong(c, "holders", $"must be at least {code.N} for the code {code}", scenario)
+            : scenario with { Holders = holders, Code = code };
     }
 
     Scenario Links(HoconReader c, Scenario scenario)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using QuilActors.Protocols.Consensus;
 
 namespace QuilActors.TestKit.Sim.Scenarios;
 
@@ -22,6 +23,13 @@ public static class ScenarioWriter
             Line(text, "squaring", FaultAction.Span(squaring));
         if (scenario.Keep is { } keep)
             Line(text, "keep", keep.ToString(CultureInfo.InvariantCulture));
+        if (scenario.Level > ChainLevel.Initial)
+            Line(text, "level", scenario.Level.ToString(CultureInfo.InvariantCulture));
+        if (scenario.Holders > 0)
+        {
+            Line(text, "holders", scenario.Holders.ToString(CultureInfo.InvariantCulture));
+            Line(text, "code", $"\"{scenario.Code}\"");
+        }
         Line(text, "chaos", scenario.Chaos?.ToString() ?? "mixed");
         Line(text, "link.default",
             scenario.Link == Link.Lan ? "lan" : scenario.Link == Link.Hostile ? "hostile"
