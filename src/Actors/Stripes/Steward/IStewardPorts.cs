@@ -1,0 +1,44 @@
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Stripes;
+
+/// <summary>Everything that a <see cref="Steward"/> uses of its node. A call that needs the catalog or other members
+/// may throw <see cref="StorageUnavailableException"/>.</summary>
+interface IStewardPorts
+{
+    /// <summary>The member's name.</summary>
+    string Name { get; }
+
+    uint AccountEpoch { get; }
+
+    StorageTuning Tuning { get; }
+
+    HolderClient Holders { get; }
+
+    /// <inheritdoc cref="Clock.Steady"/>
+    Instant Steady { get; }
+
+    /// <inheritdoc cref="Clock.Agreed"/>
+    Instant? Agreed { get; }
+
+    Bytes32 RandomId();
+
+    PieceMask MaskOf(Bytes32 stripe);
+
+    /// <summary>Reads this member's catalog, which may be behind, and may have writes that no majority has.</summary>
+    Task<T> QueryAsync<T>(Func<StripeCatalog, T> query);
+
+    /// <summary>Catches up with everything that a majority had before the call.</summary>
+    Task SyncAsync();
+
+    /// <summary>Waits until a majority has everything that earlier queries saw.</summary>
+    Task ReplicateAsync();
+
+    /// <summary>Returns once a majority has the ops. After a failure, any of them may take effect at any time.</summary>
+    Task WriteAsync(IReadOnlyList<OpBody> ops);
+
+    /// <summary>The verified bytes of a block, striped or not; empty if it cannot be read now.</summary>
+    Task<ReadOnlyMemory<byte>> ReadBlockAsync(BlobRef block);
+}

@@ -1,0 +1,55 @@
+using Akka.Actor;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Shards;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Stripes;
+
+/// <summary>Connects a <see cref="Steward"/> to the actors of its node. Thread-safe.</summary>
+sealed class NodeStewardPorts(ActorSystem system, StorageScope scope) : IStewardPorts
+{
+    readonly ShardClient _shards = new(scope.Shards, scope.Ports.Genesis.Placement);
+
+    public string Name => NameOf(scope.Ports.Identity.PublicKey);
+
+    public uint AccountEpoch => scope.Ports.Genesis.AccountEpoch;
+
+    public StorageTuning Tuning { get; } = scope.Ports.Storage ?? StorageTuning.Of(scope.Ports.Genesis.Profile);
+
+    public HolderClient Holders => scope.Holders;
+
+    public Instant Steady => Clock.Steady(system);
+
+    public Instant? Agreed => Clock.Agreed(system);
+
+    public string NameOf(Bytes32 member) => NodeIdentity.AddressOf(member) is var address
+        && scope.Ports.Admin.Names.GetValueOrDefault(address) is { Length: > 0 } name ? name : address.ToShortString();
+
+    public Bytes32 RandomId() => new(scope.Ports.RandomBytes(Bytes32.Length));
+
+    public PieceMask MaskOf(Bytes32 stripe) => scope.MaskOf(stripe);
+
+    public Task<T> QueryAsync<T>(Func<StripeCatalog, T> query) => scope.QueryAsync(query);
+
+    public Task SyncAsync() => scope.SyncAsync();
+
+    public async Task ReplicateAsync()
+    {
+        if (await _shards.AskAsync(new AwaitReplicated()) is not true)
+            throw new StorageUnavailableException("no majority of the members has caught up with this one");
+    }
+
+    public async Task WriteAsync(IReadOnlyList<OpBody> ops)
+    {
+        if (ops.Count > 0 && LevelStatus.Of(system).Level < ChainLevel.Stripes)
+            throw new StorageUnavailableException("this member is still catching up with the chain");
+        if (await _shards.WriteAsync(ops) is { } failure)
+            throw new StorageUnavailableException(failure.Message);
+    }
+
+    public async Task<ReadOnlyMemory<byte>> ReadBlockAsync(BlobRef block)
+        => await _shards.AskAsync(new ReadBlob(block.Hash)) is BlobBytes read ? read.Data : default;
+}

@@ -1,0 +1,25 @@
+using QuilActors.Actors.Inspection;
+using QuilActors.Protocols.Stripes;
+
+namespace QuilActors.Actors.Stripes;
+
+/// <summary>To /user/storage/steward of any member: stripe the blocks that are unstriped now. Answer:
+/// <see cref="BlocksStriped"/> or <see cref="StorageRefused"/>.</summary>
+sealed record StripeBlocksNow;
+
+/// <param name="BytesLeft">Blocks that found no holders or could not be read.</param>
+sealed record BlocksStriped(long BytesLeft);
+
+/// <summary>To /user/storage/steward of any member: stripe encrypted blocks that no atom names. They are kept as long
+/// as a pin that was written before. Answer: <see cref="DataStriped"/> or <see cref="StorageRefused"/>.</summary>
+[Secret]
+sealed record StripeData(IReadOnlyList<ReadOnlyMemory<byte>> SealedBlocks);
+
+sealed record DataStriped(IReadOnlyList<Stripe> Stripes);
+
+/// <summary>From the steward through its parent to the recovery actor.</summary>
+/// <param name="PinsHoldSpace">Newer recovery points would let deleted data be freed.</param>
+sealed record StewardRoundEnded(bool IsSteward, bool PinsHoldSpace);
+
+/// <summary>To the steward after each election: whether this member won.</summary>
+sealed record StewardElected(bool IsThisMember);
