@@ -60,6 +60,28 @@ public sealed class ChangeoverTests : IDisposable
             await RequireAsync(node, keys, 2 * Said);
     }
 
+    [Fact]
+    public async Task Blocks_striped_before_and_after_the_last_entries_are_released_and_stay_readable()
+    {
+        await using var cluster = _cluster = new TestCluster(3, chain: _chain, shelves: _folder.FullName);
+        var holders = new Stripes.ScriptedHolders();
+        var catalogs = Up.Select(holders.Attach).ToList();
+        await FillAsync();
+        await holders.StripeAsync(cluster[0], catalogs[0]);
+        _plan = Plan(First, null, []);
+        await GoOnAsync(() => Task.FromResult(Up.All(static node => node.Blobs.Count == 0)));
+        await cluster[0].UploadAsync("docs", "late", [4]);
+        var next = await CloseAsync(First, 3);
+        await holders.StripeAsync(cluster[0], catalogs[0]);
+        await ChangeOverAsync(next);
+        await GoOnAsync(() => Task.FromResult(Up.All(static node => node.Blobs.Count == 0)));
+        foreach (var node in Up)
+        {
+            Assert.Equal(new byte[2 * FilesLimits.BlockBytes], await node.ReadAsync("docs", "kept"));
+            Assert.Equal([4], await node.ReadAsync("docs", "late"));
+        }
+    }
+
     /// <summary>Of the two that go on only one has the late object, and the other must get it before it reads.
     /// </summary>
     [Fact]

@@ -129,6 +129,39 @@ public sealed class BlobHoldsTests : ISchemaRules
         Assert.Equal(Now, _replica.Begun);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_striped_blob_is_released_once_an_entry_without_it_is_settled(bool restarts)
+    {
+        var holds = new BlobHolds(_replica.State, this, isCommitted: true);
+        Write(holds, StripedMark.Set(Samples.V(1)));
+        Write(holds, new AddAtom(Samples.Vertex(1, 0, 7)));
+        if (restarts)
+            (holds = new BlobHolds(_replica.State, this, isCommitted: true)).OnRecovered(_replica.Versions);
+        holds.OnCommitted(_replica.Versions);
+        holds.OnHead(20);
+        Assert.Equal(BlobStanding.Releasing, holds.StandingOf(Samples.Bytes(7)));
+        holds.OnHead(30);
+        Assert.Equal(BlobStanding.Striped, holds.StandingOf(Samples.Bytes(7)));
+        Assert.Equal((restarts, !restarts), (holds.TakeLeftovers(), holds.TryTakeReleased(out _)));
+
+        // As Held, the absent blob would count as missing.
+        Write(holds, new RemoveAtom(Samples.V(1), 0));
+        Assert.Equal(BlobStanding.Releasing, holds.StandingOf(Samples.Bytes(7)));
+    }
+
+    [Fact]
+    public void A_blob_of_two_atoms_stays_until_neither_is_unstriped()
+    {
+        var holds = new BlobHolds(_replica.State, this, isCommitted: false);
+        Write(holds, new AddAtom(Samples.Vertex(1, 0, 7)), new AddAtom(Samples.Vertex(2, 0, 7)));
+        Write(holds, StripedMark.Set(Samples.V(1)));
+        Assert.Equal(BlobStanding.Held, holds.StandingOf(Samples.Bytes(7)));
+        Write(holds, new RemoveAtom(Samples.V(2), 0));
+        Assert.Equal(BlobStanding.Striped, holds.StandingOf(Samples.Bytes(7)));
+    }
+
     void Write(BlobHolds holds, params OpBody[] ops)
     {
         var batch = _replica.Author(ops, [], Samples.Authors[0], Now);

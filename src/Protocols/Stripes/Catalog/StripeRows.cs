@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Wire;
 
