@@ -20,9 +20,6 @@ sealed class AccountKey
 
     public Bytes32 PublicKey { get; }
 
-    /// <summary>For a simulation's signature scheme, which verifies by seed.</summary>
-    public byte[] ExportSeed() => [.. _seed];
-
     public SignatureScheme Signatures { get; }
 
     /// <param name="digest">A <see cref="TaggedHash"/> of what is signed.</param>

@@ -1,0 +1,84 @@
+using System.Text;
+using QuilActors.Cli.Shell;
+using QuilActors.Cli.Tests.Up;
+using QuilActors.Hocon;
+using QuilActors.Host.Settings;
+using QuilActors.Host.Setup;
+using QuilActors.Protocols.Stripes;
+
+namespace QuilActors.Cli.Tests.Stripes;
+
+public sealed class HolderSetupTests : IDisposable
+{
+    readonly DevnetLayout _layout = RealNodes.FreeLayout(Directory.CreateTempSubdirectory("quil-test-").FullName, 1);
+
+    public HolderSetupTests() => DevnetSetup.Prepare(_layout);
+
+    public void Dispose() => Directory.Delete(_layout.Home, recursive: true);
+
+    [Fact]
+    public async Task Init_writes_valid_settings_and_never_replaces_them()
+    {
+        var (genesis, data) = (Path.Combine(_layout.Home, "copy.json"), Path.Combine(_layout.Home, "dísk \"#2\""));
+        await File.WriteAllTextAsync(genesis, await File.ReadAllTextAsync(_layout.GenesisFile), Encoding.Unicode);
+        string[] options = ["--genesis", genesis, "--peer", "n1.example:8336", "--size", "2 TiB", "--data", data];
+        Assert.Equal(ExitCode.Ok, (await InitAsync(options)).Exit);
+        var key = NodeKeys.PeerOf(SettingsOf("h1").Node.KeyFile);
+        Assert.Equal(ExitCode.Ok, (await InitAsync(options)).Exit);
+        Assert.Equal(ExitCode.Conflict, (await InitAsync("--size", "1GB")).Exit);
+        Assert.Empty(LocalHolders.Prepare(_layout, 1, null, _ => { }));
+
+        var settings = SettingsOf("h1");
+        Assert.Equal(HolderSettings.Default with { IsStandalone = true, SizeBytes = 2L << 40 }, settings.Holder);
+        Assert.Equal((data, "0.0.0.0:8670"), (settings.Node.Data, settings.P2p.Listen.ToString()));
+        Assert.Equal(key, NodeKeys.PeerOf(settings.Node.KeyFile));
+        Assert.Single(GenesisSetup.Read(settings.Node.GenesisFile).MemberKeys);
+        await InitAsync("--name", "h2");
+        Assert.Equal("127.0.0.1:8672", SettingsOf("h2").P2p.Listen.ToString());
+    }
+
+    [Theory]
+    [InlineData("--size", "1kB", "at least 2 MiB")]
+    [InlineData("--name", "../h1", "cannot name a holder")]
+    [InlineData("--name", "n2", "cannot name a holder")]
+    [InlineData("--account", "abc", "64 hex digits")]
+    [InlineData("--listen", "8670", "with a port")]
+    [InlineData("--peer", "n1.example", "with a port")]
+    public async Task Init_explains_a_wrong_option_and_writes_nothing(string option, string value, string message)
+    {
+        var before = Directory.GetDirectories(_layout.Home);
+        var (exit, error) = await InitAsync(option, value);
+        Assert.Equal(ExitCode.Usage, exit);
+        Assert.Contains(message, error, StringComparison.Ordinal);
+        Assert.Equal(before, Directory.GetDirectories(_layout.Home));
+    }
+
+    [Fact]
+    public void A_home_keeps_its_holders_and_their_size()
+    {
+        Assert.Empty(LocalHolders.Prepare(_layout, null, null, e => throw e));
+        var first = LocalHolders.Prepare(_layout, 2, 5_000_000, e => throw e);
+        Assert.Equal(first, LocalHolders.Prepare(_layout, null, null, e => throw e));
+        Assert.All(LocalHolders.Prepare(_layout, 3, null, e => throw e),
+            holder => Assert.Equal(5_000_000, SettingsOf(holder.Name).Holder.SizeBytes));
+    }
+
+    [Fact]
+    public void Storage_settings_override_the_profile_one_by_one()
+    {
+        Assert.Equal(StorageTuning.Mainnet with { LostAfter = TimeSpan.FromHours(2) },
+            SettingsOf("n1", "quil.storage.lost-after=2h").Steward.Over(StorageTuning.Mainnet));
+        Assert.All((string[])["storage.rate=0", "storage.lost-after=0s", "holder.size=1kB", "holder.account=x"],
+            set => Assert.Throws<SettingsException>(() => SettingsOf("n1", $"quil.{set}")));
+    }
+
+    NodeSettings SettingsOf(string name, params string[] sets)
+        => SettingsLoader.Read(SettingsLoader.LoadTree([Path.Combine(_layout.Home, name, "node.conf")], sets));
+
+    async Task<(int Exit, string Error)> InitAsync(params string[] options)
+    {
+        using var error = new StringWriter();
+        var context = new CliContext(TextWriter.Null, error, name => name == "QUIL_HOME" ? _layout.Home : null);
+        return (await CommandTree.RunAsync(context, ["holder", "init", .. options]), error.ToString());
+    }
+}

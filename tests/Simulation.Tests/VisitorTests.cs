@@ -1,0 +1,113 @@
+using Akka.Actor;
+using QuilActors.Actors;
+using QuilActors.Actors.Net;
+using QuilActors.Actors.Stripes;
+using QuilActors.Crypto.Sodium;
+using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Wire;
+using QuilActors.TestKit;
+using QuilActors.TestKit.Sim;
+using QuilActors.Tests.Shared;
+
+namespace QuilActors.Simulation.Tests;
+
+public sealed class VisitorTests : IDisposable
+{
+    static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    readonly World _world = World.Create(1);
+    readonly SeededBytes _random = new(1);
+    readonly AccountKey _account = new(new byte[32]);
+
+    public void Dispose() => _world.Dispose();
+
+    [Fact]
+    public void Holders_are_dialled_on_demand_are_no_peers_and_are_closed_when_idle()
+    {
+        var (member, holder, other) = (Start(new() { PeersMax = 1 }), Start(new() { IsVisitor = true }), Start(new()));
+        var events = 0;
+        Connect(other, member);
+        _world.On<PeerConnected>((node, _) => events += node == member.Node ? 1 : 0);
+
+        Assert.Null(Put(member, holder.Address));
+        Assert.Equal(other.Identity.PeerId, Assert.Single(PeersOf(member)).Id);
+        Assert.Single(PeersOf(holder));
+        _world.Run(Visitors.IdleAfter + 10 * Second);
+        Assert.Empty(PeersOf(holder));
+        Assert.Null(Put(member, holder.Address));
+        Assert.Equal(0, events);
+    }
+
+    [Fact]
+    public void A_holder_that_dials_the_member_needs_no_reachable_address()
+    {
+        var (member, holder) = (Start(new()), Start(new() { IsVisitor = true }));
+        Assert.Equal(HolderFault.Unreachable, Put(member, holder.Address with { Addresses = [] }));
+        Connect(holder, member);
+        Assert.Empty(PeersOf(member));
+        Assert.Null(Put(member, holder.Address with { Addresses = [] }));
+        Assert.Equal(HolderFault.Unreachable, Put(holder, member.Address));
+    }
+
+    [Fact]
+    public void A_member_holds_for_itself_and_for_others_and_stays_a_peer()
+    {
+        var (one, two, events) = (Start(new()), Start(new()), 0);
+        _world.On<PeerConnected>((node, _) => events += node == one.Node ? 1 : 0);
+        Assert.Null(Put(one, one.Address));
+        Assert.Null(Put(one, two.Address));
+        _world.Run(Visitors.IdleAfter + 10 * Second);
+        Assert.Single(PeersOf(one));
+        Assert.Equal(1, events);
+    }
+
+    [Fact]
+    public void Strangers_neither_lock_a_member_out_nor_displace_it()
+    {
+        var (member, holder) = (Start(new()), Start(new() { IsVisitor = true, PeersMax = 2 }));
+        for (var i = 0; i < 6; i++)
+        {
+            Connect(Start(new()), holder);
+            if (i == 2)
+                Assert.Null(Put(member, holder.Address));
+        }
+        Assert.Equal(2, PeersOf(holder).Count);
+        Assert.Contains(PeersOf(holder), peer => peer.Id == member.Identity.PeerId);
+    }
+
+    Peer Start(NetSettings settings)
+    {
+        var seed = _random.Next(32);
+        var identity = new NodeIdentity("node", seed, new Bytes32(Ed25519.PublicKeyFromSeed(seed)));
+        IActorRef net = ActorRefs.Nobody;
+        var node = _world.AddNode(context =>
+        {
+            net = context.System.ActorOf(PeerManager.Props(settings, context.Transport(identity.PeerId), identity), "net");
+            var ports = new HolderPorts(new MemoryHolderDisk()) { Account = _account.PublicKey };
+            context.System.ActorOf(HolderActor.Props(identity, settings.Signatures, ports, net), "holder");
+        });
+        _world.Run(Second);
+        return new Peer(node, identity, net);
+    }
+
+    void Connect(Peer from, Peer to)
+    {
+        from.Net.Tell(new DialOnce(SimNetwork.AddressOf(to.Node), PeerSource.Configured));
+        _world.Run(2 * Second);
+    }
+
+    HolderFault? Put(Peer from, HolderAddress to)
+    {
+        var client = new HolderClient(from.Net, from.Identity.PublicKey, _account, 0, _random.Next);
+        var piece = _random.Next(5_000);
+        return _world.Await(() => client.PutAsync(to, StripeCodec.RootOf(piece), piece), 90 * Second)?.Fault;
+    }
+
+    IReadOnlyList<PeerInfo> PeersOf(Peer peer)
+        => _world.Await(() => Asking.Ask<PeerList>(peer.Net, new GetPeers(), Second), Second).Items;
+
+    sealed record Peer(SimNode Node, NodeIdentity Identity, IActorRef Net)
+    {
+        public HolderAddress Address => new(Identity.PublicKey, [$"{SimNetwork.AddressOf(Node)}"]);
+    }
+}
