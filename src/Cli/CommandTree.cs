@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using QuilActors.Cli.Accounts;
 using QuilActors.Cli.Actor;
 using QuilActors.Cli.Apps;
 using QuilActors.Cli.Backup;
@@ -124,7 +125,8 @@ static class CommandTree
             ("network", [
                 NodeCommand.Build(context), MeshCommand.Build(context), FrameCommand.Build(context),
                 ShardCommand.Build(context), ClusterCommand.Build(context), UpgradeCommand.Build(context)]),
-            ("storage", [new StorageVerbs(context).Build(), HolderCommand.Build(context),
+            ("storage",
+                [new StorageVerbs(context).Build(), AccountCommand.Build(context), HolderCommand.Build(context),
                 BackupCommand.Build(context)]),
             ("inspection", [
                 LogCommand.Build(context), EventsCommand.Build(context), JournalCommand.Build(context),

@@ -72,6 +72,7 @@ public static class NodeSupervisor
         var actors = new NodeActors(net, topics, consensus, shards, files)
         {
             Upgrade = system.ActorOf(UpgradeActor.Props(ports, net, consensus), "upgrade"),
+            Storage = system.ActorOf(StorageSupervisor.Props(ports, net, consensus, shards, files), "storage"),
             Wallet = system.ActorOf(WalletActor.Props(consensus, ports.Genesis, ports.Identity), "wallet"),
             Lookups = system.ActorOf(LookupsActor.Props(shards,
                 ports.Genesis.Placement, ports.RandomBytes.Invoke), "lookups"),

@@ -20,7 +20,7 @@ namespace QuilActors.Actors.Os.Services;
 [Secret]
 public sealed record ServicesSettings(NodePorts Ports, IActorRef Net, IActorRef Consensus, IActorRef Shards)
 {
-    public Account Account { get; } = new(Ports.Genesis.Filter, Ports.ClusterKey);
+    public Account Account { get; } = new(Ports.Genesis.FirstFilter, Ports.ClusterKey);
 }
 
 /// <summary>To /user/os. Answer: <see cref="CallAnswered"/>.</summary>

@@ -40,6 +40,7 @@ public sealed class AdminGateway
             new ClusterEndpoints(context.Cluster, context.AllowWrite), new ServiceEndpoints(context.Services),
             new AppEndpoints(context), new AppCallEndpoints(context), new AppActorEndpoints(context),
             new AppJobEndpoints(context), new AppReceiptEndpoints(context), new StripeEndpoints(context),
+            new AccountEndpoints(context),
             mqtt,
         ]);
     }

@@ -29,7 +29,7 @@ sealed class StripeEndpoints(AdminContext context) : ICommandPalette
 
     static string HolderOf(HttpContext http) => (string)http.Request.RouteValues["holder"]!;
 
-    static AdminException ErrorOf(StorageRefused refused) => refused.Kind switch
+    public static AdminException ErrorOf(StorageRefused refused) => refused.Kind switch
     {
         StorageRefusal.Invalid => AdminException.BadRequest(refused.Message),
         StorageRefusal.NotFound => AdminException.NotFound(refused.Message),

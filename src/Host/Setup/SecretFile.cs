@@ -51,9 +51,12 @@ public static class SecretFile
         if (File.Exists(path))
             return ReadKey(path);
         var key = RandomNumberGenerator.GetBytes(32);
-        Write(path, Encoding.ASCII.GetBytes(Convert.ToHexStringLower(key) + "\n"));
+        WriteKey(path, key);
         return key;
     }
+
+    internal static void WriteKey(string path, ReadOnlySpan<byte> key)
+        => Write(path, Encoding.ASCII.GetBytes(Convert.ToHexStringLower(key) + "\n"));
 
     /// <exception cref="SetupException">The file is missing, accessible to others, or not 64 hex digits.</exception>
     public static byte[] ReadKey(string path)

@@ -23,6 +23,9 @@ static class StorageRouteCatalog
             Route("POST storage/audit", "Audit all holders", StorageJson.Default.StorageCheckView)
                 .With(Flag("readAll", "Also start reading every piece in the background.")),
             Route("DELETE storage/unknown-pieces", "Delete the pieces that no known stripe lists", status),
+            Route("GET account", "Get the newest recovery point", AccountJson.Default.AccountStatusView),
+            Route("POST account/recovery-points", "Make a recovery point", AccountJson.Default.AccountStatusView)
+                .With(Flag("force", "Replace a recovery point that is newer than the members' data.")),
         ];
     }
 }

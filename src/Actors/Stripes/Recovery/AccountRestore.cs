@@ -1,0 +1,129 @@
+using Akka.Actor;
+using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Events;
+
+namespace QuilActors.Actors.Stripes;
+
+/// <summary>Restores an account into the journal of a new member. It reads everything before it raises the account
+/// epoch, so a restore that cannot succeed leaves the old members in charge. It deletes nothing on holders, and can be
+/// repeated after a failure at any step.</summary>
+/// <param name="clientOf">Makes a client with the credentials of an account epoch.</param>
+sealed class AccountRestore(
+    ActorSystem system, RestoreRequest request, NodeIdentity member, Func<uint, HolderClient> clientOf, Entropy random)
+{
+    readonly RecoveryCipher _cipher = new(request.ClusterKey.Span, random);
+
+    /// <summary>Holders serve reads at any account epoch, and the lowest one supersedes nobody.</summary>
+    readonly HolderClient _reading = clientOf(0);
+
+    /// <summary>Reads the newest recovery point without changing anything.</summary>
+    public async Task<RestoreReport> CheckAsync() => await ReadAsync(await DiscoverAsync(request.Holders), null);
+
+    /// <param name="newJournal">Gives an empty journal, discarding any earlier one.</param>
+    /// <exception cref="RecoveryException">The account cannot be restored now.</exception>
+    public async Task<(RecoveryHeader Header, RestoreReport Report)> RunAsync(Func<Task<IJournal>> newJournal)
+    {
+        var survey = await DiscoverAsync(request.Holders);
+        while (true)
+        {
+            var report = await ReadAsync(survey, await newJournal());
+            var fenced = await FenceAsync(survey);
+            if (fenced.Newest?.Rank == survey.Newest!.Rank)
+                return (survey.Newest, report with { Epoch = fenced.Epoch });
+            // The old members made another recovery point meanwhile, and may have released this one.
+            survey = await DiscoverAsync(fenced.Current.Select(static holder => (HolderAddress)holder));
+        }
+    }
+
+    static HolderRecord Unrecorded(HolderAddress holder)
+        => new(holder.Key, $"h-{holder.Key.ToShortString()}", holder.Addresses);
+
+    static RecoveryException NoHeader(HeaderSurvey survey) => survey.Reached.Any()
+        ? new(RecoveryFault.NotFound, "the holder has no recovery point for this phrase",
+            "name another holder with --holder, and check that the phrase is this account's")
+        : survey.Answers.Any(static one => one.Failure?.Fault == HolderFault.Unauthorized)
+        ? new(RecoveryFault.NotFound, "the words form a valid phrase, but not that of the account on this holder",
+            "use the phrase of the right account, and compare every word: one mistake in 256 passes the checksum")
+        : new(RecoveryFault.Unavailable, "no holder answers: " + string.Join("; ", survey.Answers.Select(
+            static one => $"{string.Join(' ', one.Holder.Addresses)}: {one.Failure?.Reason}")),
+            "check that the holder runs and that its address is right, or name another with --holder");
+
+    /// <summary>Asks the holders that the newest header names, until none of them has a newer one.</summary>
+    async Task<HeaderSurvey> DiscoverAsync(IEnumerable<HolderAddress> first)
+    {
+        var survey = await HeaderSurvey.TakeAsync(_reading, _cipher, first.Select(Unrecorded));
+        RecoveryHeader header;
+        do
+        {
+            header = survey.Newest ?? throw NoHeader(survey);
+            survey = await HeaderSurvey.TakeAsync(_reading, _cipher, HoldersOf(header));
+        }
+        while (survey.Newest is null || survey.Newest.Rank.CompareTo(header.Rank) > 0);
+        var recorded = header.Holders.Select(static holder => holder.Key).ToHashSet();
+        var silent = survey.HoldersWhere(one => one.Header is null && recorded.Contains(one.Holder.Key))
+            .Select(static holder => holder.Name).ToList();
+        return request.Force || silent.Count < RecoveryHeader.QuorumOf(header.Code, recorded.Count)
+            ? new([.. survey.Answers.Where(one => one.Failure is null || recorded.Contains(one.Holder.Key))])
+            : throw new RecoveryException(RecoveryFault.Unavailable, $"{silent.Count} of {recorded.Count} holders gave "
+                + $"no recovery point, so number {header.Point.Number} may not be the newest",
+                RecoveryReader.HintFor(silent) + "; --force uses it anyway");
+    }
+
+    IEnumerable<HolderRecord> HoldersOf(RecoveryHeader header)
+        => header.Holders.UnionBy(request.Holders.Select(Unrecorded), static holder => holder.Key)
+            .Select(holder => holder with
+            {
+                Addresses = [.. request.Holders.Where(given => given.Key == holder.Key)
+                    .SelectMany(static given => given.Addresses).Union(holder.Addresses)
+                    .Take(HolderRecord.AddressesMax)],
+            });
+
+    async Task<RestoreReport> ReadAsync(HeaderSurvey survey, IJournal? journal)
+    {
+        var (header, now) = (survey.Newest!, Clock.Now(system));
+        var account = new Account(header.Genesis.FirstFilter, request.ClusterKey);
+        var target = journal is null ? null : new RestoreJournal(
+            journal, new RecoveryImport(header, account, new OpSigner(member.Seed), now, random), now);
+        var reader = new RecoveryReader(
+            new StripeReader(system, _reading, request.ClusterKey), _cipher, survey, await ListAsync(survey));
+        var report = await reader.ReadAsync(account.Number, target, request.Progress);
+        return report.UnreadableStripes == 0 || request.Force ? report : throw new RecoveryException(
+            RecoveryFault.Unavailable, $"{report.UnreadableStripes} of {report.Stripes} stripes have too few pieces",
+            RecoveryReader.HintFor(report.MissingHolders) + "; --force restores the rest");
+    }
+
+    async Task<SortedDictionary<Bytes32, PieceList>> ListAsync(HeaderSurvey survey)
+    {
+        var lists = new SortedDictionary<Bytes32, PieceList>();
+        var answers = await Task.WhenAll(survey.Reached.Select(async holder =>
+        {
+            // Old members that still run may change a list between its pages.
+            var answer = await _reading.StatusAsync(holder);
+            return answer.IsOk ? answer : await _reading.StatusAsync(holder);
+        }));
+        foreach (var (holder, answer) in survey.Reached.Zip(answers))
+        {
+            if (answer.IsOk)
+                lists[holder.Key] = answer.Value.Deal.Pieces.With(new PieceChanges([], answer.Value.Damaged));
+        }
+        return lists;
+    }
+
+    /// <summary>Raises the account epoch at the holders whose pieces were counted. The old members can then delete only
+    /// at the others, until the new steward reaches those.</summary>
+    async Task<HeaderSurvey> FenceAsync(HeaderSurvey survey)
+    {
+        var epoch = Math.Max(survey.Epoch, (await HeaderSurvey.TakeAsync(_reading, _cipher, survey.Reached)).Epoch) + 1;
+        var fenced = await HeaderSurvey.TakeAsync(clientOf(epoch), _cipher, survey.Reached);
+        if (fenced.Epoch > epoch)
+            throw new RecoveryException(RecoveryFault.Conflict, "another restore overtook this one", "use its home");
+        var open = fenced.HoldersWhere(one => one.Epoch != epoch).Select(static holder => holder.Name).ToList();
+        return open.Count == 0 || (request.Force && fenced.Epoch == epoch) ? fenced : throw new RecoveryException(
+            RecoveryFault.Unavailable, $"{string.Join(", ", open)} did not confirm the new account epoch",
+            "run the restore again, since the old members may already be superseded; --force skips such holders");
+    }
+}

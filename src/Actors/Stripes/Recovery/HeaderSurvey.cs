@@ -1,0 +1,37 @@
+using QuilActors.Protocols.Stripes;
+
+namespace QuilActors.Actors.Stripes;
+
+/// <summary>What one holder has of an account's recovery points.</summary>
+/// <param name="Header">Null if it has none that is authentic.</param>
+/// <param name="Epoch">The highest account epoch that it has proved.</param>
+sealed record HeaderAnswer(HolderRecord Holder, HolderFailure? Failure, RecoveryHeader? Header = null, uint Epoch = 0);
+
+/// <summary>The headers of several holders. One may withhold the newest, but cannot forge one.</summary>
+sealed class HeaderSurvey(IReadOnlyList<HeaderAnswer> answers)
+{
+    public IReadOnlyList<HeaderAnswer> Answers => answers;
+
+    public RecoveryHeader? Newest { get; }
+        = answers.Select(static one => one.Header).OfType<RecoveryHeader>().MaxBy(static header => header.Rank);
+
+    public uint Epoch => answers.Select(static one => one.Epoch).Append(Newest?.Epoch ?? 0).Max();
+
+    public IEnumerable<HolderRecord> Reached => HoldersWhere(static one => one.Failure is null);
+
+    /// <summary>The holders that have the newest header.</summary>
+    public IEnumerable<HolderRecord> Current
+        => HoldersWhere(one => Newest is not null && one.Header?.Rank == Newest.Rank);
+
+    public static async Task<HeaderSurvey> TakeAsync(
+        HolderClient client, RecoveryCipher cipher, IEnumerable<HolderRecord> holders)
+        => new(await Task.WhenAll(holders.Select(async holder =>
+        {
+            var box = await client.GetHeaderAsync(holder);
+            return !box.IsOk ? new HeaderAnswer(holder, box.Failure) : new HeaderAnswer(
+                holder, null, cipher.DecryptHeader(box.Value.Bytes.Span), await client.EpochAsync(holder) ?? 0);
+        })));
+
+    public IEnumerable<HolderRecord> HoldersWhere(Func<HeaderAnswer, bool> test)
+        => answers.Where(test).Select(static one => one.Holder);
+}

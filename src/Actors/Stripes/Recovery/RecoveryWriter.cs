@@ -1,0 +1,211 @@
+using Akka.Actor;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Shards;
+using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Stripes;
+
+/// <summary>Makes recovery points: writes a pin, takes a cut, stripes its blocks and segments, gives the header to a
+/// quorum of holders, and only then releases older pins. After a crash at any step, the newest header on the holders
+/// can still be restored. Calls must not overlap.</summary>
+sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef steward)
+{
+    const int SegmentBytes = 8 << 20;
+
+    /// <summary>The most stripes that a header links to directly.</summary>
+    const int HeaderStripesMax = 2;
+
+    /// <summary>Writing metadata takes at most a twentieth of the time.</summary>
+    const int PauseFactor = 19;
+
+    static readonly TimeSpan StewardTimeout = TimeSpan.FromMinutes(10);
+
+    readonly ShardClient _shards = new(scope.Shards, scope.Ports.Genesis.Placement);
+    readonly ShardRoutes _routes = new(scope.Ports.Genesis.Placement);
+    readonly RecoveryCipher _cipher = RecoveryState.CipherOf(scope.Ports);
+    readonly AccountFingerprint _fingerprint = new();
+
+    public StorageTuning Tuning { get; } = scope.Ports.Storage ?? StorageTuning.Of(scope.Ports.Genesis.Profile);
+
+    /// <summary>Makes a recovery point if the account has changed. Otherwise it gives the current header to the holders
+    /// that lack it.</summary>
+    /// <returns>The pause until the next update.</returns>
+    public async Task<TimeSpan> UpdateAsync(bool isChanged)
+    {
+        if (await scope.QueryAsync(static catalog => catalog.Code is null || catalog.Holders.Count == 0))
+            return Tuning.RoundInterval;
+        var state = await RecoveryState.ReadAsync(scope);
+        if (isChanged || state.Current is not { } current
+            || current.Fingerprint != FingerprintOf(await ViewAsync(), await ReadTableAsync()))
+            return await MakeAsync(state, force: false);
+        await PutAsync(current, state.Survey.Reached.Except(state.Survey.Current));
+        await ReleasePinsAsync();
+        return Tuning.RecoveryInterval;
+    }
+
+    public async Task<TimeSpan> MakeAsync(bool force) => await MakeAsync(await RecoveryState.ReadAsync(scope), force);
+
+    async Task<TimeSpan> MakeAsync(RecoveryState state, bool force)
+    {
+        if (state.Obstacle(force) is { } obstacle)
+            throw obstacle;
+        // A new member's replica starts only when the leader reaches it.
+        if (!force && state.Survey.Newest?.Point.Rows > 0 && await ReadTableAsync() is null)
+            throw new StorageUnavailableException("this member has not received the service table yet");
+        // With little left to stripe after the cut, its blocks reach the holders before they can be collected.
+        await StripeBlocksAsync();
+        await scope.SyncAsync();
+        var pin = new StoragePin(new Bytes32(scope.Ports.RandomBytes(Bytes32.Length)),
+            await scope.QueryAsync(catalog => RecoveryPins.NextNumber(catalog.Pins, state.Survey.Newest)));
+        var (header, cost) = await ExportPinnedAsync(pin);
+        var stored = await PutAsync(header, header.Holders);
+        if (RecoveryState.Shortfall(stored, header.Code, header.Holders.Count) is { } shortfall)
+            throw shortfall;
+        await WriteAsync([StorageAtoms.CompletePin(pin.Id, header.Point.Time)]);
+        await ReleasePinsAsync();
+        return TimeSpan.FromTicks(Math.Max(PauseFactor * cost.Ticks, Tuning.RecoveryInterval.Ticks));
+    }
+
+    async Task<(RecoveryHeader Header, TimeSpan Cost)> ExportPinnedAsync(StoragePin pin)
+    {
+        try
+        {
+            await WriteAsync([StorageAtoms.AddPin(pin)]);
+            return await ExportAsync(pin.Number);
+        }
+        catch (StorageUnavailableException)
+        {
+            // No header refers to it. If this fails too, the next recovery point releases it.
+            await _shards.WriteAsync([StorageAtoms.Remove(pin.Id)]);
+            throw;
+        }
+    }
+
+    async Task<(RecoveryHeader Header, TimeSpan Cost)> ExportAsync(ulong number)
+    {
+        var time = Clock.Now(system);
+        // Rows first: the files of an app are stored before its rows name them.
+        var (table, cut, parts) = (await ReadTableAsync(), await ViewAsync(), await ViewAsync());
+        await StripeBlocksAsync();
+        var started = Clock.Steady(system);
+        var export = new RecoveryExport(cut, parts, await ViewAsync(), await ViewAsync(), table?.Rows ?? Rows.Empty);
+        var (last, bytes) = await StoreAsync(export.Segments(SegmentBytes));
+        var header = new RecoveryHeader
+        {
+            Point = new RecoveryPointView(
+                number, time, bytes, export.Objects, export.Statements, export.Rows, export.Omitted),
+            GenesisJson = GenesisFile.ToJson(scope.Ports.Genesis with
+            {
+                MemberKeys = [scope.Ports.Identity.PublicKey],
+                ShardBits = cut.Placement.ShardBits,
+                Level = Math.Max(ChainLevel.Stripes, LevelStatus.Of(system).Level),
+            }),
+            Epoch = scope.Ports.Genesis.AccountEpoch,
+            RootAccessKey = scope.Ports.RootAccessKey,
+            TableTerm = table?.LeaderTerm ?? 0,
+            Fingerprint = FingerprintOf(cut, table),
+            Code = await scope.QueryAsync(static catalog => catalog.Code!.Value),
+            Holders = await scope.QueryAsync(static catalog => catalog.Holders),
+            Last = last,
+        };
+        return (header, Clock.Steady(system) - started);
+    }
+
+    async Task<(SegmentLink Last, long Bytes)> StoreAsync(IEnumerable<RecoverySegment> segments)
+    {
+        var (last, bytes) = ((SegmentLink?)null, 0L);
+        foreach (var segment in segments)
+            await AppendAsync(segment);
+        if (last!.Stripes.Count > HeaderStripesMax)
+            await AppendAsync(new RecoverySegment());
+        return (last, bytes);
+
+        async Task AppendAsync(RecoverySegment segment)
+        {
+            segment.Previous = last;
+            var box = _cipher.Encrypt(segment);
+            ReadOnlyMemory<byte>[] blocks = [.. box.Chunk(Tuning.PieceBytes)];
+            var striped = await AskStewardAsync<DataStriped>(new StripeData(blocks), StewardTimeout);
+            last = new SegmentLink([.. blocks.Select(static block => Hashes.Sha256(block.Span))], striped.Stripes);
+            bytes += box.Length;
+        }
+    }
+
+    /// <returns>How many holders have this header or a newer one.</returns>
+    async Task<int> PutAsync(RecoveryHeader header, IEnumerable<HolderRecord> holders)
+    {
+        var box = _cipher.Encrypt(header);
+        var failures = await Task.WhenAll(
+            holders.Select(holder => scope.Holders.PutHeaderAsync(holder, header.Point.Number, box)));
+        return failures.Count(static failure => failure is null or { Fault: HolderFault.Conflict });
+    }
+
+    async Task ReleasePinsAsync()
+    {
+        var pins = await scope.QueryAsync(static catalog => catalog.Pins);
+        await WriteAsync([.. RecoveryPins.Obsolete(pins).Select(static pin => StorageAtoms.Remove(pin.Id))]);
+    }
+
+    // The request is repeated because a steward that restarts forgets it.
+    async Task StripeBlocksAsync()
+    {
+        for (var timeout = StewardTimeout; ; timeout *= 2)
+        {
+            try
+            {
+                await AskStewardAsync<BlocksStriped>(new StripeBlocksNow(), timeout);
+                return;
+            }
+            catch (AskTimeoutException) when (timeout < MakeRecoveryPoint.Timeout)
+            {
+                // A large backlog takes longer.
+            }
+        }
+    }
+
+    UInt128 FingerprintOf(AccountAtoms atoms, TableView? table)
+        => _fingerprint.Of(atoms, table?.Rows ?? Rows.Empty, scope.Ports.RootAccessKey.Span);
+
+    async Task<AccountAtoms> ViewAsync()
+    {
+        while (true)
+        {
+            await scope.SyncAsync();
+            var placement = _routes.Placement;
+            var maps = await Task.WhenAll(placement.Numbers.Select(shard => _shards.AskAsync(new GetAtomMap(shard))));
+            if (!Array.Exists(maps, _routes.Learn))
+            {
+                return new AccountAtoms(placement, [.. maps.Select(static map => map as AtomMap
+                    ?? throw new StorageUnavailableException("a shard did not answer"))]);
+            }
+        }
+    }
+
+    /// <returns>Null if the services were never used.</returns>
+    async Task<TableView?> ReadTableAsync()
+    {
+        if (scope.Services is null)
+            return null;
+        var seen = await scope.Services.Ask<TableSeen>(new ReadTable(), Deadlines.Files);
+        return seen.Fault is { } fault ? throw new StorageUnavailableException(fault) : seen.View;
+    }
+
+    async Task WriteAsync(OpBody[] ops)
+    {
+        if (ops.Length > 0 && await _shards.WriteAsync(ops) is { } failed)
+            throw new StorageUnavailableException(failed.Message);
+    }
+
+    async Task<T> AskStewardAsync<T>(object request, TimeSpan timeout)
+    {
+        var answer = await steward.Ask<object>(request, timeout);
+        return answer is StorageRefused refused ? throw new StorageUnavailableException(refused.Message) : (T)answer;
+    }
+}

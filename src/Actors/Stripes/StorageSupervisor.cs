@@ -1,0 +1,113 @@
+using Akka.Actor;
+using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Stripes;
+
+namespace QuilActors.Actors.Stripes;
+
+/// <summary>/user/storage: supervises the actors of storage on holders, and routes operators' requests. Until the
+/// account has a holder, none of them has a timer or sends anything. They have no journals, so a failed one restarts.
+/// </summary>
+sealed class StorageSupervisor : ReceiveActor
+{
+    readonly StorageScope _scope;
+    readonly NodeStewardPorts _ports;
+    readonly Queue<(StorageCommand Command, IActorRef Sender)> _changes = new();
+    bool _isInUse;
+
+    StorageSupervisor(NodePorts ports, IActorRef net, IActorRef consensus, IActorRef shards, IActorRef os)
+    {
+        var account = new AccountKey(ports.ClusterKey.Span, ports.Signatures);
+        _scope = new StorageScope(ports, net, consensus, shards, os, ports.HasServices ? os : null, account,
+            new HolderClient(net, ports.Identity.PublicKey, account, ports.Genesis.AccountEpoch, ports.RandomBytes.Invoke),
+            Context.ActorOf(CatalogActor.Props(ports, shards), "catalog"));
+        _ports = new NodeStewardPorts(Context.System, _scope);
+        Receive<StorageInUse>(_ => Activate());
+        Receive<StorageCommand>(command =>
+        {
+            if (_isInUse) Run(command);
+            else _ = CatchUpAsync(command).PipeTo(Self, Sender, failure: RefusalOf);
+        });
+        Receive<CaughtUp>(ready => Run(ready.Command));
+        Receive<StorageRefused>(refusal => Sender.Tell(refusal));
+        Receive<ChangeEnded>(ended =>
+        {
+            Sender.Tell(ended.Answer);
+            _changes.TryDequeue(out _);
+            StartChange();
+        });
+        Receive<StripeBlocksNow>(request => Steward.Forward(request));
+        Receive<RecoveryCommand>(command => Recovery.Forward(command));
+        Receive<StewardRoundEnded>(round => Recovery.Forward(round));
+    }
+
+    IActorRef Steward => field ??= Context.ActorOf(StewardActor.Props(_ports), "steward");
+
+    IActorRef Recovery => field ??= Context.ActorOf(RecoveryActor.Props(_scope, Steward), "recovery");
+
+    StewardDirectory Stewards => field ??= new StewardDirectory(_scope, Steward);
+
+    StorageCommands Commands => field ??= new StorageCommands(_scope, _ports, Stewards);
+
+    public static Props Props(NodePorts ports, IActorRef net, IActorRef consensus, IActorRef shards, IActorRef os)
+        => NodeProps.Of(() => new StorageSupervisor(ports, net, consensus, shards, os));
+
+    static StorageRefused RefusalOf(Exception failure) => new(StorageRefusal.Unavailable, failure.GetBaseException().Message);
+
+    void Activate()
+    {
+        if (_isInUse)
+            return;
+        _isInUse = true;
+        Context.ActorOf(StripeReadActor.Props(_scope), "reader");
+        Context.ActorOf(StewardElectionActor.Props(_scope, Stewards, _ports.Tuning), "election");
+    }
+
+    /// <summary>A member that is starting or behind must not report that there are no holders.</summary>
+    async Task<CaughtUp> CatchUpAsync(StorageCommand command)
+    {
+        await _scope.SyncAsync();
+        // The catalog answers after it has handled the atoms, and so after any StorageInUse.
+        await _scope.Catalog.Ask<ActorIdentity>(new Identify(null), Deadlines.Replica);
+        return new CaughtUp(command);
+    }
+
+    void Run(StorageCommand command)
+    {
+        if (!_isInUse && AnswerWithoutHolders(command) is { } answer)
+            Sender.Tell(answer);
+        else if (command is GetStorageStatus or CheckStorage)
+            _ = Commands.RunAsync(command).PipeTo(Sender, failure: RefusalOf);
+        else
+        {
+            _changes.Enqueue((command, Sender));
+            if (_changes.Count == 1)
+                StartChange();
+        }
+    }
+
+    static object? AnswerWithoutHolders(StorageCommand command) => command switch
+    {
+        GetStorageStatus or DropUnknownPieces => new StorageStatusView(),
+        CheckStorage => new StorageCheckView(new StorageStatusView(), [], IsTruncated: false),
+        _ when LevelStatus.Of(Context.System).Level < ChainLevel.Stripes => new StorageRefused(StorageRefusal.Conflict,
+            $"holders need chain level {ChainLevel.Stripes}; upgrade all members, then run `quil upgrade finish`"),
+        _ => null,
+    };
+
+    // One at a time, so that holders that are added together get different names.
+    void StartChange()
+    {
+        if (_changes.TryPeek(out var next))
+        {
+            _ = Commands.RunAsync(next.Command).PipeTo(Self, next.Sender,
+                success: answer => new ChangeEnded(answer), failure: e => new ChangeEnded(RefusalOf(e)));
+        }
+    }
+
+    sealed record CaughtUp(StorageCommand Command);
+
+    sealed record ChangeEnded(object Answer);
+}

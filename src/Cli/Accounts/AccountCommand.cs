@@ -1,0 +1,88 @@
+using System.Text.Json.Nodes;
+using QuilActors.Cli.Node;
+using QuilActors.Host.Settings;
+using QuilActors.Host.Setup;
+
+namespace QuilActors.Cli.Accounts;
+
+/// <summary><c>quil account</c>: the recovery phrase, and the recovery points that it restores.</summary>
+static class AccountCommand
+{
+    const int WordsPerLine = 4;
+
+    public static Command Build(CliContext context) => Verb.Group("account", "Recover an account from 24 words",
+        Status(context), Phrase(context), Backup(context), RestoreVerb.Build(context));
+
+    static Command Status(CliContext context) => Verb.Ask(context, "status",
+        "Show the newest recovery point and the holders that have it", static async (_, admin, printer, cancel)
+            => Print(printer, await admin.GetAsync("account", AccountJson.Default.AccountStatusView, cancel)));
+
+    static Command Phrase(CliContext context)
+    {
+        var config = new ConfigOptions();
+        return Verb.Plain("phrase", "Print the 24 words that restore the account", (parsed, _) =>
+        {
+            var words = RecoveryPhrase.Encode(ReadClusterKey(context, parsed, config));
+            if (context.Printer(parsed) is { IsTable: false } printer)
+                printer.Document(new JsonObject { ["phrase"] = string.Join(' ', words) });
+            else
+            {
+                context.Print(string.Join('\n', words.Select(static (word, at) => $"{at + 1,2}. {word,-10}")
+                    .Chunk(WordsPerLine).Select(static line => string.Concat(line).TrimEnd())));
+            }
+            context.Say(parsed, "Anyone with these words can read and delete all of the account's data.\n"
+                + "Keep them offline, with the holder addresses from `quil account status`.");
+            return Task.FromResult(ExitCode.Ok);
+        }, [.. config.All]);
+    }
+
+    static Command Backup(CliContext context)
+    {
+        var force = new Option<bool>("--force")
+        { Description = "replace a recovery point that is newer than the members' data" };
+        return Verb.Ask(context, "backup", "Store a recovery point on the holders now",
+            async (parsed, admin, printer, cancel) =>
+        {
+            using var body = new ByteArrayContent([]);
+            var status = await admin.UploadAsync(HttpMethod.Post,
+                "account/recovery-points" + (parsed.GetValue(force) ? "?force=true" : ""), body,
+                AccountJson.Default.AccountStatusView, cancel);
+            Print(printer, status);
+            if (status.RecoveryPoint is { OmittedObjects: > 0 and var omitted })
+            {
+                throw new CliException(ExitCode.Integrity, "Incomplete",
+                    $"the recovery point is usable, but lacks {Units.Count(omitted, "object")}",
+                    "`quil storage status` and `quil fs check` say why their blocks are not on holders");
+            }
+        }, force);
+    }
+
+    static byte[] ReadClusterKey(CliContext context, ParseResult parsed, ConfigOptions config)
+    {
+        if (parsed.GetValue(context.Options.Endpoint) is { Length: > 0 })
+        {
+            throw new CliException(ExitCode.Usage, "NotLocal", "the phrase is never sent over the admin API",
+                "run this on a member's machine, without --endpoint");
+        }
+        var home = HomeKeys.Widest(context.HomeOf(parsed));
+        var node = config.HasFiles(parsed) || config.Sets(parsed).Length > 0 || context.SettingsFile(parsed) is not null
+            ? SettingsLoader.Read(config.LoadTree(context, parsed)).Node : null;
+        var (key, genesis) = (node?.ClusterKeyFile ?? home.ClusterKeyFile, node?.GenesisFile ?? home.GenesisFile);
+        if (!File.Exists(key))
+        {
+            throw new CliException(ExitCode.NotFound, "NoFile", $"there is no cluster key at {key}",
+                "name a member's home with --home, or its settings with --config; holders do not have the key");
+        }
+        RequiredKeys.CheckClusterKey(key, Path.GetDirectoryName(genesis)!);
+        return SecretFile.ReadKey(key);
+    }
+
+    static void Print(Printer printer, AccountStatusView status)
+        => printer.One(status, AccountJson.Default.AccountStatusView,
+        [
+            ("account", status.Number), ("epoch", $"{status.Epoch}{(status.IsSuperseded ? " (superseded)" : "")}"),
+            .. RestoreVerb.Describe(printer, status.RecoveryPoint),
+            .. status.RestoreFrom.Select(static address => ("restore from", address)),
+            .. status.Problems.Select(static problem => ("problem", problem)),
+        ]);
+}

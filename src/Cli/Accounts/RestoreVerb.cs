@@ -1,0 +1,115 @@
+using System.Text.Json.Serialization;
+using QuilActors.Actors.Stripes;
+using QuilActors.Host.Accounts;
+using QuilActors.Protocols.Stripes;
+
+namespace QuilActors.Cli.Accounts;
+
+/// <summary><c>quil account restore</c>: creates a home from a recovery phrase and the account's holders.</summary>
+static class RestoreVerb
+{
+    const string AddressHint = "use --holder /ip4/HOST/tcp/PORT/p2p/ID, which a holder prints when it starts";
+
+    public static Command Build(CliContext context)
+    {
+        var holders = new Option<string[]>("--holder")
+        { Description = "the address of any holder; repeat it for holders that have moved", HelpName = "address" };
+        var file = new Option<string>("--phrase-file")
+        { Description = "read the words from a file instead of the terminal or standard input", HelpName = "file" };
+        var dryRun = new Option<bool>("--dry-run")
+        { Description = "only check that the account can be restored; changes nothing" };
+        var force = new Option<bool>("--force")
+        { Description = "restore although too many holders or pieces are missing" };
+        var verb = Verb.Plain("restore", "Restore the account into a new --home, superseding its old members",
+            async (parsed, cancel) =>
+        {
+            RequireNoArguments(parsed);
+            var addresses = AddressesOf(parsed.GetValue(holders) ?? []);
+            var home = parsed.GetValue(dryRun) ? null : context.HomeOf(parsed);
+            if (home is not null)
+            {
+                RestoredHome.RequireUnused(home);
+                context.Say(parsed, "A restore supersedes the account's old members. To only test it, use --dry-run.");
+            }
+            var key = await PhraseInput.ReadKeyAsync(context, parsed.GetValue(file), cancel);
+            var request = new RestoreRequest(key, addresses) { Force = parsed.GetValue(force) };
+            return Report(context, parsed, home, await RunAsync(request, home, new(context, parsed), cancel));
+        }, holders, file, dryRun, force);
+        // The usual error would repeat the words.
+        verb.TreatUnmatchedTokensAsErrors = false;
+        return verb;
+    }
+
+    public static (string, string)[] Describe(Printer printer, RecoveryPointView? point)
+        => point is null ? [("recovery point", "none")] :
+        [
+            ("recovery point", $"{point.Number}, made {printer.Time(point.Time)}"),
+            ("contents", $"{Units.Count(point.Objects, "object")}, {Units.Count(point.Statements, "statement")}, "
+                + $"{Units.Count(point.Rows, "service row")} ({Units.Bytes(point.Bytes)} of metadata)"),
+        ];
+
+    static void RequireNoArguments(ParseResult parsed)
+    {
+        if (parsed.UnmatchedTokens is not [var first, ..])
+            return;
+        throw new CliException(ExitCode.Usage, "Usage",
+            first.StartsWith('-') ? $"unknown option {first.Split('=', ':', ' ')[0]}" : "this command has no arguments",
+            "name a holder with --holder; type the words when asked or use --phrase-file, because a command line is "
+            + "visible to other users and stays in the shell's history");
+    }
+
+    static HolderAddress[] AddressesOf(string[] texts) => texts.Length == 0
+        ? throw new CliException(ExitCode.Usage, "Usage", "a restore needs the address of one holder", AddressHint)
+        : [.. texts.Select(static text => HolderAddress.Parse(text)
+            ?? throw new CliException(ExitCode.Usage, "Usage", $"'{text}' is not a holder's address", AddressHint))];
+
+    static async Task<RestoreReport> RunAsync(
+        RestoreRequest request, string? home, ProgressLine line, CancellationToken cancel)
+    {
+        try
+        {
+            return await RestoreHost.RunAsync(request with
+            {
+                Progress = (done, total) => line.Show(
+                    () => $"{ProgressLine.Bar(done, total)} {Units.Bytes(done)} of {Units.Bytes(total)} of metadata"),
+            }, home, cancel);
+        }
+        catch (RecoveryException e)
+        {
+            throw new CliException(e.Fault switch
+            {
+                RecoveryFault.NotFound => ExitCode.NotFound,
+                RecoveryFault.Conflict => ExitCode.Conflict,
+                _ => ExitCode.Unavailable,
+            }, $"{e.Fault}", e.Message, e.Hint);
+        }
+        finally
+        {
+            line.Clear();
+        }
+    }
+
+    static int Report(CliContext context, ParseResult parsed, string? home, RestoreReport report)
+    {
+        var printer = context.Printer(parsed);
+        printer.One(report, RestoreJson.Default.RestoreReport,
+        [
+            ("account", report.Account), ("epoch", $"{report.Epoch}"), .. Describe(printer, report.RecoveryPoint),
+            ("stripes", $"{report.Stripes}, of which {report.DegradedStripes} lack pieces"),
+            .. report.MissingHolders.Select(static name => ("no answer from", name)),
+            .. report.Omitted.Select(static name => ("left out", name)),
+        ]);
+        context.Say(parsed, home is null ? "the recovery point can be read; nothing was changed"
+            : $"restored; start it with: quil up --home {home}");
+        return report is { RecoveryPoint.OmittedObjects: 0, UnreadableStripes: 0 } ? ExitCode.Ok
+            : throw new CliException(ExitCode.Integrity, "Incomplete",
+                $"the account is usable, with {Units.Count(report.RecoveryPoint.OmittedObjects, "object")} left out "
+                + $"and {Units.Count(report.UnreadableStripes, "unreadable stripe")}",
+                "once it runs, `quil storage check` names the objects that cannot be read");
+    }
+}
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    Converters = [typeof(InstantConverter)])]
+[JsonSerializable(typeof(RestoreReport))]
+sealed partial class RestoreJson : JsonSerializerContext;

@@ -1,0 +1,27 @@
+using Akka.Actor;
+using QuilActors.Actors;
+using QuilActors.Gateways.Http;
+
+namespace QuilActors.Gateways.Admin;
+
+/// <summary>The routes of <c>quil account</c>. None of them returns or accepts the recovery phrase.</summary>
+sealed class AccountEndpoints(AdminContext context) : ICommandPalette
+{
+    public string Name => "account";
+
+    public IReadOnlyList<PaletteCommand> Commands =>
+    [
+        PaletteCommand.Get("quil account status", "account",
+            http => RunAsync(http, new GetAccountStatus(), StorageCommand.Timeout)),
+        new("quil account backup", HttpMethods.Post, "account/recovery-points",
+            http => RunAsync(http, new MakeRecoveryPoint(AdminReply.Flag(http, "force")), MakeRecoveryPoint.Timeout)),
+    ];
+
+    async Task RunAsync(HttpContext http, RecoveryCommand command, TimeSpan timeout)
+    {
+        var answer = await context.Actors.Storage.Ask<object>(command, timeout, http.RequestAborted);
+        if (answer is StorageRefused refused)
+            throw StripeEndpoints.ErrorOf(refused);
+        await AdminReply.JsonAsync(http, (AccountStatusView)answer, AccountJson.Default.AccountStatusView);
+    }
+}

@@ -1,0 +1,68 @@
+using System.Security.Cryptography;
+using QuilActors.Actors;
+using QuilActors.Actors.Net;
+using QuilActors.Actors.Stripes;
+using QuilActors.Actors.Systems;
+using QuilActors.Crypto.Sodium;
+using QuilActors.Host.Net;
+using QuilActors.Host.Setup;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Transport;
+using QuilActors.Protocols.Wire;
+using QuilActors.Storage.Events;
+
+namespace QuilActors.Host.Accounts;
+
+/// <summary>Runs an <see cref="AccountRestore"/> with real sockets and files. It opens no port.</summary>
+static class RestoreHost
+{
+    /// <param name="home">Null to only check the recovery point.</param>
+    /// <exception cref="SetupException">The home is in use or cannot be written.</exception>
+    /// <exception cref="RecoveryException">The account cannot be restored now.</exception>
+    public static async Task<RestoreReport> RunAsync(RestoreRequest request, string? home, CancellationToken cancel)
+    {
+        try
+        {
+            await using var target = home is null ? null : new RestoredHome(home);
+            return await RestoreAsync(request, target, cancel);
+        }
+        catch (GenesisException e)
+        {
+            throw new SetupException($"the account's genesis cannot be used: {e.Message}", "upgrade this program");
+        }
+        catch (Exception e) when (StartErrors.Explain(e) is { } explained)
+        {
+            throw explained;
+        }
+    }
+
+    static async Task<RestoreReport> RestoreAsync(RestoreRequest request, RestoredHome? home, CancellationToken cancel)
+    {
+        var seed = RandomNumberGenerator.GetBytes(Ed25519.SeedBytes);
+        var member = new NodeIdentity("n1", seed, new Bytes32(Ed25519.PublicKeyFromSeed(seed)));
+        await using var transport = new TcpTransport(
+            new ConnectionIdentity(member.PublicKey.ToArray(), seed, RandomNumberGenerator.GetBytes(32)),
+            TimeProvider.System, new TcpSettings());
+        var system = NodeSystem.Create("restore", new EventStoresSetup(null, null));
+        try
+        {
+            var net = system.ActorOf(PeerManager.Props(new NetSettings { Listen = [] }, transport, member), "net");
+            var account = new AccountKey(request.ClusterKey.Span);
+            var restore = new AccountRestore(system, request, member,
+                epoch => new HolderClient(net, member.PublicKey, account, epoch, RandomNumberGenerator.GetBytes),
+                RandomNumberGenerator.GetBytes);
+            if (home is null)
+                return await restore.CheckAsync().WaitAsync(cancel);
+            var (header, report) = await restore.RunAsync(home.NewJournalAsync).WaitAsync(cancel);
+            await home.CompleteAsync(
+                header.Successor(member.PublicKey, report.Epoch, Clock.Now(system), RandomNumberGenerator.GetBytes),
+                member, request.ClusterKey, header.RootAccessKey);
+            return report;
+        }
+        finally
+        {
+            await system.Terminate();
+        }
+    }
+}

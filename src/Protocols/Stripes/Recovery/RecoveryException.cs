@@ -1,0 +1,19 @@
+namespace QuilActors.Protocols.Stripes;
+
+enum RecoveryFault
+{
+    NotFound,
+    Conflict,
+
+    /// <summary>Too few members or holders answer.</summary>
+    Unavailable,
+}
+
+/// <summary>A recovery point cannot be made or restored.</summary>
+sealed class RecoveryException(RecoveryFault fault, string message, string hint) : Exception(message)
+{
+    public RecoveryFault Fault => fault;
+
+    /// <summary>The remedy.</summary>
+    public string Hint => hint;
+}

@@ -1,0 +1,145 @@
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Os.Versions;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Stripes;
+
+/// <summary>Produces the segments of a recovery point, without tombstones, garbage or open uploads. Shards cannot be
+/// read at one instant, so it uses four views, each taken after a further quorum read. Whatever an atom of one view
+/// refers to was written before that atom, and is therefore in the next view.</summary>
+/// <param name="cut">Decides which names, versions and other atoms exist.</param>
+/// <param name="parts">Has their Files, blocks and hyperedges.</param>
+/// <param name="marks">Taken after striping; says which blocks are on holders.</param>
+/// <param name="stripes">Has the stripes of those blocks.</param>
+sealed class RecoveryExport(AccountAtoms cut, AccountAtoms parts, AccountAtoms marks, AccountAtoms stripes, Rows rows)
+{
+    /// <summary>Files of several blocks of which one is not on holders.</summary>
+    readonly HashSet<AtomKey> _incomplete = [];
+    RecoverySegment _segment = new();
+
+    public long Objects { get; private set; }
+
+    public long Statements { get; private set; }
+
+    public long Rows { get; private set; }
+
+    public long Omitted { get; private set; }
+
+    /// <summary>At least one segment, each closed when it reaches about this size. Enumerate it once.</summary>
+    public IEnumerable<RecoverySegment> Segments(int bytesMax)
+    {
+        _incomplete.UnionWith(parts.All(AtomFilter.NoStatements).Select(static atom => atom.Content)
+            .OfType<AtomContent>().Where(LacksBlock).Select(static edge => edge.Members[0].Target));
+        var bytes = 0L;
+        foreach (var added in cut.All().Select(AddFromCut).Concat(parts.All(AtomFilter.NoStatements).Select(AddPart))
+            .Concat(stripes.All(AtomFilter.NoStatements).Select(AddStripe))
+            .Concat(PortableRows.Of(rows).Select(AddRow)))
+        {
+            if ((bytes += added) < bytesMax)
+                continue;
+            yield return _segment;
+            (_segment, bytes) = (new RecoverySegment(), 0);
+        }
+        yield return _segment;
+    }
+
+    static AtomKey? TargetOf(AtomHistory? name)
+        => name is { IsAlive: true } && name.Get(Vocabulary.Current) is { Tag: ValueTag.AtomRef } file
+            ? file.AsAtom() : null;
+
+    // Holders and the code are in the header.
+    long AddFromCut(AtomHistory atom) => atom.Content?.TypeIri switch
+    {
+        Vocabulary.File or Vocabulary.Block or Vocabulary.FileBlocks or Vocabulary.Holder or Vocabulary.Storage => 0,
+        _ when AccountAtoms.IsBookkeeping(atom) || atom.IsGone(AccountAtoms.Rules) => 0,
+        Vocabulary.ObjectName => AddName(atom),
+        _ => Add(atom),
+    };
+
+    long AddName(AtomHistory name) => TargetOf(name) is not { } file ? 0
+        : IsKept(file) ? Add(name)
+        : BodyIfUsed(file) is null && ObjectNameBody.TryRead(name.Content!.Body.Span, out var body)
+            ? Omit(body.Bucket, body.Key)
+            : 0;
+
+    // A File and its hyperedges count even if they were removed just after the cut.
+    long AddPart(AtomHistory atom) => atom.Content switch
+    {
+        { TypeIri: Vocabulary.File } => AddFile(atom),
+        { TypeIri: Vocabulary.FileBlocks } edge when IsKept(edge.Members[0].Target) => Add(atom),
+        { TypeIri: Vocabulary.Block } block when atom.IsAlive && BlockBody.TryRead(block.Body.Span, out var body)
+            && IsKept(new AtomKey(AtomKind.Vertex, body.FileParent)) && IsStriped(atom) => Add(atom),
+        _ => 0,
+    };
+
+    long AddFile(AtomHistory file)
+    {
+        if (BodyIfUsed(file.Key) is not { } body)
+            return 0;
+        if (!IsComplete(file.Key, body))
+            return Omit(body.Bucket, body.Name);
+        Objects++;
+        return Add(cut.Find(file.Key) is { Record: not null } earlier ? earlier : file);
+    }
+
+    long Add(AtomHistory atom)
+    {
+        var record = atom.Record!;
+        OpBody[] ops =
+        [
+            record.Body,
+            .. atom.Ops.Select(static op => op.Body).Where(op => op is SetValue { Value: not null } or AddValue
+                && op.Incarnation == record.Incarnation && !StripedMark.IsSetBy(op)),
+        ];
+        var hasBlock = AccountAtoms.Rules.BlobOf(atom.Content!) is not null;
+        _segment.Atoms.Add(hasBlock ? [.. ops, StripedMark.Set(atom.Key)] : ops);
+        Statements += atom.IsStatement ? 1 : 0;
+        return ops.Sum(static op => op.Size);
+    }
+
+    long AddStripe(AtomHistory atom)
+    {
+        if (StorageAtoms.ReadStripe(atom) is not { Order: > 0, Holders: not null } stripe)
+            return 0;
+        _segment.Stripes.Add(stripe);
+        return Bytes32.Length * ((2 * stripe.Roots.Count) + stripe.Blocks.Count);
+    }
+
+    long AddRow(Row row)
+    {
+        Rows++;
+        _segment.Rows.Add(row);
+        return row.Bytes;
+    }
+
+    long Omit(string bucket, string key)
+    {
+        Omitted++;
+        _segment.Omitted.Add($"{bucket}/{key}");
+        return 2 * (bucket.Length + key.Length);
+    }
+
+    bool IsKept(AtomKey file) => BodyIfUsed(file) is { } body && IsComplete(file, body);
+
+    /// <summary>Null unless the File is a version in the cut, or a name in the cut points to it.</summary>
+    FileBody? BodyIfUsed(AtomKey file)
+    {
+        if (parts.Find(file)?.Content is not { } content || !FileBody.TryRead(content.Body.Span, out var body))
+            return null;
+        var name = cut.Find(AtomKey.Vertex(Vocabulary.App, Vocabulary.ObjectAddress(body.Bucket, body.Name)));
+        return TargetOf(name) == file || (cut.Find(file) is { IsAlive: true } version
+            && VersionMark.Read(version.Get(Vocabulary.Version)?.ToString()) is { IsNull: false }) ? body : null;
+    }
+
+    bool IsComplete(AtomKey file, FileBody body)
+        => body.OnlyBlock is null ? !_incomplete.Contains(file) : IsStriped(parts.Find(file)!);
+
+    bool LacksBlock(AtomContent edge) => edge.TypeIri == Vocabulary.FileBlocks && edge.Members.Any(member
+        => member.Role == Vocabulary.RoleBlock
+            && !(parts.Find(member.Target) is { IsAlive: true } block && IsStriped(block)));
+
+    bool IsStriped(AtomHistory atom) => atom.IsStriped || marks.Find(atom.Key) is { IsStriped: true };
+}

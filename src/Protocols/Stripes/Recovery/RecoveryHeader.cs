@@ -1,0 +1,95 @@
+using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Stripes;
+
+/// <summary>The root of a recovery point, which every holder keeps in encrypted form.</summary>
+sealed class RecoveryHeader
+{
+    /// <summary>The space for all holders' addresses.</summary>
+    const int AddressBytesMax = 24 << 10;
+
+    public required RecoveryPointView Point { get; init; }
+
+    /// <summary>The writer's genesis, with the current level and number of shards.</summary>
+    public required string GenesisJson { get; init; }
+
+    public required uint Epoch { get; init; }
+
+    /// <summary>The contents of the root access key's file.</summary>
+    public required ReadOnlyMemory<byte> RootAccessKey { get; init; }
+
+    /// <summary>The Raft term of the service table's rows.</summary>
+    public required long TableTerm { get; init; }
+
+    /// <summary>See <see cref="AccountFingerprint"/>.</summary>
+    public required UInt128 Fingerprint { get; init; }
+
+    public required ErasureCode Code { get; init; }
+
+    public required IReadOnlyList<HolderRecord> Holders { get; init; }
+
+    public required SegmentLink Last { get; init; }
+
+    /// <exception cref="GenesisException">It needs a newer program.</exception>
+    public Genesis Genesis => field ??= GenesisFile.Parse(GenesisJson);
+
+    /// <summary>Orders headers without relying on clocks.</summary>
+    public (uint Epoch, ulong Number) Rank => (Epoch, Point.Number);
+
+    /// <summary>How many holders must store a header before it counts. A restore that misses fewer has seen it.
+    /// </summary>
+    public static int QuorumOf(ErasureCode code, int holders)
+        => Math.Min(holders, Math.Max(code.Parity + 1, (holders + 1) / 2));
+
+    public static RecoveryHeader Read(ref CanonicalReader reader) => new()
+    {
+        Point = new RecoveryPointView(reader.U64(), new Instant(reader.I64()), reader.I64(), reader.I64(), reader.I64(),
+            reader.I64(), reader.I64()),
+        GenesisJson = reader.Text(HolderRequest.HeaderBytesMax),
+        Epoch = reader.U32(),
+        RootAccessKey = reader.Bytes(HolderRequest.HeaderBytesMax).ToArray(),
+        TableTerm = reader.I64(),
+        Fingerprint = reader.U128(),
+        Code = new ErasureCode(reader.U8(), reader.U8()),
+        Holders = reader.List(int.MaxValue, Bytes32.Length, HolderRecord.Read),
+        Last = SegmentLink.Read(ref reader),
+    };
+
+    /// <summary>The genesis of the network that continues the account with one member.</summary>
+    public Genesis Successor(Bytes32 member, uint epoch, Instant now, Entropy random) => Genesis with
+    {
+        FirstFilter = Genesis.FirstFilter,
+        Filter = new Bytes32(random(Bytes32.Length)),
+        Seed = random(Bytes32.Length),
+        TimeMs = now.UnixMilliseconds,
+        MemberKeys = [member],
+        AccountEpoch = epoch,
+    };
+
+    public void Write(CanonicalWriter writer)
+    {
+        writer.U64(Point.Number);
+        writer.I64(Point.Time.Ticks);
+        foreach (var count in (long[])[Point.Bytes, Point.Objects, Point.Statements, Point.Rows, Point.OmittedObjects])
+            writer.I64(count);
+        writer.Text(GenesisJson);
+        writer.U32(Epoch);
+        writer.Bytes(RootAccessKey.Span);
+        writer.I64(TableTerm);
+        writer.U128(Fingerprint);
+        writer.U8((byte)Code.K);
+        writer.U8((byte)Code.N);
+        writer.Count(Holders.Count);
+        foreach (var holder in Holders)
+            Shorten(holder, AddressBytesMax / Holders.Count).Write(writer);
+        Last.Write(writer);
+    }
+
+    static HolderRecord Shorten(HolderRecord holder, int bytes) => holder with
+    {
+        Addresses = [.. holder.Addresses.TakeWhile((address, at) => (bytes -= address.Length) >= 0 || at == 0)],
+    };
+}

@@ -1,0 +1,99 @@
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Tests.Stripes;
+
+public sealed class RecoveryExportTests
+{
+    static readonly AtomContent Name = AtomContent.ChosenVertex(Vocabulary.App, Vocabulary.ObjectAddress("docs", "a"),
+        0, Vocabulary.ObjectName, new ObjectNameBody("docs", "a").ToArray());
+
+    readonly Upload _old = new(1), _new = new(2);
+
+    [Fact]
+    public void An_overwrite_during_the_cut_gives_the_whole_old_or_the_whole_new_object()
+    {
+        OpBody[] first = [.. _old.Parts, .. _old.Naming, .. _old.Marks];
+        OpBody[] removal = [new RemoveAtom(_old.File.Key, 0), new RemoveAtom(_old.Edge.Key, 0)];
+        var parts = View([.. first, .. _new.Parts, .. _new.Naming, .. removal]);
+        var marks = View([.. _new.Parts, .. _new.Marks]);
+
+        // The name's shard was read first, and then last.
+        Assert.Equal(_old.Keys, KeysOf(new(View([.. first, .. removal]), parts, marks, marks, Rows.Empty)));
+        Assert.Equal(_new.Keys, KeysOf(new(View([.. first, .. _new.Naming]), parts, marks, marks, Rows.Empty)));
+    }
+
+    [Fact]
+    public void An_object_with_an_unstriped_block_is_left_out_and_named_but_an_open_upload_is_not_named()
+    {
+        var atoms = View([.. _old.Parts, .. _old.Naming, _old.Marks[0], .. _new.Parts, .. _new.Marks]);
+
+        var segment = Assert.Single(new RecoveryExport(atoms, atoms, atoms, atoms, Rows.Empty).Segments(1 << 20));
+
+        Assert.Empty(segment.Atoms);
+        Assert.Equal(["docs/a"], segment.Omitted);
+    }
+
+    [Fact]
+    public void Segments_are_bounded_and_open_only_with_the_cluster_key()
+    {
+        var rows = Rows.Empty.With(Enumerable.Range(0, 100).Select(at => new Row($"row/{at}", new byte[1_000])));
+        var (none, cipher) = (View([]), CipherOf(1));
+
+        var boxes = new RecoveryExport(none, none, none, none, rows.With(new Row("voters", []), new Row("lease/a", [])))
+            .Segments(10_000).Select(cipher.Encrypt).ToList();
+
+        var read = boxes.ConvertAll(box => cipher.DecryptSegment(box).Rows);
+        Assert.All(read, part => Assert.InRange(part.Count, 0, 10));
+        Assert.Equal(rows.Under("").Select(row => row.Key), read.SelectMany(part => part).Select(row => row.Key));
+        Assert.Throws<InvalidDataException>(() => CipherOf(2).DecryptSegment(boxes[0]));
+        Assert.Null(cipher.DecryptHeader(boxes[0]));
+    }
+
+    [Fact]
+    public void The_last_two_completed_pins_and_those_in_progress_stay()
+    {
+        StoragePin[] pins = [.. ((ulong[])[1, 2, 3, 4, 4, 5])
+            .Select(number => new StoragePin(default, number, number is 3 or 5 ? null : new Instant(0)))];
+
+        Assert.Equal([1UL, 3], RecoveryPins.Obsolete(pins).Select(pin => pin.Number));
+    }
+
+    static RecoveryCipher CipherOf(byte key) => new([key], count => new byte[count]);
+
+    static AccountAtoms View(OpBody[] ops) => new(new ShardPlacement(Vocabulary.App, 0),
+        [AtomMap.Empty().With(ops.Select((op, at) => Op.Cover(op, (ulong)at + 1, Bytes32.Zero)))]);
+
+    static List<AtomKey> KeysOf(RecoveryExport export)
+    {
+        var restored = View([.. export.Segments(1).SelectMany(segment => segment.Atoms).SelectMany(ops => ops)]).All();
+        Assert.All(restored, atom => Assert.Equal(atom.Content!.TypeIri == Vocabulary.Block, atom.IsStriped));
+        return [.. restored.Where(atom => atom.IsAlive).Select(atom => atom.Key).Order()];
+    }
+
+    /// <summary>A file of two blocks.</summary>
+    sealed class Upload(byte id)
+    {
+        const ulong Size = 2 * BlockCipher.BlockBytes;
+
+        public AtomContent File { get; } = FileAtoms.File(Hashes.Sha256([id]),
+            new FileBody("a", Size, "", "docs", 0, false, 0, new byte[ObjectKey.WrappedBytes], [new(0, Size)], []));
+
+        public AtomContent Edge => FileAtoms.FileBlocks(File.Id.Data, [.. Blocks.Select(block => block.Id.Data)])[0];
+
+        public OpBody[] Parts => [.. Blocks.Append(File).Append(Edge).Select(atom => new AddAtom(atom))];
+
+        public OpBody[] Naming
+            => [new AddAtom(Name), new SetValue(Name.Key, 0, Vocabulary.Current, Value.OfAtom(File.Key))];
+
+        public OpBody[] Marks => [.. Blocks.Select(block => StripedMark.Set(block.Key))];
+
+        public IEnumerable<AtomKey> Keys => Parts.Select(op => op.Key).Append(Name.Key).Order();
+
+        IEnumerable<AtomContent> Blocks => Enumerable.Range(0, 2).Select(at => FileAtoms.Block(
+            File.Id.Data, (ulong)at, BlockCipher.BlockBytes, new(Hashes.Sha256([id, (byte)at]), default, 0)));
+    }
+}
