@@ -16,7 +16,8 @@ static class DiskCommands
                     try
                     {
                         found.Add(await admin.GetAsync("storage", AdminJson.Default.StorageView, cancel));
-                        holders ??= context.Printer(parsed).IsTable ? await HoldersAsync(admin, cancel) : [];
+                        if (found[^1].StripedBytes is not null && context.Printer(parsed).IsTable)
+                            holders ??= (await new Stripes.StorageClient(admin, cancel).StatusAsync()).Holders;
                     }
                     catch (CliException e) when (e.ExitCode is ExitCode.Unavailable or ExitCode.Timeout)
                     {
@@ -40,19 +41,6 @@ static class DiskCommands
                 PrintHolders(context, context.Printer(parsed), holders);
             return ExitCode.Ok;
         });
-
-    // Null for a node of a release without holders.
-    static async Task<IReadOnlyList<StorageHolderView>?> HoldersAsync(AdminClient admin, CancellationToken cancel)
-    {
-        try
-        {
-            return (await new Stripes.StorageClient(admin, cancel).StatusAsync()).Holders;
-        }
-        catch (CliException e) when (e.ExitCode == ExitCode.NotFound)
-        {
-            return null;
-        }
-    }
 
     static void PrintHolders(CliContext context, Printer print, IReadOnlyList<StorageHolderView> holders)
     {

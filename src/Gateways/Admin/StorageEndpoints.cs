@@ -25,6 +25,7 @@ sealed class StorageEndpoints(AdminContext context) : ICommandPalette
             Node = context.Feed.Status?.Name ?? "",
             LiveBytes = use.Blocks.LiveBytes,
             LiveBlocks = use.Blocks.LiveBlocks,
+            StripedBytes = context.Feed.Storage?.StripedBytes,
             OtherBytes = use.Blocks.OtherBytes,
             OtherBlocks = use.Blocks.OtherBlocks,
             StoredBytes = use.StoredBytes,

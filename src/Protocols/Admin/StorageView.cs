@@ -10,6 +10,9 @@ public sealed record StorageView
 
     public long LiveBlocks { get; init; }
 
+    /// <summary>Blocks that holders keep instead of the members; null without holders.</summary>
+    public long? StripedBytes { get; init; }
+
     /// <summary>Blocks of unfinished or abandoned uploads and of deleted objects.</summary>
     public long OtherBytes { get; init; }
 

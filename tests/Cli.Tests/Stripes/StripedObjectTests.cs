@@ -15,7 +15,7 @@ public sealed class StripedObjectTests
         await using var network = await HolderNetwork.StartAsync(holders: 3);
         await RunAsync(network, "write");
         await network.MustAsync("storage", "code", "2/3");
-        await Eventually.ReadAsync(() => network.MustAsync("fs", "df", "-o", "json"),
+        await Eventually.ReadAsync(() => network.MustAsync("fs", "df", "-o", "jsonl"),
             static json => JsonSerializer.Deserialize(json, AdminJson.Default.StorageView)!.StoredBytes < 1 << 20);
         await Eventually.ReadAsync(() => network.MustAsync("fs", "stat", "striped/size/1"),
             static stat => stat.Contains("  2/3 on h", StringComparison.Ordinal));
