@@ -1,0 +1,105 @@
+using System.Text.Json.Nodes;
+using QuilActors.Cli.Shell;
+using QuilActors.Cli.Tests.Apps;
+using QuilActors.Cli.Tests.Cluster;
+using QuilActors.Cli.Tests.Stripes;
+using QuilActors.Cli.Tests.Up;
+using QuilActors.Host.Setup;
+using QuilActors.Tests.Shared;
+
+namespace QuilActors.Cli.Tests.Accounts;
+
+[Trait("speed", "slow")]
+public sealed class AccountRestoreTests
+{
+    [Fact]
+    public async Task The_phrase_restores_everything_without_the_member_and_two_holders_and_supersedes_the_old_home()
+    {
+        await using var old = await HolderNetwork.StartAsync(holders: 4);
+        var (large, reader) = await FillAsync(old);
+        var (before, phrase) = (await DescribeAsync(old), await old.MustAsync("account", "phrase"));
+        var address = $"{JsonNode.Parse(await old.MustAsync("account", "backup", "-o", "json"))!["restoreFrom"]![0]}";
+        string[] restore = ["account", "restore", "--holder", address];
+        Assert.Equal(ExitCode.Ok, (await old.RunAsync(phrase, [.. restore, "--dry-run"])).Exit);
+        foreach (var name in (string[])["n1", "h3", "h4"])
+            await old.KillAsync(name);
+
+        var restored = new RestoredNetwork();
+        var (exit, output, error) = await restored.RunAsync(phrase, restore);
+        Assert.True(exit == ExitCode.Ok, error);
+        Assert.Matches(@"epoch\s+1\b", output);
+        try
+        {
+            await restored.InitializeAsync();
+            Assert.Equal(before, await DescribeAsync(restored));
+            await CheckServicesAsync(restored, Path.Combine(old.Home, "cipher"));
+            await CheckSupersededAsync(old);
+            var url = restored.Layout.Nodes[0].GatewayUrl + "/plain/large";
+            foreach (var key in (AccessKey[])[reader, AccessKey.Read(old.Layout.AccessKeyFile)])
+                Assert.Equal(large, await S3Curl.RunAsync([], key, url));
+        }
+        finally
+        {
+            await restored.DisposeAsync();
+        }
+    }
+
+    static async Task<(string Large, AccessKey Reader)> FillAsync(RunningNetwork network)
+    {
+        var (file, large) = (Path.Combine(network.Home, "file"), new Random(1).GetHexString(2_500_000));
+        foreach (var command in (string[])["storage code 2/4", "fs mb plain", "fs mb docs", "fs versioning docs on",
+            "queue create jobs", "queue send jobs waiting", "kms create vault"])
+            await network.MustAsync(command.Split(' '));
+        foreach (var (path, text) in ((string, string)[])
+            [("plain/large", large), ("plain/empty", ""), ("docs/a", "one"), ("docs/a", "two")])
+        {
+            await File.WriteAllTextAsync(file, text);
+            await network.MustAsync("fs", "cp", file, "fs://" + path);
+        }
+        await network.MustAsync("fs", "rm", "docs/a");
+        await network.MustAsync("kms", "encrypt", "vault", file, "--out", Path.Combine(network.Home, "cipher"));
+        await network.MustAsync("hg", "update", "INSERT DATA { <urn:ada> <urn:born> 1815 }");
+        await new TestApp(network, "site").Configure("site.folder = public").Write("public/index.html", "hello")
+            .DeployAsync();
+        var user = JsonNode.Parse(
+            await network.MustAsync("access", "create", "reader", "--allow", "s3:GetObject", "-o", "json"))!;
+        return (large, new AccessKey($"{user["AccessKeyId"]}", $"{user["SecretAccessKey"]}"));
+    }
+
+    static async Task<List<string>> DescribeAsync(RunningNetwork network)
+    {
+        var versions = await network.MustAsync("fs", "versions", "docs/a", "-o", "json");
+        var oldest = $"{JsonNode.Parse(versions)!.AsArray()[^1]!["versionId"]}";
+        Assert.Equal("one", await S3Curl.RunAsync([], AccessKey.Read(network.Layout.AccessKeyFile),
+            $"{network.Layout.Nodes[0].GatewayUrl}/docs/a?versionId={oldest}"));
+        var key = await network.MustAsync("kms", "show", "vault");
+        return [versions, key, await network.MustAsync("fs", "ls", "plain")];
+    }
+
+    static async Task CheckServicesAsync(RunningNetwork network, string cipher)
+    {
+        Assert.Matches("1815", await network.MustAsync("hg", "query", "SELECT ?year { <urn:ada> <urn:born> ?year }"));
+        Assert.Matches("waiting", await network.MustAsync("queue", "recv", "jobs"));
+        await network.MustAsync("kms", "decrypt", cipher, "--out", cipher + ".txt");
+        Assert.Equal("two", await File.ReadAllTextAsync(cipher + ".txt"));
+        await using var app = new TestApp(network, "site");
+        Assert.Equal("hello", await app.GetAsync());
+    }
+
+    static async Task CheckSupersededAsync(HolderNetwork old)
+    {
+        await old.RestartAsync("n1");
+        await Eventually.ReadAsync(async () => (await old.RunAsync("", "account", "status")).Output,
+            static text => text.Contains("(superseded)", StringComparison.Ordinal));
+        await old.MustAsync("fs", "rm", "plain/large");
+        await old.MustAsync("fs", "gc");
+        Assert.Equal(ExitCode.Conflict, (await old.RunAsync("", "account", "backup", "--force")).Exit);
+        await old.WaitAsync(static status
+            => status.Problems.Any(static problem => problem.Contains("restored", StringComparison.Ordinal)));
+    }
+
+    sealed class RestoredNetwork : RunningNetwork
+    {
+        protected override int NodeCount => 1;
+    }
+}

@@ -1,0 +1,150 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Akka.Actor;
+using QuilActors.Actors;
+using QuilActors.Actors.Admin;
+using QuilActors.Actors.Net;
+using QuilActors.Actors.Os;
+using QuilActors.Actors.Os.Services;
+using QuilActors.Actors.Stripes;
+using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Stripes;
+using QuilActors.Storage.Events;
+using QuilActors.TestKit.Sim;
+using QuilActors.TestKit.Sim.House;
+
+namespace QuilActors.Simulation.Tests;
+
+/// <summary>An account with five holders at 2/4, and the machines on which it is restored.</summary>
+sealed class RecoveryWorld : IDisposable
+{
+    const string Bucket = "docs";
+
+    static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+
+    public RecoveryWorld(ulong seed = 1, int members = 1, int intervalSeconds = 5)
+    {
+        // The built-in invariants assume one chain.
+        World = World.Create(seed, new WorldOptions { BuiltIn = false });
+        Network = HouseNetwork.Build(World, members, HouseSettings.Devnet with
+        {
+            Level = ChainLevel.Stripes,
+            Holders = 5,
+            ShardBits = 1,
+            HasServices = true,
+            Storage = StorageTuning.Devnet with
+            {
+                RecoveryInterval = TimeSpan.FromSeconds(intervalSeconds),
+                LostAfter = TimeSpan.FromSeconds(10),
+                DeleteAfter = TimeSpan.FromSeconds(2),
+                PieceBytes = 1_024,
+            },
+        });
+        Member = World.Nodes[0];
+        Run(8);
+        SetUpStorage();
+        Ask(static actors => actors.Files, new CreateBucket(Bucket));
+    }
+
+    public World World { get; }
+
+    public HouseNetwork Network { get; }
+
+    public IReadOnlyList<SimHolder> Holders => Network.Holders;
+
+    /// <summary>The node that gets the requests.</summary>
+    public SimNode Member { get; set; }
+
+    /// <summary>Called before each request of a restore, with its account epoch.</summary>
+    public Action<uint>? BeforeRestoreRequest { get; set; }
+
+    public AccountStatusView Status => Storage<AccountStatusView>(new GetAccountStatus());
+
+    public void Dispose() => World.Dispose();
+
+    public void Run(double seconds) => World.Run(TimeSpan.FromSeconds(seconds));
+
+    public void SetUpStorage()
+    {
+        foreach (var holder in Holders)
+            Storage<StorageStatusView>(holder.Addition);
+        Storage<StorageStatusView>(new SetStorageCode("2/4"));
+    }
+
+    public RecoveryPointView Backup() => Storage<AccountStatusView>(new MakeRecoveryPoint()).RecoveryPoint!;
+
+    public T Storage<T>(object request) => Expect<T>(Ask(static actors => actors.Storage, request));
+
+    public void Put(string key, string text) => Assert.NotNull(World.Await(
+        () => SimUpload.StoreAsync(Actors.Files, Bucket, key, Encoding.UTF8.GetBytes(text), Patience), Patience));
+
+    public void Delete(string key)
+        => Assert.IsNotType<FilesFailed>(Ask(static actors => actors.Files, new DeleteObject(Bucket, key)));
+
+    public string? Get(string key)
+    {
+        var head = Ask(static actors => actors.Files, new HeadObject(Bucket, key));
+        return head is FilesFailed { Error: FilesError.NoSuchKey } ? null : Encoding.UTF8.GetString(Expect<BlockRead>(
+            Ask(static actors => actors.Files, new ReadBlock(Expect<ObjectInfo>(head), 0))).Plaintext.Span);
+    }
+
+    public JsonObject Serve(string service, string action, JsonObject input) => Expect<CallAnswered>(
+        Ask(static actors => actors.Files, new MakeCall(Call.Of(service, action, input)))).Answer.Open();
+
+    /// <summary>Starts a recovery point without waiting for it.</summary>
+    public void BeginBackup() => World.After(TimeSpan.Zero, () => Actors.Storage.Tell(new MakeRecoveryPoint()));
+
+    public void KillMembers() => World.Core.ToList().ForEach(static node => node.Crash(CrashMode.LoseUnsynced));
+
+    /// <summary>Restores the account on a new machine, which becomes <see cref="Member"/>.</summary>
+    public RestoreReport Restore(int from = 0, bool force = false, byte[]? key = null)
+    {
+        var request = new RestoreRequest(
+            key ?? Network.ClusterKey, [HolderAddress.Parse(Holders[from].Addition.Address)!]);
+        var (restore, genesis) = ((AccountRestore?)null, (Genesis?)null);
+        var node = World.AddNode(context =>
+        {
+            if (genesis is null) restore = RestoreOn(context, request with { Force = force });
+            else Network.Start(context, genesis);
+        });
+        var (header, report) = World.Await(() => restore!.RunAsync(() =>
+        {
+            node.Journal.Crash(CrashMode.WipeDisk);
+            return Task.FromResult<IJournal>(node.Journal);
+        }), Patience);
+        genesis = header.Successor(
+            Network.IdentityOf(node).PublicKey, report.Epoch, Clock.Now(node.System!), World.Stream("restore").Bytes);
+        node.Crash(CrashMode.KeepJournal);
+        (Member = node).Start();
+        Run(5);
+        return report;
+    }
+
+    static T Expect<T>(object answer)
+    {
+        Assert.True(answer is T, $"{answer}");
+        return (T)answer;
+    }
+
+    NodeActors Actors => ((HouseView)Member.View!).Actors;
+
+    AccountRestore RestoreOn(SimNodeContext context, RestoreRequest request)
+    {
+        var identity = Network.IdentityOf(context.Node);
+        var link = new NetHolderLink(context.System.ActorOf(PeerManager.Props(
+            new NetSettings { Listen = [], Signatures = Network.Signatures }, context.Transport(identity.PeerId),
+            identity), "net"));
+        var account = new AccountKey(request.ClusterKey.Span, Network.Signatures);
+        return new AccountRestore(context.System, request, identity, epoch => new HolderClient(
+            (holder, head, body, timeout) =>
+            {
+                BeforeRestoreRequest?.Invoke(epoch);
+                return link.SendAsync(holder, head, body, timeout);
+            }, identity.PublicKey, account, epoch, context.RandomBytes.Invoke), context.RandomBytes.Invoke);
+    }
+
+    object Ask(Func<NodeActors, IActorRef> target, object request)
+        => World.Await(() => Asking.Ask<object>(target(Actors), request, Patience), Patience);
+}
