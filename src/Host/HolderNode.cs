@@ -80,7 +80,8 @@ static class HolderNode
             await ServeAdminAsync(settings, system, async () =>
             {
                 var view = await Asking.Ask<HolderProcessView>(holder, new GetHolderView(), ViewTimeout);
-                var addresses = OwnAddresses.For(Reach.Machine, net.Announce, net.Listen, transport.LocalAddresses(), [])
+                var addresses = OwnAddresses
+                    .For(Reach.Machine, net.Announce, net.Listen, transport.LocalAddresses(), [])
                     .OrderBy(static address => (address.IsLoopback, address.Kind == HostKind.Ip6));
                 return view with { Addresses = [.. addresses.Select(one => one.WithPeer(identity.PeerId).ToString())] };
             }, stop);

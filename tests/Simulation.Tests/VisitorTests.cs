@@ -82,7 +82,8 @@ public sealed class VisitorTests : IDisposable
         IActorRef net = ActorRefs.Nobody;
         var node = _world.AddNode(context =>
         {
-            net = context.System.ActorOf(PeerManager.Props(settings, context.Transport(identity.PeerId), identity), "net");
+            net = context.System.ActorOf(
+                PeerManager.Props(settings, context.Transport(identity.PeerId), identity), "net");
             var ports = new HolderPorts(new MemoryHolderDisk()) { Account = _account.PublicKey };
             context.System.ActorOf(HolderActor.Props(identity, settings.Signatures, ports, net), "holder");
         });

@@ -19,7 +19,7 @@ sealed class HolderInitCommand(CliContext context)
         "default for h1: port 8670, on all interfaces if --peer or --announce names another host");
     readonly Option<string[]> _peers = Addresses("--peer", "a member to stay connected to; repeatable");
     readonly Option<string[]> _announce = Addresses("--announce", "where members reach it; default: its interfaces");
-    readonly Option<long?> _size = SizeOption.Create("--size", "the most to store, such as 2TiB; default: all that fits");
+    readonly Option<long?> _size = SizeOption.Create("--size", "the most to store, such as 2TiB; default: no limit");
 
     public Command Build() => Verb.Plain("init", "Create a holder's key and settings", (parsed, _) =>
     {
@@ -50,7 +50,7 @@ sealed class HolderInitCommand(CliContext context)
         if (genesis is not null)
             SettingsFile.Write(copy, genesis);
         if (IPAddress.IsLoopback(files.Listen.Address) && parsed.GetValue(_listen) is null)
-            context.Say(parsed, $"only this machine can reach {files.Listen}; for others, change p2p.listen in {config}");
+            context.Say(parsed, $"only this machine can reach {files.Listen}; for others, set p2p.listen in {config}");
         context.Print($"quil run --config {config}");
     }
 

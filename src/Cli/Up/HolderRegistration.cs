@@ -32,7 +32,8 @@ sealed class HolderRegistration(Devnet devnet)
         for (var clock = Stopwatch.StartNew(); ; await Task.Delay(Pause, cancel))
         {
             var running = devnet.Nodes.Where(static node => node.IsRunning).ToList();
-            using var admin = AdminClient.ForSocket(running.FirstOrDefault(devnet.Nodes[0]).Layout.AdminSocket, Patience);
+            var member = running.FirstOrDefault(devnet.Nodes[0]);
+            using var admin = AdminClient.ForSocket(member.Layout.AdminSocket, Patience);
             try
             {
                 var client = new StorageClient(admin, cancel);
@@ -54,7 +55,8 @@ sealed class HolderRegistration(Devnet devnet)
         var identity = NodeKeys.Read(holder.Name, holder.KeyFile);
         var address = Multiaddr.Tcp(IPAddress.Loopback, (ushort)holder.P2pPort, identity.PeerId).ToString();
         var marker = Path.Combine(holder.Folder, MarkerFile);
-        byte[] mark = [.. GenesisSetup.Read(devnet.Layout.GenesisFile).Filter.ToArray(), .. identity.PublicKey.ToArray()];
+        var network = GenesisSetup.Read(devnet.Layout.GenesisFile).Filter;
+        byte[] mark = [.. network.ToArray(), .. identity.PublicKey.ToArray()];
         var known = status.Holders.FirstOrDefault(one => one.Key == identity.PublicKey);
         if (known is null && !(File.Exists(marker) && (await File.ReadAllBytesAsync(marker)).SequenceEqual(mark)))
         {

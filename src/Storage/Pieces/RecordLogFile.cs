@@ -32,9 +32,9 @@ sealed class RecordLogFile(string path)
 
     public void Append(byte[] record)
     {
-        using var file = File.OpenHandle(path, _end == 0 ? FileMode.OpenOrCreate : FileMode.Open, FileAccess.Write);
-        if (RandomAccess.GetLength(file) < _end)
-            throw new IOException($"{path} was replaced while in use; restart the holder");
+        if (_end > 0 && (!File.Exists(path) || new FileInfo(path).Length < _end))
+            throw new IOException($"{path} was deleted or replaced while in use; check the disk, then restart");
+        using var file = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.Write);
         RandomAccess.SetLength(file, _end);
         RandomAccess.Write(file, Frame(record), _end);
         RandomAccess.FlushToDisk(file);

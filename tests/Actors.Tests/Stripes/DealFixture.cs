@@ -49,15 +49,16 @@ sealed class DealFixture
     public void Restart(HolderOptions? options = null, MemoryHolderDisk? disk = null)
         => Core = new HolderCore(Options = options ?? Options, Disk = disk ?? Disk);
 
-    public HolderClient ClientOf(Bytes32 member, uint epoch = 0, AccountKey? account = null) => new((_, head, body, _) =>
+    public HolderClient ClientOf(Bytes32 member, uint epoch = 0, AccountKey? key = null) => new((_, head, body, _) =>
     {
         Requests++;
         return Task.FromResult<HolderResult<HolderBytes>>(
             new HolderBytes(Distort(Core.Serve(member, [.. head, .. body.Span], Now).ToArray())));
-    }, member, account ?? Account, epoch, Random.Next);
+    }, member, key ?? Account, epoch, Random.Next);
 
     public byte[] Encode(HolderRequest request, HolderCredential? credential = null)
-        => [.. request.Encode(credential ?? HolderCredential.Issue(Account, Member, Options.Key, 0)), .. request.Body.Span];
+        => [.. request.Encode(credential ?? HolderCredential.Issue(Account, Member, Options.Key, 0)),
+            .. request.Body.Span];
 
     public async Task<PieceEntry> PutAsync(int length = 3_000, HolderFault? expected = null, HolderClient? by = null)
     {

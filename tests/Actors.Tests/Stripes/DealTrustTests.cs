@@ -11,12 +11,12 @@ public sealed class DealTrustTests
     {
         _h.Restart(_h.Options with { Account = null, Founders = [_h.Member] });
         var other = new AccountKey(_h.Random.Next(32));
-        await _h.PutAsync(expected: HolderFault.Unauthorized, by: _h.ClientOf(_h.NewKey(), account: other));
+        await _h.PutAsync(expected: HolderFault.Unauthorized, by: _h.ClientOf(_h.NewKey(), key: other));
         Assert.Equal((0, 0), (_h.Disk.Log.Count, _h.Disk.Pieces.Count));
 
         await _h.StoreAsync();
         _h.Restart();
-        await _h.PutAsync(expected: HolderFault.Unauthorized, by: _h.ClientOf(_h.Member, account: other));
+        await _h.PutAsync(expected: HolderFault.Unauthorized, by: _h.ClientOf(_h.Member, key: other));
         await _h.PutAsync(by: _h.ClientOf(_h.NewKey(), epoch: 1));
         Assert.Throws<HolderDiskException>(() => _h.Restart(_h.Options with { Account = other.PublicKey }));
     }

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using QuilActors.Cli.Shell;
 using QuilActors.Cli.Stripes;
 using QuilActors.Cli.Tests.Up;
@@ -61,7 +62,7 @@ sealed class HolderNetwork : RunningNetwork, IAsyncDisposable
     }
 
     public Task<StorageStatusView> WaitAsync(Func<StorageStatusView, bool> fits) => Eventually.ReadAsync(StatusAsync,
-        fits, static status => System.Text.Json.JsonSerializer.Serialize(status, StorageJson.Default.StorageStatusView));
+        fits, static status => JsonSerializer.Serialize(status, StorageJson.Default.StorageStatusView));
 
     ValueTask IAsyncDisposable.DisposeAsync() => new(DisposeAsync());
 

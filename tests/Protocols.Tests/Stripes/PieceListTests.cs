@@ -49,5 +49,5 @@ public sealed class PieceListTests
     }
 
     PieceEntry[] Pieces(int count)
-        => [.. Enumerable.Range(0, count).Select(i => new PieceEntry(new Bytes32(_bytes.Next(32)), 1 + i * 37 % 3_000))];
+        => [.. Enumerable.Range(0, count).Select(i => new PieceEntry(new(_bytes.Next(32)), 1 + i * 37 % 3_000))];
 }

@@ -141,7 +141,16 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
     /// <summary>A successful read is answered from its own thread, without another turn of the actor.</summary>
     static void RunOutside(Job job, HolderStep.DiskWork work, IActorRef self)
     {
-        var next = HolderStep.Guard(work.Run);
+        HolderStep next;
+        try
+        {
+            next = HolderStep.Guard(work.Run);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            // A bug restarts the actor; on this thread it would end the process.
+            next = new HolderStep.Update(() => throw new InvalidOperationException("disk work failed", e));
+        }
         if (next is HolderStep.Reply { Problem: null } reply && job.ReplyTo is not null)
             job.Finish(reply);
         else
