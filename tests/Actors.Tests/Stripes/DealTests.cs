@@ -94,7 +94,7 @@ public sealed class DealTests
         Assert.Null(await _h.Client.PutAsync(_h.Address, changed.Root, original));
         Assert.Null(await _h.AmendAsync([], deleted.Root));
         Assert.Empty(_h.Core.Log.Damaged);
-        Assert.Null(await _h.Client.AuditAsync(_h.Address, _h.Deal));
+        Assert.Null(await _h.Client.AuditAsync(_h.Address, changed));
     }
 
     [Fact]
@@ -144,12 +144,11 @@ public sealed class DealTests
             await _h.StoreAsync();
         var copy = _h.Disk.Copy();
         await _h.StoreAsync();
-        Assert.False((await _h.StatusAsync()).IsRolledBack);
         _h.Restart(disk: copy);
 
         Assert.Equal(HolderFault.Conflict, await _h.AmendAsync([]));
         var report = await _h.StatusAsync();
-        Assert.Equal((true, kept), (report.IsRolledBack, report.Deal.Pieces.Count));
+        Assert.Equal(kept, report.Deal.Pieces.Count);
         _h.Deal = report.Deal;
         await _h.StoreAsync();
     }

@@ -87,7 +87,7 @@ public sealed class DealTrustTests
         for (var at = 0; at < 1_100; at++)
         {
             _h.Distort = response => Flip(response, at % response.Length);
-            Assert.NotNull(await _h.Client.AuditAsync(_h.Address, _h.Deal));
+            Assert.NotNull(await _h.Client.AuditAsync(_h.Address, piece));
             Assert.False((await _h.Client.GetPieceAsync(_h.Address, piece)).IsOk);
             Assert.False((await _h.Client.StatusAsync(_h.Address)).IsOk);
         }
@@ -98,11 +98,11 @@ public sealed class DealTrustTests
     [Fact]
     public async Task A_holder_that_kept_only_one_proof_fails_an_audit()
     {
-        await _h.StoreAsync(ErasureCode.PieceBytesMax);
-        Assert.Null(await _h.Client.AuditAsync(_h.Address, _h.Deal));
+        var piece = await _h.StoreAsync(ErasureCode.PieceBytesMax);
         byte[]? kept = null;
         _h.Distort = response => kept ??= response;
-        Assert.Equal(HolderFault.WrongAnswer, (await _h.Client.AuditAsync(_h.Address, _h.Deal))?.Fault);
+        Assert.Null(await _h.Client.AuditAsync(_h.Address, piece));
+        Assert.Equal(HolderFault.WrongAnswer, (await _h.Client.AuditAsync(_h.Address, piece))?.Fault);
     }
 
     HolderFault Serve(byte[] request) => (HolderFault)_h.Core.Serve(_h.Member, request, _h.Now).Span[0];

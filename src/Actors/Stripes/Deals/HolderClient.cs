@@ -12,8 +12,6 @@ namespace QuilActors.Actors.Stripes;
 /// <param name="member">The key with which this node connects.</param>
 sealed class HolderClient(HolderLink link, Bytes32 member, AccountKey account, uint epoch, Entropy random)
 {
-    const int AuditedChunks = 4;
-
     readonly ConcurrentDictionary<Bytes32, HolderCredential> _credentials = [];
 
     public HolderClient(IActorRef net, Bytes32 member, AccountKey account, uint epoch, Entropy random)
@@ -46,8 +44,7 @@ sealed class HolderClient(HolderLink link, Bytes32 member, AccountKey account, u
         if (!deal.IsOk)
             return deal.Failure;
         return new HolderReport(deal.Value, status.Newest.Epoch, status.SizeBytes, status.FreeBytes,
-            [.. status.Damaged.Where(deal.Value.Pieces.Contains)],
-            !isKnown && known.Manifest is { } old && (manifest?.Id != old.Id || deal.Value.Revision <= old.Revision));
+            [.. status.Damaged.Where(deal.Value.Pieces.Contains)]);
     }
 
     /// <summary>The highest account epoch that the holder proves to have seen; null without a valid answer.</summary>
@@ -89,20 +86,6 @@ sealed class HolderClient(HolderLink link, Bytes32 member, AccountKey account, u
     {
         var answer = await GetAsync(holder, piece.Root, 0, piece.Length);
         return answer.IsOk && StripeCodec.RootOf(answer.Value.Bytes) != piece.Root ? Wrong("piece") : answer;
-    }
-
-    /// <summary>Has the holder prove four random chunks. A piece that was dropped meanwhile counts as missing.
-    /// </summary>
-    /// <returns>Null if it passes.</returns>
-    public async Task<HolderFailure?> AuditAsync(HolderAddress holder, Deal deal)
-    {
-        for (var i = 0; i < Math.Min(AuditedChunks, deal.Pieces.Chunks); i++)
-        {
-            var (piece, _) = deal.Pieces.Locate(RandomBelow(deal.Pieces.Chunks));
-            if (await AuditAsync(holder, piece) is { } failure)
-                return failure;
-        }
-        return null;
     }
 
     /// <summary>Has the holder prove a random chunk of one piece. An honest holder checks the whole piece.</summary>

@@ -24,8 +24,7 @@ readonly record struct HolderResult<T>(T? Value, HolderFailure? Failure) where T
 sealed record HolderBytes(ReadOnlyMemory<byte> Bytes, LentBytes? Lent = null);
 
 /// <summary>A holder's state. The deal and the epoch are verified; the rest is its own claim.</summary>
+/// <param name="Deal">Older than the known one if the holder was wiped or rolled back.</param>
 /// <param name="Epoch">The highest account epoch that it has seen.</param>
 /// <param name="Damaged">Listed pieces that it cannot read. Putting one again heals it.</param>
-/// <param name="IsRolledBack">It no longer has the revision that the caller knew, or a later one.</param>
-sealed record HolderReport(
-    Deal Deal, uint Epoch, long SizeBytes, long FreeBytes, IReadOnlyList<Bytes32> Damaged, bool IsRolledBack);
+sealed record HolderReport(Deal Deal, uint Epoch, long SizeBytes, long FreeBytes, IReadOnlyList<Bytes32> Damaged);
