@@ -3,8 +3,8 @@ using QuilActors.Protocols.Admin;
 namespace QuilActors.Actors;
 
 /// <summary>An operator's request to /user/storage of any member. Unless stated otherwise, the answer is the
-/// <see cref="StorageStatusView"/> after the change, or <see cref="StorageRefused"/>. Requests may be repeated. A holder
-/// is identified by its name or key.</summary>
+/// <see cref="StorageStatusView"/> after the change, or <see cref="StorageRefused"/>. Requests may be repeated.
+/// A holder is identified by its name or key.</summary>
 abstract record StorageCommand
 {
     /// <summary>How long to wait for an answer.</summary>

@@ -21,7 +21,8 @@ sealed class StorageSupervisor : ReceiveActor
     {
         var account = new AccountKey(ports.ClusterKey.Span, ports.Signatures);
         _scope = new StorageScope(ports, net, consensus, shards, os, ports.HasServices ? os : null, account,
-            new HolderClient(net, ports.Identity.PublicKey, account, ports.Genesis.AccountEpoch, ports.RandomBytes.Invoke),
+            new HolderClient(
+                net, ports.Identity.PublicKey, account, ports.Genesis.AccountEpoch, ports.RandomBytes.Invoke),
             Context.ActorOf(CatalogActor.Props(ports, shards), "catalog"));
         _ports = new NodeStewardPorts(Context.System, _scope);
         Receive<StorageInUse>(_ => Activate());
@@ -54,7 +55,8 @@ sealed class StorageSupervisor : ReceiveActor
     public static Props Props(NodePorts ports, IActorRef net, IActorRef consensus, IActorRef shards, IActorRef os)
         => NodeProps.Of(() => new StorageSupervisor(ports, net, consensus, shards, os));
 
-    static StorageRefused RefusalOf(Exception failure) => new(StorageRefusal.Unavailable, failure.GetBaseException().Message);
+    static StorageRefused RefusalOf(Exception failure)
+        => new(StorageRefusal.Unavailable, failure.GetBaseException().Message);
 
     void Activate()
     {

@@ -66,7 +66,8 @@ sealed class BlockStriper(IStewardPorts ports, StripeSurvey survey, TransferBudg
     /// </summary>
     public async Task<IReadOnlyList<Stripe>> StripeDataAsync(ErasureCode code, IEnumerable<ReadOnlyMemory<byte>> blocks)
     {
-        var left = blocks.Select(bytes => (Blob: new BlobRef(new(SHA256.HashData(bytes.Span)), (uint)bytes.Length), bytes))
+        var left = blocks
+            .Select(bytes => (Blob: new BlobRef(new(SHA256.HashData(bytes.Span)), (uint)bytes.Length), bytes))
             .DistinctBy(static block => block.Blob).ToDictionary();
         var stripes = new List<Stripe>();
         while (left.Count > 0)

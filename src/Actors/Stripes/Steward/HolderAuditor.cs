@@ -25,7 +25,8 @@ sealed class HolderAuditor(IStewardPorts ports, HolderRoster roster, TransferBud
             var schedule = _schedules[holder];
             if (auditsAll)
                 schedule.Audit = now;
-            else if (holder.Failure is null ? !listsAreStale && now < schedule.Poll : !await IsBackAsync(holder, schedule))
+            else if (holder.Failure is null
+                ? !listsAreStale && now < schedule.Poll : !await IsBackAsync(holder, schedule))
                 return;
             (schedule.Poll, schedule.Probe) = (now + ports.Tuning.PollInterval, null);
             if (await _calls.RefreshAsync(holder) && await ReadSuspectsAsync(holder)

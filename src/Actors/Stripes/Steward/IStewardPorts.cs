@@ -36,7 +36,7 @@ interface IStewardPorts
     /// <summary>Waits until a majority has everything that earlier queries saw.</summary>
     Task ReplicateAsync();
 
-    /// <summary>Returns once a majority has the ops. After a failure, any of them may take effect at any time.</summary>
+    /// <summary>Returns once a majority has the ops. After a failure, each may still take effect at any time.</summary>
     Task WriteAsync(IReadOnlyList<OpBody> ops);
 
     /// <summary>The verified bytes of a block, striped or not; empty if it cannot be read now.</summary>

@@ -33,7 +33,8 @@ sealed class PieceCollector(IStewardPorts ports, StripeSurvey survey)
         await ports.SyncAsync();
         var retirement = new StripeRetirement((await ports.QueryAsync(CatalogSummary.Of)).HighestPin, now);
         await ports.WriteAsync(
-            [.. stripes.Where(static use => use.CanRetire).Select(use => StorageAtoms.Retire(use.Stripe.Id, retirement))]);
+            [.. stripes.Where(static use => use.CanRetire)
+                .Select(use => StorageAtoms.Retire(use.Stripe.Id, retirement))]);
         return true;
     }
 

@@ -43,7 +43,8 @@ sealed class PieceMover(IStewardPorts ports, StripeSurvey survey, TransferBudget
 
     List<StripeUpload> Plan(StripeAssessment[] stripes, PiecePurpose purpose)
     {
-        var (placement, uploads, isRepair) = (Roster.NewPlacement(), new List<StripeUpload>(), purpose == PiecePurpose.Repair);
+        var (placement, uploads) = (Roster.NewPlacement(), new List<StripeUpload>());
+        var isRepair = purpose == PiecePurpose.Repair;
         foreach (var state in stripes.TakeWhile(_ => budget.HasBytes))
         {
             var upload = new StripeUpload(state.Stripe, state.Locations, isRepair ? state.ToRebuild : state.Misplaced);

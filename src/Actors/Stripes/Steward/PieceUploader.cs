@@ -29,7 +29,8 @@ sealed class PieceUploader(IStewardPorts ports, HolderRoster roster)
         var start = ports.Steady;
         var results = await Task.WhenAll(batches.Select(async batch => (Batch: batch,
             IsStored: await _calls.StoreAsync(batch.Key,
-                [.. batch.Select(static piece => (piece.upload.EntryOf(piece.index), piece.upload.Pieces[piece.index]))]),
+                [.. batch
+                    .Select(static piece => (piece.upload.EntryOf(piece.index), piece.upload.Pieces[piece.index]))]),
             Time: ports.Steady - start)));
         var stored = Array.FindAll(results, static result => result.IsStored);
         foreach (var (upload, index) in stored.SelectMany(static result => result.Batch))

@@ -48,9 +48,11 @@ sealed class Steward
         await _survey.RunAsync(orders.HasFlag(StewardOrders.Audit));
         foreach (var holder in orders.HasFlag(StewardOrders.VerifyAll) ? _roster.All : [])
             holder.Pieces.VerifyAll();
-        var moves = _striper.Shortage is not null && _survey.Catalog.Code is { } code ? _rebalancer.PiecesToMove(code) : 0;
+        var moves = _striper.Shortage is not null && _survey.Catalog.Code is { } code
+            ? _rebalancer.PiecesToMove(code) : 0;
         return _status.Build(
-            _ports.Name, _survey.Catalog, _survey.Backlog, new StripingState(moves > 0 ? null : _striper.WaitsFor, moves));
+            _ports.Name, _survey.Catalog, _survey.Backlog,
+            new StripingState(moves > 0 ? null : _striper.WaitsFor, moves));
     }
 
     /// <summary>Acts on the preceding survey. Earlier steps have priority for the transfer budget.</summary>
@@ -75,8 +77,7 @@ sealed class Steward
         return hasWorked ? TimeSpan.Zero : _budget.HasBytes || _budget.Wait > interval ? interval : _budget.Wait;
     }
 
-    /// <summary>Has a piece read at the next poll, because a reader could not use it.</summary>
-    public void Suspect(Bytes32 holder, Bytes32 root) => _roster.Find(holder)?.Pieces.Suspect(root);
+    public void OnFailedRead(SuspectPiece piece) => _roster.Find(piece.Holder)?.OnFailedRead(piece.Root, piece.Lapse);
 
     /// <summary>Stripes one batch of the blocks written up to a time.</summary>
     /// <returns>Null if it should be called again; otherwise the bytes that could not be striped.</returns>

@@ -31,7 +31,8 @@ sealed class StewardActor : ReceiveActor, IWithTimers, IInspectable
         Receive<StewardElected>(OnElected);
         Receive<StewardRequest>(OnRequest);
         Receive<StripeBlocksNow>(_ => Enqueue(Flush()));
-        Receive<StripeData>(data => Enqueue(async steward => new DataStriped(await steward.StripeDataAsync(data.SealedBlocks))));
+        Receive<StripeData>(data
+            => Enqueue(async steward => new DataStriped(await steward.StripeDataAsync(data.SealedBlocks))));
         Receive<RoundDue>(_ => StartRound());
         Receive<Surveyed>(OnSurveyed);
         Receive<Worked>(OnWorked);
@@ -101,7 +102,7 @@ sealed class StewardActor : ReceiveActor, IWithTimers, IInspectable
         _isBusy = true;
         IActorRef[] senders = [.. _waiting.Select(static one => one.Sender)];
         var orders = _waiting.Aggregate(StewardOrders.None, static (all, one) => all | one.Orders);
-        _suspects.ForEach(suspect => _steward.Suspect(suspect.Holder, suspect.Root));
+        _suspects.ForEach(_steward.OnFailedRead);
         _suspects.Clear();
         _waiting.Clear();
         _ = _steward.SurveyAsync(orders).PipeTo(Self,
@@ -115,7 +116,8 @@ sealed class StewardActor : ReceiveActor, IWithTimers, IInspectable
             ? surveyed.Report.WithFailure(_failures.Reason)
             : surveyed.Report with { IsEligible = surveyed.Report.IsEligible && !_steward.IsCutOff };
         foreach (var sender in surveyed.Senders)
-            sender.Tell(_report with { Unreadable = [.. _steward.Census.Unreadable.Take(StewardReport.UnreadableMax)] });
+            sender.Tell(
+                _report with { Unreadable = [.. _steward.Census.Unreadable.Take(StewardReport.UnreadableMax)] });
         if (_isElected && surveyed.Report.IsEligible)
         {
             _ = _steward.WorkAsync().PipeTo(Self, success: pause => new Worked(pause, null),

@@ -71,10 +71,12 @@ sealed class StewardDirectory(StorageScope scope, IActorRef local)
 
     async Task<StewardReport?> AskAsync(Bytes32 member, StewardRequest request)
     {
-        var timeout = request.Orders is StewardOrders.None or StewardOrders.Survey ? Deadlines.Replica : Deadlines.Files;
+        var timeout = request.Orders is StewardOrders.None or StewardOrders.Survey
+            ? Deadlines.Replica : Deadlines.Files;
         if (member == Own)
             return await TryAskAsync(local, request, timeout) as StewardReport;
-        var send = new SendRequest(PeerId.FromEd25519(member.ToArray()), StewardRequest.ProtocolId, request.Encode(), timeout);
+        var send = new SendRequest(
+            PeerId.FromEd25519(member.ToArray()), StewardRequest.ProtocolId, request.Encode(), timeout);
         return await TryAskAsync(scope.Net, send, timeout) is ResponseReceived response
             ? StewardReport.Decode(response.Payload.Span)
             : null;

@@ -21,9 +21,9 @@ sealed class StewardElectionActor : ReceiveActor, IWithTimers
         Receive<RequestReceived>(request => _ = directory.ServeAsync(request).PipeTo(Sender));
         Receive<HolderMisbehaved>(fact =>
         {
-            if (fact.Lapse != HolderLapse.Slow && _suspects.Count < StewardRequest.SuspectsMax
-                && !_suspects.Exists(known => known.Holder == fact.Holder))
-                _suspects.Add(new SuspectPiece(fact.Holder, fact.Root));
+            if (_suspects.Count < StewardRequest.SuspectsMax
+                && !_suspects.Exists(known => (known.Holder, known.Lapse) == (fact.Holder, fact.Lapse)))
+                _suspects.Add(new SuspectPiece(fact.Holder, fact.Root, fact.Lapse));
         });
         Receive<ElectionDue>(due =>
         {

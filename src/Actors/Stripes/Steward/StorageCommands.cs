@@ -23,9 +23,11 @@ sealed class StorageCommands(StorageScope scope, NodeStewardPorts ports, Steward
             {
                 AddHolder add => await AddAsync(catalog, add),
                 SetStorageCode set => await SetCodeAsync(catalog, set.Code),
-                DrainHolder drain => await WithHolderAsync(catalog, drain.Holder, holder => DrainAsync(catalog, holder)),
+                DrainHolder drain
+                    => await WithHolderAsync(catalog, drain.Holder, holder => DrainAsync(catalog, holder)),
                 RemoveHolder remove
-                    => await WithHolderAsync(catalog, remove.Holder, holder => RemoveAsync(catalog, holder, remove.Force)),
+                    => await WithHolderAsync(catalog, remove.Holder,
+                        holder => RemoveAsync(catalog, holder, remove.Force)),
                 CheckStorage check => await CheckAsync(catalog, check.ReadsAll),
                 _ => StorageStatusBuilder.Merge(catalog, (await OrderAsync(StewardOrders.DropUnknown)).Status),
             };
@@ -40,7 +42,8 @@ sealed class StorageCommands(StorageScope scope, NodeStewardPorts ports, Steward
         => StorageChangeRules.Matching(catalog.Holders, text) switch
         {
             [var holder] => await run(holder),
-            [] => new StorageRefused(StorageRefusal.NotFound, $"there is no holder '{text}'; see `quil storage status`"),
+            [] => new StorageRefused(StorageRefusal.NotFound,
+                $"there is no holder '{text}'; see `quil storage status`"),
             var several => new StorageRefused(StorageRefusal.Conflict, $"several holders are named '{text}'; give one "
                 + $"of their keys: {string.Join(", ", several.Select(static holder => holder.Key))}"),
         };
@@ -50,7 +53,8 @@ sealed class StorageCommands(StorageScope scope, NodeStewardPorts ports, Steward
         var report = await directory.AskAsync(orders);
         if (report is null && orders != StewardOrders.None)
             report = await directory.AskAsync(StewardOrders.None);
-        return StorageStatusBuilder.Merge(await ports.QueryAsync(CatalogSummary.Of), (report ?? StewardReport.Idle).Status);
+        return StorageStatusBuilder.Merge(
+            await ports.QueryAsync(CatalogSummary.Of), (report ?? StewardReport.Idle).Status);
     }
 
     async Task<StewardReport> OrderAsync(StewardOrders orders) => await directory.AskAsync(orders) switch
@@ -102,16 +106,19 @@ sealed class StorageCommands(StorageScope scope, NodeStewardPorts ports, Steward
             return new HolderRecord(address.Key, StorageChangeRules.FreeName(catalog.Holders), address.Addresses);
         if (StorageChangeRules.Matching(catalog.Holders, text) is [var known])
             return known;
-        var members = (await directory.MembersAsync()).CurrentKeys.Select(key => new HolderRecord(key, ports.NameOf(key), []));
+        var members = (await directory.MembersAsync()).CurrentKeys
+            .Select(key => new HolderRecord(key, ports.NameOf(key), []));
         return StorageChangeRules.Matching(members, text).FirstOrDefault();
     }
 
     Task<object> DrainAsync(CatalogSummary catalog, HolderRecord holder) => ChangeAsync(
-        StorageChangeRules.CheckDrain(catalog, holder), StorageAtoms.SetHolder(holder with { State = HolderState.Draining }));
+        StorageChangeRules.CheckDrain(catalog, holder),
+        StorageAtoms.SetHolder(holder with { State = HolderState.Draining }));
 
     async Task<object> RemoveAsync(CatalogSummary catalog, HolderRecord holder, bool force)
     {
-        var status = force ? null : StorageStatusBuilder.Merge(catalog, (await OrderAsync(StewardOrders.Survey)).Status);
+        var status = force ? null
+            : StorageStatusBuilder.Merge(catalog, (await OrderAsync(StewardOrders.Survey)).Status);
         return await ChangeAsync(status is null ? null : StorageChangeRules.CheckRemoval(status, holder.Key),
             [StorageAtoms.RemoveHolder(holder.Key)]);
     }
@@ -123,7 +130,8 @@ sealed class StorageCommands(StorageScope scope, NodeStewardPorts ports, Steward
         foreach (var stripe in report.Unreadable.TakeWhile(_ => objects.Count <= UnreadableObjectsMax))
             objects.UnionWith(await scope.QueryAsync((stripes, atoms) => StripeObjects.Of(stripe, stripes, atoms)));
         return new StorageCheckView(StorageStatusBuilder.Merge(catalog, report.Status),
-            [.. objects.OrderBy(static one => $"{one.Bucket}/{one.Key}", Utf8Order.Instance).Take(UnreadableObjectsMax)],
+            [.. objects.OrderBy(static one => $"{one.Bucket}/{one.Key}", Utf8Order.Instance)
+                .Take(UnreadableObjectsMax)],
             objects.Count > UnreadableObjectsMax || report.Unreadable.Count < report.Status.UnreadableStripes);
     }
 }

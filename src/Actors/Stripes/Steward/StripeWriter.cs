@@ -35,7 +35,8 @@ sealed class StripeWriter(IStewardPorts ports, HolderRoster roster)
             var blocks = await ReadAsync(group, read, unread);
             var blank = new Stripe(ports.RandomId(), order, code.K, 0, [], [.. blocks.Select(static one => one.Blob)]);
             if (blocks.Count > 0)
-                uploads.Add(StripeUpload.Create(blank, ports.MaskOf(blank.Id), blocks.ConvertAll(b => b.Bytes), targets));
+                uploads.Add(
+                    StripeUpload.Create(blank, ports.MaskOf(blank.Id), blocks.ConvertAll(b => b.Bytes), targets));
         }
         var stripes = uploads.Count == 0 ? [] : await CommitAsync(uploads, purpose);
         if (uploads.Find(static upload => !upload.IsComplete) is { } failed)
@@ -67,7 +68,8 @@ sealed class StripeWriter(IStewardPorts ports, HolderRoster roster)
         await new PieceUploader(ports, roster).StoreAsync(uploads, purpose);
         Stripe[] stripes = [.. uploads.Where(static upload => upload.IsComplete)
             .Select(static upload => upload.Stripe with { Holders = upload.Holders })];
-        await ports.WriteAsync([.. stripes.Select(static stripe => StorageAtoms.SetHolders(stripe.Id, stripe.Holders!))]);
+        await ports.WriteAsync(
+            [.. stripes.Select(static stripe => StorageAtoms.SetHolders(stripe.Id, stripe.Holders!))]);
         await ports.WriteAsync(
             await ports.QueryAsync(catalog => stripes.SelectMany(stripe => catalog.MarksOf(stripe.Id)).ToArray()));
         return stripes;

@@ -10,12 +10,12 @@ sealed class HolderMonitor(HolderRecord record, StorageTuning tuning)
     /// <summary>With this many recent bad pieces a holder is emptied.</summary>
     public const int BadPiecesMax = 8;
 
-    const int BackoffMax = 32;
+    const int BackoffMax = 32, SlowReadsMax = 10;
 
     (HolderCondition Condition, string Reason, TimeSpan Left) _refusal;
-    TimeSpan _silence, _probation, _slowness;
+    TimeSpan _silence, _probation, _slowness, _sinceSlowRead;
     long _offered, _free;
-    int _badPieces, _backoff;
+    int _badPieces, _backoff, _slowReads;
 
     public HolderRecord Record { get; set; } = record;
 
@@ -75,6 +75,8 @@ sealed class HolderMonitor(HolderRecord record, StorageTuning tuning)
             _silence += elapsed;
         _refusal.Left -= elapsed;
         _slowness -= elapsed;
+        if ((_sinceSlowRead += elapsed) > 2 * tuning.PollInterval)
+            _slowReads = 0;
         if ((_probation -= elapsed) <= TimeSpan.Zero)
             _badPieces = 0;
     }
@@ -86,6 +88,21 @@ sealed class HolderMonitor(HolderRecord record, StorageTuning tuning)
     public void OnSilent(string reason) => Failure = reason;
 
     public void OnSlow() => _slowness = 4 * tuning.AuditInterval;
+
+    /// <summary>A reader's complaint. Wrong bytes are proven, but an absent piece may just have been moved.</summary>
+    public void OnFailedRead(Bytes32 root, HolderLapse lapse)
+    {
+        if (lapse == HolderLapse.WrongBytes)
+            OnBadPiece(root);
+        else if (lapse != HolderLapse.Slow)
+            Pieces.Suspect(root);
+        else
+        {
+            _sinceSlowRead = TimeSpan.Zero;
+            if (++_slowReads >= SlowReadsMax)
+                OnSlow();
+        }
+    }
 
     /// <summary>It gets no pieces for a time that doubles with each failure in a row.</summary>
     public void OnStoreFailed(HolderFault fault, string reason)

@@ -53,7 +53,8 @@ sealed class HolderRoster(StorageTuning tuning)
     {
         var present = All.Where(static holder => !holder.IsLost).ToList();
         var total = PiecePlacement.Capacity(code,
-            present.Where(static holder => !holder.IsDraining).Select(static holder => holder.Space), tuning.PieceBytes);
+            present.Where(static holder => !holder.IsDraining)
+                .Select(static holder => holder.Space), tuning.PieceBytes);
         return (total, Math.Max(0, total - (present.Sum(static holder => holder.Pieces.Bytes) * code.K / code.N)));
     }
 
@@ -68,7 +69,8 @@ sealed class HolderRoster(StorageTuning tuning)
     public static void CompareSpeeds(IReadOnlyList<(HolderMonitor Holder, TimeSpan PerPiece)> transfers)
     {
         var median = transfers.Select(static one => one.PerPiece).Order().ElementAtOrDefault((transfers.Count - 1) / 2);
-        foreach (var (holder, _) in transfers.Where(one => one.PerPiece > SlowMin && one.PerPiece > SlowFactor * median))
+        foreach (var (holder, _) in transfers
+            .Where(one => one.PerPiece > SlowMin && one.PerPiece > SlowFactor * median))
             holder.OnSlow();
     }
 

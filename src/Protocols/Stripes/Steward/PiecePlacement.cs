@@ -33,7 +33,7 @@ enum PiecePurpose
     RecoveryPoint,
 }
 
-/// <summary>Chooses holders for a batch of pieces, and counts the space that its choices take. A holder gets at most one
+/// <summary>Chooses holders for a batch of pieces, and counts the space that they take. A holder gets at most one
 /// piece of a stripe and a zone at most n - k. Healthy holders come first, then those with the most room.</summary>
 sealed class PiecePlacement(IEnumerable<HolderSpace> holders, int pieceBytes)
 {
@@ -84,7 +84,8 @@ sealed class PiecePlacement(IEnumerable<HolderSpace> holders, int pieceBytes)
         string[] zones = [.. FullDomains(code, chosen).Select(static holder => holder.Zone).OfType<string>()
             .Order(StringComparer.Ordinal)];
         return $"{missing} more {(missing == 1 ? "holder" : "holders")} with free space"
-            + (zones.Length == 0 ? "" : $" outside {(zones.Length == 1 ? "zone" : "zones")} {string.Join(", ", zones)}");
+            + (zones.Length == 0 ? ""
+                : $" outside {(zones.Length == 1 ? "zone" : "zones")} {string.Join(", ", zones)}");
     }
 
     /// <summary>The bytes of blocks that fit on these holders when the pieces are distributed ideally.</summary>

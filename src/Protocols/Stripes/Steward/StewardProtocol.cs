@@ -1,5 +1,6 @@
 using System.Text.Json;
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Wire;
 
@@ -17,7 +18,7 @@ enum StewardOrders : byte
 }
 
 /// <summary>A piece that a reader could not use.</summary>
-readonly record struct SuspectPiece(Bytes32 Holder, Bytes32 Root);
+readonly record struct SuspectPiece(Bytes32 Holder, Bytes32 Root, HolderLapse Lapse);
 
 /// <summary>A member's request to another member's steward. Without orders it is answered at once.</summary>
 sealed record StewardRequest(StewardOrders Orders, IReadOnlyList<SuspectPiece> Suspects)
@@ -29,10 +30,11 @@ sealed record StewardRequest(StewardOrders Orders, IReadOnlyList<SuspectPiece> S
     {
         writer.U8((byte)Orders);
         writer.Count(Suspects.Count);
-        foreach (var (holder, root) in Suspects)
+        foreach (var (holder, root, lapse) in Suspects)
         {
             writer.B32(holder);
             writer.B32(root);
+            writer.U8((byte)lapse);
         }
     });
 
@@ -40,7 +42,8 @@ sealed record StewardRequest(StewardOrders Orders, IReadOnlyList<SuspectPiece> S
     {
         var reader = new CanonicalReader(bytes);
         var request = new StewardRequest((StewardOrders)reader.U8(),
-            reader.List(SuspectsMax, 2 * Bytes32.Length, static (ref r) => new SuspectPiece(r.B32(), r.B32())));
+            reader.List(SuspectsMax, 2 * Bytes32.Length,
+                static (ref r) => new SuspectPiece(r.B32(), r.B32(), (HolderLapse)r.U8())));
         return reader.Complete ? request : null;
     }
 }

@@ -57,7 +57,8 @@ sealed class StorageStatusBuilder(HolderRoster roster)
             && isDraining == (view.State is HolderCondition.Draining or HolderCondition.Drained);
         return new StorageHolderView(record.Name, record.Key, record.Addresses, record.Zone,
             isCurrent ? view!.State : isDraining ? HolderCondition.Draining : HolderCondition.Unknown, view?.Reason,
-            view?.SizeBytes ?? record.SizeBytes ?? 0, view?.UsedBytes ?? 0, view?.Pieces ?? 0, view?.DamagedPieces ?? 0);
+            view?.SizeBytes ?? record.SizeBytes ?? 0, view?.UsedBytes ?? 0, view?.Pieces ?? 0,
+            view?.DamagedPieces ?? 0);
     }
 
     static StorageHolderView ViewOf(HolderMonitor holder, long dependents)

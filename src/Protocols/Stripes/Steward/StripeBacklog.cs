@@ -68,8 +68,8 @@ sealed class StripeBacklog(StorageTuning tuning, HolderRoster roster)
             .Select(static holder => holder.Key)]);
     }
 
-    /// <summary>Whether an expired stripe's vertex may go. It stays for an absent holder, whose piece would otherwise be
-    /// unknown when it returns.</summary>
+    /// <summary>Whether an expired stripe's vertex may go. It stays for an absent holder, whose piece would otherwise
+    /// be unknown when it returns.</summary>
     public bool HasNoPieces(Stripe stripe) => !roster.All.Any(holder
         => holder.IsReachable ? stripe.Roots.Any(holder.Lists) : stripe.Holders?.Contains(holder.Key) == true);
 

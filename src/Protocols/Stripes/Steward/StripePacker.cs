@@ -2,7 +2,7 @@ using QuilActors.Protocols.Hypergraph;
 
 namespace QuilActors.Protocols.Stripes;
 
-/// <summary>Groups blocks into stripes by first-fit decreasing bin packing, so that a full block is one piece.</summary>
+/// <summary>Groups blocks into stripes by first-fit decreasing packing, so that a full block is one piece.</summary>
 sealed class StripePacker(ErasureCode code, StorageTuning tuning)
 {
     /// <summary>Short stripes are joined once their size tier has this many, as in size-tiered compaction. A block is
@@ -62,6 +62,7 @@ sealed class StripePacker(ErasureCode code, StorageTuning tuning)
             stripes.Remove(last);
         return stripes;
 
-        bool Fits(int index, long size) => stripes[index].Count < Stripe.BlocksMax && sizes[index] + size <= StripeBytes;
+        bool Fits(int index, long size)
+            => stripes[index].Count < Stripe.BlocksMax && sizes[index] + size <= StripeBytes;
     }
 }
