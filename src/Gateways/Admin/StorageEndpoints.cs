@@ -25,7 +25,7 @@ sealed class StorageEndpoints(AdminContext context) : ICommandPalette
             Node = context.Feed.Status?.Name ?? "",
             LiveBytes = use.Blocks.LiveBytes,
             LiveBlocks = use.Blocks.LiveBlocks,
-            StripedBytes = context.Feed.Storage?.StripedBytes,
+            StripedBytes = context.Feed.Storage is { Holders.Count: > 0 } storage ? storage.StripedBytes : null,
             OtherBytes = use.Blocks.OtherBytes,
             OtherBlocks = use.Blocks.OtherBlocks,
             StoredBytes = use.StoredBytes,
