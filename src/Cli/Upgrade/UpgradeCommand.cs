@@ -13,7 +13,7 @@ static class UpgradeCommand
     {
         const string what = "Show the network's level and the levels that its members support";
         var command = Verb.Ask(context, "upgrade", what, async (_, admin, print, cancel)
-            => Print(context, print, await admin.GetAsync("upgrade", UpgradeJson.Default.UpgradeView, cancel)));
+            => Print(context, print, await ReadAsync(admin, cancel)));
         command.Add(Finish(context));
         return command;
     }
@@ -35,9 +35,24 @@ static class UpgradeCommand
         }, without);
     }
 
+    static async Task<UpgradeView> ReadAsync(AdminClient admin, CancellationToken cancel)
+    {
+        try
+        {
+            return await admin.GetAsync("upgrade", UpgradeJson.Default.UpgradeView, cancel);
+        }
+        catch (CliException e) when (e.ExitCode == ExitCode.NotFound)
+        {
+            throw new CliException(ExitCode.Conflict, "NoLevels", "this node runs an older version, or is a holder",
+                "restart it with this version, or choose an upgraded member with --node");
+        }
+    }
+
     static async Task<UpgradeView> RaiseAsync(
         AdminClient admin, FinishUpgradeRequest request, Action<string> say, CancellationToken cancel)
     {
+        // Reports an older node, which has neither route.
+        await ReadAsync(admin, cancel);
         var json = JsonSerializer.Serialize(request, UpgradeJson.Default.FinishUpgradeRequest);
         var (started, told) = (Stopwatch.GetTimestamp(), "");
         while (true)

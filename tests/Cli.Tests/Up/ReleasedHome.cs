@@ -74,8 +74,8 @@ sealed class ReleasedHome : IDisposable
         foreach (var node in layout.Nodes)
         {
             using var admin = AdminClient.ForSocket(node.AdminSocket, RunningNetwork.Patience);
-            await Eventually.ReadAsync(
-                () => admin.GetAsync("storage", AdminJson.Default.StorageView, default), disk => disk.Blobs == 0);
+            await Eventually.ReadAsync(() => admin.GetAsync("storage", AdminJson.Default.StorageView, default),
+                disk => disk.StoredBlocks <= disk.OtherBlocks);
         }
 
         Task QuilAsync(params string[] arguments) => RealNodes.Quil(layout.Home, [.. arguments, "--timeout", "180"])
