@@ -65,7 +65,7 @@ static class HolderNode
         DataFolder.Make(settings.Node.Data);
         // A member's lock, so that no node of either kind shares the folder.
         using var locked = JournalLock.Take(Path.Combine(settings.Node.Data, DataFolder.JournalFile));
-        using var folder = new PieceFolder(settings.Node.Data, BlobFolder.ReserveBytes);
+        using var folder = new PieceFolder(settings.Node.Data, BlobFolder.ReserveBytes, SecretFile.SyncName);
         var ports = PortsOf(settings.Holder, folder) with
         {
             Founders = settings.Holder.Account is null ? GenesisSetup.Read(settings.Node.GenesisFile).MemberKeys : [],

@@ -226,7 +226,7 @@ public sealed class Node : IAsyncDisposable
     HolderPorts OwnPieces(NodeSettings settings)
     {
         // The larger reserve leaves room for new blocks when pieces have filled the disk.
-        var folder = new PieceFolder(settings.Node.Data, 8 * BlobFolder.ReserveBytes);
+        var folder = new PieceFolder(settings.Node.Data, 8 * BlobFolder.ReserveBytes, SecretFile.SyncName);
         Own(folder);
         return HolderNode.PortsOf(settings.Holder, folder);
     }

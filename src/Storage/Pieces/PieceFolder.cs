@@ -1,4 +1,3 @@
-using QuilActors.Crypto.Files;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Blobs;
@@ -19,10 +18,15 @@ sealed class PieceFolder : IHolderDisk, IDisposable
 
     /// <param name="data">The node's data folder, which the caller has locked.</param>
     /// <param name="reserveBytes">Space to leave free, capped at half of the disk.</param>
-    public PieceFolder(string data, long reserveBytes)
+    /// <param name="syncName">Makes the name of a new or renamed file durable.</param>
+    public PieceFolder(string data, long reserveBytes, Action<string> syncName)
     {
         (_data, _root, _reserveBytes) = (data, Path.GetFullPath(Path.Combine(data, Name)), reserveBytes);
-        _log = new RecordLogFile(Path.Combine(_root, LogName));
+        _log = new RecordLogFile(Path.Combine(_root, LogName), path =>
+        {
+            syncName(path);
+            syncName(_root);
+        });
     }
 
     public long FreeBytes => Guard(() =>
@@ -38,7 +42,7 @@ sealed class PieceFolder : IHolderDisk, IDisposable
     {
         try
         {
-            using var file = NativeFiles.OpenUnlocked(Open().PathOf(root));
+            using var file = File.OpenHandle(Open().PathOf(root), share: FileShare.ReadWrite | FileShare.Delete);
             while (!destination.IsEmpty && RandomAccess.Read(file, destination, offset) is > 0 and var read)
             {
                 destination = destination[read..];
@@ -73,12 +77,8 @@ sealed class PieceFolder : IHolderDisk, IDisposable
     {
         lock (_opening)
         {
-            if (_files is not null)
-                return _files;
-            _files = new BlobFiles(_root, bytes => bytes <= FreeBytes
+            return _files ??= new BlobFiles(_root, bytes => bytes <= FreeBytes
                 ? null : new HolderDiskException($"the disk of {_root} is full", isFull: true), static _ => { });
-            NativeFiles.SyncName(_root);
-            return _files;
         }
     }
 

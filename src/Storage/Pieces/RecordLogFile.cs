@@ -1,12 +1,11 @@
 using System.Buffers.Binary;
-using QuilActors.Crypto.Files;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Storage.Pieces;
 
 /// <summary>An append-only file of records. Each has its length, its checksum, and a checksum of those two, all 32 bits
 /// little-endian. An interrupted last append is ignored and overwritten; other damage is an error.</summary>
-sealed class RecordLogFile(string path)
+sealed class RecordLogFile(string path, Action<string> syncName)
 {
     const int HeaderBytes = 12, RecordBytesMax = 1 << 20;
 
@@ -39,7 +38,7 @@ sealed class RecordLogFile(string path)
         RandomAccess.Write(file, Frame(record), _end);
         RandomAccess.FlushToDisk(file);
         if (_end == 0)
-            NativeFiles.SyncName(path);
+            syncName(path);
         _end += HeaderBytes + record.Length;
     }
 
@@ -58,7 +57,7 @@ sealed class RecordLogFile(string path)
             }
             File.Move(temporary, path, overwrite: true);
             _end = length;
-            NativeFiles.SyncName(path);
+            syncName(path);
         }
         finally
         {

@@ -77,7 +77,7 @@ public sealed class PieceFolderTests : IDisposable
 
     string Reopen(Action<PieceFolder>? use = null)
     {
-        using var folder = new PieceFolder(_data.Path, 0);
+        using var folder = new PieceFolder(_data.Path, 0, _ => { });
         var records = new List<byte[]>();
         folder.ReadLog(records.Add);
         use?.Invoke(folder);
