@@ -1,7 +1,8 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using Akka.Actor;
-using QuilActors.Crypto.Sodium;
+using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 
@@ -67,7 +68,7 @@ sealed class HolderClient(HolderLink link, Bytes32 member, AccountKey account, u
         var next = deal.Amend(changes, CredentialFor(holder), new Bytes32(random(Bytes32.Length)));
         var manifest = next.Manifest!;
         var answer = await AskAsync(holder, new HolderRequest.Amend(changes, manifest, account.Sign(next.Digest())),
-            static (ref CanonicalReader reader) => reader.Raw(Ed25519.SignatureBytes).ToArray());
+            static (ref CanonicalReader reader) => reader.Raw(FrameLimits.SignatureBytes).ToArray());
         if (!answer.IsOk)
             return answer.Failure;
         return manifest.IsSignedBy(holder.Key, answer.Value, account.Signatures) ? next : Wrong("signature");
