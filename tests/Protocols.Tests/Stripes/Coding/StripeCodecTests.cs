@@ -5,7 +5,7 @@ namespace QuilActors.Protocols.Tests.Stripes;
 
 public sealed class StripeCodecTests
 {
-    static readonly PieceMask Mask = new(new byte[32], Hashes.Sha256("stripe"u8));
+    static readonly PieceMask Mask = new(new byte[32], new Bytes32("the identifier of a test stripe."u8));
 
     [Fact]
     public void A_known_text_gives_the_known_parity()
