@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
+using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Stripes;
 
