@@ -1,7 +1,6 @@
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Stripes;
-using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Stripes;
 
@@ -130,7 +129,7 @@ sealed class StorageCommands(StorageScope scope, NodeStewardPorts ports, Steward
         foreach (var stripe in report.Unreadable.TakeWhile(_ => objects.Count <= UnreadableObjectsMax))
             objects.UnionWith(await scope.QueryAsync((stripes, atoms) => StripeObjects.Of(stripe, stripes, atoms)));
         return new StorageCheckView(StorageStatusBuilder.Merge(catalog, report.Status),
-            [.. objects.OrderBy(static one => $"{one.Bucket}/{one.Key}", Utf8Order.Instance)
+            [.. objects.OrderBy(static one => $"{one.Bucket}/{one.Key}", StringComparer.Ordinal)
                 .Take(UnreadableObjectsMax)],
             objects.Count > UnreadableObjectsMax || report.Unreadable.Count < report.Status.UnreadableStripes);
     }
