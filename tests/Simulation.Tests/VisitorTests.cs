@@ -2,7 +2,6 @@ using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Stripes;
-using QuilActors.Crypto.Sodium;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 using QuilActors.TestKit;
@@ -77,8 +76,8 @@ public sealed class VisitorTests : IDisposable
 
     Peer Start(NetSettings settings)
     {
-        var seed = _random.Next(32);
-        var identity = new NodeIdentity("node", seed, new Bytes32(Ed25519.PublicKeyFromSeed(seed)));
+        // No signature of a node is needed here, so any bytes do as its key.
+        var identity = new NodeIdentity("node", new byte[32], new Bytes32(_random.Next(32)));
         IActorRef net = ActorRefs.Nobody;
         var node = _world.AddNode(context =>
         {

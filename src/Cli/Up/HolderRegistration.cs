@@ -52,17 +52,17 @@ sealed class HolderRegistration(Devnet devnet)
 
     async Task<StorageStatusView> RegisterAsync(StorageClient client, StorageStatusView status, NodeLayout holder)
     {
-        var identity = NodeKeys.Read(holder.Name, holder.KeyFile);
-        var address = Multiaddr.Tcp(IPAddress.Loopback, (ushort)holder.P2pPort, identity.PeerId).ToString();
+        var (key, peer) = (NodeKeys.PublicKeyOf(holder.KeyFile), NodeKeys.PeerOf(holder.KeyFile));
+        var address = Multiaddr.Tcp(IPAddress.Loopback, (ushort)holder.P2pPort, peer).ToString();
         var marker = Path.Combine(holder.Folder, MarkerFile);
         var network = GenesisSetup.Read(devnet.Layout.GenesisFile).Filter;
-        byte[] mark = [.. network.ToArray(), .. identity.PublicKey.ToArray()];
-        var known = status.Holders.FirstOrDefault(one => one.Key == identity.PublicKey);
+        byte[] mark = [.. network.ToArray(), .. key.ToArray()];
+        var known = status.Holders.FirstOrDefault(one => one.Key == key);
         if (known is null && !(File.Exists(marker) && (await File.ReadAllBytesAsync(marker)).SequenceEqual(mark)))
         {
             // The name is taken if the holder's folder was deleted, and it has a new key.
             status = await client.AddAsync(new AddHolderRequest(address, status.Holders.Any(
-                one => one.Name == holder.Name) ? $"{holder.Name}-{identity.PublicKey.ToShortString()}" : holder.Name));
+                one => one.Name == holder.Name) ? $"{holder.Name}-{key.ToShortString()}" : holder.Name));
         }
         else if (known is not null && !known.Addresses.Contains(address))
         {
