@@ -146,7 +146,7 @@ public sealed class HouseNetwork
 
     void Start(SimNodeContext context) => Start(context, Genesis);
 
-    /// <param name="genesis">The member of a restored account has its own, and dials no other member.</param>
+    /// <remarks>The member of a restored account has its own, and dials no other member.</remarks>
     internal void Start(SimNodeContext context, Genesis genesis)
     {
         var (index, identity) = (context.Node.Index, IdentityOf(context.Node));
