@@ -102,7 +102,7 @@ sealed class RecoveryWorld : IDisposable
     public RestoreReport Restore(int from = 0, bool force = false, byte[]? key = null)
     {
         var request = new RestoreRequest(
-            key ?? Network.ClusterKey, [HolderAddress.Parse(Holders[from].Addition.Address)!]);
+            key ?? Network.ClusterKey, [RestoreRequest.HolderAt(Holders[from].Addition.Address)!]);
         var (restore, genesis) = ((AccountRestore?)null, (Genesis?)null);
         var node = World.AddNode(context =>
         {

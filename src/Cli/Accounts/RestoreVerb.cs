@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using QuilActors.Actors.Stripes;
 using QuilActors.Host.Accounts;
 using QuilActors.Protocols.Stripes;
 
@@ -58,9 +57,9 @@ static class RestoreVerb
             + "visible to other users and stays in the shell's history");
     }
 
-    static HolderAddress[] AddressesOf(string[] texts) => texts.Length == 0
+    static HolderRecord[] AddressesOf(string[] texts) => texts.Length == 0
         ? throw new CliException(ExitCode.Usage, "Usage", "a restore needs the address of one holder", AddressHint)
-        : [.. texts.Select(static text => HolderAddress.Parse(text)
+        : [.. texts.Select(static text => RestoreRequest.HolderAt(text)
             ?? throw new CliException(ExitCode.Usage, "Usage", $"'{text}' is not a holder's address", AddressHint))];
 
     static async Task<RestoreReport> RunAsync(

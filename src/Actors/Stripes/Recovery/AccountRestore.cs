@@ -35,12 +35,9 @@ sealed class AccountRestore(
             if (fenced.Newest?.Rank == survey.Newest!.Rank)
                 return (survey.Newest, report with { Epoch = fenced.Epoch });
             // The old members made another recovery point meanwhile, and may have released this one.
-            survey = await DiscoverAsync(fenced.Current.Select(static holder => (HolderAddress)holder));
+            survey = await DiscoverAsync(fenced.Current);
         }
     }
-
-    static HolderRecord Unrecorded(HolderAddress holder)
-        => new(holder.Key, $"h-{holder.Key.ToShortString()}", holder.Addresses);
 
     static RecoveryException NoHeader(HeaderSurvey survey) => survey.Reached.Any()
         ? new(RecoveryFault.NotFound, "the holder has no recovery point for this phrase",
@@ -53,9 +50,9 @@ sealed class AccountRestore(
             "check that the holder runs and that its address is right, or name another with --holder");
 
     /// <summary>Asks the holders that the newest header names, until none of them has a newer one.</summary>
-    async Task<HeaderSurvey> DiscoverAsync(IEnumerable<HolderAddress> first)
+    async Task<HeaderSurvey> DiscoverAsync(IEnumerable<HolderRecord> first)
     {
-        var survey = await HeaderSurvey.TakeAsync(_reading, _cipher, first.Select(Unrecorded));
+        var survey = await HeaderSurvey.TakeAsync(_reading, _cipher, first);
         RecoveryHeader header;
         do
         {
@@ -74,7 +71,7 @@ sealed class AccountRestore(
     }
 
     IEnumerable<HolderRecord> HoldersOf(RecoveryHeader header)
-        => header.Holders.UnionBy(request.Holders.Select(Unrecorded), static holder => holder.Key)
+        => header.Holders.UnionBy(request.Holders, static holder => holder.Key)
             .Select(holder => holder with
             {
                 Addresses = [.. request.Holders.Where(given => given.Key == holder.Key)

@@ -1,17 +1,21 @@
-using QuilActors.Actors.Inspection;
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Peers;
 
-namespace QuilActors.Actors.Stripes;
+namespace QuilActors.Protocols.Stripes;
 
 /// <param name="Holders">At least one. These addresses are tried before the recorded ones.</param>
-[Secret]
-sealed record RestoreRequest(ReadOnlyMemory<byte> ClusterKey, IReadOnlyList<HolderAddress> Holders)
+sealed record RestoreRequest(ReadOnlyMemory<byte> ClusterKey, IReadOnlyList<HolderRecord> Holders)
 {
     /// <summary>Accept a recovery point that may not be the newest, or that has unreadable stripes.</summary>
     public bool Force { get; init; }
 
     /// <summary>Receives the bytes of metadata read so far, and their total.</summary>
     public Action<long, long>? Progress { get; init; }
+
+    /// <summary>A holder that is known only by its address; null unless that ends in an Ed25519 peer id.</summary>
+    public static HolderRecord? HolderAt(string text)
+        => Multiaddr.TryParse(text.Trim(), out var address) && address.Peer?.Ed25519Key() is { } key
+            ? new HolderRecord(key, $"h-{key.ToShortString()}", [address.ToString()]) : null;
 }
 
 /// <summary>What a restore found.</summary>
