@@ -5,7 +5,7 @@ using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Ledger;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Consensus;
-using QuilActors.Protocols.Wire;
+using QuilActors.Protocols.Frames;
 using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.House;
 using QuilActors.TestKit.Sim.Scenarios;
