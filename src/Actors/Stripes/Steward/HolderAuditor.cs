@@ -6,7 +6,7 @@ namespace QuilActors.Actors.Stripes;
 /// <summary>Polls and audits the holders.</summary>
 sealed class HolderAuditor(IStewardPorts ports, HolderRoster roster, TransferBudget budget)
 {
-    const int AuditedChunks = 4, VerifiedPiecesMax = 16;
+    const int AuditedChunks = 4, VerifiedPiecesMax = 16, RecheckedPiecesMax = 256;
 
     static readonly TimeSpan WholePieceInterval = TimeSpan.FromDays(1);
 
@@ -79,6 +79,7 @@ sealed class HolderAuditor(IStewardPorts ports, HolderRoster roster, TransferBud
             .Select(_ => list.Locate(RandomBelow(list.Chunks)).Piece).Where(one => !holder.Pieces.IsDamaged(one.Root))];
         if (!await _calls.AuditAsync(holder, sample) || !await RecheckAsync(holder))
             return false;
+        await RecheckReportedAsync(holder);
         // A holder could pass audits and still refuse reads.
         if (ports.Steady >= schedule.WholePiece && sample is [var piece, ..])
         {
@@ -99,6 +100,19 @@ sealed class HolderAuditor(IStewardPorts ports, HolderRoster roster, TransferBud
         if (failed.Count > 0 && !failed.Contains(root))
             holder.Pieces.VerifyAll();
         return isAnswered;
+    }
+
+    /// <summary>An audit makes the holder withdraw its report of a piece that has become readable again.</summary>
+    async Task RecheckReportedAsync(HolderMonitor holder)
+    {
+        if (holder.Pieces.Reported is not { Count: > 0 } reported)
+            return;
+        var roots = reported.Skip((int)RandomBelow(reported.Count)).Union(reported).Take(RecheckedPiecesMax);
+        foreach (var piece in holder.Pieces.EntriesOf(roots))
+        {
+            if (await ports.Holders.AuditAsync(holder.Record, piece) is not null)
+                return;
+        }
     }
 
     long RandomBelow(long end) => (long)(ports.RandomId().Prefix % (ulong)end);

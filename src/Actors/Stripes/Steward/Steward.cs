@@ -61,7 +61,7 @@ sealed class Steward
     {
         var interval = _ports.Tuning.RoundInterval;
         if (_survey.Catalog.Code is not { } code)
-            return interval;
+            return !IsSuperseded && await _collector.DropUnknownAsync() ? TimeSpan.Zero : interval;
         _budget.Refill(_ports.Steady);
         Func<Task<bool>>[] steps =
         [

@@ -133,7 +133,7 @@ sealed class StewardActor : ReceiveActor, IWithTimers, IInspectable
             ? (_failures.Count + 1, reason, _ports.Steady + (FailuresMax * _ports.Tuning.PollInterval))
             : default;
         var isSteward = _isElected && _report.Status.Code is not null && !_steward.IsSuperseded;
-        Context.Parent.Tell(new StewardRoundEnded(isSteward, _steward.Census.PinsHoldSpace));
+        Context.Parent.Tell(new StewardRoundEnded(isSteward, _steward.Census.NeedsRecoveryPoint));
         AdvanceJob(worked.Pause);
     }
 

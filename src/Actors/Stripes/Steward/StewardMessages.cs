@@ -18,7 +18,8 @@ sealed record StripeData(IReadOnlyList<ReadOnlyMemory<byte>> SealedBlocks);
 sealed record DataStriped(IReadOnlyList<Stripe> Stripes);
 
 /// <summary>From the steward through its parent to the recovery actor.</summary>
-/// <param name="PinsHoldSpace">Newer recovery points would let deleted data be freed.</param>
+/// <param name="PinsHoldSpace">Newer recovery points would let deleted data be freed, or replace a broken one.
+/// </param>
 sealed record StewardRoundEnded(bool IsSteward, bool PinsHoldSpace);
 
 /// <summary>To the steward after each election: whether this member won.</summary>

@@ -25,6 +25,9 @@ sealed class HolderInventory
     /// <summary>The pieces that failed a read or an audit.</summary>
     public IReadOnlyCollection<Bytes32> Failed => _failed;
 
+    /// <summary>The pieces that the holder itself considers damaged.</summary>
+    public IReadOnlyCollection<Bytes32> Reported => _reported;
+
     /// <summary>Pieces to read at the next poll, because reading them timed out or a reader complained.</summary>
     public SortedSet<Bytes32> Suspects { get; } = [];
 

@@ -98,7 +98,8 @@ sealed class PiecePlacement(IEnumerable<HolderSpace> holders, int pieceBytes)
         while (low < high)
         {
             var share = high - ((high - low) / 2);
-            var placed = zones.Sum(zone => Math.Min(code.Parity * share, zone.Sum(size => Math.Min(size, share))));
+            var placed = zones.Select(zone => zone.Sum(size => Math.Min(size, share)))
+                .Sum(bytes => Math.Min(bytes, code.Parity * share));
             (low, high) = placed >= code.N * share ? (share, high) : (low, share - 1);
         }
         return low * code.K;

@@ -109,8 +109,11 @@ sealed class StorageStatusBuilder(HolderRoster roster)
         }
         if (roster.IsCutOff)
             yield return $"{status.Steward} reaches too few holders; check them, and its own network";
+        var hint = status.RetiredBytes > status.FreeBytes
+            ? "; the space of deleted and rewritten data returns after quil.storage.delete-after"
+            : "";
         foreach (var work in status.Work.Where(static work => work.WaitsFor is not null))
-            yield return $"{TitleOf(work)} needs {work.WaitsFor}";
+            yield return $"{TitleOf(work)} needs {work.WaitsFor}{hint}";
         foreach (var holder in status.Holders)
         {
             if (RemedyFor(holder) is { } remedy)

@@ -63,7 +63,8 @@ sealed class StripeBacklog(StorageTuning tuning, HolderRoster roster)
             QueueDeletion(stripe);
         else if (use.Needed.Count > 0 && code is { } current && pieces is not { Spare: < 0 })
             QueueRewrite(use, current, now);
-        Census.Add(use, pieces?.Available.Count ?? 0, code, use.IsExpired ? [] : [.. roster.All
+        var isObsolete = stripe.Retired is not null && !use.IsMaintained;
+        Census.Add(use, pieces?.Available.Count ?? 0, code, isObsolete ? [] : [.. roster.All
             .Where(holder => (holder.IsDraining || !holder.IsReachable) && IsInvolved(stripe, holder))
             .Select(static holder => holder.Key)]);
     }

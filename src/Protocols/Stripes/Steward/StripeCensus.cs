@@ -9,7 +9,7 @@ sealed class StripeCensus
     readonly Dictionary<Bytes32, Entry> _entries = [];
     readonly Dictionary<StripeHealthView, long> _health = [];
     readonly Dictionary<Bytes32, long> _dependents = [];
-    long _unused, _pinnedData;
+    long _unused, _outdatingPins;
 
     public SortedSet<Bytes32> Unreadable { get; } = [];
 
@@ -17,8 +17,9 @@ sealed class StripeCensus
 
     public long RetiredBytes { get; private set; }
 
-    /// <summary>Deleted or rewritten data is kept only because of older recovery points.</summary>
-    public bool PinsHoldSpace => _pinnedData > 0;
+    /// <summary>Deleted or rewritten data is kept only because of older recovery points, or one of those has become
+    /// unreadable. Either calls for a new one.</summary>
+    public bool NeedsRecoveryPoint => _outdatingPins > 0;
 
     /// <summary>The stripes that no object is read from.</summary>
     public IEnumerable<Bytes32> Unused => _entries.Where(static one => one.Value.Health is null).Select(one => one.Key);
@@ -45,8 +46,9 @@ sealed class StripeCensus
         if (use.IsInUse && available < stripe.K)
             Unreadable.Add(stripe.Id);
         var isRetiredData = stripe is { Retired: not null, Order: > 0 };
+        var outdatesPins = use.IsPinned && (isRetiredData || (use.IsMaintained && available < stripe.K));
         Count(_entries[stripe.Id] = new Entry(use.IsInUse ? new(available, stripe.K, stripe.Code.N) : null,
-            isRetiredData ? stripe.PieceLength * stripe.Code.N : 0, isRetiredData && use.IsPinned, holders), 1);
+            isRetiredData ? stripe.PieceLength * stripe.Code.N : 0, outdatesPins, holders), 1);
     }
 
     public void Remove(Bytes32 id)
@@ -61,10 +63,10 @@ sealed class StripeCensus
         if (entry.Health is { } health) _health[health] = _health.GetValueOrDefault(health) + sign;
         else _unused += sign;
         RetiredBytes += sign * entry.RetiredBytes;
-        _pinnedData += entry.IsPinnedData ? sign : 0;
+        _outdatingPins += entry.OutdatesPins ? sign : 0;
         foreach (var holder in entry.Holders)
             _dependents[holder] = DependentsOf(holder) + sign;
     }
 
-    readonly record struct Entry(StripeHealthView? Health, int RetiredBytes, bool IsPinnedData, Bytes32[] Holders);
+    readonly record struct Entry(StripeHealthView? Health, int RetiredBytes, bool OutdatesPins, Bytes32[] Holders);
 }

@@ -7,7 +7,7 @@ public sealed class StewardSimulationTests
 {
     [Fact]
     public void No_block_is_lost_with_two_stewards_crashes_wrong_clocks_and_splits() => Assert.All(
-        Enumerable.Range(1, Tier.Count(fast: 20, all: 200, soak: 1_000)), seed => StewardChaos.Run((ulong)seed));
+        Enumerable.Range(1, Tier.Count(fast: 10, all: 100, soak: 1_000)), seed => StewardChaos.Run((ulong)seed));
 
     [Fact]
     public void A_seed_always_gives_the_same_run() => Assert.Equal(

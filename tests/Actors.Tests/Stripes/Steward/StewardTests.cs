@@ -189,6 +189,20 @@ public sealed class StewardTests
     }
 
     [Fact]
+    public void Pieces_count_again_when_their_disks_are_mounted_again()
+    {
+        Start(6);
+        var disks = Holders[..3].ConvertAll(holder => holder.Disk.Copy());
+        Holders[..3].ForEach(holder => holder.Disk.Pieces.Clear());
+        _world.Ledger.IsEnabled = false;
+        Assert.Equal(10, Settle().UnreadableStripes);
+        foreach (var (holder, disk) in Holders.Zip(disks))
+            disk.Pieces.ToList().ForEach(piece => holder.Disk.Write(piece.Key, piece.Value));
+        Assert.Empty(Settle().Problems);
+        _world.AssertWhole();
+    }
+
+    [Fact]
     public void Stripes_are_rewritten_when_sparse_and_after_a_change_of_the_code()
     {
         Start(6, blocks: 32);
@@ -223,7 +237,7 @@ public sealed class StewardTests
         Wipe(0);
         Pin(2);
         Assert.Equal((before * Block, before), (Settle().RetiredBytes, Stored));
-        Assert.True(Steward.Steward.Census.PinsHoldSpace);
+        Assert.True(Steward.Steward.Census.NeedsRecoveryPoint);
         _world.Write(StorageAtoms.Remove(pin.Id));
         Settle();
         Assert.Equal((0, 0), (Stored, _world.Stripes.Length));
