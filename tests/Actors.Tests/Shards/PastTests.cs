@@ -53,7 +53,7 @@ public sealed class PastTests
                 chain.Commit(committed[^1]);
             }
             cluster.Publish(ChainProbe.Head(++cluster.Frame, [.. committed]));
-            foreach (var node in new[] { 0, 1, 2 }.Where(node => cluster[node].IsUp))
+            foreach (var node in Enumerable.Range(0, cluster.Members.Count).Where(node => cluster[node].IsUp))
                 await cluster[node].AskShardsAsync<ShardList>(new GetShards());
         }
     }

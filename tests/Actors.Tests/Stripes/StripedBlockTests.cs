@@ -4,7 +4,6 @@ using QuilActors.Actors.Shards;
 using QuilActors.Actors.Stripes;
 using QuilActors.Actors.Tests.Shards;
 using QuilActors.Protocols.Admin;
-using QuilActors.Tests.Shared;
 
 namespace QuilActors.Actors.Tests.Stripes;
 
@@ -92,10 +91,10 @@ public sealed class StripedBlockTests
     public async Task Shards_on_other_machines_report_striped_blocks_too()
     {
         TestMachines? machines = null;
-        await using var cluster = new TestCluster(1, spread: node => machines ??= new TestMachines(node));
+        await using var cluster = new TestCluster(
+            1, chain: _chain, spread: node => machines ??= new TestMachines(node));
         await using var _ = machines;
-        await FillAsync(cluster[0]);
-        await cluster[0].Blobs.WaitForCountAsync(0, Hang.Limit);
+        await FillAndReleaseAsync(cluster);
         Assert.Equal(Large, await cluster[0].ReadAsync("docs", "large"));
     }
 
@@ -124,7 +123,7 @@ public sealed class StripedBlockTests
     {
         await FillAsync(cluster[0]);
         Assert.Equal(3, cluster[0].Blobs.Count);
-        await GoOnAsync(cluster, () => Enumerable.Range(0, 3).All(i => cluster[i].Blobs.Count == 0));
+        await GoOnAsync(cluster, () => Enumerable.Range(0, cluster.Members.Count).All(i => cluster[i].Blobs.Count == 0));
         Assert.All(_chain.Committed, static one => Assert.Equal(0u, one.Entry.LeafCount));
     }
 
