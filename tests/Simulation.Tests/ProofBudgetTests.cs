@@ -1,7 +1,5 @@
-using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Chain;
-using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Ledger;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Consensus;
