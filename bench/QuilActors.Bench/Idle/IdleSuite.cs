@@ -27,11 +27,13 @@ sealed class IdleSuite(string name, int megabytes) : IBenchSuite
         var before = network.Ask("status");
         var rows = Measure(ProcessUsage.ChildrenOf(network.ProcessId));
         var after = network.Ask("status");
-        note($"n1 had {Growth("proofsAccepted")} proofs accepted and missed {Growth("proofsMissed")}");
-        return Growth("proofsAccepted") > Growth("proofsMissed") ? rows
+        var (accepted, missed) = (Growth("proofsAccepted"), Growth("proofsMissed"));
+        note($"n1 answered {accepted} challenges and missed {missed}");
+        // A busy machine makes fewer than 20 a minute, and sends correspondingly less.
+        return accepted > missed ? [.. rows, new("proofs", 60 * accepted / Growth("uptimeSeconds"), "per minute")]
             : throw new InvalidOperationException("the benchmark is void: the nodes did not prove their storage");
 
-        long Growth(string field) => (long)after[field]! - (long)before[field]!;
+        double Growth(string field) => (double)after[field]! - (double)before[field]!;
     }
 
     void Store(LocalNetwork network)
