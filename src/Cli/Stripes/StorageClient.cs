@@ -19,8 +19,8 @@ sealed class StorageClient(AdminClient admin, CancellationToken cancel)
     public Task<StorageStatusView> DrainAsync(string holder)
         => SendAsync(HttpMethod.Post, $"holders/{Uri.EscapeDataString(holder)}/drain", Status);
 
-    public Task<StorageStatusView> RemoveAsync(string holder, bool force)
-        => SendAsync(HttpMethod.Delete, $"holders/{Uri.EscapeDataString(holder)}{(force ? "?force=true" : "")}", Status);
+    public Task<StorageStatusView> RemoveAsync(string holder, bool force) => SendAsync(
+        HttpMethod.Delete, $"holders/{Uri.EscapeDataString(holder)}{(force ? "?force=true" : "")}", Status);
 
     public Task<StorageCheckView> CheckAsync(bool readAll)
         => SendAsync(HttpMethod.Post, readAll ? "audit?readAll=true" : "audit", StorageJson.Default.StorageCheckView);

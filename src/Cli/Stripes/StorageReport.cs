@@ -15,7 +15,7 @@ static class StorageReport
             context.Print("");
             PrintHolders(print, status.Holders);
         }
-        string[] lines = [.. status.Work.Select(Progress), .. status.Problems.Select(static text => $"warning: {text}")];
+        string[] lines = [.. status.Work.Select(Progress), .. status.Problems.Select(static one => $"warning: {one}")];
         if (lines.Length > 0)
             context.Print("");
         Array.ForEach(lines, context.PrintWrapped);

@@ -55,7 +55,8 @@ sealed class StorageVerbs(CliContext context)
             async (parsed, admin, print, cancel) =>
             {
                 var client = new StorageClient(admin, cancel);
-                var status = await (parsed.GetValue(code) is { } text ? client.SetCodeAsync(text) : client.StatusAsync());
+                var text = parsed.GetValue(code);
+                var status = await (text is null ? client.StatusAsync() : client.SetCodeAsync(text));
                 Print(print, status, StorageReport.Code(status)
                     + (status.Code is null ? "" : $"; room for {Units.Bytes(status.CapacityBytes)}"));
             }, code);
@@ -90,7 +91,7 @@ sealed class StorageVerbs(CliContext context)
     Command Remove()
     {
         var holder = HolderArgument();
-        var force = new Option<bool>("--force") { Description = "give up its pieces, which are then rebuilt elsewhere" };
+        var force = new Option<bool>("--force") { Description = "give up its pieces, which are rebuilt elsewhere" };
         return Verb.Ask(context, "rm", "Remove a drained or lost holder", async (parsed, admin, print, cancel) =>
         {
             var name = parsed.GetValue(holder)!;

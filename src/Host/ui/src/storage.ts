@@ -79,7 +79,7 @@ function healthOf(status: Status): HTMLElement[] {
       "pieces available": `${available} of ${total}`, stripes: group(status.stripes),
       degraded: group(status.degradedStripes), unreadable: group(status.unreadableStripes),
     }),
-    note(available < needed ? `It cannot be read with fewer than ${needed}.` : `It can lose ${available - needed} more.`),
+    note(available < needed ? `A read needs ${needed} pieces.` : `It can lose ${available - needed} more.`),
   ];
 }
 
