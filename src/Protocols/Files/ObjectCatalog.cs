@@ -131,13 +131,15 @@ public sealed class ObjectCatalog
 
     /// <summary>A file that is alive; null also when its atom has not come yet.</summary>
     public FileRow? File(Bytes32 address)
-        => _known(AtomKey.Vertex(Vocabulary.App, address)) is { Alive: true, Content: { TypeIri: Vocabulary.File } file }
-            fact && FileBody.TryRead(file.Body.Span, out var body)
+        => _known(AtomKey.Vertex(Vocabulary.App, address))
+            is { Alive: true, Content: { TypeIri: Vocabulary.File } file } fact
+            && FileBody.TryRead(file.Body.Span, out var body)
             ? new FileRow(address, fact.Shard, body) { Settings = fact.Settings }
             : null;
 
     /// <summary>A file that is alive or was removed recently.</summary>
-    public FileRow? FileToRead(Bytes32 address) => File(address) ?? _removed.File(address) ?? _removedSmall.File(address);
+    public FileRow? FileToRead(Bytes32 address)
+        => File(address) ?? _removed.File(address) ?? _removedSmall.File(address);
 
     /// <summary>A file's blocks in order; false when some of them, or their hyperedge, are not here.</summary>
     public bool TryGetBlocks(FileRow file, out IReadOnlyList<BlockRow> blocks)
