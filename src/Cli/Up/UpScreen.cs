@@ -55,8 +55,11 @@ sealed class UpScreen(CliContext context, ParseResult parsed)
     public IReadOnlyList<string> Suggestions(DevnetLayout layout) =>
     [
         $"{Quil("app new hello", layout)}, then {Quil("app deploy hello", layout)}",
-        Quil("actor tree", layout), $"{Quil("lab kill n2", layout)}, then {Quil("lab restart n2", layout)}",
+        Quil("actor tree", layout),
+        $"{Quil($"lab kill {NodeToKill}", layout)}, then {Quil($"lab restart {NodeToKill}", layout)}",
     ];
+
+    string NodeToKill => Storage is null ? "n2" : "h1";
 
     /// <summary>Lists the nodes that are still starting: continuously on a terminal, otherwise periodically.</summary>
     public void ShowWait(StartWait wait, bool isLive)
