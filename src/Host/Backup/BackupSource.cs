@@ -19,6 +19,11 @@ sealed record BackupSource(string Folder, HoconObject Tree, NodeSettings Setting
     public static BackupSource Of(HoconObject tree, string? folder = null)
     {
         var settings = SettingsLoader.Read(tree);
+        if (settings.Holder.IsStandalone)
+        {
+            throw new SetupException($"{settings.Node.Name} is a holder, which needs no backup",
+                "the account rebuilds lost pieces; back up a member instead");
+        }
         var node = BackupManifest.IsNodeName(settings.Node.Name) ? settings.Node.Name : "n1";
         // A machine returns to the folder in which `quil init` expects it.
         var machine = $"{node}/{settings.Cluster?.Name}";

@@ -123,7 +123,8 @@ public sealed class StripedBlockTests
     {
         await FillAsync(cluster[0]);
         Assert.Equal(3, cluster[0].Blobs.Count);
-        await GoOnAsync(cluster, () => Enumerable.Range(0, cluster.Members.Count).All(i => cluster[i].Blobs.Count == 0));
+        await GoOnAsync(cluster,
+            () => Enumerable.Range(0, cluster.Members.Count).All(i => cluster[i].Blobs.Count == 0));
         Assert.All(_chain.Committed, static one => Assert.Equal(0u, one.Entry.LeafCount));
     }
 

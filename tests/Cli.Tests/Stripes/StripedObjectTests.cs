@@ -23,6 +23,8 @@ public sealed class StripedObjectTests
         await RunAsync(network, "read");
         Assert.Contains("on the holders h1, h2, h3",
             await network.MustAsync("backup", "create", Path.Combine(network.Home, "backup")));
+        Assert.Contains("h1 is a holder", (await network.RunAsync("", "backup", "create",
+            Path.Combine(network.Home, "other"), "--config", Path.Combine(network.Home, "h1", "node.conf"))).Error);
 
         await Task.WhenAll(network.KillAsync("h1"), network.KillAsync("h2"), network.KillAsync("h3"));
         await RunAsync(network, "unavailable");
