@@ -21,21 +21,21 @@ sealed class AccountRestore(
     readonly HolderClient _reading = clientOf(0);
 
     /// <summary>Reads the newest recovery point without changing anything.</summary>
-    public async Task<RestoreReport> CheckAsync() => await ReadAsync(await DiscoverAsync(request.Holders), null);
+    public async Task<RestoreReport> CheckAsync() => await ReadAsync(await DiscoverAsync(), null);
 
     /// <param name="newJournal">Gives an empty journal, discarding any earlier one.</param>
     /// <exception cref="RecoveryException">The account cannot be restored now.</exception>
     public async Task<(RecoveryHeader Header, RestoreReport Report)> RunAsync(Func<Task<IJournal>> newJournal)
     {
-        var survey = await DiscoverAsync(request.Holders);
+        var survey = await DiscoverAsync();
         while (true)
         {
             var report = await ReadAsync(survey, await newJournal());
             var fenced = await FenceAsync(survey);
-            if (fenced.Newest?.Rank == survey.Newest!.Rank)
-                return (survey.Newest, report with { Epoch = fenced.Epoch });
+            if (!fenced.HasNewerThan(survey.Newest!))
+                return (survey.Newest!, report with { Epoch = fenced.Epoch });
             // The old members made another recovery point meanwhile, and may have released this one.
-            survey = await DiscoverAsync(fenced.Current);
+            survey = await DiscoverAsync(fenced);
         }
     }
 
@@ -50,21 +50,21 @@ sealed class AccountRestore(
             "check that the holder runs and that its address is right, or name another with --holder");
 
     /// <summary>Asks the holders that the newest header names, until none of them has a newer one.</summary>
-    async Task<HeaderSurvey> DiscoverAsync(IEnumerable<HolderRecord> first)
+    async Task<HeaderSurvey> DiscoverAsync(HeaderSurvey? survey = null)
     {
-        var survey = await HeaderSurvey.TakeAsync(_reading, _cipher, first);
+        survey ??= await HeaderSurvey.TakeAsync(_reading, _cipher, request.Holders);
         RecoveryHeader header;
         do
         {
             header = survey.Newest ?? throw NoHeader(survey);
             survey = await HeaderSurvey.TakeAsync(_reading, _cipher, HoldersOf(header));
         }
-        while (survey.Newest is null || survey.Newest.Rank.CompareTo(header.Rank) > 0);
+        while (survey.HasNewerThan(header));
         var recorded = header.Holders.Select(static holder => holder.Key).ToHashSet();
         var silent = survey.HoldersWhere(one => one.Header is null && recorded.Contains(one.Holder.Key))
             .Select(static holder => holder.Name).ToList();
         return request.Force || silent.Count < RecoveryHeader.QuorumOf(header.Code, recorded.Count)
-            ? new([.. survey.Answers.Where(one => one.Failure is null || recorded.Contains(one.Holder.Key))])
+            ? new([.. survey.Answers.Where(one => one.Failure is null || recorded.Contains(one.Holder.Key))], header)
             : throw new RecoveryException(RecoveryFault.Unavailable, $"{silent.Count} of {recorded.Count} holders gave "
                 + $"no recovery point, so number {header.Point.Number} may not be the newest",
                 RecoveryReader.HintFor(silent) + "; --force uses it anyway");

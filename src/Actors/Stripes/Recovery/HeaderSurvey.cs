@@ -8,12 +8,13 @@ namespace QuilActors.Actors.Stripes;
 sealed record HeaderAnswer(HolderRecord Holder, HolderFailure? Failure, RecoveryHeader? Header = null, uint Epoch = 0);
 
 /// <summary>The headers of several holders. One may withhold the newest, but cannot forge one.</summary>
-sealed class HeaderSurvey(IReadOnlyList<HeaderAnswer> answers)
+/// <param name="known">A header seen earlier, which counts even if its holder no longer serves it.</param>
+sealed class HeaderSurvey(IReadOnlyList<HeaderAnswer> answers, RecoveryHeader? known = null)
 {
     public IReadOnlyList<HeaderAnswer> Answers => answers;
 
-    public RecoveryHeader? Newest { get; }
-        = answers.Select(static one => one.Header).OfType<RecoveryHeader>().MaxBy(static header => header.Rank);
+    public RecoveryHeader? Newest { get; } = answers.Select(static one => one.Header).Append(known)
+        .OfType<RecoveryHeader>().MaxBy(static header => header.Rank);
 
     public uint Epoch => answers.Select(static one => one.Epoch).Append(Newest?.Epoch ?? 0).Max();
 
@@ -31,6 +32,8 @@ sealed class HeaderSurvey(IReadOnlyList<HeaderAnswer> answers)
             return !box.IsOk ? new HeaderAnswer(holder, box.Failure) : new HeaderAnswer(
                 holder, null, cipher.DecryptHeader(box.Value.Bytes.Span), await client.EpochAsync(holder) ?? 0);
         })));
+
+    public bool HasNewerThan(RecoveryHeader header) => Newest?.Rank.CompareTo(header.Rank) > 0;
 
     public IEnumerable<HolderRecord> HoldersWhere(Func<HeaderAnswer, bool> test)
         => answers.Where(test).Select(static one => one.Holder);
