@@ -195,8 +195,8 @@ public sealed class HouseNetwork
             Net = new NetSettings
             {
                 Listen = [SimNetwork.AddressOf(context.Node)],
-                Bootstrap = genesis.AccountEpoch > 0 ? [] : [.. DialsOf(index).Select(other => SimNetwork.AddressOf(other)
-                    .WithPeer(_identities[other].PeerId))],
+                Bootstrap = genesis.AccountEpoch > 0 ? [] : [.. DialsOf(index).Select(
+                    other => SimNetwork.AddressOf(other).WithPeer(_identities[other].PeerId))],
             },
         };
         if (_settings.FlushBytes is { } flushBytes)
