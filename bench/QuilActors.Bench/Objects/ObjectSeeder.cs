@@ -17,6 +17,9 @@ sealed class ObjectSeeder(DevnetLayout home, string bucket, byte[] content)
 {
     const int ObjectsAtOnce = 1024;
 
+    /// <summary>As under concurrent uploads. A replay buffers a fixed number of batches, whatever their size.</summary>
+    const int ObjectsPerBatch = 16;
+
     static readonly BatchCodec Codec = new();
 
     readonly OpSigner _signer = new(NodeKeys.Read(home.Nodes[0].Name, home.Nodes[0].KeyFile).Seed);
@@ -67,14 +70,21 @@ sealed class ObjectSeeder(DevnetLayout home, string bucket, byte[] content)
             await foreach (var earlier in journal.Replay(shard.JournalId, 1, long.MaxValue, long.MaxValue))
                 last = (earlier.SequenceNumber, (Batch)Codec.Decode(earlier.Message));
         }
-        var batch = Batch.Sign(shard, (last.Batch?.Sequence ?? 0) + 1, last.Batch?.Hash ?? Bytes32.Zero,
+        var rows = new List<JournalRow>();
+        foreach (var some in uploads.Chunk(ObjectsPerBatch))
+        {
+            var batch = Sign(shard, last.Batch, some);
+            _last[shard.Number] = last = (last.Event + 1, batch);
+            rows.Add(new(last.Event, Now.Ticks, Codec.Encode(batch), Codec.Identifier, Codec.Manifest, "bench"));
+        }
+        if (await journal.Write([new StoredWrite(shard.JournalId, [.. rows], null, 0)]) is [{ Error: { } error }])
+            throw new InvalidOperationException(error);
+    }
+
+    Batch Sign(ShardName shard, Batch? previous, Upload[] uploads)
+        => Batch.Sign(shard, (previous?.Sequence ?? 0) + 1, previous?.Hash ?? Bytes32.Zero,
             [.. uploads.SelectMany(one => one.Ops).Select(op => Op.Cover(op, _clock.Next(Now), _signer.PublicKey))],
             uploads.Select(one => new BlobRef(one.Block.Hash, (uint)one.Block.Blob.Length)), _signer);
-        JournalRow row = new(last.Event + 1, Now.Ticks, Codec.Encode(batch), Codec.Identifier, Codec.Manifest, "bench");
-        if (await journal.Write([new StoredWrite(shard.JournalId, [row], null, 0)]) is [{ Error: { } error }])
-            throw new InvalidOperationException(error);
-        _last[shard.Number] = (row.SequenceNumber, batch);
-    }
 
     static byte[] AnyBytes(int count)
     {
