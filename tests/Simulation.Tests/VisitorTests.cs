@@ -17,6 +17,9 @@ public sealed class VisitorTests : IDisposable
     readonly World _world = World.Create(1);
     readonly SeededBytes _random = new(1);
     readonly AccountKey _account = new(new byte[32]);
+    readonly List<SimNode> _toldOfPeer = [];
+
+    public VisitorTests() => _world.On<PeerConnected>((node, _) => _toldOfPeer.Add(node));
 
     public void Dispose() => _world.Dispose();
 
@@ -24,9 +27,7 @@ public sealed class VisitorTests : IDisposable
     public void Holders_are_dialled_on_demand_are_no_peers_and_are_closed_when_idle()
     {
         var (member, holder, other) = (Start(new() { PeersMax = 1 }), Start(new() { IsVisitor = true }), Start(new()));
-        var events = 0;
         Connect(other, member);
-        _world.On<PeerConnected>((node, _) => events += node == member.Node ? 1 : 0);
 
         Assert.Null(Put(member, holder.Address));
         Assert.Equal(other.Identity.PeerId, Assert.Single(PeersOf(member)).Id);
@@ -34,7 +35,7 @@ public sealed class VisitorTests : IDisposable
         _world.Run(Visitors.IdleAfter + 10 * Second);
         Assert.Empty(PeersOf(holder));
         Assert.Null(Put(member, holder.Address));
-        Assert.Equal(0, events);
+        Assert.Single(_toldOfPeer, node => node == member.Node);
     }
 
     [Fact]
@@ -51,13 +52,12 @@ public sealed class VisitorTests : IDisposable
     [Fact]
     public void A_member_holds_for_itself_and_for_others_and_stays_a_peer()
     {
-        var (one, two, events) = (Start(new()), Start(new()), 0);
-        _world.On<PeerConnected>((node, _) => events += node == one.Node ? 1 : 0);
+        var (one, two) = (Start(new()), Start(new()));
         Assert.Null(Put(one, one.Address));
         Assert.Null(Put(one, two.Address));
         _world.Run(Visitors.IdleAfter + 10 * Second);
         Assert.Single(PeersOf(one));
-        Assert.Equal(1, events);
+        Assert.Single(_toldOfPeer, node => node == one.Node);
     }
 
     [Fact]

@@ -40,7 +40,7 @@ sealed class UpScreen(CliContext context, ParseResult parsed)
         if (!_terminal)
             console.Profile.Width = 120;
         console.Write(new Panel(rows)
-        { Header = new PanelHeader($" {layout.NodeCount} nodes "), Border = BoxBorder.Rounded });
+        { Header = new PanelHeader($" {Units.Count(layout.NodeCount, "node")} "), Border = BoxBorder.Rounded });
     }
 
     string NextStep(StorageStatusView storage, DevnetLayout layout)
