@@ -2,6 +2,7 @@ using Akka.Actor;
 using QuilActors.Actors;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Stripes;
+using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 using QuilActors.TestKit;
@@ -85,6 +86,8 @@ public sealed class VisitorTests : IDisposable
                 PeerManager.Props(settings, context.Transport(identity.PeerId), identity), "net");
             var ports = new HolderPorts(new MemoryHolderDisk()) { Account = _account.PublicKey };
             context.System.ActorOf(HolderActor.Props(identity, settings.Signatures, ports, net), "holder");
+            context.System.EventStream.Subscribe(
+                context.System.ActorOf(NodeProps.Of(() => new Subscriber()), "subscriber"), typeof(PeerConnected));
         });
         _world.Run(Second);
         return new Peer(node, identity, net);
@@ -105,6 +108,11 @@ public sealed class VisitorTests : IDisposable
 
     IReadOnlyList<PeerInfo> PeersOf(Peer peer)
         => _world.Await(() => Asking.Ask<PeerList>(peer.Net, new GetPeers(), Second), Second).Items;
+
+    sealed class Subscriber : ReceiveActor
+    {
+        public Subscriber() => ReceiveAny(_ => { });
+    }
 
     sealed record Peer(SimNode Node, NodeIdentity Identity, IActorRef Net)
     {

@@ -34,7 +34,7 @@ static class UpText
         var chain = s.Down.Count > 0 ? $"{string.Join(", ", s.Down)} down"
             : s.Slow.Count > 0 ? $"at least {s.Frames} frames each, {string.Join(", ", s.Slow)} slow to answer"
             : $"at least {s.Frames} frames each, heads {(s.HeadsEqual ? "equal" : "differ")}";
-        yield return $"{s.Nodes} nodes, {chain}, {Units.Count((long)s.Objects, "object")}";
+        yield return $"{Units.Count(s.Nodes, "node")}, {chain}, {Units.Count((long)s.Objects, "object")}";
         yield return $"{s.ProofsAccepted} proofs accepted, {s.ProofsMissed} missed, "
             + (s.FinalLag is { } lag ? $"final up to {lag} frames behind the head" : "nothing known to be final");
         yield return $"{Quil(s.Minted)} minted in final frames, {Quil(s.Reverted)} accrued and reverted";
