@@ -80,7 +80,7 @@ sealed class StorageCommands(StorageScope scope, NodeStewardPorts ports, Steward
         if (await ResolveAsync(catalog, add.Address.Trim()) is not { } found)
         {
             return new StorageRefused(StorageRefusal.Invalid, $"'{add.Address}' is not a holder's address or a known "
-                + "name; use the whole address that the holder prints, such as /ip4/192.0.2.7/tcp/8336/p2p/12D3Koo...");
+                + "name; use the whole address that the holder prints, such as /ip4/192.0.2.7/tcp/8670/p2p/12D3Koo...");
         }
         var known = catalog.Holders.FirstOrDefault(holder => holder.Key == found.Key);
         var record = new HolderRecord(found.Key, add.Name?.Trim() ?? known?.Name ?? found.Name, found.Addresses,
