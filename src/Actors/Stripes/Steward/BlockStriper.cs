@@ -57,7 +57,8 @@ sealed class BlockStriper(IStewardPorts ports, StripeSurvey survey, TransferBudg
         budget.Spend(written.Stripes.Sum(stripe => (long)stripe.PieceLength * (code.K + code.N)));
         if (written.Stripes.Count > 0)
             return true;
-        foreach (var use in sources.Where(use => use.Needed.Intersect(batch).Any()))
+        var failed = written.Unread.Count > 0 ? written.Unread : batch;
+        foreach (var use in sources.Where(use => use.Needed.Intersect(failed).Any()))
             queue.Defer(use.Stripe.Id, written.WaitsFor ?? "blocks that cannot be read; see `quil storage check`");
         return true;
     }

@@ -48,7 +48,8 @@ sealed class StripeWriter(IStewardPorts ports, HolderRoster roster)
         IEnumerable<BlobRef> group, Func<BlobRef, Task<ReadOnlyMemory<byte>>> read, List<BlobRef> unread)
     {
         var blocks = new List<(BlobRef, ReadOnlyMemory<byte>)>();
-        foreach (var some in group.Chunk(ReadsMax))
+        // Each failure may be a timeout, so many of them end the batch.
+        foreach (var some in group.Chunk(ReadsMax).TakeWhile(_ => unread.Count < ReadsMax))
         {
             foreach (var (blob, bytes) in some.Zip(await Task.WhenAll(some.Select(read))))
             {

@@ -105,7 +105,8 @@ sealed class StorageStatusBuilder(HolderRoster roster)
         if (status.UnreadableStripes > 0)
         {
             yield return $"{status.UnreadableStripes} of {status.Stripes} stripes cannot be read, so no space is "
-                + "freed; bring their holders back, or delete the objects that `quil storage check` lists";
+                + "freed; bring their holders back, or if those are gone for good, delete the objects that "
+                + "`quil storage check` lists";
         }
         if (roster.IsCutOff)
             yield return $"{status.Steward} reaches too few holders; check them, and its own network";

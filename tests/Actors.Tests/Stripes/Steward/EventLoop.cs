@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using QuilActors.Protocols.Wire;
 using QuilActors.TestKit.Sim;
 
@@ -40,7 +41,7 @@ sealed class EventLoop(ulong seed)
                 Now = next.Due;
                 _events.Dequeue().SetResult();
                 if (_failure is not null)
-                    System.Runtime.ExceptionServices.ExceptionDispatchInfo.Throw(_failure);
+                    ExceptionDispatchInfo.Throw(_failure);
             }
             return until?.Invoke() == true;
         }

@@ -51,6 +51,20 @@ public sealed class StewardTests
     }
 
     [Fact]
+    public void Blocks_that_the_members_cannot_read_hold_up_no_others()
+    {
+        Start(6, blocks: 0);
+        _world.Put(48);
+        _world.Unreadable.UnionWith(_world.Front.Catalog.Unstriped().Take(40).Select(block => block.Blob.Hash));
+        _world.Loop.Run(8);
+        Assert.Equal(8 * Block, Steward.Status.StripedBytes);
+        Assert.Contains("quil fs check", Assert.Single(Steward.Status.Problems), StringComparison.Ordinal);
+        _world.Unreadable.Clear();
+        Settle();
+        _world.AssertWhole();
+    }
+
+    [Fact]
     public void A_new_holder_moves_nothing_while_there_is_room()
     {
         Start(6);

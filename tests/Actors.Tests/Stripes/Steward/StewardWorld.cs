@@ -38,6 +38,9 @@ sealed class StewardWorld
     /// <summary>The atoms of the blocks that nobody has tried to delete.</summary>
     public List<AtomKey> Written { get; } = [];
 
+    /// <summary>Unstriped blocks that no member can read.</summary>
+    public HashSet<Bytes32> Unreadable { get; } = [];
+
     public StorageTuning Tuning { get; set; } = StorageTuning.Devnet with
     {
         PieceBytes = BlockBytes,
@@ -113,7 +116,7 @@ sealed class StewardWorld
     public ReadOnlyMemory<byte> Read(ModelShards.Replica member, Bytes32 block)
     {
         if (!Ledger.IsReleased(block))
-            return _blocks[block];
+            return Unreadable.Contains(block) ? null : _blocks[block];
         if (member.Catalog.StripesOf(block) is not [{ Holders: { } keys } stripe, ..])
             return default;
         var sources = keys.Select(HolderOf).Index()
