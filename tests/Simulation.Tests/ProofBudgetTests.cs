@@ -46,12 +46,22 @@ public sealed class ProofBudgetTests : IDisposable
         Assert.Equal(paid.Work.PaidStorage, read.Work.PaidStorage);
     }
 
-    void Start(int members, int shardBits, int objects)
+    [Fact]
+    public void No_turn_is_missed_on_a_machine_that_needs_more_than_a_slot_for_a_frame()
+    {
+        Start(1, 0, 1, slowdown: 6);
+        _world.Run(60 * Slot);
+        Assert.Contains(_frames, frame => frame.Accepted.Count == 1);
+        Assert.All(_frames, frame => Assert.Empty(frame.Missed));
+    }
+
+    void Start(int members, int shardBits, int objects, int slowdown = 1)
     {
         HouseNetwork.Build(_world, members, HouseSettings.Devnet with
         {
             Level = ChainLevel.Stripes,
             ShardBits = shardBits,
+            SquaringTime = HouseSettings.Devnet.SquaringTime * slowdown,
             Dials = members / 2,
         });
         _world.On<AppendFrame>((node, append) => _frames.AddRange(node.Index == 0 ? [append.Node] : []));
@@ -65,7 +75,8 @@ public sealed class ProofBudgetTests : IDisposable
     void AssertOneCycle(int members, int shards)
     {
         _frames.Clear();
-        _world.Run((members * shards + 4) * Slot);
+        Assert.True(_world.RunUntil(
+            () => _frames.Sum(frame => frame.Accepted.Count) >= members * shards, 3 * members * shards * Slot));
         Assert.All(_frames, frame => Assert.True(frame is { Accepted.Count: <= 1, Missed.Count: 0 }));
         Assert.Equal(members * shards,
             _frames.SelectMany(frame => frame.Accepted).DistinctBy(one => (one.Prover, one.ShardId)).Count());

@@ -65,6 +65,7 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
     IReadOnlyList<MemberOp> _memberRequests = [];
     Instant? _readySince;
     Instant _collectedAt;
+    TimeSpan _collectTime;
     Frame? _draft;
     ulong _run;
 
@@ -185,8 +186,11 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
     /// <summary>The head changed: a proof on another parent is of no use.</summary>
     public void OnTurn(LeaderTurn turn)
     {
-        if (rules.Profile.CollectMilliseconds > 0 && turn.Parent != _turn?.Parent)
-            _collectedAt = Now + TimeSpan.FromMilliseconds(rules.Profile.CollectMilliseconds);
+        if (turn.Parent != _turn?.Parent)
+        {
+            _collectTime = CollectTimeAfter(turn.Parent);
+            _collectedAt = _collectTime > TimeSpan.Zero ? Now + _collectTime : default;
+        }
         _turn = turn;
         if (_draft is not null && _draft.Header.ParentSelector != turn.Parent.Selector)
         {
@@ -194,6 +198,15 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
             _effects.Enqueue(new StopProving(_run));
         }
         Schedule();
+    }
+
+    /// <summary>On a busy machine, a parent can arrive after this node's turn has opened. Leading at once would cost
+    /// the challenged member its pay until its next turn.</summary>
+    TimeSpan CollectTimeAfter(FrameNode parent)
+    {
+        if (rules.Profile.CollectMilliseconds > 0)
+            return TimeSpan.FromMilliseconds(rules.Profile.CollectMilliseconds);
+        return ProofTurns.AreInForce(parent.State) && ProofTurns.DueAt(parent) is not null ? _slot / 4 : TimeSpan.Zero;
     }
 
     /// <summary>Sets the deadline for leading. A node that has just become able to lead waits according to its
@@ -213,7 +226,7 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
         // Neither may stay in the future after the time has stepped back.
         if (_readySince is null || _readySince > Now)
             _readySince = Now;
-        _collectedAt = new[] { _collectedAt, Now + TimeSpan.FromMilliseconds(rules.Profile.CollectMilliseconds) }.Min();
+        _collectedAt = new[] { _collectedAt, Now + _collectTime }.Min();
         if (_turn is not { Opens: { } opens } turn)
         {
             // Clear a deadline left from a head at which this node was still a member.
