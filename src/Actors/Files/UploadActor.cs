@@ -199,7 +199,7 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
     void Defer(AtomContent vertex, Instant since)
     {
         _vertices.Add(vertex, since);
-        if (_vertices.Count >= DeferredVertices.CountMax)
+        if (_vertices.Count >= DeferredVertices.CountMax || _result is not null)
             Flush();
         else if (_vertices.Count == 1)
             Timers.StartSingleTimer(nameof(FlushDue), new FlushDue(), DeferredVertices.WaitMax);
