@@ -48,10 +48,10 @@ sealed class HolderClient(HolderLink link, Bytes32 member, AccountKey account, u
             [.. status.Damaged.Where(deal.Value.Pieces.Contains)]);
     }
 
-    /// <summary>The highest account epoch that the holder proves to have seen; null without a valid answer.</summary>
-    public async Task<uint?> EpochAsync(HolderAddress holder)
+    /// <summary>The first credential of the holder's highest account epoch; null without a valid answer.</summary>
+    public async Task<HolderCredential?> NewestCredentialAsync(HolderAddress holder)
         => await AskAsync(holder, new HolderRequest.Status(default), HolderStatus.Read) is { Value.Newest: var newest }
-            && IsOurs(newest, holder) ? newest.Epoch : null;
+            && IsOurs(newest, holder) ? newest : null;
 
     /// <summary>Stores a piece, which the holder deletes unless an amendment lists it within an hour.</summary>
     /// <returns>Null once it is on the holder's disk.</returns>

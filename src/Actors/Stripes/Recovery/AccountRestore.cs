@@ -116,8 +116,12 @@ sealed class AccountRestore(
     {
         var epoch = Math.Max(survey.Epoch, (await HeaderSurvey.TakeAsync(_reading, _cipher, survey.Reached)).Epoch) + 1;
         var fenced = await HeaderSurvey.TakeAsync(clientOf(epoch), _cipher, survey.Reached);
-        if (fenced.Epoch > epoch)
-            throw new RecoveryException(RecoveryFault.Conflict, "another restore overtook this one", "use its home");
+        if (fenced.Epoch > epoch
+            || fenced.Answers.Any(one => one.Epoch == epoch && one.Credential!.Member != member.PublicKey))
+        {
+            throw new RecoveryException(RecoveryFault.Conflict, "another restore ran at the same time",
+                "use its home if it succeeded; otherwise run one restore again");
+        }
         var open = fenced.HoldersWhere(one => one.Epoch != epoch).Select(static holder => holder.Name).ToList();
         return open.Count == 0 || (request.Force && fenced.Epoch == epoch) ? fenced : throw new RecoveryException(
             RecoveryFault.Unavailable, $"{string.Join(", ", open)} did not confirm the new account epoch",

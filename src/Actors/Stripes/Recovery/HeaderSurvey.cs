@@ -4,8 +4,12 @@ namespace QuilActors.Actors.Stripes;
 
 /// <summary>What one holder has of an account's recovery points.</summary>
 /// <param name="Header">Null if it has none that is authentic.</param>
-/// <param name="Epoch">The highest account epoch that it has proved.</param>
-sealed record HeaderAnswer(HolderRecord Holder, HolderFailure? Failure, RecoveryHeader? Header = null, uint Epoch = 0);
+/// <param name="Credential">Proves the highest account epoch that it has seen, and who raised it.</param>
+sealed record HeaderAnswer(
+    HolderRecord Holder, HolderFailure? Failure, RecoveryHeader? Header = null, HolderCredential? Credential = null)
+{
+    public uint Epoch => Credential?.Epoch ?? 0;
+}
 
 /// <summary>The headers of several holders. One may withhold the newest, but cannot forge one.</summary>
 /// <param name="known">A header seen earlier, which counts even if its holder no longer serves it.</param>
@@ -30,7 +34,7 @@ sealed class HeaderSurvey(IReadOnlyList<HeaderAnswer> answers, RecoveryHeader? k
         {
             var box = await client.GetHeaderAsync(holder);
             return !box.IsOk ? new HeaderAnswer(holder, box.Failure) : new HeaderAnswer(
-                holder, null, cipher.DecryptHeader(box.Value.Bytes.Span), await client.EpochAsync(holder) ?? 0);
+                holder, null, cipher.DecryptHeader(box.Value.Bytes.Span), await client.NewestCredentialAsync(holder));
         })));
 
     public bool HasNewerThan(RecoveryHeader header) => Newest?.Rank.CompareTo(header.Rank) > 0;

@@ -40,8 +40,9 @@ sealed class RecoveryReader(
             progress?.Invoke(done += box.Length, _header.Point.Bytes);
             link = segment.Previous;
         }
+        // A holder without an address was one of the old members. Its pieces are rebuilt.
         if (journal is not null)
-            await journal.WriteStorageAsync(_holders);
+            await journal.WriteStorageAsync(_holders.Where(static holder => holder.Addresses.Count > 0));
         return new RestoreReport(
             account, survey.Epoch, _header.Point, _stripes, _degraded, _unreadable, [.. Missing], _omitted);
     }

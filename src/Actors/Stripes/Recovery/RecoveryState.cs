@@ -71,6 +71,12 @@ sealed record RecoveryState(NodePorts Ports, HeaderSurvey Survey, ErasureCode? C
             yield return $"the last attempt to make a recovery point failed: {failure}";
         else if (Survey.Newest is null)
             yield return "there is no recovery point yet; `quil account backup` makes one now";
+        var members = Survey.Answers.Count(static one => one.Holder.Addresses.Count == 0);
+        if (members > Code?.Parity)
+        {
+            yield return $"{members} holders are members, which is more than {Code} can lose, so the phrase may not "
+                + "restore the account without them; add other holders and drain these";
+        }
         if (Survey.Newest?.Point.OmittedObjects is > 0 and var omitted)
             yield return $"objects that the recovery point lacks because they were not on holders: {omitted}; "
                 + "see `quil storage status`";
