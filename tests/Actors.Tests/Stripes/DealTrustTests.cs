@@ -35,7 +35,7 @@ public sealed class DealTrustTests
     public async Task After_a_restore_the_old_members_can_only_read()
     {
         var piece = await _h.StoreAsync();
-        Assert.Equal(1u, await _h.ClientOf(_h.NewKey(), epoch: 1).EpochAsync(_h.Address));
+        Assert.Equal(1u, (await _h.ClientOf(_h.NewKey(), epoch: 1).NewestCredentialAsync(_h.Address))?.Epoch);
         _h.Restart();
 
         Assert.Equal(HolderFault.Superseded, await _h.AmendAsync([], piece.Root));
