@@ -62,7 +62,7 @@ public sealed class AccountRecoveryTests
     public void A_holder_with_an_old_header_leads_to_the_newest_and_an_account_can_be_restored_twice()
     {
         using var sim = new RecoveryWorld();
-        var arn = (string?)sim.Serve("kms", "CreateKey", [])["KeyMetadata"]!["Arn"];
+        var url = (string?)sim.Serve("sqs", "CreateQueue", new() { ["QueueName"] = "jobs" })["QueueUrl"];
         Acquire(sim, "other");
         sim.Backup();
         sim.Holders[0].Node.Crash(CrashMode.KeepJournal);
@@ -79,7 +79,7 @@ public sealed class AccountRecoveryTests
         sim.KillMembers();
 
         Assert.Equal((2u, "one", "two"), (sim.Restore().Epoch, sim.Get("a"), sim.Get("b")));
-        Assert.Equal(arn, (string?)sim.Serve("kms", "DescribeKey", new() { ["KeyId"] = arn })["KeyMetadata"]!["Arn"]);
+        Assert.Equal(url, $"{sim.Serve("sqs", "GetQueueUrl", new() { ["QueueName"] = "jobs" })["QueueUrl"]}");
     }
 
     [Fact]
