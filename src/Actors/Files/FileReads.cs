@@ -12,11 +12,26 @@ static class FileReads
     /// <summary>Blocks from this size on use a pooled buffer.</summary>
     const uint LentFromBytes = 64 << 10;
 
+    /// <summary>Bounds the work before the first byte of a download.</summary>
+    const int ProbedBlocksMax = 4096;
+
+    /// <summary>The hashes of the first blocks of <see cref="ReadBlock.Following"/>.</summary>
+    public static List<Bytes32> FollowingBlocks(ObjectCatalog catalog, FileRow file, ReadBlock first)
+    {
+        var hashes = new List<Bytes32>();
+        while (hashes.Count < Math.Min(first.Following, ProbedBlocksMax)
+            && catalog.TryGetBlock(file, first.Number + 1 + (uint)hashes.Count, out var block))
+            hashes.Add(block.Body.Hash);
+        return hashes;
+    }
+
     /// <returns><see cref="BlockRead"/> or <see cref="FilesFailed"/>.</returns>
     public static async Task<object> ReadAsync(
         ShardClient shards, ReadOnlyMemory<byte> clusterKey, FileRow file, uint number, BlockRow block,
-        DataKey? dataKey)
+        DataKey? dataKey, IReadOnlyList<Bytes32> following)
     {
+        if (following.Count > 0 && await shards.AskAsync(new ProbeStriped(following)) is ShardFailed unreadable)
+            return ShardClient.FailureOf(unreadable);
         if (!ObjectKey.TryUnwrap(clusterKey.Span, file.Address, file.Body.WrappedKey.Span, out var key))
             return new FilesFailed(FilesError.Integrity, "cannot decrypt the object's key with this cluster key");
         if (!file.Body.TryLocate(number, out var attempt, out var inAttempt))

@@ -427,7 +427,8 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         if (_catalog.FileToRead(message.Info.FileAddress) is not { } file
             || !_catalog.TryGetBlock(file, message.Number, out var block))
             return false;
-        _ = FileReads.ReadAsync(_shards, _settings.ClusterKey, file, message.Number, block, message.Info.DataKey)
+        var later = _settings.HasUnreadableStripes() ? FileReads.FollowingBlocks(_catalog, file, message) : [];
+        _ = FileReads.ReadAsync(_shards, _settings.ClusterKey, file, message.Number, block, message.Info.DataKey, later)
             .PipeTo(sender, failure: e => new FilesFailed(FilesError.Integrity, e.Message));
         return true;
     }

@@ -34,6 +34,9 @@ public sealed record FilesSettings
 
     public FilesQuota Quota { get; init; } = new();
 
+    /// <summary>Whether the steward has reported stripes with too few reachable pieces.</summary>
+    internal Func<bool> HasUnreadableStripes { get; init; } = static () => false;
+
     /// <summary>32 secret bytes, the same on every node, that encrypt the object keys.</summary>
     [Secret]
     public required ReadOnlyMemory<byte> ClusterKey { get; init; }

@@ -89,7 +89,12 @@ public sealed record SetLegalHold(string Bucket, string Key, string? Version, bo
 /// <summary>Reads one block of an object. Answer: <see cref="BlockRead"/>.</summary>
 /// <param name="Info">From <see cref="HeadObject"/>: the version to read, also when the key has a newer one.</param>
 /// <param name="Number">0 to BlockCount - 1.</param>
-public sealed record ReadBlock(ObjectInfo Info, uint Number);
+public sealed record ReadBlock(ObjectInfo Info, uint Number)
+{
+    /// <summary>For the first read of a download: how many blocks follow. It fails if one of them is known to be
+    /// unreadable, because a later failure can only abort the response.</summary>
+    internal int Following { get; init; }
+}
 
 public sealed record BlockRead(uint Number, ReadOnlyMemory<byte> Plaintext)
 {

@@ -60,6 +60,7 @@ public static class NodeSupervisor
             Frames = (Instant.FromUnixMilliseconds(ports.Genesis.TimeMs),
                 TimeSpan.FromMilliseconds(ports.Genesis.Profile.SlotMilliseconds)),
             Quota = ports.Quota,
+            HasUnreadableStripes = () => ports.Feed.Storage.UnreadableStripes > 0,
             Indexes = ports.Indexes,
             ClusterKey = ports.ClusterKey,
             RandomBytes = ports.RandomBytes,

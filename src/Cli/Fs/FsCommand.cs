@@ -145,7 +145,8 @@ static class FsCommand
     }
 
     static CliException Broken(RemotePath path, HttpIOException e, string hint)
-        => new(ExitCode.Failed, "Broken", $"the download of {path} was interrupted: {e.Message}", hint);
+        => new(ExitCode.Failed, "Broken", $"the download of {path} was interrupted: {e.Message}",
+            $"{hint}; `quil fs check` finds unreadable blocks, and `quil storage status` absent holders");
 
     static Command Stat(CliContext context)
     {
@@ -184,7 +185,8 @@ static class FsCommand
 
     static string HoldersOf(BlockView block) => string.Join(' ', block.Holders
         .Select((key, i) => block.HolderNames.ElementAtOrDefault(i) is [_, ..] name ? name : key.ToShortString())
-        .Concat(block.Stripe is { } stripe ? [$"{stripe.Code} on", .. stripe.Holders] : []));
+        .Concat(block.Stripe is { } stripe
+            ? [$"{(block.Holders.Count > 0 ? "+ " : "")}{stripe.Code} on", .. stripe.Holders] : []));
 
     static Command Rm(CliContext context)
     {

@@ -43,25 +43,26 @@ public sealed class BlockReader(FilesClient files)
         {
             // One block has nothing to overlap with, and starting a stream would cost more than reading it.
             foreach (var slice in slices)
-                await WriteAsync((slice, ReadAsync(info, slice, cancellation)), output, cancellation);
+                await WriteAsync((slice, ReadAsync(info, slice, 0, cancellation)), output, cancellation);
             return;
         }
+        var (first, following) = (slices.First(), slices.Count() - 1);
         var pipeline = new BlockPipeline(files.System);
         await files.ReadAhead.DownloadAsync(ahead => pipeline.RunAsync(Source.From(slices)
             .TakeWhile(_ => !pipeline.HasFailed)
-            .SelectAsync(ahead, slice => ReadAheadAsync(info, slice, cancellation))
+            .SelectAsync(ahead, slice => ReadAheadAsync(info, slice, slice == first ? following : 0, cancellation))
             .SelectAsync(1, async next
                 => !pipeline.HasFailed && await pipeline.TryAsync(WriteAsync(next, output, cancellation)))));
     }
 
-    Task<BlockRead> ReadAsync(ObjectInfo info, BlockSlice slice, CancellationToken cancellation)
-        => files.AskAsync<BlockRead>(new ReadBlock(info, slice.Number), cancellation);
+    Task<BlockRead> ReadAsync(ObjectInfo info, BlockSlice slice, int following, CancellationToken cancellation)
+        => files.AskAsync<BlockRead>(new ReadBlock(info, slice.Number) { Following = following }, cancellation);
 
     /// <summary>Does not throw: a failed read counts only after the blocks before it are written.</summary>
     async Task<(BlockSlice Slice, Task<BlockRead> Read)> ReadAheadAsync(
-        ObjectInfo info, BlockSlice slice, CancellationToken cancellation)
+        ObjectInfo info, BlockSlice slice, int following, CancellationToken cancellation)
     {
-        var read = files.ReadAhead.ReadAsync(() => ReadAsync(info, slice, cancellation), cancellation);
+        var read = files.ReadAhead.ReadAsync(() => ReadAsync(info, slice, following, cancellation), cancellation);
         await ((Task)read).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return (slice, read);
     }

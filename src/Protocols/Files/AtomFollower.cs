@@ -15,6 +15,9 @@ public sealed class AtomFollower<T>(ShardPlacement first, Func<KnownAtoms, T> ma
 
     public KnownAtoms Known => _now.Known;
 
+    /// <summary>A newer generation has begun to report, so <see cref="Now"/> no longer receives changes.</summary>
+    internal bool IsSwitching => _next is not null;
+
     /// <summary>Applies a batch of facts.</summary>
     /// <param name="shard">The reporting shard.</param>
     /// <param name="atoms">See <see cref="KnownAtoms.Take"/>.</param>

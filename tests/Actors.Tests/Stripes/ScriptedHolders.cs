@@ -50,7 +50,8 @@ sealed class ScriptedHolders
     {
         var catalog = node.System.ActorOf(
             CatalogActor.Props(node.Shards, Placement, static () => IndexStore.InMemory.CreateIndex(), node.Blobs));
-        node.System.ActorOf(NodeProps.Of(() => new StripeReadActor(node.Shards, catalog, ReaderOn(node.System))));
+        node.System.ActorOf(NodeProps.Of(
+            () => new StripeReadActor(node.Shards, catalog, ReaderOn(node.System), static () => new())));
         return catalog;
     }
 

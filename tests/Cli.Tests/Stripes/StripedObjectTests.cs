@@ -26,13 +26,15 @@ public sealed class StripedObjectTests
         Assert.Contains("h1 is a holder", (await network.RunAsync("", "backup", "create",
             Path.Combine(network.Home, "other"), "--config", Path.Combine(network.Home, "h1", "node.conf"))).Error);
 
-        await Task.WhenAll(network.KillAsync("h1"), network.KillAsync("h2"), network.KillAsync("h3"));
+        await Task.WhenAll(network.KillAsync("h1"), network.KillAsync("h2"));
+        await Eventually.ReadAsync(() => network.RunAsync("", "status", "-o", "json"),
+            static run => run.Output.Contains("cannot be read", StringComparison.Ordinal));
         await RunAsync(network, "unavailable");
         var (exit, output, _) = await network.RunAsync("", "fs", "check");
         Assert.Equal(ExitCode.Integrity, exit);
         Assert.Matches("missing +n1 +striped/parts", output);
 
-        await Task.WhenAll(network.RestartAsync("h2"), network.RestartAsync("h3"));
+        await network.RestartAsync("h2");
         await Eventually.ReadAsync(() => network.RunAsync("", "fs", "check"), static run => run.Exit == ExitCode.Ok);
         await RunAsync(network, "read");
         await RunAsync(network, "change");

@@ -15,9 +15,9 @@ def get(Key, **more):
     return s3.get_object(**here, Key=Key, **more)["Body"].read()
 
 
-def status_of(key):
+def status_of(key, **more):
     try:
-        get(key)
+        get(key, **more)
     except botocore.exceptions.ClientError as error:
         return error.response["ResponseMetadata"]["HTTPStatusCode"]
     return 200
@@ -49,7 +49,9 @@ def read():
 
 
 def unavailable():
-    assert (status_of("parts"), status_of("size/1")) == (503, 503)
+    # The remaining holder has some of the blocks. A download must not begin with those and then be aborted.
+    statuses = {status_of("parts", Range=f"bytes={block * MIB}-") for block in range(8)}
+    assert statuses - {200} == {503}, statuses
     assert s3.head_object(**here, Key="parts")["ContentLength"] == len(data)
     s3.put_object(**here, Key="meanwhile", Body=b"1")
     assert get("meanwhile") == b"1"

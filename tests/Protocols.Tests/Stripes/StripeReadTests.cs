@@ -70,6 +70,18 @@ public sealed class StripeReadTests
         Assert.NotEqual(0, failed);
     }
 
+    [Fact]
+    public void Whether_a_stripe_can_supply_a_block_predicts_the_read()
+    {
+        var up = Coded.Roots[0];
+        for (var round = 0; round < 200; round++)
+        {
+            var (holders, block) = (_random.GetString(".F", 6), round % Blocks.Length);
+            var stripe = Coded with { Holders = [.. holders.Select(holder => holder == '.' ? up : default)] };
+            Assert.Equal(Read(block, holders).IsComplete, stripe.CanSupply(Coded.Blocks[block].Hash, key => key == up));
+        }
+    }
+
     StripeRead Read(int block, string holders, int avoided = -1)
     {
         var (result, open) = (new byte[Blocks[block].Length], new List<PieceRange>());

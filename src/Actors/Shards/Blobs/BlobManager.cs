@@ -70,6 +70,7 @@ sealed class BlobManager : ReceiveActor, IWithTimers
             _settings.StripeReader = message.Reader;
             _region.Tell(SweepSoon.Instance);
         });
+        Receive<ProbeStriped>(probe => _ = _striped.AskAsync(probe).PipeTo(Sender));
         Receive<StripedBlobsFreed>(_ => _stripingUntil = Now + StripingFor);
         Receive<GetDiskSpace>(_ => Start(async () => await _settings.Blobs.SpaceAsync()));
         Receive<FindMissing>(message

@@ -43,7 +43,7 @@ sealed class CatalogIndexer : ReceiveActor, IWithTimers, IInspectable
 
     static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
-    bool IsComplete => _follower.Known is { AreHeard: true, AreWhole: true };
+    bool IsComplete => _follower is { IsSwitching: false, Known: { AreHeard: true, AreWhole: true } };
 
     public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
     {

@@ -16,15 +16,17 @@ sealed class StripeReadActor : ReceiveActor
     readonly IActorRef _shards, _catalog;
     readonly StripeReader _reader;
 
-    public StripeReadActor(IActorRef shards, IActorRef catalog, StripeReader reader)
+    public StripeReadActor(IActorRef shards, IActorRef catalog, StripeReader reader, Func<StorageStatusView> status)
     {
         (_shards, _catalog, _reader) = (shards, catalog, reader);
         Receive<ReadStriped>(message => Answer(ReadAsync(message)));
+        Receive<ProbeStriped>(message => Answer(ProbeAsync(message.Hashes, status())));
         Receive<LocateStriped>(message => Answer(LocateAsync(message.Hashes)));
     }
 
     public static Props Props(StorageScope scope) => NodeProps.Of(() => new StripeReadActor(
-        scope.Shards, scope.Catalog, new StripeReader(Context.System, scope.Holders, scope.Ports.ClusterKey)));
+        scope.Shards, scope.Catalog, new StripeReader(Context.System, scope.Holders, scope.Ports.ClusterKey),
+        () => scope.Ports.Feed.Storage));
 
     protected override void PreStart() => _shards.Tell(new SetStripeReader(Self));
 
@@ -70,6 +72,21 @@ sealed class StripeReadActor : ReceiveActor
 
     Task<Location> LookUpAsync(Bytes32 hash) => CatalogQuery.AskAsync(_catalog,
         (catalog, _) => new Location(catalog.IsStriped(hash), ConfirmedStripes(catalog, hash), catalog.Holders));
+
+    // The steward's report may be outdated, so only a real read refuses a download.
+    async Task<object> ProbeAsync(IReadOnlyList<Bytes32> hashes, StorageStatusView status)
+    {
+        var up = status.Holders.Where(static one => one.State is not (HolderCondition.Silent or HolderCondition.Lost))
+            .Select(static one => one.Key).ToHashSet();
+        foreach (var page in hashes.Chunk(LocatedPerQuery))
+        {
+            var doubtful = await CatalogQuery.AskAsync(_catalog, (catalog, _) => Array.FindIndex(page, hash
+                => catalog.IsStriped(hash) && !catalog.StripesOf(hash).Any(one => one.CanSupply(hash, up.Contains))));
+            if (doubtful >= 0)
+                return await _shards.Ask<object>(new ReadBlob(page[doubtful]), Deadlines.Shards);
+        }
+        return Akka.Done.Instance;
+    }
 
     async Task<object> LocateAsync(IReadOnlyList<Bytes32> hashes)
     {

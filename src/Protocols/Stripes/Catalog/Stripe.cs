@@ -47,6 +47,11 @@ sealed record Stripe(
         return null;
     }
 
+    /// <summary>Whether the holders that are up have k pieces, or else the data pieces with this block.</summary>
+    public bool CanSupply(Bytes32 block, Func<Bytes32, bool> isUp)
+        => Holders is { } holders && Locate(block) is var (start, length) && (holders.Count(isUp) >= K
+            || StripeCodec.RangesOf(PieceLength, start, length).All(range => isUp(holders[range.Piece])));
+
     /// <summary>Writes the id, the body and the registers.</summary>
     public void Write(CanonicalWriter writer)
     {
