@@ -305,7 +305,8 @@ sealed class BlobPacks : IDisposable
     }
 
     IEnumerable<(Bytes32 Hash, PackedBlob Blob)> BlobsIn(BlobPack pack) => Enumerable.Range(0, byte.MaxValue + 1)
-        .SelectMany(first => BlobsLike((byte)first)).Where(one => one.Blob.Place.Pack == pack);
+        .TakeWhile(_ => pack.LiveBytes > 0).SelectMany(first => BlobsLike((byte)first))
+        .Where(one => one.Blob.Place.Pack == pack);
 
     async Task<Exception?> MoveAsync(Bytes32 hash, PackedBlob blob)
     {
