@@ -44,6 +44,15 @@ public sealed class DealTrustTests
         Assert.True((await _h.Client.GetPieceAsync(_h.Address, piece)).IsOk);
     }
 
+    [Fact]
+    public async Task A_read_only_disk_serves_a_restored_account_without_confirming_its_epoch()
+    {
+        var (piece, restored) = (await _h.StoreAsync(), _h.ClientOf(_h.NewKey(), epoch: 1));
+        _h.Disk.IsBroken = true;
+        Assert.True((await restored.GetPieceAsync(_h.Address, piece)).IsOk);
+        Assert.Equal(0u, (await restored.StatusAsync(_h.Address)).Value!.Epoch);
+    }
+
     [Theory]
     [InlineData(0u)]
     [InlineData(7u)]

@@ -94,10 +94,19 @@ sealed class HolderCore
 
     HolderStep Execute(HolderCredential credential, HolderRequest request, Instant now)
     {
-        if (Log.Newest is null || credential.Epoch > Log.Newest.Epoch)
-            Log.SetNewest(credential);
+        try
+        {
+            if (Log.Newest is null || credential.Epoch > Log.Newest.Epoch)
+                Log.SetNewest(credential);
+        }
+        catch (HolderDiskException) when (!request.IsWrite && Log.Newest is not null)
+        {
+            // A read-only disk still serves a restored account. The status keeps showing the stored epoch.
+        }
         if (request.IsWrite && credential.Epoch < Log.Newest!.Epoch)
             return new HolderStep.Reply(HolderResponse.Of(HolderFault.Superseded, Log.Newest.Write));
+        if (request.IsWrite)
+            _unlisted.OnWriteRequest(now);
         return request switch
         {
             HolderRequest.Status status => Status(status),

@@ -12,6 +12,7 @@ sealed class UnlistedPieces
     readonly Queue<(Bytes32 Root, Instant Until)> _expiries = new();
     readonly List<Bytes32> _writing = [];
     readonly SortedSet<Bytes32> _garbage = [];
+    Instant? _firstWrite;
 
     /// <summary>The size of those that are being written or wait.</summary>
     public long Bytes { get; private set; }
@@ -21,6 +22,10 @@ sealed class UnlistedPieces
     /// <summary>Whether a member has put exactly this piece, so that an amendment may list it.</summary>
     public bool CanList(PieceEntry piece)
         => _waiting.TryGetValue(piece.Root, out var waiting) && waiting.IsVerified && waiting.Length == piece.Length;
+
+    /// <summary>Nothing expires until the account shows that it is running: if the list was lost or rolled back, a
+    /// restore may need the pieces that it lacks.</summary>
+    public void OnWriteRequest(Instant now) => _firstWrite ??= now;
 
     public void BeginWrite(PieceEntry piece)
     {
@@ -60,7 +65,7 @@ sealed class UnlistedPieces
     /// <summary>A piece to delete before any further write begins.</summary>
     public Bytes32? TakeGarbage(Instant now)
     {
-        while (_expiries.TryPeek(out var next) && next.Until <= now)
+        while (now - _firstWrite >= KeptFor && _expiries.TryPeek(out var next) && next.Until <= now)
         {
             _expiries.Dequeue();
             if (_waiting.TryGetValue(next.Root, out var waiting) && waiting.Until <= now)
