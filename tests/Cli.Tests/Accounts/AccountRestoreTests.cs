@@ -63,13 +63,13 @@ public sealed class AccountRestoreTests
             .DeployAsync();
         var user = JsonNode.Parse(
             await network.MustAsync("access", "create", "reader", "--allow", "s3:GetObject", "-o", "json"))!;
-        return (large, new AccessKey($"{user["AccessKeyId"]}", $"{user["SecretAccessKey"]}"));
+        return (large, new AccessKey($"{user["accessKeyId"]}", $"{user["secretAccessKey"]}"));
     }
 
     static async Task<List<string>> DescribeAsync(RunningNetwork network)
     {
         var versions = await network.MustAsync("fs", "versions", "docs/a", "-o", "json");
-        var oldest = $"{JsonNode.Parse(versions)!.AsArray()[^1]!["versionId"]}";
+        var oldest = $"{JsonNode.Parse(versions)!["items"]!.AsArray()[^1]!["version"]}";
         Assert.Equal("one", await S3Curl.RunAsync([], AccessKey.Read(network.Layout.AccessKeyFile),
             $"{network.Layout.Nodes[0].GatewayUrl}/docs/a?versionId={oldest}"));
         var key = await network.MustAsync("kms", "show", "vault");
