@@ -88,7 +88,7 @@ sealed class HolderInitCommand(CliContext context)
     Bytes32? AccountOf(ParseResult parsed) => parsed.GetValue(_account) is not { } text ? null
         : Bytes32.TryParse(text.Trim(), out var account) ? account
         : throw Usage("--account must be the account's public key, 64 hex digits",
-            "`quil account status` shows it at a member; or use --genesis");
+            "`quil account status -o json` shows it at a member; or use --genesis");
 
     byte[] ReadGenesis(ParseResult parsed)
     {
