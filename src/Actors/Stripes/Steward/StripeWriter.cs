@@ -1,6 +1,5 @@
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Stripes;
-using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Stripes;
 
