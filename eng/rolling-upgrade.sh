@@ -28,7 +28,11 @@ has_more_than() { [ "$(writes_through "$1")" -gt "$2" ]; }
 has_ended() { ! kill -0 "$1"; }
 level_of() { http --unix-socket "$home/n$1/quil.sock" http://localhost/api/v1/upgrade | grep -o '"level":[0-9]*'; }
 has_level() { [ "$(level_of "$1")" = "$2" ]; }
-checksums() { find "$home/n$1/data" -type f ! -name '*lock' -exec cksum {} + | sort; }
+
+checksums() { # Opening the journal raises a counter in its 100-byte header.
+  find "$home/n$1/data" -type f ! -name '*lock' ! -name journal.db -exec cksum {} + | sort
+  tail -c +101 "$home/n$1/data/journal.db" | cksum
+}
 
 finish() {
   local status=$?
