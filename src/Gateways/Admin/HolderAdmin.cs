@@ -1,8 +1,6 @@
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 using QuilActors.Gateways.Http;
-using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Stripes;
 
 namespace QuilActors.Gateways.Admin;
