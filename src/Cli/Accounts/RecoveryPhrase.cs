@@ -24,11 +24,11 @@ static partial class RecoveryPhrase
 
     /// <summary>A word, and the number before it on the same line.</summary>
     [GeneratedRegex(@"(?:(?<![0-9])(?<number>[0-9]{1,2})[^\p{L}0-9\n]{0,16})?(?<word>\p{L}+)")]
-    private static partial Regex Token { get; }
+    private static partial Regex Token();
 
     /// <summary>A caption such as "My phrase:", or a comment line.</summary>
     [GeneratedRegex(@"^[^\n:]*\p{L}[^\p{L}0-9\n:]*:|^#+ *\p{L}.*", RegexOptions.Multiline)]
-    private static partial Regex Caption { get; }
+    private static partial Regex Caption();
 
     public static string[] Encode(ReadOnlySpan<byte> key)
     {
@@ -62,7 +62,7 @@ static partial class RecoveryPhrase
             .Where(static letter => letter != '\0' && char.GetUnicodeCategory(letter) != UnicodeCategory.Format)
             .Select(static letter => letter is >= '\uFB00' and <= '\uFB04'
                 ? "ff fi fl ffi ffl".Split(' ')[letter - '\uFB00'] : $"{char.ToLowerInvariant(letter)}"));
-        var tokens = Token.Matches(Caption.Replace(visible.ReplaceLineEndings("\n"), "")).Select(static match => (
+        var tokens = Token().Matches(Caption().Replace(visible.ReplaceLineEndings("\n"), "")).Select(static match => (
             Number: int.Parse("0" + match.Groups["number"].Value, CultureInfo.InvariantCulture),
             Word: match.Groups["word"].Value)).ToList();
         var numbered = tokens.Where(static token => token.Number > 0).OrderBy(static token => token.Number).ToList();
