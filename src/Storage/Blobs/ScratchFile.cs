@@ -15,6 +15,9 @@ sealed class ScratchFile(string folder) : IPageFile
     /// <summary>The file grows by this many slots between checks of the free space.</summary>
     const int CheckedSlots = 256;
 
+    /// <summary>The fewest slots that are written between two calls of <see cref="Reclaim"/>.</summary>
+    internal const int ReclaimSlotsMin = (32 << 20) / SlotBytes;
+
     static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
     readonly Lock _gate = new();
@@ -22,6 +25,11 @@ sealed class ScratchFile(string folder) : IPageFile
     readonly Stack<int> _free = new();
     SafeFileHandle? _file;
     long? _failedAt;
+    long _writtenSinceReclaim;
+
+    /// <summary>Finalizers free the pages of old snapshots, but disk usage does not trigger the garbage collector.
+    /// This does, before the file grows.</summary>
+    public Action Reclaim { get; init; } = static () => ThreadPool.QueueUserWorkItem(static _ => GC.Collect());
 
     /// <summary>The pages stand in for memory, so losing one ends the process. The next start rebuilds them.</summary>
     public Action<string> OnDamage { get; init; } = Environment.FailFast;
@@ -101,10 +109,16 @@ sealed class ScratchFile(string folder) : IPageFile
         {
             if (_failedAt is { } at && TimeProvider.System.GetElapsedTime(at) < RetryAfter)
                 return null;
+            _writtenSinceReclaim++;
             if (_free.TryPop(out var slot))
             {
                 _slots[slot] = (next, sum);
                 return slot;
+            }
+            if (_writtenSinceReclaim >= Math.Max(ReclaimSlotsMin, _slots.Count / 4))
+            {
+                _writtenSinceReclaim = 0;
+                Reclaim();
             }
             if (_slots.Count % CheckedSlots == 0 && !HasRoom(new DriveInfo(Path.GetFullPath(folder))))
                 return null;

@@ -9,6 +9,26 @@ public sealed class ScratchFileTests : IDisposable
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
     [Fact]
+    public void Unreferenced_pages_are_reclaimed_before_the_file_grows_further()
+    {
+        var (unreferenced, page, highest) = (new List<int>(), new byte[IPageFile.SlotBytes], 0);
+        var isDue = false;
+        var file = new ScratchFile(Path.GetTempPath()) { Reclaim = () => isDue = true };
+
+        for (var i = 0; i < 3 * ScratchFile.ReclaimSlotsMin; i++)
+        {
+            unreferenced.Add(file.TryWrite(page)!.Value);
+            highest = Math.Max(highest, unreferenced[^1]);
+            if (!isDue)
+                continue;
+            unreferenced.ForEach(file.Free);
+            (unreferenced, isDue) = ([], false);
+        }
+
+        Assert.InRange(highest, 0, ScratchFile.ReclaimSlotsMin + 2);
+    }
+
+    [Fact]
     public void Pages_of_any_length_are_read_back_and_the_folder_stays_empty()
     {
         var file = new ScratchFile(_root);
