@@ -62,7 +62,8 @@ public sealed class MemberRules(Genesis genesis, SignatureScheme signatures)
     /// <param name="known">Requests whose signatures have been verified.</param>
     public IReadOnlyList<MemberOp> Cut(FrameNode parent, IEnumerable<MemberOp> known)
         => [.. LevelVotes.OnlyWithQuorum(parent.State, [.. known.Where(op => IsAllowed(op, parent.State, parent.Number))
-                .OrderBy(op => op.Address).ThenByDescending(op => op.Frame)])
+                .OrderBy(op => op.Address).ThenByDescending(op => op.Wish == MemberWish.Level)
+                .ThenByDescending(op => op.Frame)])
             .DistinctBy(op => op.Address).Take(FrameLimits.MemberOpsMax)];
 
     /// <summary>Selects the evidence of equivocation that a child of the parent includes.</summary>
