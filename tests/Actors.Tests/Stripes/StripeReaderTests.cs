@@ -1,6 +1,5 @@
 using QuilActors.Actors.Stripes;
 using QuilActors.Protocols.Stripes;
-using QuilActors.TestKit;
 
 namespace QuilActors.Actors.Tests.Stripes;
 
