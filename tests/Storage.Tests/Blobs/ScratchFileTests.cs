@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Hypergraph;
 using QuilActors.Storage.Blobs;
 
 namespace QuilActors.Storage.Tests.Blobs;
@@ -13,7 +14,7 @@ public sealed class ScratchFileTests : IDisposable
     {
         var (unreferenced, page, highest) = (new List<int>(), new byte[IPageFile.SlotBytes], 0);
         var isDue = false;
-        var file = new ScratchFile(Path.GetTempPath()) { Reclaim = () => isDue = true };
+        var file = new ScratchFile(_root) { Reclaim = () => isDue = true };
 
         for (var i = 0; i < 3 * ScratchFile.ReclaimSlotsMin; i++)
         {
