@@ -21,6 +21,9 @@ public sealed class Graph : IDisposable
 
     Graph(ISparqlEndpoint endpoint, Term name) => (_endpoint, _name) = (endpoint, name);
 
+    /// <summary>The hyperedges of this graph.</summary>
+    public Hyperedges Edges => new(this);
+
     /// <summary>The FROM clause, placed between SELECT and WHERE.</summary>
     internal string From => _name is null ? "" : $"FROM {_name} ";
 

@@ -91,11 +91,12 @@ sealed class RecordShape
     public IEnumerable<Quad> Quads(IRecord record)
     {
         var subject = IriOf(record.Iri);
-        yield return new Quad(subject, RdfNames.Type, Class);
+        List<Quad> quads = [new(subject, RdfNames.Type, Class)];
         foreach (var field in Fields)
         {
             if (field.Of(record) is { } value)
-                yield return new Quad(subject, field.Iri, value);
+                quads.Add(new Quad(subject, field.Iri, value));
         }
+        return EdgeStatements.Declare(quads, iri => Fields.Exists(one => one.Declared.IsRole && one.Iri.Equals(iri)));
     }
 }

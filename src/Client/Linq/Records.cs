@@ -29,6 +29,9 @@ public sealed class RdfFieldAttribute(string iri) : Attribute
 
     /// <summary>Whether a BigInteger field is unsigned.</summary>
     public bool IsUnsigned { get; set; }
+
+    /// <summary>Whether a reference is a member, which makes its record a hyperedge.</summary>
+    public bool IsRole { get; set; }
 }
 
 /// <summary>A reference to another record, which may not exist.</summary>

@@ -23,6 +23,7 @@ public static class RdfNames
     [
         ("rdf", Prefix), ("rdfs", SchemaPrefix), ("xsd", Xsd.Prefix),
         ("os", Statements.SystemPrefix + "#"), ("osx", Statements.SystemPrefix + "-ext#"), ("data", DataPrefix),
+        ("qa", Names.Prefix),
     ];
 }
 

@@ -44,6 +44,7 @@ public sealed class SchemaCheck(Schema schema)
             => _records.Contains(new Quad(other, RdfNames.Type, target, graph)) ? null
                 : $"refers to {Short(other)}, which is not of class {Short(target)}",
         [var value] => field.Type.Read(value) is null ? $"is {Short(value)}, which is not a valid {field.Type}" : null,
+        _ when field.IsRole => values.Select(member => Fault(field, [member], graph)).Min(StringComparer.Ordinal),
         _ => $"has {values.Length} values",
     };
 }

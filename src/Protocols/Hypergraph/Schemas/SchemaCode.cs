@@ -56,15 +56,16 @@ public static class SchemaCode
         var (held, target) = (field.Type.Held, field.Type.Target);
         var type = target is null ? Spelling(held) : $"Ref<{classes[target]}>";
         var isWide = held == typeof(BigInteger);
-        var bounds = (target is null && (isWide || !held.IsValueType) ? $", Size = {field.Type.Size}" : "")
-            + (isWide && field.Type.Kind == FieldKind.Uint ? ", IsUnsigned = true" : "");
+        var options = (target is null && (isWide || !held.IsValueType) ? $", Size = {field.Type.Size}" : "")
+            + (isWide && field.Type.Kind == FieldKind.Uint ? ", IsUnsigned = true" : "")
+            + (field.IsRole ? ", IsRole = true" : "");
         string[] parts = field.Default is null ? [$"public required {type} {name} {{ get; init; }}"]
             : field.MayBeNull ? [$"public {type}? {name} {{ get; init; }}"]
             : [$"public {type} {name} {{ get; init; }}", $"    = {Constant(field.Default, held)};"];
         var line = string.Join(' ', parts.Select(static part => part.TrimStart()));
         return
         [
-            "", .. Summary(field.Comment), $"[RdfField({TermText.Quoted(field.Iri.Text)}{bounds})]",
+            "", .. Summary(field.Comment), $"[RdfField({TermText.Quoted(field.Iri.Text)}{options})]",
             .. line.Length <= LineCharsMax ? [line] : parts,
         ];
     }

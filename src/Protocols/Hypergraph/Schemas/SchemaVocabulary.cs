@@ -54,7 +54,6 @@ static class SchemaVocabulary
     public static string Short(Term term) => GraphException.Excerpt(
         term.Kind != TermKind.Iri ? TermText.Prefixed(term)
         : term.Text.StartsWith(Qcl, StringComparison.Ordinal) ? "qcl:" + term.Text[Qcl.Length..]
-        : term.Text.StartsWith(Names.Prefix, StringComparison.Ordinal) ? "qa:" + term.Text[Names.Prefix.Length..]
         : TermText.Prefixed(term));
 
     public static string Short(params IEnumerable<string> iris)

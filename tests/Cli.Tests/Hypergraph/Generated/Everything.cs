@@ -36,7 +36,7 @@ public sealed record Thing(string Iri) : IRecord
     [RdfField("http://example.org/a/t#name", Size = 200)]
     public required string Name { get; init; }
 
-    [RdfField("http://example.org/a/t#parent")]
+    [RdfField("http://example.org/a/t#parent", IsRole = true)]
     public Ref<Thing>? Parent { get; init; }
 
     [RdfField("http://example.org/a/t#count")]
