@@ -1,4 +1,5 @@
 using QuilActors.Cli.Fs;
+using QuilActors.Cli.Hypergraph;
 using QuilActors.Protocols.Oblivious;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Oblivious;
@@ -9,7 +10,6 @@ namespace QuilActors.Cli.Oblivious;
 static class LookupVerbs
 {
     const int AddressesMax = 64;
-    const string Notice = "experimental: oblivious lookups have had no independent review";
 
     public static Command AddTo(Command hypergraph, CliContext context)
     {
@@ -22,7 +22,7 @@ static class LookupVerbs
     {
         var names = new Argument<string[]>("address")
         {
-            Description = "16 to 64 hex digits as `quil hg ls` shows them, fs://bucket or fs://bucket/key",
+            Description = "an IRI, 16 to 64 hex digits as `quil hg ls` shows them, fs://bucket or fs://bucket/key",
             Arity = ArgumentArity.OneOrMore,
         };
         var oblivious = new Option<bool>("--oblivious")
@@ -30,53 +30,80 @@ static class LookupVerbs
         var reveal = NumberOption.Of("--reveal-bits",
             "with --oblivious: number of leading address bits to reveal, for a smaller lookup table", 0,
             KeyRange.BitsMax, 0);
-        return Verb.Plain("get", "Get atoms by address or name", async (parsed, cancel) =>
+        var graph = new Option<string?>("--graph")
+        { Description = "look up IRIs in this named graph instead of the default graph", HelpName = "iri" };
+        return RdfFiles.VerbOf("get", "Get records by IRI, or atoms by address or name", async (parsed, cancel) =>
         {
             var (asked, isOblivious) = (parsed.GetValue(names)!, parsed.GetValue(oblivious));
             if (!isOblivious && parsed.GetResult(reveal) is { Implicit: false })
                 throw WrongUse("without --oblivious the node would learn the whole address", "add --oblivious");
             if (asked.Length > AddressesMax)
                 throw WrongUse($"{asked.Length} addresses are too many", $"ask for {AddressesMax} at a time");
-            var (addresses, bits) = (Array.ConvertAll(asked, AddressOf), parsed.GetValue(reveal));
-            using var admin = context.Admin(parsed);
-            var found = isOblivious
-                ? await Reader(context, parsed, admin, bits == 0 ? "no address" : $"{bits} of each address's bits",
-                    cancel).FindAsync(addresses, bits)
-                : await FindPlainlyAsync(admin, addresses, cancel);
-            if (found.SelectMany(static sheets => sheets).ToArray() is { Length: > 0 } all)
-                Print(context, context.Printer(parsed), all);
-            return asked.Where((_, i) => found[i].Count == 0).ToArray() is { Length: > 0 } missing
-                ? throw new CliException(ExitCode.NotFound, AdminErrors.NotFound,
-                    $"nothing at {string.Join(", ", missing)}", "it never existed or was deleted; see `quil hg ls`")
-                : ExitCode.Ok;
-        }, names, oblivious, reveal);
+            var (bits, named) = (parsed.GetValue(reveal), parsed.GetValue(graph));
+            if (named is null && !asked.Any(SubjectLookup.IsIri))
+                await GetAtomsAsync(context, parsed, asked, isOblivious, bits, cancel);
+            else if (Array.Find(asked, static text => !SubjectLookup.IsIri(text)) is { } other)
+                throw WrongUse($"'{other}' is not an IRI", "get atoms in a separate command, without --graph");
+            else if (bits > 0)
+                throw WrongUse("--reveal-bits does not apply to IRIs", "leave it out");
+            else
+                await new SubjectLookup(context, parsed, named, isOblivious).RunAsync(asked, cancel);
+        }, names, oblivious, reveal, graph);
+    }
+
+    static async Task GetAtomsAsync(
+        CliContext context, ParseResult parsed, string[] asked, bool isOblivious, int bits, CancellationToken cancel)
+    {
+        var addresses = Array.ConvertAll(asked, AddressOf);
+        using var admin = context.Admin(parsed);
+        var found = isOblivious
+            ? await Reader(context, parsed, admin, bits == 0 ? "no address" : $"{bits} of each address's bits", cancel)
+                .FindAsync(addresses, bits)
+            : await FindPlainlyAsync(admin, addresses, cancel);
+        if (found.SelectMany(static sheets => sheets).ToArray() is { Length: > 0 } all)
+            Print(context, context.Printer(parsed), all);
+        if (asked.Where((_, i) => found[i].Count == 0).ToArray() is { Length: > 0 } missing)
+        {
+            throw new CliException(ExitCode.NotFound, AdminErrors.NotFound,
+                $"nothing at {string.Join(", ", missing)}", "it never existed or was deleted; see `quil hg ls`");
+        }
     }
 
     static Command Member(CliContext context)
     {
-        var edge = new Argument<string>("hyperedge") { Description = "hyperedge address, visible to the node" };
+        var edge = new Argument<string>("hyperedge") { Description = "hyperedge IRI or address, visible to the node" };
         var number = new Argument<string>("number") { Description = "member index from 0, hidden from the node" };
-        return Verb.Plain("member", "Get a hyperedge member without revealing which one (experimental)",
-            async (parsed, cancel) =>
+        var graph = new Option<string?>("--graph")
+        { Description = "look up the IRI in this named graph instead of the default graph", HelpName = "iri" };
+        return RdfFiles.VerbOf("member", "Get a hyperedge member without revealing which one (experimental)",
+            (parsed, cancel) =>
             {
-                var address = AddressOf(parsed.GetValue(edge)!);
-                if (!uint.TryParse(parsed.GetValue(number), CultureInfo.InvariantCulture, out var position))
+                if (!uint.TryParse(parsed.GetValue(number), CultureInfo.InvariantCulture, out var index))
                     throw WrongUse($"'{parsed.GetValue(number)}' is not a valid member index", "indexes start at 0");
-                using var admin = context.Admin(parsed);
-                var member = await Reader(context, parsed, admin, "the hyperedge, not the member", cancel)
-                    .MemberAsync(address, position) ?? throw new CliException(ExitCode.NotFound, AdminErrors.NotFound,
-                        $"the hyperedge has no member {position}",
-                        "indexes start at 0; `quil hg ls -o wide` shows the member count");
-                context.Printer(parsed).One(member, LookupJson.Default.MemberSheet, ("address", member.Address),
-                    ("kind", member.Kind), ("role", $"{member.Role}"), ("position", $"{member.Position}"));
-                return ExitCode.Ok;
-            }, edge, number);
+                var (name, lookup) = (parsed.GetValue(edge)!, new MemberLookup(context, parsed, index, cancel));
+                var isAtom = AddressDigits.Parse(name) is not null
+                    || (name.Contains('/', StringComparison.Ordinal) && !SubjectLookup.IsIri(name));
+                return isAtom ? MemberAtAsync(context, parsed, AddressOf(name), lookup, cancel)
+                    : lookup.OfUserEdgeAsync(new(EdgeText.Iri(name), parsed.GetValue(graph)), asAdmin: false);
+            }, edge, number, graph);
+    }
+
+    static async Task MemberAtAsync(
+        CliContext context, ParseResult parsed, AddressDigits address, MemberLookup lookup, CancellationToken cancel)
+    {
+        using var admin = context.Admin(parsed);
+        var reader = Reader(context, parsed, admin, "the hyperedge, not the member", cancel);
+        if (await FindPlainlyAsync(admin, [address], cancel) is [[{ Properties: [var only] }]]
+            && EdgeLocation.Of(only.Name, only.Value) is { } location)
+            await lookup.OfUserEdgeAsync(location, asAdmin: true);
+        else
+            await lookup.OfAtomAsync(reader, address);
     }
 
     static ObliviousReader Reader(
         CliContext context, ParseResult parsed, AdminClient admin, string learnt, CancellationToken cancel)
     {
-        context.Say(parsed, Notice);
+        context.Say(parsed, ObliviousReads.Notice);
         context.Say(parsed, $"the node sees who asks and when, and {learnt}; its answer is not checked by the chain");
         return ObliviousReader.Over(admin, context.HomeOf(parsed), line => context.Say(parsed, line), cancel);
     }
@@ -98,7 +125,7 @@ static class LookupVerbs
         if (!text.Contains('/', StringComparison.Ordinal))
         {
             return AddressDigits.Parse(text) ?? throw WrongUse($"'{text}' is not a valid address",
-                "give 16 to 64 hex digits as `quil hg ls` shows them, or fs://bucket/key");
+                "give an IRI, 16 to 64 hex digits as `quil hg ls` shows them, or fs://bucket/key");
         }
         var (bucket, key) = RemotePath.Parse(text);
         return AddressDigits.Of(

@@ -158,6 +158,10 @@ public sealed class MatchTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_record_with_a_role_is_a_hyperedge()
+        => Assert.Equal("urn:t:a", Assert.Single((await _graph.Edges.GetAsync("urn:t:b"))!.Members).Target);
+
+    [Fact]
     public async Task A_value_of_another_type_is_named()
     {
         await _graph.UpdateAsync(Prefix + "INSERT DATA { <urn:t:d> :rank 256 }");

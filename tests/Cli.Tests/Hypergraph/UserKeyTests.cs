@@ -66,6 +66,46 @@ public sealed class UserKeyTests(RunningNetwork network)
     }
 
     [Fact]
+    public async Task Hyperedges_obey_the_rights_of_their_graph()
+    {
+        var owner = await KeyAsync("edge-owner", WritesOwn);
+        var graph = (await AsAsync(owner, "graph")).Output.Trim();
+        var reader = await KeyAsync("edge-reader", "--allow", "graph:Read", "--on", "arn:aws:graph:::" + graph);
+        var other = await KeyAsync("edge-other", WritesOwn);
+        Assert.Equal(ExitCode.Ok, (await AsAsync(owner, "edge", "put", "e", "a=x", "a=y")).Exit);
+        foreach (var change in (string[])["edge put e a=z", "edge change e --add a=z", "edge rm e"])
+            Assert.Equal(ExitCode.Denied, (await AsAsync(reader, [.. change.Split(' '), "--graph", graph])).Exit);
+        foreach (var read in (string[])["ls --edges", "edge get e", "member e 1"])
+        {
+            string[] arguments = [.. read.Split(' '), "--graph", graph, "--endpoint", Port];
+            Assert.Contains("data:y", (await AsAsync(reader, arguments)).Output, StringComparison.Ordinal);
+            Assert.DoesNotContain("data:y", (await AsAsync(other, arguments)).Output, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public async Task A_key_reads_obliviously_what_was_just_written_through_another_node()
+    {
+        var writer = await KeyAsync("oblivious-writer", WritesOwn);
+        var graph = (await AsAsync(writer, "graph")).Output.Trim();
+        var reader = await KeyAsync("oblivious-reader", "--allow", "graph:Read", "--on", "arn:aws:graph:::" + graph);
+        string[] options = ["--graph", graph, "--endpoint", Port, "--quiet"];
+        foreach (var value in (string[])["blue", "green"])
+        {
+            await AsAsync(writer, "kv", "put", "colour", value, "--node", "n2");
+            Assert.Equal(value, (await AsAsync(reader, ["kv", "get", "--oblivious", "colour", .. options])).Output);
+        }
+        await AsAsync(writer, "kv", "rm", "colour", "--node", "n3");
+        Assert.Equal(
+            ExitCode.NotFound, (await AsAsync(reader, ["kv", "get", "--oblivious", "colour", .. options])).Exit);
+        await AsAsync(writer, "update", "INSERT DATA { data:people:1 data:name 'Ada'@en }");
+        var plain = await AsAsync(reader, ["get", "data:people:1", .. options]);
+        Assert.Equal("<urn:data:people:1> <urn:data:name> \"Ada\"@en .\n", plain.Output);
+        Assert.Equal(plain, await AsAsync(reader, ["get", "--oblivious", "urn:data:people:1", .. options]));
+        Assert.Equal(ExitCode.NotFound, (await AsAsync(reader, ["get", "--oblivious", "urn:none", .. options])).Exit);
+    }
+
+    [Fact]
     public async Task A_key_that_may_do_all_opens_no_other_route()
     {
         using var client = new HttpClient { BaseAddress = new($"{Port}/api/v1/"), Timeout = RunningNetwork.Patience };
