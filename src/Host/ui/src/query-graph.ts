@@ -1,9 +1,11 @@
 import { el, svg } from "./dom";
+import { foldEdges, keyOf, qa } from "./query-edges";
 
 export interface Term { type: "uri" | "bnode" | "literal"; value: string; datatype?: string; "xml:lang"?: string }
-export interface Link { from: Term; by: Term; to: Term }
+/** Only a link from a hyperedge to a member has positions, which are empty if none is stored. */
+export interface Link { from: Term; by: Term; to: Term; positions?: number[] }
 interface Spot { term: Term; x: number; y: number }
-interface Line { from: Spot; to: Spot; names: Set<string> }
+interface Line { from: Spot; to: Spot; names: Set<string>; isMember: boolean }
 
 const linksMax = 120;
 const [width, height, marginX, marginY] = [1200, 600, 100, 36];
@@ -11,7 +13,7 @@ const rounds = 300;
 
 const prefixes = Object.entries({
   rdf: "http://www.w3.org/1999/02/22-rdf-syntax-ns#", rdfs: "http://www.w3.org/2000/01/rdf-schema#",
-  xsd: "http://www.w3.org/2001/XMLSchema#", os: "urn:quilactors:os#", osx: "urn:quilactors:os-ext#",
+  xsd: "http://www.w3.org/2001/XMLSchema#", os: "urn:quilactors:os#", osx: "urn:quilactors:os-ext#", qa,
 });
 
 /** A term as text, abbreviated only by the predefined prefixes. */
@@ -53,25 +55,28 @@ function arrange(spots: Spot[], lines: Line[]): void {
 }
 
 /** Edges curve to the left so that opposite edges do not overlap. */
-function drawLine({ from, to, names }: Line): SVGElement {
+function drawLine({ from, to, names, isMember }: Line): SVGElement {
   const [bendX, bendY] = from === to ? [0, 40] : [0.06 * (to.y - from.y), 0.06 * (from.x - to.x)];
   const [x, y] = [(from.x + to.x) / 2 + bendX, (from.y + to.y) / 2 + bendY];
   const curve = from === to ? "c-40 44 40 44 0 0" : `Q${x + bendX} ${y + bendY} ${to.x} ${to.y}`;
-  return svg("g", { class: "statement" },
+  return svg("g", { class: isMember ? "statement incidence" : "statement" },
     svg("path", { d: `M${from.x} ${from.y}${curve}`, "marker-end": "url(#query-arrow)" }),
     svg("text", { x: String(x), y: String(y + 3) }, [...names].join(", ")));
 }
 
-function drawSpot({ term, x, y }: Spot, explore: (iri: string) => void): SVGElement {
+function drawSpot({ term, x, y }: Spot, isEdge: boolean, explore: (iri: string) => void): SVGElement {
   const drawn = svg("g", { class: term.type, transform: `translate(${x} ${y})` }, svg("title", {}, written(term)),
-    svg("circle", { r: term.type === "literal" ? "4" : "7" }), svg("text", { y: "-11" }, label(term)));
+    isEdge ? svg("path", { class: "hyperedge", d: "M0 -9 9 0 0 9 -9 0Z" })
+      : svg("circle", { r: term.type === "literal" ? "4" : "7" }),
+    svg("text", { y: "-11" }, label(term)));
   if (term.type === "uri")
     drawn.addEventListener("click", () => explore(term.value));
   return drawn;
 }
 
 /** Draws the first links as a graph with a caption. */
-export function drawGraph(links: Link[], explore: (iri: string) => void): Element[] {
+export function drawGraph(all: Link[], explore: (iri: string) => void): Element[] {
+  const { links, edges } = foldEdges(all);
   if (links.length === 0)
     return [el("p", { class: "dim" }, "A graph needs rows with at least two columns.")];
   const spots = new Map<string, Spot>();
@@ -85,10 +90,14 @@ export function drawGraph(links: Link[], explore: (iri: string) => void): Elemen
   for (const link of links.slice(0, linksMax)) {
     const [from, to] = [spotOf(link.from), spotOf(link.to)];
     const known = lines.find(line => line.from === from && line.to === to);
-    if (known === undefined)
-      lines.push({ from, to, names: new Set([label(link.by)]) });
-    else
-      known.names.add(label(link.by));
+    const name = label(link.by) + (link.positions?.length ? ` [${link.positions.join(", ")}]` : "");
+    const isMember = link.positions !== undefined;
+    if (known === undefined) {
+      lines.push({ from, to, names: new Set([name]), isMember });
+    } else {
+      known.names.add(name);
+      known.isMember ||= isMember;
+    }
   }
   arrange([...spots.values()], lines);
   const arrow = svg("marker", {
@@ -97,8 +106,9 @@ export function drawGraph(links: Link[], explore: (iri: string) => void): Elemen
   return [
     el("div", { class: "scroll" },
       svg("svg", { viewBox: `0 0 ${width} ${height}`, role: "img", "aria-label": "the answer as a graph" },
-        arrow, ...lines.map(drawLine), ...[...spots.values()].map(spot => drawSpot(spot, explore)))),
+        arrow, ...lines.map(drawLine),
+        ...[...spots.values()].map(spot => drawSpot(spot, edges.has(keyOf(spot.term)), explore)))),
     el("p", { class: "dim" }, links.length > linksMax && `The first ${linksMax} links. `,
-      "Click a resource to query its neighbours."),
+      edges.size > 0 && "A diamond is a hyperedge. ", "Click a resource to query its neighbours."),
   ];
 }

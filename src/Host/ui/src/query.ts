@@ -2,6 +2,7 @@ import "./query.css";
 import { session } from "./api";
 import { card, el, table, text } from "./dom";
 import { group } from "./format";
+import { edgesExample } from "./query-edges";
 import { drawGraph, Link, Term, written } from "./query-graph";
 
 type Row = (Term | undefined)[];
@@ -18,6 +19,7 @@ const examples: Record<string, string> = {
   "Largest files": "SELECT ?bucket ?name ?size {\n  ?file osx:inBucket ?bucket ; os:FileName ?name ; os:FileSize ?size"
     + "\n} ORDER BY DESC(?size) LIMIT 20",
   "Graphs": "SELECT ?graph (COUNT(*) AS ?statements) {\n  GRAPH ?graph { ?s ?p ?o }\n} GROUP BY ?graph",
+  "Hyperedges": edgesExample,
   "Insert": "PREFIX : <http://example.org/>\nINSERT DATA {\n  :ada :knows :charles, :mary ; :born 1815 .\n"
     + "  :charles :built :engine ; :knows :mary .\n}",
 };
