@@ -46,6 +46,7 @@ public sealed partial class DependencyTests
         ["Raft"] = 3,
         ["Services"] = 4,
         ["Admin"] = 4,
+        ["Lookups"] = 4,
         ["Files"] = 5,
         ["Stripes"] = 6,
     };

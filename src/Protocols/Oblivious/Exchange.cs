@@ -89,6 +89,16 @@ static class Exchange
 
     public static byte[] Reply(ReadOnlySpan<byte> body) => [(byte)ObliviousStatus.Ok, .. body];
 
+    /// <summary>The part of a download that the body of a fetch asks for; null if it is malformed.</summary>
+    public static byte[]? Part(byte[] download, ReadOnlySpan<byte> body)
+    {
+        var reader = new CanonicalReader(body);
+        var from = reader.U32();
+        return reader.Complete && from < download.Length
+            ? download[(int)from..Math.Min((int)from + PartBytes, download.Length)]
+            : null;
+    }
+
     public static byte[] Refusal(ObliviousStatus status, uint expectedBytes = 0)
         => [(byte)status, .. new byte[expectedBytes]];
 

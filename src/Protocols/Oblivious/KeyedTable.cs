@@ -110,7 +110,7 @@ sealed class KeyedTable(Manifest manifest, byte[] key, byte[] matrix, byte[] dow
     }
 
     // Transposing 64 columns at once fills one cache line in each row.
-    static void Transpose(byte[] band, Span<byte> matrix, int rows, int columns)
+    public static void Transpose(byte[] band, Span<byte> matrix, int rows, int columns)
     {
         for (var row = 0; row < rows; row++)
             for (var column = 0; column < TableLayout.ColumnStep; column++)

@@ -140,15 +140,9 @@ public sealed class ObliviousServer(IRecordSource source, ObliviousLimits limits
     }
 
     static Outcome Fetch(KeyedTable? table, ReadOnlySpan<byte> body)
-    {
-        if (table is null)
-            return ObliviousStatus.Stale;
-        var reader = new CanonicalReader(body);
-        var from = reader.U32();
-        return reader.Complete && from < table.Download.Length
-            ? table.Download[(int)from..Math.Min((int)from + Exchange.PartBytes, table.Download.Length)]
+        => table is null ? ObliviousStatus.Stale
+            : Exchange.Part(table.Download, body) is { } part ? part
             : ObliviousStatus.Malformed;
-    }
 
     Outcome LookUp(KeyedTable? table, ReadOnlySpan<byte> body, Instant now)
         => table is null ? ObliviousStatus.Stale
