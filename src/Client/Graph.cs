@@ -1,6 +1,8 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using QuilActors.Client.Endpoints;
 using QuilActors.Client.Linq;
+using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Storage.Sparql;
 
@@ -36,6 +38,19 @@ public sealed class Graph : IDisposable
     /// <param name="node">Its admin port, like <c>http://127.0.0.1:8601</c>.</param>
     /// <param name="token">The content of its file <c>admin.token</c>.</param>
     public static Graph Connect(Uri node, string token) => new(new HttpEndpoint(node, token));
+
+    /// <summary>Connects as the user of an access key, whose own graph is then the default graph.</summary>
+    /// <param name="node">Its admin port. Use HTTPS across a network, because each request has the secret.</param>
+    /// <param name="keyId">The id of the access key.</param>
+    /// <param name="secret">Its secret.</param>
+    public static Graph Connect(Uri node, string keyId, string secret) => new(new HttpEndpoint(node, keyId, secret));
+
+    /// <summary>Creates a reader that hides from the node what it looks up in this graph.</summary>
+    /// <exception cref="NotSupportedException">The graph has a custom endpoint.</exception>
+    [Experimental(Experiments.Diagnostic)]
+    public ObliviousGraph Oblivious() => _endpoint is ILookupEndpoint lookups
+        ? new ObliviousGraph(lookups, _name ?? Term.DefaultGraph)
+        : throw new NotSupportedException("oblivious lookups need a graph from Graph.Connect or Graph.InMemory");
 
     /// <summary>A named graph on the same endpoint, usable until the default graph is disposed.</summary>
     public Graph Named(string iri) => new(_endpoint, Iris.Named(iri));

@@ -6,6 +6,9 @@ namespace QuilActors.Cli.Hypergraph;
 /// <param name="Value">Null in a list of keys.</param>
 sealed record KeyView(string Key, string? Value = null);
 
+/// <summary>A statement, with each term as N-Triples writes it.</summary>
+sealed record TripleView(string Subject, string Predicate, string Object);
+
 sealed record AppendedView(long Position);
 
 /// <param name="Graph">Null for the default graph.</param>
@@ -18,6 +21,7 @@ sealed record CheckView(int Records, int Misfits, IReadOnlyList<SchemaViolationV
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(KeyView))]
+[JsonSerializable(typeof(TripleView))]
 [JsonSerializable(typeof(AppendedView))]
 [JsonSerializable(typeof(LoggedEvent))]
 [JsonSerializable(typeof(CheckView))]

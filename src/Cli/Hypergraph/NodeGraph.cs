@@ -1,11 +1,12 @@
 using QuilActors.Client;
 using QuilActors.Client.Endpoints;
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Protocols.Lookups;
 
 namespace QuilActors.Cli.Hypergraph;
 
 /// <summary>The chosen node as the endpoint of a <see cref="Graph"/>.</summary>
-sealed class NodeGraph(AdminClient admin) : ISparqlEndpoint
+sealed class NodeGraph(AdminClient admin) : ISparqlEndpoint, ILookupEndpoint
 {
     /// <summary>Builds a command that works on the default graph, or the one named by <c>--graph</c>.</summary>
     public static Command VerbOf(
@@ -23,17 +24,8 @@ sealed class NodeGraph(AdminClient admin) : ISparqlEndpoint
 
     public async Task<List<Term?[]>> SelectAsync(string query, CancellationToken cancel)
     {
-        using var answer = new MemoryStream();
-        try
-        {
-            await admin.ExchangeAsync(HttpMethod.Post, "sparql?format=json",
-                new StringContent(query, null, "application/sparql-query"), answer, cancel);
-        }
-        catch (IOException)
-        {
-            throw new CliException(ExitCode.Unavailable, "Broken", "the response was interrupted", "see `quil status`");
-        }
-        answer.Position = 0;
+        using var answer = await PostAsync(
+            "sparql?format=json", new StringContent(query, null, "application/sparql-query"), cancel);
         return await SparqlRows.ReadAsync(answer, cancel);
     }
 
@@ -44,5 +36,27 @@ sealed class NodeGraph(AdminClient admin) : ISparqlEndpoint
         return (stored.Inserted, stored.Deleted);
     }
 
+    public async Task<byte[]> ExchangeAsync(LookupScope scope, byte[] request, CancellationToken cancel)
+    {
+        var body = new ByteArrayContent(request) { Headers = { ContentType = new(PageRequest.MediaType) } };
+        using var answer = await PostAsync(scope.Route, body, cancel);
+        return answer.ToArray();
+    }
+
     public void Dispose() => admin.Dispose();
+
+    async Task<MemoryStream> PostAsync(string route, HttpContent body, CancellationToken cancel)
+    {
+        var answer = new MemoryStream();
+        try
+        {
+            await admin.ExchangeAsync(HttpMethod.Post, route, body, answer, cancel);
+        }
+        catch (IOException)
+        {
+            throw new CliException(ExitCode.Unavailable, "Broken", "the response was interrupted", "see `quil status`");
+        }
+        answer.Position = 0;
+        return answer;
+    }
 }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.Net.Http.Json;
 using System.Security.Cryptography;
+using QuilActors.Cli.Hypergraph;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Oblivious;
 using QuilActors.Protocols.Os.Oblivious;
@@ -117,7 +118,7 @@ sealed class ObliviousReader(
             ObliviousStatus.TooLarge => (ExitCode.Conflict, "the node has too many atoms for one table",
                 "reveal the first bits of the address, e.g. --reveal-bits 4; each bit halves the table"),
             ObliviousStatus.CheckFailed => (ExitCode.Integrity, "the node's answer fails its checks",
-                "ask another node; retrying here would reveal that the fault affected your key"),
+                ObliviousReads.AfterFailedCheck),
             _ => (ExitCode.Failed, "the node and this command use incompatible protocols",
                 "use the same build for both"),
         };

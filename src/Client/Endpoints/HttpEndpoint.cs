@@ -3,12 +3,13 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Protocols.Lookups;
 
 namespace QuilActors.Client.Endpoints;
 
 /// <summary>The SPARQL endpoint of a running node. It throws the same <see cref="GraphException"/>s as the in-memory
 /// endpoint.</summary>
-sealed class HttpEndpoint : ISparqlEndpoint
+sealed class HttpEndpoint : ISparqlEndpoint, ILookupEndpoint
 {
     /// <summary>The HTTP timeout. A node enforces its own time limit; this covers one that never responds.</summary>
     static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(10);
@@ -16,17 +17,23 @@ sealed class HttpEndpoint : ISparqlEndpoint
     readonly HttpClient _http;
     readonly string _where;
 
-    public HttpEndpoint(Uri node, string token)
+    public HttpEndpoint(Uri node, string token) : this(node, Bearer(token))
+    {
+    }
+
+    public HttpEndpoint(Uri node, string keyId, string secret) : this(node,
+        new AuthenticationHeaderValue("Basic", Convert.ToBase64String(SavedText.Utf8.GetBytes($"{keyId}:{secret}"))))
+    {
+    }
+
+    HttpEndpoint(Uri node, AuthenticationHeaderValue credentials)
     {
         if (node is not { IsAbsoluteUri: true, Scheme: "http" or "https" })
             throw new ArgumentException("expected a node's admin URL, like http://127.0.0.1:8601", nameof(node));
-        token = token.Trim();
-        if (token == "" || !token.All(static c => c is > ' ' and <= '~'))
-            throw new ArgumentException("invalid token: pass the content of the node's admin.token", nameof(token));
         _where = $"{node.Scheme}://{node.Authority}";
         _http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = !node.IsLoopback })
         { BaseAddress = new Uri(_where), Timeout = RequestTimeout };
-        _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
+        _http.DefaultRequestHeaders.Authorization = credentials;
     }
 
     public async Task<List<Term?[]>> SelectAsync(string query, CancellationToken cancel)
@@ -42,7 +49,22 @@ sealed class HttpEndpoint : ISparqlEndpoint
         return (stored.Inserted, stored.Deleted);
     }
 
+    public async Task<byte[]> ExchangeAsync(LookupScope scope, byte[] request, CancellationToken cancel)
+    {
+        using var body = new ByteArrayContent(request) { Headers = { ContentType = new(PageRequest.MediaType) } };
+        using var answer = await PostAsync(scope.Route, body, cancel);
+        return await answer.Content.ReadAsByteArrayAsync(cancel);
+    }
+
     public void Dispose() => _http.Dispose();
+
+    static AuthenticationHeaderValue Bearer(string token)
+    {
+        token = token.Trim();
+        if (token == "" || !token.All(static c => c is > ' ' and <= '~'))
+            throw new ArgumentException("invalid token: pass the content of the node's admin.token", nameof(token));
+        return new AuthenticationHeaderValue("Bearer", token);
+    }
 
     static async Task<T?> ReadAsync<T>(HttpResponseMessage answer, JsonTypeInfo<T> type, CancellationToken cancel)
     {
@@ -76,6 +98,11 @@ sealed class HttpEndpoint : ISparqlEndpoint
     async Task<HttpResponseMessage> PostAsync(string route, string text, string type, CancellationToken cancel)
     {
         using var body = new StringContent(text, SavedText.Utf8, type);
+        return await PostAsync(route, body, cancel);
+    }
+
+    async Task<HttpResponseMessage> PostAsync(string route, HttpContent body, CancellationToken cancel)
+    {
         HttpResponseMessage answer;
         try
         {

@@ -1,4 +1,6 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Protocols.Lookups;
+using QuilActors.Protocols.Oblivious;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Graphs;
 using QuilActors.Storage.Sparql;
@@ -7,9 +9,11 @@ namespace QuilActors.Client.Endpoints;
 
 /// <summary>An in-memory SPARQL endpoint with a node's query engine and budgets. It runs one request at a
 /// time.</summary>
-public sealed class MemoryEndpoint(QueryLimits limits) : ISparqlEndpoint
+public sealed class MemoryEndpoint(QueryLimits limits) : ISparqlEndpoint, ILookupEndpoint
 {
     readonly QuadSet _quads = new();
+    readonly Dictionary<LookupScope, PageTable> _tables = [];
+    readonly HashSet<LookupScope> _current = [];
     readonly SemaphoreSlim _alone = new(1);
 
     public Task<List<Term?[]>> SelectAsync(string query, CancellationToken cancel)
@@ -20,9 +24,22 @@ public sealed class MemoryEndpoint(QueryLimits limits) : ISparqlEndpoint
         {
             var changes = new Update(update, request).Run(_quads);
             var (inserted, deleted) = (changes.Inserted.ToList(), changes.Deleted.Where(_quads.Contains).ToList());
+            _current.Clear();
             inserted.ForEach(_quads.Add);
             deleted.ForEach(_quads.Remove);
             return ((long)inserted.Count, (long)deleted.Count);
+        }, cancel);
+
+    Task<byte[]> ILookupEndpoint.ExchangeAsync(LookupScope scope, byte[] request, CancellationToken cancel)
+        => RunAsync(context =>
+        {
+            var parsed = PageRequest.Parse(request);
+            if (parsed.Kind == RequestKind.Hello && !_current.Contains(scope))
+            {
+                _tables[scope] = GraphRecords.Build(_quads, scope, context.Budget.Spend);
+                _current.Add(scope);
+            }
+            return _tables[scope].Answer(parsed);
         }, cancel);
 
     public void Dispose() => _alone.Dispose();

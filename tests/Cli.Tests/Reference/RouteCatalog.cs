@@ -179,6 +179,10 @@ static class RouteCatalog
             Route("PUT graphs", "Replace the selected graph", stored).Status(200, 201).Takes(rdf).With(graph)
                 .With(baseIri, document),
             Route("DELETE graphs", "Delete the selected graph", stored).With(graph),
+            Route("POST graphs/oblivious", "Exchange one message of an oblivious read", "application/octet-stream")
+                .Takes("application/octet-stream").With(
+                    Text("graph", "The graph's IRI. Default: the caller's default graph."),
+                    Text("store", "The class of a key-value store, such as `urn:data:kv`. Default: all subjects.")),
             Route("GET hypergraph/atoms", "List atoms", Json.Atoms).With(
                 Text("type", "Only atoms whose type has this prefix."), Limit("limit", 1000, 100),
                 Text("prefix", "Only addresses with these leading hex digits, among the first 10,000 atoms.")),
