@@ -7,8 +7,8 @@ namespace QuilActors.Client;
 /// <summary>The SPARQL patterns and update operations of <see cref="Hyperedges"/>.</summary>
 static class EdgeSparql
 {
-    /// <summary>What follows the prefix in the predicate <c>?at</c> of a position statement.</summary>
-    const string PositionAndRole = $"STRAFTER(STR(?at), '{PositionPrefix}')";
+    /// <summary>What follows the prefix in the predicate <c>?p</c> of a position statement.</summary>
+    const string PositionAndRole = $"STRAFTER(STR(?p), '{PositionPrefix}')";
 
     /// <summary>A pattern that binds <c>?e</c> to one page of the matching edges.</summary>
     public static string Page(EdgeFilter filter)
@@ -34,16 +34,16 @@ static class EdgeSparql
         $"INSERT {{ {edge} {HasRole} {role} }} WHERE {{ {edge} a {Class} }}",
         DeleteUnusedPositions(edge, role),
         $$"""
-        INSERT { {{edge}} ?at ?x } WHERE {
+        INSERT { {{edge}} ?p ?x } WHERE {
           {{edge}} {{role}} ?x .
-          BIND({{PredicateAt($"<{PositionFunction}>({edge}, {role}, ?x)", role)}} AS ?at)
-          FILTER NOT EXISTS { {{edge}} ?at ?x }
+          BIND({{PredicateAt($"<{PositionFunction}>({edge}, {role}, ?x)", role)}} AS ?p)
+          FILTER NOT EXISTS { {{edge}} ?p ?x }
         }
         """,
         $$"""
         INSERT { {{edge}} {{role}} ?member . {{edge}} ?next ?member } WHERE {
           { SELECT (MAX(?position) AS ?last) {
-            {{edge}} ?at ?x .
+            {{edge}} ?p ?x .
             BIND(<{{Xsd.Integer}}>(STRBEFORE({{PositionAndRole}}, ':')) AS ?position)
             FILTER(BOUND(?position) && {{IsPositionIn(role)}})
           } }
@@ -70,16 +70,17 @@ static class EdgeSparql
             + $"FILTER EXISTS {{ {IsEdge($"{edge}")} }} {(force ? "" : isUnused)} }}";
     }
 
+    /// <summary>Tests whether <c>?p</c> gives a position in this role.</summary>
+    public static string IsPositionIn(Term role) => $"STRAFTER({PositionAndRole}, ':') = STR({role})";
+
     static string IsEdge(string edge) => $"{{ {edge} a {Class} }} UNION {{ {edge} {HasRole} ?anyRole }} "
         + $"UNION {{ ?anyRole {SchemaRole} true . {edge} ?anyRole ?anyMember }}";
 
     static string Holds(string edge, string role, string member) => $"{edge} {role} {member} . "
         + $"FILTER EXISTS {{ {{ {edge} {HasRole} {role} }} UNION {{ {role} {SchemaRole} true }} }}";
 
-    static string DeleteUnusedPositions(Term edge, Term role) => $"DELETE {{ {edge} ?at ?x }} WHERE {{ {edge} ?at ?x . "
+    static string DeleteUnusedPositions(Term edge, Term role) => $"DELETE {{ {edge} ?p ?x }} WHERE {{ {edge} ?p ?x . "
         + $"FILTER({IsPositionIn(role)}) FILTER NOT EXISTS {{ {edge} {role} ?x }} }}";
-
-    static string IsPositionIn(Term role) => $"STRAFTER({PositionAndRole}, ':') = STR({role})";
 
     static string PredicateAt(string position, Term role)
         => $"IRI(CONCAT('{PositionPrefix}', STR({position}), ':', STR({role})))";

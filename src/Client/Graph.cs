@@ -76,9 +76,11 @@ public sealed class Graph : IDisposable
         foreach (var ofClass in byClass)
         {
             var fields = string.Join(", ", ofClass.Key.Fields.Select(static field => field.Iri));
+            var isReplaced = string.Join(" || ", ofClass.Key.Fields.Where(static field => field.Declared.IsRole)
+                .Select(static role => EdgeSparql.IsPositionIn(role.Iri)).Prepend($"?p IN ({fields})"));
             foreach (var part in Parts(ofClass, static one => one.Text))
             {
-                await UpdateAsync(Deletion(part.Select(static one => one.Subject), $"FILTER(?p IN ({fields}))")
+                await UpdateAsync(Deletion(part.Select(static one => one.Subject), $"FILTER({isReplaced})")
                     + $";\n{With}INSERT {{\n{string.Concat(part.Select(static one => one.Text))}}} WHERE {{}}", cancel);
             }
         }

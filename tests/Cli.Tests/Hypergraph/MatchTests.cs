@@ -158,8 +158,13 @@ public sealed class MatchTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_record_with_a_role_is_a_hyperedge()
-        => Assert.Equal("urn:t:a", Assert.Single((await _graph.Edges.GetAsync("urn:t:b"))!.Members).Target);
+    public async Task A_record_with_a_role_is_a_hyperedge_and_storing_it_replaces_its_members()
+    {
+        var parent = new EdgeMember("http://example.org/a/t#parent", "urn:t:a");
+        Assert.True(await _graph.Edges.ChangeAsync("urn:t:b", [parent]));
+        await _graph.StoreAsync(Things[1]);
+        Assert.Equal(parent, Assert.Single((await _graph.Edges.GetAsync("urn:t:b"))!.Members));
+    }
 
     [Fact]
     public async Task A_value_of_another_type_is_named()
