@@ -45,6 +45,7 @@ sealed class LoadCommand(CliContext context, ParseResult parsed)
                 await files.ReadAsync(
                     parsed, file, parsed.GetValue(graph), $"{number}", record => load.Check(record, lines), cancel);
             files.End(parsed);
+            files.Report(parsed);
             await lines.FlushAsync(cancel);
             var stored = new StoredView(await load.SendAsync(lines.BaseStream, parsed.GetValue(skip), cancel), 0);
             context.Printer(parsed).One(stored, GraphJson.Default.StoredView, ("inserted", $"{stored.Inserted}"));

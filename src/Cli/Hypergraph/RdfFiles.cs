@@ -20,8 +20,11 @@ sealed class RdfFiles(CliContext context)
         HelpName = string.Join('|', [.. RdfFormat.OfTriples, .. DataFiles.Syntaxes]),
     };
 
+    Option<string?> Charset { get; } = new("--encoding")
+    { Description = "encoding of CSV and JSON files that are not Unicode, such as windows-1252", HelpName = "name" };
+
     /// <summary>For a verb that reads files.</summary>
-    public Symbol[] Options => [Base, Syntax, .. _data.Options];
+    public Symbol[] Options => [Base, Syntax, Charset, .. _data.Options];
 
     /// <summary>Builds a command that reports a local graph error just as it would the same error from a
     /// node.</summary>
@@ -79,7 +82,9 @@ sealed class RdfFiles(CliContext context)
                 ? Console.OpenStandardInput()
                 : File.OpenRead(NamedFile.Require(file, "name a file of RDF, CSV or JSON, or - for standard input"));
             await using var unpacked = isPacked ? new GZipStream(stored, CompressionMode.Decompress) : stored;
-            await using var bytes = DataFiles.Has(syntax) ? await SeekableAsync(unpacked, cancel) : unpacked;
+            await using var bytes = DataFiles.Has(syntax)
+                ? await SeekableAsync(unpacked, EncodingOf(parsed), cancel)
+                : unpacked;
             if (_data.Read(parsed, name, syntax, bytes, new BlankNodes(scope)) is { } records)
             {
                 foreach (var record in records)
@@ -98,7 +103,9 @@ sealed class RdfFiles(CliContext context)
         }
         catch (DecoderFallbackException)
         {
-            throw SavedText.NotUnicode(file);
+            throw !DataFiles.Has(syntax) ? SavedText.NotUnicode(file) : new GraphException(GraphFault.Syntax,
+                $"{file} has bytes that are not {parsed.GetValue(Charset) ?? "UTF-8"}",
+                "save it as UTF-8, or name its encoding, as in --encoding windows-1252");
         }
         catch (GraphException refused)
         {
@@ -112,15 +119,38 @@ sealed class RdfFiles(CliContext context)
     }
 
     /// <summary>Call after the last file has been read.</summary>
-    /// <exception cref="CliException">A --ref option names a column that no file has.</exception>
-    public void End(ParseResult parsed) => _data.RequireReferences(parsed);
+    /// <exception cref="CliException">An option names a column that no file has.</exception>
+    public void End(ParseResult parsed) => _data.RequireOptionsUsed(parsed);
 
-    static async Task<Stream> SeekableAsync(Stream bytes, CancellationToken cancel)
+    /// <summary>Tells on standard error how each CSV or JSON file was read.</summary>
+    public void Report(ParseResult parsed) => _data.Report(parsed);
+
+    Encoding? EncodingOf(ParseResult parsed)
     {
-        if (bytes.CanSeek)
+        if (parsed.GetValue(Charset) is not { } name)
+            return null;
+        var (writing, reading) = (EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback);
+        try
+        {
+            return CodePagesEncodingProvider.Instance.GetEncoding(name, writing, reading)
+                ?? Encoding.GetEncoding(name, writing, reading);
+        }
+        catch (Exception e) when (e is ArgumentException or NotSupportedException)
+        {
+            throw new CliException(ExitCode.Usage, "Usage", $"--encoding '{name}' is not a known encoding",
+                "for example: windows-1252, iso-8859-1, shift_jis or utf-16");
+        }
+    }
+
+    /// <param name="encoding">If given, the result is converted from it to UTF-8.</param>
+    static async Task<Stream> SeekableAsync(Stream bytes, Encoding? encoding, CancellationToken cancel)
+    {
+        if (bytes.CanSeek && encoding is null)
             return bytes;
         var copy = Scratch();
-        await bytes.CopyToAsync(copy, cancel);
+        await using var converted = encoding is null ? null
+            : Encoding.CreateTranscodingStream(bytes, encoding, SavedText.Utf8, leaveOpen: true);
+        await (converted ?? bytes).CopyToAsync(copy, cancel);
         copy.Position = 0;
         return copy;
     }

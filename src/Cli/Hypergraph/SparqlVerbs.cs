@@ -22,7 +22,10 @@ sealed class SparqlVerbs(CliContext context)
     { Description = "run locally with this file as a named graph; repeatable", HelpName = "iri=file" };
 
     readonly Option<string?> _format = new("--format")
-    { Description = "output format; rows: json, xml, csv, tsv; statements: " + string.Join(", ", RdfFormat.OfTriples) };
+    {
+        Description = $"output format; rows: {string.Join(", ", RdfFormat.OfRows)}; "
+            + $"statements: {string.Join(", ", RdfFormat.OfTriples)}",
+    };
 
     Symbol[] Input => [_text, _data, _graphs, .. _files.Options];
 
@@ -102,6 +105,7 @@ sealed class SparqlVerbs(CliContext context)
             var quads = new QuadSet();
             await _files.ReadAsync(parsed, parsed.GetValue(file)!, null, "", Into(quads), cancel);
             _files.End(parsed);
+            _files.Report(parsed);
             await PrintAsync(parsed, quads);
         }, [file, .. _files.Options, _format]);
     }

@@ -24,7 +24,12 @@ public sealed class ModelTests
     [InlineData(',', "2024-02-29 08:00|2024-03-01T08:00:01.5Z", "dateTime dateTime", false)]
     [InlineData(',', "Ada|Charles", "string string", false)]
     [InlineData(',', "12345|01234", "string string", true)]
-    [InlineData(',', "1.5|n/a", "string string", true)]
+    [InlineData(',', "1.5|n/a", "decimal", true)]
+    [InlineData(',', "1.5|unknown", "string string", true)]
+    [InlineData(',', "4 Mar 1990", "string", true)]
+    [InlineData(',', "+4930123", "string", true)]
+    [InlineData(',', "t|t", "string string", false)]
+    [InlineData(';', "0,125|7", "decimal integer", false)]
     [InlineData(',', "2023-02-29", "string", true)]
     [InlineData(',', "01/02/2024", "string", true)]
     [InlineData(';', "1,234|7", "string string", true)]
@@ -98,11 +103,21 @@ public sealed class ModelTests
     [Theory]
     [InlineData("{\"id\":1}\n\n{\"id\":}", "line 3, byte 7")]
     [InlineData("{\"id\":1}\n{\"id\":\"1\"}", "line 2 repeats the key '1' of line 1")]
+    [InlineData("{\"id\":7}\n{\"id\":7.0}", "line 2 repeats the key '7' of line 1")]
     [InlineData("[1]", "line 1 is not a JSON object")]
     [InlineData("{\"a\":\"\\ud800\"}", "line 1 has half of a surrogate pair")]
     public void A_fault_of_a_document_is_named_with_its_line(string lines, string message) => Assert.Contains(
         message, Assert.Throws<GraphException>(() => Lines(new Documents(new("t"), new("")).ReadLines(Bytes(lines))))
             .Message, StringComparison.Ordinal);
+
+    [Fact]
+    public void An_ordered_array_keeps_positions_repetitions_and_nulls_at_any_depth() => Assert.Equal(
+    [
+        "t:1 rdf:type t", "t:1 id 1", "t:1#a/1 _position 1", "t:1#a/1 _value 5", "t:1 a t:1#a/1",
+        "t:1#a/2 _position 2", "t:1 a t:1#a/2", "t:1#a/3 _position 3", "t:1#a/3/_item/1 _position 1",
+        "t:1#a/3/_item/1 _value 5", "t:1#a/3 _item t:1#a/3/_item/1", "t:1 a t:1#a/3", "t:1 b 6",
+    ], Lines(new Documents(new("t") { Ordered = ["a"] }, new("")).Read(
+        Bytes("""{"id":1,"a":[5,null,[5]],"b":[6]}"""))));
 
     [Fact]
     public void Any_name_gives_an_IRI_and_only_parts_go_with_their_record()

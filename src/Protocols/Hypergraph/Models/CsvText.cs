@@ -1,114 +1,167 @@
-using System.Text;
 using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Protocols.Hypergraph.Models;
 
-/// <param name="Line">The 1-based line on which the row starts.</param>
-sealed record CsvRow(long Line, string[] Cells)
-{
-    public string this[int column] => column < Cells.Length ? Cells[column] : "";
-}
-
-/// <summary>A lenient CSV parser: RFC 4180 with any common separator and line ending, a <c>sep=</c> line, titles above
-/// the header, empty rows, and spaces around cells.</summary>
+/// <summary>A CSV file with its separator, quoting and header. Each is stated by the user or detected; a file with two
+/// equally good readings is refused.</summary>
 sealed class CsvText
 {
-    const int SampleChars = 64 << 10, SampleRows = 20;
-    const int CellCharsMax = HypergraphLimits.BodyBytesMax, ColumnsMax = 16_384;
+    const string Candidates = "\t,;|";
+    const string HeaderRemedy = "name the header's line with --header LINE, or use --header none";
 
     readonly Stream _bytes;
+    readonly CsvOptions _options;
+    readonly LoadReport _report;
+    readonly CsvQuoting _quoting;
+    readonly long _firstLine;
+    readonly int _width;
 
     /// <param name="bytes">Is read several times.</param>
-    public CsvText(Stream bytes)
+    public CsvText(Stream bytes, CsvOptions options, LoadReport report)
     {
-        _bytes = bytes;
-        var sample = new char[SampleChars];
-        using (var text = Open())
-            sample = sample[..text.ReadBlock(sample)];
-        var isNamed = sample.AsSpan().StartsWith("sep=", StringComparison.OrdinalIgnoreCase) && sample.Length > 4;
-        Separator = isNamed ? sample[4] : "\t;,|".MaxBy(separator => Evenness(Sample(sample, separator)));
-        if (!isNamed && Evenness(Sample(sample, Separator)) == default)
-            Separator = ',';
-        var rows = Sample(sample, Separator).Where(row => !isNamed || row.Line > 1).ToList();
-        // A title is one cell above rows of several.
-        Header = rows.Find(static row => row.Cells.Count(static cell => cell != "") > 1) is { } wide
-            && (wide == rows[0] || rows.Count(row => row.Cells.Length > 1) * 2 > rows.Count) ? wide
-            : rows.FirstOrDefault() ?? throw new GraphException(
-                GraphFault.Syntax, "the table has no header", "name the columns in the first row");
+        (_bytes, _options, _report) = (bytes, options, report);
+        var named = NamedSeparator();
+        _firstLine = Math.Max(options.HeaderLine ?? 0, named is null ? 1 : 2);
+        Separator = options.Separator ?? named ?? DetectSeparator();
+        var tableLine = Sample(Separator, options.Quoting).First?.Line ?? _firstLine;
+        _quoting = options.Quoting ?? (Separator != '\t' ? CsvQuoting.Double
+            : TabQuoting.Detect(quoting => Read('\t', quoting, tableLine), report));
+        var sample = Sample(Separator, _quoting);
+        Header = HeaderOf(sample);
+        _width = Header.Width;
+        // Data under unnamed last columns suggests that the line is a title, unless the user chose it.
+        if (options.HeaderLine is null)
+            Header = Header with { Cells = Header.Cells[..Header.Filled] };
+        report.Choices.Add($"separator {CsvOptions.NameOf(Separator)}");
+        report.Choices.Add($"quotes {_quoting.ToString().ToLowerInvariant()}");
+        report.Choices.Add(HasHeader ? $"header in line {Header.Line}" : "no header");
     }
 
     public char Separator { get; }
 
+    /// <summary>Has empty cells if the file has no header.</summary>
     public CsvRow Header { get; }
 
+    bool HasHeader => _options.HeaderLine != CsvOptions.NoHeader;
+
     /// <summary>The non-empty rows below the header.</summary>
-    public IEnumerable<CsvRow> Rows()
+    public IEnumerable<CsvRow> Rows() => Body().Where(static row => row.Filled > 0);
+
+    /// <summary>Visits <see cref="Rows"/>, and reports their number and the lines that are empty or uneven.</summary>
+    public void Survey(Action<CsvRow> visit)
     {
-        using var text = Open();
-        foreach (var row in Read(text, Separator, isWhole: true).Where(row => row.Line > Header.Line))
+        var (empty, uneven) = (new LineTally(), new LineTally());
+        foreach (var row in Body())
         {
-            if (row.Cells.Length > Header.Cells.Length)
+            if (row.Filled == 0)
             {
-                throw new GraphException(GraphFault.Syntax,
-                    $"line {row.Line} has {row.Cells.Length} cells, the header in line {Header.Line} "
-                    + $"has {Header.Cells.Length}",
-                    $"name each column, and put a cell that has a '{Separator}' in double quotes");
+                empty.Add(row.Line);
+                continue;
             }
-            yield return row;
+            if (row.Width < Header.Width || row.Width > _width)
+                uneven.Add(row.Line);
+            _report.Count++;
+            visit(row);
+        }
+        _report.SkipEmpty(empty);
+        if (uneven.Count > 0)
+        {
+            _report.Warn($"the number of cells is not {_width} in {uneven.Lines}",
+                "cells fill the columns from the left, so check for a footer, a broken row or a wrong --separator");
         }
     }
 
-    static List<CsvRow> Sample(char[] sample, char separator)
-        => [.. Read(new StringReader(new string(sample)), separator, isWhole: false).Take(SampleRows)];
+    static CsvRow WellFormed(CsvRow row) => row.Fault is null ? row
+        : throw new GraphException(GraphFault.Syntax, $"line {row.Line} {row.Fault}",
+            "a quote inside a quoted cell is written twice; for other forms use --quotes backslash, --quotes none "
+            + "or --separator; store long texts as files, through S3");
 
-    /// <summary>How many rows have the most usual number of cells above one, and that number.</summary>
-    static (int Rows, int Cells) Evenness(List<CsvRow> rows) => rows.Where(static row => row.Cells.Length > 1)
-        .CountBy(static row => row.Cells.Length).Select(static kind => (kind.Value, kind.Key)).DefaultIfEmpty().Max();
+    IEnumerable<CsvRow> Body() => Read(Separator, _quoting, Header.Line).Skip(HasHeader ? 1 : 0).Select(row
+        => WellFormed(row).Filled <= Header.Width ? row
+            : throw new GraphException(GraphFault.Syntax,
+                $"line {row.Line} has {row.Filled} cells, but line {Header.Line} has {Header.Width}",
+                "put a cell that contains the separator in double quotes, name the header's line with --header LINE, "
+                + $"or replace {CsvOptions.NameOf(Separator)} with --separator, which is none for one column"));
 
-    /// <summary>Rows without their empty cells at the end.</summary>
-    static IEnumerable<CsvRow> Read(TextReader text, char separator, bool isWhole)
+    /// <summary>Reads Excel's <c>sep=;</c> line.</summary>
+    char? NamedSeparator()
     {
-        var (cells, cell, line, begun) = (new List<string>(), new StringBuilder(), 1L, 1L);
-        // The length of the cell's quoted part, which is not trimmed.
-        var (isQuoted, quoted) = (false, (int?)null);
-        for (var read = text.Read(); ; read = text.Read())
+        using var text = Open();
+        var start = new char[6];
+        return text.ReadBlock(start) == start.Length && !char.IsLetterOrDigit(start[4])
+            && new string(start).StartsWith("sep=", StringComparison.OrdinalIgnoreCase) ? start[4] : null;
+    }
+
+    char DetectSeparator()
+    {
+        var all = Candidates.Select(mark => (Mark: mark, Sample: Sample(mark, _options.Quoting))).ToList();
+        var tabs = all[0].Sample;
+        if (_options.PrefersTabs && (tabs.Width > 1 || tabs.Below.Exists(static row => row.Filled > 1)))
+            return '\t';
+        var best = all.Where(static one => one.Sample.Width > 1).OrderByDescending(static one => one.Sample.Score)
+            .ToList();
+        // Text seldom contains tabs, so they win a tie.
+        if (best is [var first, var second, ..] && first.Mark != '\t' && first.Sample.Score == second.Sample.Score)
         {
-            var c = (char)read;
-            if (read == '\r')
-                c = text.Peek() == '\n' ? (char)text.Read() : '\n';
-            line += c == '\n' ? 1 : 0;
-            if ((isQuoted && read < 0) || cell.Length > CellCharsMax || cells.Count > ColumnsMax)
-            {
-                if (!isWhole)
-                    yield break;
-                throw new GraphException(GraphFault.Syntax, isQuoted
-                    ? $"line {begun} has a double quote that is not closed"
-                    : $"line {begun} has over {ColumnsMax} cells, or one of over {CellCharsMax} characters",
-                    "a quote inside a quoted cell is written twice; store long texts as files, through S3");
-            }
-            if (isQuoted && c == '"' && text.Peek() != '"')
-                (isQuoted, quoted) = (false, cell.Length);
-            else if (isQuoted)
-                cell.Append(c == '"' ? (char)text.Read() : c);
-            else if (c == '"' && quoted is null && string.IsNullOrWhiteSpace(cell.ToString()))
-                (isQuoted, cell.Length) = (true, 0);
-            else if (read >= 0 && c != separator && c != '\n')
-                cell.Append(c);
-            else
-            {
-                var whole = cell.ToString();
-                cells.Add(quoted is { } kept ? whole[..kept] + whole[kept..].TrimEnd() : whole.Trim());
-                (cell.Length, quoted) = (0, null);
-                if (c == separator)
-                    continue;
-                if (cells.FindLastIndex(static one => one != "") is >= 0 and var last)
-                    yield return new CsvRow(begun, [.. cells[..(last + 1)]]);
-                if (read < 0)
-                    yield break;
-                cells.Clear();
-                begun = line;
-            }
+            var (name, other) = (CsvOptions.NameOf(first.Mark), CsvOptions.NameOf(second.Mark));
+            throw new GraphException(GraphFault.Syntax,
+                $"both {name} and {other} divide line {first.Sample.First!.Line} and the rows below it",
+                $"choose with --separator {name} or --separator {other}");
         }
+        return best.Count > 0 ? best[0].Mark : SeparatorOfOneColumn(all);
+    }
+
+    char SeparatorOfOneColumn(List<(char Mark, CsvSample Sample)> all)
+    {
+        var usual = _options.PrefersTabs ? '\t' : ',';
+        foreach (var (mark, sample) in all)
+        {
+            if (mark == usual || sample.Below.Count(static row => row.Filled > 1) * 2 <= sample.Below.Count)
+                continue;
+            _report.Warn($"the file is read as one column, since its header has no {CsvOptions.NameOf(mark)}",
+                "confirm with --separator none, or skip a title with --header LINE");
+        }
+        return usual;
+    }
+
+    CsvRow HeaderOf(CsvSample sample)
+    {
+        var first = WellFormed(sample.First ?? throw new GraphException(GraphFault.Syntax,
+            $"the table has no header or row from line {_firstLine} on", "name the columns in the first row"));
+        if (!HasHeader)
+            return new CsvRow(_firstLine, [.. Enumerable.Repeat(CsvCell.Empty, first.Width)]);
+        if (_options.HeaderLine is null)
+            CheckGuess(sample, first);
+        if (!sample.HasRowNames)
+            return first;
+        _report.Warn($"line {first.Line} has one cell fewer than the rows, so column1 is taken for row names",
+            "if it is a title, use --header LINE");
+        return first with { Cells = [CsvCell.Empty, .. first.Cells] };
+    }
+
+    void CheckGuess(CsvSample sample, CsvRow header)
+    {
+        var titles = new LineTally();
+        sample.Titles.ForEach(title => titles.Add(title.Line, title[0].Text));
+        if (titles.Count > 0)
+            _report.Warn($"skipped above the header: {titles.Lines} ('{titles.Example}')", HeaderRemedy);
+        if (!sample.StartsWithData)
+            return;
+        var doubt = $"line {header.Line} has numbers or dates like the rows below it";
+        var remedy = $"use --header {header.Line} if it names the columns, or --header none if it is data";
+        if (!sample.HasNumberedColumns)
+            throw new GraphException(GraphFault.Syntax, doubt, remedy);
+        _report.Warn($"{doubt}, and is taken for the header", remedy);
+    }
+
+    CsvSample Sample(char separator, CsvQuoting? quoting)
+        => new(Read(separator, quoting ?? CsvQuoting.Double, _firstLine), findsTitles: _options.HeaderLine is null);
+
+    IEnumerable<CsvRow> Read(char separator, CsvQuoting quoting, long firstLine)
+    {
+        using var text = Open();
+        foreach (var row in new CsvReader(text, separator, quoting).Rows(firstLine))
+            yield return row;
     }
 
     TextReader Open()

@@ -20,8 +20,16 @@ public sealed record DataShape(string Table)
     /// <summary>Called for each column or field that <see cref="References"/> could name.</summary>
     public Action<string>? Meet { get; init; }
 
+    /// <summary>The JSON fields whose arrays keep their order and repetitions; <c>*</c> stands for all.</summary>
+    internal IReadOnlyList<string> Ordered { get; init; } = [];
+
+    /// <summary>Those of <see cref="References"/> that hold members, and so make a record a hyperedge.</summary>
+    internal IReadOnlyList<string> Roles { get; init; } = [];
+
     public static bool IsSame(string one, string other)
         => DataNames.Word(one).Text.Equals(DataNames.Word(other).Text, StringComparison.OrdinalIgnoreCase);
+
+    internal static bool IsDefaultKey(string name) => IsSame(name, "id") || name == "_id";
 
     internal string? TableOf(string column)
     {
@@ -34,7 +42,7 @@ public sealed record DataShape(string Table)
     {
         if (Key is not null)
             return [.. Key.Select(wanted => PlaceOf(wanted, names, where))];
-        return [.. names.Index().Where(name => IsSame(name.Item, "id") || name.Item == "_id").Take(1)
+        return [.. names.Index().Where(static name => IsDefaultKey(name.Item)).Take(1)
             .Select(static name => name.Index)];
     }
 
@@ -51,6 +59,9 @@ sealed class Records(DataShape shape, BlankNodes blanks)
 {
     readonly Term _class = DataNames.Word(shape.Table);
     readonly Dictionary<ulong, long> _keys = [];
+    readonly HashSet<string> _roles
+        = shape.Roles.Select(static role => DataNames.Word(role).Text).ToHashSet(StringComparer.OrdinalIgnoreCase);
+
     long _count;
 
     /// <param name="key">Empty for none.</param>
@@ -81,5 +92,8 @@ sealed class Records(DataShape shape, BlankNodes blanks)
         return [new(subject, RdfNames.Type, _class)];
     }
 
-    public static DataRecord End(List<Quad> quads) => new(quads, Replaces: quads[0].Subject.Kind == TermKind.Iri);
+    public bool IsRole(Term property) => _roles.Contains(property.Text);
+
+    public DataRecord End(List<Quad> quads) => new(_roles.Count == 0 ? quads : EdgeStatements.Declare(quads, IsRole),
+        Replaces: quads[0].Subject.Kind == TermKind.Iri);
 }
