@@ -6,7 +6,7 @@ namespace QuilActors.Storage.Sparql;
 
 /// <summary>An update's write set, overlaid on the stored graphs. Nothing is stored until the whole update has
 /// succeeded. Over <see cref="UserGraphs"/>, every change needs permission, even if it has no effect.</summary>
-public sealed class Changes(IQuadSource before, QueryBudget budget) : IQuadSource
+public sealed class Changes(IQuadSource before, QueryBudget budget) : IQuadSource, IIndexedSource
 {
     readonly QuadSet _inserted = new();
     readonly HashSet<Quad> _deleted = [];
@@ -93,6 +93,15 @@ public sealed class Changes(IQuadSource before, QueryBudget budget) : IQuadSourc
         Rights?.RequireWrite(Named(graph), deletes);
         return Named(graph);
     }
+
+    IEnumerable<Quad> IIndexedSource.MatchRanges(Term predicate, ValueRanges ranges, Term graph)
+        => before.MatchRanges(predicate, ranges, graph).Where(quad => IsUntouched(quad with { Graph = Named(graph) }))
+            .Concat(_inserted.Match(null, predicate, null, Named(graph)));
+
+    IEnumerable<(Term Key, long Count)> IIndexedSource.PartialCounts(Term? predicate, Term graph)
+        => Match(null, predicate, null, graph).CountEach(predicate);
+
+    int IIndexedSource.HashOf(Term term) => before.HashOf(term);
 
     Term Named(Term graph) => graph.IsDefaultGraph && Rights is not null ? Rights.Own : graph;
 

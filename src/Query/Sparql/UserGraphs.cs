@@ -6,7 +6,7 @@ namespace QuilActors.Storage.Sparql;
 /// <summary>One user's access-controlled view of the graphs. The default graph is the user's own graph plus the files
 /// that the user may list. Unreadable graphs affect no result or count.</summary>
 /// <param name="checkTime">Called in loops that may skip many statements.</param>
-public sealed class UserGraphs(IQuadSource all, GraphRights rights, Action checkTime) : IQuadSource
+public sealed class UserGraphs(IQuadSource all, GraphRights rights, Action checkTime) : IQuadSource, IIndexedSource
 {
     readonly ListedFiles _files = new(all, rights.Buckets, checkTime);
 
@@ -21,15 +21,8 @@ public sealed class UserGraphs(IQuadSource all, GraphRights rights, Action check
 
     public IEnumerable<Quad> Match(Term? subject, Term? predicate, Term? value, Term graph)
     {
-        if (graph.IsDefaultGraph)
-        {
-            return Match(subject, predicate, value, rights.Own).Select(static quad => quad with
-            { Graph = Term.DefaultGraph }).Concat(_files.Match(subject, predicate, value));
-        }
-        return !rights.MayRead(graph) ? []
-            : !Stored(graph).IsDefaultGraph ? all.Match(subject, predicate, value, graph)
-            : InTime(all.Match(subject, predicate, value, Term.DefaultGraph)).Where(Statements.IsUsers)
-                .Select(quad => quad with { Graph = graph });
+        var quads = Readable(graph, stored => all.Match(subject, predicate, value, stored));
+        return graph.IsDefaultGraph ? quads.Concat(_files.Match(subject, predicate, value)) : quads;
     }
 
     public IEnumerable<Term> Graphs(Term? subject = null, Term? predicate = null, Term? value = null)
@@ -60,6 +53,36 @@ public sealed class UserGraphs(IQuadSource all, GraphRights rights, Action check
             : Stored(graph).IsDefaultGraph ? Match(subject, predicate, value, graph).Take(enough).Count()
             : rights.MayRead(graph) ? all.Estimate(subject, predicate, value, graph, enough)
             : 0;
+    }
+
+    IEnumerable<Quad> IIndexedSource.MatchRanges(Term predicate, ValueRanges ranges, Term graph)
+    {
+        var quads = Readable(graph, stored => all.MatchRanges(predicate, ranges, stored));
+        return graph.IsDefaultGraph ? quads.Concat(_files.Match(null, predicate, null)) : quads;
+    }
+
+    IEnumerable<(Term Key, long Count)> IIndexedSource.PartialCounts(Term? predicate, Term graph)
+    {
+        if (graph.IsDefaultGraph)
+        {
+            return IndexedSources.PartialCounts(this, predicate, rights.Own)
+                .Concat(_files.Match(null, predicate, null).CountEach(predicate));
+        }
+        return rights.MayRead(graph) && !Stored(graph).IsDefaultGraph
+            ? all.PartialCounts(predicate, graph)
+            : Match(null, predicate, null, graph).CountEach(predicate);
+    }
+
+    int IIndexedSource.HashOf(Term term) => all.HashOf(term);
+
+    /// <param name="match">Finds statements in a graph, given its stored name.</param>
+    IEnumerable<Quad> Readable(Term graph, Func<Term, IEnumerable<Quad>> match)
+    {
+        if (graph.IsDefaultGraph)
+            return Readable(rights.Own, match).Select(static quad => quad with { Graph = Term.DefaultGraph });
+        return !rights.MayRead(graph) ? []
+            : !Stored(graph).IsDefaultGraph ? match(graph)
+            : InTime(match(Term.DefaultGraph)).Where(Statements.IsUsers).Select(quad => quad with { Graph = graph });
     }
 
     IEnumerable<T> InTime<T>(IEnumerable<T> items)

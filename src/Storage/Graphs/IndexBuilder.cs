@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
 using QuilActors.Storage.Graphs.Pages;
+using QuilActors.Storage.Sparql;
 using SQLitePCL;
 
 namespace QuilActors.Storage.Graphs;
@@ -19,6 +20,7 @@ sealed class IndexBuilder(string folder, int shards, TermNumbers numbers, Cancel
     readonly ExternalSorter<IndexRow> _byPredicate = new(Path.Combine(folder, "shard-p"));
     readonly ExternalSorter<IndexRow> _byObject = new(Path.Combine(folder, "shard-o"));
     readonly ExternalSorter<IndexRow> _byGraph = new(Path.Combine(folder, "shard-g"));
+    readonly ExternalSorter<(IndexRow Leading, long Subject)> _byValue = new(Path.Combine(folder, "shard-v"));
     readonly List<PendingIndexFile> _files = [];
 
     /// <summary>A direct-mapped cache of recent term numbers, since most statements repeat some terms.</summary>
@@ -28,7 +30,7 @@ sealed class IndexBuilder(string folder, int shards, TermNumbers numbers, Cancel
     /// <summary>Deletes incomplete files, which may have filled the disk.</summary>
     public void Dispose()
     {
-        foreach (var one in (IDisposable[])[_terms, _bySubject, _byPredicate, _byObject, _byGraph])
+        foreach (var one in (IDisposable[])[_terms, _bySubject, _byPredicate, _byObject, _byGraph, _byValue])
             one.Dispose();
         foreach (var file in _isWritten ? [] : _files)
         {
@@ -49,32 +51,13 @@ sealed class IndexBuilder(string folder, int shards, TermNumbers numbers, Cancel
         var file = new PendingIndexFile(path, pages, new PageTree(pages, roots["terms"], hasRowids: true),
             IndexFile.NewFilter(rows, shards), rows);
         _files.Add(file);
-        Write(_bySubject, "quads", row =>
-        {
-            file.Filter.Add(row);
-            _byPredicate.Add(new IndexRow(row.P, row.O, row.S, row.G));
-            _byObject.Add(new IndexRow(row.O, row.S, row.P, row.G));
-            if (row.G != IndexSchema.DefaultGraph)
-                _byGraph.Add(new IndexRow(row.G, row.P, row.O, row.S));
-        });
-        Write(_byPredicate, "by_predicate");
-        Write(_byObject, "by_object");
-        Write(_byGraph, "by_graph");
+        WriteQuads(TreeOf("quads"), file.Filter);
+        WriteIndex(TreeOf("by_predicate"), _byPredicate);
+        WriteIndex(TreeOf("by_object"), _byObject);
+        WriteIndex(TreeOf("by_graph"), _byGraph);
+        WriteValueIndex(TreeOf("by_value"));
 
-        void Write(ExternalSorter<IndexRow> order, string name, Action<IndexRow>? also = null)
-        {
-            var (tree, last) = (new PageTree(pages, roots[name], hasRowids: false), default(IndexRow));
-            order.Drain((row, literal) =>
-            {
-                cancel.ThrowIfCancellationRequested();
-                if (row == last)
-                    return;
-                tree.Add([row.S, row.P, row.O, row.G], literal);
-                last = row;
-                also?.Invoke(row);
-            });
-            tree.Complete();
-        }
+        PageTree TreeOf(string name) => new(pages, roots[name], hasRowids: false);
     }
 
     /// <summary>Finishes and opens the files, in the order in which they were added.</summary>
@@ -95,10 +78,15 @@ sealed class IndexBuilder(string folder, int shards, TermNumbers numbers, Cancel
     {
         var (rows, note) = (0L, (TermNumbers.Taker)Note);
         Array.Clear(_met);
+        Span<byte> columns = stackalloc byte[sizeof(long) + PageTree.KeyBlobBytesMax];
         foreach (var statement in statements)
         {
             cancel.ThrowIfCancellationRequested();
-            _bySubject.Add(numbers.RowOf(statement.Span, note), IndexSchema.LiteralOf(statement.Span));
+            var (s, p, o, g) = numbers.RowOf(statement.Span, note);
+            var literal = IndexSchema.LiteralOf(statement.Span);
+            MemoryMarshal.Write(columns, IndexSchema.ValueOf(statement.Span));
+            literal.CopyTo(columns[sizeof(long)..]);
+            _bySubject.Add(new IndexRow(s, g, p, o), columns[..(sizeof(long) + literal.Length)]);
             rows++;
         }
         return rows;
@@ -109,6 +97,51 @@ sealed class IndexBuilder(string folder, int shards, TermNumbers numbers, Cancel
         ref var met = ref _met[number & (_met.Length - 1)];
         if (met != number)
             _terms.Add(new TermKey(met = number, _files.Count), packed);
+    }
+
+    /// <summary>Writes the table, and passes each distinct row to the sorters of the indexes.</summary>
+    void WriteQuads(PageTree tree, TermFilter filter)
+    {
+        var last = default(IndexRow);
+        _bySubject.Drain((key, columns) =>
+        {
+            cancel.ThrowIfCancellationRequested();
+            if (key == last)
+                return;
+            last = key;
+            var (s, g, p, o) = key;
+            var value = MemoryMarshal.Read<long>(columns);
+            tree.Add([s, g, p, o, value], columns[sizeof(long)..]);
+            filter.Add(new IndexRow(s, p, o, g));
+            _byPredicate.Add(new IndexRow(p, o, s, g));
+            _byObject.Add(new IndexRow(o, g, s, p));
+            if (g != IndexSchema.DefaultGraph)
+                _byGraph.Add(new IndexRow(g, p, o, s));
+            if (value != ValueKey.None)
+                _byValue.Add((new IndexRow(p, g, value, o), s));
+        });
+        tree.Complete();
+    }
+
+    void WriteIndex(PageTree tree, ExternalSorter<IndexRow> order)
+    {
+        order.Drain((key, _) =>
+        {
+            cancel.ThrowIfCancellationRequested();
+            tree.Add([key.S, key.P, key.O, key.G], default);
+        });
+        tree.Complete();
+    }
+
+    void WriteValueIndex(PageTree tree)
+    {
+        _byValue.Drain((key, _) =>
+        {
+            cancel.ThrowIfCancellationRequested();
+            var (p, g, value, o) = key.Leading;
+            tree.Add([p, g, value, o, key.Subject], default);
+        });
+        tree.Complete();
     }
 
     void WriteTerms()

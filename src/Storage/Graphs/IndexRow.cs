@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace QuilActors.Storage.Graphs;
 
-/// <summary>A quad as four term numbers, ordered like the primary key of table <c>quads</c>.</summary>
+/// <summary>A quad as four term numbers, compared from left to right.</summary>
 readonly record struct IndexRow(long S, long P, long O, long G) : IComparable<IndexRow>
 {
     /// <summary>A hash to sum into a checksum of a set of rows. The salted term numbers prevent crafted

@@ -1,16 +1,19 @@
 using System.Text;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Graphs.Pages;
+using QuilActors.Storage.Sparql;
 
 namespace QuilActors.Storage.Graphs;
 
 /// <summary>The schema of an index file. <c>quads</c> holds statements as term numbers, with an index for every access
 /// pattern. <c>terms</c> maps numbers to terms; row 0 is the salt of <see cref="TermNumbers"/>.
+/// Column <c>v</c> is the object's <see cref="ValueKey"/>. The graph directly follows a subject or object in a key, so
+/// a lookup in one graph does not read what other graphs state about the same node.
 /// <see cref="IndexBuilder"/> writes these tables without SQL and must change with them.</summary>
 static class IndexSchema
 {
     /// <summary>A file of any other version is rebuilt.</summary>
-    public const int Version = 4;
+    public const int Version = 5;
 
     public const long DefaultGraph = 0;
 
@@ -18,13 +21,15 @@ static class IndexSchema
 
     public const string Rows = "SELECT s, p, o, g FROM quads INDEXED BY sqlite_autoindex_quads_1";
 
+    // The partial indexes test with <>, which SQLite cannot choose as the bound of a range scan.
     const string Tables = """
         CREATE TABLE terms(id INTEGER PRIMARY KEY, packed BLOB NOT NULL);
-        CREATE TABLE quads(s INTEGER, p INTEGER, o INTEGER, g INTEGER, literal BLOB, PRIMARY KEY(s, p, o, g))
+        CREATE TABLE quads(s INTEGER, p INTEGER, o INTEGER, g INTEGER, v INTEGER, literal BLOB, PRIMARY KEY(s, g, p, o))
             WITHOUT ROWID;
         CREATE INDEX by_predicate ON quads(p, o, s, g);
-        CREATE INDEX by_object ON quads(o, s, p, g);
-        CREATE INDEX by_graph ON quads(g, p, o, s) WHERE g > 0;
+        CREATE INDEX by_object ON quads(o, g, s, p);
+        CREATE INDEX by_graph ON quads(g, p, o, s) WHERE g <> 0;
+        CREATE INDEX by_value ON quads(p, g, v, o, s) WHERE v <> 0;
         """;
 
     const string Unlogged = "PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF;";
@@ -35,12 +40,14 @@ static class IndexSchema
     /// <summary>The packed object of a statement if it is a short literal; otherwise empty. It is inlined in the row,
     /// so reading a property takes one lookup instead of two.</summary>
     public static ReadOnlySpan<byte> LiteralOf(ReadOnlySpan<byte> statement)
-    {
-        var terms = new CanonicalReader(statement[1..]);
-        terms.Bytes(int.MaxValue);
-        terms.Bytes(int.MaxValue);
-        return terms.Bytes(PageTree.KeyBlobBytesMax) is [not ((byte)'<' or (byte)'_'), ..] literal ? literal : default;
-    }
+        => ObjectOf(statement) is [not ((byte)'<' or (byte)'_'), ..] literal
+            && literal.Length <= PageTree.KeyBlobBytesMax ? literal : default;
+
+    /// <summary>The <see cref="ValueKey"/> of a statement's object. Only XML Schema datatypes have one.</summary>
+    public static long ValueOf(ReadOnlySpan<byte> statement)
+        => ObjectOf(statement) is [(byte)'#', ..] packed && TermNumbers.Unpack(packed) is { } term
+            ? ValueKey.Of(term)
+            : ValueKey.None;
 
     /// <summary>Begins an empty file. It has no log and no version until <see cref="Complete"/>.</summary>
     /// <returns>The root page of each table and index, by name.</returns>
@@ -87,7 +94,9 @@ static class IndexSchema
         if (connection.Run("SELECT quick_check = 'ok' FROM pragma_quick_check") != 1
             || sums != Sums(connection, "SELECT s, p, o, g FROM quads INDEXED BY by_predicate")
             || sums != Sums(connection, "SELECT s, p, o, g FROM quads INDEXED BY by_object")
-            || sums.Named != Sums(connection, "SELECT s, p, o, g FROM quads INDEXED BY by_graph WHERE g > 0").All)
+            || sums.Named != Sums(connection, "SELECT s, p, o, g FROM quads INDEXED BY by_graph WHERE g <> 0").All
+            || ValueSum(connection, "SELECT s, p, o, g, v FROM quads INDEXED BY by_value WHERE v <> 0") != ValueSum(
+                connection, "SELECT s, p, o, g, v FROM quads INDEXED BY sqlite_autoindex_quads_1 WHERE v <> 0"))
             throw new InvalidDataException("its pages are inconsistent");
         using var terms = connection.Open(
             "SELECT id, packed FROM terms WHERE id <> 0 UNION ALL SELECT o, literal FROM quads WHERE literal > x''");
@@ -96,6 +105,23 @@ static class IndexSchema
             if (numbers.Of(terms.Bytes(1)) != terms.Number(0))
                 throw new InvalidDataException("a term does not match its hash");
         }
+    }
+
+    static ReadOnlySpan<byte> ObjectOf(ReadOnlySpan<byte> statement)
+    {
+        var terms = new CanonicalReader(statement[1..]);
+        terms.Bytes(int.MaxValue);
+        terms.Bytes(int.MaxValue);
+        return terms.Bytes(int.MaxValue);
+    }
+
+    static ulong ValueSum(IndexConnection connection, string order)
+    {
+        var sum = 0ul;
+        using var rows = connection.Open(order);
+        while (rows.Next())
+            sum += IndexRow.Mix(IndexRow.At(rows).Sum + (ulong)rows.Number(4));
+        return sum;
     }
 
     static (ulong All, ulong Named) Sums(IndexConnection connection, string order)

@@ -1,12 +1,12 @@
-using System.Text;
 using Microsoft.Data.Sqlite;
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Storage.Sparql;
 
 namespace QuilActors.Storage.Graphs;
 
 /// <summary>A read snapshot of the index. A lookup visits only the files whose Bloom filters may match. Not
 /// thread-safe; its terms can be loaded until it is disposed.</summary>
-public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
+public sealed class IndexSnapshot : IQuadSource, IIndexedSource, ITermSource, IDisposable
 {
     /// <summary>The size of the direct-mapped cache of recently read terms.</summary>
     const int KnownMax = 1 << 12;
@@ -14,16 +14,14 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
     /// <summary>Longer terms rarely repeat and are not cached.</summary>
     const int KnownBytesMax = 512;
 
-    static readonly string[] Matches = ForEach(static from => $"SELECT s, p, o {from}");
-    static readonly string[] Values = ForEach(static from => $"SELECT s, p, o, literal {from}");
-    static readonly string[] Counts = ForEach(static from => $"SELECT count(*) FROM (SELECT 1 {from} LIMIT ?)");
-    static readonly string[] InGraphs = ForEach(static from => $"SELECT DISTINCT g {from} AND +g > 0");
+    /// <summary>The size of the direct-mapped cache of the numbers of a query's constants.</summary>
+    const int ConstantsMax = 1 << 8;
 
     readonly (long Number, Term? Term)[] _terms = new (long, Term?)[KnownMax];
 
     /// <summary>A direct-mapped hint: the file in which a term number was last seen.</summary>
     readonly ushort[] _metIn = new ushort[KnownMax];
-    readonly (Term? Term, long Number)[] _lastAt = new (Term?, long)[4];
+    readonly (Term? Term, long Number)[] _constants = new (Term?, long)[ConstantsMax];
     readonly TermNumbers _numbering;
     readonly Action _end;
     List<Part>? _parts;
@@ -49,16 +47,6 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
         }
     }
 
-    [Flags]
-    enum Given
-    {
-        Subject = 1,
-        Predicate = 2,
-        Object = 4,
-        Graph = 8,
-        IsNamed = 16,
-    }
-
     List<Part> Parts => _parts ?? throw new ObjectDisposedException(nameof(IndexSnapshot));
 
     public IEnumerable<Quad> Match(Term? subject, Term? predicate, Term? value, Term graph)
@@ -66,13 +54,13 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
         var (lookup, isOfValues) = (LookupOf(subject, predicate, value, graph), subject is not null && value is null);
         for (var part = Next(lookup, -1); part >= 0; part = Next(lookup, part))
         {
-            using var rows = Open(isOfValues ? Values : Matches, lookup, part);
+            using var rows = Open(isOfValues ? IndexQueries.Values : IndexQueries.Matches, lookup, part);
             while (rows.Next())
             {
                 var found = new Quad(subject ?? Met(rows.Number(0), part),
                     predicate ?? Met(rows.Number(1), part), value ?? Met(rows.Number(2), part), graph);
                 if (isOfValues && rows.Bytes(3) is [_, ..] literal)
-                    Known(found.Object.Number) = (found.Object.Number, Unpack(literal));
+                    Known(found.Object.Number) = (found.Object.Number, TermNumbers.Unpack(literal));
                 yield return found;
             }
         }
@@ -81,10 +69,12 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
     public IEnumerable<Term> Graphs(Term? subject = null, Term? predicate = null, Term? value = null)
         => (subject ?? predicate ?? value) is null ? AllGraphs() : GraphsWith(subject, predicate, value);
 
-    // The default graph has no index of its own, so an exact count could scan all other graphs.
+    // The default graph has no index of its own, so an exact count without a subject could scan all other graphs.
     public long Estimate(Term? subject, Term? predicate, Term? value, Term? graph, int enough)
-        => Count(LookupOf(subject, predicate, value, graph is { IsDefaultGraph: false } ? graph : null), enough,
-            Parts.Count);
+    {
+        var counted = subject is null && graph is { IsDefaultGraph: true } ? null : graph;
+        return Count(LookupOf(subject, predicate, value, counted), enough, Parts.Count);
+    }
 
     public Term Read(long number)
     {
@@ -105,32 +95,44 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
         _end();
     }
 
-    /// <summary>Builds the SQL for each combination of bound terms. It names the index, because without statistics
-    /// SQLite considers a graph as selective as a subject.</summary>
-    static string[] ForEach(Func<string, string> statement) => [.. Enumerable.Range(0, 2 * (int)Given.IsNamed)
-        .Select(given => statement("FROM quads " + ((Given)given & ~Given.Graph) switch
+    IEnumerable<Quad> IIndexedSource.MatchRanges(Term predicate, ValueRanges ranges, Term graph)
+    {
+        var lookup = LookupOf(null, predicate, null, graph);
+        for (var part = Next(lookup, -1); part >= 0; part = Next(lookup, part))
         {
-            Given.IsNamed or (Given.IsNamed | Given.Predicate) or (Given.IsNamed | Given.Predicate | Given.Object)
-                => "INDEXED BY by_graph WHERE g > 0",
-            Given.Predicate or (Given.Predicate | Given.Object) => "INDEXED BY by_predicate WHERE 1",
-            var other when (other & (Given.Predicate | Given.Object)) == Given.Object => "INDEXED BY by_object WHERE 1",
-            _ => "INDEXED BY sqlite_autoindex_quads_1 WHERE 1",
-        } + string.Concat("spog".Where((_, place) => (given >> place & 1) != 0).Select(c => $" AND {c} = ?"))))];
+            foreach (var (low, high) in ranges.Intervals)
+            {
+                using var rows = Parts[part].Reader.Open(IndexQueries.Range, lookup.Row.P, lookup.Row.G, low, high);
+                while (rows.Next())
+                    yield return new Quad(Met(rows.Number(0), part), predicate, Met(rows.Number(1), part), graph);
+            }
+        }
+    }
 
-    static Term? Unpack(ReadOnlySpan<byte> packed) => Term.Unpack(Encoding.UTF8.GetString(packed));
+    IEnumerable<(Term Key, long Count)> IIndexedSource.PartialCounts(Term? predicate, Term graph)
+    {
+        var lookup = LookupOf(null, predicate, null, graph);
+        for (var part = Next(lookup, -1); part >= 0; part = Next(lookup, part))
+        {
+            using var rows = Open(IndexQueries.Groups, lookup, part);
+            while (rows.Next())
+                yield return (Met(rows.Number(0), part), rows.Number(1));
+        }
+    }
+
+    int IIndexedSource.HashOf(Term term) => NumberOf(term).GetHashCode();
 
     ref (long Number, Term? Term) Known(long number) => ref _terms[number & (KnownMax - 1)];
 
     /// <summary>Merges the sorted graph numbers of all files.</summary>
     IEnumerable<Term> AllGraphs()
     {
-        const string After = "SELECT g FROM quads INDEXED BY by_graph WHERE g > ? AND g > 0 ORDER BY g";
         var heads = new PriorityQueue<int, long>(Parts.Select(static (_, part) => (part, IndexSchema.DefaultGraph)));
         for (var last = IndexSchema.DefaultGraph; heads.TryDequeue(out var part, out var graph); last = graph)
         {
             if (graph != last)
                 yield return Met(graph, part);
-            if (Parts[part].Reader.Run(After, graph) is { } next)
+            if (Parts[part].Reader.Run(IndexQueries.NextGraph, graph) is { } next)
                 heads.Enqueue(part, next);
         }
     }
@@ -142,7 +144,7 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
         var lookup = LookupOf(subject, predicate, value, null);
         for (var part = Next(lookup, -1); part >= 0; part = Next(lookup, part))
         {
-            using var rows = Open(InGraphs, lookup, part);
+            using var rows = Open(IndexQueries.Graphs, lookup, part);
             while (rows.Next())
             {
                 var graph = Met(rows.Number(0), part);
@@ -157,7 +159,7 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
     {
         var count = 0L;
         for (var part = Next(lookup, -1); part >= 0 && part < parts && count < enough; part = Next(lookup, part))
-            count += Open(Counts, lookup, part, enough - count).Finish() ?? 0;
+            count += Open(IndexQueries.Counts, lookup, part, enough - count).Finish() ?? 0;
         return count;
     }
 
@@ -177,7 +179,7 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
                 continue;
             using var row = part.Reader.Open(IndexSchema.Term, number);
             if (row.Next())
-                return Unpack(row.Bytes(0));
+                return TermNumbers.Unpack(row.Bytes(0));
         }
         return null;
     }
@@ -211,7 +213,7 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
 
     Lookup LookupOf(Term? subject, Term? predicate, Term? value, Term? graph)
     {
-        var (s, p, o, g) = (NumberOf(subject, 0), NumberOf(predicate, 1), NumberOf(value, 2), NumberOf(graph, 3));
+        var (s, p, o, g) = (NumberOf(subject), NumberOf(predicate), NumberOf(value), NumberOf(graph));
         var named = g == IndexSchema.DefaultGraph ? null : g;
         var given = (s is null ? 0 : Given.Subject) | (p is null ? 0 : Given.Predicate) | (o is null ? 0 : Given.Object)
             | (g is null ? 0 : Given.Graph) | (named is null ? 0 : Given.IsNamed);
@@ -223,15 +225,18 @@ public sealed class IndexSnapshot : IQuadSource, ITermSource, IDisposable
             => term is null ? null : TermFilter.Probe.For(term.Value, place, beside);
     }
 
-    // Caches the last term per position, because a join pattern repeats its constants for every row.
-    long? NumberOf(Term? term, int place)
+    // The patterns of a join repeat their constants for every row.
+    long? NumberOf(Term? term)
     {
         if (term is null || term.Source == this)
             return term?.Number;
-        ref var last = ref _lastAt[place];
-        if (!ReferenceEquals(last.Term, term))
-            last = (term, _numbering.Of(term));
-        return last.Number;
+        ref var cached = ref _constants[term.GetHashCode() & (ConstantsMax - 1)];
+        if (term.Equals(cached.Term))
+            return cached.Number;
+        var number = _numbering.Of(term);
+        if (term.Bytes <= KnownBytesMax)
+            cached = (term, number);
+        return number;
     }
 
     /// <param name="Filter">The filter at snapshot time; a rebuilt one lacks rows removed since.</param>

@@ -13,7 +13,7 @@ sealed class IndexWriter(IReadOnlyList<IndexFile?> files, TermNumbers numbers, C
     /// <summary>How many other files are checked for a hash collision with a new term.</summary>
     const int FilesAskedMax = 8;
 
-    static readonly BatchInserter.Table Terms = new("terms", 2), Quads = new("quads", 5);
+    static readonly BatchInserter.Table Terms = new("terms", 2), Quads = new("quads", 6);
 
     readonly Dictionary<IndexFile, Batch> _batches = [];
     int _bytes;
@@ -34,7 +34,7 @@ sealed class IndexWriter(IReadOnlyList<IndexFile?> files, TermNumbers numbers, C
             batch.Terms.Add(number, packed.ToArray());
             _bytes += EntryBytes + packed.Length;
         });
-        batch.Added.Add((row, !IndexSchema.LiteralOf(statement).IsEmpty));
+        batch.Added.Add((row, IndexSchema.ValueOf(statement), !IndexSchema.LiteralOf(statement).IsEmpty));
     }
 
     public void Remove(IndexFile file, IndexRow row) => BatchOf(file).Removed.Add(row);
@@ -83,11 +83,11 @@ sealed class IndexWriter(IReadOnlyList<IndexFile?> files, TermNumbers numbers, C
         }
         WriteTerms(file, batch);
         var rows = new BatchInserter(connection, Quads);
-        foreach (var (row, hasLiteral) in batch.Added.Order())
+        foreach (var (row, value, hasLiteral) in batch.Added.Order())
         {
             cancel.ThrowIfCancellationRequested();
             file.Filter.Add(row);
-            rows.Add(row.S).Add(row.P).Add(row.O).Add(row.G).Add(hasLiteral ? batch.Terms[row.O] : []);
+            rows.Add(row.S).Add(row.P).Add(row.O).Add(row.G).Add(value).Add(hasLiteral ? batch.Terms[row.O] : []);
         }
         rows.Flush();
         DropUnusedTerms(connection, batch.Removed);
@@ -126,11 +126,12 @@ sealed class IndexWriter(IReadOnlyList<IndexFile?> files, TermNumbers numbers, C
                 DELETE FROM terms WHERE id = ?1
                     AND NOT EXISTS (SELECT 1 FROM quads WHERE s = ?1) AND NOT EXISTS (SELECT 1 FROM quads WHERE o = ?1)
                     AND NOT EXISTS (SELECT 1 FROM quads WHERE p = ?1)
-                    AND NOT EXISTS (SELECT 1 FROM quads WHERE g = ?1 AND g > 0)
+                    AND NOT EXISTS (SELECT 1 FROM quads WHERE g = ?1 AND g <> 0)
                 """, number);
         }
     }
 
     sealed record Batch(
-        List<IndexRow> Removed, List<(IndexRow Row, bool HasLiteral)> Added, Dictionary<long, byte[]> Terms);
+        List<IndexRow> Removed, List<(IndexRow Row, long Value, bool HasLiteral)> Added,
+        Dictionary<long, byte[]> Terms);
 }

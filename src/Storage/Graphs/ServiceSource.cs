@@ -10,7 +10,8 @@ public delegate Task<TableView?> ReadServices();
 
 /// <summary>Adds the service table to the default graph for one query. The table is loaded when a pattern could first
 /// match it, blocking the query's thread.</summary>
-public sealed class ServiceSource(IQuadSource stored, ReadServices read, QueryBudget budget) : IQuadSource
+public sealed class ServiceSource(IQuadSource stored, ReadServices read, QueryBudget budget)
+    : IQuadSource, IIndexedSource
 {
     /// <summary>The service table has no index by object; one is built after this many scans.</summary>
     const int ScansMax = 8;
@@ -39,6 +40,17 @@ public sealed class ServiceSource(IQuadSource stored, ReadServices read, QueryBu
             && TableView.MayMatch(subject, predicate, value)
             ? count + (Table()?.Estimate(subject, predicate, value) ?? 0) : count;
     }
+
+    IEnumerable<Quad> IIndexedSource.MatchRanges(Term predicate, ValueRanges ranges, Term graph)
+        => stored.MatchRanges(predicate, ranges, graph).Concat(ScanTable(predicate, graph));
+
+    IEnumerable<(Term Key, long Count)> IIndexedSource.PartialCounts(Term? predicate, Term graph)
+        => stored.PartialCounts(predicate, graph).Concat(ScanTable(predicate, graph).CountEach(predicate));
+
+    int IIndexedSource.HashOf(Term term) => stored.HashOf(term);
+
+    IEnumerable<Quad> ScanTable(Term? predicate, Term graph)
+        => graph.IsDefaultGraph && TableView.MayMatch(null, predicate, null) ? OfTable(null, predicate, null) : [];
 
     IEnumerable<Quad> OfTable(Term? subject, Term? predicate, Term? value)
     {

@@ -26,6 +26,8 @@ sealed class TermNumbers(byte[] salt)
             throw new InvalidDataException("two terms have the same hash");
     }
 
+    public static Term? Unpack(ReadOnlySpan<byte> packed) => Term.Unpack(Encoding.UTF8.GetString(packed));
+
     /// <summary>Terms are stored as bytes, because some SQLite text functions stop at U+0000.</summary>
     public long Of(Term term) => Of(Encoding.UTF8.GetBytes(term.Pack()));
 

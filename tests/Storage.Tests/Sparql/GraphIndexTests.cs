@@ -65,7 +65,7 @@ public sealed class GraphIndexTests : IDisposable
         Assert.Equal(0, Reopen(shards.View));
         Assert.Equal(10, Reopen(With(shards, 8000, 10).View));
         Assert.Equal(8010, Reopen(new MemoryShards().View));
-        Assert.InRange(Files().Sum(static file => new FileInfo(file).Length), 1, 100_000);
+        Assert.InRange(Files().Sum(static file => new FileInfo(file).Length), 1, 120_000);
     }
 
     [Fact]
@@ -134,6 +134,19 @@ public sealed class GraphIndexTests : IDisposable
         using var after = index.Snapshot();
         AssertHas(before, 400);
         AssertHas(after, 400);
+    }
+
+    [Fact]
+    public void Damage_in_the_value_index_is_detected()
+    {
+        var view = With(new MemoryShards(shardBits: 0), 0, 1).View;
+        Reopen(view);
+        // The value index has the last page, which ends with its only row.
+        var bytes = File.ReadAllBytes(Files()[0]);
+        bytes[^17] ^= 1;
+        File.WriteAllBytes(Files()[0], bytes);
+        Assert.Equal(1, Reopen(view));
+        Assert.Single(_warnings);
     }
 
     [Fact]

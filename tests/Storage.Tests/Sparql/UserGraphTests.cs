@@ -50,10 +50,14 @@ public sealed class UserGraphTests : IAsyncLifetime, IDisposable
             "SELECT * FROM NAMED :secret { GRAPH ?g { ?s ?p ?o } }",
             $"SELECT * {{ GRAPH {GraphRights.Common} {{ ?s ?p ?o }} }}",
             "SELECT * { VALUES ?g { :secret :drop } FILTER EXISTS { GRAPH ?g { ?s ?p ?o } } }",
+            "SELECT * { ?s :p ?o FILTER(?o > 1) }", "SELECT * { GRAPH :secret { ?s :p ?o FILTER(?o > 1) } }",
+            "SELECT (COUNT(*) AS ?n) { ?s ?p ?o }", "SELECT DISTINCT ?o FROM :secret { ?s :p ?o }",
+            $"SELECT DISTINCT ?o FROM {GraphRights.Common} {{ ?s :p ?o }}",
         ];
         var before = await Task.WhenAll(queries.Select(query => AskAsync(Ann, query, explains: true)));
         Assert.Equal($"- <urn:t:b>|{Own} <urn:t:b>|<urn:t:read> <urn:t:c>|<urn:t:both> <urn:t:d>", await AskAsync(Ann));
-        await UpdateAsync(null, "INSERT { :a :p :b, :hidden . GRAPH ?g { :a :p :b, :hidden . :b :p :hidden } } WHERE "
+        await UpdateAsync(null,
+            "INSERT { :a :p :b, :hidden, 2 . GRAPH ?g { :a :p :b, :hidden, 2 . :b :p :hidden } } WHERE "
             + $"{{ VALUES ?g {{ :secret :drop :read-not {GraphRights.GraphOf("id of bob")} {GraphRights.Common} }} }}");
         Assert.Equal(before, await Task.WhenAll(queries.Select(query => AskAsync(Ann, query, explains: true))));
     }

@@ -23,6 +23,7 @@ public sealed class Term : IEquatable<Term>
     const int OverheadBytes = 96;
 
     TermKind _kind;
+    int _hash;
     string? _text;
     string _datatype = "";
     string _language = "";
@@ -101,7 +102,7 @@ public sealed class Term : IEquatable<Term>
         [var sign, ..] when packed.IndexOf(' ', StringComparison.Ordinal) is > 0 and var gap => sign switch
         {
             '@' => Tagged(packed[(gap + 1)..], packed[1..gap]),
-            '#' => Literal(packed[(gap + 1)..], string.Concat(Xsd.Prefix, packed.AsSpan(1..gap))),
+            '#' => Literal(packed[(gap + 1)..], XsdType(packed.AsSpan(1..gap))),
             '^' => Literal(packed[(gap + 1)..], packed[1..gap]),
             _ => null,
         },
@@ -127,10 +128,23 @@ public sealed class Term : IEquatable<Term>
 
     public override bool Equals(object? obj) => Equals(obj as Term);
 
-    public override int GetHashCode() => HashCode.Combine(Text, _language, IsText ? "" : _datatype);
+    public override int GetHashCode()
+        => _hash != 0 ? _hash : _hash = HashCode.Combine(Text, _language, IsText ? "" : _datatype);
 
     /// <summary>As N-Triples writes it.</summary>
     public override string ToString() => TermText.Whole(this);
+
+    // The common datatypes share one string, which also compares faster.
+    static string XsdType(ReadOnlySpan<char> name) => name switch
+    {
+        "integer" => Xsd.Integer,
+        "decimal" => Xsd.Decimal,
+        "double" => Xsd.Double,
+        "boolean" => Xsd.Boolean,
+        "dateTime" => Xsd.DateTime,
+        "date" => Xsd.Date,
+        _ => string.Concat(Xsd.Prefix, name),
+    };
 }
 
 /// <summary>A triple in a graph.</summary>

@@ -13,11 +13,32 @@ sealed class JoinOrder(QueryRun run, Term? graph)
     // Rows for one subject and predicate, for one subject, for one object, and for a path from one node.
     const double PerProperty = 1, PerSubject = 8, PerObject = 16, PerWalk = 64;
 
-    readonly Dictionary<TriplePattern, long> _counts = new(ReferenceEqualityComparer.Instance);
+    /// <summary>How many terms of a filter's list are looked up to estimate the whole list.</summary>
+    const int Samples = 8;
 
-    public long Count(TriplePattern triple) => _counts.TryGetValue(triple, out var count) ? count
-        : _counts[triple]
-            = run.Source.Estimate(triple.Subject.Term, triple.Predicate.Term, triple.Object.Term, graph, Many);
+    readonly Dictionary<Pattern, long> _counts = new(ReferenceEqualityComparer.Instance);
+    readonly Dictionary<GraphPattern, JoinOrder> _inGraphs = new(ReferenceEqualityComparer.Instance);
+
+    public long Count(TriplePattern triple)
+    {
+        if (_counts.TryGetValue(triple, out var count))
+            return count;
+        return _counts[triple] = graph is not null && RangesOf(triple) is { } ranges
+            ? run.Source.MatchRanges(triple.Predicate.Term!, ranges, graph).Take(Many).Count()
+            : Estimate(triple, run.Nothing);
+    }
+
+    /// <summary>Ranks a filter's list by the statements that it selects, since a few terms may match most of a
+    /// graph.</summary>
+    public void Weigh(ValuesPattern list, GroupPattern group)
+    {
+        if (list.Rows.Count < 2)
+            return;
+        var samples = list.Rows.Take(Samples).Select(values => Rows.With(run.Nothing, list.Columns, values)!).ToList();
+        var each = group.Parts.OfType<TriplePattern>().Where(triple => triple.InScope.Has(list.Columns[0]))
+            .Select(triple => samples.Average(row => Estimate(triple, row))).DefaultIfEmpty(1).Min();
+        _counts[list] = (long)(Math.Max(1, each) * list.Rows.Count);
+    }
 
     /// <summary>OPTIONAL, MINUS and BIND keep their places; the others move between them.</summary>
     public IEnumerable<Pattern> Of(IReadOnlyList<Pattern> parts, Variables bound)
@@ -31,6 +52,19 @@ sealed class JoinOrder(QueryRun run, Term? graph)
             rest.RemoveAt(next);
         }
     }
+
+    long Estimate(TriplePattern triple, Term?[] row)
+    {
+        run.Budget.CheckTime();
+        return run.Source.Estimate(
+            triple.Subject.In(row), triple.Predicate.In(row), triple.Object.In(row), graph, Many);
+    }
+
+    ValueRanges? RangesOf(TriplePattern triple)
+        => triple is { Subject.Term: null, Predicate.Term: not null } ? run.Ranges.Of(triple) : null;
+
+    JoinOrder Inside(GraphPattern named)
+        => _inGraphs.TryGetValue(named, out var order) ? order : _inGraphs[named] = new JoinOrder(run, named.Name.Term);
 
     // A cross product comes last, unless it is with a single row.
     (bool IsProduct, double Rows) Rank(Pattern part, Variables bound)
@@ -50,12 +84,13 @@ sealed class JoinOrder(QueryRun run, Term? graph)
                 => Knows(triple.Predicate) ? PerProperty : PerSubject,
             TriplePattern triple when isLinked && Knows(triple.Object) => PerObject,
             TriplePattern triple => Count(triple) is < Many and var few ? few
-                : Many + triple.InScope.ToArray().Length,
+                : Many + (RangesOf(triple) is null ? triple.InScope.ToArray().Length : 0),
             PathPattern path => Knows(path.Subject) || Knows(path.Object) ? PerWalk : Many * PerWalk,
-            ValuesPattern values => isLinked ? PerProperty : Math.Min(Many, values.Rows.Count),
+            ValuesPattern values => isLinked ? PerProperty
+                : Math.Min(Many, _counts.TryGetValue(values, out var weight) ? weight : values.Rows.Count),
             SelectPattern select => isLinked ? PerProperty : Math.Min(Many, select.Limit ?? Many),
             UnionPattern union => union.Branches.Sum(branch => RowsOf(branch, bound)),
-            GraphPattern inner => new JoinOrder(run, inner.Name.Term).RowsOf(inner.Group, bound),
+            GraphPattern inner => Inside(inner).RowsOf(inner.Group, bound),
             GroupPattern group => group.Parts.TakeWhile(static first => first.IsJoined)
                 .Select(first => RowsOf(first, bound)).DefaultIfEmpty(1).Min(),
             _ => 1,

@@ -10,7 +10,7 @@ static class Modifiers
     public static IEnumerable<Term?[]?> Grouped(IEnumerable<Term?[]> rows, SelectPattern select, Scope scope)
     {
         using var memory = new MemoryReservation(scope.Run.Budget);
-        var groups = new OrderedDictionary<Term?[], AggregateAccumulator[]>(Rows.Equality);
+        var groups = new OrderedDictionary<Term?[], AggregateAccumulator[]>(scope.Run.Equality);
         Expression[] keys = [.. select.GroupBy.Select(static key => key.Value)];
         var only = keys.Length == 0 ? Begin([]) : null;
         foreach (var row in rows)
@@ -44,16 +44,15 @@ static class Modifiers
         foreach (var (arrival, row) in rows.Index())
         {
             var values = ValuesOf(keys, row, scope);
-            var rank = new Ranked(Array.ConvertAll(values, SortKey.Of), arrival);
             if (held.Count >= wanted && held.TryPeek(out _, out var last))
             {
-                if (Compare(rank, last, select) > 0)
+                if (!Precedes(values, last, select))
                     continue;
                 memory.Add(-held.Dequeue().Bytes);
             }
             var bytes = Rows.Bytes(row) + Rows.Bytes(values);
             memory.Add(bytes);
-            held.Enqueue((row, bytes), rank);
+            held.Enqueue((row, bytes), new Ranked(Array.ConvertAll(values, SortKey.Of), arrival));
         }
         var sorted = new Stack<Term?[]>(held.Count);
         for (; held.Count > 0; scope.Run.Budget.CheckTime())
@@ -65,7 +64,7 @@ static class Modifiers
     public static IEnumerable<Term?[]> Distinct(IEnumerable<Term?[]> rows, int[] columns, Scope scope)
     {
         using var memory = new MemoryReservation(scope.Run.Budget);
-        var seen = new HashSet<Term?[]>(Rows.Equality);
+        var seen = new HashSet<Term?[]>(scope.Run.Equality);
         foreach (var row in rows)
         {
             var values = Rows.Pick(row, columns);
@@ -92,6 +91,17 @@ static class Modifiers
         for (var i = 0; i < values.Length; i++)
             values[i] = scope.Value(keys[i], row, memory);
         return values;
+    }
+
+    // Most rows differ in the first key, so their other terms are never loaded.
+    static bool Precedes(Term?[] values, Ranked earlier, SelectPattern select)
+    {
+        for (var i = 0; i < values.Length; i++)
+        {
+            if (SortKey.Of(values[i]).CompareTo(earlier.Keys[i]) is not 0 and var order)
+                return select.OrderBy[i].IsDescending ? order > 0 : order < 0;
+        }
+        return false;
     }
 
     static int Compare(Ranked one, Ranked other, SelectPattern select)

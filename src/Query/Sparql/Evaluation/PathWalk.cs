@@ -10,10 +10,11 @@ sealed class PathWalk(Scope scope)
 
     /// <summary>A breadth-first search from these nodes.</summary>
     public static IEnumerable<Term> Reach(
-        QueryBudget budget, IEnumerable<Term> first, Func<Term, IEnumerable<Term>>? next = null)
+        QueryBudget budget, IEnumerable<Term> first, Func<Term, IEnumerable<Term>>? next = null,
+        TermEquality? equality = null)
     {
         using var memory = new MemoryReservation(budget);
-        var (seen, open) = (new HashSet<Term>(), new Queue<Term>());
+        var (seen, open) = (new HashSet<Term>(equality), new Queue<Term>());
         for (var nodes = first; nodes is not null; nodes = open.TryDequeue(out var from) ? next?.Invoke(from) : null)
         {
             foreach (var node in nodes.Where(seen.Add))
@@ -26,14 +27,25 @@ sealed class PathWalk(Scope scope)
         }
     }
 
+    /// <summary>Whether the path can have length zero.</summary>
+    public static bool MayBeEmpty(PropertyPath path) => path switch
+    {
+        InversePath inverse => MayBeEmpty(inverse.Path),
+        SequencePath sequence => sequence.Steps.All(MayBeEmpty),
+        ChoicePath choice => choice.Choices.Any(MayBeEmpty),
+        RepeatedPath repeated => repeated.MayBeEmpty || MayBeEmpty(repeated.Path),
+        _ => false,
+    };
+
     public IEnumerable<Term?[]?> Join(PathPattern pattern, Term?[] row)
     {
         var isBackward = pattern.Subject.In(row) is null && pattern.Object.In(row) is not null;
         var (near, far) = isBackward ? (pattern.Object, pattern.Subject) : (pattern.Subject, pattern.Object);
         // A zero-length path matches any constant, but between two variables only nodes of the graph.
-        var starts = near.In(row) is not { } known ? Reach(Budget, Starts(pattern.Path))
-            : (near.In(scope.Fixed) ?? far.In(scope.Fixed)) is not null || IsNode(known) ? [known]
-            : [];
+        var starts = near.In(row) is not { } known ? Visit(Starts(pattern.Path))
+            : (near.In(scope.Fixed) ?? far.In(scope.Fixed)) is not null || !MayBeEmpty(pattern.Path) || IsNode(known)
+                ? [known]
+                : [];
         return starts.SelectMany(start =>
         {
             var rows = From(start, pattern.Path, isBackward)
@@ -42,6 +54,9 @@ sealed class PathWalk(Scope scope)
             return pattern.Path is RepeatedPath && far.In(row) is not null ? rows.Take(1) : rows;
         });
     }
+
+    IEnumerable<Term> Visit(IEnumerable<Term> first, Func<Term, IEnumerable<Term>>? next = null)
+        => Reach(Budget, first, next, scope.Run.Equality);
 
     bool IsNode(Term term) => scope.Match(term, null, null).Any() || scope.Match(null, null, term).Any();
 
@@ -68,8 +83,8 @@ sealed class PathWalk(Scope scope)
             ChoicePath choice => choice.Choices.SelectMany(one => From(node, one, isBackward)),
             SequencePath { Steps: var steps } => Rows.Nest(node, steps.Count,
                 (step, from) => From(from, steps[isBackward ? steps.Count - 1 - step : step], isBackward)),
-            RepeatedPath { MayRepeat: false } once => Reach(Budget, From(node, once.Path, isBackward).Prepend(node)),
-            RepeatedPath many => Reach(Budget, many.MayBeEmpty ? [node] : From(node, many.Path, isBackward),
+            RepeatedPath { MayRepeat: false } once => Visit(From(node, once.Path, isBackward).Prepend(node)),
+            RepeatedPath many => Visit(many.MayBeEmpty ? [node] : From(node, many.Path, isBackward),
                 from => From(from, many.Path, isBackward)),
             _ => throw new System.Diagnostics.UnreachableException(),
         };

@@ -31,12 +31,14 @@ sealed class PlanText(IReadOnlyList<string> names)
 
     public string Of(PathPattern path) => $"{Of(path.Subject)} {Of(path.Path)} {Of(path.Object)}";
 
-    public string Of(TriplePattern triple, Variables bound, long count)
+    public string Of(TriplePattern triple, Variables bound, long count, bool hasRanges)
     {
         (string Name, TermOrVariable Place)[] places
             = [("subject", triple.Subject), ("predicate", triple.Predicate), ("object", triple.Object)];
         var known = string.Join(" and ",
             places.Where(one => (one.Place.Variables - bound).IsEmpty).Select(static one => one.Name));
+        if (hasRanges && known == "predicate")
+            known += " and value range";
         var isProduct = count > 1 && !bound.IsEmpty && (triple.InScope & bound).IsEmpty;
         return $"{string.Join(' ', places.Select(one => Of(one.Place)))}  ({(known.Length > 0 ? "by " : "scan")}{known}"
             + $"; {count}{(count < JoinOrder.Many ? "" : " or more")} stored{(isProduct ? "; a product" : "")})";

@@ -14,10 +14,11 @@ sealed class Planner(QueryRun run, Term? graph)
     /// <summary>Plans a SELECT without the final projection.</summary>
     public Step Select(SelectPattern select)
     {
-        var plan = Group(select is { IsGrouped: false, Values: { } early }
+        var counted = IndexCounts.Plan(select, _text);
+        var plan = counted ?? Group(select is { IsGrouped: false, Values: { } early }
             ? new GroupPattern([early, select.Where], [])
             : select.Where, default);
-        if (select.IsGrouped)
+        if (select.IsGrouped && counted is null)
         {
             Then(() => "group " + string.Join(", ",
                     select.GroupBy.Select(_text.Of).Concat(select.Aggregates.Select(_text.Of))),
@@ -58,12 +59,9 @@ sealed class Planner(QueryRun run, Term? graph)
     {
         var own = OwnVariables(group);
         var (steps, certain) = (new List<Step>(), default(Variables));
-        var filters = group.Filters.SelectMany(Conjuncts).ToList();
+        var (lookups, filters) = PushFilters(group, own);
         bound -= own;
-        // FILTER(?name = "k") is a lookup.
-        var sought = filters.Select(Sought).OfType<ValuesPattern>()
-            .Where(one => (one.Certain - (group.Certain - own)).IsEmpty);
-        foreach (var part in _order.Of([.. sought.DistinctBy(one => one.Certain), .. group.Parts], bound))
+        foreach (var part in _order.Of([.. lookups, .. group.Parts], bound))
         {
             steps.Add(Part(part, bound));
             (bound, certain) = (bound | part.InScope, certain | part.Certain);
@@ -95,15 +93,6 @@ sealed class Planner(QueryRun run, Term? graph)
     static bool IsRandom(Expression expression)
         => expression is Call call && (call.Function.IsRandom || call.Arguments.Any(IsRandom));
 
-    /// <summary>Turns an equality filter into a lookup. Valid only for IRIs and strings, since 1 equals 1.0.</summary>
-    static ValuesPattern? Sought(Expression filter)
-        => filter is Call { Function.Name: "=" or "SAMETERM", Arguments: var sides }
-            && sides.OfType<VariableUse>().FirstOrDefault() is { } use
-            && sides.OfType<Constant>().FirstOrDefault()?.Term is { } term
-            && (term.Kind == TermKind.Iri || term.IsText)
-                ? new ValuesPattern([use.Variable], [[term]])
-                : null;
-
     static Step Joined(List<Step> steps, params int[] own)
     {
         return steps.Count == 1 && own.Length == 0 ? steps[0] : new Step(() => "join", (row, scope) =>
@@ -120,14 +109,35 @@ sealed class Planner(QueryRun run, Term? graph)
             => Rows.Nest(start, steps.Count, (step, row) => steps[step].Run(row, scope));
     }
 
-    static IEnumerable<Term?[]?> Match(TriplePattern triple, Term?[] row, Scope scope)
+    static IEnumerable<Term?[]?> Match(TriplePattern triple, ValueRanges? ranges, Term?[] row, Scope scope)
     {
         var (subject, predicate, value) = triple;
-        foreach (var quad in scope.Match(subject.In(row), predicate.In(row), value.In(row)))
+        var quads = ranges is not null && (subject.In(row) ?? value.In(row)) is null && predicate.In(row) is { } known
+            ? scope.MatchRanges(known, ranges)
+            : scope.Match(subject.In(row), predicate.In(row), value.In(row));
+        foreach (var quad in quads)
         {
             yield return Rows.With(row, [subject.Variable, predicate.Variable, value.Variable],
                 [quad.Subject, quad.Predicate, quad.Object]);
         }
+    }
+
+    /// <returns>The VALUES that replace filters, and the filters that remain.</returns>
+    (List<Pattern> Lookups, List<Expression> Filters) PushFilters(GroupPattern group, Variables own)
+    {
+        run.Ranges.Push(group);
+        var (lookups, filters) = (new List<Pattern>(), new List<Expression>());
+        foreach (var filter in group.Filters.SelectMany(Conjuncts))
+        {
+            if (LookupFilters.Rewrite(filter, group, own) is not { } list)
+            {
+                filters.Add(filter);
+                continue;
+            }
+            _order.Weigh(list, group);
+            lookups.Add(list);
+        }
+        return (lookups, filters);
     }
 
     Step Part(Pattern part, Variables bound)
@@ -135,9 +145,7 @@ sealed class Planner(QueryRun run, Term? graph)
         run.Budget.CheckTime();
         return part switch
         {
-            TriplePattern triple => new Step(() => "match " + _text.Of(triple, bound, _order.Count(triple)),
-                (row, scope) => Match(triple, row, scope))
-            { MakesRows = true },
+            TriplePattern triple => Triple(triple, bound),
             PathPattern path
                 => new Step(() => "walk " + _text.Of(path), (row, scope) => new PathWalk(scope).Join(path, row)),
             GroupPattern group => Group(group, bound),
@@ -154,6 +162,14 @@ sealed class Planner(QueryRun run, Term? graph)
         };
     }
 
+    Step Triple(TriplePattern triple, Variables bound)
+    {
+        var ranges = run.Ranges.Of(triple);
+        return new Step(() => "match " + _text.Of(triple, bound, _order.Count(triple), ranges is not null),
+            (row, scope) => Match(triple, ranges, row, scope))
+        { MakesRows = true };
+    }
+
     Step Union(UnionPattern union, Variables bound)
     {
         Step[] branches = [.. union.Branches.Select(branch => Group(branch, bound))];
@@ -163,6 +179,7 @@ sealed class Planner(QueryRun run, Term? graph)
     // Its filters see the row that it extends.
     Step Optional(GroupPattern group, Variables bound)
     {
+        run.Ranges.Push(group);
         var inner = Joined([Group(new GroupPattern(group.Parts, []), bound),
             .. group.Filters.Select(filter => Filter(filter, bound | group.InScope))]);
         return new Step(() => "optional", (row, scope) => inner.Run(row, scope).DefaultIfEmpty(row), inner);
@@ -178,18 +195,9 @@ sealed class Planner(QueryRun run, Term? graph)
     Step Graph(GraphPattern pattern, Variables bound)
     {
         var inner = new Planner(run, pattern.Name.Term).Group(pattern.Group, bound);
-        var triples = pattern.Group.Parts.OfType<TriplePattern>().ToList();
-        return new Step(() => "graph " + _text.Of(pattern.Name), (row, scope) => Candidates(row).SelectMany(name
+        var graphs = new GraphCandidates(run, pattern);
+        return new Step(() => "graph " + _text.Of(pattern.Name), (row, scope) => graphs.For(row).SelectMany(name
             => inner.Run(Rows.With(row, [pattern.Name.Variable], [name])!, scope with { Graphs = [name] })), inner);
-
-        // Narrows the graphs to visit: there may be thousands, and few mention a given node.
-        IEnumerable<Term> Candidates(Term?[] row)
-            => pattern.Name.In(row) is { } name
-                ? run.Named?.Contains(name) ?? (triples.Count > 0 || run.Source.Has(name)) ? [name] : []
-                : run.Named ?? ((triples.Find(one => one.Subject.In(row) is not null)
-                    ?? triples.Find(one => one.Object.In(row) is not null)) is { } triple
-                    ? run.Source.Graphs(triple.Subject.In(row), triple.Predicate.In(row), triple.Object.In(row))
-                    : run.Source.Graphs());
     }
 
     Step Bind(IReadOnlyList<BindPattern> binds, Variables bound)

@@ -33,6 +33,13 @@ sealed class QueryRun(
     /// <summary>The graphs that GRAPH may name; null for all.</summary>
     public IReadOnlyList<Term>? Named => _dataset.Named;
 
+    /// <summary>The same graphs as <see cref="Named"/>.</summary>
+    public HashSet<Term>? NamedSet => field ??= Named?.ToHashSet<Term>(Equality);
+
+    public TermEquality Equality => field ??= new TermEquality(source);
+
+    public RangeFilters Ranges => field ??= new RangeFilters(this);
+
     public Scope Top => field ??= new Scope(this, _dataset.Default, Nothing);
 
     public Planner Planner => new(this, _dataset.Default is [var only] ? only : null);

@@ -12,6 +12,10 @@ sealed record Scope(QueryRun Run, IReadOnlyList<Term> Graphs, Term?[] Fixed)
     public IEnumerable<Quad> Match(Term? subject, Term? predicate, Term? value)
         => Graphs is [var only] ? Run.Source.Match(subject, predicate, value, only) : Merged(subject, predicate, value);
 
+    /// <inheritdoc cref="IIndexedSource.MatchRanges"/>
+    public IEnumerable<Quad> MatchRanges(Term predicate, ValueRanges ranges)
+        => Merged(graph => Run.Source.MatchRanges(predicate, ranges, graph));
+
     /// <summary>Null for an error.</summary>
     public Term? Value(Expression expression, Term?[] row)
     {
@@ -39,16 +43,24 @@ sealed record Scope(QueryRun Run, IReadOnlyList<Term> Graphs, Term?[] Fixed)
         return value;
     }
 
-    // A triple that several graphs have comes from the first of them.
     IEnumerable<Quad> Merged(Term? subject, Term? predicate, Term? value)
-    {
-        return Graphs.SelectMany((graph, before) => In(graph, subject, predicate, value).Where(
-            quad => !Graphs.Take(before).Any(other => In(other, quad.Subject, quad.Predicate, quad.Object).Any())));
+        => Merged(graph => Run.Source.Match(subject, predicate, value, graph));
 
-        IEnumerable<Quad> In(Term graph, Term? s, Term? p, Term? o)
+    // A triple that several graphs have comes from the first of them.
+    IEnumerable<Quad> Merged(Func<Term, IEnumerable<Quad>> match) => Graphs.SelectMany((graph, before) =>
+    {
+        Run.Budget.CheckTime();
+        return match(graph).Where(quad => !IsInFirst(before, quad));
+    });
+
+    bool IsInFirst(int graphs, Quad quad)
+    {
+        for (var i = 0; i < graphs; i++)
         {
             Run.Budget.CheckTime();
-            return Run.Source.Match(s, p, o, graph);
+            if (Run.Source.Match(quad.Subject, quad.Predicate, quad.Object, Graphs[i]).Any())
+                return true;
         }
+        return false;
     }
 }
