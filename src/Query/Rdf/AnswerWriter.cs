@@ -38,9 +38,10 @@ public static partial class AnswerWriter
     {
         var pages = Pages(rows, static row => 64 + row.Sum(static term => term?.Bytes ?? 0)).DefaultIfEmpty([])
             .Select(page => Saved(Results(columns, page), format));
-        if (format == RdfFormat.Json) Join(pages, "\"bindings\": [", "]", ",", output);
+        if (format == RdfFormat.Json) JsonRows.Write(columns, rows, output);
         else if (format == RdfFormat.Xml) Join(pages, "<results>", "</results>", "", output);
         else if (format == RdfFormat.Csv) Separated(columns, rows, CsvField, ",", "\r\n", output);
+        else if (format == RdfFormat.Spreadsheet) Separated(columns, rows, SpreadsheetField, ",", "\r\n", output);
         else Separated(columns.Select(static name => "?" + name), rows, new Exact().Format, "\t", "\n", output);
     }
 
@@ -84,15 +85,14 @@ public static partial class AnswerWriter
         return results;
     }
 
-    // Converts the library's SPARQL 1.0 output to 1.1. User text cannot match, since both formats escape its quotes.
+    // Converts the library's SPARQL 1.0 output to 1.1. User text cannot match, since its quotes are escaped.
     static string Saved(SparqlResultSet results, RdfFormat format)
     {
         using var text = new Utf8Text { NewLine = "\n" };
         if (format == RdfFormat.Json) new SparqlJsonWriter().Save(results, text);
         else new SparqlXmlWriter().Save(results, text);
-        return Nodes.Unwrapped(StringDatatype.Replace(text.ToString(), "")
-            .Replace("\"type\": \"typed-literal\"", "\"type\": \"literal\"", StringComparison.Ordinal),
-            format == RdfFormat.Json ? InJson : InXml);
+        return Nodes.Unwrapped(text.ToString().Replace($" datatype=\"{Xsd.String}\"", "", StringComparison.Ordinal),
+            InXml);
     }
 
     // The library treats "&lt;" in a literal as already escaped, and embeds XML or JSON literals as markup.
@@ -123,13 +123,15 @@ public static partial class AnswerWriter
             output.Write(string.Join(between, row.Select(term => term is null ? "" : field(term))) + end);
     }
 
-    // Prevents spreadsheet formula injection. CSV loses datatypes anyway; the other formats stay exact.
-    static string CsvField(Term term)
+    static string CsvField(Term term) => new CsvFormatter().Format(
+        Nodes.Of(Term.Literal(term.Kind == TermKind.Blank ? term.ToString() : term.Text)));
+
+    // Prevents formula injection.
+    static string SpreadsheetField(Term term)
     {
-        var text = term.Kind == TermKind.Blank ? term.ToString() : term.Text;
-        var isFormula = text.TrimStart() is ['=' or '+' or '-' or '@', _, ..]
-            && !double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out _);
-        return new CsvFormatter().Format(Nodes.Of(Term.Literal(isFormula ? "'" + text : text)));
+        var isFormula = term.Text.TrimStart() is ['=' or '+' or '-' or '@', _, ..]
+            && !double.TryParse(term.Text, NumberStyles.Float, CultureInfo.InvariantCulture, out _);
+        return CsvField(isFormula ? Term.Literal("'" + term.Text) : term);
     }
 
     // N-Triples is Turtle too.
@@ -187,9 +189,6 @@ public static partial class AnswerWriter
 
     [GeneratedRegex(@"[\x00-\x08\x0B\x0C\x0E-\x1F\uFFFE\uFFFF]")]
     static partial Regex NotXml { get; }
-
-    [GeneratedRegex($"(?:,\n *\"datatype\": | datatype=)\"{Xsd.String}\"")]
-    static partial Regex StringDatatype { get; }
 
     [GeneratedRegex(@"[A-Za-z_][A-Za-z0-9_-]*\z", RegexOptions.RightToLeft)]
     static partial Regex ElementName { get; }
