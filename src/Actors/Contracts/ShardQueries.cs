@@ -33,7 +33,11 @@ public sealed record AuthorVersion(Bytes32 Author, ulong Sequence);
 /// <param name="ShardId">Only this shard; null for all.</param>
 /// <param name="TypePrefix">Only atoms whose type begins with it; may be empty.</param>
 /// <param name="Limit">1 to 10,000.</param>
-public sealed record ListAtoms(uint? ShardId, string TypePrefix, int Limit);
+public sealed record ListAtoms(uint? ShardId, string TypePrefix, int Limit)
+{
+    /// <summary>Only atoms whose address begins with these hex digits, at most 64.</summary>
+    internal string AddressPrefix { get; init; } = "";
+}
 
 public sealed record AtomList(IReadOnlyList<AtomInfo> Items, bool IsTruncated);
 

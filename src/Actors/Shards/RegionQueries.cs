@@ -41,16 +41,31 @@ static class RegionQueries
             => answers.Select(answer => answer.Items[blob]).Aggregate(BlobStanding.Unknown, BlobStandingRules.Merge);
     }
 
-    public static async Task<AtomList> AtomsAsync(IReadOnlyList<IActorRef> shards, ListAtoms list)
+    public static async Task<AtomList> AtomsAsync(IReadOnlyList<(uint Number, IActorRef Actor)> shards, ListAtoms list)
     {
         var items = new List<AtomInfo>();
-        var more = false;
-        foreach (var shard in shards)
+        foreach (var (number, shard) in shards)
         {
-            var page = await shard.Ask<AtomList>(new GetAtoms(list.TypePrefix, list.Limit - items.Count), Patience);
+            var rest = list with { Limit = list.Limit - items.Count };
+            var page = rest.AddressPrefix.Length == 0
+                ? await shard.Ask<AtomList>(new GetAtoms(rest.TypePrefix, rest.Limit), Patience)
+                : await SearchAsync(number, shard, rest);
             items.AddRange(page.Items);
-            more |= page.IsTruncated;
+            if (page.IsTruncated)
+                return new AtomList(items, IsTruncated: true);
         }
-        return new AtomList(items, more);
+        return new AtomList(items, IsTruncated: false);
+    }
+
+    // The search may read all keys, so it runs on the immutable map and blocks neither the shard nor the region.
+    static async Task<AtomList> SearchAsync(uint number, IActorRef shard, ListAtoms list)
+    {
+        var answer = await shard.Ask<object>(new GetAtomMap(number), Patience)
+            .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.ForceYielding);
+        var atoms = answer as AtomMap ?? throw new AskTimeoutException($"shard {number} is busy");
+        var found = AtomListing.Take(atoms, list.TypePrefix, list.AddressPrefix, list.Limit + 1);
+        var page = await shard.Ask<AtomList>(
+            new DescribeAtoms([.. found.Take(list.Limit).Select(static atom => atom.Key)]), Patience);
+        return page with { IsTruncated = found.Count > list.Limit };
     }
 }

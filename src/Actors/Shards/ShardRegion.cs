@@ -393,7 +393,7 @@ public sealed class ShardRegion : ReceiveActor, IWithTimers, IWithUnboundedStash
         Receive<ListAtoms>(message =>
         {
             var asked = Serving.Placement.Numbers.Where(one => (message.ShardId ?? one) == one && Serving.IsThere(one));
-            _ = RegionQueries.AtomsAsync([.. asked.Select(one => Serving[one].Actor)], message).PipeTo(Sender);
+            _ = RegionQueries.AtomsAsync([.. asked.Select(one => (one, Serving[one].Actor))], message).PipeTo(Sender);
         });
         Receive<GetShardChange>(_ => Sender.Tell(_reshard.Progress(Serving.Placement, _stage, _head)));
         Receive<ChangeShards>(message => _ = ReshardRequest.MeasureAsync(Self, message).PipeTo(Self, Sender,

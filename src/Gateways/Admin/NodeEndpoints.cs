@@ -13,7 +13,6 @@ sealed class NodeEndpoints(AdminContext context) : ICommandPalette
     const int FramesMax = 256;
     const int HistoryMax = 3600;
     const int AtomsMax = 1000;
-    const int AtomsScannedMax = 10_000;
 
     public string Name => "node";
 
@@ -115,10 +114,9 @@ sealed class NodeEndpoints(AdminContext context) : ICommandPalette
         var prefix = http.Request.Query["prefix"].ToString().ToLowerInvariant();
         if (prefix.Length > 64 || !prefix.All(char.IsAsciiHexDigitLower))
             throw AdminException.BadRequest("prefix must be the start of an address: up to 64 hex digits");
-        var list = await AskAsync<AtomList>(context.Actors.Shards, new ListAtoms(
-            null, http.Request.Query["type"].ToString(), prefix.Length == 0 ? limit : AtomsScannedMax));
-        var items = list.Items.Select(AdminViews.AtomOf)
-            .Where(atom => atom.Address.StartsWith(prefix, StringComparison.Ordinal)).Take(limit).ToArray();
+        var list = await AskAsync<AtomList>(context.Actors.Shards,
+            new ListAtoms(null, http.Request.Query["type"].ToString(), limit) { AddressPrefix = prefix });
+        var items = list.Items.Select(AdminViews.AtomOf).ToArray();
         await AdminReply.JsonAsync(http, new ItemList<AtomView>(items), AdminJson.Default.Atoms);
     }
 

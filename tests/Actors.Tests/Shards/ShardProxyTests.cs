@@ -132,5 +132,11 @@ public sealed class ShardProxyTests
         }
         var atoms = await node.AskShardsAsync<AtomList>(new ListAtoms(null, Vocabulary.File, 1_000));
         Assert.Equal(Files * buckets.Length, atoms.Items.Count);
+        foreach (var address in atoms.Items.DistinctBy(static atom => atom.ShardId).Select(static atom => atom.Address))
+        {
+            var found = await node.AskShardsAsync<AtomList>(
+                new ListAtoms(null, Vocabulary.File, 10) { AddressPrefix = address.ToString()[..63] });
+            Assert.Equal(address, Assert.Single(found.Items).Address);
+        }
     }
 }

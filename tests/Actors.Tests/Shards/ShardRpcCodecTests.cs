@@ -23,6 +23,7 @@ public sealed class ShardRpcCodecTests
             3, [new SetValue(Atom, 2, One, Value.OfText("x")), new RemoveAtom(Atom, 1)], [new BlobRef(One, 9)]),
         new WriteOps(3, [], [], Expires: TimeSpan.FromMilliseconds(-5)),
         new WriteExpired(),
+        new DescribeAtoms([Atom]),
         new VerifyLogs([new LogEnd(One, 7, One)], TimeSpan.FromSeconds(3)),
         new RemoteRequest(One, new GetBatches(1, One, 5, 100)),
         new EntryCommitted(null, 0),

@@ -144,7 +144,7 @@ static class RouteCatalog
         const string Form = "application/x-www-form-urlencoded";
         var stored = GraphJson.Default.StoredView;
         RouteBody[] rdf = [.. RdfFormat.OfTriples.Select(one => one.MediaTypes[0])];
-        RouteBody[] results = [.. RdfFormat.OfRows.Select(one => one.MediaTypes[0]), .. rdf, "text/plain"];
+        RouteBody[] results = [.. RdfFormat.OfRows.Select(one => one.MediaTypes[0]).Distinct(), .. rdf, "text/plain"];
         var timeout = new RouteParameter("timeout", "A time limit in seconds.", JsonSchemas.Typed("number"));
         var baseIri = Text("base", "The base for relative IRIs.");
         var format = Text("format", "The response format, such as `json` or `nq`. It overrides the Accept header.");
@@ -185,7 +185,7 @@ static class RouteCatalog
                     Text("store", "The class of a key-value store, such as `urn:data:kv`. Default: all subjects.")),
             Route("GET hypergraph/atoms", "List atoms", Json.Atoms).With(
                 Text("type", "Only atoms whose type has this prefix."), Limit("limit", 1000, 100),
-                Text("prefix", "Only addresses with these leading hex digits, among the first 10,000 atoms.")),
+                Text("prefix", "Only addresses with these leading hex digits.")),
             Route("GET hypergraph/atom", "Look up atoms by address", LookupJson.Default.AtomSheets)
                 .With(Text("address", "The first 16 to 64 hex digits of an address.").Required()),
             Route("POST hypergraph/oblivious", "Exchange one oblivious lookup message", LookupJson.Default.ByteArray)

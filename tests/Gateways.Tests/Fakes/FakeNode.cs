@@ -253,7 +253,9 @@ sealed class FakeNode : IAsyncDisposable
             Receive<ChangeShards>(wish => Sender.Tell(wish.IsSplit
                 ? new ShardChange(Of(2, 0), Of(3, 1), ShardChangeStep.Asked)
                 : new ShardsStay("not now", "later")));
-            Receive<ListAtoms>(question => Sender.Tell(new AtomList([.. Enumerable.Range(0, 5).Take(question.Limit)
+            Receive<ListAtoms>(question => Sender.Tell(new AtomList([.. Enumerable.Range(0, 5)
+                .Where(i => Hash(i).ToString().StartsWith(question.AddressPrefix, StringComparison.Ordinal))
+                .Take(question.Limit)
                 .Select(i => new AtomInfo(3, "vertex", Hash(i), "urn:quilactors:os#Block", 0, true, 0,
                     new Dictionary<string, string> { ["BlockNumber"] = $"{i}" }))], false)));
         }

@@ -140,5 +140,8 @@ sealed record GetShardInfo;
 
 sealed record GetAtoms(string TypePrefix, int Limit);
 
+/// <summary>To a shard. Answer: an <see cref="AtomList"/> of those that are still alive.</summary>
+sealed record DescribeAtoms(IReadOnlyList<AtomKey> Keys);
+
 /// <summary>To a shard that receives no new requests: stop when the pending ones have finished.</summary>
 sealed record LeaveShard;

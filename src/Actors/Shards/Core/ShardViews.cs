@@ -1,6 +1,5 @@
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Hypergraph;
-using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Hypergraph.Replication;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Wire;
@@ -10,9 +9,6 @@ namespace QuilActors.Actors.Shards;
 /// <summary>Builds the descriptions of a shard for inspection and the admin API.</summary>
 static class ShardViews
 {
-    /// <summary>For a shard with more atoms, a listing is a sample rather than the lowest keys.</summary>
-    const int SortedMax = 20_000;
-
     /// <summary>A shard that does not run at this node now.</summary>
     public static ShardInfo NotHere(ShardName name)
         => new(name.Number, name.Address, 0, 0, 0, 0, default, default, 0, [], [], 0);
@@ -76,15 +72,19 @@ static class ShardViews
 
     public static AtomList AtomsOf(ShardReplica replica, GetAtoms query)
     {
-        var filter = Statements.Type.StartsWith(query.TypePrefix, StringComparison.Ordinal)
-            ? AtomFilter.All
-            : AtomFilter.NoStatements;
-        var found = replica.State.Atoms.All(filter).Where(atom => atom.IsAlive
-                && atom.Content!.TypeIri.StartsWith(query.TypePrefix, StringComparison.Ordinal))
-            .Take(Math.Max(query.Limit + 1, SortedMax)).OrderBy(static atom => atom.Key).ToList();
-        return new AtomList([.. found.Take(query.Limit).Select(atom => new AtomInfo(replica.Shard.Number,
+        var found = AtomListing.Take(replica.State.Atoms, query.TypePrefix, "", query.Limit + 1);
+        return new AtomList(Describe(replica, found.Take(query.Limit)), found.Count > query.Limit);
+    }
+
+    public static AtomList AtomsOf(ShardReplica replica, DescribeAtoms query)
+    {
+        var found = query.Keys.Select(replica.State.Find).OfType<AtomHistory>().Where(static atom => atom.IsAlive);
+        return new AtomList(Describe(replica, found), IsTruncated: false);
+    }
+
+    static AtomInfo[] Describe(ShardReplica replica, IEnumerable<AtomHistory> atoms)
+        => [.. atoms.Select(atom => new AtomInfo(replica.Shard.Number,
             atom.Key.Kind == AtomKind.Vertex ? "vertex" : "hyperedge", atom.Key.Id.Data, atom.Content!.TypeIri,
             atom.Content.Incarnation, replica.State.IsVisible(atom.Key), atom.Content.Members.Count,
-            OsSchema.Describe(atom.Content, atom.Get)))], found.Count > query.Limit);
-    }
+            OsSchema.Describe(atom.Content, atom.Get)))];
 }

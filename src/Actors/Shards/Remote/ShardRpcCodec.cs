@@ -45,7 +45,7 @@ static class ShardRpcCodec
         typeof(WriteOps), typeof(RemoteRequest), typeof(ProveStorage), typeof(FindStandings), typeof(FindHolders),
         typeof(GetShardInfo), typeof(GetAtoms), typeof(GetShardLogState), typeof(InstallBasePage), typeof(CarryOps),
         typeof(SendRequest), typeof(SubmitRequest), typeof(FindMissing), typeof(FetchBlobs), typeof(PushBlobs),
-        typeof(RepairBlob), typeof(VerifyLogs),
+        typeof(RepairBlob), typeof(VerifyLogs), typeof(DescribeAtoms),
     ];
 
     static readonly Type[] All =

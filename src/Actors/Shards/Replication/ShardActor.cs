@@ -669,6 +669,7 @@ sealed class ShardActor : ShardJournal, IWithTimers, IInspectable, IStateHash
         Command<GetShardInfo>(_ => Sender.Tell(
             ShardViews.InfoOf(_replica, _entries.Proposer, _plan, _members, Own, _lease.Epoch)));
         Command<GetAtomMap>(_ => Sender.Tell(_replica.State.Atoms));
+        Command<DescribeAtoms>(message => Sender.Tell(ShardViews.AtomsOf(_replica, message)));
         Command<GetAtoms>(message => Sender.Tell(ShardViews.AtomsOf(_replica, message)));
     }
 
