@@ -27,6 +27,9 @@ public sealed class RdfFormat
 
     public static RdfFormat Csv { get; } = new(["csv"], "text/csv");
 
+    /// <summary>CSV in which text that a spreadsheet would run as a formula has a leading apostrophe.</summary>
+    public static RdfFormat Spreadsheet { get; } = new(["spreadsheet"], "text/csv");
+
     public static RdfFormat Tsv { get; } = new(["tsv"], "text/tab-separated-values");
 
     /// <summary>The first format in each of these lists is the default.</summary>
@@ -34,7 +37,7 @@ public sealed class RdfFormat
 
     public static IReadOnlyList<RdfFormat> OfQuads { get; } = [NQuads, TriG, JsonLd];
 
-    public static IReadOnlyList<RdfFormat> OfRows { get; } = [Json, Xml, Csv, Tsv];
+    public static IReadOnlyList<RdfFormat> OfRows { get; } = [Json, Xml, Csv, Tsv, Spreadsheet];
 
     /// <summary>File extensions and format names, the most common first.</summary>
     public IReadOnlyList<string> Names { get; }
