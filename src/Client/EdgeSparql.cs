@@ -13,6 +13,8 @@ static class EdgeSparql
     /// <summary>A pattern that binds <c>?e</c> to one page of the matching edges.</summary>
     public static string Page(EdgeFilter filter)
     {
+        ArgumentOutOfRangeException.ThrowIfNegative(filter.Limit);
+        ArgumentOutOfRangeException.ThrowIfNegative(filter.Offset);
         var ofClass = filter.Class is null ? "" : $"?e a {RecordShape.IriOf(filter.Class)} .";
         var role = filter.Role is null ? "?role" : $"{RecordShape.IriOf(filter.Role)}";
         var member = filter.Member is null ? "?member" : $"{RecordShape.IriOf(filter.Member)}";

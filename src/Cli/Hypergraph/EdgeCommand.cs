@@ -13,7 +13,16 @@ sealed class EdgeCommand(CliContext context)
     public Command Build()
         => Verb.Group("edge", "Create, change and find hyperedges", Put(), Get(), Change(), Remove(), List());
 
-    public static void Print(Printer print, List<Hyperedge> edges) => print.List(
+    public static async Task ListAsync(
+        CliContext cli, ParseResult parsed, Hyperedges edges, EdgeFilter filter, CancellationToken cancel)
+    {
+        var page = await edges.ListAsync(filter, cancel);
+        Print(cli.Printer(parsed), page);
+        if (page.Count == filter.Limit)
+            cli.Say(parsed, $"there may be more; `quil hg edge ls` continues with --skip {filter.Offset + page.Count}");
+    }
+
+    static void Print(Printer print, List<Hyperedge> edges) => print.List(
         edges.ConvertAll(EdgeView.Of), EdgeJson.Default.EdgeView,
         new("EDGE", edge => EdgeText.Short(edge.Iri)), new("CLASS", edge => EdgeText.Short(edge.Class)),
         new("COUNT", edge => $"{edge.Members.Count}", Right: true), new("MEMBERS", edge => Summary(edge.Members)));
@@ -104,7 +113,7 @@ sealed class EdgeCommand(CliContext context)
                 Limit = parsed.GetValue(limit),
                 Offset = parsed.GetValue(skip),
             };
-            Print(context.Printer(parsed), await graph.Edges.ListAsync(filter, cancel));
+            await ListAsync(context, parsed, graph.Edges, filter, cancel);
         }, type, member, role, limit, skip);
     }
 

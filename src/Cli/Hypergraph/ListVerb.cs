@@ -25,8 +25,8 @@ static class ListVerb
             using var graph = new Graph(new NodeGraph(admin));
             if (parsed.GetValue(edges))
             {
-                EdgeCommand.Print(print, await EdgeLocation.EdgesOf(graph, parsed.GetValue(named))
-                    .ListAsync(new EdgeFilter { Limit = parsed.GetValue(limit) }, cancel));
+                await EdgeCommand.ListAsync(context, parsed, EdgeLocation.EdgesOf(graph, parsed.GetValue(named)),
+                    new EdgeFilter { Limit = parsed.GetValue(limit) }, cancel);
                 return;
             }
             // Atoms are listed as the admin, whose default graph differs from a user's.
