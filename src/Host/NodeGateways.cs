@@ -71,7 +71,7 @@ sealed class NodeGateways(
         var logs = Own(LoggerFactory.Create(builder => builder
             .SetMinimumLevel(Microsoft.Extensions.Logging.LogLevel.Warning).AddProvider(new ServerLog(system))));
         var rootKey = new RootAccessKey(AccessKey.Read(settings.Node.AccessKeyFile));
-        var graphs = GraphSetup.Open(settings.Node.Data, settings.Hg.Query, ports, actors.Shards, system);
+        var graphs = GraphSetup.Open(settings.Node.Data, settings.Hg.Query, ports, actors.Shards, actors.Files, system);
         onStop(graphs.DisposeAsync);
         return new NodeServices(actors.Files, new FilesClient(AskFilesAsync) { System = system },
             ServicesClient.Of(actors.Files, new(ports.Genesis.FirstFilter, ports.ClusterKey)), graphs, rootKey,

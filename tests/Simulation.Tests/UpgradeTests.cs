@@ -13,10 +13,12 @@ namespace QuilActors.Simulation.Tests;
 /// <summary>Four whole nodes raise their level.</summary>
 public sealed class UpgradeTests : IDisposable
 {
+    const int Top = ChainLevel.Highest;
+
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
 
     readonly World _world = World.Create(1);
-    readonly int[] _supported = [2, 2, 2, 2];
+    readonly int[] _supported = [Top, Top, Top, Top];
     readonly HouseNetwork _network;
 
     public UpgradeTests()
@@ -38,7 +40,7 @@ public sealed class UpgradeTests : IDisposable
         Assert.Contains("votes of 3", Refusal(Name(2), Name(3)).Message, StringComparison.Ordinal);
         Assert.True(Refusal("n9").IsUnknownMember);
 
-        _supported[2] = 2;
+        _supported[2] = Top;
         Assert.IsType<UpgradeView>(Finish(Name(3).ToUpperInvariant()));
         AwaitLevel(_world.Nodes.Take(3));
         _world.Nodes[0].Crash(CrashMode.LoseUnsynced);
@@ -55,7 +57,7 @@ public sealed class UpgradeTests : IDisposable
         Assert.IsType<UpgradeView>(Finish());
         _supported[2] = _supported[3] = 1;
         _world.Run(TimeSpan.FromSeconds(50));
-        Array.Fill(_supported, 2);
+        Array.Fill(_supported, Top);
         _world.Run(TimeSpan.FromSeconds(15));
         var view = Assert.IsType<UpgradeView>(Ask(actors => actors.Upgrade, new GetUpgrade()));
         Assert.Equal((1, false), (view.Level, view.IsRising));
@@ -77,7 +79,7 @@ public sealed class UpgradeTests : IDisposable
     string Name(int node) => _network.Identities[node].Address.ToShortString();
 
     void AwaitLevel(IEnumerable<SimNode> nodes) => _world.Eventually(
-        "level-rises", _ => nodes.All(node => node.IsUp && LevelStatus.Of(node.System!).Level == 2), Patience);
+        "level-rises", _ => nodes.All(node => node.IsUp && LevelStatus.Of(node.System!).Level == Top), Patience);
 
     UpgradeRefusal Refusal(params string[] without) => Assert.IsType<UpgradeRefusal>(Finish(without));
 

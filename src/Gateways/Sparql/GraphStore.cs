@@ -71,7 +71,7 @@ static class GraphStore
                 changes.Insert(quad);
             }, request.Budget.Spend);
             return changes;
-        }, reads: replaces || isUpsert || named is not null);
+        }, replaces || isUpsert || named is not null, replaces || isUpsert ? Atomicity.Default : Atomicity.Bulk);
         return SparqlEndpoints.Tell(stored, isNew && stored.Inserted > 0 ? 201 : 200);
     }
 

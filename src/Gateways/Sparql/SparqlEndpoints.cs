@@ -29,11 +29,15 @@ sealed class SparqlEndpoints(GraphDatabase? database) : ICommandPalette
         Route("quil hg load", HttpMethods.Post, "graphs", GraphStore.StoreAsync),
         Route("", HttpMethods.Put, "graphs", GraphStore.StoreAsync),
         Route("", HttpMethods.Delete, "graphs", GraphStore.DeleteAsync),
+        Route("quil hg kv get --oblivious", HttpMethods.Post, "graphs/oblivious", ObliviousLookup.ExchangeAsync),
     ];
 
     /// <summary>Whether routing chose one of these.</summary>
     public static bool Serve(HttpContext http) => http.GetEndpoint() is Microsoft.AspNetCore.Routing.RouteEndpoint
-    { RoutePattern.RawText: "/api/v1/sparql" or "/api/v1/sparql/update" or "/api/v1/graphs" };
+    {
+        RoutePattern.RawText: "/api/v1/sparql" or "/api/v1/sparql/update" or "/api/v1/graphs"
+            or "/api/v1/graphs/oblivious",
+    };
 
     public static RequestDelegate Tell(Stored stored, int status = 200) => http => AdminReply.JsonAsync(
         http, new StoredView(stored.Inserted, stored.Deleted), GraphJson.Default.StoredView, status);
@@ -74,7 +78,12 @@ sealed class SparqlEndpoints(GraphDatabase? database) : ICommandPalette
             throw AdminException.BadRequest("an update has no plan to show; explain its WHERE clause in a SELECT");
         var request = call.Begin(turn, call.DatasetBy("using-graph-uri", "using-named-graph-uri"));
         var update = await turn.ComputeAsync(() => new Update(text, request));
-        return await turn.ChangeAsync(update.Run, update.Reads);
+        return await turn.ChangeAsync(update.Run, update.Reads, call["atomic"]?.ToLowerInvariant() switch
+        {
+            null or "0" or "false" => Atomicity.Default,
+            "" or "1" or "true" => Atomicity.Required,
+            _ => throw AdminException.BadRequest("atomic must be true or false"),
+        });
     }
 
     static BufferedResponse Describe(HttpContext http, SparqlCall call, GraphDatabase graphs)

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors;
+using QuilActors.Actors.Graphs;
 using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Shards;
 using QuilActors.Host.Settings;
@@ -16,13 +17,19 @@ namespace QuilActors.Host.Setup;
 static class GraphSetup
 {
     public static GraphDatabase Open(
-        string data, QuerySettings settings, NodePorts ports, IActorRef shards, ActorSystem system)
-        => new(Path.Combine(data, "index"), new RegionAtoms(shards, ports.Genesis.Placement),
+        string data, QuerySettings settings, NodePorts ports, IActorRef region, IActorRef os, ActorSystem system)
+    {
+        var shards = new RegionAtoms(region, ports.Genesis.Placement);
+        return new(Path.Combine(data, "index"), shards,
             new GraphSettings(LimitsOf(settings), settings.AtOnce)
             {
                 Salt = HMACSHA256.HashData(ports.ClusterKey.Span, "qa/hg/index/v1"u8)[..16],
             }, new NetworkTimeProvider(system), line => system.Log.Warning("{0}", line))
-        { Services = () => ReadTableAsync(system) };
+        {
+            Services = () => ReadTableAsync(system),
+            Transactions = new GraphTransactions(system, shards, os, ports.RandomBytes),
+        };
+    }
 
     static async Task<TableView?> ReadTableAsync(ActorSystem system)
     {

@@ -12,7 +12,10 @@ static class ChainLevel
     /// <summary>Proofs in turns, stripes on holders, and recovery points.</summary>
     public const int Stripes = 2;
 
-    public const int Highest = Stripes;
+    /// <summary>Graph transactions.</summary>
+    public const int Transactions = 3;
+
+    public const int Highest = Transactions;
 
     /// <summary>A level is encoded in one byte.</summary>
     public const int Max = byte.MaxValue;

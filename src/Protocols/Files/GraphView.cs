@@ -20,18 +20,26 @@ public sealed class GraphView(ShardPlacement placement, IReadOnlyList<AtomMap> s
     /// <summary>Includes atoms that are not shown.</summary>
     public long AtomCount => shards.Sum(static atoms => (long)atoms.Count);
 
-    IReadOnlyList<AtomMap> Shards => shards;
+    internal IReadOnlyList<AtomMap> Shards => shards;
+
+    /// <summary>Committed transactions that the shards may hold only in part.</summary>
+    internal WriteOverlay Overlay { get; private init; } = WriteOverlay.Empty;
 
     /// <summary>The bodies of a shard's statements; see <see cref="Statements"/>. No two atoms have one in common.
     /// </summary>
     /// <param name="shard">The zero-based shard index.</param>
     public IEnumerable<ReadOnlyMemory<byte>> All(int shard)
     {
+        foreach (var written in Overlay.Keys(placement.App).Where(key => ShardOf(key) == shard)
+            .SelectMany(key => Show(Overlay.Find(key))))
+            yield return written;
         var words = shards[shard].Words;
         foreach (var end in shards[shard].Top.Parts(-1))
         {
             foreach (var atom in end.Atoms(words))
             {
+                if (!Overlay.IsEmpty && Overlay.Covers(atom.Key))
+                    continue;
                 // There may be millions of these.
                 if (atom.Traits.HasFlag(AtomTraits.IsStatement)
                     && PackedOps.BodyWith(atom.Ops, words, Statements.Stated) is { } body)
@@ -48,9 +56,13 @@ public sealed class GraphView(ShardPlacement placement, IReadOnlyList<AtomMap> s
     /// <summary>The ordered changes since an earlier view of the same shards. An atom may appear twice.</summary>
     public IEnumerable<StatementChange> Since(GraphView earlier)
     {
-        return Enumerable.Range(0, shards.Count).SelectMany(shard => shards[shard].Since(earlier.Shards[shard])
+        IEnumerable<AtomKey> overlaid = Overlay == earlier.Overlay ? []
+            : Overlay.Keys(placement.App).Union(earlier.Overlay.Keys(placement.App));
+        var stored = Enumerable.Range(0, shards.Count).SelectMany(shard => shards[shard].Since(earlier.Shards[shard])
+            .Where(change => !Overlay.Covers(change.Key) && !earlier.Overlay.Covers(change.Key))
             .SelectMany(change => Between(shard, change.Then, change.Now)
                 .Concat(OfFile(FileOf(change.Then))).Concat(OfFile(FileOf(change.Now)))));
+        return stored.Concat(overlaid.SelectMany(key => Between(ShardOf(key), earlier.Find(key), Find(key))));
 
         // A file is shown while a name, maybe in another shard, points to it. A new File is reported by its own change.
         IEnumerable<StatementChange> OfFile(AtomKey? meant)
@@ -72,12 +84,16 @@ public sealed class GraphView(ShardPlacement placement, IReadOnlyList<AtomMap> s
     public OpBody[] Delete(Quad quad)
         => Find(Statements.ContentOf(placement.App, quad).Key) is { } atom ? [Statements.Delete(atom.Key)] : [];
 
+    internal GraphView With(WriteOverlay overlay) => new(placement, shards) { Overlay = overlay };
+
+    internal bool Has(AtomKey key) => Find(key) is { IsAlive: true };
+
     static AtomKey? FileOf(AtomHistory? name) => name is { IsAlive: true, Content.TypeIri: Vocabulary.ObjectName }
         && name.Get(Vocabulary.Current) is { Tag: ValueTag.AtomRef } file ? file.AsAtom() : null;
 
     int ShardOf(AtomKey key) => placement.IndexOf(placement.ShardOf(key.Id.Data));
 
-    AtomHistory? Find(AtomKey key) => shards[ShardOf(key)].Find(key);
+    AtomHistory? Find(AtomKey key) => Overlay.Covers(key) ? Overlay.Find(key) : shards[ShardOf(key)].Find(key);
 
     ReadOnlyMemory<byte>[] Show(AtomHistory? atom)
         => atom is not { IsAlive: true, Content: { } content } || !IsShown(atom, content) ? []

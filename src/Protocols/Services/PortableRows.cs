@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Services.Graphs;
 using QuilActors.Protocols.Services.Leases;
 using QuilActors.Protocols.Services.Mqtt;
 
@@ -12,9 +13,10 @@ static class PortableRows
     /// <summary>More numbers than the old members can have issued since the rows were saved.</summary>
     const long CounterSkip = 1L << 32;
 
-    /// <summary>All rows except the Raft voters and the named leases.</summary>
+    /// <summary>All rows except the Raft voters, the named leases and the log of graph transactions.</summary>
     public static IEnumerable<Row> Of(Rows rows) => rows.Under("").Where(static row => row.Key != RaftReplica.VotersKey
         && !row.Key.StartsWith(LeaseService.Prefix, StringComparison.Ordinal)
+        && !row.Key.StartsWith(GraphLog.Prefix, StringComparison.Ordinal)
         && Alarms.KindOf(row.Key) != LeaseService.Alarm);
 
     /// <summary>Whether the row also changes while nobody uses the account.</summary>

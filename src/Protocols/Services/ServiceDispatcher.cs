@@ -5,6 +5,7 @@ using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Services.Graphs;
 using QuilActors.Protocols.Services.Keys;
 using QuilActors.Protocols.Services.Leases;
 using QuilActors.Protocols.Services.Mqtt;
@@ -38,6 +39,7 @@ static class ServiceDispatcher
             ("app-actors", _) => new ActorStateService(tx, input).Run(call.Action),
             ("app-triggers", _) => new TriggerService(tx, input).Run(call.Action),
             ("app-jobs", _) => new JobService(tx, input).Run(call.Action),
+            (GraphLogService.Service, _) => new GraphLogService(tx, input).Run(call.Action),
             ("lambda", _) => new FunctionService(tx, input).Run(call.Action),
             (Call.Inner, KeyService.Lend) => new KeyService(tx, input).LendKey(),
             (Call.Inner, KeyService.Keep) => new KeyService(tx, input).KeepKey(),

@@ -1,4 +1,4 @@
-using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Access;
@@ -30,19 +30,12 @@ public sealed class GraphDatabase : IAsyncDisposable
 {
     public const int WaitingMax = 256;
 
-    /// <summary>The size of one write batch (a round) by <see cref="OpBody.Size"/>, about 1,500 statements. This bounds
-    /// how long an update can delay uploads.</summary>
-    const int RoundBytesMax = 1 << 20;
-
-    readonly IShardAtoms _shards;
+    readonly GraphWriter _writer;
     readonly IndexManager _index;
     readonly FifoSemaphore _turns;
 
-    /// <summary>Serializes this node's updates, so each sees all of the previous one.</summary>
+    /// <summary>Serializes this node's updates, so that they do not conflict with each other.</summary>
     readonly FifoSemaphore _updating = new();
-
-    /// <summary>Keeps this node's queries from seeing half of a write batch.</summary>
-    readonly FifoSemaphore _writing = new();
 
     int _waiting;
 
@@ -52,9 +45,10 @@ public sealed class GraphDatabase : IAsyncDisposable
         string folder, IShardAtoms shards, GraphSettings settings, TimeProvider time, Action<string> warn)
     {
         (Folder, Limits, Time) = (Path.GetFullPath(folder), settings.Limits, time);
-        (_shards, _turns) = (shards, new FifoSemaphore(settings.AtOnce));
+        (_writer, _turns) = (new GraphWriter(shards), new FifoSemaphore(settings.AtOnce));
         Shares = new UserShares(Math.Max(1, settings.AtOnce / 2));
-        _index = new IndexManager(Folder, ViewAsync, time, warn, settings.Salt);
+        Lookups = new GraphLookups(time);
+        _index = new IndexManager(Folder, time, warn, settings.Salt);
     }
 
     public string Folder { get; }
@@ -66,6 +60,11 @@ public sealed class GraphDatabase : IAsyncDisposable
 
     /// <summary>Limits each user to half of the request slots. Enter it before the database.</summary>
     public UserShares Shares { get; }
+
+    /// <summary>Null where there is no service table.</summary>
+    internal IGraphTransactions? Transactions { get; init; }
+
+    internal GraphLookups Lookups { get; }
 
     internal TimeProvider Time { get; }
 
@@ -89,73 +88,50 @@ public sealed class GraphDatabase : IAsyncDisposable
         }
     }
 
-    public ValueTask DisposeAsync() => _index.DisposeAsync();
-
-    internal async Task<T> ReadAsync<T>(Func<IQuadSource, Task<T>> read, CancellationToken cancel)
+    public ValueTask DisposeAsync()
     {
-        await _shards.SyncAsync();
-        return await _index.UseAsync((source, _) => read(source), cancel);
+        Lookups.Dispose();
+        return _index.DisposeAsync();
+    }
+
+    internal async Task<T> ReadAsync<T>(Func<IQuadSource, GraphView, Task<T>> read, CancellationToken cancel)
+    {
+        var snapshot = await SnapshotAsync();
+        return await _index.UseAsync(snapshot, read, cancel);
     }
 
     internal async Task<Stored> ChangeAsync(
-        Func<IQuadSource, Task<Changes>> change, bool reads, CancellationToken cancel)
+        Func<IQuadSource, Task<Changes>> change, bool reads, Atomicity atomicity, CancellationToken cancel)
     {
         using var alone = await _updating.EnterAsync(cancel);
+        var stored = new Stored(0, 0);
         // Even a blind write syncs first: its timestamps must be later than those of all acknowledged writes.
-        await _shards.SyncAsync();
-        return await (reads ? _index.UseAsync(RunAsync, cancel) : RunAsync(new QuadSet(), await ViewAsync()));
+        if (Transactions is null)
+            await PrepareAsync(await _writer.SyncedViewAsync(), canCommit: false);
+        else
+            await Transactions.RunAsync(_writer.SyncedViewAsync, PrepareAsync, cancel);
+        return stored;
 
-        async Task<Stored> RunAsync(IQuadSource source, GraphView view) => await StoreAsync(await change(source), view);
-    }
+        Task<WriteSet> PrepareAsync(GraphView view, bool canCommit)
+            => atomicity == Atomicity.Required && !canCommit ? throw NoTransactions()
+                : reads ? _index.UseAsync(view, (source, _) => EvaluateAsync(source, view, canCommit), cancel)
+                : EvaluateAsync(new QuadSet(), view, canCommit);
 
-    async Task<GraphView> ViewAsync()
-    {
-        using (await _writing.EnterAsync(CancellationToken.None))
-            return await _shards.ViewAsync();
-    }
-
-    // Shards commit independently. Inserts are stored before any delete is sent, so an interrupted update leaves two
-    // values rather than none. A client disconnect does not cancel it.
-    async Task<Stored> StoreAsync(Changes changes, GraphView view)
-    {
-        var (inserts, deletes) = (new List<OpBody>(), new List<OpBody>());
-        var bytes = 0L;
-        try
+        async Task<WriteSet> EvaluateAsync(IQuadSource source, GraphView view, bool canCommit)
         {
-            var stored = new Stored(await GatherAsync(changes.Inserted.Select(view.Insert), inserts),
-                await GatherAsync(changes.Deleted.Select(view.Delete), deletes));
-            await WriteRoundAsync();
-            return stored;
-        }
-        catch (Exception fault) when (fault is GraphException || GraphIndex.IsDamage(fault))
-        {
-            // Do not rethrow as index damage, which would run the update again.
-            throw new GraphException((fault as GraphException)?.Fault ?? GraphFault.Unavailable,
-                $"the update was interrupted: {fault.Message}",
-                "all or part of it may be stored; check, or send it again when `quil status` shows the other nodes");
-        }
-
-        async Task<long> GatherAsync(IEnumerable<OpBody[]> statements, List<OpBody> round)
-        {
-            var count = 0L;
-            foreach (var ops in statements.Where(static ops => ops.Length > 0))
-            {
-                count++;
-                round.AddRange(ops);
-                if ((bytes += ops.Sum(static op => op.Size)) >= RoundBytesMax)
-                    await WriteRoundAsync();
-            }
-            return count;
-        }
-
-        async Task WriteRoundAsync()
-        {
-            using var unseen = await _writing.EnterAsync(CancellationToken.None);
-            await _shards.WriteAsync(inserts);
-            await _shards.WriteAsync(deletes);
-            inserts.Clear();
-            deletes.Clear();
-            bytes = 0;
+            var changes = await change(source);
+            var writes = canCommit ? GraphWriter.WriteSetOf(changes, view, atomicity) : null;
+            stored = writes is null
+                ? await _writer.WriteBatchesAsync(changes, view)
+                : new Stored(writes.Inserted, writes.Deleted);
+            return writes ?? WriteSet.Empty;
         }
     }
+
+    static GraphException NoTransactions() => new(GraphFault.Unavailable,
+        $"atomic updates and compare-and-set need chain level {ChainLevel.Transactions}",
+        "upgrade all members, then run `quil upgrade finish`");
+
+    Task<GraphView> SnapshotAsync()
+        => Transactions?.SnapshotAsync(_writer.SyncedViewAsync) ?? _writer.SyncedViewAsync();
 }

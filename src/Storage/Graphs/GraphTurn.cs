@@ -1,4 +1,6 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Sparql;
 using QuilActors.Storage.Sparql.Patterns;
@@ -54,19 +56,38 @@ public sealed class GraphTurn : IDisposable
     /// <summary>Reads from graphs that include every write acknowledged through any node.</summary>
     /// <param name="read">May run twice. Terms load lazily and cannot be loaded after it returns.</param>
     public Task<T> ReadAsync<T>(Func<IQuadSource, T> read)
-        => _database.ReadAsync(source => RunAsync(read, source, reads: true), _cancel);
+        => _database.ReadAsync((source, _) => RunAsync(read, source, reads: true), _cancel);
 
     /// <summary>Ends when a majority has journalled the changes.</summary>
-    /// <param name="change">May be run twice.</param>
+    /// <param name="change">Runs again after a conflict with another update.</param>
     /// <param name="reads">False: it is given empty graphs, and the index is left alone.</param>
     public Task<Stored> ChangeAsync(Func<IQuadSource, Changes> change, bool reads = true)
-        => _database.ChangeAsync(source => RunAsync(change, source, reads), reads, _cancel);
+        => ChangeAsync(change, reads, Atomicity.Default);
+
+    internal Task<Stored> ChangeAsync(Func<IQuadSource, Changes> change, bool reads, Atomicity atomicity)
+    {
+        var (left, restore) = (_left, _budget?.Checkpoint());
+        return _database.ChangeAsync(source =>
+        {
+            // Each attempt gets the same budget.
+            _left = left;
+            restore?.Invoke();
+            return RunAsync(change, source, reads);
+        }, reads, atomicity, _cancel);
+    }
 
     public void Dispose()
     {
         _end.Dispose();
         _place.Dispose();
     }
+
+    /// <summary>The user's current permissions on graphs; null for unrestricted access.</summary>
+    internal async Task<GraphRights?> RightsAsync() => _rights is null ? null : await _rights(reads: false);
+
+    /// <summary>Reads the graphs of all users. The caller must apply <see cref="RightsAsync"/>.</summary>
+    internal Task<T> ReadUnrestrictedAsync<T>(Func<IQuadSource, GraphView, T> read)
+        => _database.ReadAsync((source, view) => ComputeAsync(() => read(source, view)), _cancel);
 
     async Task<T> RunAsync<T>(Func<IQuadSource, T> work, IQuadSource all, bool reads)
     {

@@ -8,12 +8,10 @@ namespace QuilActors.Storage.Graphs;
 /// <summary>Manages the index: opens it on demand, updates it before each request, rebuilds it if damaged and closes it
 /// when idle. It is not updated between requests.</summary>
 /// <param name="folder">The index folder.</param>
-/// <param name="view">What the shards hold now.</param>
 /// <param name="time">The clock for the idle timeout.</param>
 /// <param name="warn">Gets a line when a file is replaced.</param>
 /// <param name="salt">See <see cref="GraphSettings.Salt"/>.</param>
-sealed class IndexManager(
-    string folder, Func<Task<GraphView>> view, TimeProvider time, Action<string> warn, byte[]? salt) : IAsyncDisposable
+sealed class IndexManager(string folder, TimeProvider time, Action<string> warn, byte[]? salt) : IAsyncDisposable
 {
     public static readonly TimeSpan IdleMax = TimeSpan.FromMinutes(10);
 
@@ -28,9 +26,11 @@ sealed class IndexManager(
 
     /// <summary>Runs a function on a snapshot. Retries once after rebuilding a damaged index, and once if a file was
     /// deleted concurrently.</summary>
+    /// <param name="shown">What the snapshot shows. It may be slightly older than that of the previous call.</param>
     /// <param name="use">Must be safe to repeat.</param>
     /// <param name="cancel">Cancels the wait but not the index update, which the next request would need too.</param>
-    public async Task<T> UseAsync<T>(Func<IQuadSource, GraphView, Task<T>> use, CancellationToken cancel)
+    public async Task<T> UseAsync<T>(
+        GraphView shown, Func<IQuadSource, GraphView, Task<T>> use, CancellationToken cancel)
     {
         var wasGone = false;
         for (int? damaged = null, edition = null; ;)
@@ -38,10 +38,8 @@ sealed class IndexManager(
             try
             {
                 IndexSnapshot snapshot;
-                GraphView shown;
                 using (await _gate.EnterAsync(cancel))
                 {
-                    shown = await view();
                     var isReplaced = damaged == _edition;
                     edition = isReplaced ? ++_edition : _edition;
                     snapshot = await OwnThread.Run(() => Follow(shown, isReplaced));

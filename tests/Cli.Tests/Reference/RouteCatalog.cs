@@ -158,6 +158,7 @@ static class RouteCatalog
         [
             Repeated("using-graph-uri", "The graphs that form an update's default graph."),
             Repeated("using-named-graph-uri", "An update's named graphs."),
+            Flag("atomic", "Refuses an update that cannot run as one transaction."),
         ];
         RouteParameter[] graph =
             [Text("graph", "A graph's IRI."), Text("default", "If present, selects the default graph."), timeout];

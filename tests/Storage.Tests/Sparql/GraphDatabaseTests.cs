@@ -33,6 +33,18 @@ public sealed class GraphDatabaseTests : IDisposable
         Assert.Equal("1|2", await AskAsync(graphs));
     }
 
+    [Fact]
+    public async Task An_update_that_must_be_atomic_is_refused_without_transactions()
+    {
+        await using var graphs = Open();
+        using var turn = await graphs.EnterAsync(default);
+        var update = new Update("INSERT DATA { <urn:a> <urn:p> 1 }", turn.Request());
+        var refused = await Assert.ThrowsAsync<GraphException>(
+            () => turn.ChangeAsync(update.Run, update.Reads, Atomicity.Required));
+        Assert.Contains("quil upgrade finish", refused.Hint, StringComparison.Ordinal);
+        Assert.Equal(0, _shards.View.AtomCount);
+    }
+
     [Theory]
     [InlineData("header"), InlineData("cut"), InlineData("page"), InlineData("version")]
     [InlineData("literal"), InlineData("term"), InlineData("order")]

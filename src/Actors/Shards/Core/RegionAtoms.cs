@@ -2,6 +2,7 @@ using Akka.Actor;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Ports;
 
 namespace QuilActors.Actors.Shards;
@@ -14,6 +15,8 @@ sealed record GetAtomMap(uint Shard);
 public sealed class RegionAtoms(IActorRef region, ShardPlacement placement) : IShardAtoms
 {
     readonly ShardRoutes _routes = new(placement);
+
+    internal Bytes32 App => _routes.Placement.App;
 
     public async Task SyncAsync() => Require<ShardsSynced>(await AskAsync(new SyncShards()));
 
@@ -33,6 +36,11 @@ public sealed class RegionAtoms(IActorRef region, ShardPlacement placement) : IS
         if (await _routes.WriteAsync(ops, AskAsync) is { } failure)
             Require<Written>(failure);
     }
+
+    /// <summary>Writes with timestamps in a range; see <see cref="WriteOps"/>.</summary>
+    /// <returns>Null on success.</returns>
+    internal async Task<RangePassed?> WriteBetweenAsync(IReadOnlyList<OpBody> ops, ulong after, ulong limit)
+        => await _routes.WriteAsync(ops, AskAsync, after, limit) is { } failure ? Require<RangePassed>(failure) : null;
 
     static GraphException Away(string why) => new(GraphFault.Unavailable, why, "try again; see `quil status`");
 

@@ -24,14 +24,16 @@ sealed class ShardRoutes(ShardPlacement first)
     /// <summary>Writes one batch per shard, all in parallel.</summary>
     /// <param name="ask">Asks the region.</param>
     /// <returns>An answer that is not <see cref="Written"/>; null when there was none.</returns>
-    public async Task<object?> WriteAsync(IEnumerable<OpBody> ops, Func<object, Task<object>> ask)
+    public async Task<object?> WriteAsync(
+        IEnumerable<OpBody> ops, Func<object, Task<object>> ask, ulong after = 0, ulong limit = ulong.MaxValue)
     {
         var placement = Placement;
         var failures = await Task.WhenAll(ops.GroupBy(op => placement.ShardOf(op.Key.Id.Data))
-            .OrderBy(static shard => shard.Key).Select(async shard => await ask(Write(shard.Key, [.. shard])) switch
+            .OrderBy(static shard => shard.Key)
+            .Select(async shard => await ask(Write(shard.Key, [.. shard]) with { After = after, Limit = limit }) switch
             {
                 Written => null,
-                var answer => Learn(answer) ? await WriteAsync(shard, ask) : answer,
+                var answer => Learn(answer) ? await WriteAsync(shard, ask, after, limit) : answer,
             }));
         return failures.FirstOrDefault(static failure => failure is not null);
     }

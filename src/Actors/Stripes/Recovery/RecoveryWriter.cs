@@ -1,10 +1,13 @@
 using Akka.Actor;
 using QuilActors.Actors.Contracts;
+using QuilActors.Actors.Graphs;
 using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Stripes;
@@ -92,7 +95,7 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
     {
         var time = Clock.Now(system);
         // Rows first: the files of an app are stored before its rows name them.
-        var (table, cut, parts) = (await ReadTableAsync(), await ViewAsync(), await ViewAsync());
+        var (table, cut, parts) = (await ReadTableAsync(), await CutAsync(), await ViewAsync());
         await StripeBlocksAsync();
         var started = Clock.Steady(system);
         var export = new RecoveryExport(cut, parts, await ViewAsync(), await ViewAsync(), table?.Rows ?? Rows.Empty);
@@ -172,6 +175,28 @@ sealed class RecoveryWriter(ActorSystem system, StorageScope scope, IActorRef st
 
     UInt128 FingerprintOf(AccountAtoms atoms, TableView? table)
         => _fingerprint.Of(atoms, table?.Rows ?? Rows.Empty, scope.Ports.RootAccessKey.Span);
+
+    /// <summary>A view that has each graph transaction completely or not at all.</summary>
+    async Task<AccountAtoms> CutAsync()
+    {
+        if (scope.Services is not { } services)
+            return await ViewAsync();
+        var transactions = new GraphTransactions(
+            system, new RegionAtoms(scope.Shards, _routes.Placement), services, scope.Ports.RandomBytes);
+        try
+        {
+            var view = await transactions.SnapshotAsync(async () =>
+            {
+                var atoms = await ViewAsync();
+                return new GraphView(atoms.Placement, atoms.Shards);
+            });
+            return new AccountAtoms(view.Placement, view.Shards) { Overlay = view.Overlay };
+        }
+        catch (GraphException failed)
+        {
+            throw new StorageUnavailableException(failed.Message);
+        }
+    }
 
     async Task<AccountAtoms> ViewAsync()
     {

@@ -9,6 +9,9 @@ sealed record AccountAtoms(ShardPlacement Placement, IReadOnlyList<AtomMap> Shar
 {
     public static OsSchema Rules { get; } = new();
 
+    /// <inheritdoc cref="GraphView.Overlay"/>
+    public WriteOverlay Overlay { get; init; } = WriteOverlay.Empty;
+
     /// <summary>Whether the atom belongs to the current members or to the layout of stripes, rather than to the
     /// account's contents.</summary>
     public static bool IsBookkeeping(AtomHistory atom)

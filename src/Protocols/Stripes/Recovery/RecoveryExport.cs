@@ -34,7 +34,8 @@ sealed class RecoveryExport(AccountAtoms cut, AccountAtoms parts, AccountAtoms m
         _incomplete.UnionWith(parts.All(AtomFilter.NoStatements).Select(static atom => atom.Content)
             .OfType<AtomContent>().Where(LacksBlock).Select(static edge => edge.Members[0].Target));
         var bytes = 0L;
-        foreach (var added in cut.All().Select(AddFromCut).Concat(parts.All(AtomFilter.NoStatements).Select(AddPart))
+        foreach (var added in cut.Overlay.Over(cut.All(), cut.Placement.App).Select(AddFromCut)
+            .Concat(parts.All(AtomFilter.NoStatements).Select(AddPart))
             .Concat(stripes.All(AtomFilter.NoStatements).Select(AddStripe))
             .Concat(PortableRows.Of(rows).Select(AddRow)))
         {

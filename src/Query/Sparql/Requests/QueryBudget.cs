@@ -63,6 +63,13 @@ public sealed class QueryBudget(QueryLimits limits, CancellationToken end)
             throw GraphException.Over("string", $"{StringCharsMax} characters", "compute shorter strings");
     }
 
+    /// <returns>An action that resets the rows and the memory to their current values.</returns>
+    internal Action Checkpoint()
+    {
+        var used = (Rows, _heldBytes);
+        return () => (Rows, _heldBytes) = used;
+    }
+
     internal void CountRow()
     {
         CheckTime();
