@@ -108,6 +108,10 @@ public sealed class Graph : IDisposable
     public Task<(long Inserted, long Deleted)> UpdateAsync(string update, CancellationToken cancel = default)
         => _endpoint.UpdateAsync(update, cancel);
 
+    /// <summary>Like <see cref="UpdateAsync"/>, but fails on a network that has no transactions yet.</summary>
+    public Task<(long Inserted, long Deleted)> UpdateAtomicallyAsync(string update, CancellationToken cancel = default)
+        => _endpoint.UpdateAtomicallyAsync(update, cancel);
+
     public void Dispose()
     {
         if (_name is null)

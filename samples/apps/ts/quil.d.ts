@@ -160,6 +160,17 @@ declare namespace Quil {
     /** ASK gives `{ boolean }`. CONSTRUCT and DESCRIBE give N-Triples as a string. */
     query<Result = SelectResult>(sparql: string, values?: Values): Promise<Result>;
     update(sparql: string, values?: Values): Promise<void>;
+    /** A store of `quil hg kv` in this graph; by default `kv`. */
+    keyValues(store?: string): KeyValues;
+  }
+
+  interface KeyValues {
+    get(key: string): Promise<string | null>;
+    put(key: string, value: string): Promise<void>;
+    /** Whether the key existed. */
+    delete(key: string): Promise<boolean>;
+    /** Changes the key only if it has the expected value, and tells whether it had. Null stands for a missing key. */
+    compareAndSet(key: string, expected: string | null, value: string | null): Promise<boolean>;
   }
 
   /** Values of variables. A URL is an IRI, and a string is always a literal. */

@@ -29,12 +29,11 @@ sealed class NodeGraph(AdminClient admin) : ISparqlEndpoint, ILookupEndpoint
         return await SparqlRows.ReadAsync(answer, cancel);
     }
 
-    public async Task<(long Inserted, long Deleted)> UpdateAsync(string update, CancellationToken cancel)
-    {
-        var stored = await admin.UploadAsync(HttpMethod.Post, "sparql/update",
-            new StringContent(update, null, "application/sparql-update"), GraphJson.Default.StoredView, cancel);
-        return (stored.Inserted, stored.Deleted);
-    }
+    public Task<(long Inserted, long Deleted)> UpdateAsync(string update, CancellationToken cancel)
+        => StoreAsync("sparql/update", update, cancel);
+
+    public Task<(long Inserted, long Deleted)> UpdateAtomicallyAsync(string update, CancellationToken cancel)
+        => StoreAsync("sparql/update?atomic=true", update, cancel);
 
     public async Task<byte[]> ExchangeAsync(LookupScope scope, byte[] request, CancellationToken cancel)
     {
@@ -58,5 +57,12 @@ sealed class NodeGraph(AdminClient admin) : ISparqlEndpoint, ILookupEndpoint
         }
         answer.Position = 0;
         return answer;
+    }
+
+    async Task<(long Inserted, long Deleted)> StoreAsync(string route, string update, CancellationToken cancel)
+    {
+        var stored = await admin.UploadAsync(HttpMethod.Post, route,
+            new StringContent(update, null, "application/sparql-update"), GraphJson.Default.StoredView, cancel);
+        return (stored.Inserted, stored.Deleted);
     }
 }

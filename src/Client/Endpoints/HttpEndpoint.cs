@@ -42,12 +42,11 @@ sealed class HttpEndpoint : ISparqlEndpoint, ILookupEndpoint
         return await SparqlRows.ReadAsync(await answer.Content.ReadAsStreamAsync(cancel), cancel);
     }
 
-    public async Task<(long Inserted, long Deleted)> UpdateAsync(string update, CancellationToken cancel)
-    {
-        using var answer = await PostAsync("sparql/update", update, "application/sparql-update", cancel);
-        var stored = await ReadAsync(answer, GraphJson.Default.StoredView, cancel) ?? throw NoNode(answer);
-        return (stored.Inserted, stored.Deleted);
-    }
+    public Task<(long Inserted, long Deleted)> UpdateAsync(string update, CancellationToken cancel)
+        => StoreAsync("sparql/update", update, cancel);
+
+    public Task<(long Inserted, long Deleted)> UpdateAtomicallyAsync(string update, CancellationToken cancel)
+        => StoreAsync("sparql/update?atomic=true", update, cancel);
 
     public async Task<byte[]> ExchangeAsync(LookupScope scope, byte[] request, CancellationToken cancel)
     {
@@ -127,4 +126,11 @@ sealed class HttpEndpoint : ISparqlEndpoint, ILookupEndpoint
     GraphException NoNode(HttpResponseMessage answer) => new(GraphFault.Unavailable,
         $"{_where} answered {(int)answer.StatusCode} and does not look like a node's admin port",
         "`quil env -o json` lists the ports");
+
+    async Task<(long Inserted, long Deleted)> StoreAsync(string route, string update, CancellationToken cancel)
+    {
+        using var answer = await PostAsync(route, update, "application/sparql-update", cancel);
+        var stored = await ReadAsync(answer, GraphJson.Default.StoredView, cancel) ?? throw NoNode(answer);
+        return (stored.Inserted, stored.Deleted);
+    }
 }

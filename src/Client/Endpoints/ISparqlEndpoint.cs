@@ -10,4 +10,9 @@ public interface ISparqlEndpoint : IDisposable
 
     /// <returns>How many statements it inserted and deleted.</returns>
     Task<(long Inserted, long Deleted)> UpdateAsync(string update, CancellationToken cancel);
+
+    /// <summary>Like <see cref="UpdateAsync"/>, but fails unless the update runs as a serializable transaction. The
+    /// default suits an endpoint whose updates always do.</summary>
+    Task<(long Inserted, long Deleted)> UpdateAtomicallyAsync(string update, CancellationToken cancel)
+        => UpdateAsync(update, cancel);
 }

@@ -77,6 +77,11 @@ public sealed class BindingTests(RunningNetwork network)
             await app.GivesAsync("false", $"(await env.B.query('ASK {where}')).boolean");
         await app.ThrowsAsync("AccessDenied.*graph = \"urn:bind:a\"", "env.B.update('CLEAR GRAPH <urn:bind:a>')");
         await app.ThrowsAsync("AccessDenied.*write = true", "env.R.update('DROP ALL')");
+        await app.GivesAsync("true", "env.A.keyValues().compareAndSet('k', null, 'a')");
+        await app.GivesAsync("false", "env.A.keyValues().compareAndSet('k', 'b', 'c')");
+        await app.GivesAsync("a", "env.R.keyValues().get('k')");
+        await app.GivesAsync("null", "env.B.keyValues().get('k')");
+        await app.ThrowsAsync("AccessDenied.*write = true", "env.R.keyValues().delete('k')");
         await app.ThrowsAsync("MalformedQuery: line 1", "env.R.query('SELECT * {')");
         await app.GivesAsync("undefined", "env.A.update('DROP ALL')");
     }

@@ -27,12 +27,29 @@ public sealed class TwoWritersTests : IDisposable
         await Graph.UpdateAsync(
             "INSERT DATA { <urn:z> a data:s ; data:_key 'k' ; data:_version 1 ; data:_value 'late' }");
         Assert.Equal(("second", "k"), (await store.GetAsync("k"), Assert.Single(await store.KeysAsync())));
+        Assert.False(await store.CompareAndSetAsync("k", "late", "third"));
         await store.PutAsync("k", "");
         Assert.Equal(
             "3", Assert.Single(await Graph.SelectAsync("SELECT ?v { [] a data:s ; data:_version ?v }"))[0]!.Text);
         Assert.Equal("", await store.GetAsync("k"));
         Assert.Equal((true, false), (await store.RemoveAsync("k"), await store.RemoveAsync("k")));
         Assert.Equal((null, "other"), (await store.GetAsync("k"), await Graph.KeyValues("other").GetAsync("k")));
+    }
+
+    [Fact]
+    public async Task Compare_and_set_changes_a_key_only_from_the_expected_value()
+    {
+        string?[] values = [null, "", "a", "\" } #\n"];
+        var store = Graph.Named("urn:g").KeyValues("s");
+        foreach (var (current, expected) in values.SelectMany(one => values.Select(other => (one, other))))
+        {
+            foreach (var next in values)
+            {
+                await (current is null ? store.RemoveAsync("k") : store.PutAsync("k", current));
+                Assert.Equal(current == expected, await store.CompareAndSetAsync("k", expected, next));
+                Assert.Equal(current == expected ? next : current, await store.GetAsync("k"));
+            }
+        }
     }
 
     [Fact]

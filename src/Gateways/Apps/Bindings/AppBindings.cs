@@ -15,7 +15,8 @@ sealed class AppBindings(
     public async Task<GuestMessage> CallAsync(HostCall call, CancellationToken cancel) => await (call.Op switch
     {
         Sends.Queue or Sends.Topic => SendAsync(call, cancel),
-        GraphBinding.QueryOp or GraphBinding.UpdateOp => _graphs.CallAsync(call, cancel),
+        GraphBinding.QueryOp or GraphBinding.UpdateOp or KeyValueCall.GetOp or KeyValueCall.SetOp
+            or KeyValueCall.CompareAndSetOp => _graphs.CallAsync(call, cancel),
         "fetch" => outbound.Value.FetchAsync(call, cancel),
         _ => call.Op.Split('.')[0] switch
         {

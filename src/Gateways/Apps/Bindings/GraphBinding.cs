@@ -23,6 +23,8 @@ sealed class GraphBinding(GraphDatabase graphs)
             using var share = await graphs.Shares.EnterAsync(call.App.User.UserId, cancel);
             using var turn = await graphs.EnterAsync(_ => Task.FromResult(rights), cancel);
             var request = turn.Request();
+            if (call.Op is not (QueryOp or UpdateOp))
+                return await new KeyValueCall(call, request, turn).RunAsync();
             request.Parameters = values;
             return await (call.Op == UpdateOp ? UpdateAsync(text, request, turn) : QueryAsync(text, request, turn));
         }
@@ -34,7 +36,8 @@ sealed class GraphBinding(GraphDatabase graphs)
 
     static GraphRights RightsOf(HostCall call)
     {
-        var binding = call.Op == UpdateOp ? call.WritableBinding(BindingKind.Graph) : call.Binding(BindingKind.Graph);
+        var binding = BindingRules.IsReadOnly(call.Op)
+            ? call.Binding(BindingKind.Graph) : call.WritableBinding(BindingKind.Graph);
         var user = call.App.User;
         var graph = BindingTargets.GraphIri(binding.Target) is { } iri
             ? Term.Iri(iri) : GraphRights.GraphOf(user.UserId);

@@ -8,7 +8,7 @@ static class BindingRules
 {
     /// <summary>Whether an operation has no effect outside the guest.</summary>
     public static bool IsReadOnly(string op) => op is "bucket.get" or "bucket.head" or "bucket.list" or "graph.query"
-        or "key.encrypt" or "key.decrypt" or "key.sign" or "key.verify";
+        or "graph.get" or "key.encrypt" or "key.decrypt" or "key.sign" or "key.verify";
 
     /// <summary>The binding that the host call names.</summary>
     /// <exception cref="Refusal">The app has no binding of that name and kind.</exception>

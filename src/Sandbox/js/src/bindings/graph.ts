@@ -20,6 +20,30 @@ function run(op: string, binding: string, sparql: string, values: Quil.Values = 
   return ask({ op, binding, values: Object.fromEntries(terms) }, toData(sparql, 'SPARQL'));
 }
 
+// A missing field means a missing key, so an undefined value must not reach the node.
+function requireString(name: string, value: unknown): string {
+  if (typeof value !== 'string') throw new TypeError(`The ${name} must be a string.`);
+  return value;
+}
+
+const orNull = (name: string, value: unknown) => (value === null ? null : requireString(name, value));
+
+function keyValues(binding: string, store?: string): Quil.KeyValues {
+  const call = async (op: string, key: string, fields = {}) =>
+    (await ask<{ value?: string; done: boolean }>({ op, binding, store, key, ...fields })).head;
+  return {
+    get: async key => (await call('graph.get', key)).value ?? null,
+    async put(key, value) {
+      await call('graph.set', key, { value: requireString('value', value) });
+    },
+    delete: async key => (await call('graph.set', key)).done,
+    async compareAndSet(key, expected, value) {
+      const fields = { expected: orNull('expected value', expected), value: orNull('value', value) };
+      return (await call('graph.compareAndSet', key, fields)).done;
+    },
+  };
+}
+
 export const graph = (binding: string): Quil.Graph => ({
   async query(sparql, values) {
     const text = toText((await run('graph.query', binding, sparql, values)).body);
@@ -29,4 +53,6 @@ export const graph = (binding: string): Quil.Graph => ({
   async update(sparql, values) {
     await run('graph.update', binding, sparql, values);
   },
+
+  keyValues: store => keyValues(binding, store),
 });
