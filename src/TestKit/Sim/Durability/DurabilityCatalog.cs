@@ -21,6 +21,8 @@ static class DurabilityCatalog
         ("queue", (run, settings) => Services(run).AddQueue(settings)),
         ("keys", (run, settings) => Services(run).AddKeys(settings)),
         ("leases", (run, settings) => Services(run).AddLeases(settings)),
+        ("graph-transfers", (run, settings) => Graphs(run).AddTransfers(settings)),
+        ("seats", (run, settings) => Graphs(run).AddSeats(settings)),
         (Chat, (run, settings) => new ChatWorkload(Cluster.Of(run), IncidentsOf(run)).Add(settings)),
         (AppActors, (run, settings) => run.Part(_ => new ActorWorkload(Cluster.Of(run), Apps(run))).Add(settings)),
         (Triggers, (run, settings) => run.Part(_ => new TriggerWorkload(Cluster.Of(run), Apps(run))).Add(settings)),
@@ -47,6 +49,7 @@ static class DurabilityCatalog
         ObjectClient.Survive, ObjectClient.Intact, ObjectClient.WritesLinearizable, ObjectClient.ReadsLinearizable,
         ObjectWorkloads.OneWinner, ServiceWorkloads.InOrder, ServiceWorkloads.KeysSurvive, ServiceWorkloads.TokensRise,
         ChatWorkload.InOrder, ActorWorkload.CountOnce, TriggerWorkload.InOrder,
+        GraphWorkloads.SumKept, GraphWorkloads.BookedOnce, GraphWorkloads.Survive,
     ];
 
     static readonly string[] HitNames =
@@ -57,6 +60,8 @@ static class DurabilityCatalog
         ActorWorkload.Called, ActorWorkload.Sent, ActorWorkload.AlarmFired, ActorWorkload.RolledBack,
         ActorWorkload.RanAgain, TriggerWorkload.MessageHandled, TriggerWorkload.UploadHandled, TriggerWorkload.Retried,
         JobWorkload.Succeeded, AppDeployments.Redeployed,
+        GraphWorkloads.Transferred, GraphWorkloads.Booked, GraphWorkloads.Refused, GraphClient.Retried,
+        GraphClient.Overlaid,
         SimLsmStore.Flushed, SimLsmStore.Merged, SimLsmStore.Reopened,
         Incidents.Crashed, Incidents.Partitioned, Incidents.Wiped, Incidents.Restored, Incidents.StaleQuorum,
         Incidents.Damaged, Incidents.ClockAhead, Incidents.ClockBehind, Incidents.Joined, Incidents.Paused,
@@ -129,6 +134,9 @@ static class DurabilityCatalog
     static AppDeployments Apps(ScenarioRun run) => run.Part(_ => new AppDeployments(Cluster.Of(run), Code(run)));
 
     static ObjectWorkloads Objects(ScenarioRun run) => run.Part(_ => new ObjectWorkloads(Cluster.Of(run)));
+
+    static GraphWorkloads Graphs(ScenarioRun run) => run.Part(_ => new GraphWorkloads(
+        Cluster.Of(run), new GraphClient(Cluster.Of(run), run.Part<HouseNetwork>().Genesis.Placement)));
 
     static ServiceWorkloads Services(ScenarioRun run) => run.Part(_ => new ServiceWorkloads(Cluster.Of(run)));
 }

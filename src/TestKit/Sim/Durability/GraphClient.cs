@@ -1,0 +1,85 @@
+using Akka.Actor;
+using QuilActors.Actors.Graphs;
+using QuilActors.Actors.Shards;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Protocols.Os;
+
+namespace QuilActors.TestKit.Sim.Durability;
+
+/// <summary>Reads and changes graphs through a node's <see cref="GraphTransactions"/>. It bypasses the index and the
+/// SPARQL engine, which need real threads.</summary>
+sealed class GraphClient(Cluster cluster, ShardPlacement placement)
+{
+    public const string Retried = "transaction-retried", Overlaid = "transaction-read-from-log";
+
+    readonly Dictionary<SimNode, Session> _sessions = [];
+
+    /// <summary>Inserts without a transaction, as a bulk load does.</summary>
+    public async Task<bool> LoadAsync(SimNode node, IEnumerable<Quad> quads) => await RunAsync(node, async session =>
+    {
+        var view = await session.SyncedViewAsync();
+        await session.Shards.WriteAsync([.. quads.SelectMany(view.Insert)]);
+        return view;
+    }) is not null;
+
+    /// <returns>Null if the read failed.</returns>
+    public async Task<List<Quad>?> ReadAsync(SimNode node) => await RunAsync(node, async session =>
+    {
+        var view = await session.Transactions.SnapshotAsync(session.SyncedViewAsync);
+        if (!view.Overlay.IsEmpty)
+            cluster.World.Hit(Overlaid);
+        return QuadsOf(view);
+    }) as List<Quad>;
+
+    /// <returns>The inserted statements; null if the outcome is unknown.</returns>
+    public async Task<Quad[]?> UpdateAsync(SimNode node, Func<List<Quad>, (Quad[] Deleted, Quad[] Inserted)> change)
+        => await RunAsync(node, async session =>
+        {
+            Quad[]? written = null;
+            await session.Transactions.RunAsync(session.SyncedViewAsync, (view, canCommit) =>
+            {
+                if (!canCommit)
+                    return Task.FromResult(WriteSet.Empty);
+                if (written is not null)
+                    cluster.World.Hit(Retried);
+                var (deleted, inserted) = change(QuadsOf(view));
+                written = inserted;
+                return Task.FromResult(WriteSet.Of(
+                    inserted.Select(view.Insert).Concat(deleted.Select(view.Delete)).Select(StatementWrite.Of))!);
+            }, CancellationToken.None);
+            return written;
+        }) as Quad[];
+
+    static List<Quad> QuadsOf(GraphView view) => [.. Enumerable.Range(0, view.Shards.Count).SelectMany(view.All)
+        .Select(static body => Statements.Read(body.Span)).OfType<Quad>()];
+
+    Task<object?> RunAsync(SimNode node, Func<Session, Task<object?>> request) => cluster.RunAsync(node, async actors =>
+    {
+        var system = node.System!;
+        if (!_sessions.TryGetValue(node, out var session) || session.Process != system)
+        {
+            var shards = new RegionAtoms(actors.Shards, placement);
+            var owners = cluster.World.Stream(cluster.NewName("transaction-owners-"));
+            session = new Session(system, shards, new GraphTransactions(system, shards, actors.Files, owners.Bytes));
+            _sessions[node] = session;
+        }
+        try
+        {
+            return await request(session);
+        }
+        catch (GraphException)
+        {
+            return null;
+        }
+    });
+
+    sealed record Session(ActorSystem Process, RegionAtoms Shards, GraphTransactions Transactions)
+    {
+        public async Task<GraphView> SyncedViewAsync()
+        {
+            await Shards.SyncAsync();
+            return await Shards.ViewAsync();
+        }
+    }
+}
