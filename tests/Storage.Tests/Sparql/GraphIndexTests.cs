@@ -74,9 +74,10 @@ public sealed class GraphIndexTests : IDisposable
         var view = With(new MemoryShards(), 0, 10).View;
         // The keeper sets its timer between following the shards and opening the readers.
         var time = new AtFirstTimer(() => GraphIndex.Delete(_folder.Path));
-        await using var keeper = new IndexManager(_folder.Path, () => Task.FromResult(view), time, _warnings.Add, null);
+        await using var keeper = new IndexManager(_folder.Path, time, _warnings.Add, null);
 
-        Assert.Equal(10, await keeper.UseAsync(static (quads, _) => Task.FromResult(quads.All().Count()), default));
+        Assert.Equal(
+            10, await keeper.UseAsync(view, static (quads, _) => Task.FromResult(quads.All().Count()), default));
         Assert.Equal(2, time.Timers);
         Assert.Empty(_warnings);
     }
