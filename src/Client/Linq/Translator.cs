@@ -36,6 +36,16 @@ sealed class Translator(RecordBinding matched, LambdaExpression lambda)
 
     static string Not(string test) => $"!COALESCE({test}, false)";
 
+    /// <summary>SPARQL maps a few letters that .NET leaves alone, so Unicode noncharacters stand in for them.</summary>
+    static string InvariantCase(string value, bool isUpper)
+    {
+        var kept = (isUpper ? "\u00DF\u0131\u017F" : "\u0130")
+            .Zip("\uFDD0\uFDD1\uFDD2", static (letter, mark) => (Letter: letter, Mark: mark)).ToList();
+        var marked = kept.Aggregate(value, static (text, one) => $"REPLACE({text}, '{one.Letter}', '{one.Mark}')");
+        return kept.Aggregate(isUpper ? $"UCASE({marked})" : $"LCASE({marked})",
+            static (text, one) => $"REPLACE({text}, '{one.Mark}', '{one.Letter}')");
+    }
+
     static string IsNull(string value) => Not($"sameTerm({value}, {value})");
 
     // The interpreter is faster for a captured variable, but does not support spans.
@@ -192,7 +202,7 @@ sealed class Translator(RecordBinding matched, LambdaExpression lambda)
                 when of.Type == typeof(DateOnly) => $"{part.Member.Name.ToUpperInvariant()}({Value(of)})",
             MemberExpression { Member: var used } => throw Unknown(value, $"{used.DeclaringType?.Name}.{used.Name}"),
             MethodCallExpression { Method.Name: "ToLowerInvariant" or "ToUpperInvariant", Object: { } of } call
-                => $"{call.Method.Name[2]}CASE({Value(of)})",
+                => InvariantCase(Value(of), isUpper: call.Method.Name == "ToUpperInvariant"),
             MethodCallExpression call => throw Unknown(value, $"{call.Method.DeclaringType?.Name}.{call.Method.Name}"),
             UnaryExpression { NodeType: ExpressionType.Convert or ExpressionType.ConvertChecked } cast
                 => IsHarmless(cast) ? Value(cast.Operand)

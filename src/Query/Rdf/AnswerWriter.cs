@@ -36,6 +36,7 @@ public static partial class AnswerWriter
     internal static void Write(
         IReadOnlyList<string> columns, IEnumerable<Term?[]> rows, RdfFormat format, TextWriter output)
     {
+        Nodes.KeepNoIris();
         var pages = Pages(rows, static row => 64 + row.Sum(static term => term?.Bytes ?? 0)).DefaultIfEmpty([])
             .Select(page => Saved(Results(columns, page), format));
         if (format == RdfFormat.Json) JsonRows.Write(columns, rows, output);

@@ -45,8 +45,8 @@ readonly record struct Token(TokenKind Kind, string Text, long Line, long Column
         => new(GraphFault.Syntax, $"line {Line}, column {Column}: {what}", hint);
 }
 
-/// <summary>A streaming lexer for SPARQL and the Turtle family, used by <see cref="PreparedText"/>. It holds one token
-/// at a time, so input may have any length.</summary>
+/// <summary>A streaming lexer for SPARQL and the Turtle family. It holds one token at a time, so input may have
+/// any length.</summary>
 sealed class Lexer(TextReader input)
 {
     const int TokenCharsMax = 1 << 20;

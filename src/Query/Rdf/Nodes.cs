@@ -1,10 +1,8 @@
 using System.Collections.ObjectModel;
-using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using VDS.RDF;
-using VDS.RDF.Nodes;
 
 namespace QuilActors.Storage.Rdf;
 
@@ -45,17 +43,6 @@ static partial class Nodes
         _ => new LiteralNode(term.Text, UriOf(term.Datatype), normalize: false),
     };
 
-    /// <summary>A term's typed value. The library cannot parse <c>INF</c> or integers of 2^63 and above.</summary>
-    public static IValuedNode ValueOf(Term term) => (term.Datatype, term.Text) switch
-    {
-        (Xsd.String, var text) => new StringNode(text, Datatypes[Xsd.String]),
-        (Xsd.Double, "INF" or "-INF") => new DoubleNode((term.Text == "INF" ? 1 : -1) / 0d, term.Text),
-        (Xsd.Float, "INF" or "-INF") => new FloatNode((term.Text == "INF" ? 1 : -1) / 0f, term.Text),
-        (Xsd.Integer, { Length: > 18 } text) when !long.TryParse(text, CultureInfo.InvariantCulture, out _)
-            => ValueOf(Term.Literal(text, Xsd.Decimal)),
-        _ => Of(term).AsValuedNode(),
-    };
-
     public static Term TermOf(Uri iri) => Term.Iri(Unwrapped(iri.OriginalString));
 
     public static Term TermOf(INode node) => node switch
@@ -63,8 +50,6 @@ static partial class Nodes
         IUriNode named => TermOf(named.Uri),
         IBlankNode blank => Term.Blank(blank.InternalID),
         ILiteralNode { Language.Length: > 0 } text => Term.Tagged(text.Value, text.Language),
-        NumericNode { Value: "Infinity" or "-Infinity" } far
-            => Term.Literal(far.Value[0] == '-' ? "-INF" : "INF", far.DataType.OriginalString),
         ILiteralNode typed => Term.Literal(typed.Value, Unwrapped(typed.DataType.OriginalString)),
         _ => throw new GraphException(GraphFault.Syntax, "statements about statements are not RDF 1.1"),
     };

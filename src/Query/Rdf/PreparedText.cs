@@ -3,36 +3,31 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 
 namespace QuilActors.Storage.Rdf;
 
-/// <summary>A token-level preprocessor for dotNetRdf's Turtle and SPARQL parsers. It expands each IRI and makes it
+/// <summary>A token-level preprocessor for dotNetRdf's Turtle-family parsers. It expands each IRI and makes it
 /// <see cref="Nodes.Safe"/>, and limits nesting because a stack overflow kills the process. It emits one token per
-/// line, which distinguishes <c>?a&lt;3</c> from an IRI and maps parser errors back to the original position.</summary>
+/// line, which maps parser errors back to the original position.</summary>
 /// <param name="isLines">N-Triples or N-Quads, which have no short forms.</param>
 partial class PreparedText(TextReader input, string? baseIri, bool isLines = false) : TextReader
 {
     /// <summary>The prefix of blank node labels that come from the input.</summary>
     public const char UsersLabel = 'u';
 
-    const int NestingMax = 256;
-    const int PrefixesMax = 4096;
+    public const int NestingMax = 256;
 
-    readonly Dictionary<string, string> _prefixes = [];
+    /// <summary>How many recent token positions are kept for error messages.</summary>
+    const int LinesKept = 8192;
+
+    readonly Prologue _prologue = new(isLines ? null : baseIri);
     readonly Queue<Token> _lines = new();
     readonly Lexer _lexer = new(input);
     long _linesGone;
     Token _beforeLast;
     string _piece = "";
     int _at;
-
-    /// <summary>The most recently declared base IRI.</summary>
-    public string? Base { get; private set; } = baseIri;
+    int _depth;
 
     /// <summary>The previous token.</summary>
     protected Token Last { get; private set; } = new(TokenKind.Sign, "", 1, 1);
-
-    protected int Depth { get; private set; }
-
-    /// <summary>How many recent token positions are kept for error messages.</summary>
-    protected virtual int LinesKept => 8192;
 
     public static GraphException TooDeep()
         => GraphException.Over("nesting", $"{NestingMax} levels", "use fewer nested brackets");
@@ -69,13 +64,6 @@ partial class PreparedText(TextReader input, string? baseIri, bool isLines = fal
         }
     }
 
-    protected void Declare(string prefix, string iri)
-    {
-        _prefixes[prefix] = iri;
-        if (_prefixes.Count > PrefixesMax)
-            throw GraphException.Over("prefixes", $"{PrefixesMax}", "declare only the prefixes that are used");
-    }
-
     /// <summary>What the parser gets for a token, on one line.</summary>
     protected virtual string Write(Token token) => token.Kind switch
     {
@@ -96,10 +84,10 @@ partial class PreparedText(TextReader input, string? baseIri, bool isLines = fal
     string Next()
     {
         var token = _lexer.Next();
-        Depth += token.IsAny("(", "[", "{") ? 1 : token.IsAny(")", "]", "}") ? -1 : 0;
-        if (Depth is < 0 or > NestingMax)
-            throw Depth < 0 ? token.Fault("unmatched closing bracket") : TooDeep();
-        if (Depth > 0 && token.Kind == TokenKind.End)
+        _depth += token.IsAny("(", "[", "{") ? 1 : token.IsAny(")", "]", "}") ? -1 : 0;
+        if (_depth is < 0 or > NestingMax)
+            throw _depth < 0 ? token.Fault("unmatched closing bracket") : TooDeep();
+        if (_depth > 0 && token.Kind == TokenKind.End)
             throw token.Fault("the text ends, and a bracket is still open");
         var gap = _lines.Count == 0 || token.Is("^^") || Last.Is("^^") || (token.Kind == TokenKind.Tag && Last.IsString)
             ? ""
@@ -115,23 +103,13 @@ partial class PreparedText(TextReader input, string? baseIri, bool isLines = fal
 
     string IriOf(Token token)
     {
-        var iri = token.Kind == TokenKind.Name ? Expanded(token) : Iris.Resolve(isLines ? null : Base, token.Text)
-            ?? throw token.Fault($"<{GraphException.Excerpt(token.Text)}> is relative, and there is no base",
-                "write the whole IRI, or declare a BASE");
-        if (!Iris.IsValid(iri))
-            throw token.Fault($"this IRI has a forbidden character or more than {Iris.CharsMax} characters");
+        var iri = _prologue.IriOf(token);
         if (Declares(Last, "base") && !_beforeLast.IsString)
-            Base = iri;
+            _prologue.Base = iri;
         else if (Declares(_beforeLast, "prefix") && Last.Kind == TokenKind.Name)
-            Declare(Last.Text[..^1], iri);
+            _prologue.Declare(Last.Text[..^1], iri);
         return iri;
     }
-
-    string Expanded(Token name)
-        => name.Text.Split(':', 2) is var parts && _prefixes.TryGetValue(parts[0], out var start)
-            ? start + parts[1]
-            : throw name.Fault($"the prefix '{GraphException.Excerpt(parts[0])}:' is not declared",
-                "declare it first, like PREFIX ex: <http://example.org/>; a whole IRI goes between < and >");
 
     [GeneratedRegex("[^A-Za-wyz0-9_]")]
     static partial Regex Unusual { get; }

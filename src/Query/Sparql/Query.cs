@@ -3,8 +3,6 @@ using QuilActors.Storage.Rdf;
 using QuilActors.Storage.Sparql.Evaluation;
 using QuilActors.Storage.Sparql.Parsing;
 using QuilActors.Storage.Sparql.Patterns;
-using VDS.RDF.Parsing;
-using VDS.RDF.Query;
 
 namespace QuilActors.Storage.Sparql;
 
@@ -33,22 +31,11 @@ public sealed class Query
     /// <exception cref="GraphException">A syntax error, with line and column.</exception>
     public Query(string text, SparqlRequest request)
     {
-        using var prepared = new SparqlText(text, request, isUpdate: false);
-        var parsed = prepared.Parse(new SparqlQueryParser { QueryOptimisation = false }.Parse);
-        var binder = new Binder(request.Budget, request.Parameters);
-        Form = parsed.QueryType switch
-        {
-            SparqlQueryType.Ask => QueryForm.Ask,
-            SparqlQueryType.Construct => QueryForm.Construct,
-            SparqlQueryType.Describe or SparqlQueryType.DescribeAll => QueryForm.Describe,
-            _ => QueryForm.Select,
-        };
-        (_request, _names, _base, _select) = (request, binder.Names, prepared.Base, binder.Select(parsed));
-        _dataset = Dataset.Of(
-            parsed.DefaultGraphNames.Select(Nodes.TermOf), parsed.NamedGraphNames.Select(Nodes.TermOf));
-        _template = parsed.ConstructTemplate is { } made
-            ? binder.Template(made, new TermOrVariable(Term.DefaultGraph)) : null;
-        _described = [.. parsed.DescribeVariables.Select(binder.Of)];
+        var input = new SparqlReader(text, request);
+        var parsed = QueryParser.Parse(input);
+        Form = Enum.Parse<QueryForm>(parsed.Keyword, ignoreCase: true);
+        (_request, _names, _base) = (request, input.Slots.Names, input.Base);
+        (_, _select, _dataset, _template, _described) = parsed;
     }
 
     public QueryForm Form { get; }

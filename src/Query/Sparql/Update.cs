@@ -1,12 +1,6 @@
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Rdf;
 using QuilActors.Storage.Sparql.Evaluation;
 using QuilActors.Storage.Sparql.Parsing;
-using QuilActors.Storage.Sparql.Patterns;
-using VDS.RDF.Parsing;
-using VDS.RDF.Update;
-using VDS.RDF.Update.Commands;
-using Parsed = VDS.RDF.Query.Patterns.GraphPattern;
 
 namespace QuilActors.Storage.Sparql;
 
@@ -15,18 +9,17 @@ namespace QuilActors.Storage.Sparql;
 public sealed class Update
 {
     readonly SparqlRequest _request;
-    readonly Binder _binder;
-    readonly string? _base;
+    readonly List<string> _names;
     readonly List<Action<Changes>> _operations;
 
     /// <exception cref="GraphException">A syntax error, with line and column.</exception>
     public Update(string text, SparqlRequest request)
     {
-        using var prepared = new SparqlText(text, request, isUpdate: true);
-        var commands = prepared.Parse(new SparqlUpdateParser { QueryOptimisation = false }.Parse).Commands.ToList();
-        (_request, _binder, _base) = (request, new(request.Budget, request.Parameters), prepared.Base);
+        var input = new SparqlReader(text, request);
+        var commands = new UpdateParser(input).Parse();
+        (_request, _names) = (request, input.Slots.Names);
         _operations = commands.ConvertAll(OperationOf);
-        Reads = !commands.TrueForAll(static command => command is InsertDataCommand or DeleteDataCommand);
+        Reads = !commands.TrueForAll(static command => command is ModifyOperation { Where: null });
     }
 
     /// <summary>Whether its effect depends on the stored data.</summary>
@@ -44,78 +37,58 @@ public sealed class Update
         return changes;
     }
 
-    static Term GraphOf(VDS.RDF.IRefNode? name) => name is null ? Term.DefaultGraph : Nodes.TermOf(name);
-
-    // DROP equals CLEAR, because empty graphs are not stored.
-    static Action<Changes> Clear(ClearMode mode, Term graph) => changes => changes.Clear(mode switch
-    {
-        ClearMode.All => changes.Graphs().Append(Term.DefaultGraph),
-        ClearMode.Named => UserGraphs.Others(changes, changes.Rights),
-        _ => [graph],
-    });
-
     static void Create(Term graph, Changes changes)
     {
         if (changes.Has(changes.Writable(graph, deletes: false)))
             throw new GraphException(GraphFault.GraphExists, $"the graph {graph} already exists");
     }
 
-    Action<Changes> OperationOf(SparqlUpdateCommand command) => command switch
+    Action<Changes> OperationOf(UpdateOperation command) => command switch
     {
-        InsertDataCommand data => Modify(null, data.DataPattern),
-        DeleteDataCommand data => Modify(data.DataPattern, null),
-        InsertCommand insert => Modify(null, insert.InsertPattern, insert.WherePattern, insert),
-        DeleteCommand delete => Modify(delete.DeletePattern, null, delete.WherePattern, delete),
-        ModifyCommand both => Modify(both.DeletePattern, both.InsertPattern, both.WherePattern, both),
-        ClearCommand clear => Clear(clear.Mode, GraphOf(clear.TargetGraphName)),
-        DropCommand drop => Clear(drop.Mode, GraphOf(drop.TargetGraphName)),
-        BaseTransferCommand transfer => changes => Transfer(transfer, changes),
-        CreateCommand { Silent: false } create => changes => Create(GraphOf(create.TargetGraphName), changes),
-        LoadCommand { Silent: false } => _ => throw new GraphException(GraphFault.Denied,
+        ModifyOperation modify => Modify(modify),
+        ClearOperation { Graph: { } graph } => changes => changes.Clear([graph]),
+        ClearOperation { IsAll: true } => changes => changes.Clear(changes.Graphs().Append(Term.DefaultGraph)),
+        ClearOperation => changes => changes.Clear(UserGraphs.Others(changes, changes.Rights)),
+        TransferOperation transfer => changes => Transfer(transfer, changes),
+        CreateOperation { IsSilent: false } create => changes => Create(create.Graph, changes),
+        LoadOperation { IsSilent: false } => _ => throw new GraphException(GraphFault.Denied,
             "LOAD is refused: a node does not fetch URLs", "download the file, and use `quil hg load`"),
         _ => (static _ => { }),
     };
 
-    Action<Changes> Modify(Parsed? delete, Parsed? insert, Parsed? where = null, BaseModificationCommand? about = null)
+    Action<Changes> Modify(ModifyOperation operation)
     {
-        var with = GraphOf(about?.WithGraphName);
-        var dataset = about is null ? null
-            : Dataset.Of(about.UsingUris.Select(Nodes.TermOf), about.UsingNamedUris.Select(Nodes.TermOf))
-                ?? (with.IsDefaultGraph ? null : new Dataset([with], null));
+        var (deleted, inserted, where, dataset, baseIri) = operation;
         if (dataset is not null && _request.Dataset is not null)
         {
             throw new GraphException(GraphFault.Syntax, "graphs are named both in the update and in its parameters",
                 "use either USING and WITH, or using-graph-uri");
         }
-        var (deleted, inserted) = (Template(delete), Template(insert));
         if (where is null && inserted.Exists(static quad => quad.Triple.Subject.Term?.Kind == TermKind.Literal))
             throw new GraphException(GraphFault.Syntax, "a literal cannot be a subject");
         foreach (var (triple, _) in deleted)
             Statements.RequireUsers(triple.Predicate.Term, triple.Object.Term);
-        var pattern = where is null ? new GroupPattern([], []) : _binder.Group(where);
+        var pattern = where ?? new GroupPattern([], []);
         return changes =>
         {
-            var run = new QueryRun(changes, _request, _binder.Names, dataset, _base);
+            var run = new QueryRun(changes, _request, _names, dataset, baseIri);
             var rows = Gathered(run.Planner.Group(pattern, default).Run(run.Nothing, run.Top), Rows.Bytes);
             foreach (var quad in rows.SelectMany(row => run.Fill(deleted, row)))
                 changes.Delete(quad);
             foreach (var quad in rows.SelectMany(row => run.Fill(inserted, row)))
                 changes.Insert(quad);
         };
-
-        List<QuadTemplate> Template(Parsed? quads)
-            => quads is null ? [] : _binder.Template(quads, new TermOrVariable(with));
     }
 
-    void Transfer(BaseTransferCommand transfer, Changes changes)
+    void Transfer(TransferOperation transfer, Changes changes)
     {
-        var (from, to) = (GraphOf(transfer.SourceGraphName), GraphOf(transfer.DestinationGraphName));
-        if (!changes.Has(from) && !transfer.Silent)
+        var (from, to) = (transfer.From, transfer.To);
+        if (!changes.Has(from) && !transfer.IsSilent)
             throw new GraphException(GraphFault.NoGraph, $"the graph {from} has no statements");
         if (!changes.Has(from) || from.Equals(to))
             return;
         var quads = Gathered(changes.All(from).Where(Statements.IsUsers), static quad => quad.Bytes);
-        changes.Clear(transfer switch { MoveCommand => [from, to], CopyCommand => [to], _ => [] });
+        changes.Clear(transfer.Cleared);
         foreach (var quad in quads)
             changes.Insert(quad with { Graph = to });
     }

@@ -83,6 +83,14 @@ public sealed class MatchTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Letter_case_changes_as_it_does_in_CSharp()
+    {
+        await _graph.StoreAsync(new Thing("urn:t:e") { Name = "Straße" });
+        Assert.Equal("e", await NamesAsync(
+            All.Where(t => t.Name.ToUpperInvariant().StartsWith("STRAßE", StringComparison.Ordinal))));
+    }
+
+    [Fact]
     public async Task References_are_followed_and_one_that_leads_nowhere_gives_null()
     {
         Assert.Equal("b", await NamesAsync(All.Where(t => t.Parent!.Follow().Name == "Ada")));

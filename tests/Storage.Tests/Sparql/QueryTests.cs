@@ -6,7 +6,7 @@ using VDS.RDF.Query;
 
 namespace QuilActors.Storage.Tests.Sparql;
 
-/// <summary>Each mend of the library, the plans, and the budgets.</summary>
+/// <summary>Results, plans and budgets.</summary>
 public sealed class QueryTests
 {
     static readonly QuadSet Ring = Asked.Data(":a :p :b . :b :p :c . :c :p :a . :a :n 1 . :b :n 5 . :g { :a :q 2 }");
@@ -83,7 +83,7 @@ public sealed class QueryTests
     [InlineData("operators", "SELECT * { FILTER(1", "||1", 100_000, ") }")]
     [InlineData("operators", "SELECT (1", " -1", 100_000, " AS ?x) {}")]
     [InlineData("operators", "SELECT * { ?s :p", "/:p", 100_000, " ?o }")]
-    [InlineData("operators", "SELECT * { BIND(", "true ", 100_000, "AS ?x) }")]
+    [InlineData("operators", "SELECT * { BIND(", "!", 100_000, "true AS ?x) }")]
     [InlineData("keys", "SELECT ?a {} GROUP BY ", "(?a)", 100_000, "")]
     [InlineData("variables", "SELECT * {", "?v# :p 1 .", 2000, "}")]
     [InlineData("patterns", "SELECT * {", "?s :p # .", 5000, "}")]

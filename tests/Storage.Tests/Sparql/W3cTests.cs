@@ -3,9 +3,9 @@ using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Storage.Graphs;
 using QuilActors.Storage.Rdf;
 using QuilActors.Storage.Sparql;
+using QuilActors.Storage.Sparql.Values;
 using QuilActors.Storage.Tests.Journal;
 using QuilActors.Tests.Shared;
-using VDS.RDF.Nodes;
 using VDS.RDF.Parsing;
 using VDS.RDF.Query;
 using Xunit.Abstractions;
@@ -34,8 +34,8 @@ public sealed class W3cTests(ITestOutputHelper output) : IDisposable
     [InlineData("rdf/rdf11/rdf-trig/manifest.ttl", "trig-graph-bad-02")]
     [InlineData("rdf/rdf11/rdf-n-triples/manifest.ttl", "")]
     [InlineData("rdf/rdf11/rdf-n-quads/manifest.ttl", "")]
-    [InlineData("sparql/sparql10/manifest.ttl", "date-1 eq-dateTime bnode-dot lone-list syn-bad-35 syn-bad-37")]
-    [InlineData("sparql/sparql11/manifest-sparql11-query.ttl", "agg-multiple-having agg-sample-distinct cast-string")]
+    [InlineData("sparql/sparql10/manifest.ttl", "date-1")]
+    [InlineData("sparql/sparql11/manifest-sparql11-query.ttl", "")]
     [InlineData("sparql/sparql11/manifest-sparql11-update.ttl", "")]
     public void A_suite_passes_but_for_what_is_listed(string manifest, string failing)
     {
@@ -87,7 +87,7 @@ public sealed class W3cTests(ITestOutputHelper output) : IDisposable
 
     /// <summary>The standard leaves open how a computed number is written.</summary>
     static Term?[] ByValue(IEnumerable<Term?> row) => [.. row.Select(term => term is not null
-        && Nodes.ValueOf(term) is NumericNode number ? Term.Literal($"{number.AsDouble():G7}", term.Datatype) : term)];
+        && Numeric.Of(term) is { } number ? Term.Literal($"{number.Near:G7}", term.Datatype) : term)];
 
     QuadSet Read(string iri)
         => _files.GetValueOrDefault(iri) ?? (_files[iri] = Asked.Read(File.ReadAllBytes(PathOf(iri)),

@@ -7,11 +7,11 @@ namespace QuilActors.Storage.Sparql.Evaluation;
 /// <summary>The accumulator of one aggregate in one group.</summary>
 sealed class AggregateAccumulator(Aggregate aggregate, MemoryReservation memory)
 {
-    public const int Bytes = 160;
+    public const int Bytes = 192;
 
     HashSet<Term?[]>? _seen;
     StringBuilder? _joined;
-    Term? _sum = Term.Of(0);
+    Numeric? _sum = new Numeric(NumericKind.Integer, 0);
     SortKey _chosen;
     long _count;
     bool _hasError;
@@ -22,8 +22,8 @@ sealed class AggregateAccumulator(Aggregate aggregate, MemoryReservation memory)
         "MIN" or "MAX" or "SAMPLE" => _chosen.Term,
         _ when _hasError => null,
         "GROUP_CONCAT" => Term.Literal(_joined?.ToString() ?? ""),
-        "AVG" when _count > 0 => Functions.Compute(_sum, "/", Term.Of(_count)),
-        _ => _sum,
+        "AVG" when _count > 0 => _sum?.Compute('/', new Numeric(NumericKind.Integer, _count))?.ToTerm(),
+        _ => _sum?.ToTerm(),
     };
 
     public void Add(Term?[] row, Scope scope)
@@ -35,13 +35,13 @@ sealed class AggregateAccumulator(Aggregate aggregate, MemoryReservation memory)
             _hasError |= aggregate.Value is not VariableUse;
             return;
         }
-        if (aggregate.IsDistinct && !IsNew(aggregate.Value is null ? scope.Run.NamedPartOf(row) : [value]))
+        if (aggregate.IsDistinct && !IsNew(aggregate.Value is null ? scope.Run.NamedPartOf(row) : [value], scope))
             return;
         _count++;
         switch (aggregate.Name)
         {
             case "SUM" or "AVG":
-                _sum = Functions.Compute(_sum, "+", value);
+                _sum = Numeric.Of(value) is { } number ? _sum?.Compute('+', number) : null;
                 break;
             case "GROUP_CONCAT":
                 var part = _count > 1 ? aggregate.Separator + value.Text : value.Text;
@@ -66,9 +66,9 @@ sealed class AggregateAccumulator(Aggregate aggregate, MemoryReservation memory)
         _chosen = key;
     }
 
-    bool IsNew(Term?[] value)
+    bool IsNew(Term?[] value, Scope scope)
     {
-        if (!(_seen ??= new HashSet<Term?[]>(Rows.Equality)).Add(value))
+        if (!(_seen ??= new HashSet<Term?[]>(scope.Run.Equality)).Add(value))
             return false;
         memory.Add(Rows.Bytes(value));
         return true;

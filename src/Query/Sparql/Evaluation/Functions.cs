@@ -1,14 +1,6 @@
 using System.Collections.ObjectModel;
 using QuilActors.Protocols.Hypergraph.Rdf;
-using QuilActors.Storage.Rdf;
 using QuilActors.Storage.Sparql.Values;
-using VDS.RDF.Nodes;
-using VDS.RDF.Query.Expressions;
-using VDS.RDF.Query.Expressions.Arithmetic;
-using VDS.RDF.Query.Expressions.Comparison;
-using VDS.RDF.Query.Expressions.Functions.XPath;
-using VDS.RDF.Query.Expressions.Functions.XPath.Cast;
-using VDS.RDF.Query.Expressions.Primary;
 
 namespace QuilActors.Storage.Sparql.Evaluation;
 
@@ -25,159 +17,152 @@ readonly record struct Arguments(IReadOnlyList<Expression> All, Term?[] Row, Sco
     public string? Plain(int index) => this[index] is { Datatype: Xsd.String } term ? term.Text : null;
 }
 
-sealed record Function(string Name, Func<Arguments, Term?> Apply)
+/// <param name="Name">An operator, a keyword in capitals, or an IRI.</param>
+sealed record Function(string Name, int ArgumentsMin, int ArgumentsMax, Func<Arguments, Term?> Apply)
 {
     /// <summary>Each call may give another value.</summary>
     public bool IsRandom => Name is "RAND" or "BNODE" or "UUID" or "STRUUID";
 }
 
-/// <summary>SPARQL functions and operators. They come from dotNetRdf, except those replaced here for a stated
-/// reason.</summary>
+/// <summary>The functions and operators of SPARQL 1.1. Null is an error.</summary>
 static class Functions
 {
-    static readonly VariableTerm Any = new("?any");
-    static readonly LibraryCall Equality = new(new EqualsExpression(Any, Any));
-    static readonly LibraryCall Boolean = new(new BooleanFunction(Any));
+    const int Many = int.MaxValue;
 
-    static readonly ReadOnlyDictionary<string, LibraryCall> Arithmetic
-        = new Dictionary<string, LibraryCall>
-        {
-            ["+"] = new(new AdditionExpression(Any, Any)),
-            ["-"] = new(new SubtractionExpression(Any, Any)),
-            ["*"] = new(new MultiplicationExpression(Any, Any)),
-            ["/"] = new(new DivisionExpression(Any, Any)),
-        }.AsReadOnly();
+    static readonly ReadOnlyDictionary<string, Function> BuiltIn = new(
+        Logical().Concat(OnTerms()).Concat(OnNumbers()).Concat(OnTimes()).Concat(OnStrings())
+            .ToDictionary(static function => function.Name, StringComparer.OrdinalIgnoreCase));
 
-    static readonly ReadOnlyDictionary<string, Func<Arguments, Term?>> Replaced = new(MakeReplaced());
+    public static Function Minus { get; } = Unary("-", Arithmetic.Negate);
 
-    static Dictionary<string, Func<Arguments, Term?>> MakeReplaced() => new()
-    {
-        // These evaluate arguments lazily or tolerate errors in them.
-        ["||"] = given => Of(Until(true, given, 0, Truth)),
-        ["&&"] = given => Of(Until(false, given, 0, Truth)),
-        ["IN"] = given => Of(Among(given)),
-        ["NOT IN"] = given => Of(!Among(given)),
-        ["BOUND"] = given => Of(given[0] is not null),
-        ["IF"] = given => Truth(given[0]) is { } truth ? given[truth ? 1 : 2] : null,
-        ["COALESCE"] = given => Enumerable.Range(0, given.Count).Select(i => given[i]).OfType<Term>().FirstOrDefault(),
+    public static Function Plus { get; }
+        = Unary("+", static term => Numeric.Of(term)?.ToTerm() ?? Duration.Of(term)?.ToTerm(term.Datatype));
 
-        // These depend on the request.
-        ["NOW"] = given => given.Run.Request.NowTerm,
-        ["RAND"] = given => Nodes.TermOf(new DoubleNode(given.Run.Request.Random.NextDouble())),
-        ["BNODE"] = given => given.Count == 0 ? given.Run.Request.Blanks.Fresh()
-            : given.Plain(0) is { } label ? given.Run.BlankOf(given.Row, label) : null,
-        ["IRI"] = ToIri,
-        ["URI"] = ToIri,
+    public static Function? Find(string name) => BuiltIn.GetValueOrDefault(name);
 
-        // These need the exact lexical form.
-        ["STR"] = ToText,
-        [Xsd.String] = ToText,
-        ["SAMETERM"] = given => given[0] is { } left && given[1] is { } right ? Of(left.Equals(right)) : null,
-
-        // These could use unbounded time or memory.
-        ["CONCAT"] = SparqlStrings.Concat,
-        ["REGEX"] = SparqlStrings.Matches,
-        ["REPLACE"] = SparqlStrings.Replace,
-
-        // The library would give a time the zone of this machine.
-        [Xsd.DateTime] = given => ToTime(given[0], Xsd.DateTime),
-        [Xsd.Date] = given => ToTime(given[0], Xsd.Date),
-
-        // The library counts UTF-16 code units, or returns its result in the language tag.
-        ["SUBSTR"] = SparqlStrings.Substring,
-        ["STRLEN"] = given => given[0] is { IsText: true } text ? Term.Of(text.Text.EnumerateRunes().Count()) : null,
-        ["ENCODE_FOR_URI"] = given => given[0] is { IsText: true } text ? SparqlStrings.EncodeForUri(text) : null,
-        ["TZ"] = given => given[0] is { Datatype: Xsd.DateTime or Xsd.Date } time ? Term.Literal(ZoneOf(time)) : null,
-    };
-
-    /// <summary>Resolves a function. One outside SPARQL 1.1 evaluates to an error for each row, as the standard
-    /// requires; the library's extensions are not used because they ignore budgets.</summary>
-    public static Function Of(ISparqlExpression call)
-    {
-        var isNamed = call.Functor.Contains(':', StringComparison.Ordinal);
-        var name = isNamed ? Nodes.Unwrapped(call.Functor) : call.Functor.ToUpperInvariant();
-        return new Function(name, Replaced.GetValueOrDefault(name) ?? (isNamed && call is not BaseCast ? _ => null
-            : call is BaseBinaryExpression && Arithmetic.ContainsKey(name) ? given => Compute(given[0], name, given[1])
-            : OfValues(name, new LibraryCall(call))));
-    }
+    /// <summary>A cast or qa:position. Any other IRI is an error for each row, as the standard requires.</summary>
+    public static Function Named(string iri) => iri == EdgeStatements.PositionFunction
+        ? new Function(iri, 0, Many, EdgeFunctions.Position)
+        : new(iri, 0, Many, given => given.Count == 1 && given[0] is { } term ? Casts.To(iri, term) : null);
 
     /// <summary>The effective boolean value; null for an error.</summary>
     public static bool? Truth(Term? term) => ReferenceEquals(term, Term.True) ? true
         : ReferenceEquals(term, Term.False) ? false
         : term is null ? null
-        : Boolean.Apply(Nodes.ValueOf(term))?.AsBoolean();
+        : term.IsText ? term.Text.Length > 0
+        : term.Datatype == Xsd.Boolean ? Comparisons.BooleanOf(term) == true
+        : Numeric.KindOf(term.Datatype) is null ? null
+        : Numeric.Of(term)?.IsTrue ?? Numeric.IsTooLarge(term);
 
-    public static double? NumberOf(Term? term)
-        => term is not null && Nodes.ValueOf(term) is NumericNode number ? number.AsDouble() : null;
+    static Function[] Logical() =>
+    [
+        new("||", 2, Many, given => Of(Until(true, given, 0, Truth))),
+        new("&&", 2, Many, given => Of(Until(false, given, 0, Truth))),
+        new("IN", 1, Many, given => Of(Among(given))),
+        new("NOT IN", 1, Many, given => Of(!Among(given))),
+        new("BOUND", 1, 1, given => Of(given[0] is not null)),
+        new("IF", 3, 3, given => Truth(given[0]) is { } truth ? given[truth ? 1 : 2] : null),
+        new("COALESCE", 0, Many, Coalesce),
+        Unary("!", term => Of(!Truth(term))),
+        Binary("=", (left, right) => Of(Comparisons.Equal(left, right))),
+        Binary("!=", (left, right) => Of(!Comparisons.Equal(left, right))),
+        Ordering("<", order => order < 0),
+        Ordering("<=", order => order <= 0),
+        Ordering(">", order => order > 0),
+        Ordering(">=", order => order >= 0),
+    ];
 
-    /// <summary>Arithmetic. The library silently overflows at 2^63 and does not return whole quotients as
-    /// decimals.</summary>
-    public static Term? Compute(Term? left, string sign, Term? right)
-    {
-        if (left is null || right is null)
-            return null;
-        var (x, y) = (Nodes.ValueOf(left), Nodes.ValueOf(right));
-        var isWhole = x.NumericType == SparqlNumericType.Integer && y.NumericType == SparqlNumericType.Integer;
-        return Arithmetic[sign].Apply(isWhole ? new DecimalNode(x.AsDecimal()) : x, y) switch
-        {
-            null => null,
-            LongNode quotient => Term.Literal(quotient.Value + ".0", Xsd.Decimal),
-            DecimalNode whole when isWhole && sign != "/" => Term.Literal(whole.Value.Split('.')[0], Xsd.Integer),
-            var value => Nodes.TermOf(value),
-        };
-    }
+    static Function[] OnTerms() =>
+    [
+        Binary("SAMETERM", (left, right) => Of(left.Equals(right))),
+        Unary("ISIRI", term => Of(term.Kind == TermKind.Iri)),
+        Unary("ISURI", term => Of(term.Kind == TermKind.Iri)),
+        Unary("ISBLANK", term => Of(term.Kind == TermKind.Blank)),
+        Unary("ISLITERAL", term => Of(term.Kind == TermKind.Literal)),
+        Unary("ISNUMERIC", term => Of(Numeric.Of(term) is not null || Numeric.IsTooLarge(term))),
+        Unary("STR", term => term.Kind == TermKind.Blank ? null : Term.Literal(term.Text)),
+        Unary("LANG", term => term.Kind == TermKind.Literal ? Term.Literal(term.Language) : null),
+        Unary("DATATYPE", term => term.Kind == TermKind.Literal ? Term.Iri(term.Datatype) : null),
+        Binary("STRDT", (text, type) => text.Datatype == Xsd.String
+            && type is { Kind: TermKind.Iri, Text: not RdfNames.LangString }
+                ? Term.Literal(text.Text, type.Text) : null),
+        OfPlain("STRLANG", (text, tag) => LanguageTag.IsValid(tag) ? Term.Tagged(text, tag) : null),
+        new("IRI", 1, 1, ToIri),
+        new("URI", 1, 1, ToIri),
+        new("BNODE", 0, 1, given => given.Count == 0 ? given.Run.Request.Blanks.Fresh()
+            : given.Plain(0) is { } label ? given.Run.BlankOf(given.Row, label) : null),
+        new("UUID", 0, 0, given => Term.Iri("urn:uuid:" + Uuid(given.Run.Request.Random))),
+        new("STRUUID", 0, 0, given => Term.Literal(Uuid(given.Run.Request.Random))),
+    ];
 
-    static Func<Arguments, Term?> OfValues(string name, LibraryCall call) => given =>
-    {
-        var terms = new Term[given.Count];
-        for (var i = 0; i < terms.Length; i++)
-        {
-            if (given[i] is not { } term)
-                return null;
-            terms[i] = term;
-        }
-        return name switch
-        {
-            "<" or "<=" or ">" or ">=" or "=" or "!=" => Compare(name, call, terms),
-            // The library reads "1,5" as 15.
-            Xsd.Decimal or Xsd.Float or Xsd.Double when terms[0].Text.AsSpan().ContainsAny(",(¤") => null,
-            Xsd.Integer => call.Apply([Truncated(terms[0])]),
-            // Halves round towards positive infinity.
-            "ROUND" when NumberOf(terms[0]) % 1 == -0.5 => Compute(call.Apply(terms), "+", Term.Of(1)),
-            _ => call.Apply(terms),
-        };
-    };
+    static Function[] OnNumbers() =>
+    [
+        .. "+-*/".Select(sign => Binary($"{sign}", (left, right) => Arithmetic.Compute(left, sign, right))),
+        Unary("ABS", term => Numeric.Of(term)?.Abs().ToTerm()),
+        Unary("CEIL", term => Numeric.Of(term)?.Ceiling().ToTerm()),
+        Unary("FLOOR", term => Numeric.Of(term)?.Floor().ToTerm()),
+        Unary("ROUND", term => Numeric.Of(term)?.Round().ToTerm()),
+        new("RAND", 0, 0, given => new Numeric(NumericKind.Double, 0, given.Run.Request.Random.NextDouble()).ToTerm()),
+    ];
 
-    /// <summary>Corrects two library behaviours: it treats NaN as the smallest number and equal to itself, and cannot
-    /// order a time without a zone against one with a zone. Here a missing zone means UTC.</summary>
-    static Term? Compare(string sign, LibraryCall call, Term[] terms)
-        => Array.Exists(terms, static term => term is { Text: "NaN", Datatype: Xsd.Double or Xsd.Float })
-            ? Of(sign == "!=")
-            : call.Apply(Array.ConvertAll(terms, static term => term.Datatype == Xsd.DateTime && ZoneOf(term) is ""
-                ? Term.Literal(term.Text + "Z", Xsd.DateTime)
-                : term));
+    static Function[] OnTimes() =>
+    [
+        new("NOW", 0, 0, given => given.Run.Request.NowTerm),
+        OfMoment("YEAR", MomentFields.Year, time => Term.Of(time.Date.Year)),
+        OfMoment("MONTH", MomentFields.Month, time => Term.Of(time.Date.Month)),
+        OfMoment("DAY", MomentFields.Day, time => Term.Of(time.Date.Day)),
+        OfMoment("HOURS", MomentFields.Time, time => Term.Of(time.Hour)),
+        OfMoment("MINUTES", MomentFields.Time, time => Term.Of(time.Minute)),
+        OfMoment("SECONDS", MomentFields.Time, time => Term.Literal(Numeric.Shortest(time.Seconds % 60), Xsd.Decimal)),
+        OfMoment("TZ", MomentFields.None, time => Term.Literal(MomentText.FormatZone(time.Zone))),
+        OfMoment("TIMEZONE", MomentFields.None,
+            time => time.Zone is { } minutes ? new Duration(0, 60 * minutes).ToTerm(Duration.DayTime) : null),
+    ];
 
-    /// <summary>The library would round.</summary>
-    static Term Truncated(Term term) => Nodes.ValueOf(term) switch
-    {
-        DecimalNode exact => Nodes.TermOf(new DecimalNode(decimal.Truncate(exact.AsDecimal()))),
-        (DoubleNode or FloatNode) and var near => Nodes.TermOf(new DoubleNode(Math.Truncate(near.AsDouble()))),
-        _ => term,
-    };
+    static Function[] OnStrings() =>
+    [
+        new("CONCAT", 0, Many, SparqlStrings.Concat),
+        new("REGEX", 2, 3, SparqlStrings.Matches),
+        new("REPLACE", 3, 4, SparqlStrings.Replace),
+        new("SUBSTR", 2, 3, SparqlStrings.Substring),
+        OfText("STRLEN", text => Term.Of(text.Text.EnumerateRunes().Count())),
+        OfText("UCASE", SparqlStrings.Upper),
+        OfText("LCASE", SparqlStrings.Lower),
+        OfText("ENCODE_FOR_URI", SparqlStrings.EncodeForUri),
+        Search("CONTAINS", (text, part) => Term.Of(text.Text.Contains(part, StringComparison.Ordinal))),
+        Search("STRSTARTS", (text, part) => Term.Of(text.Text.StartsWith(part, StringComparison.Ordinal))),
+        Search("STRENDS", (text, part) => Term.Of(text.Text.EndsWith(part, StringComparison.Ordinal))),
+        Search("STRBEFORE", SparqlStrings.Before),
+        Search("STRAFTER", SparqlStrings.After),
+        OfPlain("LANGMATCHES", (tag, range) => Of(SparqlStrings.LanguageMatches(tag, range))),
+        Hash("MD5"), Hash("SHA1"), Hash("SHA256"), Hash("SHA384"), Hash("SHA512"),
+    ];
 
-    static Term? ToTime(Term? term, string datatype)
-    {
-        if (term?.Datatype is not (Xsd.String or Xsd.Date or Xsd.DateTime)
-            || term.Text is not [_, _, _, _, '-', _, _, '-', _, _, ..])
-            return null;
-        var (day, rest) = (term.Text[..10], term.Text[10..]);
-        var time = Term.Literal(
-            day + (datatype == Xsd.Date ? ZoneOf(term) : rest == ZoneOf(term) ? "T00:00:00" + rest : rest), datatype);
-        return (rest == ZoneOf(term) || rest[0] == 'T') && Nodes.ValueOf(time) is DateTimeNode ? time : null;
-    }
+    static Function Unary(string name, Func<Term, Term?> apply)
+        => new(name, 1, 1, given => given[0] is { } term ? apply(term) : null);
 
-    static string ZoneOf(Term time)
-        => time.Text switch { [.., 'Z'] => "Z", [.., '+' or '-', _, _, ':', _, _] => time.Text[^6..], _ => "" };
+    static Function Binary(string name, Func<Term, Term, Term?> apply)
+        => new(name, 2, 2, given => given[0] is { } left && given[1] is { } right ? apply(left, right) : null);
+
+    static Function Ordering(string name, Func<double, bool> holds)
+        => Binary(name, (left, right) => Comparisons.Order(left, right) is { } order ? Term.Of(holds(order)) : null);
+
+    static Function OfMoment(string name, MomentFields needed, Func<Moment, Term?> apply)
+        => Unary(name, term => Moment.Of(term) is { } time && time.Has(needed) ? apply(time) : null);
+
+    static Function OfText(string name, Func<Term, Term> apply)
+        => Unary(name, term => term.IsText ? apply(term) : null);
+
+    static Function OfPlain(string name, Func<string, string, Term?> apply) => new(name, 2, 2,
+        given => given.Plain(0) is { } left && given.Plain(1) is { } right ? apply(left, right) : null);
+
+    /// <summary>The part must have the language of the text, or none.</summary>
+    static Function Search(string name, Func<Term, string, Term> apply) => Binary(name, (text, part)
+        => text.IsText && part.IsText && (part.Language.Length == 0 || part.Language == text.Language)
+            ? apply(text, part.Text) : null);
+
+    static Function Hash(string name)
+        => Unary(name, term => term.Datatype == Xsd.String ? SparqlStrings.Hash(name, term.Text) : null);
 
     static Term? Of(bool? truth) => truth is null ? null : Term.Of(truth.Value);
 
@@ -199,13 +184,18 @@ static class Functions
     static bool? Among(Arguments given)
     {
         var sought = given[0];
-        return Until(true, given, 1, term => sought is null || term is null ? null
-            : sought.Kind != TermKind.Literal ? sought.Equals(term)
-            : Truth(Equality.Apply([sought, term])));
+        return Until(true, given, 1, term => sought is null || term is null ? null : Comparisons.Equal(sought, term));
     }
 
-    static Term? ToText(Arguments given)
-        => given[0] is { Kind: not TermKind.Blank } term ? Term.Literal(term.Text) : null;
+    static Term? Coalesce(Arguments given)
+        => Enumerable.Range(0, given.Count).Select(i => given[i]).OfType<Term>().FirstOrDefault();
+
+    /// <summary>Version 4.</summary>
+    static string Uuid(Random random)
+    {
+        var hex = random.GetHexString(30, lowercase: true);
+        return $"{hex[..8]}-{hex[8..12]}-4{hex[12..15]}-{"89ab"[random.Next(4)]}{hex[15..18]}-{hex[18..]}";
+    }
 
     static Term? ToIri(Arguments given)
         => given[0] is ({ Kind: TermKind.Iri } or { Datatype: Xsd.String }) and var term

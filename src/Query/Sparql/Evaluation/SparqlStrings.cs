@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
 using QuilActors.Protocols.Hypergraph.Rdf;
@@ -14,6 +15,32 @@ static class SparqlStrings
         QueryBudget.RequireString(encoded.Length);
         return Term.Literal(encoded);
     }
+
+    /// <summary>The invariant mapping lacks the sharp s, the dotless i and the long s.</summary>
+    public static Term Upper(Term text) => WithText(text, text.Text.ToUpperInvariant()
+        .Replace("\u00DF", "SS", StringComparison.Ordinal).Replace('\u0131', 'I').Replace('\u017F', 'S'));
+
+    /// <summary>The invariant mapping lacks the dotted I.</summary>
+    public static Term Lower(Term text)
+        => WithText(text, text.Text.Replace("\u0130", "i\u0307", StringComparison.Ordinal).ToLowerInvariant());
+
+    public static Term Before(Term text, string part)
+        => text.Text.IndexOf(part, StringComparison.Ordinal) is >= 0 and var at
+            ? WithText(text, text.Text[..at])
+            : Term.Literal("");
+
+    public static Term After(Term text, string part)
+        => text.Text.IndexOf(part, StringComparison.Ordinal) is >= 0 and var at
+            ? WithText(text, text.Text[(at + part.Length)..])
+            : Term.Literal("");
+
+    /// <summary>The basic filtering of RFC 4647.</summary>
+    public static bool LanguageMatches(string tag, string range) => range == "*" ? tag.Length > 0
+        : tag.StartsWith(range, StringComparison.OrdinalIgnoreCase)
+            && (tag.Length == range.Length || tag[range.Length] == '-');
+
+    public static Term Hash(string algorithm, string text) => Term.Literal(Convert.ToHexStringLower(
+        CryptographicOperations.HashData(new HashAlgorithmName(algorithm), Encoding.UTF8.GetBytes(text))));
 
     /// <summary>Positions count characters, from 1.</summary>
     public static Term? Substring(Arguments given)
@@ -62,7 +89,7 @@ static class SparqlStrings
             done = match.Index + match.Length;
         }
         Append(whole, text.Text.AsSpan(done));
-        // A match may have split a surrogate pair.
+        // An escape such as \uD83D, which .NET allows, can match half of a character.
         return Term.Tagged(Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(whole.ToString())), text.Language);
     });
 
@@ -72,7 +99,13 @@ static class SparqlStrings
         whole.Append(part);
     }
 
-    static double? Position(Term? term) => Functions.NumberOf(term) is { } number ? Math.Floor(number + 0.5) : null;
+    static Term WithText(Term original, string text)
+    {
+        QueryBudget.RequireString(text.Length);
+        return Term.Tagged(text, original.Language);
+    }
+
+    static double? Position(Term? term) => Numeric.Of(term)?.Round().Near;
 
     static bool TryExpand(ReadOnlySpan<char> replacement, Match match, StringBuilder whole)
     {
@@ -108,7 +141,7 @@ static class SparqlStrings
         {
             return given[0] is { IsText: true } text && given.Plain(1) is { } pattern
                 && (given.Count > flagsAt ? given.Plain(flagsAt) : "") is { } flags
-                && given.Run.Regexes.Find(pattern, flags) is { } regex ? use(regex, text) : null;
+                && given.Run.Regexes.Find(pattern, flags, text.Text) is { } regex ? use(regex, text) : null;
         }
         catch (RegexMatchTimeoutException slow)
         {

@@ -14,22 +14,27 @@ sealed partial class Regexes(TimeSpan matchTime)
     /// <summary>Counted repetitions of groups take memory even where they match nothing.</summary>
     const int RepeatsMax = 100_000;
 
-    readonly Dictionary<(string Pattern, string Flags), Regex?> _kept = [];
+    readonly Dictionary<(string Pattern, string Flags, bool IsWide), Regex?> _kept = [];
 
     public static GraphException Over(string limit)
         => GraphException.Over("regex", limit, "avoid nested repetition, like (a+)+, which is very slow");
 
     /// <summary>Returns null if the pattern or flags are invalid.</summary>
-    public Regex? Find(string pattern, string flags)
+    /// <param name="text">What it will match. Only characters above U+FFFF need the slower form.</param>
+    public Regex? Find(string pattern, string flags, string text)
     {
-        if (_kept.TryGetValue((pattern, flags), out var kept))
+        var isWide = HasPairs(text) || HasPairs(pattern);
+        if (_kept.TryGetValue((pattern, flags, isWide), out var kept))
             return kept;
         if (pattern.Length + flags.Length > PatternCharsMax)
             throw Over($"{PatternCharsMax} characters");
         if (_kept.Count == KeptMax)
             _kept.Clear();
-        return _kept[(pattern, flags)] = flags.All("smixq".Contains) ? Make(pattern, flags.Contains) : null;
+        return _kept[(pattern, flags, isWide)]
+            = flags.All("smixq".Contains) ? Make(pattern, flags.Contains, isWide) : null;
     }
+
+    static bool HasPairs(string text) => text.AsSpan().ContainsAnyInRange('\uD800', '\uDFFF');
 
     // Unlike in XPath, in .NET a dot matches CR, $ matches before a final LF, and with x a # starts a comment.
     static string Translate(string pattern, Func<char, bool> has)
@@ -54,7 +59,7 @@ sealed partial class Regexes(TimeSpan matchTime)
         return translated.ToString();
     }
 
-    Regex? Make(string pattern, Func<char, bool> has)
+    Regex? Make(string pattern, Func<char, bool> has, bool isWide)
     {
         pattern = has('q') ? Regex.Escape(pattern) : Translate(pattern, has);
         if (Counted.Matches(pattern).Aggregate(1.0, static (all, count)
@@ -62,10 +67,11 @@ sealed partial class Regexes(TimeSpan matchTime)
             throw Over($"{RepeatsMax} repetitions");
         try
         {
+            pattern = isWide ? CodePointPattern.Of(pattern) : pattern;
             return new Regex(pattern, RegexOptions.CultureInvariant | (has('s') ? RegexOptions.Singleline : 0)
                 | (has('m') ? RegexOptions.Multiline : 0) | (has('i') ? RegexOptions.IgnoreCase : 0), matchTime);
         }
-        catch (RegexParseException)
+        catch (Exception fault) when (fault is RegexParseException or FormatException)
         {
             return null;
         }
