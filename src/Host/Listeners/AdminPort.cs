@@ -10,6 +10,9 @@ namespace QuilActors.Host.Listeners;
 /// <summary>The admin API's HTTP server, on a TCP port and a Unix socket.</summary>
 sealed class AdminPort : IAsyncDisposable
 {
+    /// <summary>SPARQL clients such as rdflib send even long queries with GET.</summary>
+    const int RequestLineBytesMax = 64 << 10;
+
     readonly WebApplication _app;
     readonly string _socket;
 
@@ -30,6 +33,7 @@ sealed class AdminPort : IAsyncDisposable
         using var name = new SocketName(socket);
         var app = GatewayServer.Build(logs, options =>
         {
+            options.Limits.MaxRequestLineSize = RequestLineBytesMax;
             options.Listen(listen);
             if (socket.Length > 0)
                 options.ListenUnixSocket(name.Short, MarkLocal);

@@ -115,6 +115,14 @@ public sealed class SparqlTests(RunningNetwork network)
         => Assert.Equal(status, (await SendAsync(method, path, type, body)).Status);
 
     [Fact]
+    public async Task A_get_may_list_hundreds_of_iris()
+    {
+        var iris = string.Concat(Enumerable.Range(0, 800).Select(i => $"<http://example.org/people/{i}> "));
+        var query = Uri.EscapeDataString($"ASK {{ VALUES ?s {{ {iris} }} }}");
+        Assert.Equal(200, (await SendAsync("GET", "sparql?query=" + query)).Status);
+    }
+
+    [Fact]
     public async Task A_long_answer_comes_whole_and_a_runaway_as_a_status()
     {
         Assert.Equal(
