@@ -18,7 +18,7 @@ public sealed class StripedObjectTests
         await Eventually.ReadAsync(() => network.MustAsync("fs", "df", "-o", "jsonl"),
             static json => JsonSerializer.Deserialize(json, AdminJson.Default.StorageView)!.StoredBytes < 1 << 20);
         await Eventually.ReadAsync(() => network.MustAsync("fs", "stat", "striped/size/1"),
-            static stat => stat.Contains("  2/3 on h", StringComparison.Ordinal));
+            static stat => stat.Contains(" 2/3 on h", StringComparison.Ordinal) && !stat.Split().Contains("n1"));
         Assert.Matches(@"\nh3 +[0-9.]+ ", await network.MustAsync("fs", "df"));
         await RunAsync(network, "read");
         Assert.Contains("on the holders h1, h2, h3",
