@@ -241,13 +241,14 @@ public sealed class SettingsLoaderTests : IDisposable
     {
         var keys = new List<string>();
         Paths((HoconObject)SettingsLoader.LoadTree([], [], _ => null).Find("quil")!, "", keys);
-        // Records of other projects hold gossip, score, comms, mix, apps and the scrub; other tests compare them with
+        // Other tests compare gossip, score, comms, mix, apps, holder, storage and the scrub with
         // the reference. Links are no setting.
         Assert.Equal(
             Properties(typeof(NodeSettings), "")
                 .Where(p => p is not ("gossip" or "links" or "comms" or "passphrasefile" or "mix"))
                 .Order(StringComparer.Ordinal),
-            keys.Where(k => k.Split('.')[0] is not ("blossomsub" or "score" or "comms" or "mix" or "apps"))
+            keys.Where(k => k.Split('.')[0]
+                    is not ("blossomsub" or "score" or "comms" or "mix" or "apps" or "holder" or "storage"))
                 .Where(k => !k.StartsWith("files.scrub", StringComparison.Ordinal))
                 .Select(k => k.Replace("-", "", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
     }
@@ -260,6 +261,23 @@ public sealed class SettingsLoaderTests : IDisposable
             ["quil.files.scrub.enabled=false", "quil.files.scrub.rate=1MiB", "quil.files.scrub.interval=4m"],
             _ => null)).Files.Scrub;
         Assert.Equal((false, 1L << 20, 4), (set.IsEnabled, set.BytesPerSecond, set.Interval.Minutes));
+    }
+
+    [Fact]
+    public void Each_key_of_holder_and_storage_reaches_its_property()
+    {
+        Assert.Equal(HolderSettings.Default, SettingsLoader.Read(SettingsLoader.LoadTree([], [], _ => null)).Holder);
+        var set = SettingsLoader.Read(SettingsLoader.LoadTree([],
+            [
+                "quil.storage.rate=1MiB", "quil.storage.stripe-after=1m", "quil.storage.audit-interval=2m",
+                "quil.storage.lost-after=3m", "quil.storage.delete-after=4m", "quil.storage.recovery-interval=5m",
+                "quil.holder.standalone=on", $"quil.holder.account={new string('a', 64)}", "quil.holder.size=3MiB",
+                "quil.holder.scrub-interval=6m",
+            ], _ => null));
+        var minute = TimeSpan.FromMinutes(1);
+        Assert.Equal(new(1 << 20, minute, 2 * minute, 3 * minute, 4 * minute, 5 * minute), set.Steward);
+        Assert.Equal(new(true, null, 3 << 20, 6 * minute), set.Holder with { Account = null });
+        Assert.Equal(new string('a', 64), set.Holder.Account.ToString());
     }
 
     [Fact]
