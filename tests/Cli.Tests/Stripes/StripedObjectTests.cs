@@ -32,7 +32,7 @@ public sealed class StripedObjectTests
         await RunAsync(network, "unavailable");
         var (exit, output, _) = await network.RunAsync("", "fs", "check");
         Assert.Equal(ExitCode.Integrity, exit);
-        Assert.Matches("missing +n1 +striped/parts", output);
+        Assert.Matches("missing +n1 +fs://striped/parts", output);
 
         await network.RestartAsync("h2");
         await Eventually.ReadAsync(() => network.RunAsync("", "fs", "check"), static run => run.Exit == ExitCode.Ok);
