@@ -85,6 +85,48 @@ public readonly struct Input
 
     public override string ToString() => _fields.GetRawText();
 
+    /// <summary>Refuses every other field, so that no parameter is silently ignored. An empty field passes, which is
+    /// how deployment tools turn a feature off.</summary>
+    /// <param name="subject">The operation or structure, for the message.</param>
+    /// <param name="names">Separated by spaces.</param>
+    internal Input Accept(string subject, string names)
+    {
+        foreach (var one in _fields.EnumerateObject())
+        {
+            if (!IsListed(one.Name, names) && !IsEmpty(one.Value))
+                throw new Refusal(Refusal.Invalid, $"the parameter {one.Name} is not supported; {subject} takes "
+                    + (names.Length == 0 ? "no parameters" : string.Join(", ", names.Split(' '))));
+        }
+        return this;
+    }
+
+    /// <summary>Refuses these fields unless they are empty.</summary>
+    internal void Reject(string reason, params string[] names)
+    {
+        foreach (var name in names)
+        {
+            if (Find(name) is { } value && !IsEmpty(value))
+                throw new Refusal(Refusal.Invalid, $"{name} is not supported: {reason}");
+        }
+    }
+
+    static bool IsListed(string name, ReadOnlySpan<char> names)
+    {
+        foreach (var range in names.Split(' '))
+        {
+            if (names[range].Equals(name, StringComparison.Ordinal))
+                return true;
+        }
+        return false;
+    }
+
+    static bool IsEmpty(JsonElement value) => value.ValueKind switch
+    {
+        JsonValueKind.Object => value.EnumerateObject().All(one => IsEmpty(one.Value)),
+        JsonValueKind.Array => value.GetArrayLength() == 0,
+        _ => value.GetRawText() is "null" or "false" or "0" or "\"\"",
+    };
+
     static Refusal Absent(string name) => new(Refusal.Missing, $"the request must have the parameter {name}");
 
     static string TextOf(JsonElement value, string name, int charsMax) => value.ValueKind switch

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Nodes;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services;
@@ -20,6 +21,13 @@ static class Labels
 
     public static Dictionary<string, string> Without(this Dictionary<string, string> tags, IEnumerable<string> keys)
         => tags.ExceptBy(keys, tag => tag.Key).ToDictionary();
+
+    /// <summary>Reads the parameter Tags, as a list of objects with Key and Value.</summary>
+    public static IEnumerable<KeyValuePair<string, string>> TagPairs(this Input input) => input.Objects("Tags")
+        .Select(tag => KeyValuePair.Create(tag.Required("Key"), tag.Text("Value", ValueCharsMax) ?? ""));
+
+    public static JsonArray ToTagPairs(this Dictionary<string, string> tags)
+        => tags.ToJson(tag => new JsonObject { ["Key"] = tag.Key, ["Value"] = tag.Value });
 
     /// <summary>Formats milliseconds since 1970 as RFC 3339.</summary>
     public static string Time(long at) => DateTimeOffset.FromUnixTimeMilliseconds(at)
