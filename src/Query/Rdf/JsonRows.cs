@@ -44,11 +44,11 @@ static class JsonRows
             TermKind.Blank => ": {\"type\": \"bnode\", \"value\": ",
             _ => ": {\"type\": \"literal\", \"value\": ",
         });
-        output.Write(TermText.Quoted(term.Text));
+        TermText.WriteQuoted(term.Text, output);
         if (term is { Kind: TermKind.Literal, Datatype: not Xsd.String })
         {
             output.Write(term.IsText ? ", \"xml:lang\": " : ", \"datatype\": ");
-            output.Write(TermText.Quoted(term.IsText ? term.Language : term.Datatype));
+            TermText.WriteQuoted(term.IsText ? term.Language : term.Datatype, output);
         }
         output.Write('}');
     }

@@ -55,6 +55,8 @@ public sealed class GraphIndex(string folder) : IDisposable
     /// <returns>How many rows it wrote or removed.</returns>
     public long Follow(GraphView view, CancellationToken cancel = default)
     {
+        if (IsCurrent(view))
+            return 0;
         var earlier = _shown?.Placement == view.Placement ? _shown : null;
         var changed = earlier is null ? Open(view, cancel) : Change(view, earlier, cancel);
         if (changed > 0 && !IsRead)
@@ -74,6 +76,11 @@ public sealed class GraphIndex(string folder) : IDisposable
 
     /// <summary>Whether a bulk rebuild is faster than changing this many rows in place.</summary>
     internal static bool AreMany(long rows, long held) => rows >= Math.Max(ManyRows, held / 8);
+
+    /// <summary>Whether <see cref="Follow"/> has nothing to do.</summary>
+    internal bool IsCurrent(GraphView view) => _shown is not null && _shown.Placement == view.Placement
+        && _shown.Overlay == view.Overlay && _shown.Shards.SequenceEqual(view.Shards)
+        && Array.TrueForAll(_files, static file => File.Exists(file?.Path));
 
     static string NameOf(uint shard) => $"shard-{shard}.db";
 

@@ -42,7 +42,9 @@ sealed class IndexManager(string folder, TimeProvider time, Action<string> warn,
                 {
                     var isReplaced = damaged == _edition;
                     edition = isReplaced ? ++_edition : _edition;
-                    snapshot = await OwnThread.Run(() => Follow(shown, isReplaced));
+                    snapshot = !isReplaced && _index?.IsCurrent(shown) == true
+                        ? Follow(shown, isReplaced)
+                        : await OwnThread.Run(() => Follow(shown, isReplaced));
                 }
                 using (snapshot)
                     return await use(snapshot, shown);

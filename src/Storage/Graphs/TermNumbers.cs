@@ -26,7 +26,13 @@ sealed class TermNumbers(byte[] salt)
             throw new InvalidDataException("two terms have the same hash");
     }
 
-    public static Term? Unpack(ReadOnlySpan<byte> packed) => Term.Unpack(Encoding.UTF8.GetString(packed));
+    public static Term? Unpack(ReadOnlySpan<byte> packed) => packed switch
+    {
+        // The most common kinds are decoded without an intermediate string.
+        [(byte)'<', _, ..] => Term.Iri(Encoding.UTF8.GetString(packed[1..])),
+        [(byte)'"', ..] => Term.Literal(Encoding.UTF8.GetString(packed[1..])),
+        _ => Term.Unpack(Encoding.UTF8.GetString(packed)),
+    };
 
     /// <summary>Terms are stored as bytes, because some SQLite text functions stop at U+0000.</summary>
     public long Of(Term term) => Of(Encoding.UTF8.GetBytes(term.Pack()));

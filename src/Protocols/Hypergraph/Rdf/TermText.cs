@@ -49,4 +49,17 @@ public static class TermText
         }
         return quoted.Append('"').ToString();
     }
+
+    /// <summary>Writes <see cref="Quoted"/>, without a copy if nothing needs an escape.</summary>
+    internal static void WriteQuoted(string text, TextWriter output)
+    {
+        if (text.AsSpan().ContainsAny(Escaped))
+        {
+            output.Write(Quoted(text));
+            return;
+        }
+        output.Write('"');
+        output.Write(text);
+        output.Write('"');
+    }
 }
