@@ -41,8 +41,8 @@ public static partial class AnswerWriter
             .Select(page => Saved(Results(columns, page), format));
         if (format == RdfFormat.Json) JsonRows.Write(columns, rows, output);
         else if (format == RdfFormat.Xml) Join(pages, "<results>", "</results>", "", output);
-        else if (format == RdfFormat.Csv) Separated(columns, rows, CsvField, ",", "\r\n", output);
-        else if (format == RdfFormat.Spreadsheet) Separated(columns, rows, SpreadsheetField, ",", "\r\n", output);
+        else if (format == RdfFormat.RawCsv) Separated(columns, rows, CsvField, ",", "\r\n", output);
+        else if (format == RdfFormat.Csv) Separated(columns, rows, SpreadsheetField, ",", "\r\n", output);
         else Separated(columns.Select(static name => "?" + name), rows, new Exact().Format, "\t", "\n", output);
     }
 

@@ -67,11 +67,11 @@ public sealed class FormatTests
     }
 
     [Fact]
-    public void A_field_ends_neither_its_line_nor_its_column_and_is_altered_only_for_a_spreadsheet()
+    public void A_field_ends_neither_its_line_nor_its_column_and_is_a_formula_only_in_raw_csv()
     {
         Term[] values = [Term.Literal("a,\"\t\n\\"), Term.Literal("=1+1"), Term.Literal("-1"), Term.Iri("urn:a,b")];
-        Assert.Equal("o\r\n\"a,\"\"\t\n\\\"\r\n=1+1\r\n-1\r\n\"urn:a,b\"\r\n", Answer(RdfFormat.Csv, values));
-        Assert.Equal("o\r\n'=1+1\r\n-1\r\n", Answer(RdfFormat.Spreadsheet, values[1..3]));
+        Assert.Equal("o\r\n\"a,\"\"\t\n\\\"\r\n=1+1\r\n-1\r\n\"urn:a,b\"\r\n", Answer(RdfFormat.RawCsv, values));
+        Assert.Equal("o\r\n'=1+1\r\n-1\r\n", Answer(RdfFormat.Csv, values[1..3]));
         Assert.Equal("?o\n\"a,\\\"\\t\\n\\\\\"\n\"=1+1\"\n\"-1\"\n<urn:a,b>\n", Answer(RdfFormat.Tsv, values));
     }
 

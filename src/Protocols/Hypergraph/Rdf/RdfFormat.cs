@@ -25,10 +25,11 @@ public sealed class RdfFormat
     public static RdfFormat Xml { get; }
         = new(["xml"], "application/sparql-results+xml", "application/xml", "text/xml");
 
+    /// <summary>CSV in which text that a spreadsheet would run as a formula has a leading apostrophe.</summary>
     public static RdfFormat Csv { get; } = new(["csv"], "text/csv");
 
-    /// <summary>CSV in which text that a spreadsheet would run as a formula has a leading apostrophe.</summary>
-    public static RdfFormat Spreadsheet { get; } = new(["spreadsheet"], "text/csv");
+    /// <summary>CSV with exactly the stored text, for programs.</summary>
+    public static RdfFormat RawCsv { get; } = new(["raw-csv"], "text/csv");
 
     public static RdfFormat Tsv { get; } = new(["tsv"], "text/tab-separated-values");
 
@@ -37,7 +38,7 @@ public sealed class RdfFormat
 
     public static IReadOnlyList<RdfFormat> OfQuads { get; } = [NQuads, TriG, JsonLd];
 
-    public static IReadOnlyList<RdfFormat> OfRows { get; } = [Json, Xml, Csv, Tsv, Spreadsheet];
+    public static IReadOnlyList<RdfFormat> OfRows { get; } = [Json, Xml, Csv, Tsv, RawCsv];
 
     /// <summary>File extensions and format names, the most common first.</summary>
     public IReadOnlyList<string> Names { get; }
