@@ -8,10 +8,11 @@ sealed class CsvSample
     const int RowsMax = 200;
 
     /// <param name="findsTitles">False if the table is known to start with the first row.</param>
-    public CsvSample(IEnumerable<CsvRow> rows, bool findsTitles)
+    /// <param name="isUsualSeparator">Whether a file of one column would have to quote the separator.</param>
+    public CsvSample(IEnumerable<CsvRow> rows, bool findsTitles, bool isUsualSeparator)
     {
         List<CsvRow> all = [.. rows.Where(static row => row.Filled > 0 || row.Fault is not null).Take(RowsMax)];
-        Titles = all[..(findsTitles ? CountTitles(all) : 0)];
+        Titles = all[..(findsTitles ? CountTitles(all, isUsualSeparator) : 0)];
         First = all.ElementAtOrDefault(Titles.Count);
         Below = [.. all.Skip(Titles.Count + 1)];
     }
@@ -41,21 +42,27 @@ sealed class CsvSample
         && typed.TrueForAll(one => IsAbsent(first[one.Place])
             || CellKind.FamilyOf(first[one.Place].Text) == one.Family);
 
-    /// <summary>Whether the numbers in the first row are usual names: rising years, or 0, 1, 2 from pandas.</summary>
+    /// <summary>Whether the numbers in the first row are usual names: 0, 1, 2 from pandas, years above other numbers,
+    /// or the rising columns of a pivot table.</summary>
     public bool HasNumberedColumns
     {
         get
         {
-            List<int> numbers = [.. First!.Cells.Where(static cell => CellKind.FamilyOf(cell.Text) is not null)
-                .Select(static cell => int.TryParse(cell.Text, CultureInfo.InvariantCulture, out var n) ? n : -1)];
-            return First[0].Text == "" || numbers.SequenceEqual(Enumerable.Range(0, First.Width))
-                || (numbers.Count > 1 && numbers.TrueForAll(static year => year is >= 1500 and <= 2200)
-                    && numbers.SequenceEqual(numbers.Distinct().Order()));
+            var first = First!;
+            var places = TypedColumns(first, Below).ConvertAll(static one => one.Place);
+            var numbers = places.ConvertAll(place => NumberOf(first[place]));
+            return first[0].Text == "" || first.Cells.Index().All(static one => NumberOf(one.Item) == one.Index)
+                || (numbers.TrueForAll(IsYear) && !Below.TrueForAll(row => IsYear(NumberOf(row[places[0]]))))
+                || (places is [> 0, _, ..] && Rises(first) && (numbers.Count > 2 || !Below.TrueForAll(Rises)
+                    || numbers[1] - numbers[0] == 1));
+
+            bool Rises(CsvRow row)
+                => places.Zip(places.Skip(1)).All(pair => NumberOf(row[pair.First]) < NumberOf(row[pair.Second]));
         }
     }
 
     // A single cell above wider rows may also be the header of one column, so a title needs further evidence.
-    static int CountTitles(List<CsvRow> rows)
+    static int CountTitles(List<CsvRow> rows, bool isUsualSeparator)
     {
         var usual = rows.Where(static row => !IsComment(row)).CountBy(static row => row.Width)
             .Select(static one => (Rows: one.Value, Width: one.Key)).DefaultIfEmpty().Max().Width;
@@ -66,8 +73,16 @@ sealed class CsvSample
         var isSetApart = below.Count > 0 && header.Line - title.Line > below[0].Line - header.Line;
         var namesValues = TypedColumns(header, below).Exists(
             one => !IsAbsent(header[one.Place]) && !header[one.Place].Text.Any(char.IsAsciiDigit));
-        return IsComment(title) || title.Width > 2 || isSetApart || namesValues ? count : 0;
+        var isTextTable = below.Count > 0 && below.TrueForAll(row => row.Width == header.Width)
+            && Array.TrueForAll(header.Cells, static cell => CellKind.FamilyOf(cell.Text) is null)
+            && (isUsualSeparator || title.Width > 1 || title[0].Text.Contains(' ', StringComparison.Ordinal));
+        return IsComment(title) || title.Width > 2 || isSetApart || namesValues || isTextTable ? count : 0;
     }
+
+    static double? NumberOf(CsvCell cell)
+        => double.TryParse(cell.Text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) ? number : null;
+
+    static bool IsYear(double? number) => number is >= 1500 and <= 2200;
 
     static bool IsComment(CsvRow row) => row[0] is { IsQuoted: false, Text: ['#', ..] };
 

@@ -99,14 +99,16 @@ sealed class CsvText
         if (_options.PrefersTabs && (tabs.Width > 1 || tabs.Below.Exists(static row => row.Filled > 1)))
             return '\t';
         var best = all.Where(static one => one.Sample.Width > 1).OrderByDescending(static one => one.Sample.Score)
-            .ToList();
+            .ThenByDescending(static one => (one.Mark == '\t', one.Sample.Width)).ToList();
         // Text seldom contains tabs, so they win a tie.
         if (best is [var first, var second, ..] && first.Mark != '\t' && first.Sample.Score == second.Sample.Score)
         {
             var (name, other) = (CsvOptions.NameOf(first.Mark), CsvOptions.NameOf(second.Mark));
-            throw new GraphException(GraphFault.Syntax,
-                $"both {name} and {other} divide line {first.Sample.First!.Line} and the rows below it",
-                $"choose with --separator {name} or --separator {other}");
+            var doubt = $"both {name} and {other} divide line {first.Sample.First!.Line} and the rows below it";
+            var remedy = $"choose with --separator {name} or --separator {other}";
+            if (first.Sample.Width == second.Sample.Width)
+                throw new GraphException(GraphFault.Syntax, doubt, remedy);
+            _report.Warn($"{doubt}; {name} is used, since it gives more columns", remedy);
         }
         return best.Count > 0 ? best[0].Mark : SeparatorOfOneColumn(all);
     }
@@ -155,7 +157,8 @@ sealed class CsvText
     }
 
     CsvSample Sample(char separator, CsvQuoting? quoting)
-        => new(Read(separator, quoting ?? CsvQuoting.Double, _firstLine), findsTitles: _options.HeaderLine is null);
+        => new(Read(separator, quoting ?? CsvQuoting.Double, _firstLine), findsTitles: _options.HeaderLine is null,
+            isUsualSeparator: separator is ',' or '\t' || separator == _options.Separator);
 
     IEnumerable<CsvRow> Read(char separator, CsvQuoting quoting, long firstLine)
     {
