@@ -15,6 +15,9 @@ static class ChainLevel
     /// <summary>Graph transactions.</summary>
     public const int Transactions = 3;
 
+    /// <summary>Roles, policies with conditions, shared uploads, and the other extended formats of services.</summary>
+    public const int Deployments = 3;
+
     public const int Highest = Transactions;
 
     /// <summary>A level is encoded in one byte.</summary>

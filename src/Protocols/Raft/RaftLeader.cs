@@ -166,13 +166,26 @@ sealed class RaftLeader
         if (_changes.Count > 0)
         {
             var entry = new RaftEntry(_log.Position, Term, [.. _changes.Values]);
-            _log.Append(entry, Rows, _followers.Values.Any(follower => follower.IsCatchingUp)
-                ? TableLimits.LongTailBytesMax : TableLimits.TailBytesMax);
+            _log.Append(entry, Rows, TailToKeep());
             _log.WhenStored(() => _stored = entry.Position);
         }
         _groups.Enqueue(new CommitGroup(_log.Position, _newestGroup = NextTimestamp(), _changedBytes, _waiting));
         (_waiting, _changedBytes) = ([], 0);
         _changes.Clear();
+    }
+
+    /// <summary>Entries are kept for a lagging follower until a snapshot of the paged rows would be smaller.</summary>
+    (long From, long BytesMax) TailToKeep()
+    {
+        var (from, least) = (long.MaxValue, 0L);
+        foreach (var follower in _followers.Values)
+        {
+            if (follower.NeededFrom is var needed && needed < _log.Tail.Start)
+                continue;
+            from = Math.Min(from, needed ?? _log.Tail.Start);
+            least = follower.IsCatchingUp ? TableLimits.LongTailBytesMax : least;
+        }
+        return from == long.MaxValue ? default : (from, Math.Max(least, Rows.PagedBytes));
     }
 
     void AdvanceCommit()
@@ -196,10 +209,13 @@ sealed class RaftLeader
         follower.InFlightTimestamp = NextTimestamp();
         if (_log.EntriesAfter(follower.Match ?? _log.Position) is { } entries)
         {
+            follower.NeededFrom = follower.Match?.Index;
+            follower.IsCatchingUp |= follower.NeededFrom < _log.Tail.RecentStart;
             follower.IsCatchingUp &= entries.Count > 0 && entries[^1].Position != _log.Position;
             return new TableMessage.AppendEntries(Term, follower.InFlightTimestamp, entries);
         }
         var (of, rows, place) = follower.Snapshot ?? (_log.Position, _log.Rows, 0);
+        follower.NeededFrom = of.Index;
         var part = rows.PartAt(place);
         var isLast = place + part.Count == rows.Count;
         (follower.Snapshot, follower.IsCatchingUp) = (isLast ? null : (of, rows, place + part.Count), true);
@@ -222,13 +238,16 @@ sealed class RaftLeader
         /// <summary>The timestamp of the newest payload sent to the follower.</summary>
         public long InFlightTimestamp { get; set; }
 
+        /// <summary>The index after which the follower needs the entries; null until it has answered.</summary>
+        public long? NeededFrom { get; set; }
+
         public TimeSpan LastContact { get; set; }
 
         public TimeSpan LastSent { get; set; }
 
         public (Position Of, Rows Rows, int Place)? Snapshot { get; set; }
 
-        /// <summary>The follower is receiving a snapshot, or the entries written since the snapshot.</summary>
+        /// <summary>The follower is receiving a snapshot, or a long run of entries.</summary>
         public bool IsCatchingUp { get; set; }
     }
 }

@@ -1,4 +1,4 @@
-using System.Collections.Immutable;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Table;
@@ -33,46 +33,59 @@ public sealed record Row(string Key, byte[]? Value)
 /// nothing.</summary>
 public sealed class Rows
 {
-    readonly ImmutableSortedSet<Row> _rows;
+    readonly RowNode _root;
+    readonly RowPager? _pager;
 
-    Rows(ImmutableSortedSet<Row> rows, long bytes) => (_rows, Bytes) = (rows, bytes);
+    Rows(RowNode root, RowPager? pager) => (_root, _pager) = (root, pager);
 
-    public static Rows Empty { get; } = new(ImmutableSortedSet.Create<Row>(
-        Comparer<Row>.Create(static (a, b) => string.CompareOrdinal(a.Key, b.Key))), 0);
+    public static Rows Empty { get; } = EmptyWith(null);
 
-    public long Bytes { get; }
+    public long Bytes => _root.Bytes;
 
-    public int Count => _rows.Count;
+    public int Count => _root.Count;
 
-    public byte[]? this[string key] => _rows.TryGetValue(new Row(key, null), out var row) ? row.Value : null;
+    internal bool IsPaged => _pager is not null;
+
+    /// <summary>The part of <see cref="Bytes"/> that belongs on disk.</summary>
+    internal long PagedBytes => _pager is null ? 0 : BytesUnder(_pager.Prefix);
+
+    /// <summary>Consecutive parts of the rows. Later versions share the parts that did not change.</summary>
+    internal IEnumerable<RowNode> Sections => RowBranch.SectionsOf(_root);
+
+    public byte[]? this[string key] => _root.Find(key);
 
     public Rows With(params IEnumerable<Row> changes)
     {
-        var (rows, bytes) = (_rows.ToBuilder(), Bytes);
+        var (root, hasRoom) = (_root, true);
         foreach (var change in changes)
         {
-            if (rows.TryGetValue(change, out var old) && rows.Remove(old))
-                bytes -= old.Bytes;
-            if (change.Value is not null && rows.Add(change))
-                bytes += change.Bytes;
+            root = RowBranch.RootOf(root.With(change)) ?? new RowLeaf([], 0, _pager);
+            hasRoom = hasRoom && TryTrim(root);
         }
-        return new Rows(rows.ToImmutable(), bytes);
+        return new Rows(root, _pager);
     }
 
     /// <summary>The rows whose keys have the prefix, starting at prefix + <paramref name="from"/>.</summary>
     public IEnumerable<Row> Under(string prefix, string from = "")
-    {
-        for (var (at, end) = (PlaceOf(prefix + from), PlaceOf(prefix + char.MaxValue)); at < end; at++)
-            yield return _rows[at];
-    }
+        => _root.Scan(PlaceOf(prefix + from), prefix + char.MaxValue);
 
     /// <summary>Takes logarithmic time.</summary>
     public int CountUnder(string prefix) => PlaceOf(prefix + char.MaxValue) - PlaceOf(prefix);
 
     /// <summary>The number of rows that sort before a key.</summary>
-    public int PlaceOf(string key) => _rows.IndexOf(new Row(key, null)) is var at && at < 0 ? ~at : at;
+    public int PlaceOf(string key) => _root.CountBefore(key);
+
+    /// <param name="pager">Null to keep all rows in memory.</param>
+    internal static Rows EmptyWith(RowPager? pager) => new(new RowLeaf([], 0, pager), pager);
+
+    /// <summary>Takes logarithmic time.</summary>
+    internal long BytesUnder(string prefix) => _root.BytesBefore(prefix + char.MaxValue) - _root.BytesBefore(prefix);
 
     /// <summary>The rows from an offset on that fit into one message or journal event.</summary>
-    internal List<Row> PartAt(int place)
-        => TableLimits.OnePart(Enumerable.Range(place, Count - place).Select(at => _rows[at]), row => row.Bytes);
+    internal List<Row> PartAt(int place) => TableLimits.OnePart(_root.Scan(place), row => row.Bytes);
+
+    /// <summary>False while rows stay in memory because the disk does not take them.</summary>
+    internal bool TryTrim() => TryTrim(_root);
+
+    bool TryTrim(RowNode root) => _pager is null || root.DirtyBytes <= _pager.BufferBytes || root.TryPageOut();
 }

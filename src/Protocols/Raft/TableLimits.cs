@@ -13,10 +13,10 @@ public static class TableLimits
     /// <summary>The size of a chunk that is sent or stored at once, unless a single item is larger.</summary>
     public const int PartBytes = 1 << 20;
 
-    /// <summary>The size of the log tail kept for lagging followers. One that lags further gets a snapshot.</summary>
+    /// <summary>The size of the log tail that is kept in memory for lagging followers.</summary>
     public const int TailBytesMax = 8 << 20;
 
-    /// <summary>The size of the log tail while a follower is catching up from a snapshot.</summary>
+    /// <summary>The least size to which the tail may grow while a follower is catching up from a snapshot.</summary>
     public const int LongTailBytesMax = 128 << 20;
 
     public static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);

@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Table;
@@ -24,13 +25,17 @@ public sealed class TableLog(ReadOnlyMemory<byte> key, Entropy entropy)
     const int EventOverheadBytes = 256;
     const int SlackBytes = 2 << 20;
 
-    readonly Dictionary<long, RaftEntry> _tail = [];
+    readonly RowPager? _pager;
     List<TableEvent> _unwritten = [];
     List<Action> _waiting = [];
     List<Action>? _writing;
     (Position Of, Rows Rows)? _snapshot;
     (long After, string From)? _compaction;
-    long _events, _journalBytes, _tailBytes;
+    long _events, _journalBytes;
+
+    internal TableLog(ReadOnlyMemory<byte> key, Entropy entropy, RowPager? pager)
+        : this(key, entropy)
+        => (_pager, Rows, Tail) = (pager, Rows.EmptyWith(pager), new RaftTail(pager));
 
     enum Kind : byte
     {
@@ -51,6 +56,8 @@ public sealed class TableLog(ReadOnlyMemory<byte> key, Entropy entropy)
 
     internal Bytes32 VotedFor { get; private set; }
 
+    internal RaftTail Tail { get; private set; } = new(null);
+
     internal int SnapshotOffset => _snapshot?.Rows.Count ?? 0;
 
     /// <exception cref="InvalidDataException">The key, sequence number or format version is wrong.</exception>
@@ -64,6 +71,9 @@ public sealed class TableLog(ReadOnlyMemory<byte> key, Entropy entropy)
         var (position, rows) = (Position.Read(ref reader), Row.ReadAll(ref reader));
         if (!reader.Complete || !Enum.IsDefined(kind))
             throw new InvalidDataException($"service table event {number} is from a newer version of this program");
+        // Without the tail, a follower that lacks a single entry would need a snapshot after a restart.
+        if (kind == Kind.Changes && Position != default && position.Index == Position.Index + 1)
+            Tail.Add(new RaftEntry(Position, position.Term, rows));
         Apply(kind, position, rows, null);
     }
 
@@ -102,23 +112,16 @@ public sealed class TableLog(ReadOnlyMemory<byte> key, Entropy entropy)
     }
 
     /// <param name="result">The rows with the entry applied, if the caller already has them.</param>
-    internal void Append(RaftEntry entry, Rows? result = null, int tailBytesMax = TableLimits.TailBytesMax)
+    internal void Append(RaftEntry entry, Rows? result = null, (long From, long BytesMax) keep = default)
     {
         Invariant.Require(entry.Previous == Position, "an entry follows the newest one");
         Store(Kind.Changes, entry.Position, entry.Changes, result);
-        _tail[entry.Previous.Index] = entry;
-        _tailBytes += entry.Bytes;
-        while (_tailBytes > tailBytesMax && _tail.Remove(Position.Index - _tail.Count, out var oldest))
-            _tailBytes -= oldest.Bytes;
+        Tail.Add(entry, keep);
     }
 
     /// <summary>The entries after a follower's position. Null if it needs a snapshot, because it is too far behind or
     /// its log has diverged.</summary>
-    internal List<RaftEntry>? EntriesAfter(Position held) => held == Position ? []
-        : _tail.GetValueOrDefault(held.Index)?.Previous != held ? null
-        : TableLimits.OnePart(
-            Enumerable.Range(0, (int)(Position.Index - held.Index)).Select(step => _tail[held.Index + step]),
-            entry => entry.Bytes);
+    internal List<RaftEntry>? EntriesAfter(Position held) => held == Position ? [] : Tail.After(held);
 
     /// <summary>Stores a snapshot chunk. The current rows stay until the last chunk arrives, so a replica never holds
     /// less than it has acknowledged.</summary>
@@ -169,12 +172,11 @@ public sealed class TableLog(ReadOnlyMemory<byte> key, Entropy entropy)
             return;
         }
         // Compaction may have deleted the start of a snapshot; a full rewrite of the rows then follows in the journal.
-        var copied = (kind == Kind.SnapshotBegun ? Rows.Empty : _snapshot?.Rows ?? Rows.Empty).With(rows);
+        var copied = ((kind == Kind.SnapshotBegun ? null : _snapshot?.Rows) ?? Rows.EmptyWith(_pager)).With(rows);
         _snapshot = (position, copied);
         if (kind != Kind.SnapshotEnded)
             return;
-        (Rows, Position, _snapshot, _tailBytes) = (copied, position, null, 0);
-        _tail.Clear();
+        (Rows, Position, _snapshot, Tail) = (copied, position, null, new RaftTail(_pager));
     }
 
     static byte[] AssociatedData(long number) => Fields.Join(writer => writer.I64(number));

@@ -27,6 +27,16 @@ sealed record RaftEntry(Position Previous, long Term, IReadOnlyList<Row> Changes
     public Position Position => new(Term, Previous.Index + 1);
 
     public int Bytes { get; } = 128 + Changes.Sum(change => change.Bytes);
+
+    public static RaftEntry Read(ref CanonicalReader reader)
+        => new(Position.Read(ref reader), reader.I64(), Row.ReadAll(ref reader));
+
+    public void Write(CanonicalWriter writer)
+    {
+        Previous.Write(writer);
+        writer.I64(Term);
+        Row.WriteAll(writer, Changes);
+    }
 }
 
 /// <summary>A Raft message, or a client call forwarded between replicas. Any may be lost or delayed.</summary>
@@ -65,8 +75,7 @@ public abstract record TableMessage(long Term)
         {
             1 => new RequestVote(term, Position.Read(ref r), r.Flag()),
             2 => new VoteGranted(term, r.Flag()),
-            3 => new AppendEntries(term, r.I64(), r.List(int.MaxValue, 28, static (ref one)
-                => new RaftEntry(Position.Read(ref one), one.I64(), Row.ReadAll(ref one)))),
+            3 => new AppendEntries(term, r.I64(), r.List(int.MaxValue, 28, static (ref one) => RaftEntry.Read(ref one))),
             4 => new InstallSnapshot(term, r.I64(), Position.Read(ref r), (int)r.U32(), r.Flag(), Row.ReadAll(ref r)),
             5 => new AppendResponse(term, r.I64(), Position.Read(ref r), (int)r.U32()),
             6 => new ForwardRequest(term, r.I64(), r.I64(), r.Raw(r.Remaining).ToArray()),
@@ -118,11 +127,7 @@ public abstract record TableMessage(long Term)
             writer.I64(Timestamp);
             writer.Count(Entries.Count);
             foreach (var entry in Entries)
-            {
-                entry.Previous.Write(writer);
-                writer.I64(entry.Term);
-                Row.WriteAll(writer, entry.Changes);
-            }
+                entry.Write(writer);
         }
     }
 

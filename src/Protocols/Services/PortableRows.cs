@@ -13,11 +13,14 @@ static class PortableRows
     /// <summary>More numbers than the old members can have issued since the rows were saved.</summary>
     const long CounterSkip = 1L << 32;
 
-    /// <summary>All rows except the Raft voters, the named leases and the log of graph transactions.</summary>
-    public static IEnumerable<Row> Of(Rows rows) => rows.Under("").Where(static row => row.Key != RaftReplica.VotersKey
+    public static IEnumerable<Row> Of(Rows rows) => rows.Under("").Where(Includes);
+
+    /// <summary>All rows except the Raft voters, the level, the named leases and the graph log.</summary>
+    public static bool Includes(Row row) => row.Key != RaftReplica.VotersKey
+        && row.Key != TableTransaction.LevelKey
         && !row.Key.StartsWith(LeaseService.Prefix, StringComparison.Ordinal)
         && !row.Key.StartsWith(GraphLog.Prefix, StringComparison.Ordinal)
-        && Alarms.KindOf(row.Key) != LeaseService.Alarm);
+        && Alarms.KindOf(row.Key) != LeaseService.Alarm;
 
     /// <summary>Whether the row also changes while nobody uses the account.</summary>
     public static bool IsBookkeeping(Row row) => row.Key == TableTransaction.CounterKey

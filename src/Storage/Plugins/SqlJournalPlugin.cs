@@ -34,7 +34,9 @@ sealed class SqlJournalPlugin : SqlWriteJournal
         // Akka's replay filter drops the events of a returning writer, so present all writers as one.
         var isOneWriter = Writers.TakeTurns(persistenceId);
         var step = guard.Paced is null || max < long.MaxValue ? long.MaxValue : PacedEvents;
-        for (var from = fromSequenceNr; ; from += step)
+        var first = step == PacedEvents && guard.BeginsAnywhere
+            ? await FirstStoredAsync(persistenceId, fromSequenceNr, toSequenceNr) : fromSequenceNr;
+        for (var from = first; ; from += step)
         {
             var to = toSequenceNr - from < step ? toSequenceNr : from + step - 1;
             await base.ReplayMessagesAsync(context, persistenceId, from, to, max, e =>
@@ -68,4 +70,12 @@ sealed class SqlJournalPlugin : SqlWriteJournal
         string persistenceId, long toSequenceNr, CancellationToken cancellationToken)
         => _database.Delete(persistenceId, toSequenceNr,
             () => base.DeleteMessagesToAsync(persistenceId, toSequenceNr, cancellationToken));
+
+    /// <summary>Lets a paced replay skip the deleted events, of which there can be billions.</summary>
+    async Task<long> FirstStoredAsync(string id, long from, long to)
+    {
+        await foreach (var row in _stores.Journal!.Replay(id, from, to, max: 1))
+            return row.SequenceNumber;
+        return from;
+    }
 }

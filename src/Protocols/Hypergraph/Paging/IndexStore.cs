@@ -10,4 +10,8 @@ sealed class IndexStore(IPageFile? file, int bufferedPages = 32)
     public OrderedIndex CreateIndex() => new(file, bufferedPages);
 
     public StoredArray<T> Store<T>(ReadOnlySpan<T> items) where T : unmanaged => new(file, items);
+
+    /// <returns>Null if there is a file and it cannot take the items.</returns>
+    public StoredArray<T>? TryStore<T>(ReadOnlySpan<T> items) where T : unmanaged
+        => Store(items) is var stored && (file is null || stored.IsInFile) ? stored : null;
 }

@@ -17,6 +17,8 @@ readonly struct StoredArray<T> where T : unmanaged
 
     public int Length { get; }
 
+    public bool IsInFile => _content is Written;
+
     /// <summary>The caller must not change the result.</summary>
     public T[] Read() => _content is Written written ? written.Read(Length) : (T[])_content;
 

@@ -44,7 +44,8 @@ sealed class RecoveryImport(RecoveryHeader header, Account account, IOpSigner me
         for (var done = 0; done < rows.Count;)
         {
             var part = TableLimits.OnePart(rows.Skip(done), static row => row.Bytes);
-            _table.Append(new RaftEntry(_table.Position, header.TableTerm, part), tailBytesMax: 0);
+            // Only the events are needed, so the rows are not kept in memory.
+            _table.Append(new RaftEntry(_table.Position, header.TableTerm, part), result: Rows.Empty);
             done += part.Count;
         }
         var events = _table.TakeWrite();

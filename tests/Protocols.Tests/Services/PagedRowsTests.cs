@@ -1,0 +1,113 @@
+using System.Collections.Immutable;
+using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
+using QuilActors.Protocols.Tests.Hypergraph;
+using QuilActors.Tests.Shared;
+
+namespace QuilActors.Protocols.Tests.Services;
+
+public sealed class PagedRowsTests
+{
+    readonly MemoryPageFile _file = new();
+
+    Rows Empty => Rows.EmptyWith(
+        new RowPager("q/", _file.Store, new byte[32], new SeededBytes(1).Next) { BufferBytes = 256 << 10 });
+
+    [Fact]
+    public void Every_version_agrees_with_a_sorted_map_while_the_tree_grows_and_shrinks()
+    {
+        var (random, rows) = (new Random(1), Empty);
+        var model = ImmutableSortedDictionary.Create<string, Row>(StringComparer.Ordinal);
+        var versions = new List<(Rows Rows, Row[] Expected)>();
+        var keys = Enumerable.Range(0, 8_000).Select(_ => $"{"pqr"[random.Next(3)]}/{random.Next(6_000)}").ToList();
+        foreach (var (step, key) in keys.Concat(keys).Index())
+        {
+            var row = new Row(key, step < keys.Count ? new byte[step % 500 == 0 ? 70_000 : random.Next(200)] : null);
+            random.NextBytes(row.Value.AsSpan());
+            _file.IsFull = step % 1_000 > 900;
+            (rows, model) = (rows.With(row), row.Value is null ? model.Remove(key) : model.SetItem(key, row));
+            if (step % 1_300 == 0)
+                versions.Add((rows, [.. model.Values]));
+        }
+        Assert.Equal((0, 0L), (rows.Count, rows.Bytes));
+        Assert.NotEqual(0, _file.Writes);
+        Assert.All(versions, version => Compare(version.Rows, version.Expected));
+    }
+
+    [Fact]
+    public void Paged_rows_leave_memory_and_are_encrypted_on_disk()
+    {
+        var written = new List<WeakReference>();
+        var rows = Empty.With(Enumerable.Range(0, 20_000).Select(number =>
+        {
+            var row = new Row($"q/{number:d6}", "canary"u8.ToArray());
+            written.Add(new WeakReference(row));
+            return row;
+        }));
+        var read = rows.Under("q/").Select(row => new WeakReference(row)).ToList();
+        GC.Collect();
+        Assert.InRange(written.Concat(read).Count(row => row.IsAlive), 0, 6_000);
+        Assert.Equal(written.Count, rows.CountUnder("q/"));
+        var page = new byte[64 << 10];
+        _file.Read(1, page);
+        Assert.Equal(-1, page.AsSpan().IndexOf("canary"u8));
+    }
+
+    [Fact]
+    public void A_follower_needs_no_snapshot_after_all_nodes_restart()
+    {
+        var (world, behind) = WithBacklog(mebibytes: 3);
+        foreach (var node in world.Nodes)
+            node.Start();
+        AwaitCatchUp(world, behind);
+        Assert.Equal(0, world.LaterCopyParts);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_follower_gets_a_long_backlog_from_the_log_unless_it_lost_its_disk(bool isWiped)
+    {
+        var (world, behind) = WithBacklog(mebibytes: 14);
+        if (isWiped)
+            behind.Wipe();
+        behind.Start();
+        AwaitCatchUp(world, behind);
+        Assert.Equal(isWiped, world.LaterCopyParts > 0);
+        Assert.InRange(behind.Pages.Bytes, 14 << 20, long.MaxValue);
+    }
+
+    static (TableWorld World, TableWorld.Node Behind) WithBacklog(int mebibytes)
+    {
+        var world = new TableWorld(3);
+        world.Run(10);
+        var sqs = new Caller(world, "sqs") { Node = world.Leader };
+        sqs.Do("CreateQueue", new { QueueName = "q" });
+        world.Run(1);
+        var behind = world.Nodes.First(node => node != sqs.Node);
+        behind.Crash();
+        for (var i = 0; i < mebibytes; i++)
+            sqs.Do("SendMessage", new { QueueUrl = "q", MessageBody = new string('x', 1 << 20) });
+        return (world, behind);
+    }
+
+    static void AwaitCatchUp(TableWorld world, TableWorld.Node node)
+    {
+        world.Run(40);
+        Compare(node.Log.Rows, [.. world.Leader.Log.Rows.Under("")]);
+    }
+
+    static void Compare(Rows rows, Row[] expected)
+    {
+        Assert.Equal(expected.Select(row => row.Key),
+            rows.Sections.SelectMany(one => one.Scan(0), (_, row) => row.Key));
+        Assert.DoesNotContain(expected, row => !row.Value.AsSpan().SequenceEqual(rows[row.Key]));
+        foreach (var prefix in (string[])["", "a", "p/1", "q/", "q/23", "q/x", "z"])
+        {
+            var under = Array.FindAll(expected, row => row.Key.StartsWith(prefix, StringComparison.Ordinal));
+            Assert.Equal(under.Select(row => row.Key), rows.Under(prefix).Select(row => row.Key));
+            Assert.Equal(under.Length, rows.CountUnder(prefix));
+            Assert.Equal(under.Sum(row => row.Bytes), rows.BytesUnder(prefix));
+        }
+    }
+}
