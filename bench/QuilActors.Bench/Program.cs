@@ -32,8 +32,8 @@ IBenchSuite[] suites =
     new VdfSuite(), new MerkleSuite(), new GossipSuite(), new CrowdSuite(), new JournalSuite(),
     new ChurnSuite("churn"), new ChurnSuite("soak", TimeSpan.FromMinutes(10)), new SimSuite(), new S3Suite(),
     new ClusterSuite(), new ConsensusSuite(), new ObliviousSuite(), new RatchetSuite(), new MixSuite(),
-    new HypergraphSuite(), new OsSuite(), new AppsSuite(), new StorageSuite(),
-    new IdleSuite("idle", 20), new IdleSuite("idle-2gb", 2_000), new MemorySuite(),
+    new HypergraphSuite(), new OsSuite(), new MqttSuite(), new AppsSuite(), new StorageSuite(),
+    new IdleSuite("idle", 20), new IdleSuite("idle-2gb", 2_000), new MemorySuite(), new BacklogSuite(),
 ];
 var json = args.Length == 3 && args[1] == "-o" && args[2] == "json";
 if (args.Length is not (1 or 3) || (args.Length == 3 && !json)

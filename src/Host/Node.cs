@@ -143,6 +143,8 @@ public sealed class Node : IAsyncDisposable
             Holder = store.Shared is null ? OwnPieces(settings) : null,
             GarbageGrace = settings.Files.Gc.Grace,
             Quota = new(settings.Files.Quota.Bytes, settings.Files.Quota.Objects),
+            QueueQuotas = settings.Queues,
+            SpareBytes = () => DiskUsage.Of(settings.Node.Data).Free - BlobFolder.ReserveBytes,
             Scrub = settings.Files.Scrub,
             ReplacedKeys = () => home.ReplacedKeys,
             Keep = settings.Journal.Keep,

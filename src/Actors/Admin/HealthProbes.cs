@@ -46,6 +46,7 @@ sealed class HealthProbes(
     DiskSpace _space;
     string[] _olderNames = [];
     TimeSpan? _leaderlessSince;
+    string? _tableProblem;
     string? _readFailure, _appsProblem;
     bool _hasRead;
 
@@ -90,6 +91,7 @@ sealed class HealthProbes(
             LagBatches = _lag.Batches,
             Lag = _lag.Time,
             Leaderless = Now - _leaderlessSince,
+            TableProblem = _tableProblem,
             AppsProblem = _appsProblem,
             State = RollbackStatus.Of(system).Verdict,
             IsClockDisputed = clock.IsDisputed,
@@ -119,6 +121,7 @@ sealed class HealthProbes(
                 break;
             case (Kind.Table, var table):
                 _leaderlessSince = table is TableHealth { LacksLeader: false } ? null : _leaderlessSince ?? Now;
+                _tableProblem = (table as TableHealth)?.SpaceProblem;
                 break;
             case (Kind.Apps, AppsHealth apps):
                 _appsProblem = apps.Problem;

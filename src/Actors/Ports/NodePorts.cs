@@ -9,6 +9,7 @@ using QuilActors.Actors.Topics;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Ports;
@@ -71,6 +72,11 @@ public sealed record NodePorts
     internal Func<IReadOnlyList<Bytes32>> ReplacedKeys { get; init; } = static () => [];
 
     public Os.FilesQuota Quota { get; init; } = new();
+
+    internal QueueQuotas QueueQuotas { get; init; } = QueueQuotas.Default;
+
+    /// <summary>The free space of the data folder's disk beyond its reserve; null if there is no disk.</summary>
+    internal Func<long?> SpareBytes { get; init; } = static () => null;
 
     /// <summary>How much chain history the journal retains.</summary>
     public KeepRule Keep { get; init; } = KeepRule.All;

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
 using QuilActors.Actors.Chain;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Rollback;
@@ -10,8 +11,10 @@ using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Services.Apps;
+using QuilActors.Protocols.Services.Queues;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Events;
 using Answer = QuilActors.Protocols.Os.Services.Answer;
@@ -26,13 +29,14 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
 
     /// <summary>The most events deleted at a time, since the chain writes to the same journal.</summary>
     const int TrimEvents = 128;
-    const int TicksPerMembers = 4;
+    const int TicksPerMembers = 4, TicksPerQuotas = 8;
 
     readonly ServicesSettings _settings;
     readonly TableLog _log;
     readonly Desk _router;
     readonly TableReads _reads;
     readonly RollbackStatus _rollback = RollbackStatus.Of(Context.System);
+    readonly LevelStatus _level = LevelStatus.Of(Context.System);
     readonly SortedDictionary<long, (MakeCall Made, IActorRef Sender)> _callers = [];
     long _ticket, _ticks;
     long? _trimmed;
@@ -45,7 +49,9 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
     {
         var (ports, chance) = (settings.Ports, NodeChance.Of(Context.System).Random);
         _settings = settings;
-        _log = new TableLog(settings.Account.JournalKey(), ports.RandomBytes.Invoke);
+        var key = settings.Account.JournalKey();
+        _log = new TableLog(key, ports.RandomBytes.Invoke,
+            new RowPager(Messages.Prefix, ports.Indexes, key, ports.RandomBytes.Invoke));
         _router = new Desk(ports.Identity.PublicKey, _log, settings.Account, ports.RandomBytes.Invoke,
             new Random(unchecked((int)chance.Next())), this);
         _reads = new TableReads(_log, settings.Account, Self);
@@ -77,7 +83,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         Command<DeleteMessagesFailure>(_ => _isTrimming = false);
         Input<MemberStanding>(OnMembers);
         Command<ResourcesMirrored>(_ => _isMirroring = false);
-        Command<GetTableHealth>(_ => Sender.Tell(new TableHealth(_router.Leader is null)));
+        Command<GetTableHealth>(_ => Sender.Tell(new TableHealth(_router.Leader is null, _router.SpaceProblem)));
         Command<FlushDue>(_ => Flush());
     }
 
@@ -89,6 +95,8 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
     public override string PersistenceId => Id;
 
     protected override bool BeginsAnywhere => true;
+
+    protected override bool IsPaced => true;
 
     static TimeSpan Steady => Context.System.Scheduler.MonotonicClock;
 
@@ -105,6 +113,8 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         ["entries"] = _log.Position.Index,
         ["rows"] = _log.Rows.Count,
         ["bytes"] = _log.Rows.Bytes,
+        ["queueBytes"] = _log.Rows.PagedBytes,
+        ["queueBytesMax"] = _router.Quotas.Total,
         ["calls"] = _callers.Count,
     };
 
@@ -137,6 +147,7 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
     void Input<T>(Action<T> take) => Command<T>(message =>
     {
         SetTime();
+        _router.Level = _level.Level;
         if (!_rollback.Verdict.IsTrusted(StateParts.Table) && _verdict != _rollback.Verdict)
             _router.OnVerdict(_rollback.Verdict with { Check = StateCheck.Local });
         take(message);
@@ -179,6 +190,8 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
 
     void OnTick()
     {
+        if (_ticks % TicksPerQuotas == 0)
+            _router.Quotas = _settings.Ports.QueueQuotas.On(_settings.Ports.SpareBytes(), _log.Rows.PagedBytes);
         _router.OnTick();
         if (_router.Recovered is { } episode && _rollback.Verdict.IsLearner(StateParts.Table))
             _rollback.CaughtUp(StateParts.Table, episode);

@@ -5,4 +5,4 @@ namespace QuilActors.Actors.Services;
 /// <summary>To /user/os. It does not start a table that is not in use. Answer: <see cref="TableHealth"/>.</summary>
 sealed record GetTableHealth : IDeadLetterSuppression;
 
-sealed record TableHealth(bool LacksLeader);
+sealed record TableHealth(bool LacksLeader, string? SpaceProblem = null);

@@ -6,17 +6,18 @@ using QuilActors.Protocols.Os.Services;
 namespace QuilActors.Gateways.Services;
 
 /// <summary>The AWS query protocol: converts forms to the services' JSON, and responses to XML. SQS numbers the items
-/// of a list or map under the singular of its name.</summary>
+/// of a list or map under the singular of its name. IAM and STS number them under <c>member</c>.</summary>
 static class AwsQueryProtocol
 {
     public const int ItemsMax = 1_024;
 
     const int DepthMax = 8;
 
-    /// <summary>An empty list comes as its bare name.</summary>
+    /// <summary>An empty list comes as its bare name. Only a description can be set to an empty text.</summary>
     public static JsonObject Read(IReadOnlyDictionary<string, string> items)
-        => Fields(items.Select(item => new Item(item.Key.Split('.', DepthMax), item.Value))
-            .Where(item => item is not { Path: [_], Value: "" }));
+        => Fields(items.Where(item => !IsEnvelope(item.Key))
+            .Select(item => new Item(item.Key.Split('.', DepthMax), item.Value))
+            .Where(item => item is not { Path: [not "Description"], Value: "" }));
 
     public static byte[] Answer(string service, string action, JsonNode output, string requestId)
         => Document(service, action, new()
@@ -32,12 +33,23 @@ static class AwsQueryProtocol
             ["RequestId"] = requestId,
         });
 
+    static bool IsEnvelope(string name) => name is "Action" or "Version" or "Timestamp" or "Expires" or "AWSAccessKeyId"
+        || name.StartsWith("X-Amz-", StringComparison.OrdinalIgnoreCase);
+
     static IEnumerable<IGrouping<string, Item>> Below(IEnumerable<Item> items) => items.GroupBy(
         item => item.Path.FirstOrDefault() ?? throw Input.Wrong("an item of the form", "a value or have parts"),
         item => item with { Path = item.Path[1..] });
 
-    static JsonNode ValueOf(IEnumerable<Item> items)
-        => items.ToList() is [{ Path: [] } only] ? JsonValue.Create(only.Value) : Fields(items);
+    static JsonNode ValueOf(IEnumerable<Item> items) => items.ToList() switch
+    {
+        [{ Path: [] } only] => JsonValue.Create(only.Value),
+        var all when all.TrueForAll(item => item.Path is ["member", _, ..])
+            => new JsonArray([.. InOrder(Below(all).Single())]),
+        var all => Fields(all),
+    };
+
+    static IEnumerable<JsonNode> InOrder(IEnumerable<Item> numbered)
+        => Below(numbered).OrderBy(one => one.Key.PadLeft(9), StringComparer.Ordinal).Select(ValueOf);
 
     static JsonObject Fields(IEnumerable<Item> items)
     {
@@ -46,7 +58,7 @@ static class AwsQueryProtocol
         {
             var isMap = field.Key is "Attribute" or "Tag" or "MessageAttribute" or "MessageSystemAttribute";
             var isBatch = field.Key.EndsWith("BatchRequestEntry", StringComparison.Ordinal);
-            if (!isMap && !isBatch && field.Key != "TagKey"
+            if (!isMap && !isBatch && field.Key is not ("TagKey" or "AWSAccountId" or "ActionName")
                 && !field.Key.EndsWith("AttributeName", StringComparison.Ordinal))
             {
                 fields[field.Key] = ValueOf(field);
@@ -55,8 +67,8 @@ static class AwsQueryProtocol
             // A single one may come without its number.
             var numbered = field.Select(item
                 => item.Path is [[>= '0' and <= '9', ..], ..] ? item : item with { Path = ["1", .. item.Path] });
-            var members = Below(numbered).OrderBy(one => one.Key.PadLeft(9), StringComparer.Ordinal).Select(ValueOf);
-            fields[isBatch ? "Entries" : field.Key + "s"]
+            var members = InOrder(numbered);
+            fields[isBatch ? "Entries" : field.Key == "ActionName" ? "Actions" : field.Key + "s"]
                 = isMap ? Map(field.Key, members) : new JsonArray([.. members]);
         }
         return fields;
@@ -106,7 +118,7 @@ static class AwsQueryProtocol
         IEnumerable<(string, JsonNode?)> Children(JsonNode? node) => node switch
         {
             JsonArray items => items.Select(item => ("member", item)),
-            JsonObject fields => fields.SelectMany(
+            JsonObject fields => fields.Where(field => service == "sqs" || field.Value is not null).SelectMany(
                 field => service == "sqs" ? Flat(action, field.Key, field.Value) : [(field.Key, field.Value)]),
             _ => [],
         };

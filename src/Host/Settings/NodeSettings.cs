@@ -8,6 +8,7 @@ using QuilActors.Host.Net;
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Transport;
 using QuilActors.Protocols.Vdf;
 using QuilActors.Storage.Postgres;
@@ -36,6 +37,8 @@ public sealed record NodeSettings(
     internal AppsSettings Apps { get; init; } = new(null, null, [], new());
 
     internal HolderSettings Holder { get; init; } = HolderSettings.Default;
+
+    internal QueueQuotas Queues { get; init; } = QueueQuotas.Default;
 
     internal StewardSettings Steward { get; init; } = new();
 
@@ -154,7 +157,10 @@ public sealed record TlsSettings(
 /// <param name="Listen">Null: over WebSocket only.</param>
 /// <param name="Origins">Web origins that may open the WebSocket.</param>
 /// <param name="TlsListen">MQTT over TLS with the gateway's certificate; null disables it.</param>
-public sealed record MqttSettings(IPEndPoint? Listen, IReadOnlyList<string> Origins, IPEndPoint? TlsListen = null);
+public sealed record MqttSettings(IPEndPoint? Listen, IReadOnlyList<string> Origins, IPEndPoint? TlsListen = null)
+{
+    internal int SubscriptionsMax { get; init; } = Protocols.Os.Mqtt.MqttLimits.SubscriptionsMax;
+}
 
 /// <param name="Socket">Absolute path of the unix socket, mode 0600.</param>
 /// <param name="AllowWrite">Enables changes to actors, the journal, shard placement and cluster machines.</param>

@@ -64,6 +64,7 @@ public static class SettingsLoader
             Cluster = ClusterReader.Read(quil.Child("cluster"), journal.Store, problems),
             Mix = MixReader.Read(quil.Child("mix"), problems),
             Mqtt = ReadMqtt(quil.Child("mqtt"), problems),
+            Queues = QueuesReader.Read(quil.Child("queues")),
             Holder = HolderSettings.Read(quil.Child("holder")),
             Steward = StewardSettings.Read(quil.Child("storage")),
         };
@@ -206,7 +207,10 @@ public static class SettingsLoader
     static MqttSettings ReadMqtt(HoconReader c, SettingsProblems problems)
     {
         var settings = new MqttSettings(
-            EndPointOrNull(c, "listen", problems), c.TextList("origins"), EndPointOrNull(c, "tls-listen", problems));
+            EndPointOrNull(c, "listen", problems), c.TextList("origins"), EndPointOrNull(c, "tls-listen", problems))
+        {
+            SubscriptionsMax = c.Int("subscriptions-max", atLeast: 1, atMost: 100_000),
+        };
         foreach (var origin in settings.Origins.Where(origin => !Uri.TryCreate(origin, UriKind.Absolute, out var url)
             || !origin.Equals(url.GetLeftPart(UriPartial.Authority), StringComparison.OrdinalIgnoreCase)))
             problems.Add($"{c.FullPath}.origins", $"'{origin}' must be an origin such as https://app.example:8443");

@@ -29,6 +29,9 @@ sealed record HealthFacts
     /// <summary>How long the services table has had no leader; null if it has one or is not in use.</summary>
     public TimeSpan? Leaderless { get; init; }
 
+    /// <summary>What is nearly full in the service table; null if nothing is.</summary>
+    public string? TableProblem { get; init; }
+
     /// <summary>Why the node keeps failing to run apps; null if it does not.</summary>
     public string? AppsProblem { get; init; }
 

@@ -106,6 +106,8 @@ static class HealthModel
         if (facts.Leaderless > ElectionMax)
             yield return Fault(Services, "the services table has no leader: queues, keys and MQTT are unavailable",
                 "a majority of the members must be running and caught up; " + SeeLog);
+        else if (facts.TableProblem is { } full)
+            yield return Warning(Services, full, "consume or purge messages; see `quil queue ls`");
     }
 
     static IEnumerable<HealthIssue> OfStorage(HealthFacts facts)

@@ -1,7 +1,9 @@
 using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Queues;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Services;
@@ -57,6 +59,16 @@ public sealed class Desk
     }
 
     public IReadOnlyList<Bytes32> Voters => _replica.Voters;
+
+    /// <summary>The final level of this node's chain.</summary>
+    internal int Level { get; set; } = ChainLevel.Highest;
+
+    /// <summary>They apply while this node leads.</summary>
+    internal QueueQuotas Quotas { get; set; } = QueueQuotas.Default;
+
+    /// <summary>What is nearly full in this node's replica; null if nothing is.</summary>
+    internal string? SpaceProblem => QueueSpace.Problem(
+        new TableTransaction(_log.Rows, _account, null, _entropy, RowJson.Of) { Level = Level, Quotas = Quotas });
 
     /// <inheritdoc cref="RaftReplica.Recovered"/>
     internal ulong? Recovered => _replica.Recovered;
@@ -138,6 +150,7 @@ public sealed class Desk
     {
         _replica.OnTick();
         Reroute();
+        UpdateExecutor();
         _executor?.OnTick(_now, _replica.Now);
         foreach (var (ticket, _) in _awaitingLeader.Where(one => _replica.Now - one.Value.Since > LeaderWaitMax)
             .ToList())
@@ -170,7 +183,14 @@ public sealed class Desk
                         term, _replica.Leader!.Value.Timestamp, ticket, Fields.Join(call.Write)));
             }
         }
+        UpdateExecutor();
         _executor?.Work(_now, _replica.Now);
+    }
+
+    void UpdateExecutor()
+    {
+        _executor?.Quotas = Quotas;
+        _executor?.RaiseLevel(Level);
     }
 
     /// <summary>On a leader change, fails the calls in flight. They are never resent: only the client knows whether a

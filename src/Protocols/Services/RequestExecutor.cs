@@ -1,4 +1,6 @@
+using System.Globalization;
 using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Peers;
@@ -22,12 +24,28 @@ sealed class RequestExecutor(
     Instant? _now;
     TimeSpan _steady;
     TimeSpan? _unknownSince;
+    int _level = ChainLevel.Initial;
 
     public static Answer OutcomeUnknown { get; } = Answer.Unavailable(
         "no majority of the members confirmed the request; it may or may not have been carried out");
 
+    public QueueQuotas Quotas { get; set; } = QueueQuotas.Default;
+
     /// <summary>Calls wait, in their order, while the time has been unknown only briefly.</summary>
     bool AwaitsTime => _steady - _unknownSince < UnknownTime.WaitMax;
+
+    /// <summary>The level is stored, so that it does not fall under a later leader whose chain lags behind.</summary>
+    public void RaiseLevel(int level)
+    {
+        var stored = lead.Rows[TableTransaction.LevelKey] is { } text
+            ? int.Parse(text, CultureInfo.InvariantCulture) : ChainLevel.Initial;
+        _level = Math.Max(level, stored);
+        if (level <= stored || level < ChainLevel.Deployments)
+            return;
+        var tx = Begin(null);
+        tx.Put(TableTransaction.LevelKey, (long)level);
+        Commit(tx, static _ => { });
+    }
 
     public void Enqueue(Bytes32 node, long ticket, Call call)
     {
@@ -159,6 +177,8 @@ sealed class RequestExecutor(
         Origin = call?.Origin ?? "",
         LeaderClock = (lead.Term, (long)(_steady - lead.ElectedAt).TotalMilliseconds),
         Position = lead.Position,
+        Level = _level,
+        Quotas = Quotas,
     };
 
     void Commit(TableTransaction tx, Action<bool> done)

@@ -6,6 +6,7 @@ using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Services.Graphs;
+using QuilActors.Protocols.Services.Iam;
 using QuilActors.Protocols.Services.Keys;
 using QuilActors.Protocols.Services.Leases;
 using QuilActors.Protocols.Services.Mqtt;
@@ -23,13 +24,14 @@ static class ServiceDispatcher
             return HubService.Run(tx, call);
         // Gateways cache access keys, and a long poll can outlive its user.
         if (call.UserSerial is { } serial && !Users.Exists(tx, call.User, serial))
-            throw new Refusal(Refusal.Denied, $"the user {call.User} was deleted");
+            throw new Refusal(Refusal.Denied, $"the {Principal.Describe(call.User)} was deleted");
         var input = Input.Parse(call.Input);
         return (call.Service, call.Action) switch
         {
             ("sqs", _) => new QueueService(tx, input).Run(call.Action),
             ("kms", _) => new KeyService(tx, input).Run(call.Action),
-            ("iam", _) => new Users(tx, input, user => SessionRights.OnChanged(tx, user)).Run(call.Action),
+            ("iam", _) => IamService.Run(tx, input, call.Action),
+            ("sts", _) => StsService.Run(tx, input, call.Action),
             ("lease", _) => new LeaseService(tx, input).Run(call.Action),
             ("task", _) => new TaskService(tx, input).Run(call.Action),
             ("scheduler", _) => new ScheduleService(tx, input).Run(call.Action),
@@ -44,7 +46,8 @@ static class ServiceDispatcher
             (Call.Inner, KeyService.Lend) => new KeyService(tx, input).LendKey(),
             (Call.Inner, KeyService.Keep) => new KeyService(tx, input).KeepKey(),
             (Call.Inner, Users.GetVersion) => new() { ["Version"] = Users.Version(tx) },
-            (Call.Inner, Signer.Find) => new Users(tx, input).FindSigner(),
+            (Call.Inner, Signer.Find) => Principals.FindSigner(tx, input.Required("AccessKeyId")),
+            (Call.Inner, TableTransaction.GetLevel) => new() { ["Level"] = tx.Level },
             (Call.Inner, nameof(Resources.Pending)) => Resources.ListPending(tx),
             (Call.Inner, nameof(Resources.Done)) => Resources.Forget(tx, input),
             (Call.Inner, nameof(TableRead.Where)) => TableRead.Tell(tx),
@@ -58,6 +61,8 @@ static class ServiceDispatcher
         {
             Alarms.Trash => Alarms.Discard,
             Messages.Alarm => Messages.OnAlarm,
+            Messages.DelayAlarm => Messages.OnDelayAlarm,
+            SenderUsage.Alarm => SenderUsage.OnAlarm,
             QueueService.Alarm => QueueService.OnAlarm,
             Redrive.Alarm => Redrive.OnAlarm,
             KeyService.Alarm => KeyService.OnAlarm,
@@ -69,6 +74,7 @@ static class ServiceDispatcher
             AppRows.RetentionAlarm => VersionRetention.OnAlarm,
             ActorStateService.Alarm => ActorStateService.OnAlarm,
             TriggerService.Alarm => TriggerService.OnAlarm,
+            FunctionRoles.Alarm => VersionRetention.OnRoleAlarm,
             JobService.Alarm => JobService.OnAlarm,
             _ => throw new NotSupportedException($"alarms of kind '{kind}' need a newer version of this program"),
         };
@@ -92,8 +98,6 @@ static class ServiceDispatcher
 [JsonSerializable(typeof(KeyRow))]
 [JsonSerializable(typeof(AliasRow))]
 [JsonSerializable(typeof(GrantRow))]
-[JsonSerializable(typeof(UserRow))]
-[JsonSerializable(typeof(AccessKeyRow))]
 [JsonSerializable(typeof(LeaseRow))]
 [JsonSerializable(typeof(TaskRow))]
 [JsonSerializable(typeof(ScheduleRow))]
@@ -101,6 +105,7 @@ static class ServiceDispatcher
 sealed partial class RowJson : JsonSerializerContext
 {
     public static JsonTypeInfo Of(Type type) => Default.GetTypeInfo(type) ?? MqttJson.Default.GetTypeInfo(type)
+        ?? IamJson.Default.GetTypeInfo(type)
         ?? RegistryJson.Default.GetTypeInfo(type) ?? ActorStateJson.Default.GetTypeInfo(type)
         ?? TriggerJson.Default.GetTypeInfo(type) ?? JobJson.Default.GetTypeInfo(type)
         ?? FunctionJson.Default.GetTypeInfo(type)!;

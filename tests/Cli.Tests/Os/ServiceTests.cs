@@ -63,7 +63,7 @@ public sealed class ServiceTests(RunningNetwork network, Xunit.Abstractions.ITes
 
     [ClientFact("type python3")]
     [Trait("speed", "slow")]
-    public Task Groups_keep_their_order_and_nothing_is_lost_or_doubled_when_the_leader_is_killed()
+    public Task Groups_keep_their_order_and_nothing_is_lost_or_doubled_when_the_leader_and_then_all_are_killed()
         => RunAsync("python3", [Script("kill.py"), Tier.IsSoak ? "10000" : "200", .. Gateways], async client =>
         {
             if (await client.StandardOutput.ReadLineAsync() is null)
@@ -72,7 +72,13 @@ public sealed class ServiceTests(RunningNetwork network, Xunit.Abstractions.ITes
                 node => Quil($"actor state /user/os/services/table --node {node.Name} -o jsonl")));
             var leader = Array.FindIndex(states, one => one.Contains("\"leads\":\"True\"", StringComparison.Ordinal));
             Assert.True(leader >= 0, string.Join('\n', states));
-            await network.WithoutAsync(leader, () => client.WaitForExitAsync());
+            await network.WithoutAsync(leader, async () =>
+            {
+                await client.StandardOutput.ReadLineAsync();
+                var others = network.Devnet.Nodes.Where((_, index) => index != leader).ToList();
+                await Task.WhenAll(others.Select(node => node.KillAsync(CancellationToken.None)));
+                others.ForEach(node => node.Start());
+            });
             output.WriteLine(await client.StandardOutput.ReadToEndAsync());
         });
 

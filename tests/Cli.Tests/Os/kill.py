@@ -1,6 +1,7 @@
 """Ten producers and four consumers of a FIFO queue. Arguments: messages of each producer, then the gateways.
 
-Prints a line when half of them are sent, for a node to be killed; the last quarter waits until that is noticed. Fails
+Prints a line after 30 % and after 60 % of them are sent, for the leader and then for all nodes to be killed. The
+producers continue meanwhile, but wait at 50 % and at 80 % until that many nodes have refused a connection. Fails
 unless all came, each group in its order, no message under two ids although batches are sent twice, and none after its
 deletion. A message whose deletion was lost comes again, with its id. The client is its own: an SDK takes more of the
 processor than the nodes do."""
@@ -10,9 +11,9 @@ from concurrent.futures import ThreadPoolExecutor
 each, groups = int(sys.argv[1]), [str(group) for group in range(10)]
 hosts = [gateway.removeprefix("http://") for gateway in sys.argv[2:]]
 ids, deleted, lock, batches = {group: [] for group in groups}, {}, threading.Lock(), itertools.count()
-own, killed, failed, seen = threading.local(), threading.Event(), threading.Event(), collections.Counter()
+own, killed, failed, seen = threading.local(), set(), threading.Event(), collections.Counter()
 began = time.monotonic()
-end = began + 120 + each / 30
+end = began + 240 + each / 30
 
 
 def signed(host, operation, body):
@@ -40,7 +41,8 @@ def call(operation, **arguments):
         except (OSError, http.client.HTTPException) as error:
             line.close()
             if isinstance(error, ConnectionRefusedError):
-                killed.set()
+                killed.add(host)
+                failed.wait(0.05)
             continue
         if response.status == 200:
             return answer
@@ -51,14 +53,14 @@ def call(operation, **arguments):
 
 def produce(group):
     for first in range(0, each, 10):
-        while first >= each * 3 // 4 and not killed.is_set():
+        while len(killed) < (len(hosts) if first >= each * 0.8 else 1 if first >= each * 0.5 else 0):
             call("GetQueueUrl", QueueName=name)
         entries = [{"Id": str(n), "MessageBody": f"{group} {n}", "MessageGroupId": group}
                    for n in range(first, first + 10)]
         answers = [call("SendMessageBatch", QueueUrl=url, Entries=entries) for _ in range(1 if first % 100 else 2)]
-        assert "Failed" not in answers[0] and answers[0] == answers[-1], answers
-        if next(batches) == each // 2:
-            print("half", flush=True)
+        assert answers[0]["Failed"] == [] and answers[0] == answers[-1], answers
+        if next(batches) in (each * 3 // 10, each * 6 // 10):
+            print("kill", flush=True)
 
 
 def is_done():

@@ -241,7 +241,7 @@ public sealed class SettingsLoaderTests : IDisposable
     {
         var keys = new List<string>();
         Paths((HoconObject)SettingsLoader.LoadTree([], [], _ => null).Find("quil")!, "", keys);
-        // Other tests compare gossip, score, comms, mix, apps, holder, storage and the scrub with
+        // Other tests compare gossip, score, comms, mix, apps, holder, storage, queues and the scrub with
         // the reference. Links are no setting.
         Assert.Equal(
             Properties(typeof(NodeSettings), "")
@@ -249,8 +249,18 @@ public sealed class SettingsLoaderTests : IDisposable
                 .Order(StringComparer.Ordinal),
             keys.Where(k => k.Split('.')[0]
                     is not ("blossomsub" or "score" or "comms" or "mix" or "apps" or "holder" or "storage"))
+                .Where(k => !k.StartsWith("queues.", StringComparison.Ordinal))
                 .Where(k => !k.StartsWith("files.scrub", StringComparison.Ordinal))
                 .Select(k => k.Replace("-", "", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public void Each_quota_of_queues_reaches_its_property_and_has_the_same_default()
+    {
+        Assert.Equal(new(), SettingsLoader.Read(SettingsLoader.LoadTree([], [], _ => null)).Queues);
+        var tree = SettingsLoader.LoadTree([],
+            ["quil.queues.quota.total=9MiB", "quil.queues.quota.queue=3MiB", "quil.queues.quota.user=4MiB"], _ => null);
+        Assert.Equal(new(Total: 9 << 20, Queue: 3 << 20, User: 4 << 20), SettingsLoader.Read(tree).Queues);
     }
 
     [Fact]

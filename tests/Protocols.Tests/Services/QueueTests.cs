@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Tests.Services;
@@ -92,8 +93,9 @@ public sealed class QueueTests
     }
 
     [Fact]
-    public void A_full_table_takes_no_message_until_some_are_gone()
+    public void Before_the_upgrade_a_full_table_takes_no_message_until_some_are_gone()
     {
+        _sqs.World.Level = ChainLevel.Stripes;
         Create("q");
         for (var i = 0; i < 400; i++)
             Send("x");
@@ -123,7 +125,12 @@ public sealed class QueueTests
         _sqs.Refuses("InvalidAttributeName", "SetQueueAttributes", new { QueueUrl, Attributes = new { Colour = 1 } });
         _sqs.Refuses("InvalidAttributeValue", "SetQueueAttributes",
             new { QueueUrl, Attributes = new { DelaySeconds = 901 } });
-        _sqs.Refuses("UnsupportedOperation", "AddPermission", new { QueueUrl });
+        _sqs.Refuses("UnsupportedOperation", "SetQueueAttributes",
+            new { QueueUrl, Attributes = new { KmsMasterKeyId = "alias/mine" } });
+        _sqs.Refuses(Refusal.Invalid, "StartMessageMoveTask", new { SourceArn = _sqs.World.Account.Arn("sqs", "q") });
+        _sqs.Refuses("QueueDoesNotExist", "DeleteQueue", new { QueueUrl = "http://localhost/111122223333/q" });
+        _sqs.Refuses("QueueDoesNotExist", "GetQueueUrl",
+            new { QueueName = "q", QueueOwnerAWSAccountId = "111122223333" });
         _sqs.Refuses("ResourceNotFoundException", "StartMessageMoveTask", new { SourceArn = "q" });
         _sqs.Refuses(Refusal.NoAction, "Dance");
         foreach (var (code, ids) in ((string, string)[])[("EmptyBatchRequest", ""), ("InvalidBatchEntryId", "a!"),
@@ -140,6 +147,67 @@ public sealed class QueueTests
         _sqs.Skip(60);
         Create("q");
     }
+
+    [Fact]
+    public void A_new_delay_of_a_fifo_queue_applies_to_all_delayed_messages()
+    {
+        Create("q.fifo", new { FifoQueue = true, ContentBasedDeduplication = true, DelaySeconds = 100 });
+        for (var i = 0; i < 600; i++)
+            Send($"{i}", "g");
+        _sqs.Do("SetQueueAttributes", new { QueueUrl, Attributes = new { DelaySeconds = 900 } });
+        _sqs.Skip(200);
+        Assert.Equal("0 0 600", Counts());
+        _sqs.Do("SetQueueAttributes", new { QueueUrl, Attributes = new { DelaySeconds = 0 } });
+        _sqs.Skip(0);
+        Assert.Equal(("600 0 0", "0 1 2 3 4 5 6 7 8 9"), (Counts(), Bodies()));
+    }
+
+    [Fact]
+    public void An_expired_message_is_not_counted()
+    {
+        Create("q", new { MessageRetentionPeriod = 70 });
+        Send("a");
+        _sqs.Skip(60);
+        Assert.Equal("1 0 0", Counts());
+        _sqs.Skip(10);
+        Assert.Equal("0 0 0", Counts());
+        Create("shortened");
+        Send("b");
+        _sqs.Skip(70);
+        _sqs.Do("SetQueueAttributes", new { QueueUrl, Attributes = new { MessageRetentionPeriod = 60 } });
+        Assert.Equal("0", Attribute("ApproximateNumberOfMessages"));
+    }
+
+    [Fact]
+    public void A_batch_without_failures_has_an_empty_list_of_them()
+    {
+        Create("q");
+        var sent = _sqs.Do("SendMessageBatch", new { QueueUrl, Entries = new { Id = "a", MessageBody = "x" } });
+        Assert.Empty(sent["Failed"]!.AsArray());
+    }
+
+    [Fact]
+    public void A_policy_is_kept_as_written_and_ends_with_its_queue()
+    {
+        const string Policy = """
+            { "Statement": { "Effect": "Allow", "Principal": "*", "Action": "sqs:SendMessage", "Resource": "*" } }
+            """;
+        var ann = new TestUser(_sqs.World, "ann", "sqs:CreateQueue").Use("sqs");
+        ann.Refuses(Refusal.Denied, "CreateQueue", new { QueueName = "q", Attributes = new { Policy } });
+        Create("q", new { Policy });
+        Create("q", new { Policy });
+        _sqs.Refuses("QueueNameExists", "CreateQueue", new { QueueName = "q", Attributes = new { Policy = "" } });
+        Assert.Equal(Policy, Attribute("Policy"));
+        ann.Do("SendMessage", new { QueueUrl, MessageBody = "x" });
+        _sqs.Do("DeleteQueue", new { QueueUrl });
+        _sqs.Skip(60);
+        Create("q");
+        Assert.Null(Attribute("Policy"));
+        ann.Refuses(Refusal.Denied, "SendMessage", new { QueueUrl, MessageBody = "x" });
+    }
+
+    string? Attribute(string name)
+        => (string?)_sqs.Do("GetQueueAttributes", new { QueueUrl, AttributeNames = name })["Attributes"]?[name];
 
     void Create(string name, object? attributes = null)
         => _sqs.Do("CreateQueue", new { QueueName = QueueUrl = name, Attributes = attributes });

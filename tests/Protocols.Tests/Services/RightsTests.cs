@@ -47,6 +47,8 @@ public sealed class RightsTests
     {
         for (var i = 0; i < 5; i++)
             _sqs.Do("SendMessage", new { QueueUrl = "a", MessageBody = "x" });
+        var RedrivePolicy = $$"""{"deadLetterTargetArn":"{{Arn("a")}}"}""";
+        _sqs.Do("SetQueueAttributes", new { QueueUrl = "b", Attributes = new { RedrivePolicy } });
         var task = new { SourceArn = Arn("a"), DestinationArn = Arn("b"), MaxNumberOfMessagesPerSecond = 1 };
         _ann.Use("sqs").Do("StartMessageMoveTask", task);
         _world.Run(0.3);

@@ -1,6 +1,11 @@
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Raft;
 using QuilActors.Protocols.Rollback;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Queues;
+using QuilActors.Protocols.Tests.Hypergraph;
 using QuilActors.Protocols.Wire;
 using QuilActors.Tests.Shared;
 
@@ -36,6 +41,10 @@ sealed class TableWorld
     public List<Node> Active { get; }
 
     bool AreFounders => _founders.SetEquals(Active);
+
+    public int Level { get; set; } = ChainLevel.Highest;
+
+    public QueueQuotas Quotas { get; set; } = QueueQuotas.Default;
 
     public double Loss { get; set; }
 
@@ -83,6 +92,8 @@ sealed class TableWorld
 
         public Queue<TableEvent> Disk { get; } = [];
 
+        public MemoryPageFile Pages { get; } = new();
+
         public bool HasTrimmed => _deleted > 0;
 
         public TableLog Log { get; private set; } = null!;
@@ -117,7 +128,9 @@ sealed class TableWorld
 
         public void Start()
         {
-            Log = new TableLog(world.Account.JournalKey(), world._bytes.Next);
+            var secret = world.Account.JournalKey();
+            Log = new TableLog(secret, world._bytes.Next,
+                new RowPager(Messages.Prefix, Pages.Store, secret, world._bytes.Next) { BufferBytes = 128 << 10 });
             foreach (var (index, stored) in Disk.Index())
                 Log.Replay(_deleted + index + 1, stored);
             var desk = Desk = new Desk(key, Log, world.Account, world._bytes.Next, world.Random, this);
@@ -147,6 +160,7 @@ sealed class TableWorld
             desk.At(new Instant(world.Start.AddMilliseconds(world.Now).UtcTicks), TimeSpan.FromMilliseconds(world.Now));
             if (desk.Recovered == Verdict.Episode)
                 Verdict = Verdict with { Learners = StateParts.None };
+            (desk.Level, desk.Quotas) = (world.Level, world.Quotas);
             desk.OnVerdict(Verdict);
             input(desk);
             desk.Flush();

@@ -19,8 +19,8 @@ public sealed class Account(Bytes32 filter, ReadOnlyMemory<byte> clusterKey)
     public string Number => field ??= (new Bytes32(SHA256.HashData(filter.ToArray())).ToBigInteger()
         % 1_000_000_000_000).ToString("D12", CultureInfo.InvariantCulture);
 
-    /// <summary>The total size of rows above which new messages and tasks are refused. Every member keeps all rows in
-    /// memory.</summary>
+    /// <summary>The total size of rows above which new messages and tasks are refused. Queue messages that are kept
+    /// on disk do not count.</summary>
     public long BytesMax { get; init; } = 512 << 20;
 
     public byte[] JournalKey() => Derive(clusterKey, filter, "qa/os/journal/v1\0"u8);

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
 
@@ -19,6 +20,14 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
 
     public const string CounterKey = "counter";
 
+    /// <summary>The row with the highest <see cref="Level"/> that any leader has used.</summary>
+    public const string LevelKey = "level";
+
+    /// <summary>The internal operation that returns the <see cref="Level"/>.</summary>
+    public const string GetLevel = nameof(GetLevel);
+
+    const int ReserveBytes = 32 << 20;
+
     string _user = Call.Root;
     HashSet<string>? _woken;
 
@@ -28,7 +37,12 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
 
     public Account Account => account;
 
-    public bool HasSpace => Rows.Bytes < account.BytesMax || Rows.Bytes - Get<long>(ActorBytesKey) < account.BytesMax;
+    /// <summary>Below this level, a member may run a program that keeps all messages in memory.</summary>
+    public bool AreMessagesOnDisk => Rows.IsPaged && Level >= ChainLevel.Deployments;
+
+    public QueueQuotas Quotas { get; init; } = QueueQuotas.Default;
+
+    public bool HasSpace => UsesLessThan(account.BytesMax);
 
     public long Now => now ?? throw new TimeUnknownException();
 
@@ -38,6 +52,9 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
 
     /// <summary>The leader's term, and the monotonic milliseconds since it was elected.</summary>
     public (long Term, long Elapsed) LeaderClock { get; init; }
+
+    /// <summary>The chain level, which decides what may be written. Reading must not depend on it.</summary>
+    public int Level { get; init; } = ChainLevel.Highest;
 
     /// <summary>The leader's last log position.</summary>
     public Position Position { get; init; }
@@ -133,11 +150,35 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
         return next;
     }
 
+    /// <param name="what">The subject of the message, in the singular.</param>
+    public void RequireLevel(int level, string what)
+    {
+        if (Level < level)
+            throw LevelTooLow(level, what);
+    }
+
+    public static Refusal LevelTooLow(int level, string what) => new(
+        Refusal.Invalid, $"{what} needs chain level {level}; upgrade all members, then run `quil upgrade finish`");
+
+    /// <summary>Counts the rows in memory, except the state of actors.</summary>
+    public bool UsesLessThan(long bytes) => Rows.Bytes < bytes
+        || Rows.Bytes - Get<long>(ActorBytesKey) - (AreMessagesOnDisk ? Rows.PagedBytes : 0) < bytes;
+
+    /// <summary>For data. A deletion never asks for space.</summary>
     public void RequireSpace()
     {
         if (!HasSpace)
-            throw new Refusal(Refusal.OverLimit,
-                $"messages and tasks have reached their limit of {account.BytesMax >> 20} MiB; delete or purge some");
+            throw new Refusal(Refusal.OverLimit, (AreMessagesOnDisk ? "MQTT messages, tasks and other resources"
+                : "messages and tasks") + $" have reached their limit of {account.BytesMax >> 20} MiB; "
+                + "delete or purge some");
+    }
+
+    /// <summary>For users, policies, keys and settings, which may use a reserve above the limit for data. The root key
+    /// has a second reserve, so that it can stop a user who has filled the first.</summary>
+    public void RequireAdminSpace()
+    {
+        if (!UsesLessThan(account.BytesMax + (User == Call.Root ? 2 * ReserveBytes : ReserveBytes)))
+            RequireSpace();
     }
 
     public void RequireFewer(string prefix, int most, string what)

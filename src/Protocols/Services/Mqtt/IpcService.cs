@@ -10,7 +10,7 @@ namespace QuilActors.Protocols.Services.Mqtt;
 /// <summary>The admin operations on MQTT sessions and retained messages.</summary>
 sealed class IpcService(TableTransaction tx, Input input)
 {
-    const int PageItems = 100, PageBytes = 4 << 20, PreviewBytes = 64, JobsMax = 1_000;
+    const int PageItems = 100, PageBytes = 4 << 20, PreviewBytes = 64, JobsMax = 1_000, FilterCharsMax = 512 << 10;
     const string NotFound = "ResourceNotFoundException";
 
     readonly Broker _broker = new(tx);
@@ -29,10 +29,7 @@ sealed class IpcService(TableTransaction tx, Input input)
                 var (ids, nextId) = tx.Page<long>(BrokerRows.Clients, input.Text("NextToken"), PageItems);
                 return new() { ["Sessions"] = ids.ToJson(id => View(_broker.Find(id)!)), ["NextToken"] = nextId };
             case "GetSession":
-                var session = Session();
-                var view = View(session);
-                view["Filters"] = _broker.FiltersOf(session).ToJson(filter => filter);
-                return view;
+                return GetSession(Session());
             case "ListRetained":
                 return ListRetained();
             case "GetRetained":
@@ -52,6 +49,22 @@ sealed class IpcService(TableTransaction tx, Input input)
         _broker.Work();
         _broker.Finish();
         return [];
+    }
+
+    JsonObject GetSession(Session session)
+    {
+        var (view, filters, chars) = (View(session), new JsonArray(), 0);
+        view["Filters"] = filters;
+        foreach (var filter in _broker.FiltersOf(session.Id, input.Text("NextToken")))
+        {
+            if ((chars += filter.Length) > FilterCharsMax)
+            {
+                view["NextToken"] = filter;
+                break;
+            }
+            filters.Add((JsonNode)filter);
+        }
+        return view;
     }
 
     /// <summary>Each message of a page is read, so a page of large ones is shorter.</summary>
@@ -81,6 +94,8 @@ sealed class IpcService(TableTransaction tx, Input input)
         {
             ExpirySeconds = (uint)(input.Number("ExpirySeconds", 0, uint.MaxValue) ?? 0),
         };
+        if (!Topics.IsText(message.Topic))
+            throw Input.Wrong(nameof(Topic), "free of Unicode noncharacters");
         var resource = tx.Account.Arn("iot", "topic/" + message.Topic);
         tx.Authorize("iot:Publish", resource);
         if (message.Retain)
@@ -92,6 +107,8 @@ sealed class IpcService(TableTransaction tx, Input input)
         if (!_broker.HasRoomFor(message))
         {
             tx.RequireSpace();
+            if (QueueSubscriber.Obstacle(_broker, message.Topic) is { } obstacle)
+                throw new Refusal(Refusal.OverLimit, obstacle);
             tx.RequireFewer(BrokerRows.Retained, MqttLimits.RetainedMax, "retained messages");
         }
         _broker.Defer(_broker.Accept(message.Encode(), message, 0) with { Hops = Content.HopsIn(input) });

@@ -7,6 +7,21 @@ namespace QuilActors.Protocols.Services.Mqtt;
 /// <param name="User">Who must be allowed to receive the publication.</param>
 sealed record QueueSubscriber(string Name, string User, EventOrigin Origin)
 {
+    /// <summary>Why a queue that subscribes to the topic takes no message; null if all do.</summary>
+    public static string? Obstacle(Broker broker, string topic)
+    {
+        var tx = broker.Transaction;
+        if (!QueueSpace.MayBeFull(tx))
+            return null;
+        foreach (var (_, subscription) in broker.Routes.Of(topic, null))
+        {
+            if (subscription.Queue is { } subscriber && tx.Get<QueueRow>(QueueRow.Prefix + subscriber.Name) is { } queue
+                && QueueSpace.Obstacle(tx, queue) is { } obstacle)
+                return obstacle;
+        }
+        return null;
+    }
+
     public void Subscribe(TableTransaction tx, string filter)
         => tx.Put(KeyOf(filter), new Subscription(0) { Queue = this });
 

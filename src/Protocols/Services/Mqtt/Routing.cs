@@ -9,7 +9,7 @@ static class Routing
 {
     /// <summary>A message that clears a retained one needs no space.</summary>
     public static bool HasRoomFor(this Broker broker, Publication message)
-        => message is { Retain: true, Payload: [] } || (broker.HasRoom() && (!message.Retain
+        => message is { Retain: true, Payload: [] } || (broker.HasRoomOn(message.Topic) && (!message.Retain
             || broker.Rows.CountUnder(BrokerRows.Retained) < MqttLimits.RetainedMax
             || broker.Rows[BrokerRows.Retained + message.Topic] is not null));
 
@@ -17,7 +17,7 @@ static class Routing
     public static Job Accept(this Broker broker, byte[] bytes, Publication message, long publisher)
     {
         var isRetained = message.Retain && broker.HasRoomFor(message);
-        var isFull = !broker.HasRoom();
+        var isFull = !broker.HasRoomOn(message.Topic);
         var post = broker.Keep(bytes, message);
         if (isRetained)
             broker.Retain(message.Topic, message.Payload.Length == 0 ? null : post);
@@ -51,7 +51,7 @@ static class Routing
     /// <returns>Whether no job is left.</returns>
     public static bool Work(this Broker broker)
     {
-        while (broker.Rows.Under(BrokerRows.Jobs).FirstOrDefault() is { } row)
+        while (broker.FirstJob() is { } row)
         {
             if (broker.IsOverBudget)
                 return false;
@@ -85,33 +85,29 @@ static class Routing
         JobKind.Purge => broker.TryPurge(job.Subject) ? null : job,
         JobKind.Bury => HubService.TryDetachSessions(broker, job.Subject) ? null : job,
         JobKind.Review => broker.Review(job),
+        JobKind.Reauthorize => broker.Review(job.Subject, job.Filter) is { } next ? job with { Filter = next } : null,
+        JobKind.Unsubscribe => broker.TryRemoveFilters(job.Subject) ? null : job,
         _ => throw new NotSupportedException($"jobs of kind {job.Kind} need a newer version of this program"),
     };
 
+    static bool HasRoomOn(this Broker broker, string topic)
+        => broker.HasRoom() && QueueSubscriber.Obstacle(broker, topic) is null;
+
     static Job? FanOut(this Broker broker, Job job)
     {
-        var (post, from) = (job.Post!, job.From ?? "");
-        var prefixes = Topics.FiltersOf(job.Text!, path => broker.Rows.CountUnder(BrokerRows.Filters + path) > 0)
-            .ConvertAll(filter => $"{BrokerRows.Filters}{filter}\0");
-        prefixes.Sort(StringComparer.Ordinal);
-        foreach (var prefix in prefixes)
+        var post = job.Post!;
+        foreach (var (key, subscription) in broker.Routes.Of(job.Text!, job.From))
         {
-            var isBegun = from.StartsWith(prefix, StringComparison.Ordinal);
-            if (!isBegun && string.CompareOrdinal(prefix, from) < 0)
-                continue;
-            foreach (var row in broker.Rows.Under(prefix, isBegun ? from[prefix.Length..] : ""))
-            {
-                if (broker.IsOverBudget)
-                    return job with { From = row.Key };
-                broker.ChargeRead();
-                var subscription = broker.Transaction.Read<Subscription>(row);
-                if (subscription.Queue is { } queue)
-                    queue.Deliver(broker, job);
-                else if (subscription.Group != 0)
-                    broker.OfferToGroup(subscription.Group, post);
-                else if (!subscription.IsSuspended && (!subscription.NoLocal || subscription.Session != job.Subject))
-                    broker.Offer(broker.Find(subscription.Session)!, post.For(subscription));
-            }
+            if (broker.IsOverBudget)
+                return job with { From = key };
+            broker.ChargeRead();
+            if (subscription.Queue is { } queue)
+                queue.Deliver(broker, job);
+            else if (subscription.Group != 0)
+                broker.OfferToGroup(subscription.Group, post);
+            else if (!subscription.IsSuspended && (!subscription.NoLocal || subscription.Session != job.Subject)
+                && broker.Find(subscription.Session) is { } session)
+                broker.Offer(session, post.For(subscription));
         }
         broker.Release(post);
         return null;
@@ -120,7 +116,7 @@ static class Routing
     static Job? Replay(this Broker broker, Job job)
     {
         if (broker.Transaction.Get<Subscription>(BrokerRows.Subscriptions(job.Subject) + job.Text)
-            is not { IsSuspended: false } subscription)
+            is not { IsSuspended: false } subscription || broker.Find(job.Subject) is not { } session)
             return null;
         var prefix = BrokerRows.Retained + Topics.Front(job.Text!);
         // A message retained since the subscription has its own job after this one, and must not be sent twice.
@@ -136,7 +132,7 @@ static class Routing
                 && !coming.Contains(topic)
                 && broker.Transaction.Read<StoredPublication>(row) is var post
                 && !post.HasExpired(broker.Transaction.Now))
-                broker.Offer(broker.Find(job.Subject)!, post.For(subscription) with { Retain = true });
+                broker.Offer(session, post.For(subscription) with { Retain = true });
         }
         return null;
     }

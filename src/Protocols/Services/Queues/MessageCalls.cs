@@ -126,7 +126,7 @@ sealed class MessageCalls(TableTransaction tx, QueueRow queue, int hops = 0)
         }
         return _sentBytes > Content.BytesMax
             ? throw new Refusal("BatchRequestTooLong", $"a batch's messages may total at most {Content.BytesMax} bytes")
-            : new() { ["Successful"] = done, ["Failed"] = failed.UnlessEmpty() };
+            : new() { ["Successful"] = done, ["Failed"] = failed };
     }
 
     string? SequenceOf(Message message) => queue.IsFifo ? $"1{message.Sequence:D19}" : null;

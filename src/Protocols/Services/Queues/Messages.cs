@@ -2,33 +2,16 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Queues;
 
-/// <summary>A queue message's delivery state: delayed, visible or in flight. Times are milliseconds since
-/// 1970.</summary>
-/// <param name="Sequence">Its position; increases across all queues.</param>
-/// <param name="HiddenUntil">0 while it is visible.</param>
-/// <param name="Source">For a dead letter, the queue that it came from.</param>
-sealed record Message(
-    long Sequence, string Id, long Sent, string? Group, long HiddenUntil = 0, int Receives = 0, long FirstReceived = 0,
-    long Received = 0, string? Source = null)
-{
-    /// <summary>The receives that an app's poller gave back, which do not count as attempts.</summary>
-    public int Returns { get; init; }
-
-    /// <summary>It was part of a batch that failed, so an app gets it in a call of its own.</summary>
-    public bool IsIsolated { get; init; }
-
-    internal int Attempts => Receives - Returns;
-
-    internal bool IsInFlight => HiddenUntil > 0 && Receives > 0;
-}
-
 /// <summary>The messages of one queue. Each step takes logarithmic time, however many wait or are blocked.</summary>
 sealed class Messages(TableTransaction tx, QueueRow queue)
 {
-    public const string Alarm = "messages";
+    public const string Alarm = "messages", DelayAlarm = "queue-delay";
+
+    /// <summary>Of all rows that grow with the number of messages.</summary>
+    public const string Prefix = "q/";
 
     const int InFlightMax = 120_000, FifoInFlightMax = 20_000;
-    const int MemoryMs = 300_000, TidyMs = 60_000;
+    const int MemoryMs = 300_000, TidyMs = 60_000, TidyMsMin = 1_000;
 
     // Row prefixes. By sequence: state, content, ready to receive. By time: delayed, in flight.
     const string All = "m", Contents = "c", Ready = "r", Delayed = "d", InFlight = "f";
@@ -49,13 +32,19 @@ sealed class Messages(TableTransaction tx, QueueRow queue)
 
     public int CountInFlight => CountHidden(InFlight);
 
-    public static string PrefixOf(long id) => $"q/{id:x}/";
+    public static string PrefixOf(long id) => $"{Prefix}{id:x}/";
 
     /// <summary>Deletes expired messages and history, even if the queue is idle.</summary>
     public static void OnAlarm(TableTransaction tx, string name)
     {
         if (QueueRow.OfAlarm(tx, name) is { } queue)
             new Messages(tx, queue).CleanUp();
+    }
+
+    public static void OnDelayAlarm(TableTransaction tx, string name)
+    {
+        if (name.Split('/') is [var owner, var from] && QueueRow.OfAlarm(tx, owner) is { } queue)
+            new Messages(tx, queue).ApplyDelay(from);
     }
 
     public IEnumerable<Message> Oldest(long from = 0) => tx.Rows.Under(_store + All, TableTransaction.Sorted(from))
@@ -74,9 +63,10 @@ sealed class Messages(TableTransaction tx, QueueRow queue)
         var id = queue.IsFifo ? $"s{scope} {content.Deduplication}" : null;
         if (Recall(id) is [var earlier])
             return earlier;
-        tx.RequireSpace();
-        var message = Add(new Message(
-            0, tx.NewId(), tx.Now, group, delaySeconds == 0 ? 0 : tx.Now + (delaySeconds * 1_000)), content);
+        QueueSpace.Require(tx, queue);
+        var hiddenUntil = delaySeconds == 0 ? 0 : tx.Now + (delaySeconds * 1_000);
+        var message = Add(
+            new Message(0, tx.NewId(), tx.Now, group, hiddenUntil) { ChargedTo = SenderUsage.Admit(tx) }, content);
         Remember(id, [message]);
         return message;
     }
@@ -109,7 +99,7 @@ sealed class Messages(TableTransaction tx, QueueRow queue)
             else if ((bytes += BytesOf(message)) > Content.BytesMax && bytes > BytesOf(message))
                 break;
             else if (deadLetters is var (arn, receivesMax) && message.Attempts >= receivesMax
-                && QueueRow.OfArn(tx, arn) is { } target)
+                && QueueRow.OfArn(tx, arn) is { } target && !QueueSpace.IsFull(tx, target))
                 MoveTo(target, message, message with
                 {
                     Source = queue.Name,
@@ -134,13 +124,14 @@ sealed class Messages(TableTransaction tx, QueueRow queue)
     public void Delete(Message message)
     {
         Replace(message, null);
+        Charge(message, sign: -1);
         tx.Remove(KeyOf(Contents, message.Sequence));
         tx.Remove(KeyOf(All, message.Sequence));
     }
 
     public void MoveTo(QueueRow target, Message message, Message there, Content? changed = null)
     {
-        new Messages(tx, target).Add(there, changed ?? ContentOf(message));
+        new Messages(tx, target).Add(there with { ChargedTo = message.ChargedTo }, changed ?? ContentOf(message));
         Delete(message);
     }
 
@@ -158,6 +149,32 @@ sealed class Messages(TableTransaction tx, QueueRow queue)
             return;
         long?[] times = [FirstTime(Delayed), FirstTime(InFlight)];
         QueueSignals.Update(tx, queue, tx.Rows.CountUnder(_store + Ready) > 0, times.Min());
+    }
+
+    /// <summary>Gives the messages that are still delayed the queue's current delay, step by step.</summary>
+    /// <param name="from">A position in the index of delayed messages.</param>
+    public void ApplyDelay(string from)
+    {
+        var rows = tx.Rows.Under(_store + Delayed, from).Take(Alarms.StepRows).ToList();
+        foreach (var message in rows.Select(row => Find(TableTransaction.NumberAt(row.Key, ^12))!))
+            Replace(message, message with { HiddenUntil = message.Sent + (queue.Number("DelaySeconds") * 1_000L) });
+        if (rows.Count == Alarms.StepRows)
+            tx.SetAlarm(tx.Now, DelayAlarm, $"{queue.AlarmName}/{rows[^1].Key[(_store + Delayed).Length..]}");
+    }
+
+    /// <returns>How many were deleted, which is at most <see cref="Alarms.StepRows"/>.</returns>
+    public int DeleteExpired()
+    {
+        var steps = 0;
+        for (; steps < Alarms.StepRows && First(All) is { } oldest && IsExpired(oldest); steps++)
+            Delete(oldest);
+        return steps;
+    }
+
+    void Charge(Message message, int sign)
+    {
+        if (message.ChargedTo is { } sender)
+            SenderUsage.Charge(tx, queue, sender, sign * (BytesOf(message) + SenderUsage.MessageOverheadBytes));
     }
 
     long? FirstTime(string index) => tx.Rows.Under(_store + index).FirstOrDefault() is { } row
@@ -181,6 +198,7 @@ sealed class Messages(TableTransaction tx, QueueRow queue)
         message = message with { Sequence = tx.NextNumber() };
         tx.Put(KeyOf(Contents, message.Sequence), content);
         Replace(null, message);
+        Charge(message, sign: 1);
         if (tx.Rows[_memory + Alarm] is null)
             ScheduleCleanUp(TidyMs);
         return message;
@@ -247,7 +265,9 @@ sealed class Messages(TableTransaction tx, QueueRow queue)
     int CountHidden(string index)
         => tx.Rows.PlaceOf(_store + index + char.MaxValue) - tx.Rows.PlaceOf(KeyOf(index, tx.Now + 1));
 
-    bool IsExpired(Message message) => message.Sent + (queue.Number("MessageRetentionPeriod") * 1_000L) <= tx.Now;
+    bool IsExpired(Message message) => ExpiryOf(message) <= tx.Now;
+
+    long ExpiryOf(Message message) => message.Sent + (queue.Number("MessageRetentionPeriod") * 1_000L);
 
     string KeyOf(string index, long number) => _store + index + TableTransaction.Sorted(number);
 
@@ -264,9 +284,7 @@ sealed class Messages(TableTransaction tx, QueueRow queue)
 
     void CleanUp()
     {
-        var (steps, times) = (0, _memory + "t");
-        for (; steps < Alarms.StepRows && First(All) is { } oldest && IsExpired(oldest); steps++)
-            Delete(oldest);
+        var (steps, times) = (DeleteExpired(), _memory + "t");
         foreach (var row in tx.Rows.Under(times)
             .TakeWhile(row => TableTransaction.NumberAt(row.Key, times.Length) <= tx.Now && steps++ < Alarms.StepRows))
         {
@@ -274,13 +292,15 @@ sealed class Messages(TableTransaction tx, QueueRow queue)
             if (row.Key[(times.Length + 12)..] is var id && Recall(id) is null)
                 tx.Remove($"{_memory}i{id}");
         }
+        QueueSpace.Review(tx, queue);
+        var untilExpiry = First(All) is { } oldest ? ExpiryOf(oldest) - tx.Now : TidyMs;
         if (Count + tx.Rows.CountUnder(times) == 0)
             tx.Remove(_memory + Alarm);
         else
-            ScheduleCleanUp(steps < Alarms.StepRows ? TidyMs : 0);
+            ScheduleCleanUp(steps < Alarms.StepRows ? Math.Clamp(untilExpiry, TidyMsMin, TidyMs) : 0);
     }
 
-    void ScheduleCleanUp(int milliseconds)
+    void ScheduleCleanUp(long milliseconds)
     {
         tx.PutIndex(_memory + Alarm);
         tx.SetAlarm(tx.Now + milliseconds, Alarm, queue.AlarmName);

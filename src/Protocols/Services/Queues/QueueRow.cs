@@ -13,8 +13,10 @@ sealed record QueueRow(
     string Name, long Id, long Store, long Created, long Changed, long Purged, Dictionary<string, string> Attributes,
     Dictionary<string, string> Tags)
 {
-    public const string Prefix = "queue/";
+    public const string Prefix = "queue/", PolicyAttribute = "Policy";
     public const int VisibilitySecondsMax = 43_200, DelaySecondsMax = 900, WaitSecondsMax = 20, CountMax = 100_000;
+
+    const string ServiceKey = "alias/aws/sqs";
 
     static readonly ReadOnlyDictionary<string, (int Least, int Most, int Usual)> Numbers
         = new Dictionary<string, (int Least, int Most, int Usual)>
@@ -48,8 +50,10 @@ sealed record QueueRow(
     internal (string Arn, long ReceivesMax)? DeadLetters => Attributes.TryGetValue("RedrivePolicy", out var policy)
         ? ReadRedrive(policy) : null;
 
-    public static bool IsAttribute(string name)
-        => OfFifo.ContainsKey(name) || name is "Policy" or "KmsMasterKeyId" or "RedrivePolicy" or "RedriveAllowPolicy";
+    public static bool IsAttribute(string name) => OfFifo.ContainsKey(name)
+        || name is PolicyAttribute or "KmsMasterKeyId" or "RedrivePolicy" or "RedriveAllowPolicy";
+
+    public static string DeadLettersOf(string app) => $"app-{app}-dead";
 
     public static QueueRow? OfArn(TableTransaction tx, string arn)
         => tx.Account.Arn("sqs", "") is var front && arn.StartsWith(front, StringComparison.Ordinal)
@@ -83,10 +87,19 @@ sealed record QueueRow(
     public void Delete(TableTransaction tx)
     {
         tx.Remove(Prefix + Name);
-        tx.Discard(Messages.PrefixOf(Store));
+        QueuePolicies.Remove(tx, Name);
+        DiscardMessages(tx);
         tx.Discard(Messages.PrefixOf(Id));
         tx.SetSignal(QueueSignals.NameOf(Name), false);
         tx.Mirror(Resources.Queue, Name, null);
+    }
+
+    /// <summary>The caller must not use this <see cref="Store"/> again.</summary>
+    public void DiscardMessages(TableTransaction tx)
+    {
+        tx.Discard(Messages.PrefixOf(Store));
+        SenderUsage.Release(tx, Store);
+        QueueSpace.Forget(tx, this);
     }
 
     public int Number(string name) => Attributes.TryGetValue(name, out var text)
@@ -96,14 +109,15 @@ sealed record QueueRow(
     public Dictionary<string, string> InForce() => Attributes
         .Concat(Numbers.Select(one => KeyValuePair.Create(one.Key, $"{one.Value.Usual}")))
         .Concat(OfFifo.Where(_ => IsFifo).Select(one => KeyValuePair.Create(one.Key, one.Value[0])))
-        .Append(new("SqsManagedSseEnabled", "true")).DistinctBy(one => one.Key).ToDictionary();
+        .Append(new("SqsManagedSseEnabled", Attributes.ContainsKey("KmsMasterKeyId") ? "false" : "true"))
+        .DistinctBy(one => one.Key).ToDictionary();
 
-    /// <summary>Applies attributes. An empty value removes a policy.</summary>
+    /// <summary>Applies attributes other than the policy, which has its own row. An empty value removes one.</summary>
     public QueueRow With(TableTransaction tx, Input attributes)
     {
         try
         {
-            var set = attributes.Names.Where(attributes.Has)
+            var set = attributes.Names.Where(name => name != PolicyAttribute && attributes.Has(name))
                 .Select(name => KeyValuePair.Create(name, Checked(tx, attributes, name)));
             return this with
             {
@@ -128,9 +142,9 @@ sealed record QueueRow(
         (_, "") when IsAttribute(name) => "",
         ("RedrivePolicy", var text) => CheckedRedrive(tx, text),
         ("RedriveAllowPolicy", var text) when ReadAllowed(text) is var _ => text,
-        ("Policy", _) => throw new Refusal("UnsupportedOperation", "queues have no policies; use a user policy"),
-        ("KmsMasterKeyId", _) => throw new Refusal(
-            "UnsupportedOperation", "queues do not support KMS keys; all messages are encrypted with the cluster key"),
+        ("KmsMasterKeyId", ServiceKey) => ServiceKey,
+        ("KmsMasterKeyId", var key) => throw new Refusal("UnsupportedOperation",
+            $"a queue cannot use the KMS key {key}; omit it or use {ServiceKey}, which stands for the cluster key"),
         _ => throw new Refusal("InvalidAttributeName", $"{name} is not a valid attribute for this queue"),
     };
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 
@@ -22,7 +23,10 @@ sealed class QueueService(TableTransaction tx, Input input)
         return action switch
         {
             "CreateQueue" => Create(),
-            "GetQueueUrl" => new() { ["QueueUrl"] = UrlOf(Find(action, input.Required("QueueName"))) },
+            "GetQueueUrl" => new()
+            {
+                ["QueueUrl"] = UrlOf(Find(action, input.Required("QueueName"), input.Text("QueueOwnerAWSAccountId"))),
+            },
             "ListQueues" => ListAll("QueueUrls", "ListQueues", queue => UrlOf(queue)),
             "DescribeQueues" => ListAll("Queues", "GetQueueAttributes", Summary,
                 queue => tx.Allows(tx.User, "sqs:GetQueueAttributes", ArnOf(queue.Name))),
@@ -30,7 +34,7 @@ sealed class QueueService(TableTransaction tx, Input input)
             "DeleteQueue" => Delete(Queue()),
             "PurgeQueue" => Purge(Queue()),
             "GetQueueAttributes" => GetAttributes(Queue()),
-            "SetQueueAttributes" => Save(Queue().With(tx, input.Object("Attributes"))),
+            "SetQueueAttributes" => SetAttributes(Queue()),
             "TagQueue" => Retag(Queue(), tags => tags.Tagged(input.Map("Tags", Labels.ValueCharsMax))),
             "UntagQueue" => Retag(Queue(), tags => tags.Without(input.Texts("TagKeys"))),
             "ListQueueTags" => new() { ["Tags"] = Queue().Tags.ToJson().UnlessEmpty() },
@@ -43,14 +47,12 @@ sealed class QueueService(TableTransaction tx, Input input)
             "StartMessageMoveTask" => Redrive.Start(tx, input),
             "ListMessageMoveTasks" => Redrive.List(tx, input),
             "CancelMessageMoveTask" => Redrive.Cancel(tx, input),
-            "AddPermission" or "RemovePermission"
-                => throw new Refusal("UnsupportedOperation", "queues have no policies; use a user policy"),
+            "AddPermission" => ChangePolicy(Queue(), name => QueuePolicies.AddPermission(tx, name, input)),
+            "RemovePermission" => ChangePolicy(Queue(), name => QueuePolicies.RemovePermission(tx, name, input)),
             _ => throw Refusal.UnknownAction(action),
         };
 
-        // Ignore the URL's host, which is that of whichever node issued it.
-        QueueRow Queue(string? right = null)
-            => Find(right ?? action, input.Required("QueueUrl").TrimEnd('/').Split('/')[^1]);
+        QueueRow Queue(string? right = null) => AtUrl(right ?? action, input.Required("QueueUrl"));
 
         JsonObject Each(string single, Func<MessageCalls, Func<Input, JsonObject>> operation)
         {
@@ -63,8 +65,19 @@ sealed class QueueService(TableTransaction tx, Input input)
 
     string UrlOf(QueueRow queue) => $"{tx.Origin}/{tx.Account.Number}/{queue.Name}";
 
-    QueueRow Find(string action, string name)
+    /// <summary>Ignores the host, which is that of whichever node issued the URL. A bare name also works.</summary>
+    QueueRow AtUrl(string action, string url)
     {
+        var path = url.TrimEnd('/').Split('/');
+        return Find(action, path[^1],
+            path is [.., { Length: 12 } account, _] && account.All(char.IsAsciiDigit) ? account : null);
+    }
+
+    QueueRow Find(string action, string name, string? account)
+    {
+        if (account is { Length: > 0 } && account != tx.Account.Number)
+            throw new Refusal("QueueDoesNotExist",
+                $"there is no queue '{name}' of the account {account}; this is the account {tx.Account.Number}");
         tx.Authorize("sqs:" + action, ArnOf(name));
         return tx.Get<QueueRow>(QueueRow.Prefix + name)
             ?? throw new Refusal("QueueDoesNotExist", $"there is no queue '{name}'");
@@ -77,6 +90,7 @@ sealed class QueueService(TableTransaction tx, Input input)
         if (tx.Get<QueueRow>(QueueRow.Prefix + name) is { } known)
         {
             return known.With(tx, attributes).InForce().ToHashSet().SetEquals(known.InForce())
+                && (GivenPolicy() is not { } policy || policy == (QueuePolicies.TextOf(tx, name) ?? ""))
                 ? new() { ["QueueUrl"] = UrlOf(known) }
                 : throw new Refusal("QueueNameExists", $"the queue '{name}' exists with other attributes");
         }
@@ -87,12 +101,37 @@ sealed class QueueService(TableTransaction tx, Input input)
         if (tx.Rows[Deleted + name] is not null)
             throw new Refusal("QueueDeletedRecently", $"the queue '{name}' was just deleted; wait 60 seconds");
         tx.RequireFewer(QueueRow.Prefix, QueueRow.CountMax, "queues");
-        tx.RequireSpace();
+        tx.RequireAdminSpace();
         var given = input.Map(input.Has("tags") ? "tags" : "Tags", Labels.ValueCharsMax);
         if (given.Count > 0)
             tx.RequireNotDenied("sqs:TagQueue", ArnOf(name));
         Retag(queue.With(tx, attributes), tags => tags.Tagged(given));
+        if (GivenPolicy() is { Length: > 0 } first)
+        {
+            // Otherwise the right to create a queue would include every right to that queue.
+            tx.Authorize("sqs:SetQueueAttributes", ArnOf(name));
+            QueuePolicies.Put(tx, name, first);
+        }
         return new() { ["QueueUrl"] = UrlOf(queue) };
+    }
+
+    JsonObject SetAttributes(QueueRow queue)
+    {
+        var changed = queue.With(tx, input.Object("Attributes"));
+        if (queue.IsFifo && changed.Number("DelaySeconds") != queue.Number("DelaySeconds")
+            && tx.Level >= ChainLevel.Deployments)
+            new Messages(tx, changed).ApplyDelay(from: TableTransaction.Sorted(tx.Now + 1));
+        if (GivenPolicy() is { } policy)
+            QueuePolicies.Put(tx, queue.Name, policy);
+        return Save(changed);
+    }
+
+    string? GivenPolicy() => input.Object("Attributes").Text(QueueRow.PolicyAttribute, int.MaxValue);
+
+    JsonObject ChangePolicy(QueueRow queue, Action<string> change)
+    {
+        change(queue.Name);
+        return Save(queue with { Changed = tx.Now });
     }
 
     JsonObject Retag(QueueRow queue, Func<Dictionary<string, string>, Dictionary<string, string>> change)
@@ -100,7 +139,10 @@ sealed class QueueService(TableTransaction tx, Input input)
 
     JsonObject Save(QueueRow queue)
     {
+        var before = tx.Rows[QueueRow.Prefix + queue.Name]?.Length;
         queue.Save(tx);
+        if (tx.Rows[QueueRow.Prefix + queue.Name]!.Length > before)
+            tx.RequireAdminSpace();
         return [];
     }
 
@@ -119,8 +161,9 @@ sealed class QueueService(TableTransaction tx, Input input)
     {
         if (tx.Now < queue.Purged + PauseMs)
             throw new Refusal("PurgeQueueInProgress", "a queue can be purged only once in 60 seconds");
-        tx.Discard(Messages.PrefixOf(queue.Store));
-        return Save(queue with { Store = tx.NextNumber(), Purged = tx.Now });
+        queue.DiscardMessages(tx);
+        (queue with { Store = tx.NextNumber(), Purged = tx.Now }).Save(tx);
+        return [];
     }
 
     JsonObject ListAll(string field, string right, Func<QueueRow, JsonNode> view, Func<QueueRow, bool>? shown = null)
@@ -149,12 +192,14 @@ sealed class QueueService(TableTransaction tx, Input input)
             ["Visible"] = messages.Count - messages.CountInFlight - messages.CountDelayed,
             ["InFlight"] = messages.CountInFlight,
             ["Delayed"] = messages.CountDelayed,
+            ["Bytes"] = QueueSpace.BytesOf(tx, queue),
             ["DeadLetters"] = queue.DeadLetters?.Arn.Split(':')[^1],
         };
     }
 
     JsonObject GetAttributes(QueueRow queue)
     {
+        _ = new Messages(tx, queue).DeleteExpired();
         var (summary, names) = (Summary(queue), input.Texts("AttributeNames"));
         var all = new Dictionary<string, string>(queue.InForce())
         {
@@ -165,6 +210,8 @@ sealed class QueueService(TableTransaction tx, Input input)
             ["CreatedTimestamp"] = $"{queue.Created / 1_000}",
             ["LastModifiedTimestamp"] = $"{queue.Changed / 1_000}",
         };
+        if (QueuePolicies.TextOf(tx, queue.Name) is { } policy)
+            all[QueueRow.PolicyAttribute] = policy;
         if (names.FirstOrDefault(one => one != "All" && !all.ContainsKey(one) && !QueueRow.IsAttribute(one)) is { } odd)
             throw new Refusal("InvalidAttributeName", $"queues have no attribute {odd}");
         var asked = all.Where(one => names.Contains("All") || names.Contains(one.Key));

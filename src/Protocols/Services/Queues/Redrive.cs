@@ -23,6 +23,8 @@ sealed record Redrive(
         var target = input.Text("DestinationArn") is { Length: > 0 } arn ? Find(tx, "SendMessage", arn) : null;
         if (target is not null && (target.IsFifo != source.IsFifo || target.Id == source.Id))
             throw Input.Wrong("DestinationArn", "another queue of the same kind");
+        if (!IsDeadLetterQueue(tx, source))
+            throw Input.Wrong("SourceArn", $"a dead-letter queue; name '{source.Name}' in a queue's RedrivePolicy");
         if (tx.Get<Redrive>(KeyOf(source)) is { Status: Running })
             throw new Refusal("UnsupportedOperation", "the messages of this queue are being moved already");
         var task = new Redrive(tx.NextNumber(), tx.User, target?.Name,
@@ -74,6 +76,8 @@ sealed record Redrive(
             task = task with { Status = "FAILED", Failure = "CouldNotDetermineMessageSource" };
         else if (!task.MayMove(tx, tx.Account.Arn("sqs", source.Name), tx.Account.Arn("sqs", target.Name)))
             task = task with { Status = "FAILED", Failure = Refusal.Denied };
+        else if (QueueSpace.IsFull(tx, target))
+            task = task with { Status = "FAILED", Failure = Refusal.OverLimit };
         else
         {
             messages.MoveTo(target, message, new Message(0, tx.NewId(), tx.Now, message.Group));
@@ -81,6 +85,15 @@ sealed record Redrive(
             tx.SetAlarm(tx.Now + (task.Moved % task.PerSecond == 0 ? 1_000 : 0), Alarm, handle);
         }
         tx.Put(KeyOf(source), task);
+    }
+
+    /// <summary>A queue with dead letters still counts after their source has been deleted or changed.</summary>
+    static bool IsDeadLetterQueue(TableTransaction tx, QueueRow queue)
+    {
+        var arn = tx.Account.Arn("sqs", queue.Name);
+        return (queue.App is { } app && queue.Name == QueueRow.DeadLettersOf(app))
+            || new Messages(tx, queue).NextVisible()?.Source is not null
+            || tx.All<QueueRow>(QueueRow.Prefix).Any(source => source.DeadLetters?.Arn == arn);
     }
 
     bool MayMove(TableTransaction tx, string source, string target) => Users.Exists(tx, User, UserSerial)

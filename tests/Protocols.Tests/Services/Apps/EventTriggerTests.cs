@@ -56,7 +56,7 @@ public sealed class EventTriggerTests
     }
 
     [Fact]
-    public void A_full_table_refuses_invocations_and_delays_a_schedule()
+    public void A_full_queue_refuses_invocations_and_delays_a_schedule()
     {
         var world = new TriggerWorld(bytesMax: 100_000);
         world.Deploy(EveryMinute);
@@ -105,7 +105,20 @@ public sealed class EventTriggerTests
     }
 
     [Fact]
-    public void Clearing_retained_messages_does_not_grow_a_full_table()
+    public void A_full_queue_refuses_only_the_topics_of_its_app()
+    {
+        var world = new TriggerWorld(bytesMax: 100_000);
+        world.Deploy(new AppTrigger(TriggerKind.Topic, "t"));
+        world.Do(TriggerCalls.InvokeLater(Name, null, new byte[100_000]));
+        var ipc = world.Sqs with { Service = "ipc" };
+        var refused = ipc.Ask("Publish", new { Topic = "t", Text = "x" });
+        Assert.Equal(Refusal.OverLimit, refused.Code);
+        Assert.Contains("queue", refused.Message, StringComparison.Ordinal);
+        ipc.Do("Publish", new { Topic = "other", Text = "x" });
+    }
+
+    [Fact]
+    public void Clearing_retained_messages_does_not_grow_a_full_queue()
     {
         var world = new TriggerWorld(bytesMax: 100_000);
         world.Deploy(new AppTrigger(TriggerKind.Topic, "t"));

@@ -10,7 +10,8 @@ sealed class TriggerWorld
 {
     public const string Name = "my-shop", Events = "app-my-shop-events", Dead = "app-my-shop-dead";
 
-    public TriggerWorld(long bytesMax = 512 << 20) => Sqs = new(new TableWorld(1, bytesMax: bytesMax), "sqs");
+    public TriggerWorld(long bytesMax = 512 << 20)
+        => Sqs = new(new TableWorld(1, bytesMax: bytesMax) { Quotas = new(Queue: bytesMax) }, "sqs");
 
     public Caller Sqs { get; }
 

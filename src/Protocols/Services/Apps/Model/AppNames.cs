@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Queues;
 
 namespace QuilActors.Protocols.Services.Apps;
 
@@ -28,7 +29,7 @@ static class AppNames
 
     public static string EventQueue(string app) => $"app-{app}-events";
 
-    public static string DeadLetterQueue(string app) => $"app-{app}-dead";
+    public static string DeadLetterQueue(string app) => QueueRow.DeadLettersOf(app);
 
     public static string ActorQueue(string app) => $"app-{app}-actors.fifo";
 }

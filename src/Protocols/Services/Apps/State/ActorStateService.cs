@@ -93,7 +93,7 @@ sealed class ActorStateService(TableTransaction tx, Input input)
             AppSends.Run(tx, new Call(send.Service, send.Action, AppNames.User(app), "", send.Input));
         foreach (var message in commit.Messages ?? [])
         {
-            tx.RequireSpace();
+            AppQueues.RequireSpace(tx, app, AppNames.ActorQueue(app));
             store.Send(message);
         }
     }

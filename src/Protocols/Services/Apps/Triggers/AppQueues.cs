@@ -33,11 +33,19 @@ static class AppQueues
         => new Messages(tx, Ensure(tx, app, serial, queue))
             .Append(new Content(body, [], [], AppNames.User(app), null) { Hops = hops }, group);
 
-    /// <exception cref="Refusal">The service table is full.</exception>
+    /// <exception cref="Refusal">The queue is full.</exception>
     public static void SendEvent(TableTransaction tx, string app, long serial, Content content)
     {
-        tx.RequireSpace();
+        RequireSpace(tx, app, AppNames.EventQueue(app));
         new Messages(tx, Ensure(tx, app, serial, AppNames.EventQueue(app))).Append(content);
+    }
+
+    public static void RequireSpace(TableTransaction tx, string app, string name)
+    {
+        if (FindOwn(tx, app, name) is { } queue)
+            QueueSpace.Require(tx, queue);
+        else
+            tx.RequireSpace();
     }
 
     /// <summary>Null if the message is gone, or has been received again since.</summary>
