@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Shards;
@@ -21,6 +22,10 @@ sealed class GraphTransactions(
 
     readonly GraphLogClient _log = new(system, services);
     readonly AtomKey _marker = GraphLog.Marker(shards.App).Key;
+
+    /// <summary>A weak set of the shard states that are known to have no write of a transaction.</summary>
+    readonly ConditionalWeakTable<AtomMap, object?> _beforeLog = [];
+
     volatile CachedOverlay? _cached;
     int _isRecovering;
 
@@ -28,8 +33,7 @@ sealed class GraphTransactions(
     {
         var applied = _log.Applied;
         var view = await synced();
-        // A write of the first transaction can arrive before the marker, but a later quorum read finds the marker.
-        if (!view.Has(_marker) && !(await synced()).Has(_marker))
+        if (await PrecedesLogAsync(view, synced))
             return view;
         var head = await _log.HeadAsync();
         if (head.Version != applied)
@@ -67,6 +71,18 @@ sealed class GraphTransactions(
     }
 
     GraphCommit NewCommit() => new(_log, shards, Convert.ToHexStringLower(randomBytes(OwnerBytes)));
+
+    // A write of the first transaction can arrive before the marker, but a later quorum read finds the marker.
+    async Task<bool> PrecedesLogAsync(GraphView view, Func<Task<GraphView>> synced)
+    {
+        if (view.Shards.All(atoms => _beforeLog.TryGetValue(atoms, out _)))
+            return true;
+        if (view.Has(_marker) || (await synced()).Has(_marker))
+            return false;
+        foreach (var atoms in view.Shards)
+            _beforeLog.AddOrUpdate(atoms, null);
+        return true;
+    }
 
     // The overlay starts at a head that this request has read. An older one could hide the writes of a later load.
     async Task<GraphView> OverlaidAsync(Func<Task<GraphView>> synced, GraphHead head)
