@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Services;
@@ -78,6 +79,13 @@ public sealed class GraphLogTests
         Assert.Null(GraphLog.Since(_rows, 0));
         Assert.Equal(count - 1, GraphLog.Since(_rows, 1)!.Count);
         Assert.Empty(PortableRows.Of(_rows));
+    }
+
+    [Fact]
+    public void A_statement_that_the_shards_would_refuse_does_not_reach_the_log()
+    {
+        var invalid = Statements.ContentOf(default, new Quad(Term.Of(1), Term.Iri("urn:p"), Term.Of(2)));
+        Assert.Throws<GraphException>(() => StatementWrite.Of(Statements.Insert(invalid)));
     }
 
     string Since(long version) => string.Join(' ', GraphLog.Since(_rows, version)!.Select(part => part[0]));

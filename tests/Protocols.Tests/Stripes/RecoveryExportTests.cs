@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Stripes;
@@ -35,6 +36,22 @@ public sealed class RecoveryExportTests
 
         Assert.Empty(segment.Atoms);
         Assert.Equal(["docs/a"], segment.Omitted);
+    }
+
+    [Fact]
+    public void A_transaction_that_the_shards_hold_in_part_is_exported_whole()
+    {
+        var (deleted, applied, missing) = (Insert(1), Insert(2), Insert(3));
+        OpBody[][] writes = [applied, missing, [Statements.Delete(deleted[0].Key)]];
+        var atoms = View([.. deleted, .. applied]);
+        var cut = atoms with { Overlay = new WriteOverlay(WriteSet.Of(writes.Select(StatementWrite.Of))!.Parts) };
+        var export = new RecoveryExport(cut, atoms, atoms, atoms, Rows.Empty);
+
+        Assert.Equal(writes[..2].Select(ops => ops[0].Key).Order(), KeysOf(export));
+        Assert.Equal(2, export.Statements);
+
+        static OpBody[] Insert(long value) => Statements.Insert(
+            Statements.ContentOf(Vocabulary.App, new Quad(Term.Iri("urn:a"), Term.Iri("urn:p"), Term.Of(value))));
     }
 
     [Fact]

@@ -10,7 +10,14 @@ readonly record struct StatementWrite(Bytes32 Address, ReadOnlyMemory<byte> Body
 {
     /// <param name="ops">The result of <see cref="Statements.Insert"/> or <see cref="Statements.Delete"/>.</param>
     public static StatementWrite Of(OpBody[] ops)
-        => new(ops[0].Key.Id.Data, ops[0] is AddAtom add ? add.Content.Body : ReadOnlyMemory<byte>.Empty);
+    {
+        if (ops[0] is not AddAtom { Content: var content })
+            return new(ops[0].Key.Id.Data, ReadOnlyMemory<byte>.Empty);
+        // A committed write that the shards refuse would block all later transactions.
+        return content.Body.Length <= HypergraphLimits.BodyBytesMax && Statements.Read(content) is not null
+            ? new StatementWrite(content.Id.Data, content.Body)
+            : throw new GraphException(GraphFault.Syntax, "the update inserts a statement that cannot be stored");
+    }
 
     public OpBody[] Ops(Bytes32 app) => Body.IsEmpty
         ? [Statements.Delete(AtomKey.Vertex(app, Address))]
@@ -29,13 +36,13 @@ sealed record WriteSet(IReadOnlyList<byte[]> Parts, long Inserted, long Deleted)
     public static WriteSet Empty { get; } = new([], 0, 0);
 
     /// <returns>Null if the writes exceed the limit.</returns>
-    public static WriteSet? Of(IEnumerable<StatementWrite> writes, int bytesMax = BytesMax)
+    public static WriteSet? Of(IEnumerable<StatementWrite> writes, int bytesMax = BytesMax, int partBytes = PartBytes)
     {
         var (parts, part) = (new List<byte[]>(), new ArrayBufferWriter<byte>());
         var (inserted, deleted, closedBytes) = (0L, 0L, 0L);
         foreach (var write in writes)
         {
-            if (part.WrittenCount >= PartBytes)
+            if (part.WrittenCount >= partBytes)
             {
                 parts.Add(part.WrittenSpan.ToArray());
                 closedBytes += part.WrittenCount;

@@ -14,6 +14,7 @@ sealed class GraphClient(Cluster cluster, ShardPlacement placement)
     public const string Retried = "transaction-retried", Overlaid = "transaction-read-from-log";
 
     readonly Dictionary<SimNode, Session> _sessions = [];
+    readonly SimRandom _sizes = cluster.World.Stream("transaction-parts");
 
     /// <summary>Inserts without a transaction, as a bulk load does.</summary>
     public async Task<bool> LoadAsync(SimNode node, IEnumerable<Quad> quads) => await RunAsync(node, async session =>
@@ -45,14 +46,18 @@ sealed class GraphClient(Cluster cluster, ShardPlacement placement)
                     cluster.World.Hit(Retried);
                 var (deleted, inserted) = change(QuadsOf(view));
                 written = inserted;
-                return Task.FromResult(WriteSet.Of(
-                    inserted.Select(view.Insert).Concat(deleted.Select(view.Delete)).Select(StatementWrite.Of))!);
+                return Task.FromResult(InParts(
+                    inserted.Select(view.Insert).Concat(deleted.Select(view.Delete)).Select(StatementWrite.Of)));
             }, CancellationToken.None);
             return written;
         }) as Quad[];
 
     static List<Quad> QuadsOf(GraphView view) => [.. Enumerable.Range(0, view.Shards.Count).SelectMany(view.All)
         .Select(static body => Statements.Read(body.Span)).OfType<Quad>()];
+
+    /// <summary>Divides some write sets into several parts, as if they were large.</summary>
+    WriteSet InParts(IEnumerable<StatementWrite> writes)
+        => (_sizes.Chance(0.3) ? WriteSet.Of(writes, partBytes: 100) : WriteSet.Of(writes))!;
 
     Task<object?> RunAsync(SimNode node, Func<Session, Task<object?>> request) => cluster.RunAsync(node, async actors =>
     {
