@@ -7,15 +7,13 @@ namespace QuilActors.Cli.Oblivious;
 /// <summary><c>quil hg get IRI</c>: the statements about subjects.</summary>
 sealed class SubjectLookup(CliContext context, ParseResult parsed, string? graphName, bool isOblivious)
 {
-    const string DataPrefix = "data:";
-
     /// <summary>Addresses and bucket names have no colon. In angle brackets, any scheme is an IRI's.</summary>
     public static bool IsIri(string text) => text.Split('/')[0].Contains(':', StringComparison.Ordinal)
         && text.Split("://")[0] is not ("fs" or "s3");
 
     public async Task RunAsync(string[] iris, CancellationToken cancel)
     {
-        var subjects = Array.ConvertAll(iris, SubjectOf);
+        var subjects = Array.ConvertAll(iris, static text => Term.Iri(EdgeText.Iri(text)));
         using var all = new Graph(new NodeGraph(context.Admin(parsed)));
         var graph = graphName is null ? all : all.Named(graphName);
         var quads = isOblivious
@@ -30,10 +28,6 @@ sealed class SubjectLookup(CliContext context, ParseResult parsed, string? graph
                 $"no statements about {string.Join(", ", missing)}", "check the IRI, or name its graph with --graph");
         }
     }
-
-    /// <summary>Expands <c>data:</c> as a query does.</summary>
-    static Term SubjectOf(string text) => Iris.Named(
-        text.StartsWith(DataPrefix, StringComparison.Ordinal) ? RdfNames.DataPrefix + text[DataPrefix.Length..] : text);
 
     static async Task<List<Quad>> SelectAsync(Graph graph, Term[] subjects, CancellationToken cancel)
     {

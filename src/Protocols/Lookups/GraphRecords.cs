@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
-using QuilActors.Protocols.Hypergraph.Models;
 using QuilActors.Protocols.Hypergraph.Rdf;
+using QuilActors.Protocols.Hypergraph.Stores;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Lookups;
@@ -13,9 +13,7 @@ static class GraphRecords
     /// <summary>Estimates of the memory used beside the content, until the table is built.</summary>
     const int RecordOverhead = 160, StatementOverhead = 40;
 
-    static readonly Term Key = DataNames.Word("_key");
-    static readonly Term Version = DataNames.Word("_version");
-    static readonly Term Value = DataNames.Word("_value");
+    static readonly Term Key = KeyValueSparql.Key, Version = KeyValueSparql.Version, Value = KeyValueSparql.Value;
 
     /// <param name="source">The stored graphs. The caller has checked the permission to read the scope.</param>
     /// <param name="scope">What to read.</param>
