@@ -23,8 +23,13 @@ export function written(term: Term): string {
     : (term.type === "bnode" ? "_:" : "") + term.value + (term["xml:lang"] ? ` @${term["xml:lang"]}` : "");
 }
 
+/** A record keeps its table, because keys such as 1 occur in many tables. */
+function localName(iri: string): string {
+  return /^urn:data:(.+)/.exec(iri)?.[1] ?? iri.split(/[/#:]/).filter(Boolean).pop()!;
+}
+
 function label(term: Term): string {
-  const letters = [...term.type === "uri" ? term.value.split(/[/#:]/).filter(Boolean).pop()! : written(term)];
+  const letters = [...term.type === "uri" ? localName(term.value) : written(term)];
   return letters.length > 20 ? `${letters.slice(0, 16).join("")}…` : letters.join("");
 }
 
