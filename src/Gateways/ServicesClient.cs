@@ -5,6 +5,7 @@ using QuilActors.Actors.Os.Services;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Keys;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Gateways.Services;
@@ -64,18 +65,18 @@ public sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> a
         {
             "sts" when action == "GetCallerIdentity" => Answer.Of(signer.Identity(account)),
             "kms" => await UseKeysAsync(call, signer, cancel),
-            "sqs" or "iam" or "scheduler" or "lease" or "task" or "ipc" => await ask(call, cancel),
+            "sqs" or "iam" or "sts" or "scheduler" or "lease" or "task" or "ipc" => await ask(call, cancel),
             _ => throw Refusal.UnknownAction($"{service}:{action}"),
         };
         return answer.IsRefusal ? throw new Refusal(answer.Code, answer.Message) : answer.Output;
     }
 
-    /// <summary>The owner of an access key; null if the key is unknown or inactive.</summary>
+    /// <summary>The owner of an access key; null if the key is unknown, inactive or expired.</summary>
     /// <exception cref="Refusal">The service table is unavailable.</exception>
     internal async ValueTask<Signer?> FindAsync(string accessKeyId, CancellationToken cancel)
     {
         if (_signers.TryGetValue(accessKeyId, out var known) && time.GetElapsedTime(known.Asked) < SignerKept)
-            return known.Signer;
+            return time.GetElapsedTime(known.Asked) >= known.Signer?.Lifetime ? null : known.Signer;
         if (Signer.Question(account, accessKeyId) is not { } question)
             return null;
         var asked = time.GetTimestamp();
@@ -89,6 +90,16 @@ public sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> a
     /// <summary>The current <see cref="Users.Version"/>.</summary>
     internal async Task<long> AccessVersionAsync(CancellationToken cancel)
         => (long)(await ask(Call.Of(Call.Inner, Users.GetVersion, []), cancel)).Open()["Version"]!;
+
+    /// <summary>Refuses a request for which the network's level is too low.</summary>
+    /// <param name="what">The subject of the message, in the singular.</param>
+    internal async Task RequireLevelAsync(int level, string what, CancellationToken cancel)
+    {
+        var answer = await ask(Call.Of(Call.Inner, TableTransaction.GetLevel, []), cancel);
+        // A leader that lacks this operation is below the levels that gateways ask for.
+        if (answer.Code == Refusal.NoAction || (int)answer.Open()["Level"]! < level)
+            throw TableTransaction.LevelTooLow(level, what);
+    }
 
     async Task<Answer> UseKeysAsync(Call call, Signer signer, CancellationToken cancel)
     {

@@ -10,6 +10,7 @@ namespace QuilActors.Gateways.Services;
 sealed class AwsProtocol(AwsRequest request, string service, string requestId)
 {
     public const string UnknownKey = "InvalidClientTokenId", WrongSignature = "SignatureDoesNotMatch";
+    public const string ExpiredKey = "ExpiredToken";
 
     const string OldSqs = "AWS.SimpleQueueService.";
 
@@ -19,7 +20,8 @@ sealed class AwsProtocol(AwsRequest request, string service, string requestId)
 
     /// <summary>The operation, and its input as JSON.</summary>
     public (string Action, byte[] Input) Read(byte[] body)
-        => IsForm ? ReadForm(body) : service == "scheduler" ? ReadPath(body) : (Target.Split('.')[^1], body);
+        => IsForm ? ReadForm(body) : service == "scheduler" ? SchedulerRoute.Read(request, body)
+            : (Target.Split('.')[^1], body);
 
     public Task AnswerAsync(string action, byte[] output)
         => SendAsync(
@@ -52,6 +54,7 @@ sealed class AwsProtocol(AwsRequest request, string service, string requestId)
         ("kms" or "scheduler" or "lambda", Refusal.Denied) => ("AccessDeniedException", 403),
         ("kms" or "scheduler" or "lambda", UnknownKey) => ("UnrecognizedClientException", 403),
         ("kms" or "scheduler" or "lambda", WrongSignature) => ("InvalidSignatureException", 403),
+        ("kms" or "scheduler" or "lambda", ExpiredKey) => ("ExpiredTokenException", 403),
         ("lambda", _) => LambdaErrors.NameOf(code),
         ("kms", Refusal.OverLimit) => ("LimitExceededException", 400),
         ("kms", Refusal.Unavailable) => ("DependencyTimeoutException", 503),
@@ -59,9 +62,9 @@ sealed class AwsProtocol(AwsRequest request, string service, string requestId)
         ("scheduler", Refusal.OverLimit) => ("ServiceQuotaExceededException", 402),
         ("scheduler", Refusal.Unavailable) => ("ThrottlingException", 429),
         ("scheduler", Refusal.Failed) => ("InternalServerException", 500),
-        ("iam", Refusal.Invalid or Refusal.Missing) => ("ValidationError", 400),
+        ("iam" or "sts", Refusal.Invalid or Refusal.Missing) => ("ValidationError", 400),
         ("iam", Refusal.OverLimit) => ("LimitExceeded", 409),
-        (_, Refusal.Denied or Refusal.OverLimit or UnknownKey or WrongSignature or "PurgeQueueInProgress")
+        (_, Refusal.Denied or Refusal.OverLimit or UnknownKey or ExpiredKey or WrongSignature or "PurgeQueueInProgress")
             => (code, 403),
         (_, "NoSuchEntity" or "ResourceNotFoundException") => (code, 404),
         (_, "EntityAlreadyExists" or "DeleteConflict" or "ConflictException") => (code, 409),
@@ -87,34 +90,9 @@ sealed class AwsProtocol(AwsRequest request, string service, string requestId)
         if (items is null)
             throw Input.Wrong("the form", $"UTF-8 with at most {AwsQueryProtocol.ItemsMax} items");
         // Some clients send to the URL of the queue instead of naming it.
-        if (request.Signed.Path.Length > 1)
+        if (service == "sqs" && request.Signed.Path.Length > 1)
             items.TryAdd("QueueUrl", request.Signed.Path);
         return (items.GetValueOrDefault("Action", ""), Answer.Utf8(AwsQueryProtocol.Read(items)));
-    }
-
-    (string, byte[]) ReadPath(byte[] body)
-    {
-        var path = request.Signed.Path.Split('/', StringSplitOptions.RemoveEmptyEntries);
-        var unknown = $"{request.Method} {request.Signed.Path}";
-        var noun = path switch
-        {
-            ["schedules", ..] => "Schedule",
-            ["schedule-groups", ..] => "ScheduleGroup",
-            _ => throw Refusal.UnknownAction(unknown),
-        };
-        var input = JsonNode.Parse(Input.Parse(body).ToString())!.AsObject();
-        foreach (var (name, value) in request.Query)
-            input[name is "groupName" or "ScheduleGroup" ? "GroupName" : name] = value;
-        input["Name"] = path.ElementAtOrDefault(1);
-        return ((request.Method, path.Length) switch
-        {
-            ("GET", 1) => $"List{noun}s",
-            ("GET", 2) => "Get" + noun,
-            ("POST", 2) => "Create" + noun,
-            ("PUT", 2) => "Update" + noun,
-            ("DELETE", 2) => "Delete" + noun,
-            _ => throw Refusal.UnknownAction(unknown),
-        }, Answer.Utf8(input));
     }
 
     async Task SendAsync(int status, byte[] body)

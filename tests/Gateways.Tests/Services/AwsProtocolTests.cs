@@ -64,6 +64,8 @@ public sealed class AwsProtocolTests
     [InlineData("AttributeName.10=b&AttributeName.9=a+%2B", """{"AttributeNames":["a +","b"]}""")]
     [InlineData("Attribute.Name=a&Attribute.Value=1", """{"Attributes":{"a":"1"}}""")]
     [InlineData("XBatchRequestEntry.1.Tag.1.Key=k", """{"Entries":[{"Tags":{"k":""}}]}""")]
+    [InlineData("Action=A&Tags.member.2.Key=b&Tags.member.1.Key=a", """{"Tags":[{"Key":"a"},{"Key":"b"}]}""")]
+    [InlineData("TagKeys.member.1=a&Tags=&Description=", """{"TagKeys":["a"],"Description":""}""")]
     [InlineData("a=1&a.b=2", null)]
     [InlineData("Attribute.1=x", null)]
     [InlineData("Attribute.1.Name.x=y", null)]

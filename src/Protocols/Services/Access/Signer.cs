@@ -6,7 +6,7 @@ using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Os.Access;
 
-/// <summary>The principal: the owner of an active access key, with the secret and policies that a gateway
+/// <summary>The owner of an active access key, with the secret and policies that a gateway
 /// needs.</summary>
 public sealed class Signer
 {
@@ -15,75 +15,106 @@ public sealed class Signer
     const string IdFront = "AKQA", IdPurpose = "access key";
     const int IdRandomBytes = 6, IdMarkBytes = 4;
 
-    readonly Policy[] _policies;
+    Signer(Principal principal, string secret) => (Principal, Secret) = (principal, secret);
 
-    Signer(string user, string userId, string secret, Policy[] policies)
-        => (User, UserId, Secret, _policies) = (user, userId, secret, policies);
+    public string User => Principal.Name;
 
-    public string User { get; }
-
-    public string UserId { get; }
+    public string UserId => Principal.Id;
 
     public string Secret { get; }
 
-    /// <summary>See <see cref="UserRow"/>.</summary>
-    internal long Serial { get; private init; }
+    internal Principal Principal { get; }
 
-    internal long PredecessorDeleted { get; private init; }
+    /// <summary>The session token; empty for a permanent key.</summary>
+    internal string Token { get; private init; } = "";
 
-    internal IReadOnlyList<Policy> Policies => _policies;
+    /// <summary>How long temporary credentials remained valid when they were looked up.</summary>
+    internal TimeSpan? Lifetime { get; private init; }
 
-    public static Signer Root(string secret) => new(Call.Root, "", secret, []);
+    internal long Serial => Principal.Serial;
+
+    internal long PredecessorDeleted => Principal.PredecessorDeleted;
+
+    internal IReadOnlyList<Policy> Policies => Principal.Policies;
+
+    public static Signer Root(string secret) => new(Principal.Root, secret);
 
     /// <summary>The call that looks a key up. Null for an id that this network never issued, so that guessed ids put no
     /// load on the service table.</summary>
     public static Call? Question(Account account, string id)
-        => id.Length == 20 && id.StartsWith(IdFront, StringComparison.Ordinal) && !id.Any(char.IsLower)
-            && Base32.TryDecode(id[IdFront.Length..].ToLowerInvariant(), out var marked)
-            && account.HasValidMac(IdPurpose, marked, IdMarkBytes)
+        => WasIssued(account, id) || TemporaryKeys.WasIssued(account, id)
             ? Call.Of(Call.Inner, Find, new() { ["AccessKeyId"] = id }) : null;
 
     /// <summary>Null for a key that is revoked.</summary>
     /// <exception cref="Refusal">The lookup failed.</exception>
     public static Signer? Of(Answer answer) => answer.Open() is { Count: > 0 } found ? Read(found) : null;
 
-    internal static JsonObject Write(UserRow user, string secret, IEnumerable<string> policies) => new()
-    {
-        [nameof(User)] = user.Name,
-        [nameof(UserId)] = user.Id,
-        [nameof(Serial)] = user.Serial,
-        [nameof(PredecessorDeleted)] = user.PredecessorDeleted,
-        [nameof(Secret)] = secret,
-        [nameof(Policies)] = policies.ToJson(text => text),
-    };
-
-    internal static Signer Read(JsonObject found)
-        => new((string)found[nameof(User)]!, (string)found[nameof(UserId)]!, (string)found[nameof(Secret)]!,
-            [.. found[nameof(Policies)]!.AsArray().Select(text => Policy.Parse((string)text!))])
+    /// <summary>For the user of an app, with the policies of one version.</summary>
+    internal static JsonObject Write(UserRow user, string secret, IEnumerable<string> policies) => Write(
+        new Principal(user.Name, user.Id, user.Serial)
         {
-            Serial = (long?)found[nameof(Serial)] ?? 0,
-            PredecessorDeleted = (long?)found[nameof(PredecessorDeleted)] ?? 0,
-        };
+            PredecessorDeleted = user.PredecessorDeleted,
+            Held = [.. policies.Select(text => new HeldPolicy($"policy of user {user.Name}", text))],
+        },
+        secret);
+
+    internal static JsonObject Write(Principal principal, string secret, string? token = null, long? lifetimeMs = null)
+        => new JsonObject
+        {
+            [nameof(User)] = principal.Name,
+            [nameof(UserId)] = principal.Id,
+            [nameof(Serial)] = principal.Serial,
+            ["PredecessorDeleted"] = principal.PredecessorDeleted,
+            [nameof(Secret)] = secret,
+            ["Policies"] = principal.Held.ToJson(held => held.Document),
+            ["Sources"] = principal.Held.ToJson(held => held.Source),
+            ["Path"] = principal.Path,
+            ["Tags"] = principal.Tags.ToJson().UnlessEmpty(),
+            [nameof(Token)] = token,
+            [nameof(Lifetime)] = lifetimeMs,
+        }.Tidy();
+
+    internal static Signer Read(JsonObject found) => new(ReadPrincipal(found), (string)found[nameof(Secret)]!)
+    {
+        Token = (string?)found[nameof(Token)] ?? "",
+        Lifetime = (long?)found[nameof(Lifetime)] is { } left ? TimeSpan.FromMilliseconds(left) : null,
+    };
 
     /// <summary>Null when it is allowed, else why not.</summary>
     public string? Denial(string action, string resource)
-        => User == Call.Root || Policy.Allow(_policies, action, resource)
+        => User == Call.Root || Policy.Allow(Policies, action, resource)
             ? null : Policy.Denial(User, action, resource);
 
     /// <summary>The decision of the user's own policies, to be combined with a resource policy.</summary>
-    public Ruling Judge(string action, string resource) => Policy.Judge(_policies, action, resource);
+    public Ruling Judge(string action, string resource) => Policy.Judge(Policies, action, resource);
 
     /// <summary>Whether one of the user's policies allows an action on anything.</summary>
-    public bool MayEver(string action) => Array.Exists(_policies, policy => policy.MayEver(action));
+    public bool MayEver(string action) => Policies.Any(policy => policy.MayEver(action));
 
     /// <summary>The answer to GetCallerIdentity.</summary>
     public JsonObject Identity(Account account) => new()
     {
         [nameof(UserId)] = User == Call.Root ? account.Number : UserId,
         ["Account"] = account.Number,
-        ["Arn"] = account.Arn("iam", User == Call.Root ? "root" : "user/" + User),
+        ["Arn"] = Principal.CallerArn(account.Number),
     };
 
     internal static string NewId(TableTransaction tx) => IdFront + Base32.Encode(
         tx.Account.WithMac(IdPurpose, tx.RandomBytes(IdRandomBytes), IdMarkBytes)).ToUpperInvariant();
+
+    static bool WasIssued(Account account, string id)
+        => id.Length == 20 && id.StartsWith(IdFront, StringComparison.Ordinal) && !id.Any(char.IsLower)
+            && Base32.TryDecode(id[IdFront.Length..].ToLowerInvariant(), out var marked)
+            && account.HasValidMac(IdPurpose, marked, IdMarkBytes);
+
+    /// <summary>A leader of an earlier release sends fewer fields.</summary>
+    static Principal ReadPrincipal(JsonObject found)
+        => new((string)found[nameof(User)]!, (string)found[nameof(UserId)]!, (long?)found[nameof(Serial)] ?? 0)
+        {
+            PredecessorDeleted = (long?)found["PredecessorDeleted"] ?? 0,
+            Path = (string?)found["Path"] ?? "/",
+            Tags = found["Tags"]?.AsObject().ToDictionary(tag => tag.Key, tag => (string)tag.Value!) ?? [],
+            Held = [.. found["Policies"]!.AsArray().Select((text, at)
+                => new HeldPolicy((string?)found["Sources"]?[at] ?? "inline policy", (string)text!))],
+        };
 }

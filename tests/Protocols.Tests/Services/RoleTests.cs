@@ -1,0 +1,151 @@
+using System.Text.Json.Nodes;
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Services;
+
+namespace QuilActors.Protocols.Tests.Services;
+
+public sealed class RoleTests
+{
+    const string RoleName = "worker", RoleSessionName = "s1";
+
+    readonly Caller _iam = new(new TableWorld(3), "iam");
+    readonly TestUser _ann;
+
+    public RoleTests()
+    {
+        _ann = new TestUser(_iam.World, "ann", "kms:ListKeys");
+        CreateRole();
+    }
+
+    string RoleArn => Arn("role/" + RoleName);
+
+    Caller Sts => _ann.Use("sts");
+
+    internal static string Trust(string kind, string principal, string condition = "{}") => $$"""
+        {"Statement":[{"Principal":{"{{kind}}":"{{principal}}"},"Condition":{{condition}},
+                       "Effect":"Allow","Action":"sts:AssumeRole"}]}
+        """;
+
+    internal static object Schedule(Account account) => new
+    {
+        Name = "s",
+        ScheduleExpression = "rate(1 day)",
+        FlexibleTimeWindow = new { Mode = "OFF" },
+        Target = new { Arn = account.Arn("sqs", "q"), RoleArn = account.Arn("iam", "role/" + RoleName), Input = "x" },
+    };
+
+    [Fact]
+    public void Credentials_work_at_every_node_until_they_expire()
+    {
+        var key = Sts.Do("AssumeRole", new { RoleArn, RoleSessionName = new string('s', 64), DurationSeconds = 900 });
+        _iam.Skip(840);
+        Assert.All(_iam.World.Nodes, node =>
+        {
+            var signer = Find(key, node)!;
+            Assert.Equal($"{key["Credentials"]!["SecretAccessKey"]}", signer.Secret);
+            Assert.Equal($"{key["Credentials"]!["SessionToken"]}", signer.Token);
+            Assert.InRange(signer.Lifetime!.Value.TotalSeconds, 1, 60);
+        });
+        _iam.Skip(60);
+        Assert.Null(Find(key));
+    }
+
+    [Fact]
+    public void A_session_has_the_current_rights_of_the_role_and_none_of_its_user()
+    {
+        var session = _iam with { Service = "sqs", User = Find(Assume())!.User };
+        session.Refuses(Refusal.Denied, "ListQueues");
+        _iam.Do("PutRolePolicy", new { RoleName, PolicyName = "p", PolicyDocument = IamTests.Document("sqs:*") });
+        session.Do("ListQueues");
+        (session with { Service = "kms" }).Refuses(Refusal.Denied, "ListKeys");
+    }
+
+    [Fact]
+    public void A_new_role_of_the_same_name_does_not_revive_sessions()
+    {
+        var key = Assume();
+        var cached = Find(key)!;
+        _iam.Do("DeleteRole", new { RoleName });
+        CreateRole();
+        _iam.Do("PutRolePolicy", new { RoleName, PolicyName = "p", PolicyDocument = IamTests.Document("*") });
+        Assert.Null(Find(key));
+        var call = _iam.CallOf("ListUsers") with { User = cached.User, UserSerial = cached.Serial };
+        Assert.Equal(Refusal.Denied, _iam.Node.Ask(call).Code);
+    }
+
+    [Fact]
+    public void An_altered_key_id_is_never_looked_up()
+    {
+        var id = $"{Assume()["Credentials"]!["AccessKeyId"]}";
+        Assert.All(Enumerable.Range(0, id.Length - 1), at => Assert.Null(
+            Signer.Question(_iam.World.Account, id.Remove(at, 1).Insert(at, id[at] == 'B' ? "C" : "B"))));
+    }
+
+    [Fact]
+    public void A_role_does_not_trust_another_user_or_a_namesake()
+    {
+        _ann.Delete();
+        foreach (var name in (string[])["bob", "ann"])
+        {
+            new TestUser(_iam.World, name).Use("sts")
+                .Refuses(Refusal.Denied, "AssumeRole", new { RoleArn, RoleSessionName });
+        }
+    }
+
+    [Fact]
+    public void Trusting_the_account_needs_an_Allow_of_the_user_and_the_conditions()
+    {
+        SetTrust(Trust("AWS", Arn("root"), """{"StringEquals":{"sts:ExternalId":"42"}}"""));
+        var request = new { RoleArn, RoleSessionName, ExternalId = "42" };
+        Sts.Refuses(Refusal.Denied, "AssumeRole", request);
+        _ann.Put("Allow", "sts:AssumeRole", RoleArn).Open();
+        Sts.Do("AssumeRole", request);
+        Sts.Refuses(Refusal.Denied, "AssumeRole", new { RoleArn, RoleSessionName });
+    }
+
+    [Fact]
+    public void The_role_limits_the_duration_and_a_chained_session_lasts_an_hour()
+    {
+        var request = new { RoleArn, RoleSessionName, DurationSeconds = 7_200 };
+        Sts.Refuses(Refusal.Invalid, "AssumeRole", request);
+        _iam.Do("UpdateRole", new { RoleName, MaxSessionDuration = 7_200 });
+        var session = Sts with { User = Find(Sts.Do("AssumeRole", request))!.User };
+        session.Refuses(Refusal.Denied, "AssumeRole", request);
+        SetTrust(Trust("AWS", RoleArn));
+        session.Refuses(Refusal.Invalid, "AssumeRole", request);
+        session.Do("AssumeRole", request with { DurationSeconds = 3_600 });
+    }
+
+    [Fact]
+    public void Restrictions_that_would_have_no_effect_are_refused()
+    {
+        Sts.Refuses(Refusal.Invalid, "AssumeRole", new { RoleArn, RoleSessionName, Policy = IamTests.Document("*") });
+        _iam.Refuses(Refusal.Invalid, "CreateUser", new { UserName = "bob", PermissionsBoundary = Arn("policy/p") });
+    }
+
+    [Fact]
+    public void Passing_a_role_needs_the_permission_and_trust_in_the_service()
+    {
+        _ann.Put("Allow", "sqs:* scheduler:*").Open();
+        _ann.Use("sqs").Do("CreateQueue", new { QueueName = "q" });
+        var (scheduler, schedule) = (_ann.Use("scheduler"), Schedule(_iam.World.Account));
+        scheduler.Refuses(Refusal.Denied, "CreateSchedule", schedule);
+        const string PolicyArn = "arn:aws:iam::aws:policy/AmazonEventBridgeSchedulerFullAccess";
+        _iam.Do("AttachUserPolicy", new { UserName = "ann", PolicyArn });
+        scheduler.Refuses(Refusal.Invalid, "CreateSchedule", schedule);
+        SetTrust(Trust("Service", "scheduler.amazonaws.com"));
+        scheduler.Do("CreateSchedule", schedule);
+    }
+
+    string Arn(string resource) => _iam.World.Account.Arn("iam", resource);
+
+    void CreateRole()
+        => _iam.Do("CreateRole", new { RoleName, AssumeRolePolicyDocument = Trust("AWS", Arn("user/ann")) });
+
+    void SetTrust(string document) => _iam.Do("UpdateAssumeRolePolicy", new { RoleName, PolicyDocument = document });
+
+    JsonObject Assume() => Sts.Do("AssumeRole", new { RoleArn, RoleSessionName });
+
+    Signer? Find(JsonObject assumed, TableWorld.Node? node = null) => Signer.Of((node ?? _iam.Node)
+        .Ask(Signer.Question(_iam.World.Account, $"{assumed["Credentials"]!["AccessKeyId"]}")!));
+}
