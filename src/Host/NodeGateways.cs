@@ -46,7 +46,10 @@ sealed class NodeGateways(
         onStop(platform.DisposeAsync);
         var s3 = BuildS3(node, platform);
         var tls = cluster is null || settings.Mqtt.TlsListen is not null ? GatewayTls.Of(settings) : null;
-        var mqtt = new MqttGateway(actors.Files, node.RootKeys, meter, settings.Mqtt.Origins);
+        var mqtt = new MqttGateway(actors.Files, node.RootKeys, meter, settings.Mqtt.Origins)
+        {
+            SubscriptionsMax = settings.Mqtt.SubscriptionsMax,
+        };
         OpenMqtt(settings.Mqtt.Listen, mqtt, null);
         OpenMqtt(settings.Mqtt.TlsListen, mqtt, tls);
         var admin = BuildAdmin(node, metrics) with { Mqtt = mqtt, Apps = platform, Handover = handover };
@@ -96,6 +99,8 @@ sealed class NodeGateways(
         var s3 = new S3Settings
         {
             OwnerId = ports.Genesis.FirstFilter.ToString(),
+            FixedRegion = settings.Gateway.Region,
+            AcceptsSignatureV2 = settings.Gateway.AcceptsSignatureV2,
             FormerOwnerId = ports.Identity.Address.ToString(),
             Limits = new AdmissionLimits { BodyBlocksMax = BodyBlocksMax },
         };

@@ -14,12 +14,22 @@ public sealed class GatewayTlsTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
+    public void The_operator_can_fix_the_region_and_refuse_signature_version_2()
+    {
+        Assert.True(Load().Gateway is { Region: null, AcceptsSignatureV2: true });
+        Assert.True(Load("quil.gateway.region=eu-west-1", "quil.gateway.signature-v2=false").Gateway
+            is { Region: "eu-west-1", AcceptsSignatureV2: false });
+    }
+
+    [Fact]
     public void Settings_that_do_not_know_the_ports_open_neither()
         => Assert.True(Load() is { Gateway.Tls: null, Mqtt: { Listen: null, TlsListen: null } });
 
     [Theory]
     [InlineData("quil.gateway.tls.names", "[\"a b\"]")]
     [InlineData("quil.gateway.tls.listen", "8603")]
+    [InlineData("quil.gateway.region", "\"eu/1\"")]
+    [InlineData("quil.gateway.signature-v2", "maybe")]
     [InlineData("quil.mqtt.tls-listen", "\"127.0.0.1:8605\"")]
     [InlineData("quil.mqtt.origins", "[\"http://app.example/\"]")]
     public void A_wrong_setting_is_named(string path, string value)

@@ -6,8 +6,6 @@ using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Metrics;
 using QuilActors.Gateways.Services;
 using QuilActors.Gateways.SigV4;
-using QuilActors.Protocols.Os.Access;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.S3;
@@ -37,6 +35,7 @@ public sealed class S3Gateway
     /// Neither can starve signed requests, and the latter cannot starve the readers of a public bucket.</summary>
     readonly Admission _anonymous;
     readonly Admission _beforeAuthorization;
+    readonly S3Authentication _authentication;
     readonly S3Operations _operations;
     ServiceGateway? _others;
 
@@ -56,6 +55,7 @@ public sealed class S3Gateway
         _writes = new Admission(settings.WriteLimits, isLagging, time);
         _anonymous = new Admission(settings.Limits, isLagging, time);
         _beforeAuthorization = new Admission(settings.Limits, isLagging, time);
+        _authentication = new S3Authentication(settings, keys, () => Services);
         var buffers = new BlockBuffers(settings.Limits.BodyBlocksMax, time);
         _operations = new S3Operations(settings, files, new BlockWriter(files, buffers, time),
             new KeepAliveResponse(settings.WordEvery, time), () => Services);
@@ -116,6 +116,7 @@ public sealed class S3Gateway
                     .HandleAsync(request, claim, requestId);
                 return;
             }
+            request = S3Control.Resolve(request);
             var found = S3Router.Find(request);
             operation = found.Name;
             await (found.Name == S3Forms.Operation ? RunFormAsync(request, found)
@@ -140,10 +141,9 @@ public sealed class S3Gateway
 
     async Task RunSignedAsync(S3Request request, S3Operation found, Claim? claim)
     {
-        if (claim is not null && _keys.Secret(claim.AccessKeyId) is null)
-            request = request with { User = await FindUserAsync(claim, request.Aborted) };
-        if (Authenticator.Check(request.Signed, request.Query, KeysOf(request), _settings.Region, request.Now,
-            out var signed) is { } refused)
+        var (refused, user, signed) = await _authentication.CheckAsync(request, claim);
+        request = request with { User = user };
+        if (refused is not null)
         {
             if (S3Cors.IsOfPage(request))
             {
@@ -158,7 +158,7 @@ public sealed class S3Gateway
         await _operations.Cors.AllowAsync(request);
         request = await S3Consistency.AsAskedAsync(request, found.Name, _files);
         request = await _operations.Rights.AdmitAsync(request.WithHeadersOfUrl(), found.Name);
-        await found.Run(_operations, request, signed);
+        await RunAsync(found, request, signed);
     }
 
     async Task RunUnsignedAsync(S3Request request, S3Operation found)
@@ -170,13 +170,13 @@ public sealed class S3Gateway
         request = await _operations.Rights.AdmitAsync(request, found.Name);
         if (request.Method is "GET" or "HEAD")
         {
-            await found.Run(_operations, request, unsigned);
+            await RunAsync(found, request, unsigned);
             return;
         }
         turn.Dispose();
         using var pass = await EnterAsync(
             found.Name == "DeleteObjects" ? _beforeAuthorization : _writes, Nobody, request);
-        await found.Run(_operations, request, unsigned);
+        await RunAsync(found, request, unsigned);
     }
 
     async Task RunFormAsync(S3Request request, S3Operation found)
@@ -184,19 +184,19 @@ public sealed class S3Gateway
         using var turn = await EnterAsync(_beforeAuthorization, Nobody, request);
         await _operations.Cors.AllowAsync(request);
         var form = await ReadFormAsync(request);
-        var refused = Claim.TryReadForm(form.Fields, out var claim);
-        if (claim is not null && Services is not null && _keys.Secret(claim.AccessKeyId) is null)
-            request = request with { User = await FindUserAsync(claim, request.Aborted) };
-        if (claim is not null)
-            refused = Authenticator.CheckForm(form.Fields, claim, KeysOf(request), _settings.Region);
-        if (refused is not null)
-            throw new S3Exception(S3Error.From(refused));
-        request = await _operations.Rights.AdmitAsync(
-            S3Forms.Translate(request with { IsAnonymous = claim is null }, form, claim is not null), found.Name);
+        var (keyId, user) = await _authentication.CheckFormAsync(form.Fields, request.Aborted);
+        request = request with { User = user, IsAnonymous = keyId is null };
+        request = await _operations.Rights.AdmitAsync(S3Forms.Translate(request, form, keyId is not null), found.Name);
         turn.Dispose();
-        var signed = new Authenticated(claim?.AccessKeyId ?? Nobody, default, PayloadMode.Unsigned, "", null);
+        var signed = new Authenticated(keyId ?? Nobody, default, PayloadMode.Unsigned, "", null);
         using var pass = await EnterAsync(_writes, signed.AccessKeyId, request);
-        await found.Run(_operations, request, signed);
+        await RunAsync(found, request, signed);
+    }
+
+    Task RunAsync(S3Operation operation, S3Request request, Authenticated signed)
+    {
+        CommonHeaders.Check(request);
+        return operation.Run(_operations, request, signed);
     }
 
     /// <summary>Unlike the file, the fields before it must arrive within a time limit.</summary>
@@ -214,23 +214,9 @@ public sealed class S3Gateway
         }
     }
 
-    IAccessKeys KeysOf(S3Request request) => request.User is { } user ? new UserKey(user) : _keys;
-
     static async Task<IDisposable> EnterAsync(Admission admission, string account, S3Request request)
         => await admission.EnterAsync(account, request.Aborted)
             ?? throw new S3Exception(S3Error.SlowDown("too many requests are waiting; try again"));
-
-    async ValueTask<Signer?> FindUserAsync(Claim claim, CancellationToken cancel)
-    {
-        try
-        {
-            return await Services!.FindAsync(claim.AccessKeyId, cancel);
-        }
-        catch (Refusal refusal)
-        {
-            throw new S3Exception(S3Error.SlowDown(refusal.Message));
-        }
-    }
 
     Instant Now() => new(_time.GetUtcNow().UtcTicks);
 
@@ -266,10 +252,5 @@ public sealed class S3Gateway
         foreach (var name in response.Headers.Keys.Where(name => !_common.Contains(name)
             && !name.StartsWith("access-control-", StringComparison.OrdinalIgnoreCase)).ToArray())
             response.Headers.Remove(name);
-    }
-
-    sealed class UserKey(Signer user) : IAccessKeys
-    {
-        public string Secret(string accessKeyId) => user.Secret;
     }
 }

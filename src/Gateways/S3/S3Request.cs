@@ -81,7 +81,7 @@ sealed record S3Request(
         var hidden = Query.Where(item => item.Key.StartsWith("x-amz-", StringComparison.Ordinal)
             && !item.Key.StartsWith(BodyDigests.Prefix, StringComparison.Ordinal)
             && !Signed.Headers.ContainsKey(item.Key)).ToArray();
-        return hidden.Length == 0 || !Query.ContainsKey("X-Amz-Signature")
+        return hidden.Length == 0 || !(Query.ContainsKey("X-Amz-Signature") || Query.ContainsKey(SignatureV2.KeyItem))
             ? this
             : this with { Signed = Signed with { Headers = Signed.Headers.Concat(hidden).ToDictionary() } };
     }
@@ -121,11 +121,11 @@ sealed record S3Request(
     static (string Bucket, string Key) Split(string path, string host, IReadOnlyList<string> domains)
     {
         path = path[1..];
-        foreach (var domain in domains)
-        {
-            if (host.EndsWith('.' + domain, StringComparison.OrdinalIgnoreCase))
-                return (host[..^(domain.Length + 1)].ToLowerInvariant(), path);
-        }
+        // One domain may lie within another, as s3.localhost does.
+        var domain = domains.Where(one => $".{host}".EndsWith('.' + one, StringComparison.OrdinalIgnoreCase))
+            .MaxBy(static one => one.Length);
+        if (domain is not null && host.Length > domain.Length)
+            return (host[..^(domain.Length + 1)].ToLowerInvariant(), path);
         var slash = path.IndexOf('/', StringComparison.Ordinal);
         return slash < 0 ? (path, "") : (path[..slash], path[(slash + 1)..]);
     }

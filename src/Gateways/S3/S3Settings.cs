@@ -6,8 +6,14 @@ namespace QuilActors.Gateways.S3;
 /// <summary>The settings of the S3 gateway.</summary>
 public sealed record S3Settings
 {
-    /// <summary>The region reported to clients and required in signatures; us-east-1 is also accepted.</summary>
-    public string Region { get; init; } = "us-east-1";
+    /// <summary>The region reported to clients. Once it is set, signatures must be for it or for us-east-1.</summary>
+    public string Region { get => FixedRegion ?? "us-east-1"; init => FixedRegion = value; }
+
+    /// <summary>Null accepts signatures for any region.</summary>
+    internal string? FixedRegion { get; init; }
+
+    /// <summary>Whether presigned URLs and POST forms may use Signature Version 2.</summary>
+    internal bool AcceptsSignatureV2 { get; init; } = true;
 
     /// <summary>Hosts below which <c>{bucket}.{domain}</c> names a bucket.</summary>
     public IReadOnlyList<string> Domains { get; init; } = ["localhost"];

@@ -57,16 +57,16 @@ sealed class ServiceGateway(
         {
             var signer = rootKeys.Secret(claim.AccessKeyId) is { } secret ? Signer.Root(secret)
                 : await services.FindAsync(claim.AccessKeyId, request.Aborted)
-                    ?? throw new Refusal(AwsProtocol.UnknownKey, "no such access key is known here");
+                    ?? throw RefusalOf(KeySecret.Unknown(claim.AccessKeyId));
             var route = service == "lambda" ? LambdaRoute.Of(request) : null;
             using var pass = await AdmissionOf(http.Request, route).EnterAsync(claim.AccessKeyId, request.Aborted)
                 ?? throw new Refusal(Refusal.Unavailable, "too many requests are waiting; try again");
             var body = route is null ? await ReadAsync(http.Request, request.Aborted)
                 : await TryReadAsync(http.Request, route.BodyBytesMax, request.Aborted) ?? throw new Refusal(
                     LambdaRequest.TooLarge, $"a request for {route.Action} must be at most {route.BodyBytesMax} bytes");
-            if (Authenticator.CheckWhole(request.Signed, claim, signer.Secret,
+            if (Authenticator.CheckWhole(request.Signed, request.Query, claim, KeySecret.Of(signer),
                 Convert.ToHexStringLower(SHA256.HashData(body)), new Instant(time.GetUtcNow().UtcTicks)) is { } wrong)
-                throw new Refusal(AwsProtocol.WrongSignature, wrong.Message);
+                throw RefusalOf(wrong);
             if (route is null)
             {
                 (action, var input) = dialect.Read(body);
@@ -100,6 +100,13 @@ sealed class ServiceGateway(
         }
         metrics.Request(service, action, http.Response.StatusCode, time.GetElapsedTime(started).TotalSeconds);
     }
+
+    static Refusal RefusalOf(AuthFailure failure) => new(failure.Error switch
+    {
+        AuthError.InvalidAccessKeyId or AuthError.InvalidToken => AwsProtocol.UnknownKey,
+        AuthError.ExpiredToken => AwsProtocol.ExpiredKey,
+        _ => AwsProtocol.WrongSignature,
+    }, failure.Message);
 
     Admission AdmissionOf(HttpRequest request, LambdaRoute? route)
     {

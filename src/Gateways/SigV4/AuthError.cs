@@ -15,10 +15,10 @@ public enum AuthError
     /// <summary>403: no such access key.</summary>
     InvalidAccessKeyId,
 
-    /// <summary>400: Signature Version 2, or no x-amz-content-sha256.</summary>
+    /// <summary>400: a refused signature version, or no x-amz-content-sha256.</summary>
     InvalidRequest,
 
-    /// <summary>400: a session token, which this node never issues.</summary>
+    /// <summary>400: the session token does not belong to the access key.</summary>
     InvalidToken,
 
     /// <summary>403: more than 15 minutes apart.</summary>
@@ -29,6 +29,9 @@ public enum AuthError
 
     /// <summary>400: x-amz-content-sha256 is neither a hash nor a known keyword.</summary>
     InvalidArgument,
+
+    /// <summary>400: temporary credentials that are no longer valid.</summary>
+    ExpiredToken,
 }
 
 /// <summary>An authentication error with its message.</summary>

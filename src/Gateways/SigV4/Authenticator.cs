@@ -29,7 +29,7 @@ public static class Authenticator
     /// <summary>Whether the request carries a signature of any kind.</summary>
     public static bool IsSigned(SignedRequest request, IReadOnlyDictionary<string, string> query)
         => request.Headers.ContainsKey("authorization") || query.ContainsKey("X-Amz-Signature")
-            || query.ContainsKey("X-Amz-Algorithm") || query.ContainsKey("AWSAccessKeyId");
+            || query.ContainsKey("X-Amz-Algorithm") || query.ContainsKey(SignatureV2.KeyItem);
 
     /// <summary>Verifies the signature. Returns null if it is valid.</summary>
     /// <param name="request">As it came.</param>
@@ -41,6 +41,12 @@ public static class Authenticator
     public static AuthFailure? Check(
         SignedRequest request, IReadOnlyDictionary<string, string> query, IAccessKeys keys, string region, Instant now,
         out Authenticated? authenticated)
+        => CheckRequest(request, query, id => KeySecret.Of(keys, id), region, now, out authenticated);
+
+    /// <summary>Like <see cref="Check"/>, also for temporary credentials. A null region accepts all.</summary>
+    internal static AuthFailure? CheckRequest(
+        SignedRequest request, IReadOnlyDictionary<string, string> query, Func<string, KeySecret?> find,
+        string? region, Instant now, out Authenticated? authenticated)
     {
         authenticated = null;
         if (Read(request, query, out var claim) is { } unreadable)
@@ -57,14 +63,11 @@ public static class Authenticator
         if (PayloadModes.Parse(payload) is not { } mode)
             return new(AuthError.InvalidArgument,
                 "x-amz-content-sha256 must be UNSIGNED-PAYLOAD, a STREAMING value or a lower-case SHA-256");
-        if (keys.Secret(claim.AccessKeyId) is not { } secret)
-            return new(AuthError.InvalidAccessKeyId, "no such access key is known here");
-        if (!claim.Scope.IsOf(region))
-            return WrongRegion(claim, region);
-        if (request.Header("x-amz-security-token").Length > 0
-            || query.GetValueOrDefault("X-Amz-Security-Token", "").Length > 0)
-            return NoTokens;
-        var key = new SigningKey(secret, claim.Scope);
+        if (find(claim.AccessKeyId) is not { } found)
+            return KeySecret.Unknown(claim.AccessKeyId);
+        if ((CheckRegion(claim, region) ?? found.CheckToken(KeySecret.TokenOf(request, query))) is { } wrong)
+            return wrong;
+        var key = new SigningKey(found.Secret, claim.Scope);
         var text = CanonicalRequest.Build(request, claim.SignedHeaders, payload);
         if (!SigningKey.Same(key.SignRequest(claim.Timestamp, text), claim.Signature))
             return WrongSignature;
@@ -83,27 +86,29 @@ public static class Authenticator
     /// <summary>For services other than S3, which sign the hash of the whole body. Any region is accepted, since their
     /// clients cannot be redirected to the right one.</summary>
     internal static AuthFailure? CheckWhole(
-        SignedRequest request, Claim claim, string secret, string bodyHash, Instant now)
+        SignedRequest request, IReadOnlyDictionary<string, string> query, Claim claim, KeySecret key, string bodyHash,
+        Instant now)
     {
         if ((CheckTime(claim, now) ?? CheckSignedHeaders(request, claim)) is { } refused)
             return refused;
         // They encode the path a second time.
         var twice = request with { Path = request.Path.Replace("%", "%25", StringComparison.Ordinal) };
         var text = CanonicalRequest.Build(twice, claim.SignedHeaders, bodyHash);
-        return SigningKey.Same(new SigningKey(secret, claim.Scope).SignRequest(claim.Timestamp, text), claim.Signature)
-            ? null : WrongSignature;
+        var expected = new SigningKey(key.Secret, claim.Scope).SignRequest(claim.Timestamp, text);
+        return !SigningKey.Same(expected, claim.Signature) ? WrongSignature
+            : key.IsTemporary ? key.CheckToken(KeySecret.TokenOf(request, query)) : null;
     }
 
     /// <summary>For a POST form, whose signed policy has its own expiry.</summary>
     internal static AuthFailure? CheckForm(
-        IReadOnlyDictionary<string, string> fields, Claim claim, IAccessKeys keys, string region)
-        => keys.Secret(claim.AccessKeyId) is not { } secret
-            ? new(AuthError.InvalidAccessKeyId, "no such access key is known here")
-            : !claim.Scope.IsOf(region) ? WrongRegion(claim, region)
-            : fields.GetValueOrDefault("x-amz-security-token", "").Length > 0 ? NoTokens
-            : claim.Scope.Service == Service
-                && SigningKey.Same(new SigningKey(secret, claim.Scope).SignForm(fields["policy"]), claim.Signature)
-                ? null : WrongSignature;
+        IReadOnlyDictionary<string, string> fields, Claim claim, KeySecret? key, string? region)
+    {
+        if (key is null)
+            return KeySecret.Unknown(claim.AccessKeyId);
+        var expected = new SigningKey(key.Secret, claim.Scope).SignForm(fields["policy"]);
+        return CheckRegion(claim, region) ?? key.CheckToken(fields.GetValueOrDefault(KeySecret.TokenName, ""))
+            ?? (claim.Scope.Service == Service && SigningKey.Same(expected, claim.Signature) ? null : WrongSignature);
+    }
 
     /// <summary>How the body of a request without a signature is protected; null where it claims signed chunks.
     /// </summary>
@@ -112,9 +117,6 @@ public static class Authenticator
             && PayloadModes.Parse(word) is { } mode
             && mode is not (PayloadMode.SignedChunks or PayloadMode.SignedChunksTrailer)
             ? new Authenticated("", default, mode, mode == PayloadMode.Hashed ? word : "", null) : null;
-
-    static AuthFailure NoTokens => new(AuthError.InvalidToken,
-        "session tokens are not supported; sign with the access key alone");
 
     static AuthFailure WrongSignature => new(AuthError.SignatureDoesNotMatch,
         "the signature does not match this request; check the secret key and the clock");
@@ -131,10 +133,13 @@ public static class Authenticator
             return Claim.TryReadQuery(query, out claim);
         if (inHeader)
             return Claim.TryReadHeader(request, out claim);
-        return query.ContainsKey("AWSAccessKeyId")
+        return query.ContainsKey(SignatureV2.KeyItem)
             ? new(AuthError.InvalidRequest, "Signature Version 2 is refused; use AWS4-HMAC-SHA256")
             : new(AuthError.AccessDenied, "the request is not signed");
     }
+
+    static AuthFailure? CheckRegion(Claim claim, string? region)
+        => region is null || claim.Scope.IsOf(region) ? null : WrongRegion(claim, region);
 
     static AuthFailure WrongRegion(Claim claim, string region)
         => new(claim.Expires is null ? AuthError.AuthorizationHeaderMalformed

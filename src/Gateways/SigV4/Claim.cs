@@ -70,7 +70,7 @@ sealed record Claim(
     public static AuthFailure? TryReadForm(IReadOnlyDictionary<string, string> fields, out Claim? claim)
     {
         claim = null;
-        if (fields.ContainsKey("awsaccesskeyid") || fields.ContainsKey("signature"))
+        if (fields.ContainsKey(SignatureV2.KeyField) || fields.ContainsKey("signature"))
             return new(AuthError.InvalidRequest, "Signature Version 2 is refused; use AWS4-HMAC-SHA256");
         if (!fields.Keys.Any(name => name is "policy" or "x-amz-signature" or "x-amz-credential"))
             return null;

@@ -146,7 +146,13 @@ public sealed record QuotaSettings(long? Bytes, long? Objects);
 public sealed record GarbageSettings(TimeSpan Grace);
 
 /// <param name="Tls">Null disables HTTPS.</param>
-public sealed record GatewaySettings(IPEndPoint Listen, TlsSettings? Tls = null);
+public sealed record GatewaySettings(IPEndPoint Listen, TlsSettings? Tls = null)
+{
+    /// <summary>Null accepts S3 requests that are signed for any region.</summary>
+    internal string? Region { get; init; }
+
+    internal bool AcceptsSignatureV2 { get; init; } = true;
+}
 
 /// <param name="CertificateFile">PEM with the chain; null uses a certificate from the local CA.</param>
 /// <param name="KeyFile">Null if the certificate file contains the key.</param>

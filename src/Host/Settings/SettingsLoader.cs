@@ -186,7 +186,13 @@ public static class SettingsLoader
 
     static GatewaySettings ReadGateway(HoconReader c, SettingsProblems problems)
     {
-        var settings = new GatewaySettings(EndPoint(c, "listen", problems), ReadTls(c.Child("tls"), problems));
+        var settings = new GatewaySettings(EndPoint(c, "listen", problems), ReadTls(c.Child("tls"), problems))
+        {
+            Region = c.TextOrNull("region"),
+            AcceptsSignatureV2 = c.Bool("signature-v2"),
+        };
+        if (settings.Region is { } region && !Protocols.Os.Services.Input.IsName(region, 64, "-_"))
+            problems.Add($"{c.FullPath}.region", $"'{region}' must be a name such as eu-central-1, or null");
         c.Done();
         return settings;
     }

@@ -33,6 +33,11 @@ public sealed class ServiceTests(RunningNetwork network, Xunit.Abstractions.ITes
     public Task Boto3_uses_versions_locks_policies_forms_keys_and_events_of_a_bucket()
         => RunAsync("python3", [Script("buckets.py"), .. Gateways]);
 
+    [ClientFact(Boto3)]
+    [Trait("speed", "slow")]
+    public Task Boto3_assumes_a_role_and_signs_links_and_forms_with_its_defaults()
+        => RunAsync("python3", [Script("roles.py"), .. Gateways]);
+
     [ClientFact("/usr/bin/python3 -c 'import awscli' && openssl version")]
     [Trait("speed", "slow")]
     public Task So_does_the_library_of_the_systems_aws_cli()

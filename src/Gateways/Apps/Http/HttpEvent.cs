@@ -58,7 +58,7 @@ static class HttpEvent
         foreach (var (key, values) in headers)
         {
             var name = key.ToLowerInvariant();
-            if (HeaderRules.IsHopByHop(name) || (!isPublic && name == "authorization"))
+            if (HeaderRules.IsHopByHop(name) || (!isPublic && name is "authorization" or "x-amz-security-token"))
                 continue;
             foreach (var value in values)
             {

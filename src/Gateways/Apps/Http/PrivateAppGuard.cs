@@ -39,17 +39,19 @@ sealed class PrivateAppGuard(ServicesClient services, IAccessKeys rootKeys, Time
         void CheckSignature(string bodyHash)
         {
             var now = new Instant(time.GetUtcNow().UtcTicks);
-            if (Authenticator.CheckWhole(request.Signed, claim, signer.Secret, bodyHash, now) is { } failure)
-                throw new AppHttpError(403, $"{failure.Error}", failure.Message);
+            if (Authenticator.CheckWhole(request.Signed, request.Query, claim, KeySecret.Of(signer), bodyHash, now)
+                is { } failure)
+                throw ErrorOf(failure);
         }
     }
+
+    static AppHttpError ErrorOf(AuthFailure failure) => new(403, $"{failure.Error}", failure.Message);
 
     async Task<Signer> AuthorizeAsync(string keyId, DeployedApp app, CancellationToken cancel)
     {
         var arn = AppNames.Arn(services.Account, app.Manifest.FunctionName);
         var signer = rootKeys.Secret(keyId) is { } secret ? Signer.Root(secret)
-            : await services.FindAsync(keyId, cancel)
-                ?? throw new AppHttpError(403, nameof(AuthError.InvalidAccessKeyId), "the access key is unknown");
+            : await services.FindAsync(keyId, cancel) ?? throw ErrorOf(KeySecret.Unknown(keyId));
         return signer.Denial(Action, arn) is null
             ? signer
             : throw AppHttpError.Denied($"the key's user needs the permission {Action} on {arn}");

@@ -52,7 +52,8 @@ public sealed class FormPolicy
             if (isPrefix ? !items.All(item => item.StartsWith(value, StringComparison.Ordinal)) : given != value)
                 return $"the policy of the form requires {field} to {(isPrefix ? "begin with" : "be")} '{value}'";
         }
-        return fields.Keys.FirstOrDefault(field => field is not ("policy" or "x-amz-signature")
+        return fields.Keys.FirstOrDefault(field
+            => field is not ("policy" or "x-amz-signature" or "signature" or "awsaccesskeyid")
             && !field.StartsWith("x-ignore-", StringComparison.Ordinal) && !_tests.Exists(test => test.Field == field))
             is { } extra ? $"the policy of the form does not name the field {extra}" : null;
     }
