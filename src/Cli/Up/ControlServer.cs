@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.DependencyInjection;
 using QuilActors.Host.Setup;
 
 namespace QuilActors.Cli.Up;
@@ -20,10 +20,11 @@ sealed class ControlServer : IAsyncDisposable
     {
         var socket = devnet.Layout.ControlSocket;
         File.Delete(socket);
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
+        // The default builders read appsettings.json, and watch the whole working directory for changes to it.
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.Services.AddRoutingCore();
         using var name = new SocketName(socket);
-        builder.WebHost.ConfigureKestrel(kestrel => kestrel.ListenUnixSocket(name.Short));
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.ListenUnixSocket(name.Short));
         var app = builder.Build();
         app.MapPost("/kill/{node}", (string node, CancellationToken request) => OnNode(devnet, node,
             may: child => child.IsRunning, child => devnet.KillAsync(child, request)));
