@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Hypergraph.Models;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Wire;

@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Oblivious;
 using QuilActors.Protocols.Wire;
 
