@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Lookups;
 using QuilActors.Protocols.Oblivious;
