@@ -180,7 +180,7 @@ public sealed class Desk
                     _executor.Enqueue(leader, ticket, call);
                 else
                     _replica.Send(leader, new TableMessage.ForwardRequest(
-                        term, _replica.Leader!.Value.Timestamp, ticket, Fields.Join(call.Write)));
+                        term, _replica.Leader!.Value.Timestamp, ticket, Encode(call)));
             }
         }
         UpdateExecutor();
@@ -218,6 +218,14 @@ public sealed class Desk
             Reply(ticket, answer);
         else
             _replica.Send(node, new TableMessage.ForwardResponse(_log.Term, ticket, Fields.Join(answer.Write)));
+    }
+
+    /// <summary>Earlier programs drop a call that has a context. The table may learn the level before the chain does.
+    /// </summary>
+    byte[] Encode(Call call)
+    {
+        var hasContexts = Level >= ChainLevel.Deployments || _log.Rows[TableTransaction.LevelKey] is not null;
+        return Fields.Join((hasContexts ? call : call with { Context = null }).Write);
     }
 
     /// <summary>Raft carries calls and answers as bytes. A malformed one is dropped, like a lost message.</summary>

@@ -174,6 +174,8 @@ sealed class RequestExecutor(
     TableTransaction Begin(Call? call) => new(lead.Rows, account, _now?.UnixMilliseconds, entropy, RowJson.Of)
     {
         User = call?.User ?? Call.Root,
+        Context = call is null ? RequestContext.Internal : call.Context,
+        FindTags = (tx, resource, key) => TagConditions.Find(tx, call, resource, key),
         Origin = call?.Origin ?? "",
         LeaderClock = (lead.Term, (long)(_steady - lead.ElectedAt).TotalMilliseconds),
         Position = lead.Position,

@@ -1,6 +1,9 @@
+using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Buckets;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Tests.Files;
 
@@ -59,9 +62,9 @@ public sealed class BucketPolicyTests
 
     [Theory]
     [InlineData(All, ",'Condition':{'StringEquals':{'aws:SourceVpc':'a'}}")]
-    [InlineData(All, ",'Condition':{'ForAnyValue:StringEquals':{'s3:prefix':'a'}}")]
+    [InlineData(All, ",'Condition':{'ForSomeValue:StringEquals':{'s3:prefix':'a'}}")]
     [InlineData(All, ",'Condition':{'IpAddress':{'aws:SourceIp':'10.0.0.0/33'}}")]
-    [InlineData(All, ",'Condition':{'StringEquals':{'s3:prefix':'${aws:userid}'}}")]
+    [InlineData(All, ",'Condition':{'StringEquals':{'s3:prefix':'${aws:unknown}'}}")]
     [InlineData(All, ",'Condition':[]")]
     [InlineData(All, ",'NotAction':'s3:PutObject'")]
     [InlineData("{'Service':'logging'}", "")]
@@ -86,10 +89,31 @@ public sealed class BucketPolicyTests
         var document = $"{{'Statement':{{'Effect':'{effect}','{element}':{Ann},'Action':'*','Resource':'*'}}}}";
         var stored = new StoredPolicy(document.Replace('\'', '"'), 7).Encode();
         var access = new AccessRequest("ann", "s3:GetObject", "arn:aws:s3:::docs/a", _ => null);
-        Assert.Equal(named, BucketPolicy.Load(stored, "docs").Judge(access with { PredecessorDeleted = 7 }));
-        Assert.Equal(namesake, BucketPolicy.Load(stored, "docs").Judge(access with { PredecessorDeleted = 8 }));
+        var rules = BucketPolicy.Load(stored, "docs").Rules;
+        Assert.Equal(named, rules.Judge((access with { PredecessorDeleted = 7 }).ToRequest()).Ruling);
+        Assert.Equal(namesake, rules.Judge((access with { PredecessorDeleted = 8 }).ToRequest()).Ruling);
         Assert.Throws<Refusal>(() => BucketPolicy.Parse(stored, "docs"));
     }
+
+    [Fact]
+    public void An_unreadable_stored_policy_denies_everything_but_its_replacement()
+    {
+        var rules = new BucketRules("docs", new Dictionary<Bytes32, string> { [Vocabulary.Policy] = "{" });
+        Assert.False(Allows(rules.Policy!, "ann", Ruling.Allow));
+        Assert.False(Allows(rules.Policy!, Call.Root));
+        Assert.True(Allows(rules.Policy!, Call.Root, action: "s3:PutBucketPolicy"));
+        Assert.Throws<Refusal>(() => rules.Checked("docs", Vocabulary.Policy, "{"));
+    }
+
+    [Theory]
+    [InlineData(Ann, ",'Condition':{'StringLike':{'s3:prefix':'${aws:username}/*'}}", false)]
+    [InlineData(Ann, ",'Condition':{'StringLike':{'s3:prefix':'${aws:UserName}/*'}}", true)]
+    [InlineData(Ann, ",'Condition':{'ForAnyValue:StringLike':{'s3:prefix':'a'}}", true)]
+    [InlineData(Ann, ",'Condition':{'StringLike':{'aws:userid':'a'}}", true)]
+    [InlineData("{'AWS':'arn:aws:iam::123456789012:role/r'}", "", true)]
+    [InlineData("{'AWS':'*','Service':[]}", "", true)]
+    public void What_the_previous_program_cannot_parse_needs_a_chain_level(string principal, string more, bool isNew)
+        => Assert.Equal(isNew, Parse("Deny", principal, more).Rules.NewFeature is not null);
 
     static BucketPolicy Parse(string effect, string principal, string more = "") => BucketPolicy.Parse(
         ($"{{'Statement':{{'Effect':'{effect}','Principal':{principal},'Action':'s3:*',"

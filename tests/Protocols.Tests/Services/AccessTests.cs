@@ -58,8 +58,8 @@ public sealed class AccessTests
         _iam.Refuses("NoSuchEntity", "CreateAccessKey", new { UserName = "bob" });
         _iam.Refuses("DeleteConflict", "DeleteUser", new { UserName });
         (_iam with { User = UserName }).Refuses(Refusal.Denied, "PutUserPolicy", new { PolicyName, PolicyDocument });
-        foreach (var (right, wrong) in ((string, string)[])[("\"Deny\"", "\"Deny\",\"Condition\":{}"), ("Deny", "deny"),
-            ("Action", "NotAction"), ("job9", "${aws:username}"), ("]}", ""), ("sqs:Send", "Send")])
+        foreach (var (right, wrong) in ((string, string)[])[("\"Deny\"", "\"Deny\",\"Condition\":[]"), ("Deny", "deny"),
+            ("Action", "Actions"), ("job9", "${aws:unknown}"), ("]}", ""), ("sqs:Send", "Send")])
         {
             _iam.Refuses("MalformedPolicyDocument", "PutUserPolicy",
                 new { UserName, PolicyName, PolicyDocument = PolicyDocument.Replace(right, wrong) });

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Keys;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Protocols.Tests.Services;
@@ -17,8 +18,13 @@ sealed record Caller(TableWorld World, string Service)
 
     public string User { get; init; } = Call.Root;
 
+    public RequestContext? Context { get; init; }
+
     public Call CallOf(string action, object? input = null)
-        => new(Service, action, User, "", input as byte[] ?? JsonSerializer.SerializeToUtf8Bytes(input ?? new { }));
+        => new(Service, action, User, "", input as byte[] ?? JsonSerializer.SerializeToUtf8Bytes(input ?? new { }))
+        {
+            Context = Context,
+        };
 
     public Answer Ask(string action, object? input = null)
     {

@@ -62,7 +62,7 @@ public sealed class KeyAccessTests
     [InlineData("""{"Effect":"Allow","Principal":"*","Action":"*","Resource":"arn:aws:s3:::b"}""")]
     [InlineData("""{"Effect":"Allow","Principal":{"AWS":"000000000001"},"Action":"*","Resource":"*"}""")]
     [InlineData("""
-        {"Effect":"Deny","Principal":"*","Action":"*","Resource":"*","Condition":{"IpAddress":{"aws:SourceIp":"::1"}}}
+        {"Effect":"Deny","Principal":"*","Action":"*","Resource":"*","Condition":{"StringLike":{"s3:prefix":"a"}}}
         """)]
     public void A_policy_that_cannot_be_kept_is_refused(string statement)
     {

@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Files.Buckets;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
@@ -107,9 +108,14 @@ public sealed class BucketRules
 
     /// <param name="own">The decision of the user's own policies.</param>
     /// <param name="access">The request.</param>
-    public bool Allows(Ruling own, AccessRequest access)
-        => !(access.User is null && AccessBlock is { Restricts: true } && Policy is { IsPublic: true })
-            && BucketPolicy.Allows(Policy, own, access);
+    public bool Allows(Ruling own, AccessRequest access) => Decide(new Decision(own), access.ToRequest()).IsAllowed;
+
+    internal Decision Decide(PolicyRequest request) => Decide(PolicyEngine.JudgeOwn(request), request);
+
+    Decision Decide(Decision own, PolicyRequest request)
+        => request.Requester.Principal is null && AccessBlock is { Restricts: true } && Policy is { IsPublic: true }
+            ? new Decision(Ruling.Deny, "the public access block of the bucket restricts its public policy")
+            : BucketPolicy.Decide(Policy, own, request);
 
     /// <summary>Validates a setting and returns the text to store; null removes the setting.</summary>
     /// <exception cref="Refusal">It is invalid or conflicts with another setting.</exception>
@@ -125,11 +131,13 @@ public sealed class BucketRules
                 : throw new Refusal("InvalidBucketState", "object lock needs versioning; enable that first");
         return text is null ? null
             : property == Vocabulary.Policy
-                ? BucketPolicy.Load(text, bucket).IsPublic && AccessBlock is { RefusesPolicy: true }
+                ? BucketPolicy.Parse(StoredPolicy.Decode(text).Document, bucket).IsPublic
+                    && AccessBlock is { RefusesPolicy: true }
                     ? throw new Refusal(Refusal.Denied, "the public access block of the bucket refuses a public policy")
                     : text
             : property == Vocabulary.AccessBlock ? Valid(text, AccessBlock.Parse)
             : property == Vocabulary.Encryption ? Valid(text, DefaultEncryption.Parse)
+            : property == Vocabulary.Ownership ? OwnershipControls.Normal(text)
             : property == Vocabulary.Lifecycle ? Valid(Lifecycle.Normal(text), Lifecycle.Parse)
             : property == Vocabulary.Events ? Valid(Notifications.Normal(text), Notifications.Parse)
             : text;

@@ -73,25 +73,29 @@ public sealed class GraphRights(Signer user)
         }
     }
 
-    /// <summary>Whether S3 would unconditionally let this user list the whole bucket, including older versions if it
+    /// <summary>Whether S3 would let this client list the bucket with any parameters, including older versions if it
     /// has any.</summary>
     public bool MayList(string bucket, BucketRules rules)
     {
         var arn = BucketPolicy.ArnOf(bucket);
+        var keys = new RequestKeys(key => key is "s3:prefix" or "s3:delimiter" or "s3:max-keys"
+            ? RequestKeys.Unknown : null);
         return Allows(List) && (rules.Versioning == Versioning.Never || Allows(ListVersions));
 
-        bool Allows(string action) => user.Judge(action, arn) == Ruling.Allow
-            && rules.Policy?.MayDeny(user.User, user.PredecessorDeleted, action, arn) != true;
+        bool Allows(string action) => user.Requester.Decide(action, arn, keys).IsAllowed
+            && rules.Decide(new PolicyRequest(user.Requester, action, arn, keys)).IsAllowed;
     }
 
-    bool May(string action, Term graph)
+    internal Decision Decide(string action, Term graph, RequestKeys? keys = null)
     {
-        var ruling = user.Judge(action, ArnFront + graph.Text);
-        if (!graph.Equals(Own))
-            return !_isConfined && ruling == Ruling.Allow;
-        if (!_isPersonal)
-            return ruling == Ruling.Allow;
-        Ruling[] both = [ruling, user.Judge(action, OwnArn)];
-        return !both.Contains(Ruling.Deny) && (action == Read || both.Contains(Ruling.Allow));
+        if (_isConfined && !graph.Equals(Own))
+            return default;
+        var isOwn = _isPersonal && graph.Equals(Own);
+        var decision = PolicyEngine.JudgeOwn(
+            new PolicyRequest(user.Requester, action, ArnFront + graph.Text, keys) { Alias = isOwn ? OwnArn : null });
+        return isOwn && action.Equals(Read, StringComparison.OrdinalIgnoreCase)
+            ? decision.Combine(new(Ruling.Allow, "users may read their own graph")) : decision;
     }
+
+    bool May(string action, Term graph) => Decide(action, graph).IsAllowed;
 }

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Os.Access;
 
-/// <summary>A request as the policy of a bucket or a key sees it.</summary>
+/// <summary>A request as the policy of a bucket sees it.</summary>
 /// <param name="User">The signer: a user or <see cref="Call.Root"/>; null if anonymous.</param>
 /// <param name="Action">Like <c>s3:GetObject</c>.</param>
 /// <param name="Resource">An ARN.</param>
@@ -13,34 +13,34 @@ public sealed record AccessRequest(string? User, string Action, string Resource,
 {
     /// <summary>See <see cref="UserRow"/>.</summary>
     internal long PredecessorDeleted { get; init; }
+
+    internal PolicyRequest ToRequest()
+    {
+        var principal = User is null ? null : new Principal(User, "", 0) { PredecessorDeleted = PredecessorDeleted };
+        return new PolicyRequest(new Requester(principal, "", null), Action, Resource,
+            new RequestKeys(key => key == "aws:username" ? null : RequestKeys.One(Values(key))));
+    }
 }
 
-/// <summary>An S3 bucket policy, which can also allow anonymous access. Unlike in a user policy, its statements name
-/// principals and may have conditions.</summary>
+/// <summary>An S3 bucket policy, which can also allow anonymous access.</summary>
 public sealed class BucketPolicy
 {
     public const int BytesMax = 20 << 10;
 
     /// <summary>The prefix of the condition keys for object tags.</summary>
-    public const string TagKey = PolicyCondition.TagKey;
+    public const string TagKey = ConditionKeys.ObjectTag;
 
-    const string Everybody = PolicyRules.Everybody;
+    BucketPolicy(ResourcePolicy rules) => Rules = rules;
 
-    readonly PolicyRules _read;
-    readonly List<PolicyRules.Rule> _rules;
-    readonly long _version;
-
-    BucketPolicy(PolicyRules read, long version = 0) => (_read, _rules, _version) = (read, read.All, version);
-
-    internal PolicyRules Rules => _read;
+    internal ResourcePolicy Rules { get; }
 
     /// <summary>Whether it allows something to anybody from anywhere.</summary>
-    public bool IsPublic => _rules.Exists(rule => rule.Statement.Allows && rule.Users.Contains(Everybody)
-        && !Array.Exists(rule.Conditions, condition => condition.IsNarrow));
+    public bool IsPublic => Rules.Statements.Any(statement
+        => statement is { Allows: true, Principals.HasEverybody: true }
+            && !Array.Exists(statement.Conditions, condition => condition.IsNarrow));
 
     /// <summary>Whether a condition is on the tags of an object.</summary>
-    public bool AsksTags => _rules.Exists(rule
-        => Array.Exists(rule.Conditions, one => one.Key.StartsWith(TagKey, StringComparison.Ordinal)));
+    public bool AsksTags => Rules.Statements.Any(statement => statement.Keys.Contains(TagKey));
 
     public static string ArnOf(string bucket, string key = "")
         => "arn:aws:s3:::" + (key.Length == 0 ? bucket : $"{bucket}/{key}");
@@ -52,28 +52,16 @@ public sealed class BucketPolicy
         ["Statement"] = new JsonArray(new JsonObject
         {
             ["Effect"] = "Allow",
-            ["Principal"] = Everybody,
+            ["Principal"] = PrincipalSet.Everybody,
             ["Action"] = "s3:GetObject",
             ["Resource"] = ArnOf(bucket, prefix + "*"),
         }),
     }.ToJsonString();
 
     /// <exception cref="Refusal">MalformedPolicy.</exception>
-    public static BucketPolicy Parse(string text, string bucket)
-    {
-        try
-        {
-            if (Vocabulary.ByteCount(text) > BytesMax)
-                throw Input.Wrong("a policy", $"at most {BytesMax} bytes");
-            return new BucketPolicy(new PolicyRules(text, new PolicyScope("s3", "GetObject", PolicyCondition.OfS3,
-                resource => Statement.Matches(resource.Split('/')[0], ArnOf(bucket)),
-                $"{ArnOf(bucket)} or objects in it, like {ArnOf(bucket, "*")}")));
-        }
-        catch (Refusal wrong)
-        {
-            throw new Refusal("MalformedPolicy", wrong.Message);
-        }
-    }
+    public static BucketPolicy Parse(string text, string bucket) => Vocabulary.ByteCount(text) <= BytesMax
+        ? new BucketPolicy(ResourcePolicy.Parse(text, PolicyScope.Bucket(ArnOf(bucket))))
+        : throw new Refusal("MalformedPolicy", $"a policy must be at most {BytesMax} bytes");
 
     /// <summary>A Deny in either policy wins. Otherwise the root key may do everything, a user what either policy
     /// allows, and an anonymous caller what the bucket policy allows.</summary>
@@ -81,42 +69,33 @@ public sealed class BucketPolicy
     /// <param name="own">The decision of the user's own policies.</param>
     /// <param name="access">The request.</param>
     public static bool Allows(BucketPolicy? policy, Ruling own, AccessRequest access)
+        => Decide(policy, new Decision(own), access.ToRequest()).IsAllowed;
+
+    /// <summary>Whether a Deny could apply to some request of this user.</summary>
+    public bool MayDeny(string user, string action, string resource)
     {
-        // The root key cannot lock itself out, and an anonymous caller can never manage the policy.
-        if (access.Action is "s3:GetBucketPolicy" or "s3:PutBucketPolicy" or "s3:DeleteBucketPolicy"
-            && access.User is null or Call.Root)
-            return access.User is not null;
-        Ruling[] both = [policy?.Judge(access) ?? Ruling.Silent, access.User == Call.Root ? Ruling.Allow : own];
-        return both.Max() == Ruling.Allow;
-    }
-
-    /// <summary>Whether a Deny could apply to this user, ignoring conditions.</summary>
-    public bool MayDeny(string user, string action, string resource) => MayDeny(user, 0, action, resource);
-
-    internal bool MayDeny(string user, long predecessorDeleted, string action, string resource)
-        => _rules.Exists(rule => !rule.Statement.Allows && rule.IsAbout(user, predecessorDeleted > _version)
-            && rule.Statement.Covers(action, resource, user));
-
-    /// <summary>The Deny statements that could apply to a user, ignoring conditions.</summary>
-    internal IEnumerable<Statement> DenialsFor(Signer user) => _rules
-        .Where(rule => !rule.Statement.Allows && rule.IsAbout(user.User, user.PredecessorDeleted > _version))
-        .Select(rule => rule.Statement);
-
-    internal Ruling Judge(AccessRequest access) => _rules.Where(rule => rule.Applies(access, _version))
-        .Select(rule => rule.Statement.Ruling).Append(Ruling.Silent).Max();
-
-    /// <summary>Reads a <see cref="StoredPolicy"/>.</summary>
-    internal static BucketPolicy Load(string stored, string bucket)
-    {
-        var (document, version) = StoredPolicy.Decode(stored);
-        return new BucketPolicy(Parse(document, bucket)._read, version);
+        var requester = new Requester(new Principal(user, "", 0), "", null);
+        var keys = new RequestKeys(key => key == "aws:username" ? null : RequestKeys.Unknown);
+        return Rules.Judge(new PolicyRequest(requester, action, resource, keys)).Ruling == Ruling.Deny;
     }
 
     /// <summary>A network is one account, and principals are matched by name alone.</summary>
     /// <exception cref="Refusal">The policy names another account.</exception>
-    public void RequireAccount(string? number)
+    public void RequireAccount(string? number) => Rules.RequireAccount(number);
+
+    /// <inheritdoc cref="ResourcePolicy.Load"/>
+    internal static BucketPolicy Load(string stored, string bucket)
+        => new(ResourcePolicy.Load(stored, PolicyScope.Bucket(ArnOf(bucket))));
+
+    internal static Decision Decide(BucketPolicy? policy, Decision own, PolicyRequest request)
     {
-        if (!_read.IsOf(number))
-            throw new Refusal("MalformedPolicy", $"every principal must belong to this network's account, {number}");
+        var requester = request.Requester;
+        if (request.Action is "s3:GetBucketPolicy" or "s3:PutBucketPolicy" or "s3:DeleteBucketPolicy"
+            && requester.Principal is null or { IsRoot: true })
+        {
+            return requester.IsRoot ? new(Ruling.Allow, "the root key can always manage a bucket policy")
+                : new(Ruling.Deny, "an anonymous caller can never manage a bucket policy");
+        }
+        return PolicyEngine.Combine(requester.IsRoot ? PolicyEngine.ForRoot : own, request, policy?.Rules);
     }
 }

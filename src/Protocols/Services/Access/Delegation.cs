@@ -6,19 +6,37 @@ namespace QuilActors.Protocols.Services.Access;
 /// right on. In case of doubt, an Allow does not apply and a Deny does.</summary>
 static class Delegation
 {
-    /// <param name="statements">Those of a user's policies.</param>
-    public static bool AllowsAll(IReadOnlyList<Statement> statements, string action, string resources)
-        => statements.Any(one => one.Allows && one.CoversAction(action)
-                && one.Resources.Any(pattern => Includes(pattern, resources)))
-            && !statements.Any(one => !one.Allows && one.MayCoverAny(action, resources, null));
+    /// <summary>Nothing is known about the later requests, except that they never travel unencrypted.</summary>
+    public static RequestKeys Keys { get; } = RequestKeys.Any.With("aws:SecureTransport", "true");
 
-    /// <param name="user">The value of <see cref="Statement.UserVariable"/>.</param>
-    public static bool MayCoverAny(this Statement statement, string action, string resources, string? user)
+    /// <param name="policy">The policy of the resource. Only its Deny statements count.</param>
+    public static bool AllowsAll(Requester user, string action, string resources, ResourcePolicy? policy = null)
     {
-        var patterns = statement.Resources.Select(pattern => Statement.For(user, pattern)).OfType<string>();
-        return statement.CoversAction(action) && (statement.IsNotResource
-            ? !patterns.Any(pattern => Includes(pattern, resources))
-            : patterns.Any(pattern => MayOverlap(pattern, resources)));
+        var request = new PolicyRequest(user, action, resources, Keys);
+        return OwnStatements(user).Any(one => one.Allows && Covers(one, request))
+            && !MayDeny(OwnStatements(user).Concat(policy?.StatementsFor(user) ?? []), user, action, resources);
+    }
+
+    public static IEnumerable<Statement> OwnStatements(Requester user)
+        => user.Policies.SelectMany(policy => policy.Statements);
+
+    public static bool MayDeny(IEnumerable<Statement> statements, Requester user, string action, string resources)
+        => statements.Any(one => !one.Allows && Covers(one, new PolicyRequest(user, action, resources, Keys)));
+
+    /// <summary>Whether an Allow covers all of the resources, or a Deny may cover any.</summary>
+    static bool Covers(Statement statement, PolicyRequest request)
+    {
+        var mustInclude = statement.Allows != statement.IsNotResource;
+        return statement.CoversAction(request.Action) && statement.MeetsConditions(request)
+            && statement.Resources.Any(IsListed) != statement.IsNotResource;
+
+        bool IsListed(PolicyText resource) => resource.TryResolve(request, out var pattern) switch
+        {
+            null => !mustInclude,
+            false => false,
+            true => mustInclude ? !pattern.HasLiteralWildcard && Includes(pattern.Text, request.Resource)
+                : MayOverlap(pattern.Text, request.Resource),
+        };
     }
 
     /// <summary>Only a star includes a star. A question mark would match it as a single character.</summary>

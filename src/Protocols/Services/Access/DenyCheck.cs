@@ -44,6 +44,10 @@ static class DenyCheck
         }
     }
 
+    /// <summary>The action under which an operation is authorized; null if it is its own.</summary>
+    public static string? ActionOf(string operation)
+        => Array.Find(Aliases, alias => alias.Operations.Contains(operation, StringComparer.OrdinalIgnoreCase)).Action;
+
     static IEnumerable<string> ActionFaults(Statement deny)
         => from alias in Aliases
            from operation in alias.Operations.Intersect(deny.Actions, StringComparer.OrdinalIgnoreCase)
@@ -52,15 +56,18 @@ static class DenyCheck
 
     static IEnumerable<string> ResourceFaults(Statement deny, string account)
     {
-        foreach (var resource in deny.Resources)
+        // A variable can have any value, like a star.
+        var resources = Array.ConvertAll(deny.Resources,
+            one => one.HasVariables ? one.Text.Split("${")[0] + "*" : one.Text);
+        foreach (var resource in resources)
         {
             var local = Localized(resource, account);
-            if (local != resource && !deny.Resources.Any(pattern => Statement.Matches(pattern, local)))
-                yield return $"{resource} names another partition, region or account; write {local}";
+            if (local != resource && !resources.Any(pattern => Statement.Matches(pattern, local)))
+                yield return $"{resource} cannot match the ARNs of this network; write {local}";
         }
         foreach (var action in deny.Actions)
         {
-            if (ResourceKindOf(action, account) is { } kind && !deny.Resources.Any(one => CanMatch(one, kind)))
+            if (ResourceKindOf(action, account) is { } kind && !resources.Any(one => CanMatch(one, kind)))
                 yield return $"{action.ToLowerInvariant()} needs a resource such as {kind}";
         }
     }
@@ -74,7 +81,7 @@ static class DenyCheck
         {
             [_, _, "s3" or "graph", ..] => ["arn", "aws", fields[2], "", ""],
             [_, _, "iam", ..] => ["arn", "aws", "iam", "", account],
-            [_, _, "sqs" or "kms" or "scheduler" or "iot" or "lambda" or "secretsmanager", ..]
+            [_, _, var service, ..] when PolicyRegions.IsRegional(service)
                 => ["arn", "aws", fields[2], Account.Region, account],
             _ => [],
         };

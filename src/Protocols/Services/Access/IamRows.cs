@@ -32,6 +32,9 @@ sealed record UserRow(
 {
     /// <summary>The serials of its groups.</summary>
     public long[]? Groups { get; init; }
+
+    /// <summary>A Deny for one of these names still applies to the user.</summary>
+    public string[]? FormerNames { get; init; }
 }
 
 sealed record AccessKeyRow(string Id, string User, string Secret, string Status, long Created);

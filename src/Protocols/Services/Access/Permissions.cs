@@ -3,22 +3,66 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Access;
 
-/// <summary>Checks the actions of a transaction against its user's policies.</summary>
+/// <summary>Asks the policy engine about the actions of a transaction.</summary>
 static class Permissions
 {
-    public static bool Allows(this TableTransaction tx, string user, string action, string resource)
-        => user == Call.Root || Policy.Allow(Users.PoliciesOf(tx, user), action, resource);
+    /// <summary>Only the caller has the client's context. For anybody else, the node itself is acting.</summary>
+    public static Requester RequesterOf(this TableTransaction tx, string user)
+        => new(Principals.Find(tx, user), tx.Account.Number, user == tx.User ? tx.Context : RequestContext.Internal)
+        {
+            Clock = () => tx.Now,
+        };
 
-    public static void Authorize(this TableTransaction tx, string action, string resource)
+    /// <param name="policy">The policy of the resource. That of a queue is found automatically.</param>
+    public static Decision Decide(
+        this TableTransaction tx, string user, string action, string resource, RequestKeys? keys = null,
+        ResourcePolicy? policy = null)
+        => tx.RequesterOf(user) is { Principal: not null } requester
+            ? Evaluate(tx, new PolicyRequest(requester, action, resource, keys), policy)
+            : new Decision(Ruling.Deny, $"there is no {Principal.Describe(user)}");
+
+    /// <param name="service">A service principal, like <c>s3.amazonaws.com</c>.</param>
+    /// <param name="sourceArn">The resource for which it acts.</param>
+    public static Decision DecideForService(
+        this TableTransaction tx, string service, string? sourceArn, string action, string resource,
+        ResourcePolicy? policy = null)
     {
-        if (!tx.Allows(tx.User, action, resource))
-            throw new Refusal(Refusal.Denied, Policy.Denial(tx.User, action, resource));
+        var requester = new Requester(null, tx.Account.Number, RequestContext.Internal)
+        {
+            Service = service,
+            SourceArn = sourceArn,
+            Clock = () => tx.Now,
+        };
+        return Evaluate(tx, new PolicyRequest(requester, action, resource, null), policy);
+    }
+
+    public static bool Allows(
+        this TableTransaction tx, string user, string action, string resource, RequestKeys? keys = null)
+        => tx.Decide(user, action, resource, keys).IsAllowed;
+
+    public static void Authorize(this TableTransaction tx, string action, string resource, RequestKeys? keys = null)
+    {
+        if (tx.Decide(tx.User, action, resource, keys) is { IsAllowed: false } decision)
+            throw Denied(tx, action, resource, decision);
     }
 
     /// <summary>For a secondary action of a call, which needs no Allow of its own.</summary>
-    public static void RequireNotDenied(this TableTransaction tx, string action, string resource)
+    public static void RequireNotDenied(
+        this TableTransaction tx, string action, string resource, RequestKeys? keys = null)
     {
-        if (Policy.Judge(Users.PoliciesOf(tx, tx.User), action, resource) == Ruling.Deny)
-            throw new Refusal(Refusal.Denied, Policy.Denial(tx.User, action, resource));
+        if (tx.Decide(tx.User, action, resource, keys) is { Ruling: Ruling.Deny } decision)
+            throw Denied(tx, action, resource, decision);
     }
+
+    static Decision Evaluate(TableTransaction tx, PolicyRequest request, ResourcePolicy? policy)
+    {
+        var tags = new RequestKeys(key => ConditionKeys.IsTag(key)
+            ? tx.FindTags?.Invoke(tx, request.Resource, key) ?? RequestKeys.Unknown : null);
+        return PolicyEngine.Decide(request with { Keys = request.Keys?.Or(tags) ?? tags },
+            policy ?? QueuePolicies.For(tx, request.Requester, request.Action, request.Resource));
+    }
+
+    static Refusal Denied(TableTransaction tx, string action, string resource, Decision decision)
+        => new(Refusal.Denied, decision.Statement?.Principals is null ? Policy.Denial(tx.User, action, resource)
+            : $"{decision.Source} denies {action} on {resource}");
 }

@@ -1,7 +1,7 @@
+using System.Buffers.Text;
 using System.Globalization;
 using System.Net;
 using QuilActors.Protocols.Os;
-using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Access;
@@ -10,85 +10,100 @@ namespace QuilActors.Protocols.Services.Access;
 /// Unknown operators and keys are rejected, never ignored.</summary>
 sealed class PolicyCondition
 {
-    public const string TagKey = "s3:existingobjecttag/";
-
-    const string IfExists = "IfExists";
+    const string IfExists = "IfExists", ForAll = "ForAllValues", ForAny = "ForAnyValue";
 
     /// <summary>The keys that identify the caller or its address.</summary>
-    static readonly string[] Fixing = ["aws:sourceip", "aws:username", "aws:principalarn", "aws:principalaccount"];
-
-    public static readonly string[] OfS3 =
+    static readonly string[] Fixing =
     [
-        .. Fixing, "aws:securetransport", "aws:referer", "aws:useragent", "aws:currenttime", "aws:epochtime",
-        "s3:prefix", "s3:delimiter", "s3:max-keys", "s3:versionid", "s3:if-match", "s3:if-none-match", "s3:x-amz-acl",
-        "s3:x-amz-copy-source", "s3:x-amz-metadata-directive", "s3:x-amz-storage-class", "s3:x-amz-content-sha256",
-        "s3:x-amz-server-side-encryption", "s3:x-amz-server-side-encryption-aws-kms-key-id", TagKey,
+        "aws:sourceip", "aws:username", "aws:userid", "aws:principalarn", "aws:principalaccount", "aws:sourcearn",
+        "aws:sourceaccount", "aws:sourceowner",
     ];
 
+    readonly string _description;
+    readonly string? _quantifier;
     readonly string _test;
     readonly bool _isNegated;
     readonly bool _isOptional;
-    readonly IReadOnlyList<string> _values;
+    readonly PolicyText[] _values;
 
-    PolicyCondition(string test, string key, IReadOnlyList<string> values, string[] known)
+    PolicyCondition(string written, string key, IReadOnlyList<string> values)
     {
+        (_description, Key) = ($"{written} on {key}", ConditionKeys.Normalize(key));
+        var test = written;
+        if (written.Split(':') is [(ForAll or ForAny) and var quantifier, var rest])
+            (_quantifier, test) = (quantifier, rest);
         _isOptional = test.EndsWith(IfExists, StringComparison.Ordinal);
         test = _isOptional ? test[..^IfExists.Length] : test;
-        _isNegated = test.Contains("Not", StringComparison.Ordinal);
-        (_test, _values) = (test.Replace("Not", "", StringComparison.Ordinal), values);
-        var lower = key.ToLowerInvariant();
-        // Tag names and encryption context keys are case-sensitive.
-        var front = Array.Find(known, one => one[^1] is '/' or ':' && lower.StartsWith(one, StringComparison.Ordinal));
-        Key = front is not null ? front + key[front.Length..]
-            : known.Contains(lower) ? lower
-            : throw new Refusal(Refusal.Invalid, $"the condition key {key} is not supported");
         if (!IsOperator(test))
-            throw new Refusal(Refusal.Invalid, $"the condition operator {test} is not supported");
-        if (values.Count == 0 || !values.All(IsValue))
-            throw Input.Wrong(key, $"values for {test}, with no variable but {Statement.UserVariable}");
+            throw new Refusal(Refusal.Invalid, $"the condition operator {written} is not supported");
+        _isNegated = test.Contains("Not", StringComparison.Ordinal);
+        _test = test.Replace("Not", "", StringComparison.Ordinal);
+        if (values.Count == 0)
+            throw new Refusal(Refusal.Invalid, $"{_description} needs at least one value");
+        if (values.FirstOrDefault(value => !IsValue(value)) is { } wrong)
+            throw new Refusal(Refusal.Invalid, $"'{wrong}' is not a valid value for {_description}");
+        _values = [.. values.Select(value => new PolicyText(PolicyRegions.InValue(Key, value)))];
     }
 
-    /// <summary>In lower case.</summary>
+    /// <summary>See <see cref="ConditionKeys.Normalize"/>.</summary>
     public string Key { get; }
 
+    /// <summary>Its key and those of its variables.</summary>
+    public IEnumerable<string> Keys => _values.SelectMany(value => value.Keys).Append(Key);
+
     /// <summary>Whether only certain users or addresses can meet it.</summary>
-    public bool IsNarrow => !_isNegated && !_isOptional && Fixing.Contains(Key) && _test switch
+    public bool IsNarrow => !_isNegated && !_isOptional && _quantifier != ForAll && Fixing.Contains(Key) && _test switch
     {
-        "IpAddress" => _values.All(value => NetworkOf(value)!.Value.PrefixLength
-            >= (value.Contains(':', StringComparison.Ordinal) ? 32 : 8)),
+        "IpAddress" => _values.All(value => NetworkOf(value.Text)!.Value.PrefixLength
+            >= (value.Text.Contains(':', StringComparison.Ordinal) ? 32 : 8)),
         "StringEquals" or "StringLike" or "ArnEquals" or "ArnLike"
-            => _values.All(value => !value.AsSpan().ContainsAny("*?$")),
+            => _values.All(value => !value.Text.AsSpan().ContainsAny("*?$") && value.Text != "anonymous"),
         _ => false,
     };
 
-    public static PolicyCondition[] ReadAll(Input block, string[] known) =>
+    /// <summary>The names of IAM ignore case.</summary>
+    bool IgnoresCase => Key is "aws:username" or "aws:principalarn" or "iam:policyarn" or "kms:granteeprincipal";
+
+    public static PolicyCondition[] ReadAll(Input block) =>
     [
         .. from test in block.Names
            let keys = block.Object(test)
            from key in keys.Names
-           select new PolicyCondition(test, key, keys.Texts(key), known),
+           select new PolicyCondition(test, key, keys.Texts(key)),
     ];
 
-    /// <param name="given">The request's value for the key, if any.</param>
-    public bool Holds(string? given, string? user)
-        => _test == "Null" ? _values.Any(value => bool.Parse(value) == given is null)
-            : given is null ? _isOptional || _isNegated
-            : _values.Any(value => Statement.For(user, value) is { } own && Fits(Folded(own), Folded(given)))
-                != _isNegated;
+    /// <summary>Whether chain levels 1 and 2, which have these keys, can evaluate it.</summary>
+    public bool IsInitial(string[] keys) => _quantifier is null && _test != "BinaryEquals"
+        && keys.Contains(ConditionKeys.StemOf(Key)) && _values.All(value => value.IsInitial);
 
-    /// <summary>User names ignore case.</summary>
-    string Folded(string text) => Key is "aws:username" or "aws:principalarn" ? text.ToUpperInvariant() : text;
+    /// <returns>Null if the outcome depends on an unknown value.</returns>
+    public bool? Holds(PolicyRequest request)
+    {
+        var given = request.ValuesOf(Key);
+        if (given == RequestKeys.Unknown)
+            return null;
+        if (_test == "Null")
+            return _values.Any(value => bool.Parse(value.Text) == (given.Length == 0));
+        if (given.Length == 0 && _isOptional)
+            return true;
+        var needsAll = _quantifier is null ? _isNegated : _quantifier == ForAll;
+        return given.Select(one => FitsAny(one, request) ^ _isNegated)
+            .Aggregate((bool?)needsAll, (result, fits) => needsAll ? result & fits : result | fits);
+    }
+
+    public override string ToString() => _description;
 
     static bool IsOperator(string test) => test is "StringEquals" or "StringNotEquals" or "StringEqualsIgnoreCase"
         or "StringNotEqualsIgnoreCase" or "StringLike" or "StringNotLike" or "ArnEquals" or "ArnNotEquals" or "ArnLike"
-        or "ArnNotLike" or "Bool" or "Null" or "IpAddress" or "NotIpAddress"
+        or "ArnNotLike" or "Bool" or "Null" or "IpAddress" or "NotIpAddress" or "BinaryEquals"
         || RelationOf(test) is "Equals" or "NotEquals" or "LessThan" or "LessThanEquals" or "GreaterThan"
             or "GreaterThanEquals";
 
     static string? RelationOf(string test) => test.StartsWith("Numeric", StringComparison.Ordinal) ? test[7..]
         : test.StartsWith("Date", StringComparison.Ordinal) ? test[4..] : null;
 
-    static IPNetwork? NetworkOf(string text)
+    /// <summary>Reads an address or a CIDR block; null if it is neither.</summary>
+    public static IPNetwork? NetworkOf(string text)
     {
         var parts = text.Split('/');
         if (parts.Length > 2 || !IPAddress.TryParse(parts[0], out var address))
@@ -107,7 +122,8 @@ sealed class PolicyCondition
     {
         "Bool" or "Null" => bool.TryParse(value, out _),
         "IpAddress" => NetworkOf(value) is not null,
-        _ => RelationOf(_test) is null ? !Statement.HasOtherVariable(value) : AmountOf(value) is not null,
+        "BinaryEquals" => Base64.IsValid(value),
+        _ => RelationOf(_test) is null || AmountOf(value) is not null,
     };
 
     /// <summary>A number, or a time in seconds since 1970.</summary>
@@ -115,19 +131,33 @@ sealed class PolicyCondition
         => decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) ? number
             : _test[0] == 'D' ? IsoTime.Read(text)?.UnixMilliseconds / 1000m : null;
 
-    bool Fits(string value, string given) => _test switch
+    bool? FitsAny(string given, PolicyRequest request)
     {
-        "StringEquals" => value == given,
-        "StringEqualsIgnoreCase" or "Bool" => value.Equals(given, StringComparison.OrdinalIgnoreCase),
-        "StringLike" or "ArnEquals" or "ArnLike" => Statement.Matches(value, given),
-        "IpAddress" => IPAddress.TryParse(given, out var address) && NetworkOf(value)!.Value.Contains(address),
-        _ => RelationOf(_test) switch
+        bool? fits = false;
+        foreach (var value in _values)
         {
-            "Equals" => AmountOf(given) == AmountOf(value),
-            "LessThan" => AmountOf(given) < AmountOf(value),
-            "LessThanEquals" => AmountOf(given) <= AmountOf(value),
-            "GreaterThan" => AmountOf(given) > AmountOf(value),
-            _ => AmountOf(given) >= AmountOf(value),
-        },
+            var isResolved = value.TryResolve(request, out var pattern);
+            fits |= isResolved == true ? Fits(pattern, given) : isResolved;
+        }
+        return fits;
+    }
+
+    bool Fits(PolicyText.Pattern value, string given) => _test switch
+    {
+        "StringEquals" or "BinaryEquals" when !IgnoresCase => value.Text == given,
+        "StringEquals" or "BinaryEquals" or "StringEqualsIgnoreCase" or "Bool"
+            => value.Text.Equals(given, StringComparison.OrdinalIgnoreCase),
+        "StringLike" or "ArnEquals" or "ArnLike" => value.Matches(given, IgnoresCase),
+        "IpAddress" => IPAddress.TryParse(given, out var address) && NetworkOf(value.Text)!.Value.Contains(address),
+        _ => Compares(AmountOf(given), AmountOf(value.Text)),
+    };
+
+    bool Compares(decimal? given, decimal? value) => RelationOf(_test) switch
+    {
+        "Equals" => given == value,
+        "LessThan" => given < value,
+        "LessThanEquals" => given <= value,
+        "GreaterThan" => given > value,
+        _ => given >= value,
     };
 }

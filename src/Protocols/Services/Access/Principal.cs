@@ -24,6 +24,9 @@ sealed record Principal(string Name, string Id, long Serial)
     /// <summary>See <see cref="UserRow"/>.</summary>
     public long PredecessorDeleted { get; init; }
 
+    /// <inheritdoc cref="UserRow.FormerNames"/>
+    public IReadOnlyList<string> FormerNames { get; init; } = [];
+
     public string Path { get; init; } = "/";
 
     public IReadOnlyDictionary<string, string> Tags { get; init; } = new Dictionary<string, string>();

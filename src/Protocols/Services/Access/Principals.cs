@@ -45,6 +45,7 @@ static class Principals
     static Principal Of(TableTransaction tx, UserRow user) => new(user.Name, user.Id, user.Serial)
     {
         PredecessorDeleted = user.PredecessorDeleted,
+        FormerNames = user.FormerNames ?? [],
         Path = user.Path ?? "/",
         Tags = user.Tags ?? [],
         Held =

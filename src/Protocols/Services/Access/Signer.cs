@@ -15,7 +15,8 @@ public sealed class Signer
     const string IdFront = "AKQA", IdPurpose = "access key";
     const int IdRandomBytes = 6, IdMarkBytes = 4;
 
-    Signer(Principal principal, string secret) => (Principal, Secret) = (principal, secret);
+    Signer(Principal principal, string secret)
+        => (Principal, Secret, Requester) = (principal, secret, new Requester(principal, "", null));
 
     public string User => Principal.Name;
 
@@ -24,6 +25,9 @@ public sealed class Signer
     public string Secret { get; }
 
     internal Principal Principal { get; }
+
+    /// <summary>Until <see cref="From"/> supplies them, the client and the time are unknown.</summary>
+    internal Requester Requester { get; private init; }
 
     /// <summary>The session token; empty for a permanent key.</summary>
     internal string Token { get; private init; } = "";
@@ -68,6 +72,7 @@ public sealed class Signer
             [nameof(Secret)] = secret,
             ["Policies"] = principal.Held.ToJson(held => held.Document),
             ["Sources"] = principal.Held.ToJson(held => held.Source),
+            ["FormerNames"] = principal.FormerNames.ToJson(name => name).UnlessEmpty(),
             ["Path"] = principal.Path,
             ["Tags"] = principal.Tags.ToJson().UnlessEmpty(),
             [nameof(Token)] = token,
@@ -80,13 +85,21 @@ public sealed class Signer
         Lifetime = (long?)found[nameof(Lifetime)] is { } left ? TimeSpan.FromMilliseconds(left) : null,
     };
 
+    /// <summary>The same signer as the maker of one request.</summary>
+    internal Signer From(string account, RequestContext? context, Func<long?>? clock) => new(Principal, Secret)
+    {
+        Token = Token,
+        Lifetime = Lifetime,
+        Requester = new Requester(Principal, account, context) { Clock = clock },
+    };
+
     /// <summary>Null when it is allowed, else why not.</summary>
     public string? Denial(string action, string resource)
-        => User == Call.Root || Policy.Allow(Policies, action, resource)
-            ? null : Policy.Denial(User, action, resource);
+        => Requester.Decide(action, resource).IsAllowed ? null : Policy.Denial(User, action, resource);
 
     /// <summary>The decision of the user's own policies, to be combined with a resource policy.</summary>
-    public Ruling Judge(string action, string resource) => Policy.Judge(Policies, action, resource);
+    public Ruling Judge(string action, string resource)
+        => Principal.IsRoot ? Ruling.Silent : Requester.Decide(action, resource).Ruling;
 
     /// <summary>Whether one of the user's policies allows an action on anything.</summary>
     public bool MayEver(string action) => Policies.Any(policy => policy.MayEver(action));
@@ -112,6 +125,7 @@ public sealed class Signer
         => new((string)found[nameof(User)]!, (string)found[nameof(UserId)]!, (long?)found[nameof(Serial)] ?? 0)
         {
             PredecessorDeleted = (long?)found["PredecessorDeleted"] ?? 0,
+            FormerNames = found["FormerNames"]?.AsArray().Select(name => (string)name!).ToArray() ?? [],
             Path = (string?)found["Path"] ?? "/",
             Tags = found["Tags"]?.AsObject().ToDictionary(tag => tag.Key, tag => (string)tag.Value!) ?? [],
             Held = [.. found["Policies"]!.AsArray().Select((text, at)

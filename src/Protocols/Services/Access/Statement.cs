@@ -1,3 +1,7 @@
+using System.Text.Json.Nodes;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
+
 namespace QuilActors.Protocols.Os.Access;
 
 /// <summary>A policy decision; Silent means that no statement applies. When combined, the highest value wins.</summary>
@@ -8,58 +12,82 @@ public enum Ruling
     Deny,
 }
 
-/// <summary>The effect, actions and resources of a statement in any kind of policy.</summary>
+/// <summary>A statement of any kind of policy. Its tests have three results: null means that the outcome depends on
+/// an unknown value.</summary>
+/// <param name="Element">As it was written.</param>
+/// <param name="Number">Its position in the policy, from 1.</param>
 /// <param name="Actions">In upper case.</param>
-sealed record Statement(bool Allows, IReadOnlyList<string> Actions, IReadOnlyList<string> Resources)
+sealed record Statement(
+    Input Element, int Number, bool Allows, string[] Actions, PolicyText[] Resources, PolicyCondition[] Conditions)
 {
-    /// <summary>The policy variable for the caller's user name.</summary>
-    public const string UserVariable = "${aws:username}";
-
     /// <summary>It applies to all actions except those listed.</summary>
     public bool IsNotAction { get; init; }
 
     public bool IsNotResource { get; init; }
 
+    /// <summary>Null in the policy of a user, group or role.</summary>
+    public PrincipalSet? Principals { get; init; }
+
+    /// <summary>The stems of the keys in its conditions and variables.</summary>
+    public string[] Keys { get; } =
+    [
+        .. Resources.SelectMany(resource => resource.Keys).Concat(Conditions.SelectMany(condition => condition.Keys))
+            .Select(ConditionKeys.StemOf),
+    ];
+
     public Ruling Ruling => Allows ? Ruling.Allow : Ruling.Deny;
 
-    /// <param name="user">The value of <see cref="UserVariable"/>; null if the caller is not a user.</param>
-    public bool Covers(string action, string resource, string? user = null)
-    {
-        // User names ignore case, so another spelling must not escape a Deny.
-        var ignoresCase = !Allows && action.StartsWith("iam:", StringComparison.OrdinalIgnoreCase);
-        return CoversAction(action)
-            && Resources.Any(pattern => For(user, pattern) is { } own && (ignoresCase
-                ? Matches(own.ToUpperInvariant(), resource.ToUpperInvariant())
-                : Matches(own, resource))) != IsNotResource;
-    }
+    public string Name => $"{JsonNode.Parse(Element.ToString())!["Sid"]}" is { Length: > 0 } sid
+        ? $"statement {Number} ({sid})" : $"statement {Number}";
+
+    /// <summary>In case of doubt, a Deny applies and an Allow does not. The principal is not tested.</summary>
+    public bool Applies(PolicyRequest request) => CoversAction(request.Action)
+        && (CoversResource(request) ?? !Allows) && MeetsConditions(request);
 
     public bool CoversAction(string action)
     {
         var upper = action.ToUpperInvariant();
-        return Actions.Any(pattern => Matches(pattern, upper)) != IsNotAction;
+        return Array.Exists(Actions, pattern => Matches(pattern, upper)) != IsNotAction;
     }
 
-    /// <summary>The text with the user's name in it; null where it needs one and there is none.</summary>
-    public static string? For(string? user, string text) => !text.Contains(UserVariable, StringComparison.Ordinal)
-        ? text : user is null ? null : text.Replace(UserVariable, user, StringComparison.Ordinal);
+    public bool? CoversResource(PolicyRequest request)
+    {
+        // The names of IAM ignore case, so another spelling must not escape a Deny or an exception.
+        var ignoresCase = Allows == IsNotResource
+            && request.Resource.StartsWith("arn:aws:iam:", StringComparison.Ordinal);
+        bool? isListed = false;
+        foreach (var resource in Resources)
+        {
+            var isResolved = resource.TryResolve(request, out var pattern);
+            isListed |= isResolved != true ? isResolved : pattern.Matches(request.Resource, ignoresCase)
+                || (request.Alias is { } alias && pattern.Matches(alias, ignoresCase));
+        }
+        return isListed ^ IsNotResource;
+    }
 
-    public static bool HasOtherVariable(string text) => For("", text)!.Contains("${", StringComparison.Ordinal);
+    public bool MeetsConditions(PolicyRequest request)
+        => Array.TrueForAll(Conditions, condition => condition.Holds(request) ?? !Allows);
 
     /// <summary>Glob matching with * and ?; it backtracks only to the last star.</summary>
-    public static bool Matches(string pattern, string text)
+    /// <param name="literal">Marks the characters of the pattern that stand for themselves.</param>
+    public static bool Matches(string pattern, string text, bool[]? literal = null)
     {
         var (p, t, star, resume) = (0, 0, -1, 0);
         while (t < text.Length)
         {
-            if (p < pattern.Length && pattern[p] == '*')
+            if (IsWildcard(p, '*'))
                 (star, resume) = (p++, t);
-            else if (p < pattern.Length && (pattern[p] == '?' || pattern[p] == text[t]))
+            else if (IsWildcard(p, '?') || (p < pattern.Length && pattern[p] == text[t]))
                 (p, t) = (p + 1, t + 1);
             else if (star >= 0)
                 (p, t) = (star + 1, ++resume);
             else
                 return false;
         }
-        return !pattern.AsSpan(p).ContainsAnyExcept('*');
+        while (IsWildcard(p, '*'))
+            p++;
+        return p == pattern.Length;
+
+        bool IsWildcard(int at, char mark) => at < pattern.Length && pattern[at] == mark && literal?[at] != true;
     }
 }

@@ -3,6 +3,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using QuilActors.Protocols.Os.Table;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Services;
@@ -25,6 +26,9 @@ public sealed record Call(string Service, string Action, string User, string Ori
     /// <summary>The serial of the user who signed it. The call is refused once that user is deleted.</summary>
     internal long? UserSerial { get; init; }
 
+    /// <summary>Null if no client made the call, or if it was forwarded below chain level 3.</summary>
+    internal RequestContext? Context { get; init; }
+
     public static Call Of(string service, string action, JsonObject input)
         => new(service, action, Root, "", Answer.Utf8(input));
 
@@ -34,6 +38,7 @@ public sealed record Call(string Service, string Action, string User, string Ori
             writer.Text(name);
         writer.Bytes(Input);
         writer.I64(UserSerial ?? -1);
+        Context?.Write(writer);
     }
 
     internal static Call Read(ref CanonicalReader reader)
@@ -43,6 +48,7 @@ public sealed record Call(string Service, string Action, string User, string Ori
             reader.Bytes(Most).ToArray())
         {
             UserSerial = reader.I64() is >= 0 and var serial ? serial : null,
+            Context = reader.Remaining > 0 ? RequestContext.Read(ref reader) : null,
         };
     }
 }

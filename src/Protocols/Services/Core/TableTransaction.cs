@@ -29,6 +29,7 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
     const int ReserveBytes = 32 << 20;
 
     string _user = Call.Root;
+    RequestContext? _context;
     HashSet<string>? _woken;
 
     public Rows Rows { get; private set; } = rows;
@@ -47,6 +48,12 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
     public long Now => now ?? throw new TimeUnknownException();
 
     public string User { get => _user; init => _user = value; }
+
+    /// <summary>The client of <see cref="User"/>; null if it is unknown.</summary>
+    public RequestContext? Context { get => _context; init => _context = value; }
+
+    /// <summary>Given the ARN of a resource, looks up a condition key on its tags or on those of the call.</summary>
+    public Func<TableTransaction, string, string, string[]>? FindTags { get; init; }
 
     public string Origin { get; init; } = "";
 
@@ -71,14 +78,15 @@ sealed class TableTransaction(Rows rows, Account account, long? now, Entropy ent
     /// <summary>Runs a part of the transaction with another user's rights.</summary>
     public T RunAs<T>(string user, Func<T> work)
     {
-        (var caller, _user) = (_user, user);
+        var caller = (_user, _context);
+        (_user, _context) = (user, RequestContext.Internal);
         try
         {
             return work();
         }
         finally
         {
-            _user = caller;
+            (_user, _context) = caller;
         }
     }
 

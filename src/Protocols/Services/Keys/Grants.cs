@@ -5,7 +5,7 @@ using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Services.Keys;
 
-/// <summary>A KMS grant of some operations on a key to one user. It does not pass to a later user of the same
+/// <summary>A KMS grant of some operations on a key to one user or role. It does not pass to a later one of the same
 /// name.</summary>
 /// <param name="Context">Pairs that an encryption context must have.</param>
 /// <param name="IsExact">The context must have no other pairs.</param>
@@ -52,7 +52,9 @@ sealed class Grants(TableTransaction tx, KeyRow key)
         _ => ["DescribeKey", .. ContextOperations, "GetPublicKey"],
     };
 
-    string? CallerId => Users.Find(tx, tx.User)?.Id;
+    /// <summary>All sessions of a role share its grants.</summary>
+    string? CallerId => Principal.RoleOf(tx.User) is { } role
+        ? Roles.Table.Find(tx, role)?.Id : Users.Find(tx, tx.User)?.Id;
 
     IEnumerable<GrantRow> Own => CallerId is { } id ? tx.All<GrantRow>($"{Prefix}{id}/") : [];
 
@@ -67,6 +69,14 @@ sealed class Grants(TableTransaction tx, KeyRow key)
 
     public bool MayDelegate(GrantRow wanted)
         => Own.Any(grant => grant.Operations.Contains("CreateGrant") && grant.Covers(wanted));
+
+    /// <summary>The condition keys of CreateGrant.</summary>
+    public RequestKeys KeysOf(GrantRow wanted) => new(name => name switch
+    {
+        "kms:grantoperations" => wanted.Operations,
+        "kms:granteeprincipal" => [ArnOf(wanted.User)],
+        _ => null,
+    });
 
     /// <summary>The grant that is asked for; its users are looked up only by <see cref="Create"/>.</summary>
     /// <param name="isShare">If no operations are listed, grant all cryptographic operations of the key.</param>
@@ -99,7 +109,7 @@ sealed class Grants(TableTransaction tx, KeyRow key)
         if (grant is null)
         {
             tx.RequireFewer(Prefix, EachMax, "grants per key");
-            tx.RequireSpace();
+            tx.RequireAdminSpace();
             grant = wanted with
             {
                 Id = Convert.ToHexStringLower(tx.RandomBytes(32)),
@@ -115,7 +125,8 @@ sealed class Grants(TableTransaction tx, KeyRow key)
 
     public JsonObject List(Input input)
     {
-        var (id, grantee) = (input.Text("GrantId"), input.Text("GranteePrincipal")?.Split('/')[^1]);
+        var (id, grantee) = (input.Text("GrantId"), input.Text("GranteePrincipal"));
+        grantee = grantee is null ? null : Principals.Find(tx, grantee)?.Name ?? grantee.Split('/')[^1];
         var (grants, next) = tx.Page<GrantRow>(Prefix, input.Text("Marker"), input.Number("Limit", 1, EachMax) ?? 50,
             grant => (id ?? grant.Id) == grant.Id
                 && grant.User.Equals(grantee ?? grant.User, StringComparison.OrdinalIgnoreCase));
@@ -136,8 +147,11 @@ sealed class Grants(TableTransaction tx, KeyRow key)
 
     string RowOf(GrantRow grant) => $"{Prefix}{grant.UserId}/{grant.Id}";
 
-    UserRow User(string principal) => Users.Find(tx, principal) ?? throw new Refusal(
-        "InvalidArnException", $"there is no user {principal}; `quil access ls` shows all");
+    Principal User(string principal) => Principals.Find(tx, principal) is { IsRoot: false } found
+        && !found.Name.Contains('/', StringComparison.Ordinal) ? found : throw new Refusal(
+            "InvalidArnException", $"there is no user or role {principal}; `quil access ls` shows all users");
+
+    string ArnOf(string name) => (Principals.Find(tx, name) ?? new Principal(name, "", 0)).Arn(tx.Account.Number);
 
     JsonObject View(GrantRow grant) => new()
     {
@@ -145,8 +159,8 @@ sealed class Grants(TableTransaction tx, KeyRow key)
         ["GrantId"] = grant.Id,
         ["Name"] = grant.Name,
         ["CreationDate"] = grant.Created / 1e3,
-        ["GranteePrincipal"] = tx.Account.Arn("iam", "user/" + grant.User),
-        ["RetiringPrincipal"] = grant.Retirer is null ? null : tx.Account.Arn("iam", "user/" + grant.Retirer),
+        ["GranteePrincipal"] = ArnOf(grant.User),
+        ["RetiringPrincipal"] = grant.Retirer is null ? null : ArnOf(grant.Retirer),
         ["IssuingAccount"] = tx.Account.Arn("iam", "root"),
         ["Operations"] = grant.Operations.ToJson(name => name),
         ["Constraints"] = grant.Context.Count == 0 && !grant.IsExact ? null : new JsonObject

@@ -30,7 +30,7 @@ sealed class KeyService(TableTransaction tx, Input input)
     const int KeysMax = 100_000, AliasesEachMax = 50, VersionsOnDemandMax = 1_000, DescriptionCharsMax = 8_192;
     const long DayMs = 86_400_000;
 
-    IEnumerable<KeyValuePair<string, string>> Tags => input.Objects("Tags").Select(tag
+    public static IEnumerable<KeyValuePair<string, string>> TagsIn(Input input) => input.Objects("Tags").Select(tag
         => KeyValuePair.Create(tag.Required("TagKey"), tag.Text("TagValue", Labels.ValueCharsMax) ?? ""));
 
     public static void OnAlarm(TableTransaction tx, string id)
@@ -61,18 +61,18 @@ sealed class KeyService(TableTransaction tx, Input input)
         "GetKeyRotationStatus" => RotationOf(Key(action)),
         "RotateKeyOnDemand" => Rotating(action) is { Version: < VersionsOnDemandMax } key ? Rotate(key)
             : throw new Refusal(Refusal.OverLimit, $"the key has {VersionsOnDemandMax} versions"),
-        "TagResource" when Kept(Key(action)) is var key => Save(key with { Tags = key.Tags.Tagged(Tags) }),
+        "TagResource" when Kept(Key(action)) is var key => Save(key with { Tags = key.Tags.Tagged(TagsIn(input)) }),
         "UntagResource" when Kept(Key(action)) is var key
             => Save(key with { Tags = key.Tags.Without(input.Texts("TagKeys")) }),
-        "ListResourceTags" => Whole("Tags",
-            Key(action).Tags.ToJson(tag => new JsonObject { ["TagKey"] = tag.Key, ["TagValue"] = tag.Value })),
+        "ListResourceTags" when Key(action).Tags is var tags
+            => Page("Tags", tags.Keys, name => new JsonObject { ["TagKey"] = name, ["TagValue"] = tags[name] }),
         "CreateAlias" or "UpdateAlias" or "DeleteAlias" => ChangeAlias(action),
-        "ListAliases" when input.Has("KeyId") => Whole("Aliases",
-            AliasesOf(Key(action)).ToJson(name => View(tx.Get<AliasRow>(name)!))),
+        "ListAliases" when input.Has("KeyId")
+            => Page("Aliases", AliasesOf(Key(action)), name => View(tx.Get<AliasRow>(name)!)),
         "ListAliases" => List<AliasRow>(action, "Aliases", AliasPrefix, View),
         "GetKeyPolicy" => new() { ["Policy"] = PolicyOf(Key(action)).Text, ["PolicyName"] = PolicyName },
         "PutKeyPolicy" => PutPolicy(Key(action)),
-        "ListKeyPolicies" when Key(action) is var _ => Whole("PolicyNames", new JsonArray(PolicyName)),
+        "ListKeyPolicies" when Key(action) is var _ => Page("PolicyNames", [PolicyName], name => name),
         "ListGrants" => new Grants(tx, Key(action)).List(input),
         "CreateGrant" => CreateGrant(Find(input.Required("KeyId")), isShare: false),
         // An extension: a grant that needs no list of operations.
@@ -102,13 +102,13 @@ sealed class KeyService(TableTransaction tx, Input input)
     /// <summary>CreateKey, with the material that the caller's node made.</summary>
     public JsonObject KeepKey()
     {
-        tx.Authorize("kms:CreateKey", "*");
+        var (spec, usage) = KeySpec.Asked(input);
+        tx.Authorize("kms:CreateKey", "*", RequestKeys.None.With("kms:KeySpec", spec.Name).With("kms:KeyUsage", usage));
         tx.RequireFewer(Prefix, KeysMax, "keys");
         if (input.Text("Origin") is not (null or "AWS_KMS") || input.Flag("MultiRegion"))
             throw new Refusal("UnsupportedOperationException", "external and multi-region keys are not supported");
-        var (spec, usage) = KeySpec.Asked(input);
         var key = new KeyRow(tx.NewId(), spec.Name, usage, input.Text("Description", DescriptionCharsMax) ?? "",
-            KeyRow.Enabled, tx.Now, 1, Labels.Tagged([], Tags));
+            KeyRow.Enabled, tx.Now, 1, Labels.Tagged([], TagsIn(input)));
         if (key.Tags.Count > 0)
             tx.RequireNotDenied("kms:TagResource", ArnOf(key));
         tx.Put(MaterialOf(key) + key.Version, input.Bytes("Material", int.MaxValue));
@@ -131,11 +131,13 @@ sealed class KeyService(TableTransaction tx, Input input)
             ? throw Denied(key, lacking) : ArnOf(key);
     }
 
+    /// <summary>Decides about an operation without carrying it out.</summary>
+    public Decision Decide(string name, string action, Dictionary<string, string> context, RequestKeys keys)
+        => Decide(Find(name), action, context, keys);
+
     static string MaterialOf(KeyRow key) => $"key-material/{key.Id}/";
 
     static string NamesOf(string id) => $"key-alias/{id}/";
-
-    static JsonObject Whole(string field, JsonArray items) => new() { [field] = items, ["Truncated"] = false };
 
     static KeyRow Kept(KeyRow key) => key.State != KeyRow.PendingDeletion ? key
         : throw new Refusal("KMSInvalidStateException", $"the key {key.Id} is pending deletion");
@@ -166,7 +168,10 @@ sealed class KeyService(TableTransaction tx, Input input)
     }
 
     bool Allows(KeyRow key, string action, Dictionary<string, string> context)
-        => new KeyPolicy(tx, key).Allows(action, context, () => new Grants(tx, key).Allow(action, context));
+        => Decide(key, action, context, null).IsAllowed;
+
+    Decision Decide(KeyRow key, string action, Dictionary<string, string> context, RequestKeys? keys)
+        => new KeyPolicy(tx, key).Decide(action, context, () => new Grants(tx, key).Allow(action, context), keys);
 
     Refusal Denied(KeyRow key, string action) => new(Refusal.Denied,
         Policy.Denial(tx.User, "kms:" + action, ArnOf(key)) + ", given the key's policy and grants");
@@ -184,7 +189,8 @@ sealed class KeyService(TableTransaction tx, Input input)
     {
         var grants = new Grants(tx, key);
         var wanted = grants.Read(input, isShare);
-        if (!new KeyPolicy(tx, key).Allows("CreateGrant", wanted.Context, () => grants.MayDelegate(wanted)))
+        if (!new KeyPolicy(tx, key)
+            .Decide("CreateGrant", wanted.Context, () => grants.MayDelegate(wanted), grants.KeysOf(wanted)).IsAllowed)
             throw Denied(key, "CreateGrant");
         Usable(key);
         return NotDry(grants.Create(wanted));
@@ -198,7 +204,7 @@ sealed class KeyService(TableTransaction tx, Input input)
         var grants = new Grants(tx, key);
         var grant = grants.Find(id);
         if (action == "RetireGrant"
-            && !new KeyPolicy(tx, key).Allows(action, grant.Context, () => grants.MayRetire(grant)))
+            && !new KeyPolicy(tx, key).Decide(action, grant.Context, () => grants.MayRetire(grant)).IsAllowed)
             throw Denied(key, action);
         grants.Remove(grant);
         return NotDry([]);
@@ -292,6 +298,14 @@ sealed class KeyService(TableTransaction tx, Input input)
         tx.Authorize("kms:" + right, "*");
         var (items, next) = tx.Page(prefix, input.Text("Marker"), input.Number("Limit", 1, 1_000) ?? 100, shown);
         return new() { [field] = items.ToJson(view), ["NextMarker"] = next, ["Truncated"] = next is not null };
+    }
+
+    JsonObject Page(string field, IEnumerable<string> names, Func<string, JsonNode?> view)
+    {
+        var (marker, size) = (input.Text("Marker"), (int)(input.Number("Limit", 1, 1_000) ?? 100));
+        var rest = names.Where(name => string.CompareOrdinal(name, marker) >= 0).Order(StringComparer.Ordinal).ToList();
+        var next = rest.ElementAtOrDefault(size);
+        return new() { [field] = rest.Take(size).ToJson(view), ["NextMarker"] = next, ["Truncated"] = next != null };
     }
 
     JsonObject Summary(KeyRow key)

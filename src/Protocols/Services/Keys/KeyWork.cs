@@ -22,7 +22,17 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
 
     const int PlainBytesMax = 4_096, CipherBytesMax = 6_144, RandomBytesMax = 1_024;
 
-    readonly Input _input = Input.Parse(call.Input);
+    /// <summary>Grant tokens and the lockout check need no code: a grant applies at once, and the root key cannot be
+    /// locked out.</summary>
+    const string Parameters = "KeyId Message MessageType SigningAlgorithm Signature Plaintext CiphertextBlob "
+        + "EncryptionContext EncryptionAlgorithm KeySpec NumberOfBytes KeyPairSpec Mac MacAlgorithm PublicKey "
+        + "KeyAgreementAlgorithm SourceKeyId SourceEncryptionContext SourceEncryptionAlgorithm DestinationKeyId "
+        + "DestinationEncryptionContext DestinationEncryptionAlgorithm DryRun Limit Description KeyUsage "
+        + "CustomerMasterKeySpec Origin MultiRegion Tags TagKeys AliasName TargetKeyId PendingWindowInDays "
+        + "RotationPeriodInDays Policy PolicyName BypassPolicyLockoutSafetyCheck Name GranteePrincipal "
+        + "RetiringPrincipal Operations Constraints GrantId GrantToken GrantTokens";
+
+    readonly Input _input = Input.Parse(call.Input).Accept(call.Action, Parameters);
 
     /// <summary>The calls to make to the service table, and a function that builds the response from their
     /// results.</summary>
@@ -87,7 +97,7 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
     T Use<T>(KeyMaterial key, Func<KeyPair, T> use) => shelf.Use(key.Spec, key.Material, use);
 
     Call Inner(string action, JsonObject input)
-        => Call.Of(Call.Inner, action, input) with { User = call.User, UserSerial = call.UserSerial };
+        => call with { Service = Call.Inner, Action = action, Input = Answer.Utf8(input) };
 
     /// <param name="side">The prefix of field names: Source, Destination or empty.</param>
     Call Borrow(string action, string side, JsonObject? which = null)
@@ -117,7 +127,9 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
 
     Call Create()
     {
-        Permit();
+        // The leader tests the conditions. This only keeps other users from causing an expensive key generation.
+        if (!signer.MayEver("kms:CreateKey") || !signer.Requester.HasConditions)
+            Permit();
         var (spec, asked) = (KeySpec.Asked(_input).Spec, JsonNode.Parse(_input.ToString())!.AsObject());
         asked["Material"] = Text(spec.IsPair ? KeyPair.Make(spec, entropy) : entropy(spec.Bits / 8));
         return Inner(KeyService.Keep, asked);

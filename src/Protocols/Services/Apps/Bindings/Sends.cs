@@ -25,7 +25,11 @@ static class Sends
         input["Hops"] = call.Hops + 1;
         var (user, json) = (call.App.User, Answer.Utf8(input.Tidy()));
         return json.Length <= Call.InputBytesMax
-            ? new Call(service, action, user.User, "", json) { UserSerial = user.Serial }
+            ? new Call(service, action, user.User, "", json)
+            {
+                UserSerial = user.Serial,
+                Context = RequestContext.Internal,
+            }
             : throw TooLarge("the messages, as JSON,", json.Length, Call.InputBytesMax);
     }
 

@@ -87,5 +87,10 @@ static class AppCalls
             "the member that leads the service table runs a release without apps; upgrade all members");
 
     static Call Of(string action, JsonObject input, Signer? user = null)
-        => Call.Of(Service, action, input.Tidy()) with { User = user?.User ?? Call.Root, UserSerial = user?.Serial };
+        => Call.Of(Service, action, input.Tidy()) with
+        {
+            User = user?.User ?? Call.Root,
+            UserSerial = user?.Serial,
+            Context = user?.Requester.Context,
+        };
 }

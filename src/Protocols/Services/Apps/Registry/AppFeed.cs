@@ -67,7 +67,7 @@ static class AppFeed
             ["App"] = RegistryJson.ToNode(app with { Version = number }),
             ["Manifest"] = JsonNode.Parse(tx.Rows[AppRows.ManifestKey(version.ManifestId)]),
             ["Secrets"] = AppSecrets.Of(tx, app).ToJson(),
-            ["User"] = Signer.Write(user, "", version.Policy is { } policy ? [policy] : []),
+            ["User"] = Signer.Write(user, "", FunctionRoles.PolicyOf(tx, version) is { } policy ? [policy] : []),
         };
     }
 
@@ -82,7 +82,7 @@ static class AppFeed
             IsDisabled = app.IsDisabled,
             Manifest = RegistryJson.From<AppManifest>(output["Manifest"]),
             Secrets = RegistryJson.From<Dictionary<string, string>>(output["Secrets"]),
-            User = Signer.Read(output["User"]!.AsObject()),
+            User = Signer.Read(output["User"]!.AsObject()).From("", RequestContext.Internal, null),
         };
     }
 

@@ -46,11 +46,11 @@ static class AppRights
     {
         if (deployer.User == Call.Root)
             return;
-        var denials = policy.DenialsFor(deployer).ToList();
+        var user = deployer.Requester;
         foreach (var right in Of(manifest, account).Where(one => one.Resource.Split('/')[0] == ArnOf(bucket)))
         {
             if (right.Actions.FirstOrDefault(action
-                => denials.Exists(deny => deny.MayCoverAny(action, right.Resource, deployer.User))) is { } denied)
+                => Delegation.MayDeny(policy.Rules.StatementsFor(user), user, action, right.Resource)) is { } denied)
                 throw Lacks(right, denied, $"the bucket's policy denies that to {deployer.User}, at least in part");
         }
     }
@@ -65,15 +65,16 @@ static class AppRights
 
     static void RequireHeld(TableTransaction tx, IEnumerable<AppRight> rights)
     {
-        var held = Users.PoliciesOf(tx, tx.User).SelectMany(policy => policy.Statements).ToList();
+        var (user, name) = (tx.RequesterOf(tx.User), Principal.Describe(tx.User));
         foreach (var right in rights)
         {
-            if (right.Actions.FirstOrDefault(action => !Delegation.AllowsAll(held, action, right.Resource)) is { } odd)
-                throw Lacks(right, odd, $"the policies of the user {tx.User} do not allow all of that");
+            if (right.Actions.FirstOrDefault(action => !Delegation.AllowsAll(
+                user, action, right.Resource, QueuePolicies.For(tx, user, action, right.Resource))) is { } odd)
+                throw Lacks(right, odd, $"the policies of the {name} do not allow all of that in every request");
             // Whoever may publish may also retain, unless that is denied.
             if (right.Actions is ["iot:Publish"]
-                && held.Exists(one => !one.Allows && one.MayCoverAny("iot:RetainPublish", right.Resource, null)))
-                throw Lacks(right, "iot:RetainPublish", $"the policies of the user {tx.User} deny that");
+                && Delegation.MayDeny(Delegation.OwnStatements(user), user, "iot:RetainPublish", right.Resource))
+                throw Lacks(right, "iot:RetainPublish", $"the policies of the {name} deny that");
         }
     }
 

@@ -1,0 +1,64 @@
+using QuilActors.Protocols.Os.Services;
+
+namespace QuilActors.Protocols.Services.Access;
+
+/// <summary>The condition keys that requests supply, in lower case. Any other key is refused, since a Deny that tests
+/// it would have no effect. A key that ends in '/' or ':' is a prefix.</summary>
+static class ConditionKeys
+{
+    public const string ObjectTag = "s3:existingobjecttag/", EncryptionContext = "kms:encryptioncontext:";
+    public const string PrincipalTag = "aws:principaltag/", ResourceTag = "aws:resourcetag/";
+    public const string RequestTag = "aws:requesttag/", TagKeys = "aws:tagkeys", ClientId = "iot:clientid";
+
+    static readonly string[] Initial
+        = ["aws:username", "aws:principalarn", "aws:principalaccount", "aws:currenttime", "aws:epochtime"];
+
+    /// <summary>Those that bucket policies may use at every chain level.</summary>
+    public static readonly string[] InitialOfS3 =
+    [
+        .. Initial, "aws:sourceip", "aws:securetransport", "aws:referer", "aws:useragent",
+        "s3:prefix", "s3:delimiter", "s3:max-keys", "s3:versionid", "s3:if-match", "s3:if-none-match", "s3:x-amz-acl",
+        "s3:x-amz-copy-source", "s3:x-amz-metadata-directive", "s3:x-amz-storage-class", "s3:x-amz-content-sha256",
+        "s3:x-amz-server-side-encryption", "s3:x-amz-server-side-encryption-aws-kms-key-id", ObjectTag,
+    ];
+
+    /// <summary>Those that key policies may use at every chain level.</summary>
+    public static readonly string[] InitialOfKms = [.. Initial, "kms:calleraccount", EncryptionContext];
+
+    static readonly HashSet<string> OfPrincipal =
+    [
+        "aws:username", "aws:userid", "aws:principalarn", "aws:principalaccount", "aws:principaltype", PrincipalTag,
+        "aws:principalisawsservice", "aws:principalservicename", "aws:sourcearn", "aws:sourceaccount",
+        "aws:sourceowner", "aws:resourceaccount", "s3:resourceaccount", "kms:calleraccount",
+        "aws:multifactorauthpresent", "aws:multifactorauthage",
+    ];
+
+    static readonly HashSet<string> All =
+    [
+        .. InitialOfS3, .. InitialOfKms, .. OfPrincipal, "aws:viaawsservice", ResourceTag, RequestTag, TagKeys,
+        "kms:viaservice", "kms:encryptioncontextkeys", "kms:keyspec", "kms:keyusage", "kms:resourcealiases",
+        "kms:grantisforawsresource", "kms:grantoperations", "kms:granteeprincipal", ClientId,
+        "iam:passedtoservice", "iam:policyarn", "sts:externalid", "sts:rolesessionname",
+        "lambda:functionurlauthtype", "lambda:invokedviafunctionurl",
+    ];
+
+    static readonly string[] Prefixes = [.. All.Where(key => key[^1] is '/' or ':')];
+
+    /// <summary>Lower case, except for the name after a prefix.</summary>
+    /// <exception cref="Refusal">No request has this key.</exception>
+    public static string Normalize(string key)
+    {
+        var stem = StemOf(key.ToLowerInvariant());
+        return All.Contains(stem) ? stem + key[stem.Length..] : throw new Refusal(Refusal.Invalid,
+            $"the condition key {key} is not supported; docs/POLICIES.md lists the keys that requests have");
+    }
+
+    /// <summary>The prefix of a key, or the whole key if it has none.</summary>
+    public static string StemOf(string key)
+        => Array.Find(Prefixes, prefix => key.StartsWith(prefix, StringComparison.Ordinal)) ?? key;
+
+    /// <summary>Whether the value is the same in all requests of a principal.</summary>
+    public static bool IsOfPrincipal(string key) => OfPrincipal.Contains(StemOf(key));
+
+    public static bool IsTag(string key) => StemOf(key) is ResourceTag or RequestTag or TagKeys;
+}
