@@ -50,6 +50,13 @@ public sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> a
         ? ask(call, cancel)
         : Task.FromResult(Input.Wrong("the request", $"at most {Call.InputBytesMax} bytes").Answer);
 
+    internal static Call CallOf(Signer signer, string service, string action, byte[] input)
+        => new(service, action, signer.User, "", input)
+        {
+            UserSerial = signer.Serial,
+            Context = signer.Requester.Context,
+        };
+
     /// <summary>Runs a call and returns the response JSON.</summary>
     /// <exception cref="Refusal">The call failed.</exception>
     internal async Task<byte[]> RunAsync(
@@ -60,7 +67,7 @@ public sealed class ServicesClient(Func<Call, CancellationToken, Task<Answer>> a
         if (input.Length > Call.InputBytesMax || origin.Length > Call.OriginCharsMax)
             throw Input.Wrong("the request",
                 $"at most {Call.InputBytesMax} bytes, with an origin of at most {Call.OriginCharsMax} characters");
-        var call = new Call(service, action, signer.User, origin, input) { UserSerial = signer.Serial };
+        var call = CallOf(signer, service, action, input) with { Origin = origin };
         var answer = service switch
         {
             "sts" when action == "GetCallerIdentity" => Answer.Of(signer.Identity(account)),

@@ -10,6 +10,7 @@ using QuilActors.Actors.Inspection;
 using QuilActors.Gateways.Admin;
 using QuilActors.Gateways.Apps;
 using QuilActors.Gateways.Files;
+using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Metrics;
 using QuilActors.Gateways.Mqtt;
 using QuilActors.Gateways.S3;
@@ -53,15 +54,17 @@ sealed class NodeGateways(
         OpenMqtt(settings.Mqtt.Listen, mqtt, null);
         OpenMqtt(settings.Mqtt.TlsListen, mqtt, tls);
         var admin = BuildAdmin(node, metrics) with { Mqtt = mqtt, Apps = platform, Handover = handover };
+        var proxies = new TrustedProxies(settings.Gateway.TrustedProxies);
         if (cluster is not null)
-            onStop(cluster.Gateway.Serve(ServeRelayed, skipDrain).DisposeAsync);
+            onStop(cluster.Gateway.Serve(proxies.Before(ServeRelayed), skipDrain).DisposeAsync);
         var server = await GatewayServer.StartAsync(
             new GatewayListeners(
                 cluster is null ? settings.Gateway.Listen : null, settings.Admin.Listen, settings.Admin.Socket)
-            { Tls = cluster is null ? tls : null },
+            { Tls = cluster is null ? tls : null, Proxies = proxies },
             s3, admin, node.Logs, cancel);
         // Opened last, so that its default port cannot displace one that the settings name.
-        platform.Port = (cluster is null ? await OpenAppsAsync(ServeApp, node.Logs) : cluster.Gateway.Apps)?.Number;
+        platform.Port = (cluster is null
+            ? await OpenAppsAsync(proxies.Before(ServeApp), node.Logs) : cluster.Gateway.Apps)?.Number;
         return server;
 
         Task ServeApp(HttpContext http) => platform.Gateway.HandleAsync(http);
@@ -104,6 +107,8 @@ sealed class NodeGateways(
             FormerOwnerId = ports.Identity.Address.ToString(),
             Limits = new AdmissionLimits { BodyBlocksMax = BodyBlocksMax },
         };
+        if (settings.Gateway.Domain is { } domain)
+            s3 = s3 with { Domains = [.. s3.Domains, domain] };
         return new S3Gateway(s3, node.Files, node.RootKeys, () => IsLagging(node.Time), node.Time,
             node.Metrics, node.Logs.CreateLogger<S3Gateway>())
         {
@@ -122,6 +127,7 @@ sealed class NodeGateways(
         Files = node.Files,
         Services = node.Services,
         RootKeys = node.RootKeys,
+        PolicyTime = node.Time,
         Buffers = new BlockBuffers(BodyBlocksMax, TimeProvider.System),
         Metrics = metrics,
         Token = AdminAccess.Token(settings.Admin.TokenFile),

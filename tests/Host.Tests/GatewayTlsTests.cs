@@ -14,6 +14,10 @@ public sealed class GatewayTlsTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
+    public void A_trusted_proxy_is_an_address_or_a_network() => Assert.Equal("::1/128 10.0.0.0/24",
+        string.Join(' ', Load("quil.gateway.trusted-proxies=[\"::1\", \"10.0.0.5/24\"]").Gateway.TrustedProxies));
+
+    [Fact]
     public void The_operator_can_fix_the_region_and_refuse_signature_version_2()
     {
         Assert.True(Load().Gateway is { Region: null, AcceptsSignatureV2: true });
@@ -25,12 +29,18 @@ public sealed class GatewayTlsTests : IDisposable
     public void Settings_that_do_not_know_the_ports_open_neither()
         => Assert.True(Load() is { Gateway.Tls: null, Mqtt: { Listen: null, TlsListen: null } });
 
+    [Fact]
+    public void The_limit_of_subscriptions_is_read()
+        => Assert.Equal(7, Load("quil.mqtt.subscriptions-max=7").Mqtt.SubscriptionsMax);
+
     [Theory]
     [InlineData("quil.gateway.tls.names", "[\"a b\"]")]
     [InlineData("quil.gateway.tls.listen", "8603")]
     [InlineData("quil.gateway.region", "\"eu/1\"")]
+    [InlineData("quil.gateway.trusted-proxies", "[proxy.example]")]
     [InlineData("quil.gateway.signature-v2", "maybe")]
     [InlineData("quil.mqtt.tls-listen", "\"127.0.0.1:8605\"")]
+    [InlineData("quil.mqtt.subscriptions-max", "0")]
     [InlineData("quil.mqtt.origins", "[\"http://app.example/\"]")]
     public void A_wrong_setting_is_named(string path, string value)
         => Assert.Equal(path, Assert.Throws<Hocon.SettingsException>(() => Load($"{path}={value}")).Problems[0].Path);

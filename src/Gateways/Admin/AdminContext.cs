@@ -73,6 +73,9 @@ public sealed record AdminContext
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
+    /// <summary>The network's time, which policy conditions test.</summary>
+    internal TimeProvider PolicyTime { get; init; } = TimeProvider.System;
+
     /// <summary>Longest wait for an actor's answer.</summary>
     public TimeSpan AskTimeout { get; init; } = TimeSpan.FromSeconds(10);
 

@@ -27,7 +27,7 @@ sealed class GraphPrincipal(AdminContext context, HttpContext http, string keyId
     /// <param name="reads">False if the request reads no file metadata.</param>
     public async Task<GraphRights> RightsAsync(bool reads)
     {
-        var now = await FindAsync(context, http, keyId);
+        var now = (await FindAsync(context, http, keyId)).From(http, context.Services!.Account, context.PolicyTime);
         var rights = new GraphRights(now);
         if (!reads || !rights.MayListSome)
             return rights;

@@ -4,6 +4,8 @@ using System.Text.Unicode;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Services;
 using QuilActors.Gateways.SigV4;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Files.Buckets;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Buckets;
@@ -33,6 +35,8 @@ sealed record BucketDocument(BucketSetting Setting, string Name, string Unset)
         "notification" => new(BucketSetting.Events, "BucketNotification", ""),
         "encryption" => new(
             BucketSetting.Encryption, "EncryptionConfiguration", "ServerSideEncryptionConfigurationNotFoundError"),
+        "ownershipControls" => new(
+            BucketSetting.Ownership, "BucketOwnershipControls", "OwnershipControlsNotFoundError"),
         _ => null,
     };
 
@@ -44,6 +48,8 @@ sealed record BucketDocument(BucketSetting Setting, string Name, string Unset)
 sealed class S3BucketSettings(FilesClient files, Func<ServicesClient?> services)
 {
     const string VersioningRoot = "VersioningConfiguration";
+    const string TransitionHeader = "x-amz-transition-default-minimum-object-size";
+    const string TransitionSize = "all_storage_classes_128K";
 
     /// <summary>The body of a request as text, checked against its digests.</summary>
     public static async Task<string> ReadAsync(S3Request request, Authenticated signed)
@@ -57,6 +63,44 @@ sealed class S3BucketSettings(FilesClient files, Func<ServicesClient?> services)
         }
         return Utf8.IsValid(buffer.AsSpan(0, length)) ? Encoding.UTF8.GetString(buffer, 0, length).TrimStart('\uFEFF')
             : throw SettingXml.Malformed("the document must be UTF-8");
+    }
+
+    public async Task CreateBucketAsync(S3Request request, Authenticated signed)
+    {
+        S3Headers.RequirePrivate(request);
+        if (request.Signed.Header("x-amz-bucket-namespace") is not ("" or "global") and var space)
+            throw SettingXml.NotOffered($"the bucket namespace {space}");
+        List<SetBucket> settings = [];
+        var hasBody = request.Http.Request is { ContentLength: > 0 } or { Headers.TransferEncoding.Count: > 0 };
+        if (hasBody && TagsOfNewBucket(await ReadAsync(request, signed)) is { Length: > 0 } tags)
+        {
+            S3Rights.RequireNotDenied(request, "TagResource");
+            S3Rights.RequireNotDenied(request, "PutBucketTagging");
+            settings.Add(new(request.Bucket, BucketSetting.Tags, tags));
+        }
+        if (request.Signed.Header("x-amz-object-ownership") is { Length: > 0 } ownership)
+        {
+            settings.Add(new(request.Bucket, BucketSetting.Ownership, OwnershipControls.Of(ownership)));
+            await RequireOwnershipLevelAsync(request);
+        }
+        var hasLock = request.Signed.Header("x-amz-bucket-object-lock-enabled") is "true" or "True";
+        if (hasLock)
+        {
+            S3Rights.Require(request, "PutBucketVersioning");
+            S3Rights.Require(request, "PutBucketObjectLockConfiguration");
+        }
+        await files.AskAsync<BucketCreated>(
+            new CreateBucket(request.Bucket) { HasLock = hasLock, Settings = [.. settings] }, request.Aborted);
+        request.Http.Response.Headers.Location = "/" + request.Bucket;
+    }
+
+    /// <summary>Accepts only the payer that every bucket has.</summary>
+    public async Task PutPayerAsync(S3Request request, Authenticated signed)
+    {
+        var root = SettingXml.Parse(await ReadAsync(request, signed), "RequestPaymentConfiguration");
+        if (root.Only("Payer").Word("Payer") != "BucketOwner")
+            throw SettingXml.NotOffered("a payer other than BucketOwner");
+        await files.AskAsync<BucketInfo>(new HeadBucket(request.Bucket), request.Aborted);
     }
 
     public async Task GetAsync(S3Request request, BucketDocument document)
@@ -74,7 +118,7 @@ sealed class S3BucketSettings(FilesClient files, Func<ServicesClient?> services)
             (_, var text) => Encoding.UTF8.GetBytes(text),
         };
         if (document.Setting == BucketSetting.Lifecycle)
-            request.Http.Response.Headers["x-amz-transition-default-minimum-object-size"] = "all_storage_classes_128K";
+            request.Http.Response.Headers[TransitionHeader] = TransitionSize;
         await S3Xml.SendAsync(
             request.Http, body, type: document.Setting == BucketSetting.Policy ? "application/json" : null);
     }
@@ -92,6 +136,10 @@ sealed class S3BucketSettings(FilesClient files, Func<ServicesClient?> services)
         var text = await ReadAsync(request, signed);
         if (document.Setting == BucketSetting.Versioning)
             text = StatusOf(text);
+        if (document.Setting == BucketSetting.Ownership)
+            await RequireOwnershipLevelAsync(request);
+        if (request.Signed.Header(TransitionHeader) is not ("" or TransitionSize) and var size)
+            throw SettingXml.NotOffered($"the minimum size for transitions {size}");
         if (document.Setting == BucketSetting.Policy)
             text = await BucketPolicies.PrepareAsync(text, request.Bucket, services(), request.Aborted);
         if (document.Setting == BucketSetting.Events)
@@ -105,6 +153,22 @@ sealed class S3BucketSettings(FilesClient files, Func<ServicesClient?> services)
     {
         await files.AskAsync<BucketSet>(new SetBucket(request.Bucket, document.Setting, null), request.Aborted);
         request.Http.Response.StatusCode = 204;
+    }
+
+    Task RequireOwnershipLevelAsync(S3Request request) => services()?.RequireLevelAsync(
+        ChainLevel.Deployments, "a bucket's object ownership", request.Aborted) ?? Task.CompletedTask;
+
+    /// <summary>Clients send the region that they sign for as the location, so any location is accepted.</summary>
+    static string TagsOfNewBucket(string configuration)
+    {
+        if (configuration.Length == 0)
+            return "";
+        var bytes = Encoding.UTF8.GetBytes(configuration);
+        if (S3Xml.Parse(bytes, bytes.Length).DocumentElement is not { LocalName: "CreateBucketConfiguration" } root)
+            throw SettingXml.Malformed("the root element must be CreateBucketConfiguration");
+        if ((root.Child("Bucket") ?? root.Child("Location")) is { HasChildNodes: true })
+            throw SettingXml.NotOffered("a directory bucket");
+        return root.Child("Tags") is { } tags ? TagList.Write(S3Tags.ReadSet(tags, TagList.BucketTagsMax)) : "";
     }
 
     static string StatusOf(string text)
@@ -123,15 +187,19 @@ sealed class S3BucketSettings(FilesClient files, Func<ServicesClient?> services)
         foreach (var rule in rules.DistinctBy(rule => rule.Queue))
         {
             var client = services() ?? throw SettingXml.NotOffered("a queue at this node");
-            var user = request.User ?? DataKeys.Root;
+            var user = request.Caller(via: "s3");
             var (kind, arn, action) = rule.Function is { } function
                 ? ("function", function.In(client.Account), FunctionArn.InvokeAction)
                 : ("queue", client.Account.Arn("sqs", rule.QueueName), "sqs:SendMessage");
             if (rule.Queue != arn)
                 throw SettingXml.Invalid($"{rule.Queue} is not a {kind} of this network");
             var resource = rule.Function?.ResourceIn(client.Account) ?? arn;
-            if (request.IsAnonymous || user.Denial(action, resource) is not null)
+            var isAllowed = !request.IsAnonymous && (rule.Function is null ? user.Denial(action, resource) is null
+                : await client.MayNotifyAsync(user.Requester, request.Bucket, rule.Function, request.Aborted));
+            if (!isAllowed)
                 throw new S3Exception(S3Error.Denied($"events to {resource} require {action} on it"));
+            if (rule.Function is null)
+                await BucketPolicies.RequireEventsAsync(client, user, request.Bucket, arn, request.Aborted);
             if (!bool.TryParse(request.Signed.Header("x-amz-skip-destination-validation"), out var skips) || !skips)
                 await TestAsync(request, client, user, rule);
         }

@@ -38,6 +38,8 @@ sealed class S3Encryption(DataKeys keys)
             DefaultEncryption.Plain => null,
             var other => throw new S3Exception(S3Error.NotImplemented($"server-side encryption {other}")),
         };
+        if (keyId is null && request.Signed.Header(ContextHeader).Length > 0)
+            throw new S3Exception(S3Error.InvalidArgument($"{ContextHeader} requires a KMS key"));
         return keyId is null ? begin : await keys.SealAsync(
             UserOf(request), keyId, begin, request.Signed.Header(ContextHeader), request.Aborted);
     }
@@ -58,5 +60,5 @@ sealed class S3Encryption(DataKeys keys)
 
     static Signer UserOf(S3Request request) => request.IsAnonymous
         ? throw new S3Exception(S3Error.Denied("an object encrypted with a KMS key requires a signed request"))
-        : request.User ?? DataKeys.Root;
+        : request.Caller(via: "s3");
 }

@@ -2,7 +2,9 @@ using System.Diagnostics;
 using System.Globalization;
 using Microsoft.AspNetCore.Http.Features;
 using QuilActors.Gateways.Files;
+using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Metrics;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using Yarp.ReverseProxy.Forwarder;
 
@@ -16,9 +18,6 @@ namespace QuilActors.Gateways.S3;
 /// <param name="Ended">Cancelled when the destination stops serving.</param>
 public sealed record S3Place(
     Func<HttpContext, Task<bool>>? Here, HttpMessageInvoker? Client, string Address, CancellationToken Ended);
-
-/// <summary>The address of a client, if it has one, and whether it speaks TLS.</summary>
-sealed record S3Origin(string? Address, bool IsSecure);
 
 /// <summary>Marks a relayed request that arrived on the apps' port.</summary>
 sealed class AppRequestFeature;
@@ -87,14 +86,8 @@ public sealed class S3Relay(
             http.Request.ContentLength = null;
         if (http.Request.Headers.Remove(Client, out var client)
             && client.ToString().Split(' ') is [var scheme, var from])
-            http.Features.Set(new S3Origin(from == "-" ? null : from, scheme == "https"));
+            http.Features.Set(new RequestContext(from == "-" ? null : from, scheme == "https"));
     }
-
-    /// <summary>The original client of a request, even a forwarded one. Client headers are never trusted for
-    /// this.</summary>
-    internal static S3Origin ClientOf(HttpContext http) => http.Features.Get<S3Origin>() ?? new S3Origin(
-        (http.Connection.RemoteIpAddress is { IsIPv4MappedToIPv6: true } mapped ? mapped.MapToIPv4()
-            : http.Connection.RemoteIpAddress)?.ToString(), http.Request.IsHttps);
 
     /// <summary>Answers one request.</summary>
     public async Task HandleAsync(HttpContext http)
@@ -230,7 +223,7 @@ public sealed class S3Relay(
                 if (_leftOut.Contains(name) || (values.Count > 1 && proxyRequest.Headers.Remove(name)))
                     proxyRequest.Headers.TryAddWithoutValidation(name, string.Join(',', values.AsEnumerable()));
             }
-            var (from, isSecure) = ClientOf(httpContext);
+            var (from, isSecure) = ClientContext.PeerOf(httpContext);
             proxyRequest.Headers.Remove(Client);
             proxyRequest.Headers.TryAddWithoutValidation(Client, $"{(isSecure ? "https" : "http")} {from ?? "-"}");
             proxyRequest.Headers.Remove(ForApp);

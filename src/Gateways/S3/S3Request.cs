@@ -40,6 +40,11 @@ sealed record S3Request(
 
     public string Id => Http.Response.Headers["x-amz-request-id"].ToString();
 
+    /// <summary>The user or the root key, with the context of this request.</summary>
+    /// <param name="via">Set for a call that S3 makes to another service.</param>
+    public Signer Caller(string? via = null) => (User ?? Signer.Root(""))
+        .From(Account, ClientContext.Of(Http) with { Via = via }, () => Now.UnixMilliseconds);
+
     public string Item(string name) => Query.GetValueOrDefault(name, "");
 
     /// <summary>A number in the query.</summary>
@@ -72,7 +77,7 @@ sealed record S3Request(
 
     /// <param name="kind">How the object is created: Put, Post or Copy.</param>
     public Cause Cause(string kind = "Put")
-        => new(kind, IsAnonymous ? "Anonymous" : User?.User ?? "root", S3Relay.ClientOf(Http).Address ?? "", Id);
+        => new(kind, IsAnonymous ? "Anonymous" : User?.User ?? "root", ClientContext.PeerOf(Http).SourceIp ?? "", Id);
 
     /// <summary>Adds the headers that a presigned URL carries in its query. Checksums are left out, since they are
     /// those of the empty body with which the URL was signed.</summary>

@@ -1,9 +1,9 @@
-using System.Globalization;
 using QuilActors.Gateways.Files;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Buckets;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 
@@ -33,9 +33,9 @@ sealed class S3Rights(FilesClient files)
         }
         if (request.Bucket == AppNames.Bucket && !request.IsAnonymous)
             await RequireNotReservedAsync(request);
-        await RequireAsync(request is { Action: "PutObject", Rules.Policy: not null }
+        await RequireAsync(request.Action == "PutObject"
+            && (request.Rules.Policy is not null || request.User is { Requester.HasConditions: true })
             ? await AsBegunAsync(request) : request);
-        await RequireOwnUploadAsync(request);
         return request;
     }
 
@@ -44,7 +44,7 @@ sealed class S3Rights(FilesClient files)
     public async ValueTask RequireAsync(S3Request request)
     {
         ObjectInfo? info = null;
-        if (request.Key.Length > 0 && request.Rules.Policy is { AsksTags: true })
+        if (request.Key.Length > 0 && AsksTags(request))
         {
             try
             {
@@ -65,7 +65,7 @@ sealed class S3Rights(FilesClient files)
         {
             var info = await files.AskAsync<ObjectInfo>(request.Head(), request.Aborted);
             // The object may have been replaced since it was authorised.
-            if (request.Rules.Policy is { AsksTags: true })
+            if (AsksTags(request))
                 Require(request, request.Action, info);
             return info;
         }
@@ -89,28 +89,31 @@ sealed class S3Rights(FilesClient files)
     {
         if (request is { Rules.Policy: null, User: null })
             return !request.IsAnonymous;
-        action = Versioned(request, action);
-        return request.Rules.Allows(OwnRuling(request, action), AccessOf(request, action, info));
+        return Decide(request, action, info).IsAllowed;
     }
 
     /// <summary>For a secondary action of an operation, which needs no Allow of its own.</summary>
     /// <exception cref="S3Exception">A policy denies it.</exception>
     public static void RequireNotDenied(S3Request request, string action, ObjectInfo? info = null)
     {
-        var versioned = Versioned(request, action);
-        if (OwnRuling(request, versioned) == Ruling.Deny
-            || request.Rules.Policy?.Judge(AccessOf(request, versioned, info)) == Ruling.Deny)
+        if (Decide(request, action, info).Ruling == Ruling.Deny)
             throw Denied(request, action);
     }
 
-    static AccessRequest AccessOf(S3Request request, string action, ObjectInfo? info)
+    static Decision Decide(S3Request request, string action, ObjectInfo? info)
+        => request.Rules.Decide(AccessOf(request, Versioned(request, action), info));
+
+    static PolicyRequest AccessOf(S3Request request, string action, ObjectInfo? info)
     {
-        var user = request.IsAnonymous ? null : request.User?.User ?? Call.Root;
-        return new AccessRequest(user, "s3:" + action, ResourceOf(request), key => ValueOf(request, key, info))
-        {
-            PredecessorDeleted = request.User?.PredecessorDeleted ?? 0,
-        };
+        var requester = request.Caller().Requester;
+        var keys = new RequestKeys(key => key.StartsWith("s3:", StringComparison.Ordinal)
+            && !ConditionKeys.IsOfPrincipal(key) ? RequestKeys.One(ValueOf(request, action, key, info)) : null);
+        return new PolicyRequest(request.IsAnonymous ? requester with { Principal = null } : requester,
+            "s3:" + action, ResourceOf(request), keys);
     }
+
+    static bool AsksTags(S3Request request)
+        => request.Rules.Policy is { AsksTags: true } || request.User?.Requester.Uses(BucketPolicy.TagKey) == true;
 
     static bool IsAbsent(FilesException failed)
         => failed.Error is FilesError.NoSuchKey or FilesError.NoSuchVersion or FilesError.IsMarker;
@@ -123,6 +126,7 @@ sealed class S3Rights(FilesClient files)
         "ListMultipartUploads" => "ListBucketMultipartUploads",
         "ListParts" => "ListMultipartUploadParts",
         "DeleteObjects" => "DeleteObject",
+        "DeleteBucketOwnershipControls" => "PutBucketOwnershipControls",
         "DeleteBucketCors" => "PutBucketCors",
         "DeleteBucketTagging" => "PutBucketTagging",
         "DeleteLifecycleConfiguration" => "PutLifecycleConfiguration",
@@ -145,29 +149,21 @@ sealed class S3Rights(FilesClient files)
         => BucketPolicy.ArnOf(request.Bucket.Length == 0 ? "*" : request.Bucket, request.Key);
 
     static Ruling OwnRuling(S3Request request, string action) => request.IsAnonymous ? Ruling.Silent
-        : request.User?.Judge("s3:" + action, ResourceOf(request)) ?? Ruling.Allow;
+        : request.User is null ? Ruling.Allow : PolicyEngine.JudgeOwn(AccessOf(request, action, null)).Ruling;
 
     static S3Exception Denied(S3Request request, string action) => new(S3Error.Denied(
         request.IsAnonymous ? "the request is not signed, and no policy of the bucket allows it"
+            : request is { User: null, Rules.Policy.Rules.Fault: { } fault } ? fault
             : request is { Rules.Policy: null, User: { } user }
                 ? Policy.Denial(user.User, "s3:" + Versioned(request, action), ResourceOf(request))
             : $"the policies do not allow s3:{Versioned(request, action)} on {ResourceOf(request)}"));
 
-    static string? ValueOf(S3Request request, string key, ObjectInfo? info) => key switch
+    static string? ValueOf(S3Request request, string action, string key, ObjectInfo? info) => key switch
     {
-        "aws:sourceip" => S3Relay.ClientOf(request.Http).Address,
-        "aws:securetransport" => S3Relay.ClientOf(request.Http).IsSecure ? "true" : "false",
-        "aws:referer" => request.Http.Request.Headers.Referer,
-        "aws:useragent" => request.Http.Request.Headers.UserAgent,
-        "aws:currenttime" => IsoTime.Write(request.Now),
-        "aws:epochtime" => (request.Now.UnixMilliseconds / 1000).ToString(CultureInfo.InvariantCulture),
-        "aws:username" => request.User?.User,
-        "aws:principalaccount" => request.IsAnonymous ? "anonymous" : request.Account,
-        "aws:principalarn" => request.IsAnonymous ? null
-            : $"arn:aws:iam::{request.Account}:{(request.User is { } user ? "user/" + user.User : "root")}",
         "s3:versionid" => request.Query.GetValueOrDefault("versionId"),
-        "s3:prefix" or "s3:delimiter" or "s3:max-keys"
-            => request.Key.Length > 0 ? null : request.Query.GetValueOrDefault(key[3..]),
+        // Other operations ignore these parameters, so they must not meet a condition with them.
+        "s3:prefix" or "s3:delimiter" or "s3:max-keys" => action.StartsWith("ListBucket", StringComparison.Ordinal)
+            ? request.Query.GetValueOrDefault(key[3..]) : null,
         _ when key.StartsWith(BucketPolicy.TagKey, StringComparison.Ordinal) => info is null ? null
             : S3Tags.Of(info).FirstOrDefault(tag => tag.Key == key[BucketPolicy.TagKey.Length..]).Value,
         _ => request.Signed.Headers.GetValueOrDefault(key[3..]),
@@ -195,7 +191,7 @@ sealed class S3Rights(FilesClient files)
         }
     }
 
-    /// <summary>Adds the upload's encryption headers, which parts and completions omit but a policy may test.</summary>
+    /// <summary>Adds the upload's encryption and storage class, which parts omit but a policy may test.</summary>
     async Task<S3Request> AsBegunAsync(S3Request request)
     {
         if (!Bytes32.TryParse(request.Item("uploadId"), out var id))
@@ -206,28 +202,13 @@ sealed class S3Rights(FilesClient files)
             var headers = request.Signed.Headers.ToDictionary();
             foreach (var (name, value) in S3Encryption.HeadersOf(upload.Metadata))
                 headers[name] = value;
+            if (StorageClass.Named(upload.Metadata) is { } storageClass)
+                headers[StorageClass.Header] = storageClass;
             return request with { Signed = request.Signed with { Headers = headers } };
         }
         catch (FilesException over) when (over.Error == FilesError.NoSuchUpload)
         {
             return request;
-        }
-    }
-
-    /// <summary>An upload is found by id but permissions apply to keys, so both must name the same object.</summary>
-    async Task RequireOwnUploadAsync(S3Request request)
-    {
-        if (request is { User: null, IsAnonymous: false } || !Bytes32.TryParse(request.Item("uploadId"), out var id))
-            return;
-        try
-        {
-            var upload = await files.AskAsync<PartList>(new ListParts(id, 0, 0), request.Aborted);
-            if ((upload.Bucket, upload.Key) != (request.Bucket, request.Key))
-                throw new S3Exception(new S3Error("NoSuchUpload", 404, "the upload belongs to another key"));
-        }
-        catch (FilesException over) when (over.Error == FilesError.NoSuchUpload && request.Method == "POST")
-        {
-            // A completion that is repeated gets its answer again, and changes nothing.
         }
     }
 }

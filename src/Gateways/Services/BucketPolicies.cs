@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
@@ -7,7 +9,7 @@ namespace QuilActors.Gateways.Services;
 static class BucketPolicies
 {
     /// <summary>Validates a client's document and returns the <see cref="StoredPolicy"/> for it. Only a policy that
-    /// favors named users needs the table.</summary>
+    /// favors named users or depends on the chain level needs the table.</summary>
     /// <exception cref="Refusal">It is invalid, or the table is unavailable.</exception>
     public static async Task<string> PrepareAsync(
         string document, string bucket, ServicesClient? services, CancellationToken cancel)
@@ -15,7 +17,24 @@ static class BucketPolicies
         var (policy, account) = (BucketPolicy.Parse(document, bucket), services?.Account.Number ?? "");
         policy.RequireAccount(account);
         DenyCheck.Require(policy.Rules.Statements, account, "MalformedPolicy");
-        return services is not null && policy.Rules.All.Exists(rule => rule.Favors && rule.NamedUsers.Any())
+        if (services is null)
+            return document;
+        // An earlier program would treat a policy that it cannot parse as absent.
+        if (policy.Rules.NewFeature is { } feature)
+            await services.RequireLevelAsync(ChainLevel.Deployments, feature, cancel);
+        return policy.Rules.Statements.Any(one => one.Principals is { Favors: true } set && set.Named.Any())
             ? new StoredPolicy(document, await services.AccessVersionAsync(cancel)).Encode() : document;
+    }
+
+    /// <inheritdoc cref="QueuePolicies.RequireEventsNotDenied"/>
+    public static async Task RequireEventsAsync(
+        ServicesClient services, Signer user, string bucket, string queueArn, CancellationToken cancel)
+    {
+        var input = Answer.Utf8(new JsonObject { ["Queue"] = queueArn, ["Bucket"] = BucketPolicy.ArnOf(bucket) });
+        var answer = await services.AskAsync(
+            ServicesClient.CallOf(user, Call.Inner, QueuePolicies.CheckEvents, input), cancel);
+        // A leader that lacks this operation has no queue policies.
+        if (answer.Code != Refusal.NoAction)
+            answer.Open();
     }
 }

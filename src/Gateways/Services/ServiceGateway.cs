@@ -58,6 +58,7 @@ sealed class ServiceGateway(
             var signer = rootKeys.Secret(claim.AccessKeyId) is { } secret ? Signer.Root(secret)
                 : await services.FindAsync(claim.AccessKeyId, request.Aborted)
                     ?? throw RefusalOf(KeySecret.Unknown(claim.AccessKeyId));
+            signer = signer.From(http, services.Account, time);
             var route = service == "lambda" ? LambdaRoute.Of(request) : null;
             using var pass = await AdmissionOf(http.Request, route).EnterAsync(claim.AccessKeyId, request.Aborted)
                 ?? throw new Refusal(Refusal.Unavailable, "too many requests are waiting; try again");

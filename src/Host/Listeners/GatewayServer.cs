@@ -8,6 +8,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using QuilActors.Gateways.Admin;
+using QuilActors.Gateways.Http;
 using QuilActors.Gateways.S3;
 using QuilActors.Host.Listeners;
 
@@ -22,6 +23,8 @@ public sealed record GatewayListeners(IPEndPoint? Gateway, IPEndPoint Admin, str
 {
     /// <summary>The S3 endpoint's HTTPS listener; null for none.</summary>
     public GatewayTls? Tls { get; init; }
+
+    internal TrustedProxies Proxies { get; init; } = TrustedProxies.None;
 }
 
 /// <summary>The two HTTP servers of a node: S3 on the gateway port; dashboard, admin API, probes and metrics on the
@@ -46,6 +49,7 @@ public sealed class GatewayServer : IAsyncDisposable
         CancellationToken cancellation = default)
     {
         var s3App = listeners.Gateway is null ? null : BuildEdge(logs, listeners.Gateway, listeners.Tls);
+        s3App?.Use(listeners.Proxies.Before);
         s3App?.Run(listeners.Tls is not null && admin.Mqtt is { } mqtt ? mqtt.Before(s3.HandleAsync) : s3.HandleAsync);
         try
         {
@@ -53,6 +57,7 @@ public sealed class GatewayServer : IAsyncDisposable
                 await StartAsync(s3App, "gateway", AddressOf(listeners.Gateway!, listeners.Tls), cancellation);
             var adminPort = await AdminPort.StartAsync(listeners.Admin, listeners.Socket, app =>
             {
+                app.Use(listeners.Proxies.Before);
                 AdminGateway.MapQuilAdmin(app, admin, logs.CreateLogger<AdminGateway>());
                 Dashboard.Map(app);
             }, logs, cancellation);

@@ -36,7 +36,8 @@ public sealed class GatewayTls
     /// <summary>Sets X-Forwarded-Proto, so that the scheme survives forwarding to another machine.</summary>
     internal static void ForwardScheme(WebApplication app) => app.Use((http, next) =>
     {
-        if (http.Request.IsHttps)
+        // A proxy may use TLS although its client does not.
+        if (http.Request.IsHttps && !http.Request.Headers.ContainsKey("X-Forwarded-Proto"))
             http.Request.Headers["X-Forwarded-Proto"] = Uri.UriSchemeHttps;
         return next(http);
     });

@@ -2,8 +2,10 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Mqtt;
 using QuilActors.Protocols.Os.Mqtt;
+using QuilActors.Protocols.Services;
 
 namespace QuilActors.Host.Listeners;
 
@@ -86,7 +88,9 @@ sealed class MqttPort : IAsyncDisposable
             await using var secure = _tls is null ? null : new SslStream(stream);
             if (secure is not null && !await TryShakeHandsAsync(secure, stop))
                 return;
-            await gateway.ServeAsync(secure ?? (Stream)stream, async cancel =>
+            var origin = new RequestContext(
+                ClientContext.TextOf((socket.RemoteEndPoint as IPEndPoint)?.Address), IsSecure: secure is not null);
+            await gateway.ServeAsync(secure ?? (Stream)stream, isAdmin: false, origin, async cancel =>
             {
                 if (secure is not null)
                     await secure.ShutdownAsync().WaitAsync(cancel);

@@ -41,13 +41,13 @@ static class AppsReader
             : new IPEndPoint(IPAddress.Loopback, port);
     }
 
-    static string? Domain(HoconReader c, SettingsProblems problems)
+    public static string? Domain(HoconReader c, SettingsProblems problems, string example = "apps.example")
     {
         if (c.TextOrNull("domain") is not { } text)
             return null;
         var domain = text.Trim().TrimStart('*').Trim('.').ToLowerInvariant();
         if (Uri.CheckHostName(domain) != UriHostNameType.Dns || !System.Text.Ascii.IsValid(domain))
-            problems.Add($"{c.FullPath}.domain", $"'{text}' must be a domain name in ASCII, such as apps.example");
+            problems.Add($"{c.FullPath}.domain", $"'{text}' must be a domain name in ASCII, such as {example}");
         return domain;
     }
 

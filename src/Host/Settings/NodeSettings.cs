@@ -152,6 +152,11 @@ public sealed record GatewaySettings(IPEndPoint Listen, TlsSettings? Tls = null)
     internal string? Region { get; init; }
 
     internal bool AcceptsSignatureV2 { get; init; } = true;
+
+    internal IReadOnlyList<IPNetwork> TrustedProxies { get; init; } = [];
+
+    /// <summary>Host names below it are buckets. In lower case; null for none.</summary>
+    internal string? Domain { get; init; }
 }
 
 /// <param name="CertificateFile">PEM with the chain; null uses a certificate from the local CA.</param>

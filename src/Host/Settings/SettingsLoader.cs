@@ -190,11 +190,24 @@ public static class SettingsLoader
         {
             Region = c.TextOrNull("region"),
             AcceptsSignatureV2 = c.Bool("signature-v2"),
+            TrustedProxies = [.. ReadProxies(c, problems)],
+            Domain = AppsReader.Domain(c, problems, "s3.example"),
         };
         if (settings.Region is { } region && !Protocols.Os.Services.Input.IsName(region, 64, "-_"))
             problems.Add($"{c.FullPath}.region", $"'{region}' must be a name such as eu-central-1, or null");
         c.Done();
         return settings;
+    }
+
+    static IEnumerable<IPNetwork> ReadProxies(HoconReader c, SettingsProblems problems)
+    {
+        foreach (var text in c.TextList("trusted-proxies"))
+        {
+            if (Protocols.Services.Access.PolicyCondition.NetworkOf(text) is { } network)
+                yield return network;
+            else
+                problems.Add($"{c.FullPath}.trusted-proxies", $"'{text}' must be like 10.0.0.5 or 10.0.0.0/24");
+        }
     }
 
     static TlsSettings? ReadTls(HoconReader c, SettingsProblems problems)

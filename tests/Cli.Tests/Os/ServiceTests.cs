@@ -26,6 +26,11 @@ public sealed class ServiceTests(RunningNetwork network, Xunit.Abstractions.ITes
 
     [ClientFact(Boto3)]
     [Trait("speed", "slow")]
+    public Task Policies_see_the_context_of_real_requests()
+        => RunAsync("python3", [Script("conditions.py"), $"http://127.0.0.1:{Layout.Nodes[0].AdminPort}", .. Gateways]);
+
+    [ClientFact(Boto3)]
+    [Trait("speed", "slow")]
     public Task Boto3_does_the_everyday_work() => RunAsync("python3", [Script("everyday.py"), "boto3", .. Gateways]);
 
     [ClientFact(Boto3)]

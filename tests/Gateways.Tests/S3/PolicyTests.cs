@@ -52,6 +52,17 @@ public sealed class PolicyTests : DocsBucketTests
     }
 
     [Fact]
+    public async Task Only_a_listing_can_meet_a_condition_on_the_prefix()
+    {
+        await Client.XmlAsync("PUT", "/docs?policy", """
+            {"Statement":{"Effect":"Allow","Principal":"*","Action":"s3:*","Resource":"arn:aws:s3:::docs",
+            "Condition":{"StringEquals":{"s3:prefix":"open"}}}}
+            """);
+        Assert.Equal(200, await UnsignedAsync("GET", "/docs?prefix=open"));
+        Assert.Equal(403, await UnsignedAsync("DELETE", "/docs?prefix=open"));
+    }
+
+    [Fact]
     public async Task A_condition_sees_the_address_of_the_client_and_the_tags_of_the_object()
     {
         await Client.TryAsync("PUT", "/docs/a", [1], ("x-amz-tagging", "Open=yes"));

@@ -7,6 +7,7 @@ using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Buckets;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;
 
@@ -115,7 +116,7 @@ sealed class ObjectAccess(FilesClient files, ServicesClient services, BlockBuffe
         if (key is not null && !ObjectRules.IsKey(key))
             throw Input.Wrong("a key", $"1 to {ObjectRules.KeyBytesMax} bytes, including any prefix");
         var (http, none) = (new DefaultHttpContext(), FilesLimits.NoNotes);
-        http.Features.Set(new S3Origin(null, IsSecure: true));
+        http.Features.Set(RequestContext.Internal);
         return new S3Request(http, new SignedRequest("", "", "", none), none, bucket, key ?? "")
         {
             User = user.User == Call.Root ? null : user,

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
+using QuilActors.Gateways.Http;
 using QuilActors.Gateways.S3;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Apps;
@@ -43,7 +44,7 @@ static class HttpEvent
             json.WriteString("kind"u8, "http"u8);
             json.WriteString("method"u8, request.Method);
             json.WriteString("url"u8, $"{scheme}://{request.Headers.Host.ToString()}{S3Request.TargetOf(http)}");
-            if (S3Relay.ClientOf(http).Address is { } address)
+            if (ClientContext.PeerOf(http).SourceIp is { } address)
                 json.WriteString("clientIp"u8, address);
             WriteHeaders(json, request.Headers, isPublic);
             json.WriteEndObject();

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using QuilActors.Gateways.Http;
 using QuilActors.Gateways.S3;
 using QuilActors.Gateways.Services;
 using QuilActors.Gateways.SigV4;
@@ -25,7 +26,7 @@ sealed class PrivateAppGuard(ServicesClient services, IAccessKeys rootKeys, Time
             throw AppHttpError.Denied($"the app is private: sign the request with SigV4 for the service {Service}, "
                 + "or set http.public = true in app.conf");
         }
-        var signer = await AuthorizeAsync(claim.AccessKeyId, app, request.Aborted);
+        var signer = await AuthorizeAsync(http, claim.AccessKeyId, app, request.Aborted);
         var declared = request.Signed.Headers.GetValueOrDefault(HashHeader)
             ?? request.Query.GetValueOrDefault("X-Amz-Content-Sha256");
         if (declared is not null)
@@ -47,12 +48,13 @@ sealed class PrivateAppGuard(ServicesClient services, IAccessKeys rootKeys, Time
 
     static AppHttpError ErrorOf(AuthFailure failure) => new(403, $"{failure.Error}", failure.Message);
 
-    async Task<Signer> AuthorizeAsync(string keyId, DeployedApp app, CancellationToken cancel)
+    async Task<Signer> AuthorizeAsync(HttpContext http, string keyId, DeployedApp app, CancellationToken cancel)
     {
         var arn = AppNames.Arn(services.Account, app.Manifest.FunctionName);
         var signer = rootKeys.Secret(keyId) is { } secret ? Signer.Root(secret)
             : await services.FindAsync(keyId, cancel) ?? throw ErrorOf(KeySecret.Unknown(keyId));
-        return signer.Denial(Action, arn) is null
+        var caller = signer.From(http, services.Account, time).Requester;
+        return await services.MayInvokeAsync(caller, new(app.Manifest.FunctionName), Action, cancel)
             ? signer
             : throw AppHttpError.Denied($"the key's user needs the permission {Action} on {arn}");
     }

@@ -1,0 +1,29 @@
+using System.Net;
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
+
+namespace QuilActors.Gateways.Http;
+
+/// <summary>Finds out where an HTTP request comes from.</summary>
+static class ClientContext
+{
+    /// <summary>The context for policy conditions.</summary>
+    public static RequestContext Of(HttpContext http) => PeerOf(http) with
+    {
+        UserAgent = http.Request.Headers.UserAgent,
+        Referer = http.Request.Headers.Referer,
+    };
+
+    /// <summary>The signer as the maker of this request.</summary>
+    public static Signer From(this Signer signer, HttpContext http, Account account, TimeProvider time)
+        => signer.From(account.Number, Of(http), () => time.GetUtcNow().ToUnixTimeMilliseconds());
+
+    /// <summary>The client's address and transport. They are those of the connection, unless another machine of the
+    /// node or one of the <see cref="TrustedProxies"/> has reported them.</summary>
+    public static RequestContext PeerOf(HttpContext http) => http.Features.Get<RequestContext>()
+        ?? new RequestContext(TextOf(http.Connection.RemoteIpAddress), http.Request.IsHttps);
+
+    public static string? TextOf(IPAddress? address)
+        => (address is { IsIPv4MappedToIPv6: true } ? address.MapToIPv4() : address)?.ToString();
+}
