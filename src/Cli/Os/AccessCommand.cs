@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Cli.Os;
 
@@ -27,7 +28,8 @@ sealed class AccessCommand(CliContext context) : ServiceCommand(context, "iam")
             Of("ls", "List users with their keys and policies", run => run.ListAsync("DescribeUsers", "Users",
                 Column("USER", "UserName"), new("KEYS", user => string.Join(", ",
                     ServiceRun.Items(user["Keys"]).Select(one => $"{one["AccessKeyId"]} {one["Status"]}"))),
-                Column("POLICIES", "Policies"))),
+                Column("POLICIES", "Policies"), Column("ATTACHED", "AttachedPolicies"), Column("GROUPS", "Groups"))),
+            Explain(),
             Of("revoke", "Delete an access key", run => run.DoAsync(
                 "DeleteAccessKey", new() { ["AccessKeyId"] = run.Get(key) }, "it fails everywhere within 3 s"), key),
             Of("rm", "Delete a user with all its keys and policies", RemoveAsync, _user));
@@ -35,6 +37,23 @@ sealed class AccessCommand(CliContext context) : ServiceCommand(context, "iam")
 
     static CliException WrongRights() => new(ExitCode.Usage, "Usage", "give exactly one of --policy and --allow",
         "--policy FILE, or --allow ACTIONS with or without --on ARN");
+
+    Command Explain()
+    {
+        var principal = Word("principal", "user name, role/NAME, root, anonymous, or a service principal");
+        var action = Word("action", "action, e.g. s3:GetObject");
+        var resource = Word("resource", "ARN or its last field, e.g. BUCKET/KEY, QUEUE, alias/NAME or topic/NAME");
+        var values = new Option<string[]>("--context")
+        { Description = "condition key of the request, e.g. aws:SourceIp=192.0.2.1; may be repeated" };
+        return Of("explain", "Show whether a request would be allowed, and which statement decides", async run
+            => run.Show(await run.CallAsync(AccessQuestion.Operation, new()
+            {
+                ["Principal"] = run.Get(principal),
+                ["Action"] = run.Get(action),
+                ["Resource"] = run.Get(resource),
+                ["Context"] = (run.Get(values) ?? []).ToJson(pair => pair),
+            })), principal, action, resource, values);
+    }
 
     JsonObject In(ServiceRun run, JsonObject input)
     {
@@ -71,7 +90,7 @@ sealed class AccessCommand(CliContext context) : ServiceCommand(context, "iam")
         }
         catch (Refusal wrong)
         {
-            throw new CliException(ExitCode.Usage, wrong.Code, wrong.Message, "see docs/SERVICES.md");
+            throw new CliException(ExitCode.Usage, wrong.Code, wrong.Message, "see docs/POLICIES.md");
         }
     }
 
@@ -99,6 +118,23 @@ sealed class AccessCommand(CliContext context) : ServiceCommand(context, "iam")
             await run.CallAsync("DeleteAccessKey", key.AsObject());
         foreach (var name in ServiceRun.Items((await run.CallAsync("ListUserPolicies", In(run, [])))["PolicyNames"]))
             await run.CallAsync("DeleteUserPolicy", In(run, new() { ["PolicyName"] = $"{name}" }));
+        foreach (var group in await ListIfOfferedAsync(run, "ListGroupsForUser", "Groups"))
+            await run.CallAsync("RemoveUserFromGroup", In(run, new() { ["GroupName"] = $"{group["GroupName"]}" }));
+        foreach (var policy in await ListIfOfferedAsync(run, "ListAttachedUserPolicies", "AttachedPolicies"))
+            await run.CallAsync("DetachUserPolicy", In(run, new() { ["PolicyArn"] = $"{policy["PolicyArn"]}" }));
         await run.DoAsync("DeleteUser", In(run, []), "deleted");
+    }
+
+    /// <summary>A leader of an earlier release has neither groups nor managed policies.</summary>
+    async Task<List<JsonNode>> ListIfOfferedAsync(ServiceRun run, string action, string field)
+    {
+        try
+        {
+            return await run.AllAsync(action, field, In(run, []));
+        }
+        catch (CliException refused) when (refused.Message == Refusal.UnknownAction(action).Message)
+        {
+            return [];
+        }
     }
 }

@@ -1,13 +1,15 @@
+using QuilActors.Gateways.Files;
 using QuilActors.Gateways.Http;
 using QuilActors.Gateways.Services;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Gateways.Admin;
 
 /// <summary>The admin API route for the services, with root permissions. Requests and responses use each service's own
 /// JSON.</summary>
-sealed class ServiceEndpoints(ServicesClient? services) : ICommandPalette
+sealed class ServiceEndpoints(ServicesClient? services, FilesClient files) : ICommandPalette
 {
     public string Name => "os";
 
@@ -16,11 +18,13 @@ sealed class ServiceEndpoints(ServicesClient? services) : ICommandPalette
 
     async Task CallAsync(HttpContext http)
     {
-        var route = http.Request.RouteValues;
+        var (service, action) = ($"{http.Request.RouteValues["service"]}", $"{http.Request.RouteValues["action"]}");
         try
         {
-            var output = await services!.RunAsync(Signer.Root(""), $"{route["service"]}", $"{route["action"]}", "",
-                await ServiceGateway.ReadAsync(http.Request, http.RequestAborted), http.RequestAborted);
+            var input = await ServiceGateway.ReadAsync(http.Request, http.RequestAborted);
+            var output = (service, action) is ("iam", AccessQuestion.Operation)
+                ? await new AccessExplainer(services!, files).ExplainAsync(input, http.RequestAborted)
+                : await services!.RunAsync(Signer.Root(""), service, action, "", input, http.RequestAborted);
             http.Response.ContentType = "application/json; charset=utf-8";
             http.Response.Headers.CacheControl = "no-store";
             await http.Response.Body.WriteAsync(output, http.RequestAborted);

@@ -48,6 +48,8 @@ static class ServiceDispatcher
             (Call.Inner, Users.GetVersion) => new() { ["Version"] = Users.Version(tx) },
             (Call.Inner, Signer.Find) => Principals.FindSigner(tx, input.Required("AccessKeyId")),
             (Call.Inner, TableTransaction.GetLevel) => new() { ["Level"] = tx.Level },
+            (Call.Inner, AccessQuestion.Operation) => AccessExplanation.Run(tx, input),
+            (Call.Inner, QueuePolicies.CheckEvents) => QueuePolicies.RequireEventsNotDenied(tx, input),
             (Call.Inner, nameof(Resources.Pending)) => Resources.ListPending(tx),
             (Call.Inner, nameof(Resources.Done)) => Resources.Forget(tx, input),
             (Call.Inner, nameof(TableRead.Where)) => TableRead.Tell(tx),
