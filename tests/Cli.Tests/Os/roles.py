@@ -53,7 +53,8 @@ user = iam.create_user(UserName=name, Tags=tags)["User"]
 assert iam.get_user(UserName=name)["User"]["Tags"] == tags
 role = iam.create_role(RoleName=name, AssumeRolePolicyDocument=allow(
     Principal={"AWS": user["Arn"]}, Action="sts:AssumeRole"))["Role"]
-iam.put_role_policy(RoleName=name, PolicyName="p", PolicyDocument=allow(Action="s3:*", Resource=f"arn:aws:s3:::{name}*"))
+iam.put_role_policy(RoleName=name, PolicyName="p",
+                    PolicyDocument=allow(Action="s3:*", Resource=f"arn:aws:s3:::{name}*"))
 iam.attach_role_policy(RoleName=name, PolicyArn="arn:aws:iam::aws:policy/ReadOnlyAccess")
 sts = client("sts", 1, iam.create_access_key(UserName=name)["AccessKey"])
 assumed = sts.assume_role(RoleArn=role["Arn"], RoleSessionName="s" * 64)

@@ -98,6 +98,22 @@ public sealed class IamTests
     }
 
     [Fact]
+    public void A_renamed_user_stays_denied_by_a_resource_policy()
+    {
+        _ann.Put("Allow", "*").Open();
+        var denial = $$"""
+            {"Statement":[{"Principal":{"AWS":"{{_iam.World.Account.Arn("iam", "user/ann")}}"},
+                           "Effect":"Deny","Action":"sqs:PurgeQueue"}]}
+            """;
+        var sqs = _iam with { Service = "sqs" };
+        sqs.Do("CreateQueue", new { QueueName = "q", Attributes = new { Policy = denial } });
+        _iam.Do("UpdateUser", new { UserName, NewUserName = "anna" });
+        (sqs with { User = "anna" }).Do("ReceiveMessage", new { QueueUrl = "q" });
+        (sqs with { User = "anna" }).Refuses(Refusal.Denied, "PurgeQueue", new { QueueUrl = "q" });
+        Assert.Equal([UserName], FindSigner().Principal.FormerNames);
+    }
+
+    [Fact]
     public void A_user_whose_schedule_would_stop_is_not_renamed()
     {
         _ann.Put("Allow", "*").Open();

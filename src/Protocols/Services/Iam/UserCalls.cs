@@ -7,6 +7,8 @@ namespace QuilActors.Protocols.Services.Iam;
 /// <summary>The operations on users.</summary>
 sealed class UserCalls(IamCall call) : IdentityCalls<UserRow>(call, Users.Table)
 {
+    const int RenamesMax = 20;
+
     /// <summary>Null for any other operation.</summary>
     public JsonObject? Run() => Request.Action switch
     {
@@ -61,6 +63,9 @@ sealed class UserCalls(IamCall call) : IdentityCalls<UserRow>(call, Users.Table)
         var renamed = Renamed(user);
         if (renamed.Name == user.Name)
             return Save(renamed);
+        Request.RequireLevel("renaming a user");
+        if (user.FormerNames?.Length >= RenamesMax)
+            throw new Refusal(Refusal.OverLimit, $"a user can be renamed at most {RenamesMax} times; create a new one");
         if (Dependents.BoundToName(Tx, user) is { } bound)
             throw new Refusal(Refusal.Invalid, $"the user {user.Name} cannot be renamed while it owns {bound}");
         Move(user, renamed.Name);
@@ -70,6 +75,7 @@ sealed class UserCalls(IamCall call) : IdentityCalls<UserRow>(call, Users.Table)
         // Users of earlier releases share the serial 0, which could match the rows of the name's previous owner.
         return Save(renamed with
         {
+            FormerNames = [.. user.FormerNames ?? [], user.Name],
             Serial = Users.Version(Tx) + 1,
             PredecessorDeleted = Table.TakeTombstone(Tx, renamed.Name),
         });
