@@ -37,7 +37,7 @@ sealed class OsSuite : IBenchSuite
             () => Journal(Clients), () => Journal(1));
         BenchResult grouped = new("journal-64", rates[2], "events/s"), single = new("journal-1", rates[3], "events/s");
         note("messages");
-        var messages = Messaging(layout, note);
+        var messages = MqttSuite.Compare(layout, note);
         note("keys");
         return
         [
@@ -55,24 +55,6 @@ sealed class OsSuite : IBenchSuite
 
         double Journal(int together) => RawSqlite.Write(
             Path.Combine(network.Folder, $"{Guid.NewGuid()}.db"), together, 100 * together, 1, new byte[BodyBytes]);
-    }
-
-    /// <summary>Publishers at one node and subscribers at another; mosquitto has neither replicas nor a disk.</summary>
-    static BenchResult[] Messaging(DevnetLayout layout, Action<string> note)
-    {
-        var key = AccessKey.Read(layout.AccessKeyFile);
-        double Ours(TimeSpan length) => MqttLoad.Rate(layout.Nodes[0].MqttPort, layout.Nodes[1].MqttPort, key, length);
-        Ours(Watch);
-        using var other = Mosquitto.Start(layout.Home);
-        if (other is null)
-        {
-            note("mosquitto is not installed, so there is nothing to compare with");
-            return [new BenchResult("mqtt-qos1", Ours(Rounds * Slice), "messages/s")];
-        }
-        var rates = Interleaved.Rates(
-            Rounds, () => Ours(Slice), () => MqttLoad.Rate(other.Port, other.Port, key, Slice));
-        var theirs = new BenchResult("mosquitto-qos1", rates[1], "messages/s");
-        return [new BenchResult("mqtt-qos1", rates[0], theirs.Unit).To(theirs), theirs];
     }
 
     /// <summary>The library signs on all processors, as the node may.</summary>

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Akka.Event;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Services;
 using QuilActors.Actors.Systems;
@@ -14,7 +15,10 @@ namespace QuilActors.Actors.Os.Services;
 /// <param name="RootSecret">Returns the secret for a root access key id, otherwise null.</param>
 /// <param name="Dropped">Counts messages by reason.</param>
 [Secret]
-public sealed record FindHub(Func<string, string?> RootSecret, Counter<long> Dropped);
+public sealed record FindHub(Func<string, string?> RootSecret, Counter<long> Dropped)
+{
+    internal int SubscriptionsMax { get; init; } = MqttLimits.SubscriptionsMax;
+}
 
 /// <param name="Hub">Null during the backoff after a failure.</param>
 public sealed record HubFound(IActorRef? Hub) : IDeadLetterSuppression;
@@ -38,6 +42,7 @@ public sealed record LineClosed(IClientLine Line) : IDeadLetterSuppression;
 sealed class HubActor : ReceiveActor, IWithTimers, IInspectable, IHubOutput
 {
     readonly Hub _hub;
+    readonly LevelStatus _level = LevelStatus.Of(Context.System);
     readonly Counter<long> _dropped;
     readonly Dictionary<long, MakeCall> _calls = [];
     bool _isFlushAsked, _isTicking;
@@ -45,7 +50,10 @@ sealed class HubActor : ReceiveActor, IWithTimers, IInspectable, IHubOutput
     HubActor(ServicesSettings settings, FindHub found)
     {
         _dropped = found.Dropped;
-        _hub = new Hub(settings.Account, found.RootSecret, settings.Ports.RandomBytes.Invoke, this);
+        _hub = new Hub(settings.Account, found.RootSecret, settings.Ports.RandomBytes.Invoke, this)
+        {
+            SubscriptionsMax = found.SubscriptionsMax,
+        };
         Input<LineOpened>(opened =>
         {
             Sender.Tell(opened);
@@ -98,15 +106,20 @@ sealed class HubActor : ReceiveActor, IWithTimers, IInspectable, IHubOutput
     /// <summary>The flush message queues after everything in the mailbox, which therefore forms one batch.</summary>
     void Input<T>(Action<T> take) => Receive<T>(message =>
     {
+        SetTimeAndLevel();
         take(message);
         if (!_isFlushAsked)
             Self.Tell(new FlushDue());
         _isFlushAsked = true;
     });
 
+    void SetTimeAndLevel() => (_hub.Now, _hub.Steady, _hub.Level)
+        = (Clock.Agreed(Context.System), Context.System.Scheduler.MonotonicClock, _level.Level);
+
     void Flush()
     {
         _isFlushAsked = false;
+        SetTimeAndLevel();
         _hub.Flush();
         if (_isTicking != _hub.IsIdle)
             return;

@@ -66,7 +66,7 @@ sealed class MqttEndpoints(MqttGateway? gateway) : ICommandPalette
         }
         using var socket = await http.WebSockets.AcceptWebSocketAsync(SubProtocol);
         await using var stream = WebSocketStream.Create(socket, WebSocketMessageType.Binary);
-        await gateway!.ServeAsync(stream, isAdmin,
+        await gateway!.ServeAsync(stream, isAdmin, ClientContext.PeerOf(http),
             cancel => socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, cancel),
             http.RequestServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping);
     }

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using Akka.Actor;
 using QuilActors.Actors.Os.Services;
 using QuilActors.Gateways.SigV4;
+using QuilActors.Protocols.Services;
 
 namespace QuilActors.Gateways.Mqtt;
 
@@ -19,6 +20,12 @@ public sealed class MqttGateway(IActorRef os, IAccessKeys rootKeys, Meter meter,
 
     internal IReadOnlyList<string> Origins => origins;
 
+    internal int SubscriptionsMax
+    {
+        get => _find.SubscriptionsMax;
+        init => _find = _find with { SubscriptionsMax = value };
+    }
+
     /// <summary>Middleware that serves MQTT WebSockets and passes the rest to <paramref name="buckets"/>.</summary>
     public RequestDelegate Before(RequestDelegate buckets) => new MqttEndpoints(this).Before(buckets);
 
@@ -27,14 +34,14 @@ public sealed class MqttGateway(IActorRef os, IAccessKeys rootKeys, Meter meter,
     /// <param name="finish">Closes the sending side of the connection.</param>
     /// <param name="stop">The node stops.</param>
     public Task ServeAsync(Stream stream, Func<CancellationToken, Task> finish, CancellationToken stop)
-        => ServeAsync(stream, isAdmin: false, finish, stop);
+        => ServeAsync(stream, isAdmin: false, origin: null, finish, stop);
 
-    internal async Task ServeAsync(
-        Stream stream, bool isAdmin, Func<CancellationToken, Task> finish, CancellationToken stop)
+    internal async Task ServeAsync(Stream stream, bool isAdmin, RequestContext? origin,
+        Func<CancellationToken, Task> finish, CancellationToken stop)
     {
         if (await TryAskAsync<HubFound>(os, _find, stop) is not { Hub: { } hub })
             return;
-        var line = new MqttTransport(stream, hub, isAdmin);
+        var line = new MqttTransport(stream, hub, isAdmin, origin);
         if (await TryAskAsync<LineOpened>(hub, new LineOpened(line), stop) is null)
             line.Close();
         await line.RunAsync(finish, stop);

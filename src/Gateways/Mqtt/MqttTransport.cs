@@ -4,12 +4,15 @@ using System.Threading.Channels;
 using Akka.Actor;
 using QuilActors.Actors.Os.Services;
 using QuilActors.Protocols.Os.Mqtt;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Mqtt;
 
 namespace QuilActors.Gateways.Mqtt;
 
 /// <summary>Carries the bytes of one client to the hub and back. It reads only when the hub asks for more, and holds no
 /// buffer while the client is silent.</summary>
-sealed class MqttTransport(Stream stream, IActorRef hub, bool isAdmin) : IClientLine
+sealed class MqttTransport(Stream stream, IActorRef hub, bool isAdmin, RequestContext? origin)
+    : IClientLine, IHasOrigin
 {
     const int PieceBytes = 32 << 10;
 
@@ -23,6 +26,8 @@ sealed class MqttTransport(Stream stream, IActorRef hub, bool isAdmin) : IClient
     readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public bool IsAdmin => isAdmin;
+
+    public RequestContext? Origin => origin;
 
     public void Send(ReadOnlyMemory<byte> bytes) => _output.Writer.TryWrite(bytes);
 

@@ -1,6 +1,5 @@
-using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Mqtt;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Os.Table;
 using QuilActors.Protocols.Services.Access;
 
@@ -23,13 +22,21 @@ sealed class Broker(TableTransaction tx)
     readonly SortedSet<long> _changedSessions = [], _changedBacklogs = [];
     readonly List<(long Hub, Notice Notice)> _notices = [];
     readonly Dictionary<long, Notice> _open = [];
-    readonly Dictionary<(string, long), ClientRights> _rights = [];
+    readonly Dictionary<(long, RequestContext?), ClientRights> _rights = [];
+    readonly Dictionary<string, Principal?> _principals = [];
+    Session? _lastLinked;
     long? _counter;
     int _cost, _counted;
+    bool _mayHaveJobs = true;
 
     public TableTransaction Transaction => tx;
 
     public Rows Rows => tx.Rows;
+
+    public RouteCache Routes => field ??= new(tx);
+
+    /// <summary>No member runs a program from before chain level 3.</summary>
+    public bool IsUpgraded => tx.Level >= ChainLevel.Deployments;
 
     /// <summary>Messages that this transaction dropped from full backlogs.</summary>
     public int Overflowed { get; set; }
@@ -56,14 +63,23 @@ sealed class Broker(TableTransaction tx)
     public Session? Find(long id)
         => _sessions.TryGetValue(id, out var known) ? known : _sessions[id] = tx.Get<Session>(BrokerRows.Session(id));
 
+    /// <summary>The session of a connection, whose commands mostly come in runs.</summary>
+    public Session? AtLink(long hub, long link) => _lastLinked is { } last && (last.Hub, last.Link) == (hub, link)
+        ? last : _lastLinked = Find(tx.Get<long>(BrokerRows.Links(hub) + TableTransaction.Sorted(link)));
+
     /// <summary>A deleted user has none.</summary>
     public ClientRights RightsOf(Session session)
     {
-        var (user, serial) = (session.User, session.UserSerial);
-        if (_rights.TryGetValue((user, serial), out var known))
+        if (_rights.TryGetValue((session.Id, session.Origin), out var known))
             return known;
-        Policy[] policies = Users.Exists(tx, user, serial) ? [.. Users.PoliciesOf(tx, user)] : [];
-        return _rights[(user, serial)] = new ClientRights(tx.Account, user == Call.Root ? null : policies);
+        if (!_principals.TryGetValue(session.User, out var user))
+            _principals[session.User] = user = Principals.Find(tx, session.User);
+        var requester = new Requester(
+            user?.Serial == session.UserSerial ? user : null, tx.Account.Number, session.Origin)
+        {
+            Clock = () => tx.Now,
+        };
+        return _rights[(session.Id, session.Origin)] = new ClientRights(tx.Account, requester, session.ClientId);
     }
 
     public void Save(Session session) => Change(session.Id, session);
@@ -117,7 +133,18 @@ sealed class Broker(TableTransaction tx)
             _notices.Add((session.Hub, new Notice(session.Link, session.Id, 0, reason)));
     }
 
-    public void Defer(Job job) => tx.Put(BrokerRows.Jobs + TableTransaction.Sorted(Next()), job);
+    public void Defer(Job job)
+    {
+        tx.Put(BrokerRows.Jobs + TableTransaction.Sorted(Next()), job);
+        _mayHaveJobs = true;
+    }
+
+    public Row? FirstJob()
+    {
+        var first = _mayHaveJobs ? Rows.Under(BrokerRows.Jobs).FirstOrDefault() : null;
+        _mayHaveJobs = first is not null;
+        return first;
+    }
 
     public void Finish()
     {

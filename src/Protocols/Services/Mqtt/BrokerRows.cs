@@ -25,7 +25,8 @@ static class BrokerRows
     public static string Session(long session) => $"mqtt/session/{session:x12}";
 
     /// <summary>The sessions of a user. One that an earlier release stored is added when it reconnects.</summary>
-    public static string SessionsOf(string user) => $"mqtt/user/{user}/";
+    /// <param name="user">A user, a role, one session of a role, or null for all.</param>
+    public static string SessionsOf(string? user) => user is null ? "mqtt/user/" : $"mqtt/user/{user}/";
 
     public static string Will(long session) => $"mqtt/will/{session:x12}";
 
@@ -38,6 +39,9 @@ static class BrokerRows
 
     /// <summary>The members of a group that are connected.</summary>
     public static string Live(long group) => $"mqtt/live/{group:x12}/";
+
+    /// <summary>The <see cref="GroupCursor"/> of a connected member.</summary>
+    public static string Cursor(long group, long session) => $"mqtt/cursor/{group:x12}/{session:x12}";
 
     public static string Backlog(long owner) => $"mqtt/backlog/{owner:x12}";
 
@@ -74,6 +78,9 @@ sealed record Session(long Id, string ClientId, string User, long UserSerial = 0
 
     public int ReceiveMax { get; set; }
 
+    /// <summary>That of its latest connection.</summary>
+    public RequestContext? Origin { get; set; }
+
     /// <summary>The time of its alarm.</summary>
     public long Due { get; set; }
 
@@ -106,7 +113,17 @@ sealed record Backlog
 
     /// <summary>The member that was served last, for round robin.</summary>
     public long Served { get; set; }
+
+    /// <summary>A member has skipped a queued message, so it may be idle although messages are queued.</summary>
+    public bool HasSkips { get; set; }
+
+    /// <summary>Counts the messages that returned to their earlier place.</summary>
+    public long Returns { get; set; }
 }
+
+/// <summary>A member may receive no queued message of its group before the number <paramref name="From"/>. This holds
+/// until rights change or a message returns.</summary>
+sealed record GroupCursor(long From, long Access, long Returns);
 
 /// <param name="Retained">0: sent at every subscription; 1: at a new one; 2: never.</param>
 /// <param name="Id">The client's identifier of it; 0 for none.</param>
@@ -162,6 +179,12 @@ enum JobKind
 
     /// <summary>Applies the current rights of a user to the user's sessions.</summary>
     Review,
+
+    /// <summary>Applies the current rights to the subscriptions of one session.</summary>
+    Reauthorize,
+
+    /// <summary>Removes the subscriptions of a deleted session.</summary>
+    Unsubscribe,
 }
 
 /// <summary>Resumable work that may not fit into one transaction.</summary>
@@ -169,8 +192,9 @@ enum JobKind
 /// <param name="Text">The topic, the filter or the user.</param>
 /// <param name="From">The row key at which to resume.</param>
 /// <param name="Hops">The hop count of a message that an app published.</param>
-/// <param name="SkipsQueues">The message was accepted although the table was full, as any number of wills may be.
-/// </param>
+/// <param name="SkipsQueues">The message was accepted without space, as any number of wills may be. Queues that are
+/// full do not get it.</param>
+/// <param name="Filter">The subscription at which to resume.</param>
 sealed record Job(
     JobKind Kind, long Subject, string? Text = null, StoredPublication? Post = null, string? From = null, int Hops = 0,
-    bool SkipsQueues = false);
+    bool SkipsQueues = false, string? Filter = null);

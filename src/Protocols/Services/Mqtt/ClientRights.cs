@@ -1,27 +1,48 @@
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Mqtt;
 using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Services.Mqtt;
 
 /// <summary>What the policies of one user allow in MQTT. The hubs and the leader apply the same rules.</summary>
-/// <param name="policies">Null for the root key.</param>
-sealed class ClientRights(Account account, IReadOnlyList<Policy>? policies)
+sealed class ClientRights(Account account, Requester requester, string clientId)
 {
-    public bool MayReceiveAny => policies?.Any(policy => policy.MayEver("iot:Receive")) != false
-        && Judge("iot:Receive", "topic/", "") != Ruling.Deny;
+    const string Publish = "iot:Publish", RetainPublish = "iot:RetainPublish", Receive = "iot:Receive";
+    const string Subscribe = "iot:Subscribe";
 
-    public bool MayConnect(string clientId) => Judge("iot:Connect", "client/", clientId) == Ruling.Allow;
+    readonly RequestKeys _keys = RequestKeys.None.With("iot:ClientId", clientId);
 
-    public bool MayReceive(string topic) => Judge("iot:Receive", "topic/", topic) == Ruling.Allow;
+    public bool UsesTime { get; } = requester.UsesTime;
 
-    public bool MayPublish(Publication message) => Judge("iot:Publish", "topic/", message.Topic) == Ruling.Allow
-        && !(message.Retain && Judge("iot:RetainPublish", "topic/", message.Topic) == Ruling.Deny);
+    public bool MayEverReceive => requester.MayEver(Receive);
 
-    /// <summary>A Deny of a filter also covers its shared subscriptions.</summary>
-    public bool MaySubscribe(string filter) => Judge("iot:Subscribe", "topicfilter/", filter) == Ruling.Allow
-        && Judge("iot:Subscribe", "topicfilter/", Topics.Split(filter).Filter) != Ruling.Deny;
+    /// <summary>Holds only for policies without conditions and NotResource, as all are below chain level 3.</summary>
+    public bool IsDeniedAllTopics => requester.Decide(Receive, account.Arn("iot", "topic/")).Ruling == Ruling.Deny;
 
-    Ruling Judge(string action, string kind, string name)
-        => policies is null ? Ruling.Allow : Policy.Judge(policies, action, account.Arn("iot", kind + name));
+    public bool MayConnect => Allows("iot:Connect", "client/", clientId);
+
+    /// <summary>Adds two rules to the policy engine: the right to publish includes retaining unless that is denied, and
+    /// a Deny of a filter also covers its shared subscriptions.</summary>
+    public static Decision Decide(Requester who, string action, string arn, RequestKeys keys)
+    {
+        var decision = who.Decide(action, arn, keys);
+        if (decision.Ruling == Ruling.Deny)
+            return decision;
+        if (action.Equals(RetainPublish, StringComparison.OrdinalIgnoreCase))
+            return who.Decide(Publish, arn, keys);
+        return action.Equals(Subscribe, StringComparison.OrdinalIgnoreCase)
+            && arn.Split('/', 2) is [var kind, var text] && Topics.Split(text) is (not null, var filter)
+            && who.Decide(action, $"{kind}/{filter}", keys) is { Ruling: Ruling.Deny } denied ? denied : decision;
+    }
+
+    public bool MayReceive(string topic) => Allows(Receive, "topic/", topic);
+
+    public bool MayPublish(Publication message) => !Topics.IsReserved(message.Topic)
+        && Allows(message.Retain ? RetainPublish : Publish, "topic/", message.Topic);
+
+    public bool MaySubscribe(string filter) => Allows(Subscribe, "topicfilter/", filter);
+
+    bool Allows(string action, string kind, string name)
+        => requester.IsRoot || Decide(requester, action, account.Arn("iot", kind + name), _keys).IsAllowed;
 }

@@ -2,8 +2,10 @@ using System.Security.Cryptography;
 using System.Text;
 using MQTTnet.Packets;
 using MQTTnet.Protocol;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Mqtt;
+using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Services.Mqtt;
 
@@ -15,14 +17,16 @@ sealed class Connection
 
     readonly Hub _hub;
     readonly IClientLine _line;
-    readonly PacketCodec _codec = new();
+    readonly PacketCodec _codec = new() { IsServer = true };
     readonly DeliveryWriter _outlet;
+    readonly FilterRequests _filters;
     Dictionary<ushort, string>? _aliases;
     ClientRights _rights;
     Stage _stage;
     string _clientId = "";
+    TimeSpan? _keyExpires;
     uint _expirySeconds;
-    int _orders, _orderBytes, _unanswered, _subscribing, _silentTicks, _silentTicksMax = MqttLimits.PatienceTicks;
+    int _orders, _orderBytes, _silentTicks, _silentTicksMax = MqttLimits.PatienceTicks;
     bool _isReading;
 
     public Connection(Hub hub, long link, IClientLine line)
@@ -32,6 +36,7 @@ sealed class Connection
         _outlet = new DeliveryWriter(line, _codec,
             (kind, number, then) => Order(new(kind, link) { Number = number }, then is null ? null : _ => then()),
             reason => hub.Output.Dropped(reason, 1));
+        _filters = new FilterRequests(link, _codec, (command, then) => Order(command, then), _outlet.Send);
     }
 
     enum Stage
@@ -61,6 +66,8 @@ sealed class Connection
     /// <summary>The <see cref="Receipt.Access"/> that the hub knew when it last asked for the key.</summary>
     public long CheckedAt { get; set; }
 
+    RequestContext? Origin => (_line as IHasOrigin)?.Origin;
+
     bool WaitsForTable => _stage is Stage.Authenticating or Stage.AwaitingSession || _orders >= OrdersMax
         || _orderBytes >= OrderBytesMax || _hub.IsCrowded;
 
@@ -78,10 +85,15 @@ sealed class Connection
         Proceed();
     }
 
-    public void Take(Delivery delivery, Publication message) => _outlet.Take(delivery, message);
+    public void Take(Delivery delivery, Publication message) => _outlet.Take(delivery, message, _hub.Steady);
 
     public void OnTick()
     {
+        _outlet.ReturnDenied();
+        if (_rights.UsesTime)
+            _hub.WakeLater(this);
+        if (_keyExpires <= _hub.Steady)
+            OnRights(null);
         if (_silentTicksMax > 0 && (_stage == Stage.New || !WaitsForTable) && ++_silentTicks > _silentTicksMax)
             End(Reason.Silent);
     }
@@ -90,7 +102,7 @@ sealed class Connection
     public void OnRights(Signer? signer)
     {
         _rights = RightsOf(signer);
-        if (!_rights.MayConnect(_clientId))
+        if (!_rights.MayConnect)
             End(Reason.NotAllowed, new(HubCommandKind.Disconnect, Link) { DropsWill = true });
     }
 
@@ -109,8 +121,9 @@ sealed class Connection
                 _line.Read();
             }
         }
-        if (IsOpen && _subscribing == 0)
-            _outlet.Pump(_rights.MayReceive);
+        // Without the time, such a policy would deny, and so drop, every message.
+        if (IsOpen && !_filters.IsSubscribing && !(_rights.UsesTime && _hub.Now is null))
+            _outlet.Pump(_rights, _hub.Steady);
         if (_stage != Stage.Ended && !_isReading && _hub.IsCrowded)
             _hub.WakeLater(this);
     }
@@ -128,6 +141,7 @@ sealed class Connection
             _outlet.Send(Packets.ConnAck(reason is Reason.NoMajority or Reason.ShuttingDown or Reason.TakenOver
                 or Reason.Removed ? Reason.Unavailable : reason));
         }
+        _outlet.ReturnDenied();
         if (IsAttached)
             _hub.Order(order ?? new(HubCommandKind.Disconnect, Link), null);
         _hub.Forget(this);
@@ -135,8 +149,9 @@ sealed class Connection
         _line.Close();
     }
 
-    ClientRights RightsOf(Signer? signer)
-        => new(_hub.Account, signer?.User == Protocols.Os.Services.Call.Root ? null : signer?.Policies ?? []);
+    ClientRights RightsOf(Signer? signer) => new(_hub.Account,
+        new Requester(signer?.Principal, _hub.Account.Number, Origin) { Clock = () => _hub.Now?.UnixMilliseconds },
+        _clientId);
 
     void OnFault()
     {
@@ -153,6 +168,9 @@ sealed class Connection
         {
             case MqttConnectPacket connect when _stage == Stage.New:
                 OnConnect(connect);
+                break;
+            case not null when _codec.Scan.Violation != Reason.Success:
+                End(_codec.Scan.Violation);
                 break;
             case MqttPacketWithIdentifier { PacketIdentifier: 0 } and not MqttPublishPacket
             { QualityOfServiceLevel: MqttQualityOfServiceLevel.AtMostOnce }:
@@ -175,11 +193,11 @@ sealed class Connection
                 or MqttUnsubscribePacket { TopicFilters.Count: > MqttLimits.FiltersPerPacketMax }:
                 End(Reason.OverQuota);
                 break;
-            case MqttSubscribePacket { TopicFilters.Count: > 0 } subscribe:
-                OnSubscribe(subscribe);
+            case MqttSubscribePacket subscribe when FilterRequests.IsValid(subscribe):
+                _filters.Subscribe(subscribe, _rights);
                 break;
             case MqttUnsubscribePacket { TopicFilters.Count: > 0 } unsubscribe:
-                OnUnsubscribe(unsubscribe);
+                _filters.Unsubscribe(unsubscribe);
                 break;
             case MqttPingReqPacket:
                 _outlet.Send(MqttPingRespPacket.Instance);
@@ -188,7 +206,7 @@ sealed class Connection
                 End(Reason.Success, new(HubCommandKind.Disconnect, Link)
                 {
                     DropsWill = leaving.ReasonCode == MqttDisconnectReasonCode.NormalDisconnection,
-                    ExpirySeconds = leaving.SessionExpiryInterval > 0 || _codec.NamesExpiry
+                    ExpirySeconds = _codec.Scan.Properties.Has(MqttPropertyId.SessionExpiryInterval)
                         ? Math.Min(leaving.SessionExpiryInterval, MqttLimits.ExpirySecondsMax) : null,
                 });
                 break;
@@ -200,8 +218,10 @@ sealed class Connection
 
     void OnConnect(MqttConnectPacket connect)
     {
-        _stage = Stage.Authenticating;
-        if (!string.IsNullOrEmpty(connect.AuthenticationMethod))
+        (_stage, _filters.IsBridge) = (Stage.Authenticating, connect.TryPrivate && !_codec.IsVersion5);
+        if (_codec.Scan.Violation != Reason.Success)
+            End(_codec.Scan.Violation);
+        else if (!string.IsNullOrEmpty(connect.AuthenticationMethod))
             End(Reason.BadMethod);
         else if (_line.IsAdmin)
             OpenSession(connect, Signer.Root(""));
@@ -225,13 +245,15 @@ sealed class Connection
 
     void OpenSession(MqttConnectPacket connect, Signer signer)
     {
-        var (will, isNamed) = (Packets.WillOf(connect), connect.ClientId.Length > 0);
-        (_rights, _clientId) = (RightsOf(signer), isNamed ? connect.ClientId : _hub.NewClientId());
+        var will = Packets.WillOf(connect, KeepsEmptyCorrelation(_codec.Scan.WillProperties));
+        var isNamed = connect.ClientId.Length > 0;
+        _clientId = isNamed ? connect.ClientId : _hub.NewClientId();
+        (_rights, _keyExpires) = (RightsOf(signer), _hub.Steady + signer.Lifetime);
         var refusal = !Topics.IsKey(_clientId, MqttLimits.ClientIdBytesMax)
             || !(isNamed || connect.CleanSession || _codec.IsVersion5) ? Reason.BadClientId
             : will is not null && !Packets.IsWellFormed(will) ? Reason.Malformed
-            : will is not null && !Topics.IsName(will.Topic) ? Reason.BadTopic
-            : !_rights.MayConnect(_clientId) || (will is not null && !_rights.MayPublish(will)) ? Reason.NotAllowed
+            : will is not null && !Packets.IsTopic(will.Topic) ? Reason.BadTopic
+            : !_rights.MayConnect || (will is not null && !_rights.MayPublish(will)) ? Reason.NotAllowed
             : Reason.Success;
         if (refusal != Reason.Success)
         {
@@ -245,7 +267,7 @@ sealed class Connection
         (_stage, _silentTicks) = (Stage.AwaitingSession, 0);
         _silentTicksMax = connect.KeepAlivePeriod * MqttLimits.TicksPerSecond * 3 / 2;
         var greeting = new ConnectParameters(_clientId, signer.User, connect.CleanSession, _expirySeconds,
-            connect.WillDelayInterval, _outlet.ReceiveMax, signer.Serial);
+            connect.WillDelayInterval, _outlet.ReceiveMax, signer.Serial, Origin);
         Order(new(HubCommandKind.Connect, Link) { Greeting = greeting, Message = will?.Encode() }, reason =>
         {
             if (reason >= Reason.Failed)
@@ -268,27 +290,24 @@ sealed class Connection
         var (topic, alias, id) = (packet.Topic, packet.TopicAlias, packet.PacketIdentifier);
         if (alias is > 0 and <= MqttLimits.AliasesMax)
             topic = topic.Length > 0 ? (_aliases ??= [])[alias] = topic : _aliases?.GetValueOrDefault(alias);
-        var message = Packets.MessageOf(packet, topic ?? "");
+        var message = Packets.MessageOf(packet, topic ?? "", KeepsEmptyCorrelation(_codec.Scan.Properties));
         var (bytes, qos) = (message.Encode(), message.Qos);
         var fault = alias > MqttLimits.AliasesMax ? Reason.BadAlias
             : topic is null || packet.SubscriptionIdentifiers is not null ? Reason.ProtocolError
             : !Packets.IsWellFormed(message) ? Reason.Malformed
             : bytes.Length > Publication.BytesMax ? Reason.TooLarge
-            : qos > 0 && _codec.IsVersion5 && _unanswered >= MqttLimits.ReceiveMax ? Reason.TooManyInFlight
             : Reason.Success;
-        var refusal = !Topics.IsName(message.Topic) ? Reason.BadTopic
+        var refusal = !Packets.IsTopic(message.Topic) ? Reason.BadTopic
             : !_rights.MayPublish(message) ? Reason.NotAllowed : Reason.Success;
         if (fault != Reason.Success)
         {
             End(fault);
             return;
         }
-        _unanswered += Math.Sign(qos);
         Order(refusal == Reason.Success ? new(HubCommandKind.Publish, Link) { Message = bytes, Number = id }
             : new(HubCommandKind.Pass, Link), reason =>
         {
             reason = refusal == Reason.Success ? reason : refusal;
-            _unanswered -= Math.Sign(qos);
             // If no acknowledgement can report the failure, close the connection.
             if (qos > 0 && (reason == Reason.Success || _codec.IsVersion5))
                 _outlet.Send(Packets.Ack(qos, id, reason));
@@ -297,56 +316,9 @@ sealed class Connection
         }, tellsFailure: true);
     }
 
-    void OnSubscribe(MqttSubscribePacket packet)
-    {
-        if (packet.TopicFilters.Any(one => (int)one.QualityOfServiceLevel is < 0 or > 2 || (int)one.RetainHandling > 2
-            || (one.NoLocal && Topics.Split(one.Topic).Group is not null)))
-        {
-            End(Reason.ProtocolError);
-            return;
-        }
-        _subscribing++;
-        OrderEach(packet.TopicFilters, one => !Topics.IsFilter(one.Topic) ? (null, Reason.BadFilter)
-            : !_rights.MaySubscribe(one.Topic) ? (null, Reason.NotAllowed)
-            : (new(HubCommandKind.Subscribe, Link)
-            {
-                Filter = one.Topic,
-                Subscription = new((byte)one.QualityOfServiceLevel, one.NoLocal, one.RetainAsPublished,
-                    (byte)one.RetainHandling, packet.SubscriptionIdentifier),
-            }, default), codes =>
-        {
-            _subscribing--;
-            return new MqttSubAckPacket
-            {
-                PacketIdentifier = packet.PacketIdentifier,
-                ReasonCodes = codes.ConvertAll(code
-                    => (MqttSubscribeReasonCode)(code < Reason.Failed || _codec.IsVersion5 ? code : Reason.Failed)),
-            };
-        });
-    }
-
-    void OnUnsubscribe(MqttUnsubscribePacket packet) => OrderEach(packet.TopicFilters,
-        filter => Topics.IsFilter(filter)
-            ? (new(HubCommandKind.Unsubscribe, Link) { Filter = filter }, default) : (null, Reason.BadFilter),
-        codes => new MqttUnsubAckPacket
-        {
-            PacketIdentifier = packet.PacketIdentifier,
-            ReasonCodes = codes.ConvertAll(code => (MqttUnsubscribeReasonCode)code),
-        });
-
-    void OrderEach<T>(List<T> items, Func<T, (HubCommand?, Reason)> judge, Func<List<Reason>, MqttPacket> answer)
-    {
-        var (codes, count) = (new List<Reason>(), items.Count);
-        foreach (var (order, refusal) in items.Select(judge))
-        {
-            Order(order ?? new(HubCommandKind.Pass, Link), reason =>
-            {
-                codes.Add(order is null ? refusal : reason);
-                if (codes.Count == count)
-                    _outlet.Send(answer(codes));
-            });
-        }
-    }
+    /// <summary>An older program cannot read a message whose correlation data is empty.</summary>
+    bool KeepsEmptyCorrelation(PropertySet properties)
+        => properties.Has(MqttPropertyId.CorrelationData) && _hub.Level >= ChainLevel.Deployments;
 
     /// <param name="tellsFailure">Whether <paramref name="then"/> is also called if no majority answered.</param>
     void Order(HubCommand order, Action<Reason>? then, bool tellsFailure = false)

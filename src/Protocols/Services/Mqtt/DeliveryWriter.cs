@@ -12,7 +12,8 @@ sealed class DeliveryWriter(
 {
     const int UnwrittenBytesMax = 128 << 10;
 
-    readonly Queue<(Delivery Delivery, Publication Message)> _waiting = [];
+    readonly Queue<Waiting> _waiting = [];
+    readonly Queue<long> _returning = [];
     readonly Dictionary<ushort, Delivery> _flying = [];
     long _next;
     int _unwritten;
@@ -28,29 +29,45 @@ sealed class DeliveryWriter(
 
     public void OnWritten(int bytes) => _unwritten -= bytes;
 
-    public void Take(Delivery delivery, Publication message)
+    /// <param name="now">Monotonic time.</param>
+    public void Take(Delivery delivery, Publication message, TimeSpan now)
     {
         if (delivery.Number < _next)
             return;
         _next = delivery.Number + 1;
-        _waiting.Enqueue((delivery, message));
+        var left = delivery.MillisecondsLeft ?? (delivery.SecondsLeft * 1_000L);
+        _waiting.Enqueue(
+            new(delivery, message, delivery.SecondsLeft == 0 ? null : now + TimeSpan.FromMilliseconds(left)));
     }
 
-    public void Pump(Func<string, bool> mayReceive)
+    public void Pump(ClientRights rights, TimeSpan now)
     {
         while (_unwritten < UnwrittenBytesMax && _waiting.TryPeek(out var next)
             && (next.Delivery.Qos == 0 || _flying.Count < ReceiveMax))
         {
-            var (delivery, message) = _waiting.Dequeue();
+            var (delivery, message, expires) = _waiting.Dequeue();
             if (delivery.IsReleased)
-                Send(new MqttPubRelPacket { PacketIdentifier = delivery.PacketId });
-            else if (!TrySend(delivery, message, mayReceive) || delivery.Qos == 0)
             {
-                order(HubCommandKind.Done, delivery.Number, null);
-                continue;
+                _flying[delivery.PacketId] = delivery;
+                Send(new MqttPubRelPacket { PacketIdentifier = delivery.PacketId });
             }
-            _flying[delivery.PacketId] = delivery;
+            else if (expires <= now)
+                Drop(delivery, "expired");
+            else if (rights.MayReceive(message.Topic))
+                Publish(delivery, message, (uint)Math.Ceiling((expires - now)?.TotalSeconds ?? 0));
+            else if (delivery.CanReturn && !MayAwaitRelease(delivery))
+                _returning.Enqueue(delivery.Number);
+            else
+                Drop(delivery, "denied");
         }
+    }
+
+    /// <summary>Returns denied deliveries to their groups. This waits for a tick, because the leader sends them again
+    /// for as long as it disagrees about the client's rights.</summary>
+    public void ReturnDenied()
+    {
+        while (_returning.TryDequeue(out var number))
+            order(HubCommandKind.Return, number, null);
     }
 
     /// <summary>PUBACK, PUBCOMP, or a PUBREC that refuses.</summary>
@@ -76,20 +93,35 @@ sealed class DeliveryWriter(
         }
     }
 
-    bool TrySend(Delivery delivery, Publication message, Func<string, bool> mayReceive)
+    static bool MayAwaitRelease(Delivery delivery) => delivery is { Qos: 2, IsAgain: true };
+
+    void Publish(Delivery delivery, Publication message, uint secondsLeft)
     {
-        if (!mayReceive(message.Topic))
+        var encoded = codec.Write(Packets.Publish(delivery, message, secondsLeft));
+        if (encoded.Head.Length + encoded.Payload.Length > PacketBytesMax)
         {
-            dropped("denied");
-            return false;
+            Drop(delivery, "too_large");
+            return;
         }
-        var encoded = codec.Write(Packets.Publish(delivery, message));
-        var fits = encoded.Head.Length + encoded.Payload.Length <= PacketBytesMax;
-        if (fits)
-            Send(encoded);
+        Send(encoded);
+        if (delivery.Qos == 0)
+            order(HubCommandKind.Done, delivery.Number, null);
         else
-            dropped("too_large");
-        return fits;
+            _flying[delivery.PacketId] = delivery;
+    }
+
+    /// <summary>A client that got a QoS 2 message on an earlier connection still needs PUBREL. Otherwise it would
+    /// discard the next message with that packet id as a duplicate.</summary>
+    void Drop(Delivery delivery, string reason)
+    {
+        dropped(reason);
+        if (MayAwaitRelease(delivery))
+        {
+            _flying[delivery.PacketId] = delivery;
+            OnReceived(delivery.PacketId);
+        }
+        else
+            order(HubCommandKind.Done, delivery.Number, null);
     }
 
     void Send((byte[] Head, ReadOnlyMemory<byte> Payload) packet)
@@ -99,4 +131,6 @@ sealed class DeliveryWriter(
         if (!packet.Payload.IsEmpty)
             line.Send(packet.Payload);
     }
+
+    readonly record struct Waiting(Delivery Delivery, Publication Message, TimeSpan? Expires);
 }

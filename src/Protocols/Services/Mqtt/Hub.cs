@@ -1,8 +1,10 @@
 using System.Buffers.Binary;
 using QuilActors.Protocols.Comms;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Mqtt;
+using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Os.Mqtt;
 
@@ -44,6 +46,17 @@ public sealed class Hub(Account account, Func<string, string?> rootSecret, Entro
     public int Connections => _accepted;
 
     public int Orders => _orders.Count;
+
+    internal int SubscriptionsMax { get; set; } = MqttLimits.SubscriptionsMax;
+
+    /// <summary>The final level of this node's chain.</summary>
+    internal int Level { get; set; } = ChainLevel.Initial;
+
+    /// <summary>The agreed time, for policies; null while it is unknown.</summary>
+    internal Instant? Now { get; set; }
+
+    /// <summary>Monotonic time, for the expiry of messages and keys.</summary>
+    internal TimeSpan Steady { get; set; }
 
     internal Account Account => account;
 
@@ -172,8 +185,9 @@ public sealed class Hub(Account account, Func<string, string?> rootSecret, Entro
     {
         var bytes = 0;
         lease.Ticks = 0;
-        return HubCalls.Of(new Batch(lease.Id, ++lease.Number, lease.Seen, [.. _orders.Select(one => one.Order)
-            .Take(BatchOrdersMax).TakeWhile((order, index) => (bytes += order.Bytes) <= BatchBytesMax || index == 0)]));
+        HubCommand[] commands = [.. _orders.Select(one => one.Order).Take(BatchOrdersMax)
+            .TakeWhile((order, index) => (bytes += order.Bytes) <= BatchBytesMax || index == 0)];
+        return HubCalls.Of(new Batch(lease.Id, ++lease.Number, lease.Seen, commands, SubscriptionsMax));
     }
 
     void OnReceipt(Lease lease, Answer answer)

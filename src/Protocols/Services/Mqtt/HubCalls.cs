@@ -38,7 +38,8 @@ static class HubCalls
 /// <summary>The ordered commands of one hub's clients. Resending it with the same number is idempotent, so clients do
 /// not notice a leader change.</summary>
 /// <param name="Seen">The hub has all notices up to this one.</param>
-sealed record Batch(long Hub, long Number, long Seen, HubCommand[] Orders);
+/// <param name="SubscriptionsMax">The hub's limit for each session; an older hub sends none.</param>
+sealed record Batch(long Hub, long Number, long Seen, HubCommand[] Orders, int? SubscriptionsMax = null);
 
 /// <param name="Codes">A reason code for each command that ran; the rest must be resent.</param>
 /// <param name="Access">Changes whenever a user, a key or a policy does.</param>
@@ -63,6 +64,9 @@ enum HubCommandKind
 
     /// <summary>A delivery is complete.</summary>
     Done,
+
+    /// <summary>The client may not receive a delivery, so it returns to its group.</summary>
+    Return,
 }
 
 /// <summary>One client action for the leader to execute.</summary>
@@ -95,7 +99,7 @@ sealed record HubCommand(HubCommandKind Kind, long Link)
 
 sealed record ConnectParameters(
     string ClientId, string User, bool IsClean, uint ExpirySeconds, uint WillDelaySeconds, int ReceiveMax,
-    long UserSerial = 0);
+    long UserSerial = 0, RequestContext? Origin = null);
 
 /// <summary>A long poll for notices. It changes nothing, so it may be lost or repeated.</summary>
 sealed record Fetch(long Hub, long After);
@@ -106,9 +110,12 @@ sealed record FetchResponse(long UpTo, List<Delivery> Deliveries, List<byte[]> M
 /// <param name="Number">Counts the deliveries of a session, and yields the packet id.</param>
 /// <param name="Message">Its index in <see cref="FetchResponse.Messages"/>.</param>
 /// <param name="IsReleased">The client has it; only PUBREL is due.</param>
+/// <param name="MillisecondsLeft">The time until it expires, which may have passed. Null if it never does, or if the
+/// leader is an older program.</param>
+/// <param name="CanReturn">It is a group's, and the leader understands <see cref="HubCommandKind.Return"/>.</param>
 sealed record Delivery(
     long Link, long Number, int Message, byte Qos, bool Retain, uint Id, uint SecondsLeft, bool IsAgain,
-    bool IsReleased)
+    bool IsReleased, long? MillisecondsLeft = null, bool CanReturn = false)
 {
     public ushort PacketId => (ushort)((Number % ushort.MaxValue) + 1);
 }

@@ -66,7 +66,7 @@ static class HubService
         var codes = new List<byte>();
         // Once the jobs are done, run at least one command, so that other hubs' jobs cannot starve this hub.
         while (broker.Work() && codes.Count < batch.Orders.Length && (codes.Count == 0 || !broker.IsOverBudget))
-            codes.Add((byte)Run(broker, batch.Hub, batch.Orders[codes.Count]));
+            codes.Add((byte)Run(broker, batch, batch.Orders[codes.Count]));
         var receipt = new Receipt([.. codes], Users.Version(tx), broker.Overflowed, broker.Expired);
         tx.Put(key, new HubRow(batch.Number, receipt, tx.LeaderClock.Term, tx.LeaderClock.Elapsed));
         if (row is null)
@@ -75,12 +75,11 @@ static class HubService
         return receipt;
     }
 
-    static Reason Run(Broker broker, long hub, HubCommand order)
+    static Reason Run(Broker broker, Batch batch, HubCommand order)
     {
         if (order.Kind == HubCommandKind.Connect)
-            return broker.Connect(hub, order);
-        var session = broker.Find(
-            broker.Transaction.Get<long>(BrokerRows.Links(hub) + TableTransaction.Sorted(order.Link)));
+            return broker.Connect(batch.Hub, order);
+        var session = broker.AtLink(batch.Hub, order.Link);
         if (order.Kind == HubCommandKind.Publish)
             return Publish(broker, session, order);
         if (session is null)
@@ -88,7 +87,8 @@ static class HubService
         switch (order.Kind)
         {
             case HubCommandKind.Subscribe:
-                return broker.Subscribe(session, order.Filter!, order.Subscription!);
+                return broker.Subscribe(
+                    session, order.Filter!, order.Subscription!, batch.SubscriptionsMax ?? MqttLimits.SubscriptionsMax);
             case HubCommandKind.Unsubscribe:
                 return broker.Unsubscribe(session, order.Filter!);
             case HubCommandKind.Release when broker.Rows[UnreleasedKey(session, order)] is null:
@@ -102,8 +102,8 @@ static class HubService
             case HubCommandKind.Received:
                 broker.OnReceived(session, order.Number);
                 break;
-            case HubCommandKind.Done:
-                broker.OnDone(session, order.Number);
+            case HubCommandKind.Done or HubCommandKind.Return:
+                broker.OnDone(session, order.Number, isReturned: order.Kind == HubCommandKind.Return);
                 break;
         }
         return Reason.Success;
@@ -169,12 +169,17 @@ static class HubService
                     bytes += post.Size;
                 }
                 bytes += DeliveryBytes;
-                var left = post.Expires == 0 ? 0 : (uint)Math.Max(1, (post.Expires - tx.Now + 999) / 1_000);
-                news.Deliveries.Add(
-                    new Delivery(notice.Link, TableTransaction.NumberAt(flying.Key, ^12), place, post.Qos,
-                    post.Retain, post.Id, left, notice.IsAgain, post.IsReleased));
+                news.Deliveries.Add(DeliveryOf(broker, notice, flying.Key, post, place));
             }
         }
         return news;
+    }
+
+    static Delivery DeliveryOf(Broker broker, Notice notice, string key, StoredPublication post, int message)
+    {
+        long? left = post.Expires == 0 ? null : post.Expires - broker.Transaction.Now;
+        var seconds = left is null ? 0 : (uint)Math.Max(1, (left.Value + 999) / 1_000);
+        return new(notice.Link, TableTransaction.NumberAt(key, ^12), message, post.Qos, post.Retain, post.Id, seconds,
+            notice.IsAgain, post.IsReleased, left, CanReturn: post.Group != 0 && broker.IsUpgraded);
     }
 }

@@ -9,6 +9,7 @@ namespace QuilActors.Protocols.Services.Mqtt;
 [JsonSerializable(typeof(HubRow))]
 [JsonSerializable(typeof(Session))]
 [JsonSerializable(typeof(Backlog))]
+[JsonSerializable(typeof(GroupCursor))]
 [JsonSerializable(typeof(Job))]
 [JsonSerializable(typeof(Batch))]
 [JsonSerializable(typeof(Fetch))]

@@ -9,7 +9,15 @@ public static class MqttLimits
     public const int ConnectBytesMax = 80 << 10;
 
     public const int TopicBytesMax = 1_024, LevelsMax = 32, ClientIdBytesMax = 256;
-    public const int ReceiveMax = 64, AliasesMax = 16, SubscriptionsMax = 100, FiltersPerPacketMax = 256;
+    public const int ReceiveMax = 64, AliasesMax = 16, FiltersPerPacketMax = 10_000;
+
+    /// <summary>The default limit of a session's subscriptions.</summary>
+    public const int SubscriptionsMax = 10_000;
+
+    /// <summary>This many subscriptions of a session can always change in one transaction. Shared ones must, and so
+    /// must all below chain level 3.</summary>
+    internal const int AtomicSubscriptionsMax = 100;
+
     public const uint ExpirySecondsMax = 7 * 86_400;
     public const int SessionsMax = 100_000, RetainedMax = 100_000;
 
@@ -57,7 +65,6 @@ enum Reason : byte
     BadFilter = 0x8F,
     BadTopic = 0x90,
     UnknownPacketId = 0x92,
-    TooManyInFlight = 0x93,
     BadAlias = 0x94,
     TooLarge = 0x95,
     OverQuota = 0x97,

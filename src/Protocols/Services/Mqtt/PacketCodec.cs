@@ -3,6 +3,7 @@ using MQTTnet.Adapter;
 using MQTTnet.Exceptions;
 using MQTTnet.Formatter;
 using MQTTnet.Packets;
+using QuilActors.Protocols.Services.Mqtt;
 
 namespace QuilActors.Protocols.Os.Mqtt;
 
@@ -20,7 +21,7 @@ public enum PacketFault
 /// limit. Memory grows with the bytes received, not with the declared length.</summary>
 public sealed class PacketCodec
 {
-    const int ConnectHeader = 0x10, PublishType = 3, SessionExpiryId = 0x11;
+    const int ConnectHeader = 0x10, PublishType = 3;
 
     readonly MqttPacketFormatterAdapter _formatter;
     byte[] _bytes = [];
@@ -37,9 +38,11 @@ public sealed class PacketCodec
 
     public PacketFault Fault { get; private set; }
 
-    /// <summary>The packet that was read last is a DISCONNECT whose first property is the session's expiry. MQTTnet
-    /// gives 0 both for that value and for none.</summary>
-    internal bool NamesExpiry { get; private set; }
+    /// <summary>Whether the packets come from a client, and are scanned.</summary>
+    internal bool IsServer { get; init; }
+
+    /// <summary>Describes the packet that was read last.</summary>
+    internal PacketScan Scan { get; private set; }
 
     public void Append(ReadOnlySpan<byte> more)
     {
@@ -99,7 +102,8 @@ public sealed class PacketCodec
             if (_formatter.ProtocolVersion == MqttProtocolVersion.Unknown)
                 _formatter.DetectProtocolVersion(whole);
             var packet = _formatter.Decode(whole);
-            NamesExpiry = packet is MqttDisconnectPacket && whole.Body is [_, < 0x80, SessionExpiryId, ..];
+            if (IsServer)
+                Scan = new PacketScanner(whole.Body, IsVersion5).Scan(whole.FixedHeader);
             return packet;
         }
         catch (Exception e) when (e is MqttProtocolViolationException or ArgumentException or IndexOutOfRangeException)

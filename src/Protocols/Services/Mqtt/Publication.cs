@@ -9,7 +9,8 @@ sealed record Publication(string Topic, byte[] Payload, byte Qos, bool Retain)
     /// <summary>The encoding is a little longer than the packet, for each user property too.</summary>
     public const int BytesMax = MqttLimits.PacketBytesMax + 4_096;
 
-    const byte Version = 1;
+    /// <summary>Both have the same fields. In the first, empty correlation data stands for none.</summary>
+    const byte Version = 1, VersionWithEmptyCorrelation = 2;
 
     /// <summary>0 for never.</summary>
     public uint ExpirySeconds { get; init; }
@@ -20,27 +21,32 @@ sealed record Publication(string Topic, byte[] Payload, byte Qos, bool Retain)
 
     public string ResponseTopic { get; init; } = "";
 
-    public byte[] Correlation { get; init; } = [];
+    public byte[]? Correlation { get; init; }
 
     public IReadOnlyList<(string Name, byte[] Value)> Properties { get; init; } = [];
 
+    public static byte[]? CorrelationOf(ReadOnlySpan<byte> data, bool keepsEmpty)
+        => keepsEmpty || !data.IsEmpty ? data.ToArray() : null;
+
     public static Publication Decode(byte[] bytes) => Fields.Split(bytes, static (ref r) =>
     {
-        r.Version(Version);
+        var version = r.U8();
+        if (version is not (Version or VersionWithEmptyCorrelation))
+            r.Fail();
         return new Publication(r.Text(BytesMax), r.Bytes(BytesMax).ToArray(), r.U8(), r.Flag())
         {
             ExpirySeconds = r.U32(),
             IsText = r.Flag(),
             ContentType = r.Text(BytesMax),
             ResponseTopic = r.Text(BytesMax),
-            Correlation = r.Bytes(BytesMax).ToArray(),
+            Correlation = CorrelationOf(r.Bytes(BytesMax), version == VersionWithEmptyCorrelation),
             Properties = r.List(BytesMax, 8, static (ref one) => (one.Text(BytesMax), one.Bytes(BytesMax).ToArray())),
         };
     });
 
     public byte[] Encode() => Fields.Join(writer =>
     {
-        writer.U8(Version);
+        writer.U8(Correlation is [] ? VersionWithEmptyCorrelation : Version);
         writer.Text(Topic);
         writer.Bytes(Payload);
         writer.U8(Qos);

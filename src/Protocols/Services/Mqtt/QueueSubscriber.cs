@@ -31,7 +31,8 @@ sealed record QueueSubscriber(string Name, string User, EventOrigin Origin)
     public void Deliver(Broker broker, Job job)
     {
         var (tx, message) = (broker.Transaction, Publication.Decode(broker.BytesOf(job.Post!)));
-        if (!job.SkipsQueues && tx.Get<QueueRow>(QueueRow.Prefix + Name) is { } queue
+        if (tx.Get<QueueRow>(QueueRow.Prefix + Name) is { } queue
+            && (!job.SkipsQueues || (tx.AreMessagesOnDisk && QueueSpace.Obstacle(tx, queue) is null))
             && tx.Allows(User, "iot:Receive", tx.Account.Arn("iot", "topic/" + message.Topic)))
         {
             var origin = Origin with { Subject = message.Topic };

@@ -7,16 +7,15 @@ namespace QuilActors.Protocols.Services.Mqtt;
 /// order and before any hub command, so messages stay ordered and a wide fan-out slows publishers down.</summary>
 static class Routing
 {
-    /// <summary>A message that clears a retained one needs no space.</summary>
-    public static bool HasRoomFor(this Broker broker, Publication message)
-        => message is { Retain: true, Payload: [] } || (broker.HasRoomOn(message.Topic) && (!message.Retain
-            || broker.Rows.CountUnder(BrokerRows.Retained) < MqttLimits.RetainedMax
-            || broker.Rows[BrokerRows.Retained + message.Topic] is not null));
+    /// <summary>A message that clears a retained one needs space only in the queues that subscribe to it.</summary>
+    public static bool HasRoomFor(this Broker broker, Publication message) => message is { Retain: true, Payload: [] }
+        ? QueueSubscriber.Obstacle(broker, message.Topic) is null
+        : broker.HasRoomOn(message.Topic) && (!message.Retain || broker.CanRetain(message.Topic));
 
     /// <returns>The fan-out job.</returns>
     public static Job Accept(this Broker broker, byte[] bytes, Publication message, long publisher)
     {
-        var isRetained = message.Retain && broker.HasRoomFor(message);
+        var isRetained = message.Retain && (message.Payload is [] || broker.CanRetain(message.Topic));
         var isFull = !broker.HasRoomOn(message.Topic);
         var post = broker.Keep(bytes, message);
         if (isRetained)
@@ -75,6 +74,10 @@ static class Routing
         broker.Work();
         broker.Finish();
     }
+
+    static bool CanRetain(this Broker broker, string topic) => broker.HasRoom()
+        && (broker.Rows.CountUnder(BrokerRows.Retained) < MqttLimits.RetainedMax
+            || broker.Rows[BrokerRows.Retained + topic] is not null);
 
     /// <returns>The remaining work; null if the job is done.</returns>
     static Job? Step(this Broker broker, Job job) => job.Kind switch

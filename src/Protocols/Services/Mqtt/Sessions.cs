@@ -17,7 +17,7 @@ static class Sessions
         if (!Users.Exists(tx, greeting.User, greeting.UserSerial))
             return Reason.NotAllowed;
         if (broker.OfClient(greeting.ClientId) is { } stored)
-            broker.Review(stored);
+            broker.DeleteIfOrphaned(stored);
         var session = broker.OfClient(greeting.ClientId);
         // A session's queued messages were authorised for its owner, so another user may not take it over.
         if (session is not null && session.User != greeting.User && greeting.User != Call.Root)
@@ -39,13 +39,15 @@ static class Sessions
             tx.PutIndex(UserKey(session));
         broker.SetDue(session, 0);
         (session.Hub, session.Link, session.Since) = (hub, order.Link, tx.Now);
-        session.ReceiveMax = greeting.ReceiveMax;
+        (session.ReceiveMax, session.Origin) = (greeting.ReceiveMax, greeting.Origin);
         (session.ExpirySeconds, session.WillDelaySeconds) = (greeting.ExpirySeconds, greeting.WillDelaySeconds);
         tx.Put(BrokerRows.Clients + session.ClientId, session.Id);
         tx.Put(LinkKey(session), session.Id);
         tx.Remove(BrokerRows.Will(session.Id));
         if (order.Message is { } will)
             tx.Put(BrokerRows.Will(session.Id), will);
+        if (broker.ReauthorizeFrom(session, null) is { } next)
+            broker.Defer(new Job(JobKind.Reauthorize, session.Id, Filter: next));
         broker.UpdateGroups(session);
         if (session.Flying > 0)
             broker.Announce(session, 0, isAgain: true);
@@ -99,8 +101,7 @@ static class Sessions
     public static void End(this Broker broker, Session session)
     {
         broker.PublishWill(session);
-        foreach (var filter in broker.FiltersOf(session))
-            broker.Unsubscribe(session, filter);
+        broker.UnsubscribeAll(session);
         broker.ReleaseInFlight(session, isEnd: true);
         broker.SetDue(session, 0);
         broker.Transaction.Remove(BrokerRows.Clients + session.ClientId);

@@ -6,13 +6,13 @@ namespace QuilActors.Protocols.Services.Mqtt;
 /// has a single index row.</summary>
 static class Subscriptions
 {
-    public static Reason Subscribe(this Broker broker, Session session, string text, Subscription wanted)
+    public static Reason Subscribe(this Broker broker, Session session, string text, Subscription wanted, int limit)
     {
         var (tx, own) = (broker.Transaction, BrokerRows.Subscriptions(session.Id));
         var isNew = broker.Rows[own + text] is null;
-        if (isNew && (broker.Rows.CountUnder(own) >= MqttLimits.SubscriptionsMax || !broker.HasRoom()))
+        if (isNew && (broker.IsAtLimit(session, text, limit) || !broker.HasRoom()))
             return Reason.OverQuota;
-        var index = IndexOf(session, text);
+        var index = IndexOf(session.Id, text);
         var subscription = wanted with { Session = session.Id, IsSuspended = !broker.IsAllowed(session, text) };
         if (Topics.Split(text).Group is null)
         {
@@ -46,8 +46,37 @@ static class Subscriptions
                 return Reason.Success;
             broker.Defer(new Job(JobKind.Purge, subscription.Group));
         }
-        broker.Transaction.Remove(IndexOf(session, text));
+        broker.Transaction.Remove(IndexOf(session.Id, text));
         return Reason.Success;
+    }
+
+    /// <summary>Leaves all groups at once. Other subscriptions may outlast the session until a job has run.</summary>
+    public static void UnsubscribeAll(this Broker broker, Session session)
+    {
+        var own = BrokerRows.Subscriptions(session.Id);
+        foreach (var row in broker.Rows.Under(own + Topics.Share))
+            broker.Unsubscribe(session, row.Key[own.Length..]);
+        if (!broker.TryRemoveFilters(session.Id))
+            broker.Defer(new Job(JobKind.Unsubscribe, session.Id));
+    }
+
+    /// <returns>False if the transaction's budget is used up.</returns>
+    public static bool TryRemoveFilters(this Broker broker, long session) => broker.ForEachFilter(session, null, text =>
+    {
+        broker.Transaction.Remove(BrokerRows.Subscriptions(session) + text);
+        broker.Transaction.Remove(IndexOf(session, text));
+    }) is null;
+
+    /// <returns>The filter at which to resume in another transaction; null if all are done.</returns>
+    public static string? ForEachFilter(this Broker broker, long session, string? from, Action<string> work)
+    {
+        foreach (var (done, filter) in broker.FiltersOf(session, from).Index())
+        {
+            if (done >= MqttLimits.AtomicSubscriptionsMax && broker.IsOverBudget)
+                return filter;
+            work(filter);
+        }
+        return null;
     }
 
     /// <summary>Suspends or resumes a subscription according to the user's current rights.</summary>
@@ -61,15 +90,15 @@ static class Subscriptions
             return;
         broker.Transaction.Put(key, subscription);
         if (subscription.Group == 0)
-            broker.Transaction.Put(IndexOf(session, text), subscription);
+            broker.Transaction.Put(IndexOf(session.Id, text), subscription);
         else
             broker.SetLive(subscription, session.IsOnline && !subscription.IsSuspended);
     }
 
-    public static IEnumerable<string> FiltersOf(this Broker broker, Session session)
+    public static IEnumerable<string> FiltersOf(this Broker broker, long session, string? from)
     {
-        var own = BrokerRows.Subscriptions(session.Id);
-        return broker.Rows.Under(own).Select(row => row.Key[own.Length..]);
+        var own = BrokerRows.Subscriptions(session);
+        return broker.Rows.Under(own, from ?? "").Select(row => row.Key[own.Length..]);
     }
 
     public static IEnumerable<Subscription> SharesOf(this Broker broker, Session session) => session.Shares == 0
@@ -85,9 +114,15 @@ static class Subscriptions
 
     public static bool HasRoom(this Broker broker) => broker.Transaction.HasSpace;
 
+    static bool IsAtLimit(this Broker broker, Session session, string text, int limit)
+        => broker.Rows.CountUnder(BrokerRows.Subscriptions(session.Id))
+                >= (broker.IsUpgraded ? limit : Math.Min(limit, MqttLimits.AtomicSubscriptionsMax))
+            || (Topics.Split(text).Group is not null && session.Shares >= MqttLimits.AtomicSubscriptionsMax);
+
     static bool IsAllowed(this Broker broker, Session session, string text)
         => broker.RightsOf(session) is var rights && rights.MaySubscribe(text)
-            && (Topics.Split(text).Group is null || rights.MayReceiveAny);
+            && (Topics.Split(text).Group is null
+                || (rights.MayEverReceive && (broker.IsUpgraded || !rights.IsDeniedAllTopics)));
 
     static void SetLive(this Broker broker, Subscription member, bool isLive)
     {
@@ -96,7 +131,7 @@ static class Subscriptions
         else if (broker.Rows[LiveKey(member)] is not null)
         {
             broker.Transaction.Remove(LiveKey(member));
-            broker.WakeGroup(member.Group);
+            broker.OnMemberLeft(member);
         }
     }
 
@@ -110,9 +145,9 @@ static class Subscriptions
     static string LiveKey(Subscription member)
         => BrokerRows.Live(member.Group) + TableTransaction.Sorted(member.Session);
 
-    static string IndexOf(Session session, string text)
+    static string IndexOf(long session, string text)
     {
         var (group, filter) = Topics.Split(text);
-        return $"{BrokerRows.Filters}{filter}\0{(group is null ? TableTransaction.Sorted(session.Id) : "$" + group)}";
+        return $"{BrokerRows.Filters}{filter}\0{(group is null ? TableTransaction.Sorted(session) : "$" + group)}";
     }
 }

@@ -20,10 +20,18 @@ public static class Topics
                 || !level.Item.AsSpan().ContainsAny('+', '#'));
     }
 
-    /// <summary>Text that may be part of a row's key: no control character, no U+FFFF, and no U+FFFD, which stands for
-    /// invalid UTF-8.</summary>
+    /// <summary>Text that may be part of a row's key: no control character, U+FFFE or U+FFFF.</summary>
     internal static bool IsKey(string text, int bytesMax) => text.Length > 0
-        && Encoding.UTF8.GetByteCount(text) <= bytesMax && !text.Any(c => char.IsControl(c) || c >= '\uFFFD');
+        && Encoding.UTF8.GetByteCount(text) <= bytesMax
+        && (IsPrintableAscii(text) || !text.Any(c => char.IsControl(c) || c > '\uFFFD'));
+
+    /// <summary>Text that every client accepts: no control character and no Unicode noncharacter.</summary>
+    internal static bool IsText(string text) => IsPrintableAscii(text) || !text.EnumerateRunes().Any(
+        rune => Rune.IsControl(rune) || rune.Value is >= 0xFDD0 and <= 0xFDEF || (rune.Value & 0xFFFE) == 0xFFFE);
+
+    /// <summary>Below <c>$SYS</c>, clients may publish only the state of a bridge.</summary>
+    internal static bool IsReserved(string topic)
+        => topic[0] == '$' && Matches("$SYS/#", topic) && !Matches("$SYS/broker/connection/+/state", topic);
 
     /// <summary>Takes <c>$share/group/filter</c> apart; any other filter has no group.</summary>
     internal static (string? Group, string Filter) Split(string text)
@@ -74,6 +82,8 @@ public static class Topics
             }
         }
     }
+
+    static bool IsPrintableAscii(string text) => !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
 
     static bool IsPath(string text)
         => IsKey(text, MqttLimits.TopicBytesMax) && text.AsSpan().Count('/') < MqttLimits.LevelsMax;

@@ -122,14 +122,14 @@ public sealed class EventTriggerTests
     {
         var world = new TriggerWorld(bytesMax: 100_000);
         world.Deploy(new AppTrigger(TriggerKind.Topic, "t"));
-        Clear();
+        Clear().Open();
         Assert.Equal(":1", world.Handle());
         world.Do(TriggerCalls.InvokeLater(Name, null, new byte[100_000]));
-        Clear();
+        Assert.Equal(Refusal.OverLimit, Clear().Code);
         Assert.Single(world.Peek(Events));
 
-        void Clear()
-            => (world.Sqs with { Service = "ipc" }).Do("Publish", new { Topic = "t", Text = "", Retain = true });
+        Answer Clear()
+            => (world.Sqs with { Service = "ipc" }).Ask("Publish", new { Topic = "t", Text = "", Retain = true });
     }
 
     [Fact]

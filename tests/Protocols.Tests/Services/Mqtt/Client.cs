@@ -3,11 +3,13 @@ using MQTTnet.Formatter;
 using MQTTnet.Packets;
 using MQTTnet.Protocol;
 using QuilActors.Protocols.Os.Mqtt;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Mqtt;
 
 namespace QuilActors.Protocols.Tests.Services.Mqtt;
 
 /// <summary>A client and its socket.</summary>
-sealed class Client : IClientLine
+sealed class Client : IClientLine, IHasOrigin
 {
     readonly MqttWorld _world;
     readonly MqttWorld.Site _site;
@@ -24,6 +26,8 @@ sealed class Client : IClientLine
     }
 
     public bool IsAdmin => false;
+
+    public RequestContext? Origin { get; init; }
 
     public bool IsClosed { get; private set; }
 
@@ -78,6 +82,14 @@ sealed class Client : IClientLine
         _world.Until(() => !waits || Got.Count > 0 || IsClosed);
         return this;
     }
+
+    /// <summary>Connects with a persistent session.</summary>
+    public Client ConnectAs(TestUser user, string id, Action<MqttConnectPacket>? change = null)
+        => Connect(id, 600, packet =>
+        {
+            (packet.Username, packet.Password) = (user.KeyId, Encoding.UTF8.GetBytes(user.Signer.Secret));
+            change?.Invoke(packet);
+        });
 
     public int[] Subscribe(int qos, params string[] filters) => Subscribe(new MqttSubscribePacket
     {

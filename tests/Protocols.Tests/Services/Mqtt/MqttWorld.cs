@@ -1,6 +1,8 @@
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Mqtt;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Mqtt;
+using QuilActors.Protocols.Wire;
 using QuilActors.Tests.Shared;
 
 namespace QuilActors.Protocols.Tests.Services.Mqtt;
@@ -10,9 +12,9 @@ sealed class MqttWorld
 {
     public const string RootKey = "root", RootSecret = "secret";
 
-    public MqttWorld(int nodes = 1, int seed = 1, long bytesMax = 512 << 20)
+    public MqttWorld(int nodes = 1, int seed = 1, long bytesMax = 512 << 20, int level = ChainLevel.Highest)
     {
-        Table = new TableWorld(nodes, seed, bytesMax: bytesMax);
+        Table = new TableWorld(nodes, seed, bytesMax: bytesMax) { Level = level };
         Sites = [.. Table.Nodes.Select((node, i) => new Site(Table, node, (100 * seed) + i))];
         Table.Run(10, () => Table.Leader is not null);
     }
@@ -74,6 +76,8 @@ sealed class MqttWorld
         {
             if (Node.Desk is null)
                 return;
+            (Hub.Steady, Hub.Level) = (TimeSpan.FromMilliseconds(_table.Now), _table.Level);
+            Hub.Now = new Instant((_table.Start + Hub.Steady).UtcTicks);
             input(Hub);
             if (!_isFlushAsked)
             {

@@ -56,11 +56,26 @@ public sealed class RefusalTests
     [InlineData("3006000003230001", 0x82)]
     [InlineData("300700017403230011", 0x94)]
     [InlineData("300400012300", 0x90)]
+    [InlineData("300700017403230000", 0x94)] // topic alias 0
+    [InlineData("82090001020B0000017401", 0x82)] // subscription identifier 0
+    [InlineData("30080001740401000100", 0x82)] // a property twice
+    [InlineData("30040001FF00", 0x81)] // a topic that is not UTF-8
+    [InlineData("82070001000001FF01", 0x81)] // a filter that is not UTF-8
+    [InlineData("300B00017407260001610001FF", 0x81)] // a user property that is not UTF-8
+    [InlineData("30060003EFB79000", 0x90)] // the noncharacter U+FDD0 as a topic
     public void A_packet_that_is_wrong_ends_its_connection(string hex, int code)
     {
         var client = Connect();
         client.Write(Convert.FromHexString(hex));
         Assert.Equal(code, client.Ending);
+    }
+
+    [Fact]
+    public void A_receive_maximum_of_0_is_a_protocol_error()
+    {
+        var client = new Client(_world);
+        client.Write([0x10, 16, 0, 4, .. "MQTT"u8, 5, 2, 0, 0, 3, 0x21, 0, 0, 0, 0]);
+        Assert.Equal((0, 0x82), (client.Ending, (int)client.Greeting.ReasonCode));
     }
 
     [Fact]
@@ -96,6 +111,7 @@ public sealed class RefusalTests
     [Fact]
     public void Limits_have_their_codes_in_the_order_of_the_packets()
     {
+        _world.Sites[0].Hub.SubscriptionsMax = 100;
         var client = Connect();
         var deep = string.Join('/', Enumerable.Repeat("x", 33));
         Assert.Equal([0x8F, 0x8F, 0x8F, 0x8F, 0x8F, 1], client.Subscribe(1, "a/#/b", "a+", "$share/g", deep, "", "ok"));
@@ -109,9 +125,6 @@ public sealed class RefusalTests
         client.Publish("t", "room");
         _world.Run();
         Assert.Equal([0, 0x90, 0x90, 0, 0, 0x97, 0, 0], client.Acks);
-        for (var i = 0; i <= MqttLimits.ReceiveMax; i++)
-            client.Publish("t", "");
-        Assert.Equal(0x93, client.Ending);
     }
 
     [Fact]

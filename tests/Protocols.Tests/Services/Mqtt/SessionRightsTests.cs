@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace QuilActors.Protocols.Tests.Services.Mqtt;
 
 public sealed class SessionRightsTests
@@ -88,25 +86,6 @@ public sealed class SessionRightsTests
         Assert.Equal(4, _root.Messages.Count);
     }
 
-    [Fact]
-    public void A_group_gives_each_message_to_a_member_that_may_receive_it()
-    {
-        var bob = new TestUser(_world.Table, "bob");
-        _ann.Deny("iot:Receive", "arn:aws:iot:*:topic/t/*b");
-        bob.Deny("iot:Receive", "arn:aws:iot:*:topic/t/a*");
-        var (first, second) = (Connect(_ann), Connect(bob, "second"));
-        first.Subscribe(1, "$share/g/t/#");
-        second.Subscribe(1, "$share/g/t/#");
-        Publish("t/a", "t/a", "t/a", "t/ab", "t/b", "t/b", "t/a");
-        Assert.Equal((4, 2), (first.Messages.Count, second.Messages.Count));
-
-        // The head of the backlog waits for a member that then disconnects.
-        second.Answers = false;
-        Publish("t/b", "t/b", "t/a");
-        second.Break();
-        _world.Until(() => first.Messages.Count == 5);
-    }
-
     void Publish(params string[] topics)
     {
         foreach (var topic in topics)
@@ -114,9 +93,8 @@ public sealed class SessionRightsTests
         _world.Run(2);
     }
 
-    Client Connect(TestUser user, string id = "device") => new Client(_world).Connect(id, 600, packet =>
+    Client Connect(TestUser user, string id = "device") => new Client(_world).ConnectAs(user, id, packet =>
     {
-        (packet.Username, packet.Password) = (user.KeyId, Encoding.UTF8.GetBytes(user.Signer.Secret));
         (packet.WillFlag, packet.WillTopic, packet.WillDelayInterval, packet.ReceiveMaximum) = (true, "will", 5, 1);
     });
 }
