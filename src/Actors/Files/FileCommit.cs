@@ -2,6 +2,7 @@ using Akka.Actor;
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Files.Intents;
+using QuilActors.Protocols.Files.Uploads;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Buckets;
@@ -14,7 +15,11 @@ namespace QuilActors.Actors.Files;
 /// <see cref="FilesFailed"/>.</summary>
 /// <param name="Change">The requested change.</param>
 /// <param name="IsSynced">The shards have caught up with a majority since the client's request began.</param>
-sealed record FindName(NameChange Change, bool IsSynced = false);
+sealed record FindName(NameChange Change, bool IsSynced = false)
+{
+    /// <summary>The id of the shared upload that the change completes.</summary>
+    public Bytes32? Upload { get; init; }
+}
 
 /// <param name="State">The state of the key.</param>
 /// <param name="Occasion">For a <see cref="NamePlanner"/>.</param>
@@ -29,6 +34,9 @@ sealed record NameFound(NameState State, (Bytes32 Author, Instant Now, long Numb
     public FileRow? Own { get; init; }
 
     public bool IsOwnRemoved { get; init; }
+
+    /// <summary><see cref="FindName.Upload"/> was completed or aborted.</summary>
+    public bool HasUploadEnded { get; init; }
 }
 
 /// <summary>To the files manager: change a key. Changes of a key happen one after the other. Answer:
@@ -45,7 +53,11 @@ sealed record ChangeName(NameChange Change, TimeSpan? SyncedAt = null)
 /// <param name="BucketCreatedMs">Of the bucket in which the upload began, if known.</param>
 /// <param name="IsWritten">An earlier completion wrote it.</param>
 /// <param name="WriteAsync">Writes it if need be.</param>
-sealed record FileStaging(long? BucketCreatedMs, bool IsWritten, Func<Task<FilesFailed?>> WriteAsync);
+sealed record FileStaging(long? BucketCreatedMs, bool IsWritten, Func<Task<FilesFailed?>> WriteAsync)
+{
+    /// <summary>An upload in the shards, which the same fenced write ends.</summary>
+    public UploadRow? Shared { get; init; }
+}
 
 /// <param name="Plan">The plan that was applied; its leftovers are not removed yet.</param>
 /// <param name="Rules">The bucket's configuration.</param>
@@ -94,7 +106,7 @@ static class FileCommit
             // Most refusals come here, before anything is written.
             if (!condition.IsNone && await CheckAsync(manager, put) is { } early)
                 return early;
-            if (await shards.WriteAsync(AtomsOf(file.Content, blocks)) is { } failed)
+            if (await WriteFileAsync(shards, file.Content, blocks) is { } failed)
                 return failed;
         }
         return await MakeAsync(
@@ -114,9 +126,24 @@ static class FileCommit
     }
 
     /// <summary>Adds a File and its hyperedges.</summary>
-    public static OpBody[] AtomsOf(AtomContent file, IReadOnlyList<Bytes32> blocks) => blocks.Count == 0
-        ? [new AddAtom(file)]
-        : [new AddAtom(file), .. FileAtoms.FileBlocks(file.Id.Data, blocks).Select(static edge => new AddAtom(edge))];
+    public static Task<FilesFailed?> WriteFileAsync(ShardClient shards, AtomContent file, IReadOnlyList<Bytes32> blocks)
+    {
+        // A full hyperedge has 300 kB, and a batch at most 8 MiB.
+        const int AtomsMax = 8;
+        var edges = blocks.Count == 0 ? [] : FileAtoms.FileBlocks(file.Id.Data, blocks);
+        return WriteInGroupsAsync(shards, edges.Prepend(file).Select(static atom => new AddAtom(atom)), AtomsMax);
+    }
+
+    /// <summary>Writes one group of ops after the other, up to the first failure.</summary>
+    public static async Task<FilesFailed?> WriteInGroupsAsync(ShardClient shards, IEnumerable<OpBody> ops, int size)
+    {
+        foreach (var group in ops.Chunk(size))
+        {
+            if (await shards.WriteAsync(group) is { } failed)
+                return failed;
+        }
+        return null;
+    }
 
     /// <summary>Why a change may not be made; null when it may.</summary>
     public static FilesFailed? FailureOf(NameRefusal refusal) => refusal switch

@@ -1,9 +1,12 @@
 using Akka.Actor;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Files;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Files.Intents;
+using QuilActors.Protocols.Files.Uploads;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Buckets;
@@ -15,7 +18,7 @@ namespace QuilActors.Actors.Os;
 
 /// <summary>/user/os/files: manages buckets and objects, with a catalogue derived from the shards' atoms. Reads are
 /// answered after the shards have caught up with a majority; changes are ops in the shards. Each upload is a child
-/// actor, and the child <c>multipart</c> stores multipart uploads.</summary>
+/// actor, and the children <c>shared-uploads</c> and <c>multipart</c> serve multipart uploads.</summary>
 public sealed class FilesManager : ReceiveActor, IInspectable
 {
     /// <summary>Requests that wait for the shards; more are Busy.</summary>
@@ -104,6 +107,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         ["buckets"] = _catalog.Buckets().Select(bucket => bucket.Name),
         ["objects"] = _catalog.ObjectCount,
         ["uploads"] = _uploads.Keys.Select(upload => upload.ToShortString()),
+        ["shared multipart uploads"] = _catalog.Uploads.Count,
         ["uploads remembered"] = _finished.Count,
         ["requests waiting"] = _waiting.Count,
         ["changes waiting"] = _changeQueue.Waiting,
@@ -128,6 +132,8 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             return;
         (_catalog, _settings) = (_atoms.Now, _settings with { Placement = _atoms.Known.Placement });
         _shards = new ShardClient(_settings.Shards, _settings.Placement);
+        if (Context.Child(SharedUploadsActor.Name) is var uploads && !uploads.IsNobody())
+            uploads.Tell(_settings.Placement);
     }
 
     void Apply(ObjectCatalog catalog, AtomFact fact)
@@ -138,6 +144,10 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             var services = _settings.Services ?? Context.Parent;
             Child("events", () => BucketEventSender.Props(_settings, services)).Tell(fact);
         }
+        else if (fact is { Alive: true, Content.TypeIri: UploadAtoms.UploadType })
+        {
+            SharedUploads();
+        }
         else if (fact.Settings.Count > 0 && fact.Settings.ContainsKey(Vocabulary.Lifecycle))
         {
             Lifecycle().Tell(new LifecycleActor.RulesChanged());
@@ -145,6 +155,10 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     }
 
     IActorRef Lifecycle() => Child("lifecycle", () => LifecycleActor.Props(_settings));
+
+    IActorRef SharedUploads() => Child(SharedUploadsActor.Name, () => SharedUploadsActor.Props(_settings));
+
+    IActorRef StoreOf(Bytes32 uploadId) => UploadAtoms.IsShared(uploadId) ? SharedUploads() : _multipart;
 
     static IActorRef Child(string name, Func<Props> props)
         => Context.Child(name) is var child && child.IsNobody() ? Context.ActorOf(props(), name) : child;
@@ -223,7 +237,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
         Receive<AbortUpload>(message =>
         {
             if (_uploads.TryGetValue(message.UploadId, out var upload)) upload.Forward(message);
-            else _multipart.Forward(message);
+            else StoreOf(message.UploadId).Forward(message);
         });
         Receive<UploadEnded>(message =>
         {
@@ -247,29 +261,44 @@ public sealed class FilesManager : ReceiveActor, IInspectable
 
     void Parts()
     {
-        Receive<BeginPart>(_multipart.Forward);
-        Receive<CompleteMultipart>(_multipart.Forward);
+        Receive<BeginPart>(message => StoreOf(message.UploadId).Forward(message));
+        Receive<CompleteMultipart>(message => StoreOf(message.UploadId).Forward(message));
         Receive<RepeatStored>(message => Sender.Tell(new ObjectStored(_catalog.FileToRead(message.File) is { } file
             ? ObjectInfos.Of(file, _catalog.RulesOf(file.Body.Bucket))
             : ObjectInfos.Of(message.File, message.Body))));
-        Receive<ListParts>(_multipart.Forward);
+        Receive<ListParts>(message => StoreOf(message.UploadId).Forward(message));
         Receive<ListUploads>(message => InBucket(message.Bucket, sender =>
         {
             _multipart.Tell(new CurrentBucket(message.Bucket, CreatedMs(message.Bucket)));
-            _multipart.Tell(message, sender);
+            _multipart.Tell(new MergeUploads(message, SharedUpload.List(_catalog.Uploads, message)), sender);
         }));
+        Receive<ReadUpload>(message => AfterSync(sender => ReadShared(message, sender)));
+        Receive<FindAbandonedUploads>(message => Sender.Tell(message.In(_catalog.Uploads)));
         Receive<StartPart>(message =>
         {
             if (!ObjectKey.TryUnwrap(_settings.ClusterKey.Span, message.File, message.WrappedKey.Span, out var key))
             {
-                Fail(FilesError.Integrity, "cannot decrypt the upload's key with this node's cluster key",
-                    message.Client);
+                Fail(FilesError.Integrity, "cannot decrypt the upload's key with this node's cluster key");
                 return;
             }
-            if (Start(message.File, message.DataKey?.JoinedWith(key) ?? key,
-                new UploadGoal.Part(message.UploadId, message.Part, _multipart), NewId(), message.Client) is { } part)
-                message.Client.Tell(new PartBegun(part));
+            var goal = new UploadGoal.Part(message.UploadId, message.Part, StoreOf(message.UploadId));
+            if (Start(message.File, message.DataKey?.JoinedWith(key) ?? key, goal, NewId(), Sender) is { } part)
+                Sender.Tell(new PartBegun(part));
         });
+    }
+
+    void ReadShared(ReadUpload message, IActorRef sender)
+    {
+        if ((_catalog.Uploads.Find(message.UploadId)?.Body.Template
+            ?? _catalog.File(Vocabulary.FileAddress(message.UploadId))?.Body) is not { } target)
+        {
+            sender.Tell(SharedUpload.NotOpen);
+            return;
+        }
+        _intents.When(IntentSubject.Of(target.Bucket), IntentWait.Decided, sender, _ => _intents.When(
+            message.Writing ?? IntentSubject.Of(target.Bucket, target.Name),
+            message.Writing is null ? IntentWait.Decided : IntentWait.Readable, sender,
+            intents => sender.Tell(message.Read(_catalog, intents))));
     }
 
     void Objects()
@@ -321,8 +350,8 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             static changed => changed.Info!));
         Receive<FindName>(message =>
         {
-            if (message.IsSynced) Find(message.Change, Sender);
-            else AfterSync(sender => Find(message.Change, sender));
+            if (message.IsSynced) Find(message, Sender);
+            else AfterSync(sender => Find(message, sender));
         });
         Receive<FindIntents>(message => AfterSync(
             sender => _intents.When(message.Subject, IntentWait.Readable, sender, intents => sender.Tell(intents))));
@@ -379,13 +408,19 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             sender.Tell(full);
             return;
         }
-        var (uploadId, file) = NewFile(Vocabulary.ObjectAddress(message.Bucket, message.Key));
+        var isShared = message.Multipart && LevelStatus.Of(Context.System).Level >= ChainLevel.Deployments;
+        if (isShared && _catalog.Uploads.Count >= SharedUploadsActor.OpenMax)
+        {
+            Fail(FilesError.Busy, $"{_catalog.Uploads.Count} multipart uploads are open; abort some", sender);
+            return;
+        }
+        var (uploadId, file) = NewFile(Vocabulary.ObjectAddress(message.Bucket, message.Key), isShared);
         var key = _settings.RandomBytes(ObjectKey.KeyBytes);
         var wrapped = ObjectKey.Wrap(_settings.ClusterKey.Span, file, key,
             _settings.RandomBytes(ObjectKey.NonceBytes));
         if (message.Multipart)
         {
-            _multipart.Tell(new OpenMultipart(uploadId, message.Bucket, message.Key, message.ContentType,
+            StoreOf(uploadId).Tell(new OpenMultipart(uploadId, message.Bucket, message.Key, message.ContentType,
                 [.. message.Metadata.OrderBy(pair => pair.Key, Utf8Order.Instance)], wrapped,
                 CreatedMs(message.Bucket)), sender);
             return;
@@ -452,8 +487,9 @@ public sealed class FilesManager : ReceiveActor, IInspectable
             failure: e => new FilesFailed(FilesError.Busy, e.Message));
     }
 
-    void Find(NameChange change, IActorRef sender) => IfBucket(change.Bucket, IntentWait.Closed, sender, _ =>
+    void Find(FindName asked, IActorRef sender) => IfBucket(asked.Change.Bucket, IntentWait.Closed, sender, _ =>
     {
+        var change = asked.Change;
         var (created, own) = (CreatedMs(change.Bucket), (change as NameChange.Put)?.File);
         WithState(IntentSubject.Of(change.Bucket, change.Key), IntentWait.Readable, sender,
             () => _catalog.StateOf(change.Bucket, change.Key, change.Version, own), (state, intents) =>
@@ -466,6 +502,7 @@ public sealed class FilesManager : ReceiveActor, IInspectable
                         BucketCreatedMs = created,
                         Own = file is null ? null : _catalog.File(file.Content.Id.Data),
                         IsOwnRemoved = file is { Alive: false },
+                        HasUploadEnded = asked.Upload is { } id && _catalog.Uploads.Find(id) is not { IsEnded: false },
                     });
             });
     });
@@ -556,13 +593,13 @@ public sealed class FilesManager : ReceiveActor, IInspectable
     }
 
     // Picks a File address in the name's shard, so that both can be written in one batch.
-    (Bytes32 UploadId, Bytes32 File) NewFile(Bytes32 name)
+    (Bytes32 UploadId, Bytes32 File) NewFile(Bytes32 name, bool isShared)
     {
         var placement = _settings.Placement;
         var (shard, tries) = (placement.ShardOf(name), 0L);
         while (true)
         {
-            var id = NewId();
+            var id = isShared ? UploadAtoms.NewId(Clock.Now(Context.System), NewId()) : NewId();
             var file = Vocabulary.FileAddress(id);
             if (placement.ShardOf(file) == shard || placement.ShardBits > NamePlanner.SameShardBitsMax
                 || ++tries > 8 * placement.ShardCount)

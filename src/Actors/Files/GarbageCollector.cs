@@ -17,6 +17,9 @@ sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
     /// <summary>Atoms removed in one round. Each is signed and checked on its own at every replica.</summary>
     const int AtomsMax = 512;
 
+    /// <summary>Removals in one write. A round includes all atoms of its last file, which may be millions.</summary>
+    const int RemovalsMax = 4096;
+
     /// <summary>The most queued requests for a round; more are refused.</summary>
     const int AskersMax = 16;
 
@@ -133,10 +136,11 @@ sealed class GarbageCollector : ReceiveActor, IWithTimers, IInspectable
         }
         var isDryRun = _asker?.IsDryRun == true;
         var due = Garbage.Take(Now, open, isDryRun ? int.MaxValue : AtomsMax, atOnce: _asker is not null);
+        var removals = FileCommit.Removals(due.Select(static garbage => garbage.Atom));
         if (due.Count == 0 || isDryRun)
             End(new RoundEnded(due, null));
         else
-            _ = _shards.WriteAsync(FileCommit.Removals(due.Select(garbage => garbage.Atom))).PipeTo(
+            _ = FileCommit.WriteInGroupsAsync(_shards, removals, RemovalsMax).PipeTo(
                 Self, success: failed => new RoundEnded(due, failed),
                 failure: e => new RoundEnded(due, new FilesFailed(FilesError.Busy, e.Message)));
     }

@@ -18,7 +18,7 @@ public sealed record ExpireObjects
 }
 
 /// <param name="Versions">Objects, versions and delete markers.</param>
-/// <param name="Uploads">Unfinished uploads of this node.</param>
+/// <param name="Uploads">Unfinished multipart uploads.</param>
 public sealed record ObjectsExpired(long Versions, long Uploads);
 
 /// <summary>To the files manager: a page of versions as the catalogue has them. Answer: <see cref="VersionPage"/> or
@@ -114,7 +114,7 @@ sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable, IDisposab
         {
             if (bucket.Rules.Lifecycle is not { } lifecycle)
                 continue;
-            await AbortAsync(bucket.Name, lifecycle, at, answers);
+            await AbortAsync(bucket.Name, lifecycle, at, answers, stopped);
             var before = answers.Versions;
             await ExpireAsync(bucket.Name, lifecycle, at, answers, stopped);
             // A delete marker can expire only after the last version of its key.
@@ -124,14 +124,22 @@ sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable, IDisposab
         return (object?)answers.Failed ?? new ObjectsExpired(answers.Versions, answers.Uploads);
     }
 
-    async Task AbortAsync(string bucket, Lifecycle lifecycle, Instant at, Tally answers)
+    async Task AbortAsync(string bucket, Lifecycle lifecycle, Instant at, Tally answers, CancellationToken stopped)
     {
-        var open = await FileCommit.AskAsync(_files, new ListUploads(bucket, "", FilesLimits.UploadItemsMax));
-        foreach (var upload in answers.Take<UploadList>(open)?.Items ?? [])
+        var asked = new ListUploads(bucket, "", FilesLimits.UploadItemsMax);
+        while (answers.Take<UploadList>(await FileCommit.AskAsync(_files, asked)) is { } page)
         {
-            if (lifecycle.OfUpload(upload.Key, upload.Begun)?.At <= at
-                && await FileCommit.AskAsync(_files, new AbortUpload(upload.UploadId)) is UploadAborted)
-                answers.Uploads++;
+            foreach (var upload in page.Items.Where(one => lifecycle.OfUpload(one.Key, one.Begun)?.At <= at))
+            {
+                stopped.ThrowIfCancellationRequested();
+                var answer = await FileCommit.AskAsync(_files, new AbortUpload(upload.UploadId));
+                answers.Uploads += answers.Take<UploadAborted>(answer) is null ? 0 : 1;
+                if (answer is FilesFailed { Error: FilesError.NoQuorum })
+                    return;
+            }
+            if (!page.IsTruncated)
+                return;
+            asked = asked with { KeyMarker = page.Items[^1].Key, UploadIdMarker = page.Items[^1].UploadId };
         }
     }
 
@@ -178,7 +186,8 @@ sealed class LifecycleActor : ReceiveActor, IWithTimers, IInspectable, IDisposab
         public T? Take<T>(object answer)
             where T : class
         {
-            if (answer is FilesFailed { Error: not (FilesError.NoSuchBucket or FilesError.Locked) } failed)
+            if (answer is FilesFailed failed
+                && failed.Error is not (FilesError.NoSuchBucket or FilesError.NoSuchUpload or FilesError.Locked))
                 Failed = failed;
             return answer as T;
         }

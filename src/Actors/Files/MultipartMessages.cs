@@ -50,6 +50,10 @@ public sealed record CompleteMultipart(Bytes32 UploadId, IReadOnlyList<PartRefer
 
     /// <inheritdoc cref="CompleteUpload.Notes"/>
     public IReadOnlyDictionary<string, string> Notes { get; init; } = FilesLimits.NoNotes;
+
+    /// <summary>Whether the File has the content of the listed parts.</summary>
+    internal bool Describes(FileBody file) => Parts.All(static part => part.Md5.Length == 16)
+        && ETags.OfParts(Parts.Select(static part => ETags.Number(part.Md5))) == file.Md5;
 }
 
 /// <param name="Part">Its number.</param>
@@ -95,4 +99,7 @@ public sealed record ListUploads(string Bucket, string Prefix, int Max)
 public sealed record UploadList(IReadOnlyList<UploadInfo> Items, bool IsTruncated);
 
 /// <summary>An open multipart upload.</summary>
-public sealed record UploadInfo(Bytes32 UploadId, string Key, Instant Begun);
+public sealed record UploadInfo(Bytes32 UploadId, string Key, Instant Begun)
+{
+    internal IReadOnlyList<KeyValuePair<string, string>> Metadata { get; init; } = [];
+}

@@ -1,9 +1,11 @@
 using Akka.Actor;
 using Akka.Persistence;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Inspection;
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Versions;
@@ -21,17 +23,20 @@ sealed record OpenMultipart(
 /// <summary>To the multipart store: uploads that began in an earlier bucket of this name are over.</summary>
 sealed record CurrentBucket(string Bucket, long CreatedMs);
 
-/// <summary>From the multipart store to its manager: start an upload actor for this part and answer the
-/// client.</summary>
-sealed record StartPart(
-    Bytes32 UploadId, uint Part, Bytes32 File, ReadOnlyMemory<byte> WrappedKey, IActorRef Client, DataKey? DataKey);
+/// <summary>From the multipart store to its manager: start an upload actor for this part. Answer:
+/// <see cref="PartBegun"/>.</summary>
+sealed record StartPart(Bytes32 UploadId, uint Part, Bytes32 File, ReadOnlyMemory<byte> WrappedKey, DataKey? DataKey);
+
+/// <summary>To the multipart store: list its uploads together with these shared ones. Answer: <see cref="UploadList"/>.
+/// </summary>
+sealed record MergeUploads(ListUploads Asked, IReadOnlyList<UploadInfo> Shared);
 
 /// <summary>From the multipart store to its manager, which knows the File's version: a completion is repeated. Answer:
 /// <see cref="ObjectStored"/>.</summary>
 sealed record RepeatStored(Bytes32 File, FileBody Body);
 
-/// <summary>/user/os/files/multipart: this node's open multipart uploads, journalled so that they survive a restart. It
-/// holds their metadata and part lists; the blocks are in the shards.</summary>
+/// <summary>/user/os/files/multipart: the multipart uploads that this node began below level 3. Its journal holds their
+/// metadata and part lists, so no other node knows them; the blocks are in the shards.</summary>
 sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
 {
     /// <summary>The most open uploads; more are Busy. Uploads idle for <see cref="FilesSettings.MultipartIdle"/> are
@@ -100,15 +105,16 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
             if (Find(message.UploadId) is { } upload)
                 Sender.Tell(upload.List(message.After, Math.Clamp(message.Max, 0, FilesLimits.UploadItemsMax)));
         });
-        Command<ListUploads>(message =>
+        Command<MergeUploads>(message =>
         {
-            MultipartUpload[] found = [.. _uploads.Values
-                .Where(upload => upload.Result is null && upload.Opened.Bucket == message.Bucket
-                    && message.Includes(upload.Opened.Key, upload.Opened.UploadId))
-                .OrderBy(upload => upload.Opened.Key, Utf8Order.Instance)
-                .ThenBy(upload => upload.Opened.UploadId)];
-            var max = Math.Clamp(message.Max, 0, FilesLimits.UploadItemsMax);
-            Sender.Tell(new UploadList([.. found.Take(max).Select(upload => upload.Info)], found.Length > max));
+            var asked = message.Asked;
+            UploadInfo[] found = [.. _uploads.Values
+                .Where(upload => upload.Result is null && upload.Opened.Bucket == asked.Bucket
+                    && asked.Includes(upload.Opened.Key, upload.Opened.UploadId))
+                .Select(upload => upload.Info).Concat(message.Shared)
+                .OrderBy(upload => upload.Key, Utf8Order.Instance).ThenBy(upload => upload.UploadId)];
+            var max = Math.Clamp(asked.Max, 0, FilesLimits.UploadItemsMax);
+            Sender.Tell(new UploadList([.. found.Take(max)], found.Length > max));
         });
     }
 
@@ -126,6 +132,8 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
     public object TakeSnapshot() => new UploadsSnapshot([
         .. _ended.SelectMany(id => _uploads[id].Events()),
         .. _uploads.Values.Where(upload => upload.Result is null).SelectMany(upload => upload.Events())]);
+
+    static bool IsUpgraded => LevelStatus.Of(Context.System).Level >= ChainLevel.Deployments;
 
     static long NowMs => Clock.Now(Context.System).UnixMilliseconds;
 
@@ -199,13 +207,9 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
     {
         if (Find(message.UploadId) is not { } upload)
             return;
-        if (message.Part is 0 or > FilesLimits.PartsMax)
-            Refuse(FilesError.InvalidPart, $"parts are numbered 1 to {FilesLimits.PartsMax}");
-        else if (upload.Opened.Metadata.Any(item => item.Key == ObjectKey.NamedNote) == message.DataKey is null)
-            Refuse(FilesError.InvalidPart, "a part must have a data key if and only if its upload uses a KMS key");
-        else
-            Context.Parent.Tell(new StartPart(message.UploadId, message.Part, upload.File, upload.Opened.WrappedKey,
-                Sender, message.DataKey));
+        var answer = upload.Begin(message);
+        if (answer is StartPart) Context.Parent.Forward(answer);
+        else Sender.Tell(answer);
     }
 
     void Keep(KeepPart message)
@@ -216,11 +220,6 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
         {
             if (upload.IsCommitting) Refuse(FilesError.Busy, "the upload is being completed");
             else Sender.Tell(MultipartUpload.PartsAreFixed);
-            return;
-        }
-        if (Vocabulary.ByteCount(message.Checksum) > CompletePart.ChecksumBytesMax)
-        {
-            Refuse(FilesError.TooLarge, $"a part's checksums must have at most {CompletePart.ChecksumBytesMax} bytes");
             return;
         }
         var sender = Sender;
@@ -236,8 +235,7 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
     {
         if (_uploads.GetValueOrDefault(message.UploadId) is { Result: { } done } ended)
         {
-            if (message.Parts.All(static part => part.Md5.Length == 16)
-                && ETags.OfParts(message.Parts.Select(static part => ETags.Number(part.Md5))) == done.Md5)
+            if (message.Describes(done))
                 Context.Parent.Tell(new RepeatStored(ended.File, done), Sender);
             else
                 Refuse(FilesError.NoSuchUpload, "the upload was already completed with other parts");
@@ -250,23 +248,17 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
             Refuse(FilesError.Busy, "the upload is being completed");
             return;
         }
-        if (upload.Select(message.Parts, out var parts) is { } failed)
+        if (upload.Select(message, out var parts) is { } failed)
         {
             Sender.Tell(failed);
             return;
         }
-        if (!ObjectRules.IsMetadata(message.Notes))
-        {
-            Refuse(FilesError.TooLarge, "the object's system metadata is too large");
-            return;
-        }
-        var body = ObjectInfos.BodyOf(upload.Target, Clock.Now(Context.System),
-            ETags.OfParts(parts.Select(part => part.Md5)), true,
-            [.. parts.Select(part => new Attempt(part.Attempt, part.Size))], message.Notes);
+        var body = upload.BodyOf(parts, message.Notes, Clock.Now(Context.System));
         if (upload.Fixed?.Attempts.SequenceEqual(body.Attempts) == false)
             Sender.Tell(MultipartUpload.PartsAreFixed);
-        else if (body.ToArray().Length > HypergraphLimits.BodyBytesMax)
-            Refuse(FilesError.TooLarge, $"{body.Attempts.Count} parts are too many for one object");
+        else if (!IsUpgraded && body.ToArray().Length > HypergraphLimits.BodyBytesMax)
+            Refuse(FilesError.TooLarge, $"{body.Attempts.Count} parts are too many for one object below level "
+                + $"{ChainLevel.Deployments}; run `quil upgrade finish` and complete the upload again");
         else
             Commit(message, upload, upload.Fixed ?? body, [.. parts.SelectMany(part => part.Blocks)]);
     }
@@ -284,7 +276,7 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
 
         async Task<FilesFailed?> StageAsync() => isStaged ? null
             : await RecordAsync(new UploadEvent.Fixed(message.UploadId, body.ToArray()))
-                ?? await _shards.WriteAsync(FileCommit.AtomsOf(FileAtoms.File(file, body), blocks))
+                ?? await FileCommit.WriteFileAsync(_shards, FileAtoms.File(file, body), blocks)
                 ?? await RecordAsync(new UploadEvent.Staged(message.UploadId));
 
         async Task<FilesFailed?> RecordAsync(UploadEvent step)
@@ -345,7 +337,8 @@ sealed class MultipartStore : EventSourcedActor, IInspectable, ISnapshotting
     {
         if (_uploads.TryGetValue(uploadId, out var upload) && upload.Result is null)
             return upload;
-        Refuse(FilesError.NoSuchUpload, "there is no such upload at this node");
+        Refuse(FilesError.NoSuchUpload, "there is no such upload at this node"
+            + (IsUpgraded ? "" : "; until `quil upgrade finish`, only the node that began an upload knows it"));
         return null;
     }
 

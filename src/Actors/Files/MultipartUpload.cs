@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Actors.Files;
 
-/// <summary>The state of one multipart upload, rebuilt from its events.</summary>
+/// <summary>The state of one multipart upload, and the rules for its parts.</summary>
 sealed class MultipartUpload(UploadEvent.Opened opened)
 {
     public static readonly FilesFailed PartsAreFixed = new(FilesError.InvalidPart,
@@ -34,7 +34,10 @@ sealed class MultipartUpload(UploadEvent.Opened opened)
 
     public Bytes32 File => Vocabulary.FileAddress(opened.UploadId);
 
-    public UploadInfo Info => new(opened.UploadId, opened.Key, Instant.FromUnixMilliseconds(opened.AtMs));
+    public UploadInfo Info => new(opened.UploadId, opened.Key, Instant.FromUnixMilliseconds(opened.AtMs))
+    {
+        Metadata = opened.Metadata,
+    };
 
     public FileTarget Target => new(opened.Bucket, opened.Key, opened.ContentType,
         opened.Metadata.ToDictionary(pair => pair.Key, pair => pair.Value), File, opened.WrappedKey);
@@ -69,12 +72,29 @@ sealed class MultipartUpload(UploadEvent.Opened opened)
         return new PartList(opened.Bucket, opened.Key, items, more) { Metadata = Target.Metadata };
     }
 
-    /// <summary>The listed parts, or what is wrong with the list.</summary>
-    public FilesFailed? Select(
-        IReadOnlyList<PartReference> references, out IReadOnlyList<UploadEvent.PartKept> parts)
+    /// <returns><see cref="StartPart"/> or <see cref="FilesFailed"/>.</returns>
+    public object Begin(BeginPart message)
     {
-        var found = new List<UploadEvent.PartKept>();
+        if (message.Part is 0 or > FilesLimits.PartsMax)
+            return new FilesFailed(FilesError.InvalidPart, $"parts are numbered 1 to {FilesLimits.PartsMax}");
+        if (opened.Metadata.Any(item => item.Key == ObjectKey.NamedNote) == message.DataKey is null)
+            return new FilesFailed(
+                FilesError.InvalidPart, "a part must have a data key if and only if its upload uses a KMS key");
+        return new StartPart(message.UploadId, message.Part, File, opened.WrappedKey, message.DataKey);
+    }
+
+    public FileBody BodyOf(
+        IReadOnlyList<UploadEvent.PartKept> parts, IReadOnlyDictionary<string, string> notes, Instant now)
+        => ObjectInfos.BodyOf(Target, now, ETags.OfParts(parts.Select(part => part.Md5)), true,
+            [.. parts.Select(part => new Attempt(part.Attempt, part.Size))], notes);
+
+    /// <summary>The listed parts, or what is wrong with the request.</summary>
+    public FilesFailed? Select(CompleteMultipart request, out IReadOnlyList<UploadEvent.PartKept> parts)
+    {
+        var (references, found) = (request.Parts, new List<UploadEvent.PartKept>());
         parts = found;
+        if (!ObjectRules.IsMetadata(request.Notes))
+            return new FilesFailed(FilesError.TooLarge, "the object's system metadata is too large");
         if (references.Count == 0)
             return new FilesFailed(FilesError.InvalidPartOrder, "no part is listed");
         for (var i = 1; i < references.Count; i++)

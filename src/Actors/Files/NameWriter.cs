@@ -22,8 +22,10 @@ sealed class NameWriter(FencedWriter writer, ChangeName asked)
     // Every plan of this change must give a new delete marker the same address.
     (Bytes32 Author, Instant Now, long Number)? _occasion;
 
+    bool IsAlwaysFenced => NamePlanner.MustHold(_change) || asked.Staging?.Shared is not null;
+
     /// <returns><see cref="NameChanged"/> or <see cref="FilesFailed"/>.</returns>
-    public async Task<object> RunAsync() => (NamePlanner.MustHold(_change) ? null : await WriteUnfencedAsync())
+    public async Task<object> RunAsync() => (IsAlwaysFenced ? null : await WriteUnfencedAsync())
         ?? await writer.RunAsync(
             _subject, ProposeAsync, _change.Condition.IsNone ? FilesError.Busy : FilesError.ConditionRace);
 
@@ -65,14 +67,16 @@ sealed class NameWriter(FencedWriter writer, ChangeName asked)
 
     async Task<object> ProposeAsync()
     {
-        var answer = await FileCommit.AskAsync(writer.Manager, new FindName(_change));
+        var upload = asked.Staging?.Shared;
+        var answer = await FileCommit.AskAsync(writer.Manager, new FindName(_change) { Upload = upload?.Body.Id });
         if (answer is not NameFound found)
             return answer;
         var proposal = new WriteProposal(found.Intents, Plan(found, isHeld: true)!);
+        OpBody[] end = upload is null ? [] : [upload.End()], removal = upload is null ? [] : [upload.Remove()];
         return proposal.Answer is not NameChanged { Plan: var plan } ? proposal : proposal with
         {
-            Writes = FencedOps.WritesOf(_change, found.State, plan),
-            Removals = [.. plan.Ops.OfType<RemoveAtom>()],
+            Writes = [.. FencedOps.WritesOf(_change, found.State, plan), .. end],
+            Removals = [.. plan.Ops.OfType<RemoveAtom>(), .. removal],
             Prepare = asked.Staging?.WriteAsync,
         };
     }
@@ -104,6 +108,8 @@ sealed class NameWriter(FencedWriter writer, ChangeName asked)
     // An upload has one File address, and an address can hold only one content, once.
     FilesFailed? RefuseUpload(NameChange.Put put, NameFound found)
     {
+        if (found.HasUploadEnded)
+            return SharedUpload.NotOpen;
         if (asked.Staging?.BucketCreatedMs is { } created && created != found.BucketCreatedMs)
             return new FilesFailed(FilesError.NoSuchUpload, "the upload's bucket was deleted; start a new upload");
         if (found.IsOwnRemoved || (found.Own is null && asked.Staging is { IsWritten: true }))

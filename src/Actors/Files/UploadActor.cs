@@ -224,6 +224,11 @@ sealed class UploadActor : ReceiveActor, IWithTimers, IDisposable
             Refuse(FilesError.TooLarge, "the object's system metadata is too large");
             return;
         }
+        if (Vocabulary.ByteCount(checksum) > CompletePart.ChecksumBytesMax)
+        {
+            Refuse(FilesError.TooLarge, $"a part's checksums must have at most {CompletePart.ChecksumBytesMax} bytes");
+            return;
+        }
         if (Problem(md5, size) is { } problem)
         {
             Refuse(FilesError.InvalidBlock, problem);

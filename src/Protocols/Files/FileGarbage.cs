@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Files;
+using QuilActors.Protocols.Files.Uploads;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os.Versions;
 using QuilActors.Protocols.Wire;
@@ -20,11 +21,13 @@ public readonly record struct BlockTotals(long LiveBlocks, long LiveBytes, long 
 /// <summary>Decides which file atoms are garbage and when this node removes them. Facts may come in any order and more
 /// than once.
 ///
-/// Each upload creates its own File, and only the uploading node ever references it, from a name or as a version. So:
+/// Each upload creates its own File, and only that upload ever references it, from a name or as a version. So:
 /// - the parts of a removed File are garbage for every node. Its author removes them after the grace period; the other
 ///   nodes follow at staggered times, in case the author is offline;
 /// - parts without a File, an unreferenced File, and blocks that their File does not list are garbage only if this
-///   node wrote them and their upload is no longer open. No other node can know that.</summary>
+///   node wrote them and their upload is no longer open. No other node can know that;
+/// - a shared upload is open while its vertex is alive. Afterwards, its records tell every node that it has ended.
+/// </summary>
 public sealed class FileGarbage
 {
     /// <summary>The minimum delay between the end of an upload and its cleanup. Its last ops may still be in flight,
@@ -83,6 +86,12 @@ public sealed class FileGarbage
                 break;
             case Vocabulary.FileBlocks:
                 OnPart(fact.Content.Members[0].Target.Id.Data, fact, 0, now);
+                break;
+            case UploadAtoms.PartType or UploadAtoms.PlanType:
+                OnPart(UploadAtoms.FileOf(fact.Content), fact, 0, now);
+                break;
+            case UploadAtoms.UploadType when UploadBody.Read(fact.Content.Body.Span) is { File: var file }:
+                Save(file, Load(file) with { IsUploading = fact.Alive, Turns = TurnsAfter(fact.Author) }, now);
                 break;
             default:
                 break;
@@ -179,7 +188,7 @@ public sealed class FileGarbage
     bool IsDue(TrackedFile file, GarbageCandidate suspicion, Instant now) => now - suspicion.Since
         >= (file.State == TrackedState.Removed ? _grace + Turn * file.Turns
             : !suspicion.IsClosed ? LookAgain
-            : _grace > LateOps ? _grace : LateOps);
+            : (_grace > LateOps ? _grace : LateOps) + Turn * (file.Records > 0 ? file.Turns : 0));
 
     int TurnsAfter(Bytes32 author)
     {
@@ -191,7 +200,7 @@ public sealed class FileGarbage
     {
         { MayHaveGarbage: false } => [],
         { State: TrackedState.Removed } => PartsOf(address, onlyOwn: false),
-        { State: TrackedState.Unknown } => PartsOf(address, onlyOwn: true),
+        { State: TrackedState.Unknown } => PartsOf(address, onlyOwn: file.Records == 0),
         // Its parts are collected once the File is removed.
         { IsReferenced: false } => [new GarbageAtom(AtomKey.Vertex(Vocabulary.App, address), file.OnlyBlock)],
         _ => Unlisted(address, file),
@@ -200,7 +209,7 @@ public sealed class FileGarbage
     IEnumerable<GarbageAtom> PartsOf(Bytes32 file, bool onlyOwn) => _files.PartsOf(file)
         .Where(one => !onlyOwn || one.Part.IsOwn).Select(static one => new GarbageAtom(one.Atom, one.Part.Size));
 
-    // Blocks of parts that were stored again or not listed in the end. None while a listed block or edge is unknown.
+    // Records, and the blocks of replaced or unlisted parts. None while a listed block or edge is unknown.
     List<GarbageAtom> Unlisted(Bytes32 address, TrackedFile file)
     {
         var (parts, listed) = (PartsOf(address, onlyOwn: false), new HashSet<Bytes32>());
@@ -213,7 +222,7 @@ public sealed class FileGarbage
         }
         var unlisted = parts.Where(part => part.Atom.Kind == AtomKind.Vertex && !listed.Contains(part.Atom.Id.Data))
             .ToList();
-        return file.Blocks - unlisted.Count < file.BlockCount ? [] : unlisted;
+        return file.Blocks - unlisted.Count(static part => part.Bytes > 0) < file.BlockCount ? [] : unlisted;
     }
 
     /// <param name="Since">When it may have become garbage, or when its upload was last looked for.</param>

@@ -1,6 +1,7 @@
 using QuilActors.Protocols.Files;
 using QuilActors.Protocols.Files.Intents;
 using QuilActors.Protocols.Files.Objects;
+using QuilActors.Protocols.Files.Uploads;
 using QuilActors.Protocols.Files.Versions;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os.Buckets;
@@ -43,7 +44,12 @@ public sealed class ObjectCatalog
     }
 
     internal ObjectCatalog(Func<AtomKey, AtomFact?> known, IndexStore store)
-        => (_known, _keys, _edges) = (known, store.CreateIndex(), new FileEdges(store.CreateIndex(), known));
+    {
+        (_known, _keys, _edges) = (known, store.CreateIndex(), new FileEdges(store.CreateIndex(), known));
+        Uploads = new UploadIndex(store, known, bucket => TryGetBucket(bucket, out var created) ? created : null);
+    }
+
+    internal UploadIndex Uploads { get; }
 
     internal IntentIndex Intents { get; } = new();
 
@@ -73,6 +79,9 @@ public sealed class ObjectCatalog
                 break;
             case Vocabulary.FileBlocks:
                 ApplyEdge(fact);
+                break;
+            case UploadAtoms.UploadType or UploadAtoms.PartType:
+                Uploads.Apply(fact);
                 break;
             case WriteIntent.Type:
                 Intents.Apply(fact);

@@ -1,6 +1,7 @@
 using System.Globalization;
 using QuilActors.Protocols.Files.Intents;
 using QuilActors.Protocols.Files.Objects;
+using QuilActors.Protocols.Files.Uploads;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os.Buckets;
@@ -28,6 +29,7 @@ public sealed class OsSchema : ISchemaRules
         Vocabulary.FileBlocks => IsFileBlocks(content),
         Vocabulary.BucketEvent => content.Kind == AtomKind.Vertex && BucketEvent.TryRead(content.Body.Span, out _),
         WriteIntent.Type => content.Kind == AtomKind.Vertex && WriteIntent.TryRead(content.Body.Span, out _),
+        UploadAtoms.UploadType or UploadAtoms.PartType or UploadAtoms.PlanType => UploadAtoms.IsWellFormed(content),
         Statements.Type => Statements.Read(content) is not null,
         _ => true,
     };
@@ -50,7 +52,12 @@ public sealed class OsSchema : ISchemaRules
     /// <summary>Each upload's File has a unique address, and its blocks' addresses derive from that.</summary>
     public bool IsUsedOnce(string typeIri)
         => typeIri is Vocabulary.File or Vocabulary.Block or Vocabulary.FileBlocks or Vocabulary.BucketEvent
-            or WriteIntent.Type or Vocabulary.Stripe or Vocabulary.Pin;
+            or WriteIntent.Type or Vocabulary.Stripe or Vocabulary.Pin
+            or UploadAtoms.UploadType or UploadAtoms.PartType or UploadAtoms.PlanType;
+
+    int ISchemaRules.BodyBytesMaxOf(string typeIri)
+        => typeIri is Vocabulary.File or UploadAtoms.PartType or UploadAtoms.PlanType
+            ? UploadAtoms.BodyBytesMax : HypergraphLimits.BodyBytesMax;
 
     /// <summary>An atom's fields and registers as human-readable pairs, by prefixed name.</summary>
     public static IReadOnlyDictionary<string, string> Describe(AtomContent content, Func<Bytes32, Value?> register)

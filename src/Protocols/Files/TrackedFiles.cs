@@ -11,8 +11,8 @@ enum TrackedState : byte
     Removed,
 }
 
-/// <summary>A block or hyperedge of a file.</summary>
-/// <param name="Size">The bytes of a block.</param>
+/// <summary>A block or hyperedge of a file, or a record of its shared upload.</summary>
+/// <param name="Size">The bytes of a block; otherwise 0.</param>
 /// <param name="IsOwn">This node wrote it.</param>
 readonly record struct TrackedPart(uint Size, bool IsOwn);
 
@@ -25,10 +25,16 @@ readonly record struct TrackedFile
     /// <summary>Live block vertices.</summary>
     public int Blocks { get; init; }
 
-    /// <summary>Live block vertices and hyperedges.</summary>
+    /// <summary>Live block vertices, hyperedges and records.</summary>
     public int Parts { get; init; }
 
     public int OwnParts { get; init; }
+
+    /// <summary>The vertices that describe the parts and plans of a shared upload.</summary>
+    public int Records { get; init; }
+
+    /// <summary>The vertex of its shared upload is alive.</summary>
+    public bool IsUploading { get; init; }
 
     /// <summary>The number of block vertices that the File states.</summary>
     public uint BlockCount { get; init; }
@@ -53,20 +59,23 @@ readonly record struct TrackedFile
     public bool IsReferenced => IsVersion || Names > 0;
 
     /// <summary>No live atom belongs to it or refers to it.</summary>
-    public bool IsGone => State != TrackedState.Alive && Parts == 0 && Names == 0;
+    public bool IsGone => State != TrackedState.Alive && Parts == 0 && Names == 0 && !IsUploading;
 
     public bool MayHaveGarbage => State switch
     {
         TrackedState.Removed => Parts > 0,
-        TrackedState.Unknown => OwnParts > 0,
-        _ => IsOwn && (!IsReferenced || Blocks > BlockCount),
+        _ when IsUploading => false,
+        TrackedState.Unknown => OwnParts > 0 || Records > 0,
+        _ when !IsReferenced => IsOwn,
+        _ => Records > 0 || (IsOwn && Blocks > BlockCount),
     };
 
     /// <param name="sign">1 to add the part, -1 to subtract it.</param>
     public TrackedFile With(AtomKind kind, TrackedPart? part, int sign) => part is not { } one ? this : this with
     {
         BlockBytes = BlockBytes + sign * one.Size,
-        Blocks = Blocks + (kind == AtomKind.Vertex ? sign : 0),
+        Blocks = Blocks + (one.Size > 0 ? sign : 0),
+        Records = Records + (kind == AtomKind.Vertex && one.Size == 0 ? sign : 0),
         Parts = Parts + sign,
         OwnParts = OwnParts + (one.IsOwn ? sign : 0),
     };
@@ -103,7 +112,7 @@ sealed class TrackedFiles(IndexStore store)
         return part is { } alive ? _parts.PutRow(key, alive) : _parts.RemoveRow<TrackedPart>(key);
     }
 
-    /// <summary>The blocks, then the hyperedges.</summary>
+    /// <summary>The vertices, then the hyperedges.</summary>
     public IEnumerable<(AtomKey Atom, TrackedPart Part)> PartsOf(Bytes32 file)
         => _parts.ScanRows<TrackedPart>(file.ToArray())
             .Select(static entry => (AtomKey.Read(entry.Key.AsSpan(Bytes32.Length)), entry.Row));

@@ -26,6 +26,9 @@ public interface ISchemaRules
     /// <summary>Whether this type never reuses the address of a removed atom. Other types keep their
     /// tombstones.</summary>
     bool IsUsedOnce(string typeIri);
+
+    /// <summary>The largest body that an atom of this type may have.</summary>
+    internal int BodyBytesMaxOf(string typeIri) => HypergraphLimits.BodyBytesMax;
 }
 
 public static class SchemaRules

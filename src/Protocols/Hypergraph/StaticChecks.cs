@@ -48,7 +48,7 @@ public static class StaticChecks
     {
         var bodyMax = content.TypeIri == Names.Segment
             ? HypergraphLimits.SegmentBytesMax
-            : HypergraphLimits.BodyBytesMax;
+            : rules.BodyBytesMaxOf(content.TypeIri);
         if (content.Body.Length > bodyMax)
             return OpRefusal.TooLarge;
         if (!content.SchemaHash.IsZero)

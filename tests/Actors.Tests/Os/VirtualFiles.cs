@@ -2,12 +2,14 @@ using System.Security.Cryptography;
 using System.Text;
 using Akka.Actor;
 using Akka.Event;
+using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Os;
 using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Shards;
 using QuilActors.Actors.Systems;
 using QuilActors.Actors.Tests.Shards;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Peers;
@@ -41,6 +43,9 @@ sealed class VirtualFiles
     public Random Random { get; }
 
     public FilesQuota Quota { get; }
+
+    /// <summary>The chain level of each node from its next start on.</summary>
+    public int Level { get; set; } = ChainLevel.Initial;
 
     public Func<int> LatencyMs { get; set; } = () => HopMs;
 
@@ -137,6 +142,7 @@ sealed class VirtualFiles
             var system = VirtualSystems.Start(_process, "node", new EventStoresSetup(_journal, _snapshots),
                 new NodeSystemSetup { Random = new SimRandom(0, "node"), MeasuresTimes = false }, throughput: 100);
             FilesManager.RegisterCodecs(system);
+            LevelStatus.Of(system).Raise(world.Level);
             var rollback = RollbackStatus.Of(system);
             rollback.Publish(verdict);
             system.EventStream.Subscribe(system.ActorOf(NodeProps.Of(() => new WarningLog(this))), typeof(Warning));

@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Files.Intents;
+using QuilActors.Protocols.Files.Uploads;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Os;
 
@@ -12,10 +13,11 @@ sealed record AccountAtoms(ShardPlacement Placement, IReadOnlyList<AtomMap> Shar
     /// <inheritdoc cref="GraphView.Overlay"/>
     public WriteOverlay Overlay { get; init; } = WriteOverlay.Empty;
 
-    /// <summary>Whether the atom belongs to the current members or to the layout of stripes, rather than to the
-    /// account's contents.</summary>
+    /// <summary>Whether the atom belongs to the current members, the layout of stripes or an open upload, rather
+    /// than to the account's contents.</summary>
     public static bool IsBookkeeping(AtomHistory atom)
-        => atom.Content?.TypeIri is Vocabulary.Stripe or Vocabulary.Pin or WriteIntent.Type or CardAtoms.Type;
+        => atom.Content?.TypeIri is Vocabulary.Stripe or Vocabulary.Pin or WriteIntent.Type or CardAtoms.Type
+            or UploadAtoms.UploadType or UploadAtoms.PartType or UploadAtoms.PlanType;
 
     public AtomHistory? Find(AtomKey key) => Shards[Placement.IndexOf(Placement.ShardOf(key.Id.Data))].Find(key);
 

@@ -18,6 +18,9 @@ sealed class RecoveryExport(AccountAtoms cut, AccountAtoms parts, AccountAtoms m
 {
     /// <summary>Files of several blocks of which one is not on holders.</summary>
     readonly HashSet<AtomKey> _incomplete = [];
+
+    /// <summary>Whether a File of many parts is kept, which would be costly to decode again for each block.</summary>
+    readonly Dictionary<AtomKey, bool> _isLargeKept = [];
     RecoverySegment _segment = new();
 
     public long Objects { get; private set; }
@@ -123,7 +126,16 @@ sealed class RecoveryExport(AccountAtoms cut, AccountAtoms parts, AccountAtoms m
         return 2 * (bucket.Length + key.Length);
     }
 
-    bool IsKept(AtomKey file) => BodyIfUsed(file) is { } body && IsComplete(file, body);
+    bool IsKept(AtomKey file)
+    {
+        const int LargeBodyBytes = 8 << 10;
+        if (_isLargeKept.TryGetValue(file, out var isKept))
+            return isKept;
+        isKept = BodyIfUsed(file) is { } body && IsComplete(file, body);
+        if (parts.Find(file)?.Content?.Body.Length > LargeBodyBytes)
+            _isLargeKept.Add(file, isKept);
+        return isKept;
+    }
 
     /// <summary>Null unless the File is a version in the cut, or a name in the cut points to it.</summary>
     FileBody? BodyIfUsed(AtomKey file)

@@ -17,8 +17,10 @@ static class DurabilityCatalog
         ("objects", (run, settings) => Objects(run).AddObjects(settings)),
         ("registers", (run, settings) => Objects(run).AddRegisters(settings)),
         ("multipart", (run, settings) => Objects(run).AddMultipart(settings)),
+        ("shared-uploads", (run, settings) => Objects(run).AddSharedUploads(settings)),
         ("buckets", (run, settings) => Objects(run).AddBuckets(settings)),
         ("queue", (run, settings) => Services(run).AddQueue(settings)),
+        ("paged-queue", (run, settings) => Services(run).AddPagedQueue(settings)),
         ("keys", (run, settings) => Services(run).AddKeys(settings)),
         ("leases", (run, settings) => Services(run).AddLeases(settings)),
         ("graph-transfers", (run, settings) => Graphs(run).AddTransfers(settings)),
@@ -56,6 +58,7 @@ static class DurabilityCatalog
     [
         ObjectWorkloads.Stored, ObjectWorkloads.Swapped, ObjectWorkloads.Conflicted, ObjectWorkloads.Retried,
         ObjectWorkloads.BucketKept, ObjectWorkloads.BucketGone, ObjectWorkloads.LifecycleRan,
+        ObjectWorkloads.Completed, ObjectWorkloads.Aborted,
         ServiceWorkloads.Delivered, ServiceWorkloads.KeyUsed, ServiceWorkloads.Granted, ChatWorkload.Delivered,
         ActorWorkload.Called, ActorWorkload.Sent, ActorWorkload.AlarmFired, ActorWorkload.RolledBack,
         ActorWorkload.RanAgain, TriggerWorkload.MessageHandled, TriggerWorkload.UploadHandled, TriggerWorkload.Retried,

@@ -9,7 +9,8 @@ sealed class ObjectWorkloads(Cluster cluster)
 {
     public const string Stored = "object-stored", Swapped = "conditional-write-won",
         Conflicted = "conditional-write-lost", Retried = "multipart-retried", BucketKept = "bucket-kept",
-        BucketGone = "bucket-deleted", LifecycleRan = "lifecycle-ran", OneWinner = "races-have-one-winner";
+        BucketGone = "bucket-deleted", LifecycleRan = "lifecycle-ran", OneWinner = "races-have-one-winner",
+        Completed = "upload-completed", Aborted = "upload-aborted";
 
     const string Plain = "plain", Expiring = "expiring";
     const string ThirtyDays = "<LifecycleConfiguration><Rule><ID>month</ID><Filter><Prefix></Prefix></Filter>"
@@ -84,6 +85,46 @@ sealed class ObjectWorkloads(Cluster cluster)
                 Hit(Retried, (await _client.CompleteAsync(node, path, id, value, null)).IsOk);
         }
         await _client.GetAsync(cluster.Pick(random), path);
+    });
+
+    /// <summary>A completion races with an abort, or with a new part and its completion. Needs level 3.</summary>
+    public void AddSharedUploads(WorkloadSettings settings) => Add(settings, async random =>
+    {
+        var (path, value) = (new ObjectPath(Plain, cluster.NewName("shared-")), _client.NewValue(settings.Bytes));
+        var begin = new BeginUpload(Plain, path.Key, "", FilesLimits.NoNotes, true);
+        if (await cluster.FilesAsync(cluster.Pick(random), begin) is not UploadBegun { UploadId: var id }
+            || !await _client.PutPartAsync(cluster.Pick(random), id, value))
+            return;
+        await cluster.SleepAsync(random.Below(10));
+        if (await cluster.FilesAsync(cluster.Pick(random), new ListParts(id, 0, 1))
+            is PartList { Items.Count: 0 } or FilesFailed { Error: FilesError.NoSuchUpload })
+            cluster.Check(ObjectClient.Survive, $"{path}", "an acknowledged part is not listed");
+        var aborts = random.Chance(0.5);
+        var won = await Task.WhenAll(CompleteAsync(id, value), aborts ? AbortAsync(id) : ReplaceAsync(id));
+        var read = await _client.GetAsync(cluster.Pick(random), path);
+        if (won[1] && (won[0] || (aborts && read.IsOk && read.Value != Operation.Absent)))
+            cluster.Check(OneWinner, $"{path}", "an upload ended in two ways");
+        Hit(Completed, won[0]);
+        Hit(Aborted, aborts && won[1]);
+
+        async Task<bool> CompleteAsync(Bytes32 upload, string content)
+        {
+            await JitterAsync(random);
+            return (await _client.CompleteAsync(cluster.Pick(random), path, upload, content, null)).IsOk;
+        }
+
+        async Task<bool> AbortAsync(Bytes32 upload)
+        {
+            await JitterAsync(random);
+            return await cluster.FilesAsync(cluster.Pick(random), new AbortUpload(upload)) is UploadAborted;
+        }
+
+        async Task<bool> ReplaceAsync(Bytes32 upload)
+        {
+            var other = _client.NewValue(settings.Bytes);
+            return await _client.PutPartAsync(cluster.Pick(random), upload, other)
+                && await CompleteAsync(upload, other);
+        }
     });
 
     /// <summary>A put races with the deletion of its bucket. Sometimes the bucket is then created again.</summary>

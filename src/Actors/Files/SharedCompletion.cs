@@ -1,0 +1,75 @@
+using QuilActors.Actors.Os;
+using QuilActors.Protocols.Files.Uploads;
+using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Os.Versions;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Files;
+
+/// <summary>Completes a multipart upload in the shards, as a fenced write of its key. Once that has passed its checks,
+/// the plan is chosen and the File is written. Any node can repeat a completion that stopped at any step.</summary>
+sealed class SharedCompletion(FencedWriter writer, CompleteMultipart request, Instant now)
+{
+    static readonly FilesFailed OtherPlan = new(FilesError.Busy, "another request is completing the upload; try again");
+
+    readonly SharedUpload _upload = new(writer, request.UploadId);
+    readonly Bytes32 _file = Vocabulary.FileAddress(request.UploadId);
+
+    /// <returns><see cref="ObjectStored"/> or <see cref="FilesFailed"/>.</returns>
+    public async Task<object> RunAsync()
+    {
+        var answer = await AttemptAsync();
+        if (OtherPlan.Equals(answer))
+            answer = await AttemptAsync();
+        return answer is FilesFailed { Error: FilesError.NoSuchUpload }
+            ? await FileCommit.AskAsync(writer.Manager, new ReadUpload(request.UploadId, (all, _) => Repeat(all)))
+            : answer;
+    }
+
+    async Task<object> AttemptAsync()
+    {
+        var read = await _upload.ReadAsync(Propose);
+        if (read is not Draft draft)
+            return read;
+        var put = new NameChange.Put(_file, draft.Body, null) { Condition = request.Condition, Cause = request.Cause };
+        var staging = new FileStaging(draft.Row.Body.BucketCreatedMs, IsWritten: false, () => StageAsync(draft))
+        {
+            Shared = draft.Row,
+        };
+        return await FileCommit.MakeAsync(writer.Shards, writer.Manager, new ChangeName(put) { Staging = staging },
+            static changed => new ObjectStored(changed.Info!));
+    }
+
+    object Propose(UploadIndex uploads, UploadRow row)
+    {
+        if (row.Plan is null)
+        {
+            var upload = SharedUpload.StateOf(row, uploads.PartsOf(row, 0));
+            return (object?)upload.Select(request, out var parts) ?? new Draft(
+                row, upload.BodyOf(parts, request.Notes, now), [.. parts.SelectMany(static part => part.Blocks)]);
+        }
+        if (uploads.PlanOf(row) is not { } plan || uploads.BlocksOf(row, plan) is not { } blocks)
+            return OtherPlan;
+        return request.Describes(plan) ? new Draft(row, plan, blocks) : MultipartUpload.PartsAreFixed;
+    }
+
+    async Task<FilesFailed?> StageAsync(Draft draft)
+    {
+        var plan = UploadAtoms.Plan(new PlanBody(_file, draft.Body), draft.Row.Atom.Id.Data, writer.Shards.Placement);
+        var chosen = await _upload.WriteAsync(draft.Row.PlanSubject, (_, row, intents)
+            => row.Plan is null ? new WriteProposal(intents, plan) { Writes = row.Choose(plan) }
+            : row.Plan == plan.Key || row.Plan == draft.Row.Plan ? new WriteProposal(intents, plan)
+            : new WriteProposal(intents, OtherPlan));
+        return chosen as FilesFailed
+            ?? await FileCommit.WriteFileAsync(writer.Shards, FileAtoms.File(_file, draft.Body), draft.Blocks);
+    }
+
+    // A File that no key refers to was left by a completion that lost against an abort.
+    object Repeat(ObjectCatalog catalog)
+        => catalog.File(_file) is { } file && request.Describes(file.Body)
+            && catalog.StateOf(file.Body.Bucket, file.Body.Name, file.VersionId).Object?.Address == _file
+            ? new ObjectStored(ObjectInfos.Of(file, catalog.RulesOf(file.Body.Bucket)))
+            : SharedUpload.NotOpen;
+
+    sealed record Draft(UploadRow Row, FileBody Body, Bytes32[] Blocks);
+}

@@ -1,0 +1,91 @@
+using QuilActors.Actors.Os;
+using QuilActors.Protocols.Files.Intents;
+using QuilActors.Protocols.Files.Uploads;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Os;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Files;
+
+/// <summary>To the files manager: a quorum read of a shared upload. Answer: the result of <paramref name="Read"/>,
+/// which runs in the manager's turn, or <see cref="FilesFailed"/>.</summary>
+/// <param name="Writing">The subject of the caller's fenced write, whose intents it gets. With null, the read waits
+/// until the writes of the upload's key are decided.</param>
+sealed record ReadUpload(Bytes32 UploadId, Func<ObjectCatalog, IntentView, object> Read, IntentSubject? Writing = null);
+
+/// <summary>Serves one request about a multipart upload in the shards; see <see cref="UploadRow"/>.</summary>
+sealed class SharedUpload(FencedWriter writer, Bytes32 id)
+{
+    public static readonly FilesFailed NotOpen = new(FilesError.NoSuchUpload,
+        "the upload does not exist: it was completed or aborted, or its bucket was deleted");
+
+    /// <summary>The form in which the rules for all multipart uploads take it.</summary>
+    public static MultipartUpload StateOf(UploadRow row, IEnumerable<PartBody> parts)
+    {
+        var (uploadId, bucketCreatedMs, file) = row.Body;
+        var upload = new MultipartUpload(new UploadEvent.Opened(uploadId, file.Bucket, file.Name, file.Octet,
+            file.Metadata, file.WrappedKey, file.CreatedMs, bucketCreatedMs));
+        foreach (var part in parts)
+            upload.Apply(new UploadEvent.PartKept(uploadId, part.Number, part.Attempt.Id, part.Attempt.Size, part.Md5,
+                part.AtMs, part.Blocks, part.Checksum));
+        return upload;
+    }
+
+    /// <summary>A page of uploads, and one more if it is truncated.</summary>
+    public static UploadInfo[] List(UploadIndex uploads, ListUploads asked) => [.. uploads
+        .List(asked.Bucket, asked.Prefix, asked.KeyMarker, asked.UploadIdMarker ?? default)
+        .Where(row => asked.Includes(row.Body.Template.Name, row.Body.Id))
+        .Take(Math.Clamp(asked.Max, 0, FilesLimits.UploadItemsMax) + 1).Select(static row => StateOf(row, []).Info)];
+
+    public Task<object> OpenAsync(OpenMultipart message, Instant now)
+    {
+        var template = new FileBody(message.Key, 0, message.ContentType, message.Bucket, 0, true, now.UnixMilliseconds,
+            message.WrappedKey, [], message.Metadata);
+        return AddAsync(
+            UploadAtoms.Upload(new UploadBody(id, message.BucketCreatedMs, template), writer.Shards.Placement),
+            new UploadBegun(id));
+    }
+
+    /// <summary>Applies a function to the upload if it is open.</summary>
+    public Task<object> ReadAsync(Func<UploadIndex, UploadRow, object> read)
+        => FileCommit.AskAsync(writer.Manager, new ReadUpload(id, (catalog, _)
+            => catalog.Uploads.Find(id) is { } row && catalog.Uploads.IsOpen(row)
+                ? read(catalog.Uploads, row) : NotOpen));
+
+    public Task<object> ListAsync(ListParts message) => ReadAsync((uploads, row) =>
+    {
+        var max = Math.Clamp(message.Max, 0, FilesLimits.UploadItemsMax);
+        return StateOf(row, uploads.PartsOf(row, message.After).Take(max + 1)).List(message.After, max);
+    });
+
+    /// <summary>A part that overlaps with the end of its upload is left to garbage collection.</summary>
+    public async Task<object> KeepAsync(KeepPart message, Instant now)
+    {
+        var read = await ReadAsync((uploads, row) => row.Plan is not null ? MultipartUpload.PartsAreFixed
+            : new PartBody(row.Body.File, message.Part, uploads.NextTime(row, message.Part, now.UnixMilliseconds),
+                new Attempt(message.Attempt, message.Size), ETags.Number(message.Md5), message.Checksum,
+                message.Blocks));
+        return read is PartBody part ? await AddAsync(UploadAtoms.Part(part), new PartStored(part.Number)) : read;
+    }
+
+    public async Task<object> AbortAsync()
+    {
+        var read = await ReadAsync(static (_, row) => row);
+        return read is UploadRow open ? await EndAsync(open, static (uploads, row) => uploads.IsOpen(row)) : read;
+    }
+
+    /// <summary>Ends the upload without an object, if the condition holds.</summary>
+    public Task<object> EndAsync(UploadRow upload, Func<UploadIndex, UploadRow, bool> condition)
+        => WriteAsync(upload.EndSubject, (uploads, row, intents) => condition(uploads, row)
+            ? new WriteProposal(intents, new UploadAborted(id)) { Writes = [row.End()], Removals = [row.Remove()] }
+            : new WriteProposal(intents, NotOpen));
+
+    /// <summary>A fenced write of one of the upload's registers.</summary>
+    public Task<object> WriteAsync(
+        IntentSubject subject, Func<UploadIndex, UploadRow, IntentView, WriteProposal> propose)
+        => writer.RunAsync(subject, () => FileCommit.AskAsync(writer.Manager, new ReadUpload(id, (catalog, intents)
+            => catalog.Uploads.Find(id) is { } row ? propose(catalog.Uploads, row, intents) : NotOpen, subject)));
+
+    async Task<object> AddAsync(AtomContent vertex, object answer)
+        => await writer.Shards.WriteAsync([new AddAtom(vertex)]) ?? answer;
+}

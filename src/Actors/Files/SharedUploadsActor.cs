@@ -1,0 +1,125 @@
+using Akka.Actor;
+using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Os;
+using QuilActors.Actors.Shards;
+using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Files.Uploads;
+using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Actors.Files;
+
+/// <summary>To the files manager: the abandoned ones among the next shared uploads, without a quorum read. Answer:
+/// <see cref="AbandonedUploads"/>.</summary>
+sealed record FindAbandonedUploads(Bytes32 After, long IdleSinceMs)
+{
+    public AbandonedUploads In(UploadIndex uploads)
+    {
+        var page = uploads.After(After).Take(FilesLimits.UploadItemsMax).ToList();
+        return new(page.FindAll(row => uploads.IsAbandoned(row, IdleSinceMs)), page.LastOrDefault()?.Body.Id);
+    }
+}
+
+/// <param name="Last">The last upload that was examined; null at the end.</param>
+sealed record AbandonedUploads(IReadOnlyList<UploadRow> Items, Bytes32? Last);
+
+/// <summary>/user/os/files/shared-uploads: serves the multipart uploads in the shards, and ends abandoned ones. It
+/// starts with the first such upload and persists nothing.</summary>
+sealed class SharedUploadsActor : ReceiveActor, IWithTimers, IInspectable
+{
+    public const string Name = "shared-uploads";
+
+    /// <summary>The most open uploads of a network; more are Busy.</summary>
+    public const int OpenMax = 100_000;
+
+    static readonly TimeSpan SweepEvery = TimeSpan.FromMinutes(10);
+
+    readonly FilesSettings _settings;
+    readonly IActorRef _manager = Context.Parent;
+    readonly Queue<UploadRow> _abandoned = new();
+    ShardClient _shards;
+    Bytes32? _next;
+    long _idleSinceMs, _swept;
+
+    SharedUploadsActor(FilesSettings settings)
+    {
+        (_settings, _shards) = (settings, new ShardClient(settings.Shards, settings.Placement));
+        Receive<ShardPlacement>(placement => _shards = new ShardClient(settings.Shards, placement));
+        Receive<OpenMultipart>(message => Reply(Upload(message.UploadId).OpenAsync(message, Now)));
+        Receive<BeginPart>(message => Reply(BeginAsync(Upload(message.UploadId), message)));
+        Receive<KeepPart>(message => Reply(Upload(message.UploadId).KeepAsync(message, Now)));
+        Receive<ListParts>(message => Reply(Upload(message.UploadId).ListAsync(message)));
+        Receive<CompleteMultipart>(message => Reply(new SharedCompletion(NewWriter(), message, Now).RunAsync()));
+        Receive<AbortUpload>(message => Reply(Upload(message.UploadId).AbortAsync()));
+        Receive<Sweep>(_ =>
+        {
+            // While the time is unknown, no upload counts as idle.
+            _idleSinceMs = Clock.Agreed(Context.System) is { } now
+                ? (now - settings.MultipartIdle).UnixMilliseconds : 0;
+            _next = Bytes32.Zero;
+            ContinueSweep();
+        });
+        Receive<SweepStep>(step => OnStep(step.Answer));
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    static Instant Now => Clock.Now(Context.System);
+
+    public static Props Props(FilesSettings settings) => NodeProps.Of(() => new SharedUploadsActor(settings));
+
+    public IReadOnlyDictionary<string, object?> Inspect()
+        => new Dictionary<string, object?> { ["abandoned uploads ended"] = _swept };
+
+    protected override void PreStart() => ContinueSweep();
+
+    FencedWriter NewWriter()
+        => new(Context.System, _shards, _manager, new Bytes32(_settings.RandomBytes(Bytes32.Length)));
+
+    SharedUpload Upload(Bytes32 id) => new(NewWriter(), id);
+
+    void Reply(Task<object> answer)
+        => _ = answer.PipeTo(Sender, failure: e => new FilesFailed(FilesError.Busy, e.Message));
+
+    async Task<object> BeginAsync(SharedUpload upload, BeginPart message)
+    {
+        var read = await upload.ReadAsync((_, row) => SharedUpload.StateOf(row, []).Begin(message));
+        return read is StartPart ? await FileCommit.AskAsync(_manager, read) : read;
+    }
+
+    void OnStep(object answer)
+    {
+        _swept += answer is UploadAborted ? 1 : 0;
+        if (answer is AbandonedUploads found)
+        {
+            _next = found.Last;
+            foreach (var row in found.Items)
+                _abandoned.Enqueue(row);
+        }
+        else if (answer is FilesFailed { Error: not FilesError.NoSuchUpload })
+        {
+            _next = null;
+            _abandoned.Clear();
+        }
+        ContinueSweep();
+    }
+
+    // Each upload is checked again in its fenced write, so all nodes may sweep at once.
+    void ContinueSweep()
+    {
+        var sinceMs = _idleSinceMs;
+        var step = _abandoned.TryDequeue(out var upload)
+            ? Upload(upload.Body.Id).EndAsync(upload, (uploads, row) => uploads.IsAbandoned(row, sinceMs))
+            : _next is { } after ? FileCommit.AskAsync(_manager, new FindAbandonedUploads(after, sinceMs))
+            : null;
+        if (step is null)
+            Timers.StartSingleTimer(nameof(Sweep), new Sweep(), SweepEvery);
+        else
+            _ = step.PipeTo(Self, success: answer => new SweepStep(answer),
+                failure: e => new SweepStep(new FilesFailed(FilesError.Busy, e.Message)));
+    }
+
+    sealed record Sweep;
+
+    sealed record SweepStep(object Answer);
+}
