@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Xml;
 using QuilActors.Gateways.Files;
 using QuilActors.Gateways.SigV4;
-using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Gateways.S3;
 
@@ -41,20 +40,25 @@ sealed record ListedPart(uint Number, byte[] Md5, IReadOnlyDictionary<string, st
     }
 }
 
-/// <summary>Computes a multipart object's checksum from those of its parts and compares it with the client's.</summary>
+/// <summary>Computes a multipart object's checksum and size from its parts, and compares them with the client's.
+/// </summary>
 sealed class CompletedChecksum(FilesClient files)
 {
+    const string SizeHeader = "x-amz-mp-object-size";
+
     /// <returns>The system metadata that stores the checksum; empty if there is none.</returns>
     public async Task<IReadOnlyDictionary<string, string>> CheckAsync(
-        S3Request request, Bytes32 upload, IReadOnlyList<ListedPart> listed)
+        S3Request request, IReadOnlyList<ListedPart> listed)
     {
         var given = ObjectChecksum.Given(request);
-        if (await FindAsync(new ListParts(upload, 0, 0), request) is not { } begun
-            || (ObjectChecksum.Of(begun.Metadata) ?? given) is not { } wanted)
+        if (await FindAsync(request, 0, 0) is not { } begun)
+            return FilesLimits.NoNotes;
+        await CheckSizeAsync(request, listed);
+        if ((ObjectChecksum.Of(begun.Metadata) ?? given) is not { } wanted)
             return FilesLimits.NoNotes;
         if (given is not null && given.Name != wanted.Name)
             throw Invalid($"the upload was begun with {wanted.Algorithm}, not {given.Algorithm}");
-        var stored = await PartsAsync(upload, request);
+        var stored = await PartsAsync(request);
         var parts = new List<(byte[] Checksum, ulong Size)>();
         foreach (var part in listed)
         {
@@ -77,12 +81,24 @@ sealed class CompletedChecksum(FilesClient files)
                 "BadDigest", 400, $"the {wanted.Algorithm} of the combined parts does not match the request"));
     }
 
-    async Task<Dictionary<uint, PartInfo>> PartsAsync(Bytes32 upload, S3Request request)
+    async Task CheckSizeAsync(S3Request request, IReadOnlyList<ListedPart> listed)
+    {
+        if (request.Signed.Header(SizeHeader) is not { Length: > 0 } expected)
+            return;
+        var stored = await PartsAsync(request);
+        if (!listed.All(part => stored.ContainsKey(part.Number)))
+            return;
+        var size = listed.Sum(part => (long)stored[part.Number].Size);
+        if (!long.TryParse(expected, CultureInfo.InvariantCulture, out var number) || number != size)
+            throw Invalid($"{SizeHeader} is {expected}, but the listed parts have {size} bytes");
+    }
+
+    async Task<Dictionary<uint, PartInfo>> PartsAsync(S3Request request)
     {
         var parts = new Dictionary<uint, PartInfo>();
         for (uint after = 0; ;)
         {
-            var page = await FindAsync(new ListParts(upload, after, FilesLimits.UploadItemsMax), request);
+            var page = await FindAsync(request, after, FilesLimits.UploadItemsMax);
             foreach (var part in page?.Items ?? [])
                 parts.Add(part.Part, part);
             if (page is not { IsTruncated: true })
@@ -92,11 +108,11 @@ sealed class CompletedChecksum(FilesClient files)
     }
 
     /// <summary>Null for an upload that is no longer open, since a completion may be retried.</summary>
-    async Task<PartList?> FindAsync(ListParts question, S3Request request)
+    async Task<PartList?> FindAsync(S3Request request, uint after, int max)
     {
         try
         {
-            return await files.AskAsync<PartList>(question, request.Aborted);
+            return await S3Multipart.FindAsync(files, request, after, max);
         }
         catch (FilesException failed) when (failed.Error == FilesError.NoSuchUpload)
         {

@@ -21,14 +21,15 @@ sealed class S3Copies(
         var info = await SourceAsync(request, copiesTags: !replaceTags);
         if (!replace && (info.Bucket, info.Key) == (request.Bucket, request.Key)
             && !request.Signed.Header(SourceHeader).Contains(VersionItem, StringComparison.Ordinal)
+            && !request.Signed.Headers.ContainsKey(StorageClass.Header)
             && !request.Signed.Headers.ContainsKey(S3Encryption.Header))
             throw new S3Exception(new S3Error("InvalidRequest", 400,
-                "a copy onto itself must replace the metadata or the encryption, or name a version"));
+                "a copy onto itself must replace the metadata, storage class or encryption, or name a version"));
         var algorithm = ObjectChecksum.Announced(request)?.Name ?? ObjectChecksum.Of(info.Metadata)?.Name;
         var begin = await encryption.SealAsync(request, new BeginUpload(
             request.Bucket, request.Key, replace ? S3Headers.ContentType(request) : info.ContentType,
-            S3Headers.Noted(replace ? S3Headers.ReadMetadata(request) : S3Headers.WithoutNotes(info.Metadata),
-                (replaceTags ? S3Tags.Notes(request) : S3Tags.Notes(S3Tags.Of(info))).Concat(S3Locks.Notes(request))))
+            S3Headers.Noted(request, replace ? S3Headers.ReadMetadata(request) : S3Headers.WithoutNotes(info.Metadata),
+                replaceTags ? S3Tags.Notes(request) : S3Tags.Notes(S3Tags.Of(info))))
         {
             Condition = ConditionHeaders.Read(request.Http.Request.Headers),
             Cause = request.Cause("Copy"),
@@ -57,7 +58,7 @@ sealed class S3Copies(
         var begin = S3Multipart.BeginOf(request);
         var info = await SourceAsync(request);
         var (start, length) = RangeOf(request, info.Size);
-        var upload = await files.AskAsync<PartList>(new ListParts(begin.UploadId, 0, 0), request.Aborted);
+        var upload = await S3Multipart.FindAsync(files, request);
         begin = await encryption.OpenAsync(request, begin, upload);
         S3Encryption.Write(request.Http.Response, upload.Metadata);
         var algorithm = ObjectChecksum.Of(upload.Metadata)?.Name;

@@ -19,12 +19,6 @@ static class S3Headers
     static readonly string[] _kept =
         ["cache-control", "content-disposition", "content-encoding", "content-language", "expires"];
 
-    static readonly string[] _refused =
-    [
-        "x-amz-server-side-encryption-customer-algorithm", "x-amz-website-redirect-location",
-        "x-amz-write-offset-bytes",
-    ];
-
     public static IReadOnlyDictionary<string, string> ReadMetadata(S3Request request)
     {
         var metadata = new Dictionary<string, string>(StringComparer.Ordinal);
@@ -51,10 +45,10 @@ static class S3Headers
             : throw new S3Exception(new S3Error("MetadataTooLarge", 400, "metadata is over 2 KiB"));
     }
 
-    /// <summary>Adds system metadata to user metadata.</summary>
-    public static IReadOnlyDictionary<string, string> Noted(
+    /// <summary>Adds system metadata to user metadata: these notes, and the request's lock and storage class.</summary>
+    public static IReadOnlyDictionary<string, string> Noted(S3Request request,
         IReadOnlyDictionary<string, string> metadata, IEnumerable<KeyValuePair<string, string>> notes)
-        => metadata.Concat(notes).ToDictionary();
+        => metadata.Concat(notes).Concat(S3Locks.Notes(request)).Concat(StorageClass.Notes(request)).ToDictionary();
 
     public static IReadOnlyDictionary<string, string> WithoutNotes(IReadOnlyDictionary<string, string> metadata)
         => metadata.Where(item => !ObjectRules.IsNote(item.Key)).ToDictionary();
@@ -81,6 +75,7 @@ static class S3Headers
             response.Headers["x-amz-missing-meta"] = missing.ToString(CultureInfo.InvariantCulture);
         if (S3Tags.Of(info).Count is > 0 and var tags)
             response.Headers["x-amz-tagging-count"] = tags.ToString(CultureInfo.InvariantCulture);
+        StorageClass.Write(response, info.Metadata);
         WriteVersion(response, info.Version);
         WriteEncryptionAndExpiry(response, info);
     }
@@ -122,15 +117,14 @@ static class S3Headers
     public static void RequirePlain(S3Request request)
     {
         RequirePrivate(request);
-        if (_refused.FirstOrDefault(request.Signed.Headers.ContainsKey) is { } header)
-            throw new S3Exception(S3Error.NotImplemented($"the header {header}"));
         if (Encoding.UTF8.GetByteCount(request.Key) > FilesLimits.KeyBytesMax)
             throw new S3Exception(new S3Error("KeyTooLongError", 400, "a key must have at most 1,024 bytes"));
     }
 
     public static void RequirePrivate(S3Request request)
     {
-        if (request.Signed.Header("x-amz-acl") is not ("" or "private" or "bucket-owner-full-control")
+        if (request.Signed.Header("x-amz-acl") is not ("" or "private" or "bucket-owner-full-control"
+                or "bucket-owner-read")
             || request.Signed.Headers.Keys.Any(
                 name => name.StartsWith("x-amz-grant-", StringComparison.Ordinal)))
             throw new S3Exception(S3Error.NoAccessControlLists());

@@ -119,7 +119,7 @@ sealed class S3Listings(S3Settings settings, FilesClient files)
             {
                 xml.Element("ETag", S3Headers.Quote(item.ETag));
                 xml.Element("Size", (long)item.Size);
-                xml.Element("StorageClass", "STANDARD");
+                xml.Element("StorageClass", StorageClass.Of(item.Metadata));
             }
             if (ownerId.Length > 0)
                 xml.Owner(ownerId);

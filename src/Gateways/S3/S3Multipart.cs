@@ -16,8 +16,8 @@ sealed class S3Multipart(
         var checksum = ObjectChecksum.Announced(request);
         var begin = await encryption.SealAsync(request, new BeginUpload(
             request.Bucket, request.Key, S3Headers.ContentType(request),
-            S3Headers.Noted(S3Headers.ReadMetadata(request),
-                [.. S3Tags.Notes(request), .. S3Locks.Notes(request), .. checksum?.ToNotes() ?? FilesLimits.NoNotes]),
+            S3Headers.Noted(request, S3Headers.ReadMetadata(request),
+                [.. S3Tags.Notes(request), .. checksum?.ToNotes() ?? FilesLimits.NoNotes]),
             Multipart: true));
         var begun = await files.AskAsync<UploadBegun>(begin, request.Aborted);
         S3Encryption.Write(request.Http.Response, begin.Metadata);
@@ -38,7 +38,7 @@ sealed class S3Multipart(
     {
         using var body = S3Writes.OpenBody(request, signed, digests: BodyDigests.Joinable);
         var begin = BeginOf(request);
-        var upload = await files.AskAsync<PartList>(new ListParts(begin.UploadId, 0, 0), request.Aborted);
+        var upload = await FindAsync(files, request);
         begin = await encryption.OpenAsync(request, begin, upload);
         S3Encryption.Write(request.Http.Response, upload.Metadata);
         await writer.PutPartAsync(begin, body.ReadAsync, () => new BodyEnd(body.Md5)
@@ -48,6 +48,15 @@ sealed class S3Multipart(
         request.Http.Response.Headers.ETag = S3Headers.Quote(Convert.ToHexStringLower(body.Md5));
         if (body.PromisedChecksum is { Key: var name, Value: var value })
             request.Http.Response.Headers[name] = value;
+    }
+
+    /// <summary>The open upload that a request names. Permissions apply to keys, so it must be of the request's key.
+    /// </summary>
+    public static async Task<PartList> FindAsync(FilesClient files, S3Request request, uint after = 0, int max = 0)
+    {
+        var upload = await files.AskAsync<PartList>(new ListParts(UploadId(request), after, max), request.Aborted);
+        RequireKey(request, upload.Bucket, upload.Key);
+        return upload;
     }
 
     /// <summary>The part that a request names.</summary>
@@ -69,15 +78,17 @@ sealed class S3Multipart(
         {
             Condition = ConditionHeaders.Read(request.Http.Request.Headers),
             Cause = request.Cause(),
-            Notes = await new CompletedChecksum(files).CheckAsync(request, upload, parts),
+            Notes = await new CompletedChecksum(files).CheckAsync(request, parts),
         };
         await slow.SendAsync(request, async () =>
         {
             var stored = await files.AskAsync<ObjectStored>(complete, request.Aborted);
+            // A repeated completion has no open upload that could have been checked.
+            RequireKey(request, stored.Info.Bucket, stored.Info.Key);
             S3Headers.WriteStored(request.Http.Response, stored.Info);
             return S3Xml.Build("CompleteMultipartUploadResult", xml =>
             {
-                xml.Element("Location", $"{request.Origin}/{request.Bucket}/{request.Key}");
+                xml.Element("Location", request.Origin + request.Signed.Path);
                 xml.Element("Bucket", request.Bucket);
                 xml.Element("Key", request.Key);
                 xml.Element("ETag", S3Headers.Quote(stored.Info.ETag));
@@ -88,6 +99,7 @@ sealed class S3Multipart(
 
     public async Task AbortAsync(S3Request request)
     {
+        await FindAsync(files, request);
         await files.AskAsync<UploadAborted>(new AbortUpload(UploadId(request)), request.Aborted);
         request.Http.Response.StatusCode = 204;
     }
@@ -97,17 +109,14 @@ sealed class S3Multipart(
         var after = request.Number("part-number-marker", 0, int.MaxValue, 0);
         var max = Math.Min(
             request.Number("max-parts", 0, int.MaxValue, FilesLimits.UploadItemsMax), FilesLimits.UploadItemsMax);
-        var list = await files.AskAsync<PartList>(
-            new ListParts(UploadId(request), (uint)after, max), request.Aborted);
-        if (list.Bucket != request.Bucket || list.Key != request.Key)
-            throw NoSuchUpload();
+        var list = await FindAsync(files, request, (uint)after, max);
         await S3Xml.SendAsync(request.Http, S3Xml.Build("ListPartsResult", xml =>
         {
             xml.Element("Bucket", list.Bucket);
             xml.Element("Key", list.Key);
             xml.Element("UploadId", request.Item("uploadId"));
             xml.Owner(settings.OwnerId);
-            xml.Element("StorageClass", "STANDARD");
+            xml.Element("StorageClass", StorageClass.Of(list.Metadata));
             xml.Element("PartNumberMarker", after);
             if (list.IsTruncated)
                 xml.Element("NextPartNumberMarker", list.Items.Count == 0 ? after : list.Items[^1].Part);
@@ -163,6 +172,8 @@ sealed class S3Multipart(
             }
             xml.Element("Prefix", encode(request.Item("prefix")));
             xml.Element("MaxUploads", max);
+            if (request.Item("encoding-type") is { Length: > 0 } encoding)
+                xml.Element("EncodingType", encoding);
             xml.Element("IsTruncated", list.IsTruncated);
             foreach (var upload in list.Items)
             {
@@ -170,11 +181,17 @@ sealed class S3Multipart(
                 xml.Element("Key", encode(upload.Key));
                 xml.Element("UploadId", upload.UploadId.ToString());
                 xml.Owner(settings.OwnerId);
-                xml.Element("StorageClass", "STANDARD");
+                xml.Element("StorageClass", StorageClass.Of(upload.Metadata.ToDictionary()));
                 xml.Element("Initiated", upload.Begun);
                 xml.WriteEndElement();
             }
         }));
+    }
+
+    static void RequireKey(S3Request request, string bucket, string key)
+    {
+        if ((bucket, key) != (request.Bucket, request.Key))
+            throw new S3Exception(new S3Error("NoSuchUpload", 404, "the upload belongs to another bucket or key"));
     }
 
     static Bytes32 UploadId(S3Request request)

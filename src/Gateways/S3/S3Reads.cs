@@ -69,7 +69,7 @@ sealed class S3Reads(FilesClient files, S3Rights rights, S3Encryption encryption
             if (wanted.Contains("ObjectParts") && info.PartSizes is { } parts)
                 WriteParts(xml, request, info, parts, checksum);
             if (wanted.Contains("StorageClass"))
-                xml.Element("StorageClass", "STANDARD");
+                xml.Element("StorageClass", StorageClass.Of(info.Metadata));
             if (wanted.Contains("ObjectSize"))
                 xml.Element("ObjectSize", (long)info.Size);
         }));

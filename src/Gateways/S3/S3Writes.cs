@@ -31,7 +31,7 @@ sealed class S3Writes(FilesClient files, BlockWriter writer, S3Rights rights, S3
         S3Headers.RequirePlain(request);
         var begin = await encryption.SealAsync(request, new BeginUpload(
             request.Bucket, request.Key, S3Headers.ContentType(request),
-            S3Headers.Noted(S3Headers.ReadMetadata(request), S3Tags.Notes(request).Concat(S3Locks.Notes(request))))
+            S3Headers.Noted(request, S3Headers.ReadMetadata(request), S3Tags.Notes(request)))
         {
             Condition = ConditionHeaders.Read(request.Http.Request.Headers),
             Cause = request.Cause(kind),

@@ -131,6 +131,31 @@ public class MultipartTests : DocsBucketTests
     }
 
     [Fact]
+    public async Task Every_call_must_name_the_key_of_its_upload_and_a_completion_the_right_size()
+    {
+        var upload = await BeginAsync();
+        var list = System.Text.Encoding.UTF8.GetBytes("<CompleteMultipartUpload><Part><PartNumber>1</PartNumber>"
+            + $"<ETag>{await PartAsync(upload, 1, [1, 2])}</ETag></Part></CompleteMultipartUpload>");
+        await Client.TryAsync("PUT", "/other");
+        await Client.TryAsync("PUT", "/docs/source", [3]);
+        foreach (var target in (string[])[$"/docs/other?uploadId={upload}", $"/other/big?uploadId={upload}"])
+        {
+            string[] answers =
+            [
+                await Client.TryAsync("PUT", target + "&partNumber=1", [3]),
+                await Client.TryAsync("PUT", target + "&partNumber=1", null, ("x-amz-copy-source", "/docs/source")),
+                await Client.TryAsync("GET", target),
+                await Client.TryAsync("POST", target, list),
+                await Client.TryAsync("DELETE", target),
+            ];
+            Assert.All(answers, answer => Assert.Equal("404 NoSuchUpload", answer));
+        }
+        var own = $"/docs/big?uploadId={upload}";
+        Assert.Equal("400 InvalidRequest", await Client.TryAsync("POST", own, list, ("x-amz-mp-object-size", "3")));
+        Assert.Equal("200", await Client.TryAsync("POST", own, list, ("x-amz-mp-object-size", "2")));
+    }
+
+    [Fact]
     public void Slices_cover_a_range_exactly_once()
     {
         const int Block = FilesLimits.BlockBytes;

@@ -82,6 +82,14 @@ public sealed class SettingsLoaderTests : IDisposable
         => Assert.Equal(meant, Load([], $"quil.gateway.listen={written}").Gateway.Listen.ToString());
 
     [Fact]
+    public void The_domain_of_buckets_is_a_name_without_a_port()
+    {
+        Assert.Equal("s3.example", Load([], "quil.gateway.domain=\"*.S3.Example\"").Gateway.Domain);
+        var refused = Assert.Throws<SettingsException>(() => Load([], "quil.gateway.domain=\"s3.example:80\""));
+        Assert.Contains("such as s3.example", Assert.Single(refused.Problems).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Gossip_and_score_of_the_reference_are_the_defaults_of_the_router()
     {
         var gossip = Load([]).Gossip;
