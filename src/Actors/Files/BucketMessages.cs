@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Files.Buckets;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Buckets;
 using QuilActors.Protocols.Wire;
@@ -9,6 +10,9 @@ public sealed record CreateBucket(string Bucket)
 {
     /// <summary>Enables versioning and object lock.</summary>
     public bool HasLock { get; init; }
+
+    /// <summary>Settings that are written atomically with the bucket.</summary>
+    internal IReadOnlyList<SetBucket> Settings { get; init; } = [];
 }
 
 public sealed record BucketCreated(string Bucket, Instant Created);
@@ -59,6 +63,7 @@ public enum BucketSetting
     Lock,
     Events,
     Encryption,
+    Ownership,
 }
 
 public static class BucketSettings
@@ -75,6 +80,7 @@ public static class BucketSettings
         BucketSetting.Lock => Vocabulary.Lock,
         BucketSetting.Events => Vocabulary.Events,
         BucketSetting.Encryption => Vocabulary.Encryption,
+        BucketSetting.Ownership => Vocabulary.Ownership,
         _ => throw new System.Diagnostics.UnreachableException(),
     };
 }
@@ -83,7 +89,11 @@ public static class BucketSettings
 /// <param name="Bucket">The bucket's name.</param>
 /// <param name="Setting">The setting to change.</param>
 /// <param name="Text">At most <see cref="FilesLimits.SettingBytesMax"/> of UTF-8; null removes the setting.</param>
-public sealed record SetBucket(string Bucket, BucketSetting Setting, string? Text);
+public sealed record SetBucket(string Bucket, BucketSetting Setting, string? Text)
+{
+    /// <summary>Replaces the text. It is applied under the bucket's lock, so concurrent changes are all kept.</summary>
+    internal TagChange? TagChange { get; init; }
+}
 
 public sealed record BucketSet(string Bucket);
 

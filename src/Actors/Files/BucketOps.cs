@@ -14,7 +14,7 @@ static class BucketOps
     /// <summary>Creates the bucket, or deletes it if the creation time is null. Both clear its earlier
     /// settings, except for the triggers of apps, which refer to the name.</summary>
     public static IEnumerable<OpBody> Exists(
-        ObjectCatalog catalog, string bucket, long? createdMs, bool hasLock = false)
+        ObjectCatalog catalog, string bucket, long? createdMs, params IReadOnlyList<SetValue> settings)
     {
         var content = Content(bucket);
         // The vertex of a deleted bucket is eventually dropped, so add it again.
@@ -26,11 +26,21 @@ static class BucketOps
         {
             if (property == Vocabulary.AppTriggers)
                 yield return SetTriggers(bucket, catalog.RulesOf(bucket).Triggers);
-            else if (!hasLock || property != Vocabulary.Lock)
+            else if (!settings.Any(one => one.PropertyId == property))
                 yield return new SetValue(content.Key, 0, property, null);
         }
-        if (hasLock)
-            yield return new SetValue(content.Key, 0, Vocabulary.Lock, Value.OfText(ObjectLock.Enabled));
+        foreach (var setting in settings)
+            yield return setting;
+    }
+
+    /// <returns>An array of <see cref="OpBody"/>, or <see cref="FilesFailed"/>.</returns>
+    public static object Create(ObjectCatalog catalog, CreateBucket create, long nowMs)
+    {
+        var ops = create.Settings.Select(setting => Set(setting, BucketRules.None)).ToList();
+        if (create.HasLock)
+            ops.Add(new SetValue(Content(create.Bucket).Key, 0, Vocabulary.Lock, Value.OfText(ObjectLock.Enabled)));
+        return ops.Find(op => op is FilesFailed)
+            ?? Exists(catalog, create.Bucket, nowMs, [.. ops.Cast<SetValue>()]).ToArray();
     }
 
     /// <returns>An <see cref="OpBody"/> or <see cref="FilesFailed"/>.</returns>
@@ -39,7 +49,8 @@ static class BucketOps
         try
         {
             var property = change.Setting.Property();
-            var text = IsSmall(change.Text) ? rules.Checked(change.Bucket, property, change.Text) : change.Text;
+            var text = change.TagChange is { } tags ? tags.ApplyTo(rules.TextOf(property))
+                : IsSmall(change.Text) ? rules.Checked(change.Bucket, property, change.Text) : change.Text;
             return IsSmall(text)
                 ? new SetValue(Content(change.Bucket).Key, 0, property, text is null ? null : Value.OfText(text))
                 : new FilesFailed(

@@ -50,9 +50,13 @@ static class BucketWriter
         {
             CreateBucket when exists => Refuse(FilesError.BucketAlreadyOwned, $"bucket '{bucket}' exists"),
             CreateBucket when Orphans(bucket, catalog).Any() => RemoveOrphans(bucket, catalog, intents, placement),
-            CreateBucket create => new(intents, new BucketCreated(bucket, Instant.FromUnixMilliseconds(nowMs)))
+            CreateBucket create => BucketOps.Create(catalog, create, nowMs) switch
             {
-                Writes = [.. BucketOps.Exists(catalog, bucket, nowMs, create.HasLock)],
+                OpBody[] ops => new(intents, new BucketCreated(bucket, Instant.FromUnixMilliseconds(nowMs)))
+                {
+                    Writes = ops,
+                },
+                var refusal => new WriteProposal(intents, refusal),
             },
             _ when !exists => Refuse(FilesError.NoSuchBucket, $"there is no bucket '{bucket}'"),
             SetBucket set => BucketOps.Set(set, catalog.RulesOf(bucket)) switch

@@ -26,6 +26,8 @@ sealed class S3Operations(
 
     public S3Tags Tags => new(files, Rights);
 
+    public S3Control Control => new(files);
+
     public S3Locks Locks => new(files, Rights);
 
     public S3Cors Cors { get; } = new(files);
@@ -58,27 +60,6 @@ sealed class S3Operations(
             }
             xml.WriteEndElement();
         }));
-    }
-
-    public async Task CreateBucketAsync(S3Request request, Authenticated signed)
-    {
-        using var body = new SignedBody(
-            request.Http.Request.Body, signed, BodyPromise.Read(request.Signed, signed.Mode));
-        if (request.Http.Request.ContentLength is > 0)
-        {
-            var document = await S3Xml.ReadAsync(body, request.Aborted);
-            if (document.DocumentElement?.LocalName != "CreateBucketConfiguration")
-                throw new S3Exception(S3Error.MalformedXml("the root element must be CreateBucketConfiguration"));
-        }
-        S3Headers.RequirePrivate(request);
-        var hasLock = request.Signed.Header("x-amz-bucket-object-lock-enabled") is "true" or "True";
-        if (hasLock)
-        {
-            S3Rights.Require(request, "PutBucketVersioning");
-            S3Rights.Require(request, "PutBucketObjectLockConfiguration");
-        }
-        await files.AskAsync<BucketCreated>(new CreateBucket(request.Bucket) { HasLock = hasLock }, request.Aborted);
-        request.Http.Response.Headers.Location = "/" + request.Bucket;
     }
 
     public async Task HeadBucketAsync(S3Request request)

@@ -14,15 +14,18 @@ static class S3Router
     /// taken for the plain operation.</summary>
     static readonly string[] _subresources =
     [
-        "accelerate", "acl", "analytics", "attributes", "cors", "delete", "encryption", "intelligent-tiering",
-        "inventory", "legal-hold", "lifecycle", "location", "logging", "metadataTable", "metrics", "notification",
-        "object-lock", "ownershipControls", "partNumber", "policy", "policyStatus", "publicAccessBlock", "replication",
+        "abac", "accelerate", "acl", "analytics", "attributes", "cors", "delete", "encryption", "intelligent-tiering",
+        "inventory", "legal-hold", "lifecycle", "location", "logging", "metadataConfiguration",
+        "metadataInventoryTable", "metadataJournalTable", "metadataTable", "metrics", "notification", "object-lock",
+        "ownershipControls", "partNumber", "policy", "policyStatus", "publicAccessBlock", "renameObject", "replication",
         "requestPayment", "restore", "retention", "select", "session", "tagging", "torrent", "uploadId", "uploads",
         "versioning", "versions", "website",
     ];
 
     public static S3Operation Find(S3Request request)
     {
+        if (S3Control.Matches(request.Http))
+            return OfControl(request);
         var names = string.Join('&', _subresources.Where(request.Query.ContainsKey));
         var found = request.Bucket.Length == 0 ? OfService(request, names)
             : request.Key.Length == 0 ? OfBucket(request, names)
@@ -32,6 +35,14 @@ static class S3Router
             : S3Error.MethodNotAllowed());
     }
 
+    static S3Operation OfControl(S3Request request) => (request.Method, request.Bucket) switch
+    {
+        ("GET", not "") => new("ListTagsForResource", static (o, r, _) => o.Control.ListTagsAsync(r)),
+        ("POST", not "") => new("TagResource", static (o, r, s) => o.Control.TagAsync(r, s)),
+        ("DELETE", not "") => new("UntagResource", static (o, r, _) => o.Control.UntagAsync(r)),
+        _ => Refuse(S3Error.NotImplemented("S3 Control for anything but the tags of a bucket")),
+    };
+
     static S3Operation? OfService(S3Request request, string names) => (request.Method, names) switch
     {
         ("GET", "") => new("ListBuckets", static (o, r, _) => o.ListBucketsAsync(r)),
@@ -40,11 +51,12 @@ static class S3Router
 
     static S3Operation? OfBucket(S3Request request, string names) => (request.Method, names) switch
     {
-        ("PUT", "") => new("CreateBucket", static (o, r, s) => o.CreateBucketAsync(r, s)),
+        ("PUT", "") => new("CreateBucket", static (o, r, s) => o.Settings.CreateBucketAsync(r, s)),
         ("HEAD", "") => new("HeadBucket", static (o, r, _) => o.HeadBucketAsync(r)),
         ("DELETE", "") => new("DeleteBucket", static (o, r, _) => o.DeleteBucketAsync(r)),
         ("GET", "location") => new("GetBucketLocation", static (o, r, _) => o.GetLocationAsync(r)),
         ("GET", "requestPayment") => new("GetBucketRequestPayment", static (o, r, _) => o.GetPayerAsync(r)),
+        ("PUT", "requestPayment") => new("PutBucketRequestPayment", static (o, r, s) => o.Settings.PutPayerAsync(r, s)),
         ("GET", "acl") => new("GetBucketAcl", static (o, r, _) => o.GetAclAsync(r)),
         ("PUT", "acl") => new("PutBucketAcl", static (o, r, s) => o.PutAclAsync(r, s)),
         ("GET", "cors") => new("GetBucketCors", static (o, r, _) => o.Cors.GetAsync(r)),

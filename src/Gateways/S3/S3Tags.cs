@@ -31,9 +31,12 @@ sealed class S3Tags(FilesClient files, S3Rights rights)
     {
         if (document.DocumentElement is not { LocalName: "Tagging" } root || root.Child("TagSet") is not { } set)
             throw new S3Exception(S3Error.MalformedXml("Tagging with a TagSet is needed"));
-        return Checked([.. set.Children("Tag").Select(
-            tag => KeyValuePair.Create(tag.Text("Key") ?? "", tag.Text("Value") ?? ""))], tagsMax);
+        return ReadSet(set, tagsMax);
     }
+
+    public static IReadOnlyList<KeyValuePair<string, string>> ReadSet(System.Xml.XmlElement set, int tagsMax)
+        => Checked([.. set.Children("Tag").Select(
+            tag => KeyValuePair.Create(tag.Text("Key") ?? "", tag.Text("Value") ?? ""))], tagsMax);
 
     public async Task GetAsync(S3Request request)
     {
@@ -95,10 +98,12 @@ sealed class S3Tags(FilesClient files, S3Rights rights)
 
     static S3Exception InvalidTag(string message) => new(new S3Error("InvalidTag", 400, message));
 
-    static Task SendAsync(S3Request request, IEnumerable<KeyValuePair<string, string>> tags)
-        => S3Xml.SendAsync(request.Http, S3Xml.Build("Tagging", xml =>
+    public static Task SendAsync(
+        S3Request request, IEnumerable<KeyValuePair<string, string>> tags, string root = "Tagging",
+        string list = "TagSet")
+        => S3Xml.SendAsync(request.Http, S3Xml.Build(root, xml =>
         {
-            xml.WriteStartElement("TagSet");
+            xml.WriteStartElement(list);
             foreach (var (key, value) in tags)
             {
                 xml.WriteStartElement("Tag");

@@ -9,7 +9,6 @@ static class S3Unset
     /// <summary>Codes of 404 answers, by the sub-resource.</summary>
     static readonly Dictionary<string, string> _codes = new(StringComparer.Ordinal)
     {
-        ["ownershipControls"] = "OwnershipControlsNotFoundError",
         ["replication"] = "ReplicationConfigurationNotFoundError",
         ["website"] = "NoSuchWebsiteConfiguration",
     };

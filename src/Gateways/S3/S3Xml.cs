@@ -35,7 +35,16 @@ static class S3Xml
     public const string ContentType = "application/xml";
 
     /// <summary>The document of an error; its ids are those in the answer's headers.</summary>
-    public static byte[] Error(HttpContext http, S3Error error) => Build("Error", xml =>
+    public static byte[] Error(HttpContext http, S3Error error) => S3Control.Matches(http)
+        ? Build("ErrorResponse", xml =>
+        {
+            xml.WriteStartElement("Error");
+            WriteError(xml, http, error);
+            xml.WriteEndElement();
+        }, inNamespace: false)
+        : Build("Error", xml => WriteError(xml, http, error), inNamespace: false);
+
+    static void WriteError(XmlWriter xml, HttpContext http, S3Error error)
     {
         xml.Element("Code", error.Code);
         xml.Element("Message", error.Message);
@@ -44,7 +53,7 @@ static class S3Xml
         xml.Element("Resource", http.Request.Path.Value ?? "/");
         xml.Element("RequestId", http.Response.Headers["x-amz-request-id"].ToString());
         xml.Element("HostId", http.Response.Headers["x-amz-id-2"].ToString());
-    }, inNamespace: false);
+    }
 
     /// <summary>Builds a document whose root is in the S3 name space, or in none for an error.</summary>
     public static byte[] Build(string root, Action<XmlWriter> content, bool inNamespace = true)

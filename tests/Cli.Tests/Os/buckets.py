@@ -1,7 +1,7 @@
 """What can be set for a bucket, through three nodes. Arguments: their gateways."""
-import datetime, io, json, sys, urllib.error, urllib.request, uuid
+import concurrent.futures, datetime, http.client, io, json, re, sys, urllib.error, urllib.request, uuid
 
-import boto3, botocore.config, botocore.exceptions
+import boto3, botocore.auth, botocore.awsrequest, botocore.config, botocore.exceptions
 
 name = "b" + uuid.uuid4().hex[:8]
 here = {"Bucket": name}
@@ -113,11 +113,51 @@ def events():
             wanted.discard(body.get("Event") or body["Records"][0]["s3"]["object"]["key"])
 
 
+def signed(node, method, path, body, headers):
+    """For requests that older releases of boto3 cannot make."""
+    request = botocore.awsrequest.AWSRequest(method, sys.argv[1 + node] + path, headers, body.encode())
+    botocore.auth.S3SigV4Auth(boto3.Session().get_credentials(), "s3", "us-east-1").add_auth(request)
+    connection = http.client.HTTPConnection(sys.argv[1 + node].split("/")[2])
+    connection.request(method, path, body, dict(request.headers))
+    return (response := connection.getresponse()).status, response.read().decode()
+
+
+def with_tag(root, key):
+    return f"<{root}><Tags><Tag><Key>{key}</Key><Value>v</Value></Tag></Tags></{root}>"
+
+
+def tags():
+    def control(node, method, query="", body="", account=user["Arn"].split(":")[4]):
+        return signed(node, method, f"/v20180820/tags/arn%3Aaws%3As3%3A%3A%3A{name}{query}", body,
+            {"Host": account + ".localhost", "x-amz-account-id": account})
+
+    def add(node):
+        """Concurrent writers of a bucket may be told to try again."""
+        return any(control(node, "POST", body=with_tag("TagResourceRequest", node))[0] == 204 for _ in range(5))
+
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        assert all(pool.map(add, range(3)))
+    assert [tag["Key"] for tag in two.get_bucket_tagging(**here)["TagSet"]] == ["0", "1", "2", "first"]
+    control(0, "DELETE", "?tagKeys=2&tagKeys=0")
+    assert re.findall("<Key>(.*?)<", control(2, "GET")[1]) == ["1", "first"]
+    assert "<ErrorResponse><Error><Code>AccessDenied<" in control(0, "GET", account="1" * 12)[1]
+
+
+def ownership():
+    enforced = {"ObjectOwnership": "BucketOwnerEnforced"}
+    assert two.get_bucket_ownership_controls(**here)["OwnershipControls"] == {"Rules": [enforced]}
+    refused("400 InvalidArgument", one.put_bucket_ownership_controls,
+        OwnershipControls={"Rules": [{"ObjectOwnership": "ObjectWriter"}]})
+    one.delete_bucket_ownership_controls(**here)
+    refused("404 OwnershipControlsNotFoundError", three.get_bucket_ownership_controls)
+
+
 one, two, three = (client("s3", node) for node in range(3))
 user = client("iam").create_user(UserName=name)["User"]
 guest = client("s3", 1, client("iam").create_access_key(UserName=name)["AccessKey"])
-one.create_bucket(**here, ObjectLockEnabledForBucket=True)
-for work in versions, lock, policy, form, named_key, events:
+assert signed(0, "PUT", "/" + name, with_tag("CreateBucketConfiguration", "first"),
+    {"x-amz-bucket-object-lock-enabled": "true", "x-amz-object-ownership": "BucketOwnerEnforced"})[0] == 200
+for work in tags, ownership, versions, lock, policy, form, named_key, events:
     work()
 listed = one.list_object_versions(**here)
 assert "Errors" not in one.delete_objects(**here, Delete={"Objects": [

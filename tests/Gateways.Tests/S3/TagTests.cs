@@ -39,6 +39,16 @@ public class TagTests : DocsBucketTests
         Assert.Equal("own=2", await TagsAsync("/docs/c"));
     }
 
+    [Theory]
+    [InlineData("PUT", "/docs/a?renameObject")]
+    [InlineData("PUT", "/docs?abac")]
+    [InlineData("DELETE", "/docs?metadataConfiguration")]
+    public async Task An_unsupported_subresource_is_not_taken_for_its_bucket_or_object(string method, string target)
+    {
+        Assert.Equal("400 NotImplemented", await Client.TryAsync(method, target));
+        Assert.Equal("none= what=a b who=me", await TagsAsync("/docs/a"));
+    }
+
     [Fact]
     public async Task What_is_no_tag_is_refused()
     {

@@ -70,6 +70,9 @@ public static class Vocabulary
     /// <summary>Register of a bucket: the key prefixes for which apps have triggers.</summary>
     internal static readonly Bytes32 AppTriggers = Names.PropertyId(OsxPrefix + "appTriggers");
 
+    /// <summary>A bucket's OwnershipControls document.</summary>
+    internal static readonly Bytes32 Ownership = Names.PropertyId(OsxPrefix + "ownership");
+
     /// <summary>Register of a bucket: a ServerSideEncryptionConfiguration of S3.</summary>
     public static readonly Bytes32 Encryption = Names.PropertyId(OsxPrefix + "encryption");
 
