@@ -8,38 +8,22 @@ set -euo pipefail
 source=${1:+$(cd "$1" && pwd)}
 cd "$(dirname "$0")/.."
 read -ra quil <<<"${QUIL:-./quil}"
-port=${BASE_PORT:-18600} patience=${PATIENCE:-600} network= uploader=
-work=$(mktemp -d)
-home=$work/home
+source eng/drill.sh
+network= uploader=
 
-say() { printf '%4ds  %s\n' "$SECONDS" "$1"; }
-fail() { say "FAILED: $1" >&2; exit 1; }
 q() { "${quil[@]}" "$@" --home "$home"; }
-port_of() { echo $((port + 10 * (${1#n} - 1))); }
 s3() { local node=$1; shift; aws --endpoint-url "http://127.0.0.1:$(port_of "$node")" s3 "$@"; }
-is_ready() { curl --noproxy '*' -sS --fail-with-body -m 20 "http://127.0.0.1:$(($(port_of "$1") + 1))/readyz"; }
-has_ended() { ! kill -0 "$1"; }
 acknowledged() { sed -n 's|^upload: .* to s3://drill/||p' "$work/uploads"; }
 has_more_than() { [ "$(acknowledged | wc -l)" -gt "$1" ]; }
 
-finish() {
-  local status=$?
+before_exit() {
   touch "$work/enough"
   [ -z "$network" ] || q stop || true
-  for job in $(jobs -p); do kill "$job" 2>/dev/null || true; done
-  wait
-  if [ $status = 0 ] && [ -z "${KEEP:-}" ]; then rm -rf "$work"; else say "homes and logs are in $work"; fi
 }
-trap finish EXIT
 
-wait_for() { # what, command...
-  local end=$((SECONDS + patience)) what=$1; shift
-  until "$@" >"$work/last" 2>&1; do
-    [ ! -e "$work/refused" ] || fail "an upload failed: $(tail -3 "$work/upload-errors")"
-    kill -0 "$network" 2>/dev/null || fail "quil up ended: $(tail -3 "$home.log")"
-    [ $SECONDS -lt $end ] || fail "timed out waiting for $what: $(cat "$work/last")"
-    sleep 1
-  done
+while_waiting() {
+  [ ! -e "$work/refused" ] || fail "an upload failed: $(tail -3 "$work/upload-errors")"
+  kill -0 "$network" 2>/dev/null || fail "quil up ended: $(tail -3 "$home.log")"
 }
 
 all_ready() {
@@ -79,14 +63,13 @@ compare() { # a file that lists the keys which must exist
   done
 }
 
-for tool in aws curl; do command -v $tool >/dev/null || fail "$tool is not installed"; done
+require aws curl
 if [ -z "$source" ]; then
   mkdir "${source:=$work/source}"
   git archive HEAD | tar -x -C "$source"
 fi
 printf '[default]\ns3 =\n  max_concurrent_requests = 2\n  max_bandwidth = %s\n' "${RATE:-512KB/s}" >"$work/slow"
-unset AWS_PROFILE AWS_SESSION_TOKEN
-export AWS_CONFIG_FILE=/dev/null AWS_SHARED_CREDENTIALS_FILE=/dev/null NO_PROXY=127.0.0.1 no_proxy=127.0.0.1
+ignore_aws_profile
 
 say "starting three nodes"
 start

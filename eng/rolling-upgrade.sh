@@ -6,48 +6,25 @@
 #   WITHOUT=1    finish while n4 still runs the old program, and upgrade it afterwards
 set -euo pipefail
 [ $# = 2 ] || { echo "usage: $0 OLD NEW" >&2; exit 2; }
-old=$1 new=$2 port=${BASE_PORT:-18600} patience=${PATIENCE:-600} pids=()
-work=$(mktemp -d)
-home=$work/home
+source "$(dirname "$0")/drill.sh"
+old=$1 new=$2 pids=()
 
-say() { printf '%4ds  %s\n' "$SECONDS" "$1"; }
-fail() { say "FAILED: $1" >&2; exit 1; }
 become() { # program, arguments...
   if [ -d "$1" ]; then exec dotnet "$1/src/Cli/bin/Release/net10.0/quil.dll" "${@:2}"; else exec "$@"; fi
 }
 q() { (become "$new" "$@" --home "$home"); }
-port_of() { echo $((port + 10 * ($1 - 1))); }
-http() { curl --noproxy '*' -sS --fail-with-body -m 30 "$@"; }
 s3() { # node, path, options...
   http --aws-sigv4 aws:amz:us-east-1:s3 -K "$work/credentials" -H 'x-amz-content-sha256: UNSIGNED-PAYLOAD' \
     "${@:3}" "http://127.0.0.1:$(port_of "$1")/rolling$2"
 }
-is_ready() { http "http://127.0.0.1:$(($(port_of "$1") + 1))/readyz"; }
 writes_through() { grep -c "^$1-" "$work/acknowledged" || true; }
 has_more_than() { [ "$(writes_through "$1")" -gt "$2" ]; }
-has_ended() { ! kill -0 "$1"; }
 level_of() { http --unix-socket "$home/n$1/quil.sock" http://localhost/api/v1/upgrade | grep -o '"level":[0-9]*'; }
 has_level() { [ "$(level_of "$1")" = "$2" ]; }
 
 checksums() { # Opening the journal raises a counter in its 100-byte header.
   find "$home/n$1/data" -type f ! -name '*lock' ! -name journal.db -exec cksum {} + | sort
   tail -c +101 "$home/n$1/data/journal.db" | cksum
-}
-
-finish() {
-  local status=$?
-  for job in $(jobs -p); do kill "$job" 2>/dev/null || true; done
-  wait
-  if [ $status = 0 ] && [ -z "${KEEP:-}" ]; then rm -rf "$work"; else say "homes and logs are in $work"; fi
-}
-trap finish EXIT
-
-wait_for() { # what, command...
-  local end=$((SECONDS + patience)) what=$1; shift
-  until "$@" >"$work/last" 2>&1; do
-    [ $SECONDS -lt $end ] || fail "timed out waiting for $what: $(cat "$work/last")"
-    sleep 1
-  done
 }
 
 start() { become "$2" run --config "$home/n$1/node.conf" >>"$work/n$1.log" 2>&1 & pids[$1]=$!; }
