@@ -93,9 +93,9 @@ public readonly struct Input
     {
         foreach (var one in _fields.EnumerateObject())
         {
-            if (!IsListed(one.Name, names) && !IsEmpty(one.Value))
-                throw new Refusal(Refusal.Invalid, $"the parameter {one.Name} is not supported; {subject} takes "
-                    + (names.Length == 0 ? "no parameters" : string.Join(", ", names.Split(' '))));
+            // `quil` sends the token of a page under both names.
+            if (!IsListed(one.Name, names) && !IsEmpty(one.Value) && one.Name is not ("NextToken" or "Marker"))
+                throw new Refusal(Refusal.Invalid, $"{one.Name} is not supported in {subject}; leave it out");
         }
         return this;
     }
