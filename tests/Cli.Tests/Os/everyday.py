@@ -125,7 +125,10 @@ def keys():
 
 def schedules():
     scheduler, (url, arn) = client("scheduler", 2), queue("-slots")
-    scheduler.create_schedule_group(Name=name)
+    tags = [{"Key": key, "Value": "1"} for key in "abc"]
+    group = scheduler.create_schedule_group(Name=name, Tags=tags)["ScheduleGroupArn"]
+    scheduler.untag_resource(ResourceArn=group, TagKeys=["b", "a"])
+    assert scheduler.list_tags_for_resource(ResourceArn=group)["Tags"] == tags[2:]
     schedule = dict(Name="now", GroupName=name, ScheduleExpression="rate(1 day)", StartDate=int(time.time()) + 99,
                     FlexibleTimeWindow={"Mode": "OFF"}, Target={"Arn": arn, "RoleArn": "any", "Input": "tick"})
     scheduler.create_schedule(**schedule)

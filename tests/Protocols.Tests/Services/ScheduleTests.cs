@@ -90,6 +90,83 @@ public sealed class ScheduleTests
         _scheduler.Refuses(Refusal.OverLimit, "CreateScheduleGroup", new { Name });
     }
 
+    [Fact]
+    public void A_rate_fires_at_its_creation_and_not_again_when_it_is_saved_as_it_was_read()
+    {
+        _scheduler.Do("CreateSchedule", new { Name, ScheduleExpression = "rate(1 day)", Target });
+        _scheduler.Skip(1);
+        _scheduler.Do("UpdateSchedule", _scheduler.Do("GetSchedule", new { Name }));
+        _scheduler.Skip(60);
+        Assert.Equal("0", MinutesIn("q"));
+    }
+
+    [Fact]
+    public void A_parameter_that_would_have_no_effect_is_refused()
+    {
+        var forEcs = new { Arn = World.Account.Arn("sqs", "q"), EcsParameters = new { TaskCount = 1 } };
+        var window = new { Mode = "OFF", MaximumWindowInMinutes = 5 };
+        object[] requests =
+        [
+            new { Name, ScheduleExpression, Target, KmsKeyArn = "key" },
+            new { Name, ScheduleExpression, Target, FutureSetting = 1 },
+            new { Name, ScheduleExpression, Target, FlexibleTimeWindow = window },
+            new { Name, ScheduleExpression, Target = forEcs },
+        ];
+        Assert.All(requests, request => _scheduler.Refuses(Refusal.Invalid, "CreateSchedule", request));
+        _scheduler.Do("CreateSchedule", new { Name, ScheduleExpression, Target, KmsKeyArn = "" });
+    }
+
+    [Fact]
+    public void A_schedule_sends_with_the_current_rights_of_its_role_and_never_with_those_of_a_namesake()
+    {
+        var (role, ann) = (new ServiceRole(World, "scheduler", "sqs:*"), new TestUser(World, "ann", "scheduler:*"));
+        var (arn, body) = (World.Account.Arn("sqs", "q"), "<aws.scheduler.scheduled-time>");
+        var schedule = new { Name, ScheduleExpression, Target = new { Arn = arn, RoleArn = role.Arn, Input = body } };
+        ann.Use("scheduler").Refuses(Refusal.Denied, "CreateSchedule", schedule);
+        ann.Put("Allow", "scheduler:* iam:PassRole").Open();
+        ann.Use("scheduler").Do("CreateSchedule", schedule);
+        Action[] beforeEachSlot =
+        [
+            ann.Delete, () => role.Allow("s3:*"), role.Delete, () => _scheduler.Do("UpdateSchedule", schedule),
+            () => _ = new ServiceRole(World, "scheduler", "sqs:*"), () => _scheduler.Do("UpdateSchedule", schedule),
+        ];
+        foreach (var step in beforeEachSlot)
+        {
+            step();
+            _scheduler.Skip(60);
+        }
+        Assert.Equal("1 6", MinutesIn("q"));
+    }
+
+    [Fact]
+    public void The_session_of_a_role_cannot_leave_its_rights_to_a_schedule()
+    {
+        _ = new ServiceRole(World, "lambda", "*");
+        var session = _scheduler with { User = "role:worker/s" };
+        session.Refuses(Refusal.Invalid, "CreateSchedule", new { Name, ScheduleExpression, Target });
+    }
+
+    [Fact]
+    public void A_group_from_level_2_takes_tags_at_level_3_and_a_later_one_of_its_name_has_its_own()
+    {
+        var scheduler = new Caller(new TableWorld(1) { Level = 2 }, "scheduler");
+        var arn = $"{scheduler.Do("CreateScheduleGroup", new { Name })["ScheduleGroupArn"]}";
+        var tagging = new { ResourceArn = arn, Tags = new { Key = "a", Value = "1" } };
+        Assert.Equal("[]", Listed());
+        scheduler.Refuses(Refusal.Invalid, "TagResource", tagging);
+        scheduler.World.Level = 3;
+        scheduler.Skip(1);
+        scheduler.Do("TagResource", tagging);
+        Assert.Equal("""[{"Key":"a","Value":"1"}]""", Listed());
+        scheduler.Do("DeleteScheduleGroup", new { Name });
+        scheduler.Do("CreateScheduleGroup", new { Name, Tags = new { Key = "b", Value = "2" } });
+        Assert.Equal("""[{"Key":"b","Value":"2"}]""", Listed());
+        scheduler.Do("UntagResource", new { ResourceArn = arn, TagKeys = "b" });
+        Assert.Equal("[]", Listed());
+
+        string Listed() => scheduler.Do("ListTagsForResource", new { ResourceArn = arn })["Tags"]!.ToJsonString();
+    }
+
     string MinutesIn(string queue) => string.Join(' ', (_scheduler with { Service = "sqs" })
         .Do("PeekMessages", new { QueueUrl = queue })["Messages"]!.AsArray().Select(one => $"{one!["Body"]}"[15]));
 }

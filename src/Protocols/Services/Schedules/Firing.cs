@@ -10,7 +10,7 @@ using QuilActors.Protocols.Services.Queues;
 namespace QuilActors.Protocols.Services.Schedules;
 
 /// <summary>A schedule. Times are milliseconds since 1970.</summary>
-/// <param name="User">The user who last saved it. Messages are sent with that user's current permissions.</param>
+/// <param name="User">Who last saved it. Without a role, messages are sent with that user's permissions.</param>
 /// <param name="Target">The JSON that the client sent.</param>
 /// <param name="Slot">The next scheduled time; null if there is none or the schedule is disabled.</param>
 /// <param name="Due">The time of its alarm.</param>
@@ -21,34 +21,13 @@ sealed record ScheduleRow(
     string Group, string Name, string User, string Expression, string Zone, long? Start, long? End, string State,
     long WindowMinutes, string AfterCompletion, string? Description, string Target, string? Token, long Created,
     long Changed, long? Slot = null, long Due = 0, int Tries = 0, long Fired = 0, string? Fault = null,
-    long UserSerial = 0)
+    long UserSerial = 0, PassedRole? Role = null)
 {
     public const string Prefix = "schedule/";
 
     internal string Path => $"{Group}/{Name}";
 
     internal Timetable Timetable => Timetable.Parse(Expression, Zone, Start ?? Created);
-}
-
-/// <summary>A schedule's target, with its retry policy and dead-letter queue.</summary>
-sealed record Target(string Arn, string Body, string? Group, string? DeadLetters, long RetriesMax, long AgeSecondsMax)
-{
-    public const int CharsMax = 256 << 10;
-
-    public static Target Read(Input target) => new(
-        target.Required("Arn"), target.Text("Input", CharsMax) is { Length: > 0 } body ? Content.Plain(body) : "{}",
-        Content.Token(target.Object("SqsParameters"), "MessageGroupId"), target.Object("DeadLetterConfig").Text("Arn"),
-        target.Object("RetryPolicy").Number("MaximumRetryAttempts", 0, 185) ?? 185,
-        target.Object("RetryPolicy").Number("MaximumEventAgeInSeconds", 60, 86_400) ?? 86_400);
-
-    /// <summary>The MQTT topic that an SNS ARN maps to; null for other targets.</summary>
-    public static string? TopicOf(string arn) => arn.Split(':') is [_, _, "sns", _, _, var name] ? "sns/" + name : null;
-
-    /// <summary>The permission needed to send to a target.</summary>
-    public static (string Action, string Resource) RightFor(Account account, string arn)
-        => TopicOf(arn) is { } topic ? ("iot:Publish", account.Arn("iot", "topic/" + topic))
-            : FunctionArn.Parse(arn) is { } function ? (FunctionArn.InvokeAction, function.ResourceIn(account))
-            : ("sqs:SendMessage", arn);
 }
 
 /// <summary>Queues an asynchronous invocation, or throws a <see cref="Refusal"/>.</summary>
@@ -58,7 +37,7 @@ delegate void InvokeFunction(FunctionArn function, string payload);
 /// exactly once even if the leader changes. Missed slots fire immediately, in order.</summary>
 static class Firing
 {
-    public const string Alarm = "schedule";
+    public const string Alarm = "schedule", ServicePrincipal = "scheduler.amazonaws.com";
 
     const int RetrySecondsMax = 300;
 
@@ -128,15 +107,19 @@ static class Firing
     static long DueOf(ScheduleRow schedule, long slot) => schedule.WindowMinutes == 0 ? slot
         : slot + (BitConverter.ToUInt32(IdOf(schedule, slot)) % (schedule.WindowMinutes * 60_000));
 
+    /// <summary>The principal whose current permissions apply.</summary>
+    static string SenderOf(TableTransaction tx, ScheduleRow schedule)
+    {
+        if (schedule.Role is { } role)
+            return Roles.Assume(tx, role, ServicePrincipal, ScheduleGroups.ArnOf(tx, schedule.Group), Alarm).Name;
+        return Users.Exists(tx, schedule.User, schedule.UserSerial) ? schedule.User : throw new Refusal(
+            Refusal.Denied, $"the {Principal.Describe(schedule.User)} was deleted; save the schedule again");
+    }
+
     static Refusal? TrySend(
         TableTransaction tx, ScheduleRow schedule, Target target, string arn, InvokeFunction invoke,
         MessageAttribute[] attributes)
     {
-        var (action, resource) = Target.RightFor(tx.Account, arn);
-        if (!Users.Exists(tx, schedule.User, schedule.UserSerial))
-            return new Refusal(Refusal.Denied, $"the user {schedule.User} was deleted; save the schedule again");
-        if (!tx.Allows(schedule.User, action, resource))
-            return new Refusal(Refusal.Denied, $"the user {schedule.User} may not send to {arn}");
         var id = Convert.ToHexStringLower(IdOf(schedule, schedule.Slot!.Value).AsSpan(0, 16));
         var body = new StringBuilder(target.Body).Replace("<aws.scheduler.schedule-arn>", ArnOf(tx, schedule.Path))
             .Replace("<aws.scheduler.scheduled-time>", TimeOf(schedule.Slot.Value))
@@ -144,6 +127,9 @@ static class Firing
             .Replace("<aws.scheduler.attempt-number>", $"{schedule.Tries + 1}");
         try
         {
+            var sender = SenderOf(tx, schedule);
+            if (!Target.MaySend(tx, sender, arn))
+                return new Refusal(Refusal.Denied, $"the {Principal.Describe(sender)} may not send to {arn}");
             if (FunctionArn.Parse(arn) is { } function)
             {
                 invoke(function, body.ToString());

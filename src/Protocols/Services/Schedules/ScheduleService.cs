@@ -5,13 +5,17 @@ using QuilActors.Protocols.Services.Access;
 
 namespace QuilActors.Protocols.Services.Schedules;
 
-sealed record GroupRow(string Name, long Created, string? Token);
-
 /// <summary>The operations of EventBridge Scheduler, with queues, topics and functions as targets.</summary>
 sealed class ScheduleService(TableTransaction tx, Input input)
 {
-    const string GroupPrefix = "schedule-group/", DefaultGroup = "default", Marks = "-_.";
-    const int SchedulesMax = 100_000, GroupsMax = 500, PageMax = 100;
+    const string DefaultGroup = ScheduleGroups.Default, Marks = ScheduleGroups.Marks;
+    const int SchedulesMax = 100_000, PageMax = ScheduleGroups.PageMax;
+
+    /// <summary>The last line has the read-only fields, so that a schedule can be saved as it was read.</summary>
+    const string Parameters = "Name GroupName ClientToken Description ScheduleExpression ScheduleExpressionTimezone "
+        + "StartDate EndDate State Target FlexibleTimeWindow ActionAfterCompletion NamePrefix MaxResults ResourceArn "
+        + "Tags TagKeys "
+        + "Arn CreationDate LastModificationDate NextSlot LastFault";
 
     /// <summary>The limit for groups other than the default one, since deleting a group is one transaction.</summary>
     const int GroupSchedulesMax = 2_000;
@@ -25,78 +29,60 @@ sealed class ScheduleService(TableTransaction tx, Input input)
 
     string? Token => input.Text("ClientToken", 64);
 
-    public JsonObject Run(string action) => action switch
+    ScheduleGroups Groups => new(tx, input);
+
+    public JsonObject Run(string action)
     {
-        "CreateSchedule" => Find(action) is not { } known ? Save(null)
-            : Token is not null && known.Token == Token ? Saved(known) : throw Exists(),
-        "UpdateSchedule" => Save(Schedule(action)),
-        "GetSchedule" => Whole(Schedule(action)),
-        "DeleteSchedule" => Delete([Schedule(action)]),
-        "ListSchedules" => List(),
-        "CreateScheduleGroup" => CreateGroup(),
-        "GetScheduleGroup" => View(Group(Permitted(action))),
-        "DeleteScheduleGroup" => DeleteGroup(Group(Permitted(action))),
-        "ListScheduleGroups" => ListGroups(),
-        _ => throw Refusal.UnknownAction(action),
-    };
-
-    Refusal Exists() => new("ConflictException", $"'{Name}' already exists");
-
-    string ArnOfGroup(string name) => tx.Account.Arn("scheduler", GroupPrefix + name);
+        input.Reject("every schedule is stored encrypted under the cluster key", "KmsKeyArn");
+        input.Accept(action, Parameters);
+        return action switch
+        {
+            "CreateSchedule" => Find(action) is not { } known ? Save(null)
+                : Token is not null && known.Token == Token ? Saved(known) : throw ScheduleGroups.Exists(Name),
+            "UpdateSchedule" => Save(Schedule(action)),
+            "GetSchedule" => Whole(Schedule(action)),
+            "DeleteSchedule" => Delete([Schedule(action)]),
+            "ListSchedules" => List(),
+            "DeleteScheduleGroup" => Delete(tx.All<ScheduleRow>($"{ScheduleRow.Prefix}{Groups.Delete()}/")),
+            _ => Groups.Run(action),
+        };
+    }
 
     ScheduleRow? Find(string action)
     {
         tx.Authorize("scheduler:" + action, Firing.ArnOf(tx, $"{GroupName}/{Name}"));
-        return tx.Get<ScheduleRow>($"{ScheduleRow.Prefix}{Group(GroupName).Name}/{Name}");
+        return tx.Get<ScheduleRow>($"{ScheduleRow.Prefix}{Groups.Require(GroupName).Name}/{Name}");
     }
 
     ScheduleRow Schedule(string action)
         => Find(action) ?? throw new Refusal("ResourceNotFoundException", $"there is no schedule {Name}");
 
-    string Permitted(string action)
-    {
-        tx.Authorize("scheduler:" + action, ArnOfGroup(Name));
-        return Name;
-    }
-
-    GroupRow? FindGroup(string name)
-        => name == DefaultGroup ? new(name, 0, null) : tx.Get<GroupRow>(GroupPrefix + name);
-
-    GroupRow Group(string name)
-        => FindGroup(name) ?? throw new Refusal("ResourceNotFoundException", $"there is no schedule group {name}");
-
     long? Time(string name) => input.Text(name) is not { } text ? null
         : double.TryParse(text, CultureInfo.InvariantCulture, out var seconds) && seconds is >= 0 and < SecondsMax
             ? (long)(seconds * 1_000) : throw Input.Wrong(name, "seconds since 1970, before the year 2200");
 
-    void RequireTarget(string arn, string service)
+    /// <summary>The role with which the schedule sends; null if it sends as the caller.</summary>
+    PassedRole? RoleOf(ScheduleRow? old)
     {
-        var (front, isQueue) = (tx.Account.Arn(service, ""), service == "sqs");
-        if (!arn.StartsWith(front, StringComparison.Ordinal)
-            || !Input.IsName(arn[front.Length..], isQueue ? 80 : 256, Marks))
-            throw Input.Wrong("a target", $"a {(isQueue ? "queue" : "topic")} of this network, {front}NAME");
-        var (action, resource) = Target.RightFor(tx.Account, arn);
-        tx.Authorize(action, resource);
-    }
-
-    void RequireFunction(string arn)
-    {
-        if (FunctionArn.Parse(arn) is not { } function || function.In(tx.Account) != arn)
-            throw Input.Wrong("a target", $"a function of this network, {new FunctionArn("NAME").In(tx.Account)}");
-        tx.Authorize(FunctionArn.InvokeAction, function.ResourceIn(tx.Account));
+        var (arn, source) = (input.Object("Target").Text("RoleArn"), ScheduleGroups.ArnOf(tx, GroupName));
+        if (arn is not null && Roles.Pass(tx, arn, Firing.ServicePrincipal, source) is { } role)
+            return role;
+        // Neither a deleted nor a mistyped role may give a schedule the rights of whoever saves it next.
+        if (old is { Role: { } held } && Input.Parse(old.Target).Text("RoleArn") == arn)
+            return held;
+        // A schedule would outlive the session of a role.
+        return (old?.Role is null || arn is null) && Principal.RoleOf(tx.User) is null ? null
+            : throw Input.Wrong($"RoleArn '{arn}'", "the ARN of an existing role");
     }
 
     JsonObject Save(ScheduleRow? old)
     {
-        var (target, window) = (Target.Read(input.Object("Target")), input.Object("FlexibleTimeWindow"));
-        if (target.Arn.Split(':') is [_, _, "lambda", ..])
-            RequireFunction(target.Arn);
-        else
-            RequireTarget(target.Arn, Target.TopicOf(target.Arn) is null ? "sqs" : "sns");
-        if (target.DeadLetters is { } deadLetters)
-            RequireTarget(deadLetters, "sqs");
-        if (input.Object("Target").ToString().Length > Target.CharsMax)
-            throw Input.Wrong("Target", $"at most {Target.CharsMax} characters");
+        var target = Target.Validate(input.Object("Target"), tx.Account);
+        var (role, window) = (RoleOf(old), input.Object("FlexibleTimeWindow"));
+        foreach (var (action, resource) in role is null ? target.RightsIn(tx.Account) : [])
+            tx.Authorize(action, resource);
+        if (window.Text("Mode") != "FLEXIBLE")
+            window.Reject("it needs the Mode FLEXIBLE", "MaximumWindowInMinutes");
         if (Time("StartDate") > Time("EndDate"))
             throw Input.Wrong("StartDate", "before EndDate");
         if (old is null)
@@ -113,12 +99,13 @@ sealed class ScheduleService(TableTransaction tx, Input input)
                 ? window.RequiredNumber("MaximumWindowInMinutes", 1, 1_440) : 0,
             input.OneOf("ActionAfterCompletion", "NONE", "DELETE") ?? "NONE", input.Text("Description", 512),
             input.Object("Target").ToString(), old?.Token ?? Token, old?.Created ?? tx.Now, tx.Now,
-            Fired: old?.Fired ?? 0, UserSerial: Users.CallerSerial(tx));
+            Fired: old?.Fired ?? 0, UserSerial: Users.CallerSerial(tx), Role: role);
         // An update that keeps the expression and zone also keeps a slot that is due but not yet sent.
         var after = old is { Slot: { } owed } && (old.Expression, old.Zone) == (schedule.Expression, schedule.Zone)
             ? Math.Min(owed - 1, tx.Now) : tx.Now;
         tx.ClearAlarm(old?.Due ?? 0, Firing.Alarm, schedule.Path);
-        Firing.Save(tx, Firing.Planned(schedule, after));
+        // The first slot of a new rate expression is the time of its creation.
+        Firing.Save(tx, Firing.Planned(schedule, old is null ? tx.Now - 1 : after));
         tx.Mirror(Resources.Schedule, schedule.Path, new()
         {
             ["osx:scheduleName"] = schedule.Path,
@@ -147,52 +134,11 @@ sealed class ScheduleService(TableTransaction tx, Input input)
         tx.Authorize("scheduler:ListSchedules", Firing.ArnOf(tx, "*/*"));
         var (front, state) = (input.Text("NamePrefix") ?? "", input.OneOf("State", "ENABLED", "DISABLED"));
         var (schedules, next) = tx.Page<ScheduleRow>(
-            ScheduleRow.Prefix + (input.Has("GroupName") ? $"{Group(GroupName).Name}/{front}" : ""),
+            ScheduleRow.Prefix + (input.Has("GroupName") ? $"{Groups.Require(GroupName).Name}/{front}" : ""),
             input.Text("NextToken"), input.Number("MaxResults", 1, PageMax) ?? PageMax,
             one => one.Name.StartsWith(front, StringComparison.Ordinal) && one.State == (state ?? one.State));
         return new() { ["Schedules"] = schedules.ToJson(View), ["NextToken"] = next };
     }
-
-    JsonObject CreateGroup()
-    {
-        if (FindGroup(Permitted("CreateScheduleGroup")) is not { } known)
-        {
-            tx.RequireFewer(GroupPrefix, GroupsMax, "schedule groups");
-            tx.Put(GroupPrefix + Name, new GroupRow(Name, tx.Now, Token));
-        }
-        else if (Token is null || known.Token != Token)
-            throw Exists();
-        return new() { ["ScheduleGroupArn"] = ArnOfGroup(Name) };
-    }
-
-    JsonObject DeleteGroup(GroupRow group)
-    {
-        if (group.Name == DefaultGroup)
-            throw Input.Wrong("the group", "a custom group: the default group cannot be deleted");
-        tx.Remove(GroupPrefix + group.Name);
-        return Delete(tx.All<ScheduleRow>($"{ScheduleRow.Prefix}{group.Name}/"));
-    }
-
-    JsonObject ListGroups()
-    {
-        tx.Authorize("scheduler:ListScheduleGroups", ArnOfGroup("*"));
-        var size = (int)(input.Number("MaxResults", 1, PageMax) ?? PageMax);
-        var groups = tx.All<GroupRow>(GroupPrefix).Append(Group(DefaultGroup))
-            .Where(group => group.Name.StartsWith(input.Text("NamePrefix") ?? "", StringComparison.Ordinal)
-                && string.CompareOrdinal(group.Name, input.Text("NextToken")) >= 0)
-            .OrderBy(group => group.Name, StringComparer.Ordinal).ToList();
-        return new()
-        { ["ScheduleGroups"] = groups.Take(size).ToJson(View), ["NextToken"] = groups.ElementAtOrDefault(size)?.Name };
-    }
-
-    JsonObject View(GroupRow group) => new()
-    {
-        ["Arn"] = ArnOfGroup(group.Name),
-        [nameof(Name)] = group.Name,
-        ["State"] = "ACTIVE",
-        ["CreationDate"] = group.Created / 1e3,
-        ["LastModificationDate"] = group.Created / 1e3,
-    };
 
     /// <summary>NextSlot and LastFault are extensions that AWS clients ignore.</summary>
     JsonObject View(ScheduleRow schedule) => new JsonObject
