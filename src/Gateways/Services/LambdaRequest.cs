@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using QuilActors.Gateways.Http;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
@@ -41,11 +40,9 @@ sealed class LambdaRequest(AwsRequest request, LambdaRoute route, Signer user, b
 
     static Input Merge(AwsRequest request, LambdaRoute route, byte[] body)
     {
-        var fields = JsonNode.Parse(Input.Parse(body).ToString())!.AsObject();
-        foreach (var (name, value) in request.Query.Concat(route.PathParameters(request)))
+        var fields = RestParameters.Read(request, body);
+        foreach (var (name, value) in route.PathParameters(request))
             fields[name] = value;
-        if (request.Query.ContainsKey("tagKeys"))
-            fields["TagKeys"] = request.Http.Request.Query["tagKeys"].ToJson(key => key);
         return Input.Parse(Answer.Utf8(fields));
     }
 }

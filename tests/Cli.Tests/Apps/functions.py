@@ -60,7 +60,9 @@ def create():
     for wrong, cause in (({"Runtime": "python3.12"}, "QuickJS"), ({"Handler": "main.run"}, "main.js")):
         assert cause in refused("InvalidParameterValue", one.create_function, **settings | wrong, Code=code)
     made = one.create_function(**here, **settings, Code=code, Publish=True, Tags={"a": "1", "b": "2", "c": "3"},
-        Environment={"Variables": {"COLOR": "red"}})
+        Environment={"Variables": {"COLOR": "red"}}, Architectures=["arm64"])
+    assert made["Architectures"] == ["arm64"]
+    assert "CodeSigningConfigArn" not in two.get_function_code_signing_config(**here)
     assert base64.b64decode(made["CodeSha256"]) == hashlib.sha256(code["ZipFile"]).digest()
     two.get_waiter("function_active_v2").wait(**here)
     refused("ResourceConflict", two.create_function, **settings, Code=code)
@@ -101,7 +103,12 @@ def mappings():
     url = sqs.create_queue(QueueName=unique)["QueueUrl"]
     source = sqs.get_queue_attributes(QueueUrl=url, AttributeNames=["QueueArn"])["Attributes"]["QueueArn"]
     refused("InvalidParameterValue", one.create_event_source_mapping, EventSourceArn=source + "-missing")
-    mapping = one.create_event_source_mapping(FunctionName=name + ":stable", EventSourceArn=source)["UUID"]
+    made = one.create_event_source_mapping(FunctionName=name + ":stable", EventSourceArn=source)
+    tagged = arn.split("function:")[0] + "event-source-mapping:" + made["UUID"]
+    one.tag_resource(Resource=tagged, Tags={"m": "1"})
+    assert two.list_tags(Resource=tagged)["Tags"] == {"m": "1"}
+    assert made["FunctionResponseTypes"] == []
+    mapping = made["UUID"]
     sqs.send_message(QueueUrl=url, MessageBody="queued")
     assert reported("queued") == 1
     two.update_event_source_mapping(UUID=mapping, Enabled=False)
@@ -135,7 +142,7 @@ def urls():
 
 def rights():
     iam = client("iam")
-    iam.create_user(UserName=unique)
+    principal = iam.create_user(UserName=unique)["User"]["Arn"]
     iam.put_user_policy(UserName=unique, PolicyName="p", PolicyDocument=json.dumps({"Statement": [
         {"Effect": "Allow", "Action": "lambda:InvokeFunction", "Resource": arn + ":stable"},
         {"Effect": "Allow", "Action": "lambda:UpdateFunctionCode", "Resource": arn}]}))
@@ -145,6 +152,10 @@ def rights():
         refused("AccessDenied", call)
     assert "s3:GetObject" in refused("AccessDenied", user.update_function_code, S3Bucket=unique, S3Key="code.zip")
     assert "sqs:SendMessage" in refused("AccessDenied", user.update_function_code, ZipFile=archive(3))
+    one.add_permission(**here, StatementId="s", Action="lambda:InvokeFunction", Principal=principal)
+    assert invoke(user)["code"] == 2
+    three.remove_permission(**here, StatementId="s")
+    refused("AccessDenied", user.invoke)
 
 
 one, two, three = (client("lambda", node) for node in range(3))

@@ -46,7 +46,7 @@ sealed class FunctionDeploys(AppPlatform platform, FunctionStore store, LambdaRe
 
     AppManifest WithCode(AppManifest manifest, AppArchive code)
     {
-        manifest = FunctionManifests.WithMain(manifest, code.Has);
+        manifest = FunctionManifests.WithMain(FunctionManifests.WithArchitecture(manifest, _input), code.Has);
         var defaults = new AppManifest { Name = manifest.Name, Main = manifest.Main, Function = manifest.Function };
         return FunctionManifests.WithConf(
             manifest, code.ReadConf() is { } conf ? platform.ParseConf(conf, defaults) : null);
@@ -54,8 +54,6 @@ sealed class FunctionDeploys(AppPlatform platform, FunctionStore store, LambdaRe
 
     async Task<AppArchive> ReadCodeAsync(Input code)
     {
-        FunctionManifests.RejectUnsupported(code);
-        code.Reject("the code is read from the object's current version", "S3ObjectVersion");
         if (!code.Has("S3Bucket"))
             return AppArchive.Open(code.Bytes("ZipFile", AppLimits.CodeBytesMax));
         var (bucket, key) = (code.Required("S3Bucket"), code.Required("S3Key"));

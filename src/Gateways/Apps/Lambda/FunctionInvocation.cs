@@ -14,8 +14,13 @@ sealed class FunctionInvocation(AppsClient apps, FunctionStore store, LambdaRequ
 {
     const int EventBytesMax = 1 << 20, LogTailBytes = 4 << 10;
 
+    static readonly string[] UnsupportedHeaders =
+        ["x-amz-client-context", "x-amz-tenant-id", "x-amz-durable-execution-name"];
+
     public async Task RunAsync()
     {
+        if (Array.Find(UnsupportedHeaders, request.Http.Request.Headers.ContainsKey) is { } header)
+            throw new Refusal(Refusal.Invalid, $"{header} is not supported; pass the value in the payload");
         var payload = ReadPayload();
         var (app, version) = await ResolveAsync();
         if (app.IsDisabled)

@@ -21,9 +21,19 @@ sealed class FunctionSources(AppPlatform platform, FunctionStore store, LambdaRe
         // A deploy would create a missing queue, which here is more likely a typing mistake.
         var queue = EventSourceMappings.QueueOf(_input, store.Account);
         (await store.AskAsync(Call.Of("sqs", "GetQueueUrl", new() { ["QueueName"] = queue }))).Open();
+        var tags = Labels.Tagged([], _input.Map("Tags", Labels.ValueCharsMax));
+        if (tags.Count > 0)
+        {
+            request.Authorize("TagResource", function.ResourceIn(store.Account));
+            await store.RequireLevelAsync(FunctionService.MappingTag);
+        }
         var update = await store.UpdateAsync(
             function, app => EventSourceMappings.Create(app.Manifest, id, _input, store.Account));
-        return EventSourceMappings.Describe(store.Account, update.Manifest, id);
+        var mapping = EventSourceMappings.Describe(store.Account, update.Manifest, id);
+        var arn = (string)mapping["EventSourceMappingArn"]!;
+        if (tags.Count > 0)
+            await store.RunAsync("TagResource", new() { ["FunctionName"] = arn, ["Tags"] = tags.ToJson() });
+        return mapping;
     }
 
     public async Task<JsonObject> UpdateMappingAsync()

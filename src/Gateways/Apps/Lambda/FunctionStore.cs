@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using QuilActors.Gateways.Services;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
@@ -20,11 +21,17 @@ sealed class FunctionStore(AppPlatform platform, ServicesClient services, Lambda
     public async Task<JsonObject> RunAsync(string action) => AppCalls.Open(await AskAsync(
         new Call(FunctionService.Service, action, Call.Root, "", Encoding.UTF8.GetBytes(request.Input.ToString()))));
 
-    public async Task<JsonObject> RunAsync(string action, FunctionArn function, JsonObject input)
+    public async Task<JsonObject> RunAsync(string action, JsonObject input)
+        => AppCalls.Open(await AskAsync(Call.Of(FunctionService.Service, action, input)));
+
+    public Task<JsonObject> RunAsync(string action, FunctionArn function, JsonObject input)
     {
         input["FunctionName"] = function.In(Account);
-        return AppCalls.Open(await AskAsync(Call.Of(FunctionService.Service, action, input)));
+        return RunAsync(action, input);
     }
+
+    public Task RequireLevelAsync(string what)
+        => services.RequireLevelAsync(ChainLevel.Deployments, what, request.Aborted);
 
     public async Task<DeployedApp> GetAsync(FunctionArn function)
     {

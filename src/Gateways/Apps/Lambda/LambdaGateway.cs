@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using QuilActors.Gateways.Services;
+using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Apps;
@@ -14,8 +15,8 @@ sealed class LambdaGateway(AppPlatform platform, ServicesClient services)
     {
         var (store, action) = (new FunctionStore(platform, services, request), request.Route.Action);
         var function = await FunctionOfAsync(request, store);
-        request.Authorize(
-            action == LambdaRoute.Invoke ? "InvokeFunction" : action, function?.ResourceIn(store.Account) ?? "*");
+        await AuthorizeAsync(request, function);
+        LambdaInput.RequireSupported(action, request.Input);
         if (action == LambdaRoute.Invoke)
         {
             await new FunctionInvocation(platform.Client, store, request, function!).RunAsync();
@@ -25,21 +26,41 @@ sealed class LambdaGateway(AppPlatform platform, ServicesClient services)
         await request.RespondAsync(request.Route.Status, Answer.Utf8(output));
     }
 
+    async ValueTask AuthorizeAsync(LambdaRequest request, FunctionArn? function)
+    {
+        var (user, resource) = (request.User, function?.ResourceIn(services.Account) ?? "*");
+        if (request.Route.Action != LambdaRoute.Invoke)
+            request.Authorize(request.Route.Action, resource);
+        else if (!await services.MayInvokeAsync(user.Requester, function!, FunctionArn.InvokeAction, request.Aborted))
+            throw new Refusal(Refusal.Denied, Policy.Denial(user.User, FunctionArn.InvokeAction, resource));
+    }
+
     /// <summary>The resource that policies must allow; null for a listing of the whole account.</summary>
     static async Task<FunctionArn?> FunctionOfAsync(LambdaRequest request, FunctionStore store)
     {
         var action = request.Route.Action;
         if (action is "ListFunctions" or "ListEventSourceMappings")
             return null;
-        if (action is "GetEventSourceMapping" or "UpdateEventSourceMapping" or "DeleteEventSourceMapping")
-            return FunctionArn.Parse((string)(await store.RunAsync("GetEventSourceMapping"))["FunctionArn"]!);
+        if (MappingOf(request, store.Account) is { } id)
+        {
+            var mapping = await store.RunAsync("GetEventSourceMapping", new() { ["UUID"] = id });
+            return FunctionArn.Parse((string)mapping["FunctionArn"]!);
+        }
         var function = FunctionNames.Read(request.Input, store.Account);
         if (function.Qualifier is null || (function.Qualifier == FunctionNames.Latest && action != "DeleteFunction"))
             return new(function.Name);
         return action is LambdaRoute.Invoke or "GetFunction" or "GetFunctionConfiguration" or "DeleteFunction"
-            or "CreateEventSourceMapping"
+            or "CreateEventSourceMapping" or "AddPermission" or "RemovePermission" or "GetPolicy"
             ? function : throw new Refusal(Refusal.Invalid, $"{action} takes no version or alias; name the function");
     }
+
+    static string? MappingOf(LambdaRequest request, Account account) => request.Route.Action switch
+    {
+        "GetEventSourceMapping" or "UpdateEventSourceMapping" or "DeleteEventSourceMapping"
+            => request.Input.Required("UUID"),
+        "ListTags" or "TagResource" or "UntagResource" => EventSourceMappings.TaggedIn(request.Input, account),
+        _ => null,
+    };
 
     Task<JsonObject> RunAsync(LambdaRequest request, FunctionStore store, FunctionArn function)
     {

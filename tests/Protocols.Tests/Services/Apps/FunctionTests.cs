@@ -45,6 +45,19 @@ public sealed class FunctionTests
         Assert.Throws<Refusal>(() => FunctionManifests.Configure(Manifest, Input.Parse("""{"Layers":["a"]}""")));
     }
 
+    [Theory]
+    [InlineData("UpdateFunctionConfiguration", """{"TracingConfig":{"Mode":"Active"}}""")]
+    [InlineData("UpdateFunctionConfiguration", """{"LoggingConfig":{"LogFormat":"Text","LogGroup":"g"}}""")]
+    [InlineData("CreateFunction", """{"Code":{"SourceKMSKeyArn":"k"}}""")]
+    [InlineData("CreateEventSourceMapping", """{"MaximumRetryAttempts":3}""")]
+    [InlineData("AddPermission", """{"PrincipalOrgID":"o-1"}""")]
+    public void A_parameter_that_would_have_no_effect_is_refused(string action, string json)
+        => Assert.Throws<Refusal>(() =>
+        {
+            LambdaInput.RequireSupported(action, Input.Parse(json));
+            FunctionManifests.Configure(Manifest, Input.Parse(json));
+        });
+
     [Fact]
     public void A_zip_cannot_make_its_function_public() => Assert.Throws<Refusal>(
         () => FunctionManifests.WithConf(Manifest, new() { Name = Manifest.Name, Http = new(true, [], []) }));

@@ -9,6 +9,23 @@ namespace QuilActors.Protocols.Services.Apps;
 static class EventSourceMappings
 {
     const int SerialDigits = 12, BatchSizeMax = 10;
+    const string ArnKind = "event-source-mapping", ResponseTypes = "FunctionResponseTypes";
+    const string ItemFailures = "ReportBatchItemFailures";
+
+    /// <summary>The mapping that a tagging operation names by its ARN; null if it names a function.</summary>
+    public static string? TaggedIn(Input input, Account account)
+        => input.Text("FunctionName")?.Split(':') is ["arn", _, "lambda", _, var owner, ArnKind, var id]
+            && owner == account.Number ? id : null;
+
+    public static string TagsKey(long serial, string id) => $"{AppRows.DataPrefix(serial)}lambda/mapping-tags/{id}";
+
+    /// <summary>Removes the tags of the mappings that a new live version lacks.</summary>
+    public static void OnSwitch(TableTransaction tx, long serial, AppManifest manifest)
+    {
+        var kept = manifest.Triggers.Select(trigger => TagsKey(serial, trigger.Id ?? ""));
+        foreach (var key in tx.Rows.Under(TagsKey(serial, "")).Select(row => row.Key).Except(kept))
+            tx.Remove(key);
+    }
 
     public static string NewId(long serial, Entropy entropy)
         => TableTransaction.NewId(entropy)[..^SerialDigits] + TableTransaction.Sorted(serial);
@@ -19,23 +36,24 @@ static class EventSourceMappings
         var queue = QueueOf(input, account);
         if (manifest.Triggers.Any(one => one.Kind == TriggerKind.Queue && one.Source == queue))
             throw new Refusal(FunctionNames.Conflict, $"the function already receives from the queue '{queue}'");
-        var trigger = new AppTrigger(TriggerKind.Queue, queue) { Id = id };
+        var trigger = new AppTrigger(TriggerKind.Queue, queue) { Id = id, ReportsItemFailures = false };
         return Update(manifest with { Triggers = [.. manifest.Triggers, trigger] }, id, input, account);
     }
 
     public static AppManifest Update(AppManifest manifest, string id, Input input, Account account)
     {
-        input.Reject("a mapping delivers every message as soon as a node has a free slot",
-            "FilterCriteria", "MaximumBatchingWindowInSeconds", "ScalingConfig", "DestinationConfig");
         var function = input.Has("FunctionName") ? FunctionNames.Read(input, account) : null;
         if (function is not null && !manifest.IsFunction(function))
             throw new Refusal(Refusal.Invalid, "a mapping cannot move to another function; create a new one");
-        var before = Require(manifest, id);
+        var (before, types) = (Require(manifest, id), input.Texts(ResponseTypes));
+        if (types is not ([] or [ItemFailures]))
+            throw Input.Wrong(ResponseTypes, $"empty or {ItemFailures}");
         var after = before with
         {
             BatchSize = (int?)input.Number("BatchSize", 1, BatchSizeMax) ?? before.BatchSize,
             IsDisabled = input.Has("Enabled") ? !input.Flag("Enabled") : before.IsDisabled,
             Qualifier = function is null ? before.Qualifier : function.Qualifier,
+            ReportsItemFailures = !input.Has(ResponseTypes) ? before.ReportsItemFailures : types.Count > 0,
         };
         return manifest with { Triggers = [.. manifest.Triggers.Select(one => one.Id == id ? after : one)] };
     }
@@ -71,11 +89,12 @@ static class EventSourceMappings
         return new()
         {
             ["UUID"] = id,
+            ["EventSourceMappingArn"] = account.Arn("lambda", $"{ArnKind}:{id}"),
             ["EventSourceArn"] = account.Arn("sqs", trigger.Source),
             ["FunctionArn"] = new FunctionArn(manifest.FunctionName, trigger.Qualifier).In(account),
             ["BatchSize"] = trigger.BatchSize,
             ["MaximumBatchingWindowInSeconds"] = 0,
-            ["FunctionResponseTypes"] = new JsonArray("ReportBatchItemFailures"),
+            [ResponseTypes] = trigger.ReportsItemFailures == false ? new JsonArray() : new JsonArray(ItemFailures),
             ["State"] = trigger.IsDisabled ? "Disabled" : "Enabled",
             ["LastModified"] = manifest.CreatedAt / 1_000.0,
         };

@@ -5,6 +5,8 @@ namespace QuilActors.Protocols.Services.Apps;
 /// <summary>Translates a function's configuration into an app manifest.</summary>
 static class FunctionManifests
 {
+    public const string DefaultArchitecture = "x86_64";
+
     const long FuelPerSecond = 2_000_000_000;
     const int DefaultTimeoutSeconds = 3;
     const string Offered = "this network runs zip files with the runtime nodejs* (JavaScript on QuickJS) or provided* "
@@ -17,10 +19,17 @@ static class FunctionManifests
         ["Layers", "ImageUri", "ImageConfig", "VpcConfig", "FileSystemConfigs", "DeadLetterConfig", "KMSKeyArn",
         "CodeSigningConfigArn"];
 
+    /// <summary>Settings of which only Lambda's default is accepted, because deployment tools spell it out.</summary>
+    static readonly (string Setting, string Field, string Value)[] Defaults =
+    [
+        ("TracingConfig", "Mode", "PassThrough"), ("LoggingConfig", "LogFormat", "Text"),
+        ("EphemeralStorage", "Size", "512"), ("SnapStart", "ApplyOn", "None"),
+    ];
+
     /// <summary>The manifest of a new function, still without code.</summary>
     public static AppManifest Create(FunctionArn function, Input input)
     {
-        if (input.Text("PackageType") == "Image")
+        if (input.OneOf("PackageType", "Zip", "Image") == "Image")
             throw new Refusal(Refusal.Invalid, $"container images are not supported: {Offered}");
         if (!AppNames.IsValid(function.App))
             throw Input.Wrong("FunctionName", "at most 60 characters, with a letter or digit at both ends");
@@ -38,7 +47,8 @@ static class FunctionManifests
     public static AppManifest Configure(AppManifest manifest, Input input)
     {
         RejectUnsupported(input);
-        var (before, limits) = (SettingsOf(manifest), manifest.Limits);
+        RequireDefaults(input);
+        var (before, limits) = (SettingsOf(WithArchitecture(manifest, input)), manifest.Limits);
         var settings = before with
         {
             Runtime = input.Text("Runtime", 64) ?? before.Runtime,
@@ -58,6 +68,18 @@ static class FunctionManifests
             Limits = limits,
             Vars = input.Has("Environment") ? input.Object("Environment").Map("Variables", 4_096) : manifest.Vars,
         };
+    }
+
+    public static AppManifest WithArchitecture(AppManifest manifest, Input input)
+    {
+        var architecture = input.Texts("Architectures") switch
+        {
+            [] => SettingsOf(manifest).Architecture,
+            [DefaultArchitecture] => null,
+            ["arm64"] => "arm64",
+            _ => throw Input.Wrong("Architectures", $"either {DefaultArchitecture} or arm64"),
+        };
+        return manifest with { Function = SettingsOf(manifest) with { Architecture = architecture } };
     }
 
     /// <summary>Sets the entry point to the file that the runtime and handler name.</summary>
@@ -101,6 +123,15 @@ static class FunctionManifests
         FunctionNames.Conflict, $"the app '{manifest.Name}' is configured by its app.conf; use `quil app deploy`");
 
     public static void RejectUnsupported(Input input) => input.Reject(Offered, Unsupported);
+
+    static void RequireDefaults(Input input)
+    {
+        foreach (var (setting, name, value) in Defaults)
+        {
+            if (input.Object(setting).Accept(setting, name).Text(name) is { } given && given != value)
+                throw new Refusal(Refusal.Invalid, $"{setting}.{name} '{given}' is not supported; use {value}");
+        }
+    }
 
     static bool IsJavaScript(FunctionSettings settings)
         => settings.Runtime.StartsWith("nodejs", StringComparison.Ordinal);

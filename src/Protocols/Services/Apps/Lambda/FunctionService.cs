@@ -1,10 +1,11 @@
 using System.Text.Json.Nodes;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Apps;
 
-/// <summary>The operations of the Lambda API that need no deploy: reads, tags, versions and aliases. Only the gateway
-/// calls them, after it has authorized the request.</summary>
+/// <summary>The operations of the Lambda API that need no deploy: reads, tags, permissions, versions and aliases. Only
+/// the gateway calls them, after it has authorized the request.</summary>
 sealed class FunctionService(TableTransaction tx, Input input)
 {
     public const string Service = "lambda";
@@ -12,14 +13,26 @@ sealed class FunctionService(TableTransaction tx, Input input)
     /// <summary>Publishes the version that a deploy has just made, even if another deploy has followed.</summary>
     public const string PublishDeployed = nameof(PublishDeployed);
 
-    FunctionArn Function => field ??= FunctionNames.Read(input, tx.Account);
+    /// <summary>Returns the permissions for a gateway to evaluate.</summary>
+    public const string ExportPermissions = nameof(ExportPermissions);
+
+    public const string MappingTag = "a tag on an event source mapping";
+
+    string? TaggedMapping => EventSourceMappings.TaggedIn(input, tx.Account);
+
+    FunctionArn Function => field ??= TaggedMapping is { } id
+        ? FunctionArn.Parse((string)EventSourceMappings.Get(tx, id)["FunctionArn"]!)!
+        : FunctionNames.Read(input, tx.Account);
 
     AppRow App => field ??= AppRows.Find(tx, Function.App) is { } app && AppRows.Manifest(tx, app).IsFunction(Function)
         ? app : throw FunctionNames.Missing(Function.In(tx.Account));
 
     FunctionVersions Published => new(tx, App);
 
-    string TagsKey => AppRows.DataPrefix(App.Serial) + "lambda/tags";
+    FunctionPermissions Permissions => new(tx, App, Function);
+
+    string TagsKey => TaggedMapping is { } id ? EventSourceMappings.TagsKey(App.Serial, id)
+        : AppRows.DataPrefix(App.Serial) + "lambda/tags";
 
     Dictionary<string, string> StoredTags => tx.Get<FunctionTagsRow>(TagsKey)?.Tags ?? [];
 
@@ -39,6 +52,13 @@ sealed class FunctionService(TableTransaction tx, Input input)
             ["Tags"] = StoredTags.ToJson().UnlessEmpty(),
         },
         "GetFunctionConfiguration" => Describe(Function.Qualifier),
+        // Deployment tools read these two settings, which no function has.
+        "GetFunctionCodeSigningConfig" or "GetFunctionConcurrency"
+            => new() { ["FunctionName"] = AppRows.Manifest(tx, App).FunctionName },
+        "AddPermission" => Permissions.Add(input),
+        "RemovePermission" => Empty(() => Permissions.Remove(input)),
+        "GetPolicy" => Permissions.Describe(),
+        ExportPermissions => Permissions.Export(),
         "ListFunctions" => ListFunctions(),
         "ListTags" => new() { ["Tags"] = StoredTags.ToJson() },
         "TagResource" => SetTags(StoredTags.Tagged(input.Map("Tags", Labels.ValueCharsMax))),
@@ -63,7 +83,13 @@ sealed class FunctionService(TableTransaction tx, Input input)
         return [];
     }
 
-    JsonObject SetTags(Dictionary<string, string> tags) => Empty(() => tx.Put(TagsKey, new FunctionTagsRow(tags)));
+    JsonObject SetTags(Dictionary<string, string> tags)
+    {
+        if (TaggedMapping is not null)
+            tx.RequireLevel(ChainLevel.Deployments, MappingTag);
+        tx.Put(TagsKey, new FunctionTagsRow(tags));
+        return [];
+    }
 
     JsonObject PublishLive()
     {

@@ -49,6 +49,7 @@ sealed class FunctionVersions(TableTransaction tx, AppRow app)
             throw new Refusal(FunctionNames.Conflict, $"the alias '{alias.Name}' uses this version; change it first");
         RequireNoMapping(qualifier);
         tx.Remove(KeyOf(version.Number));
+        tx.Remove(FunctionPermissions.KeyOf(app, qualifier));
         AppRows.Unpin(tx, app.Serial, version.AppVersion, HolderOf(version));
     }
 
@@ -82,6 +83,8 @@ sealed class FunctionVersions(TableTransaction tx, AppRow app)
     public void DeleteAlias(string name)
     {
         RequireNoMapping(name);
+        if (tx.Rows[AliasPrefix + name] is not null)
+            tx.Remove(FunctionPermissions.KeyOf(app, name));
         tx.Remove(AliasPrefix + name);
     }
 

@@ -29,6 +29,11 @@ static class FunctionView
                 ? new JsonObject { ["Variables"] = manifest.Vars.ToJson() } : null,
             ["LastModified"] = Labels.Time(manifest.CreatedAt)[..^1] + "+0000",
             ["PackageType"] = "Zip",
+            ["Architectures"] = new JsonArray(manifest.Function?.Architecture ?? FunctionManifests.DefaultArchitecture),
+            ["TracingConfig"] = new JsonObject { ["Mode"] = "PassThrough" },
+            ["LoggingConfig"] = new JsonObject { ["LogFormat"] = "Text" },
+            ["EphemeralStorage"] = new JsonObject { ["Size"] = 512 },
+            ["SnapStart"] = new JsonObject { ["ApplyOn"] = "None", ["OptimizationStatus"] = "Off" },
             ["State"] = app.IsDisabled ? "Inactive" : "Active",
             ["LastUpdateStatus"] = "Successful",
         }.Tidy();

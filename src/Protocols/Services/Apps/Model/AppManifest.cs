@@ -99,6 +99,9 @@ sealed record AppTrigger(TriggerKind Kind, string Source, string Prefix = "", in
     public string? Qualifier { get; init; }
 
     public bool IsDisabled { get; init; }
+
+    /// <summary>Whether a mapping asked for ReportBatchItemFailures; null for those of earlier releases.</summary>
+    public bool? ReportsItemFailures { get; init; }
 }
 
 /// <summary>The resources that one call may use.</summary>
@@ -127,4 +130,7 @@ sealed record FunctionSettings(string Runtime, string Handler, string Role, stri
 
     /// <summary>In milliseconds since 1970; null if the function has no URL.</summary>
     public long? UrlCreatedAt { get; init; }
+
+    /// <summary>Null for x86_64. Programs are portable, so they run under either architecture.</summary>
+    public string? Architecture { get; init; }
 }

@@ -103,7 +103,7 @@ sealed class AppRegistry(TableTransaction tx, Input input)
     AppRow Create(string name)
     {
         tx.RequireFewer(AppRows.Prefix, AppsMax, "apps");
-        tx.RequireSpace();
+        tx.RequireAdminSpace();
         if (Users.Find(tx, AppNames.User(name)) is { } user)
         {
             throw new Refusal(AppCalls.Conflict,

@@ -24,13 +24,21 @@ static class VersionRetention
             Apply(tx, app);
     }
 
+    public static void OnRoleAlarm(TableTransaction tx, string key)
+    {
+        if (FunctionRoles.TakeNext(tx, key) is { } app)
+            Apply(tx, AppFeed.Save(tx, app));
+    }
+
     public static void Apply(TableTransaction tx, AppRow app)
     {
         var (policies, deadlines) = (new Dictionary<string, string>(), new List<long?>());
+        var seen = new HashSet<(string, VersionRole?)>();
         foreach (var version in Enumerable.Reverse(AppRows.Versions(tx, app.Serial)))
         {
             var isInUse = version.Number == app.Version || AppRows.IsPinned(tx, app.Serial, version.Number);
-            if (version.Policy is { } policy && (isInUse || IsPending(version.Retired + DrainMs)))
+            if (version.Policy is not null && (isInUse || IsPending(version.Retired + DrainMs))
+                && seen.Add((version.Policy, version.Role)) && FunctionRoles.PolicyOf(tx, version) is { } policy)
                 policies.TryAdd(policy, $"version-{version.Number}");
             if (isInUse || version.Number > app.LastVersion - RecentCount
                 || IsPending(version.Retired + (version.HasReceipts ? ReceiptMs : DrainMs)))
@@ -59,7 +67,7 @@ static class VersionRetention
                 + "delete published versions, or wait until older ones expire");
         }
         if (count >= 2 * RecentCount)
-            tx.RequireSpace();
+            tx.RequireAdminSpace();
     }
 
     /// <summary>The version that the live one replaced, which skips any that was rolled back before.</summary>

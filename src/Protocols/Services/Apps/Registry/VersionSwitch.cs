@@ -16,6 +16,7 @@ sealed class VersionSwitch(TableTransaction tx, AppRow app)
     public AppUpdate Activate(AppVersionRow version, AppManifest manifest)
     {
         var policy = AppRights.Delegate(tx, manifest);
+        var role = RoleFor(version, manifest);
         AppSecrets.RequireUsable(tx, app, manifest);
         if (manifest.Http.IsPublic && _old?.Http.IsPublic != true)
             AppRights.RequireMayPublish(tx, (_old ?? manifest).FunctionName);
@@ -27,17 +28,19 @@ sealed class VersionSwitch(TableTransaction tx, AppRow app)
 
         if (_old is not null)
             AppRows.Retire(tx, app.Serial, app.Version);
-        tx.Put(AppRows.VersionKey(app.Serial, version.Number), version with { Policy = policy });
+        tx.Put(AppRows.VersionKey(app.Serial, version.Number), version with { Policy = policy, Role = role });
         var saved = AppFeed.Save(tx, app with { Version = version.Number });
         VersionRetention.Apply(tx, saved);
         TriggerSetup.Apply(tx, app.Serial, _old, manifest);
         ActorSetup.Apply(tx, app.Serial, _old, manifest);
+        EventSourceMappings.OnSwitch(tx, app.Serial, manifest);
         return new(saved, manifest, notes) { AffectsBuckets = HasBucketTrigger(_old) || HasBucketTrigger(manifest) };
     }
 
     public AppUpdate Remove()
     {
         JobService.OnAppRemoved(tx, app.Serial);
+        FunctionRoles.OnAppRemoved(tx, app);
         ActorSetup.Apply(tx, app.Serial, _old, null);
         TriggerSetup.Apply(tx, app.Serial, _old, null);
         ReleaseHosts();
@@ -53,6 +56,16 @@ sealed class VersionSwitch(TableTransaction tx, AppRow app)
 
     static bool HasBucketTrigger(AppManifest? manifest)
         => manifest is not null && manifest.Triggers.Any(trigger => trigger.Kind == TriggerKind.Bucket);
+
+    VersionRole? RoleFor(AppVersionRow version, AppManifest manifest)
+    {
+        var live = _old is null ? null : AppRows.Version(tx, app.Serial, app.Version).Role;
+        var arn = manifest.Function?.Role;
+        var role = FunctionRoles.Bind(tx, app, manifest, version.Role ?? (_old?.Function?.Role == arn ? live : null));
+        // A typing mistake must not remove the limit.
+        return role is null && live is not null && arn is not (null or "none")
+            ? throw Input.Wrong($"the role '{arn}'", "the ARN of an existing role, or 'none' for no limit") : role;
+    }
 
     void ReleaseHosts()
     {

@@ -1,3 +1,5 @@
+using QuilActors.Protocols.Services.Access;
+
 namespace QuilActors.Protocols.Services.Apps;
 
 /// <summary>An app and the pointer to its live version. Times are milliseconds since 1970.</summary>
@@ -24,4 +26,10 @@ sealed record AppVersionRow(int Number, long ManifestId, long Created, string De
 
     /// <summary>The upload lease of its deploy, by which a repeated request is recognized.</summary>
     public long? Lease { get; init; }
+
+    /// <summary>The execution role that limits <see cref="Policy"/>; null if there is none.</summary>
+    public VersionRole? Role { get; init; }
 }
+
+/// <param name="Function">The ARN for which the role is assumed.</param>
+sealed record VersionRole(PassedRole Role, string Function);

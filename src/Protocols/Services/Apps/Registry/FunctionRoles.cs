@@ -1,0 +1,93 @@
+using System.Text.Json.Nodes;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services.Access;
+
+namespace QuilActors.Protocols.Services.Apps;
+
+/// <summary>The execution roles of functions. A function reaches resources only through its bindings and triggers, so
+/// a role cannot add rights. It limits them to those that the role currently has.</summary>
+static class FunctionRoles
+{
+    /// <summary>Applies a changed role to one function after the other.</summary>
+    public const string Alarm = "app-role";
+
+    const string Service = "lambda.amazonaws.com";
+
+    /// <summary>The role of a version that becomes live; null if its manifest names none that exists.</summary>
+    /// <param name="held">The role that the same ARN stood for until now. Keeping it needs no iam:PassRole, and it is
+    /// kept after its deletion, since the function would otherwise lose its limit.</param>
+    public static VersionRole? Bind(TableTransaction tx, AppRow app, AppManifest manifest, VersionRole? held)
+    {
+        if (manifest.Function is not { } function || (held is not null && Exists(tx, held.Role)))
+            return held;
+        var source = AppNames.Arn(tx.Account, manifest.FunctionName);
+        if (Roles.Pass(tx, function.Role, Service, source) is not { } role)
+            return held;
+        tx.PutIndex(IndexOf(role.Name) + TableTransaction.Sorted(app.Serial));
+        return new(role, source);
+    }
+
+    public static void OnAppRemoved(TableTransaction tx, AppRow app)
+    {
+        foreach (var held in AppRows.Versions(tx, app.Serial).Select(version => version.Role).OfType<VersionRole>())
+            tx.Remove(IndexOf(held.Role.Name) + TableTransaction.Sorted(app.Serial));
+    }
+
+    public static void OnRoleChanged(TableTransaction tx, string role) => Continue(tx, IndexOf(role), 0);
+
+    /// <summary>Returns the app that an alarm is for, if it still exists, and sets the alarm for the next one.
+    /// </summary>
+    public static AppRow? TakeNext(TableTransaction tx, string key)
+    {
+        var prefix = key[..(key.LastIndexOf('/') + 1)];
+        var serial = TableTransaction.NumberAt(key, prefix.Length);
+        Continue(tx, prefix, serial + 1);
+        var app = AppRows.Find(tx, serial);
+        if (app is null)
+            tx.Remove(key);
+        return app;
+    }
+
+    /// <summary>The part of a version's policy that its role allows; null if that is nothing.</summary>
+    public static string? PolicyOf(TableTransaction tx, AppVersionRow version)
+    {
+        if (version is not { Policy: { } text, Role: { } held })
+            return version.Policy;
+        if (TryAssume(tx, held) is not { } role)
+            return null;
+        var policy = JsonNode.Parse(text)!;
+        var statements = policy["Statement"]!.AsArray();
+        foreach (var statement in statements)
+        {
+            if ((string)statement!["Resource"]! is var resource && resource != GraphNames.OwnArn)
+                ActionsOf(statement).RemoveAll(action => !Delegation.AllowsAll(role, (string)action!, resource));
+        }
+        statements.RemoveAll(statement => ActionsOf(statement).Count == 0);
+        return statements.Count == 0 ? null : policy.ToJsonString();
+
+        static JsonArray ActionsOf(JsonNode? statement) => statement!["Action"]!.AsArray();
+    }
+
+    static bool Exists(TableTransaction tx, PassedRole role) => Roles.Table.Find(tx, role.Serial) is not null;
+
+    static string IndexOf(string role) => $"app-role/{role.ToLowerInvariant()}/";
+
+    static void Continue(TableTransaction tx, string prefix, long serial)
+    {
+        if (tx.Rows.Under(prefix, TableTransaction.Sorted(serial)).FirstOrDefault() is { } next)
+            tx.SetAlarm(tx.Now, Alarm, next.Key);
+    }
+
+    static Requester? TryAssume(TableTransaction tx, VersionRole held)
+    {
+        try
+        {
+            var session = Roles.Assume(tx, held.Role, Service, held.Function, "lambda");
+            return new(session, tx.Account.Number, RequestContext.Internal);
+        }
+        catch (Refusal refusal) when (refusal.Code == Refusal.Denied)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,118 @@
+using QuilActors.Protocols.Os.Access;
+using QuilActors.Protocols.Os.Services;
+using QuilActors.Protocols.Services;
+using QuilActors.Protocols.Services.Apps;
+
+namespace QuilActors.Protocols.Tests.Services.Apps;
+
+/// <summary>The permissions and execution roles of functions.</summary>
+public sealed class FunctionRightsTests
+{
+    const string FunctionName = "f", Action = FunctionArn.InvokeAction, StatementId = "s";
+
+    readonly Caller _lambda = new(new TableWorld(1), FunctionService.Service);
+
+    TableWorld World => _lambda.World;
+
+    [Fact]
+    public void A_permission_allows_its_user_unless_a_policy_denies_and_does_not_pass_to_a_namesake()
+    {
+        Deploy("none").Open();
+        var (ann, bob) = (new TestUser(World, "ann", "s3:*"), new TestUser(World, "bob", "s3:*"));
+        Permit("ann");
+        Assert.Equal((true, false), (MayInvoke(ann), MayInvoke(bob)));
+        ann.Delete();
+        var namesake = new TestUser(World, "ann", "s3:*");
+        Permit("bob");
+        Assert.Equal((false, true), (MayInvoke(namesake), MayInvoke(bob)));
+        bob.Deny(Action);
+        Assert.False(MayInvoke(bob));
+
+        void Permit(string user) => _lambda.Do("AddPermission",
+            new { FunctionName, StatementId = user, Action, Principal = World.Account.Arn("iam", "user/" + user) });
+    }
+
+    [Fact]
+    public void The_permissions_of_a_public_url_open_neither_the_api_nor_a_private_url()
+    {
+        Deploy("none").Open();
+        var (ann, url) = (new TestUser(World, "ann", "s3:*"), FunctionPermissions.UrlAction);
+        _lambda.Do("AddPermission",
+            new { FunctionName, StatementId = "a", Action = url, Principal = "*", FunctionUrlAuthType = "NONE" });
+        _lambda.Do("AddPermission",
+            new { FunctionName, StatementId = "b", Action, Principal = "*", InvokedViaFunctionUrl = true });
+        Assert.Equal((false, false), (MayInvoke(ann), MayInvoke(ann, url)));
+        _lambda.Do("AddPermission", new { FunctionName, StatementId, Action = url, Principal = "*" });
+        Assert.Equal((false, true), (MayInvoke(ann), MayInvoke(ann, url)));
+        _lambda.Do("RemovePermission", new { FunctionName, StatementId });
+        Assert.False(MayInvoke(ann, url));
+    }
+
+    [Fact]
+    public void The_permissions_of_an_alias_are_deleted_with_it()
+    {
+        Deploy("none").Open();
+        var alias = new { FunctionName, Name = "live", FunctionVersion = "$LATEST" };
+        var permission = new { FunctionName, Qualifier = "live", StatementId, Action, Principal = "*" };
+        _lambda.Do("CreateAlias", alias);
+        _lambda.Do("AddPermission", permission);
+        _lambda.Refuses(FunctionNames.Conflict, "AddPermission", permission);
+        _lambda.Refuses(FunctionNames.NotFound, "GetPolicy", new { FunctionName });
+        _lambda.Do("DeleteAlias", alias);
+        _lambda.Do("CreateAlias", alias);
+        _lambda.Refuses(FunctionNames.NotFound, "GetPolicy", permission);
+    }
+
+    [Fact]
+    public void Each_function_of_a_role_has_only_the_bindings_that_the_role_currently_allows()
+    {
+        var role = new ServiceRole(World, "lambda", "s3:*");
+        Deploy(role.Arn).Open();
+        Deploy(role.Arn, "g").Open();
+        Assert.False(MaySend("f"));
+        role.Allow("sqs:*");
+        Assert.Equal((true, true), (MaySend("f"), MaySend("g")));
+        role.Delete();
+        Deploy(role.Arn).Open();
+        Assert.Equal((false, false), (MaySend("f"), MaySend("g")));
+        Deploy(new ServiceRole(World, "lambda", "sqs:*").Arn).Open();
+        Assert.Equal((true, false), (MaySend("f"), MaySend("g")));
+    }
+
+    [Fact]
+    public void Setting_a_role_needs_the_right_to_pass_it_and_keeping_it_does_not()
+    {
+        var (role, ann) = (new ServiceRole(World, "lambda", "sqs:*"), new TestUser(World, "ann", "lambda:* sqs:*"));
+        Assert.Equal(Refusal.Denied, Deploy(role.Arn, user: ann).Code);
+        Deploy(role.Arn).Open();
+        Assert.False(Deploy(role.Arn, user: ann).IsRefusal);
+        Assert.Equal(Refusal.Invalid, Deploy(role.Arn + "-mistyped").Code);
+    }
+
+    bool MayInvoke(TestUser user, string action = Action)
+    {
+        var caller = Signer.Of(_lambda.Node.Ask(Signer.Question(World.Account, user.KeyId)!))!.Requester;
+        var arn = new FunctionArn(FunctionName).In(World.Account);
+        return FunctionPermissions.Decide(_lambda.Do(FunctionService.ExportPermissions, new { FunctionName }),
+            new(caller, action, arn, FunctionPermissions.KeysOf(action))).IsAllowed;
+    }
+
+    /// <summary>The table and the node that runs the function must agree.</summary>
+    bool MaySend(string name)
+    {
+        _lambda.Skip(1);
+        var user = AppCalls.ReadApp(_lambda.Node.Ask(AppCalls.Get(name))).User;
+        var sqs = _lambda with { Service = "sqs", User = user.User };
+        var isSent = !sqs.Ask("SendMessage", new { QueueUrl = "out", MessageBody = "a" }).IsRefusal;
+        Assert.Equal(isSent, user.Denial("sqs:SendMessage", World.Account.Arn("sqs", "out")) is null);
+        return isSent;
+    }
+
+    Answer Deploy(string role, string name = FunctionName, TestUser? user = null)
+    {
+        var manifest = FunctionManifests.Create(
+            new(name), Input.Parse($$"""{"Runtime":"nodejs22.x","Handler":"a.run","Role":"{{role}}"}"""));
+        return _lambda.Node.Ask(AppCalls.Deploy(
+            manifest with { Main = "a.js", Bindings = [new("OUT", BindingKind.Queue, "out")] }, user?.Signer));
+    }
+}
