@@ -133,5 +133,5 @@ public sealed class ClientBehaviorTests
     }
 
     Client Connect(string id = "", Action<MqttConnectPacket>? change = null)
-        => new Client(_world).Connect(id, 600, change);
+        => new Client(_world).Connect(id, id.Length == 0 ? 0u : 600, change);
 }
