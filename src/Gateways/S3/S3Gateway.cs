@@ -215,7 +215,7 @@ public sealed class S3Gateway
     }
 
     static async Task<IDisposable> EnterAsync(Admission admission, string account, S3Request request)
-        => await admission.EnterAsync(account, request.Aborted)
+        => await admission.EnterAsync(account == Nobody ? Nobody : request.User?.RoleId ?? account, request.Aborted)
             ?? throw new S3Exception(S3Error.SlowDown("too many requests are waiting; try again"));
 
     Instant Now() => new(_time.GetUtcNow().UtcTicks);

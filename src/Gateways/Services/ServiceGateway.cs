@@ -60,7 +60,8 @@ sealed class ServiceGateway(
                     ?? throw RefusalOf(KeySecret.Unknown(claim.AccessKeyId));
             signer = signer.From(http, services.Account, time);
             var route = service == "lambda" ? LambdaRoute.Of(request) : null;
-            using var pass = await AdmissionOf(http.Request, route).EnterAsync(claim.AccessKeyId, request.Aborted)
+            using var pass = await AdmissionOf(http.Request, route)
+                .EnterAsync(signer.RoleId ?? claim.AccessKeyId, request.Aborted)
                 ?? throw new Refusal(Refusal.Unavailable, "too many requests are waiting; try again");
             var body = route is null ? await ReadAsync(http.Request, request.Aborted)
                 : await TryReadAsync(http.Request, route.BodyBytesMax, request.Aborted) ?? throw new Refusal(

@@ -74,6 +74,14 @@ public sealed class RoleTests
     }
 
     [Fact]
+    public void Sessions_differ_in_their_identity_but_share_the_id_of_their_role()
+    {
+        var (id, signer) = ($"{_iam.Do("GetRole", new { RoleName })["Role"]!["RoleId"]}", Find(Assume())!);
+        Assert.Equal(id, signer.UserId);
+        Assert.Equal($"{id}:{RoleSessionName}", $"{signer.Identity(_iam.World.Account)["UserId"]}");
+    }
+
+    [Fact]
     public void An_altered_key_id_is_never_looked_up()
     {
         var id = $"{Assume()["Credentials"]!["AccessKeyId"]}";

@@ -20,7 +20,7 @@ public sealed class Signer
 
     public string User => Principal.Name;
 
-    public string UserId => Principal.Id;
+    public string UserId => RoleId ?? Principal.Id;
 
     public string Secret { get; }
 
@@ -28,6 +28,9 @@ public sealed class Signer
 
     /// <summary>Until <see cref="From"/> supplies them, the client and the time are unknown.</summary>
     internal Requester Requester { get; private init; }
+
+    /// <summary>Null unless it is a session. A role's sessions share one graph and one share of each limit.</summary>
+    internal string? RoleId => Principal.RoleName is null ? null : Principal.Id.Split(':')[0];
 
     /// <summary>The session token; empty for a permanent key.</summary>
     internal string Token { get; private init; } = "";
@@ -107,7 +110,7 @@ public sealed class Signer
     /// <summary>The answer to GetCallerIdentity.</summary>
     public JsonObject Identity(Account account) => new()
     {
-        [nameof(UserId)] = User == Call.Root ? account.Number : UserId,
+        [nameof(UserId)] = User == Call.Root ? account.Number : Principal.Id,
         ["Account"] = account.Number,
         ["Arn"] = Principal.CallerArn(account.Number),
     };
