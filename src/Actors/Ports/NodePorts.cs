@@ -36,7 +36,8 @@ public sealed record NodePorts
     /// <summary>Holds the derived data that grows with the number of objects.</summary>
     internal IndexStore Indexes { get; init; } = IndexStore.InMemory;
 
-    /// <summary>Bytes of operations that the shards buffer before they flush them to <see cref="Shelves"/>.</summary>
+    /// <summary>Bytes of operations that the shards buffer before they flush them to <see cref="Shelves"/>. The
+    /// service table keeps as much of the queues in memory.</summary>
     internal long FlushBytes { get; init; } = DefaultFlushBytes;
 
     /// <summary>Null: only peers can tell the node that its data is missing or rolled back.</summary>

@@ -50,8 +50,11 @@ sealed class TableActor : EventSourcedActor, IWithTimers, IInspectable, IDeskOut
         var (ports, chance) = (settings.Ports, NodeChance.Of(Context.System).Random);
         _settings = settings;
         var key = settings.Account.JournalKey();
-        _log = new TableLog(key, ports.RandomBytes.Invoke,
-            new RowPager(Messages.Prefix, ports.Indexes, key, ports.RandomBytes.Invoke));
+        var pager = new RowPager(Messages.Prefix, ports.Indexes, key, ports.RandomBytes.Invoke)
+        {
+            BufferBytes = ports.FlushBytes / 2,
+        };
+        _log = new TableLog(key, ports.RandomBytes.Invoke, pager);
         _router = new Desk(ports.Identity.PublicKey, _log, settings.Account, ports.RandomBytes.Invoke,
             new Random(unchecked((int)chance.Next())), this);
         _reads = new TableReads(_log, settings.Account, Self);

@@ -83,7 +83,7 @@ sealed class RaftLeader
         (follower.AckedTimestamp, follower.Match) = (response.Timestamp, response.Position);
         ExtendDeadline(from, 0);
         if (response.Timestamp >= follower.InFlightTimestamp && follower.Snapshot?.Place != response.SnapshotOffset)
-            follower.Snapshot = null;
+            follower.ResumeSnapshot(response.SnapshotOffset);
     }
 
     /// <summary>Counts a follower as active for as long as a transfer of this size to or from it may take.</summary>
@@ -229,6 +229,8 @@ sealed class RaftLeader
     /// <summary>The leader's view of one follower's replication progress.</summary>
     sealed class FollowerProgress
     {
+        int _resumedAt;
+
         /// <summary>Raft's matchIndex, with its term: the last position that the follower reported.</summary>
         public Position? Match { get; set; }
 
@@ -249,5 +251,14 @@ sealed class RaftLeader
 
         /// <summary>The follower is receiving a snapshot, or a long run of entries.</summary>
         public bool IsCatchingUp { get; set; }
+
+        /// <summary>Continues a snapshot after a lost chunk. If the same offset comes again, it may belong to another
+        /// snapshot, so a new one begins.</summary>
+        public void ResumeSnapshot(int offset)
+        {
+            Snapshot = Snapshot is var (of, rows, place) && offset > _resumedAt && offset < place
+                ? (of, rows, offset) : null;
+            _resumedAt = Snapshot?.Place ?? 0;
+        }
     }
 }

@@ -16,7 +16,7 @@ sealed class RowPager(string prefix, IndexStore store, ReadOnlyMemory<byte> key,
     public string Prefix => prefix;
 
     /// <summary>The limit for the changed leaves of a tree, and also for the cache.</summary>
-    public int BufferBytes { get; init; } = 6 << 20;
+    public required long BufferBytes { get; init; }
 
     static ReadOnlySpan<byte> AssociatedData => "page"u8;
 

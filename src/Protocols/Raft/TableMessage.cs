@@ -75,7 +75,7 @@ public abstract record TableMessage(long Term)
         {
             1 => new RequestVote(term, Position.Read(ref r), r.Flag()),
             2 => new VoteGranted(term, r.Flag()),
-            3 => new AppendEntries(term, r.I64(), r.List(int.MaxValue, 28, static (ref one) => RaftEntry.Read(ref one))),
+            3 => new AppendEntries(term, r.I64(), r.List(int.MaxValue, 28, RaftEntry.Read)),
             4 => new InstallSnapshot(term, r.I64(), Position.Read(ref r), (int)r.U32(), r.Flag(), Row.ReadAll(ref r)),
             5 => new AppendResponse(term, r.I64(), Position.Read(ref r), (int)r.U32()),
             6 => new ForwardRequest(term, r.I64(), r.I64(), r.Raw(r.Remaining).ToArray()),

@@ -77,6 +77,24 @@ public sealed class PagedRowsTests
         Assert.InRange(behind.Pages.Bytes, 14 << 20, long.MaxValue);
     }
 
+    [Fact]
+    public void A_snapshot_continues_after_a_lost_chunk()
+    {
+        var (world, behind) = WithBacklog(mebibytes: 10);
+        var offsets = new List<int>();
+        world.Leader.Loses = message =>
+        {
+            if (message is not TableMessage.InstallSnapshot chunk)
+                return false;
+            offsets.Add(chunk.Offset);
+            return offsets.Count == 5;
+        };
+        behind.Wipe();
+        behind.Start();
+        AwaitCatchUp(world, behind);
+        Assert.Equal(offsets[4], offsets[5]);
+    }
+
     static (TableWorld World, TableWorld.Node Behind) WithBacklog(int mebibytes)
     {
         var world = new TableWorld(3);

@@ -19,6 +19,7 @@ sealed class ServiceWorkloads(Cluster cluster)
     static readonly string[] Groups = ["group-a", "group-b"];
 
     readonly List<(string Id, string Material)> _keys = [];
+    string _padding = "";
 
     /// <summary>Sends more than it receives, so that every fault meets a backlog.</summary>
     public void AddQueue(WorkloadSettings settings)
@@ -27,6 +28,13 @@ sealed class ServiceWorkloads(Cluster cluster)
             new() { ["QueueName"] = Queue, ["Attributes"] = new JsonObject { ["FifoQueue"] = true } })).IsRefusal);
         cluster.AddClients(settings, random => random.Chance(0.55) ? SendAsync(random) : ReceiveAsync(random));
         cluster.Audits.Add(DrainAsync);
+    }
+
+    /// <summary>The same with messages so large that each has a page of its own.</summary>
+    public void AddPagedQueue(WorkloadSettings settings)
+    {
+        _padding = new string('-', 66_000);
+        AddQueue(settings);
     }
 
     /// <summary>Creates keys and reads them back. Some are scheduled for destruction in seven days.</summary>
@@ -62,8 +70,12 @@ sealed class ServiceWorkloads(Cluster cluster)
     {
         var (node, group) = (cluster.Pick(random), random.Pick(Groups));
         var body = cluster.NewName($"{group}.");
-        cluster.Finish(cluster.Begin(group, OperationKind.Write, node, body), await SqsAsync(node, "SendMessage",
-            new() { ["MessageBody"] = body, ["MessageGroupId"] = group, ["MessageDeduplicationId"] = body }));
+        cluster.Finish(cluster.Begin(group, OperationKind.Write, node, body), await SqsAsync(node, "SendMessage", new()
+        {
+            ["MessageBody"] = _padding + body,
+            ["MessageGroupId"] = group,
+            ["MessageDeduplicationId"] = body,
+        }));
     }
 
     /// <returns>Null if a message was received; otherwise the reason.</returns>
@@ -74,7 +86,7 @@ sealed class ServiceWorkloads(Cluster cluster)
         var answer = await SqsAsync(node, "ReceiveMessage", new() { ["VisibilityTimeout"] = 5 });
         if (!cluster.Finish(receive, answer) || answer.Open()["Messages"]?[0] is not { } message)
             return receive.Remark ?? "the queue has no visible message";
-        receive.Value = (string)message["Body"]!;
+        receive.Value = ((string)message["Body"]!)[_padding.Length..];
         var group = receive.Value.Split('.')[0];
         cluster.History(group).Add(receive);
         cluster.World.Hit(Delivered);
