@@ -14,6 +14,7 @@ sealed class SharedCompletion(FencedWriter writer, CompleteMultipart request, In
 
     readonly SharedUpload _upload = new(writer, request.UploadId);
     readonly Bytes32 _file = Vocabulary.FileAddress(request.UploadId);
+    bool _isStaged;
 
     /// <returns><see cref="ObjectStored"/> or <see cref="FilesFailed"/>.</returns>
     public async Task<object> RunAsync()
@@ -55,13 +56,18 @@ sealed class SharedCompletion(FencedWriter writer, CompleteMultipart request, In
 
     async Task<FilesFailed?> StageAsync(Draft draft)
     {
+        // Writing a very large File can outlast the fenced write, which then starts again.
+        if (_isStaged)
+            return null;
         var plan = UploadAtoms.Plan(new PlanBody(_file, draft.Body), draft.Row.Atom.Id.Data, writer.Shards.Placement);
         var chosen = await _upload.WriteAsync(draft.Row.PlanSubject, (_, row, intents)
             => row.Plan is null ? new WriteProposal(intents, plan) { Writes = row.Choose(plan) }
             : row.Plan == plan.Key || row.Plan == draft.Row.Plan ? new WriteProposal(intents, plan)
             : new WriteProposal(intents, OtherPlan));
-        return chosen as FilesFailed
+        var failed = chosen as FilesFailed
             ?? await FileCommit.WriteFileAsync(writer.Shards, FileAtoms.File(_file, draft.Body), draft.Blocks);
+        _isStaged = failed is null;
+        return failed;
     }
 
     // A File that no key refers to was left by a completion that lost against an abort.

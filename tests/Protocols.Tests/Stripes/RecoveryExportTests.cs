@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Files.Uploads;
 using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os;
@@ -36,6 +37,19 @@ public sealed class RecoveryExportTests
 
         Assert.Empty(segment.Atoms);
         Assert.Equal(["docs/a"], segment.Omitted);
+    }
+
+    [Fact]
+    public void The_records_of_a_multipart_upload_are_left_out_like_its_blocks()
+    {
+        Assert.True(FileBody.TryRead(_old.File.Body.Span, out var file));
+        var (upload, placement) = (new UploadBody(default, 0, file), View([]).Placement);
+        var atoms = View([
+            new AddAtom(UploadAtoms.Upload(upload, placement)),
+            new AddAtom(UploadAtoms.Part(new PartBody(upload.File, 1, 0, default, 0, "", []))),
+            new AddAtom(UploadAtoms.Plan(new PlanBody(upload.File, file), default, placement))]);
+
+        Assert.Empty(KeysOf(new(atoms, atoms, atoms, atoms, Rows.Empty)));
     }
 
     [Fact]
