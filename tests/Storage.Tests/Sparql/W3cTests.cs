@@ -36,6 +36,7 @@ public sealed class W3cTests(ITestOutputHelper output) : IDisposable
     [InlineData("rdf/rdf11/rdf-n-quads/manifest.ttl", "")]
     [InlineData("sparql/sparql10/manifest.ttl", "date-1")]
     [InlineData("sparql/sparql11/manifest-sparql11-query.ttl", "")]
+    [InlineData("sparql/sparql11/json-res/manifest.ttl", "")]
     [InlineData("sparql/sparql11/manifest-sparql11-update.ttl", "")]
     public void A_suite_passes_but_for_what_is_listed(string manifest, string failing)
     {

@@ -42,24 +42,20 @@ sealed class CsvSample
         && typed.TrueForAll(one => IsAbsent(first[one.Place])
             || CellKind.FamilyOf(first[one.Place].Text) == one.Family);
 
-    /// <summary>Whether the numbers in the first row are usual names: 0, 1, 2 from pandas, years above other numbers,
-    /// or the rising columns of a pivot table.</summary>
+    /// <summary>Whether the numbers in the first row may be names, as in a pivot table: they follow a label, or they
+    /// rise. pandas calls an unnamed column 0.</summary>
     public bool HasNumberedColumns
     {
         get
         {
-            var first = First!;
-            var places = TypedColumns(first, Below).ConvertAll(static one => one.Place);
-            var numbers = places.ConvertAll(place => NumberOf(first[place]));
-            return first[0].Text == "" || first.Cells.Index().All(static one => NumberOf(one.Item) == one.Index)
-                || (numbers.TrueForAll(IsYear) && !Below.TrueForAll(row => IsYear(NumberOf(row[places[0]]))))
-                || (places is [> 0, _, ..] && Rises(first) && (numbers.Count > 2 || !Below.TrueForAll(Rises)
-                    || numbers[1] - numbers[0] == 1));
-
-            bool Rises(CsvRow row)
-                => places.Zip(places.Skip(1)).All(pair => NumberOf(row[pair.First]) < NumberOf(row[pair.Second]));
+            var numbers = First!.Cells.Select(NumberOf).TakeWhile(static number => number is not null).ToList();
+            return CellKind.FamilyOf(First[0].Text) is null || First.Cells is [{ Text: "0" }]
+                || (numbers.Count > 1 && numbers.SequenceEqual(numbers.Distinct().Order()));
         }
     }
+
+    /// <summary>Decides between separators of equal <see cref="Score"/>.</summary>
+    public (int All, int Typed) ColumnCounts => (Width, TypedColumns(First!, Below).Count);
 
     // A single cell above wider rows may also be the header of one column, so a title needs further evidence.
     static int CountTitles(List<CsvRow> rows, bool isUsualSeparator)
@@ -81,8 +77,6 @@ sealed class CsvSample
 
     static double? NumberOf(CsvCell cell)
         => double.TryParse(cell.Text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) ? number : null;
-
-    static bool IsYear(double? number) => number is >= 1500 and <= 2200;
 
     static bool IsComment(CsvRow row) => row[0] is { IsQuoted: false, Text: ['#', ..] };
 

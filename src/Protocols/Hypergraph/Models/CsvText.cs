@@ -99,16 +99,16 @@ sealed class CsvText
         if (_options.PrefersTabs && (tabs.Width > 1 || tabs.Below.Exists(static row => row.Filled > 1)))
             return '\t';
         var best = all.Where(static one => one.Sample.Width > 1).OrderByDescending(static one => one.Sample.Score)
-            .ThenByDescending(static one => (one.Mark == '\t', one.Sample.Width)).ToList();
+            .ThenByDescending(static one => (one.Mark == '\t', one.Sample.ColumnCounts)).ToList();
         // Text seldom contains tabs, so they win a tie.
         if (best is [var first, var second, ..] && first.Mark != '\t' && first.Sample.Score == second.Sample.Score)
         {
             var (name, other) = (CsvOptions.NameOf(first.Mark), CsvOptions.NameOf(second.Mark));
             var doubt = $"both {name} and {other} divide line {first.Sample.First!.Line} and the rows below it";
             var remedy = $"choose with --separator {name} or --separator {other}";
-            if (first.Sample.Width == second.Sample.Width)
+            if (first.Sample.ColumnCounts == second.Sample.ColumnCounts)
                 throw new GraphException(GraphFault.Syntax, doubt, remedy);
-            _report.Warn($"{doubt}; {name} is used, since it gives more columns", remedy);
+            _report.Warn($"{doubt}; {name} is used, since it gives more columns or numbers", remedy);
         }
         return best.Count > 0 ? best[0].Mark : SeparatorOfOneColumn(all);
     }
