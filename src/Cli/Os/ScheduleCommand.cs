@@ -87,7 +87,7 @@ sealed class ScheduleCommand(CliContext context) : ServiceCommand(context, "sche
     {
         var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         var times = Timetable.Parse(expression, zone, now);
-        for (var slot = times.After(now - 1); slot is not null; slot = times.After(slot.Value))
+        for (var slot = times.After(now); slot is not null; slot = times.After(slot.Value))
         {
             var at = DateTimeOffset.FromUnixTimeMilliseconds(slot.Value);
             yield return new JsonObject

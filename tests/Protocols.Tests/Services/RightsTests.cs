@@ -19,7 +19,7 @@ public sealed class RightsTests
     [Fact]
     public void A_schedule_of_a_deleted_user_sends_nothing_until_it_is_saved_again()
     {
-        var schedule = new { Name = "s", ScheduleExpression = "* * * * *", Target = new { Arn = Arn("a") } };
+        var schedule = new { Name = "s", ScheduleExpression = "rate(1 minute)", Target = new { Arn = Arn("a") } };
         _ann.Use("scheduler").Do("CreateSchedule", schedule);
         var namesake = Recreate().Use("scheduler");
         _world.Run(65);

@@ -91,13 +91,13 @@ public sealed class ScheduleTests
     }
 
     [Fact]
-    public void A_rate_fires_at_its_creation_and_not_again_when_it_is_saved_as_it_was_read()
+    public void A_rate_first_fires_one_period_after_its_creation_even_if_it_is_saved_as_it_was_read()
     {
-        _scheduler.Do("CreateSchedule", new { Name, ScheduleExpression = "rate(1 day)", Target });
-        _scheduler.Skip(1);
+        _scheduler.Do("CreateSchedule", new { Name, ScheduleExpression = "rate(2 minutes)", Target });
+        _scheduler.Skip(70);
         _scheduler.Do("UpdateSchedule", _scheduler.Do("GetSchedule", new { Name }));
         _scheduler.Skip(60);
-        Assert.Equal("0", MinutesIn("q"));
+        Assert.Equal("2", MinutesIn("q"));
     }
 
     [Fact]

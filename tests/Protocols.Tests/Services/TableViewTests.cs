@@ -27,7 +27,7 @@ public sealed class TableViewTests
         new Caller(world, "kms").Do("CreateKey", new { AliasName = "alias/k" });
         var target = new { Arn = world.Account.Arn("sqs", QueueUrl), Input = Secret, SqsParameters = Group };
         new Caller(world, "scheduler").Do(
-            "CreateSchedule", new { Name = "s", ScheduleExpression = "0 12 * * *", Target = target });
+            "CreateSchedule", new { Name = "s", ScheduleExpression = "rate(1 day)", Target = target });
         new Caller(world, "iam").Do("CreateUser", new { UserName = "u" });
         var key = new Caller(world, "iam").Do("CreateAccessKey", new { UserName = "u" })["AccessKey"]!;
         new Caller(world, "task").Do("Submit", new { Data = Secret, Priority = 7 });

@@ -104,8 +104,7 @@ sealed class ScheduleService(TableTransaction tx, Input input)
         var after = old is { Slot: { } owed } && (old.Expression, old.Zone) == (schedule.Expression, schedule.Zone)
             ? Math.Min(owed - 1, tx.Now) : tx.Now;
         tx.ClearAlarm(old?.Due ?? 0, Firing.Alarm, schedule.Path);
-        // The first slot of a new rate expression is the time of its creation.
-        Firing.Save(tx, Firing.Planned(schedule, old is null ? tx.Now - 1 : after));
+        Firing.Save(tx, Firing.Planned(schedule, after));
         tx.Mirror(Resources.Schedule, schedule.Path, new()
         {
             ["osx:scheduleName"] = schedule.Path,

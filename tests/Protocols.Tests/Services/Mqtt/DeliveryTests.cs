@@ -61,7 +61,7 @@ public sealed class DeliveryTests
         (scheduler with { User = "u" }).Refuses("AccessDenied", "CreateSchedule", schedule);
         scheduler.Do("CreateSchedule", schedule);
         scheduler.Skip(150);
-        Assert.Equal(["now", "now", "now"], reader.Texts);
+        Assert.Equal(["now", "now"], reader.Texts);
         Assert.All(reader.Messages, static message => Assert.Equal("sns/tick", message.Topic));
     }
 
