@@ -46,7 +46,8 @@ sealed record Caller(TableWorld World, string Service)
     /// <summary>It is refused with this code, and changes nothing.</summary>
     public void Refuses(string code, string action, object? input = null)
     {
-        World.Run(5, () => World.Leader is not null);
+        // This read waits for the entries that a new leader writes by itself.
+        Node.Ask(TableRead.Where);
         var before = World.Leader.Log.Position;
         Assert.Equal(code, Ask(action, input).Code);
         Assert.Equal(before, World.Leader.Log.Position);
