@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Services.Access;
@@ -50,6 +51,21 @@ public sealed class ConditionTests
     {
         Put(Allow, "'Effect':'Deny','Action':'*','Resource':'arn:aws:sqs:eu-west-1:*:q'");
         Assert.False(Sends(_ann.Use("sqs"), Office));
+    }
+
+    [Fact]
+    public void An_allow_for_another_region_takes_effect_only_when_it_is_saved_after_the_upgrade()
+    {
+        const string Regional = "'Effect':'Allow','Action':'*','Resource':'arn:aws:sqs:eu-west-1:*:q'";
+        TryPut(Regional).Open();
+        Upgrade();
+        _ann.Deny("kms:*");
+        Assert.Equal((false, Ruling.Silent), (Sends(_ann.Use("sqs"), Office), AtGateway()));
+        Put(Regional);
+        Assert.Equal((true, Ruling.Allow), (Sends(_ann.Use("sqs"), Office), AtGateway()));
+
+        Ruling AtGateway() => Signer.Of(_sqs.Node.Ask(Signer.Question(_world.Account, _ann.KeyId)!))!
+            .Judge("sqs:SendMessage", _world.Account.Arn("sqs", QueueUrl));
     }
 
     [Fact]

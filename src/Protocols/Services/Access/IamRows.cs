@@ -21,6 +21,10 @@ abstract record IdentityRow(string Name, string Id, long Created, long Serial, D
 {
     /// <summary>The ARNs of its managed policies.</summary>
     public string[]? Attached { get; init; }
+
+    /// <summary>The names of the inline policies that were saved at chain level 3 or later. In the others, an Allow for
+    /// another region stays without effect, so that an upgrade grants nothing.</summary>
+    public string[]? AnyRegionPolicies { get; init; }
 }
 
 /// <param name="PredecessorDeleted">The <see cref="Users.Version"/> at which the previous user of this name was

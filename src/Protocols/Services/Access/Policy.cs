@@ -17,10 +17,17 @@ public sealed class Policy
 
     internal IReadOnlyList<Statement> Statements => _statements;
 
-    public static Policy Parse(string text)
+    public static Policy Parse(string text) => Read(text, allowsAnyRegion: false);
+
+    /// <param name="allowsAnyRegion">If false, an Allow for another region matches nothing.</param>
+    internal static Policy Read(string text, bool allowsAnyRegion)
     {
         var policy = new Policy();
-        policy._statements.AddRange(PolicyParser.Parse(text, null));
+        foreach (var one in PolicyParser.Parse(text, null))
+        {
+            policy._statements.Add(allowsAnyRegion || !one.Allows || one.IsNotResource ? one
+                : one with { Resources = [.. one.Element.Texts("Resource").Select(arn => new PolicyText(arn))] });
+        }
         return policy;
     }
 

@@ -5,10 +5,11 @@ namespace QuilActors.Protocols.Services.Access;
 
 /// <summary>One of the policies of a principal.</summary>
 /// <param name="Source">Where it comes from, like "inline policy read of group staff".</param>
-sealed record HeldPolicy(string Source, string Document)
+/// <param name="AllowsAnyRegion">See <see cref="IdentityRow.AnyRegionPolicies"/>.</param>
+sealed record HeldPolicy(string Source, string Document, bool AllowsAnyRegion = true)
 {
     /// <summary>A copy with another source shares it.</summary>
-    public Policy Parsed { get; } = Policy.Parse(Document);
+    public Policy Parsed { get; } = Policy.Read(Document, AllowsAnyRegion);
 }
 
 /// <summary>Who makes a request: the root key, a user or a session of a role.</summary>

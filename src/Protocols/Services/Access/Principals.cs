@@ -60,7 +60,8 @@ static class Principals
     {
         var owner = $"of {table.Kind} {row.Name}";
         var inline = Inline.GetValue(tx.Rows[table.KeyOf(row.Name)]!,
-            _ => [.. row.Policies.Select(one => new HeldPolicy($"inline policy {one.Key} {owner}", one.Value))]);
+            _ => [.. row.Policies.Select(one => new HeldPolicy(
+                $"inline policy {one.Key} {owner}", one.Value, row.AnyRegionPolicies?.Contains(one.Key) == true))]);
         return inline.Concat((row.Attached ?? []).Select(arn => ManagedPolicies.Current(tx, arn))
             .Select(held => held with { Source = $"managed policy {held.Source} {owner}" }));
     }

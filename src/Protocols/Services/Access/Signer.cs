@@ -76,6 +76,7 @@ public sealed class Signer
             ["Policies"] = principal.Held.ToJson(held => held.Document),
             ["Sources"] = principal.Held.ToJson(held => held.Source),
             ["FormerNames"] = principal.FormerNames.ToJson(name => name).UnlessEmpty(),
+            ["AnyRegion"] = principal.Held.ToJson(held => held.AllowsAnyRegion),
             ["Path"] = principal.Path,
             ["Tags"] = principal.Tags.ToJson().UnlessEmpty(),
             [nameof(Token)] = token,
@@ -132,6 +133,7 @@ public sealed class Signer
             Path = (string?)found["Path"] ?? "/",
             Tags = found["Tags"]?.AsObject().ToDictionary(tag => tag.Key, tag => (string)tag.Value!) ?? [],
             Held = [.. found["Policies"]!.AsArray().Select((text, at)
-                => new HeldPolicy((string?)found["Sources"]?[at] ?? "inline policy", (string)text!))],
+                => new HeldPolicy((string?)found["Sources"]?[at] ?? "inline policy", (string)text!,
+                    (bool?)found["AnyRegion"]?[at] ?? false))],
         };
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
@@ -62,6 +63,11 @@ abstract class IdentityCalls<T>(IamCall call, IamTable<T> table) : EntityCalls<T
         if (text.Length > row.Policies.GetValueOrDefault(PolicyName, "").Length)
             Tx.RequireAdminSpace();
         row.Policies[PolicyName] = text;
+        if (Tx.Level >= ChainLevel.Deployments)
+        {
+            var marked = (row.AnyRegionPolicies ?? []).Append(PolicyName).Intersect(row.Policies.Keys);
+            row = row with { AnyRegionPolicies = [.. marked] };
+        }
         return row.Policies.Values.Sum(one => one.Length) <= Policy.CharsMax ? Save(row)
             : throw new Refusal(Refusal.OverLimit, $"a {Table.Kind}'s inline policies may total at most "
                 + $"{Policy.CharsMax} characters; attach a managed policy instead");
