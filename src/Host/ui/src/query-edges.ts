@@ -24,7 +24,7 @@ export function foldEdges(all: Link[]): { links: Link[]; edges: Set<string> } {
     if (position) {
       const role: Term = { type: "uri", value: position[2] };
       const key = keyOf(from, role, to);
-      positions.set(key, [...positions.get(key) ?? [], Number(position[1])].sort((a, b) => a - b));
+      positions.set(key, [...positions.get(key) ?? [], Number(position[1])].toSorted((a, b) => a - b));
       roles.add(keyOf(from, role));
     } else if (by.value === `${qa}hasRole`) {
       roles.add(keyOf(from, to));
