@@ -3,7 +3,7 @@
 
 It needs pyoxigraph and a built `quil`, and runs on temporary files without a node. The exit code is 1 if a result
 differs. The generator avoids what the standards leave open: times without a zone, overflows, the order of unrelated
-types and the spelling of computed numbers.
+types and the spelling of computed numbers. Judge a difference by XPath: Oxigraph 0.5 rounds -1.5e0 to -2, not -1.
 """
 import argparse
 import json
@@ -20,6 +20,8 @@ import pyoxigraph
 
 XSD = "http://www.w3.org/2001/XMLSchema#"
 PREFIXES = f"PREFIX : <urn:t:> PREFIX xsd: <{XSD}> "
+NO_DAYS, NO_MONTHS = "'P0D'^^xsd:dayTimeDuration", "'P0Y'^^xsd:yearMonthDuration"
+CYCLE = "'P400Y'^^xsd:yearMonthDuration"
 TOLERANCES = {XSD + "decimal": 1e-12, XSD + "double": 1e-12, XSD + "float": 1e-6}
 
 
@@ -35,10 +37,24 @@ def infix(left, signs, right):
     return [f"(%{left} {sign} %{right})" for sign in signs.split()]
 
 
+def shifts(time, duration):
+    if duration != "months":
+        return [f"(%{time} - %{duration})", f"(%{time} + ({NO_DAYS} + %{duration}))"]
+    # Oxigraph 0.5 gives February for January minus one month. Adding a calendar cycle first avoids that.
+    return [f"((%{time} + ({NO_MONTHS} + ({CYCLE} {sign} %months))) - {CYCLE})" for sign in "+-"]
+
+
+def for_oxigraph(query):
+    """Subtracts negated durations, because Oxigraph may swap the operands of + and cannot add a time to a duration."""
+    for zero in NO_DAYS, NO_MONTHS:
+        query = query.replace(f"+ ({zero} +", f"- ({zero} -")
+    return query
+
+
 # For each symbol: the forms that end the recursion, and the other forms. %name expands a symbol.
 GRAMMAR = {
     "number": (
-        "0 1 -1 7 1000 0.5 -2.5 1.25 0e0 -1.5e0 1e3".split() + typed("double", "INF NaN") + typed("float", "0.25")
+        "0 1 -1 7 1000 0.5 -2.5 1.25 0e0 -1.125e0 1e3".split() + typed("double", "INF NaN") + typed("float", "0.25")
         + typed("int", "12"),
         infix("number", "+ - * /", "number") + calls("YEAR MONTH DAY HOURS MINUTES SECONDS", "%instant")
         + calls("- ABS CEIL FLOOR ROUND xsd:integer xsd:decimal xsd:double", "%number")
@@ -52,20 +68,23 @@ GRAMMAR = {
     "instant": (
         typed("dateTime", "2020-01-31T23:30:00-05:00 2020-02-29T00:00:01.123456Z 2000-01-01T00:00:00+14:00 "
               "1900-03-01T12:00:00Z 12000-12-31T23:59:59Z"),
-        infix("instant", "+ -", "months") + infix("instant", "+ -", "span") + ["xsd:dateTime(%date)"]),
+        shifts("instant", "months") + shifts("instant", "span") + ["xsd:dateTime(%date)"]),
     "date": (
         typed("date", "2020-01-01+02:00 2019-12-31Z 2024-02-29-08:00"),
-        infix("date", "+ -", "months") + infix("date", "+ -", "span") + ["xsd:date(%instant)"]),
-    "time": (typed("time", "00:00:00Z 23:59:59.5+02:00"), infix("time", "+ -", "span") + ["xsd:time(%instant)"]),
+        shifts("date", "months") + shifts("date", "span") + ["xsd:date(%instant)"]),
+    "time": (typed("time", "00:00:00Z 23:59:59.5+02:00"), shifts("time", "hours") + ["xsd:time(%instant)"]),
     "year": (typed("gYear", "2020Z 1999Z -0044Z"), ["xsd:gYear(%date)"]),
     "months": (typed("yearMonthDuration", "P1M -P1Y1M P18Y"), infix("months", "+ -", "months")),
+    "hours": (typed("dayTimeDuration", "PT30M -P1DT2H PT0.25S"), []),
     "span": (
         typed("dayTimeDuration", "PT0S PT30M -P1DT2H PT0.25S P400D"),
         infix("span", "+ -", "span") + ["(%instant - %instant)", "(%date - %date)", "TIMEZONE(%instant)"]),
     "truth": (
         ["true", "false", "(1 / 0 = 1)"] + typed("boolean", "0 1"),
-        [form for kind in "number text instant date time year months span".split()
+        [form for kind in "text instant date time year months span".split()
          for form in infix(kind, "= < >=", kind)]
+        # Oxigraph makes an ordering of NaN an error, where XPath gives false.
+        + [f"COALESCE({form}, false)" for form in infix("number", "= < >=", "number")]
         + infix("truth", "&& || =", "truth") + infix("any", "= !=", "any") + calls("isNumeric isLiteral", "%any")
         + calls("CONTAINS STRSTARTS STRENDS", "%text, %text")
         + ["(!%truth)", "REGEX(%text, %regex)", "xsd:boolean(%number)", "(%number IN (%number, %any))"]),
@@ -148,7 +167,7 @@ def differences(seed, quil, file):
         return
     store = pyoxigraph.Store()
     store.load(path=file)
-    theirs = store.query(query).serialize(format=pyoxigraph.QueryResultsFormat.JSON)
+    theirs = store.query(for_oxigraph(query)).serialize(format=pyoxigraph.QueryResultsFormat.JSON)
     for case, left, right in zip(cases, cases_of(ours.stdout, len(cases)), cases_of(theirs, len(cases))):
         if not same(left, right):
             context = "" if case.endswith("{}") else f"\n  data:     {data}"
