@@ -1,8 +1,6 @@
 using QuilActors.Gateways.Files;
-using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Buckets;
-using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
 using QuilActors.Protocols.Services.Apps;
 using QuilActors.Protocols.Wire;

@@ -40,8 +40,6 @@ public sealed class Signer
 
     internal long Serial => Principal.Serial;
 
-    internal long PredecessorDeleted => Principal.PredecessorDeleted;
-
     internal IReadOnlyList<Policy> Policies => Principal.Policies;
 
     public static Signer Root(string secret) => new(Principal.Root, secret);
