@@ -42,7 +42,15 @@ sealed class KeyService(TableTransaction tx, Input input)
             service.Rotate(key with { Rotation = tx.Now + (key.RotationDays * DayMs) });
     }
 
-    public JsonObject Run(string action) => action switch
+    public JsonObject Run(string action)
+    {
+        // An unknown operation is reported before its parameters. A refusal rolls the changes back.
+        var output = Dispatch(action);
+        input.Accept(action, KeyWork.Parameters);
+        return output;
+    }
+
+    JsonObject Dispatch(string action) => action switch
     {
         "DescribeKey" => new() { ["KeyMetadata"] = View(Key(action)) },
         "ListKeys" => List(action, "Keys", Prefix,

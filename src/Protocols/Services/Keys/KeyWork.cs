@@ -24,7 +24,7 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
 
     /// <summary>Grant tokens and the lockout check need no code: a grant applies at once, and the root key cannot be
     /// locked out.</summary>
-    const string Parameters = "KeyId Message MessageType SigningAlgorithm Signature Plaintext CiphertextBlob "
+    internal const string Parameters = "KeyId Message MessageType SigningAlgorithm Signature Plaintext CiphertextBlob "
         + "EncryptionContext EncryptionAlgorithm KeySpec NumberOfBytes KeyPairSpec Mac MacAlgorithm PublicKey "
         + "KeyAgreementAlgorithm SourceKeyId SourceEncryptionContext SourceEncryptionAlgorithm DestinationKeyId "
         + "DestinationEncryptionContext DestinationEncryptionAlgorithm DryRun Limit Description KeyUsage "
@@ -32,12 +32,21 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
         + "RotationPeriodInDays Policy PolicyName BypassPolicyLockoutSafetyCheck Name GranteePrincipal "
         + "RetiringPrincipal Operations Constraints GrantId GrantToken GrantTokens";
 
-    readonly Input _input = Input.Parse(call.Input).Accept(call.Action, Parameters);
+    readonly Input _input = Input.Parse(call.Input);
 
     /// <summary>The calls to make to the service table, and a function that builds the response from their
     /// results.</summary>
     /// <exception cref="Refusal">From either step.</exception>
-    public (Call[] Questions, Func<Answer[], Answer> Finish) Plan() => call.Action switch
+    public (Call[] Questions, Func<Answer[], Answer> Finish) Plan()
+    {
+        if (PlanLocalWork() is not { } plan)
+            return ([call], static answers => answers[0]);
+        _input.Accept(call.Action, Parameters);
+        return plan;
+    }
+
+    /// <summary>Null for an operation that is left to the service table.</summary>
+    (Call[], Func<Answer[], Answer>)? PlanLocalWork() => call.Action switch
     {
         "CreateKey" => ([Create()], static answers => answers[0]),
         "GenerateRandom" => ([], _ => Answer.Of(Random())),
@@ -58,7 +67,7 @@ public sealed class KeyWork(Call call, Signer signer, Account account, KeyShelf 
             ["SharedSecret"] = Text(Use(key, pair => pair.Agree(_input.Bytes("PublicKey", 8_192)))),
             ["KeyOrigin"] = "AWS_KMS",
         }),
-        _ => ([call], static answers => answers[0]),
+        _ => null,
     };
 
     internal static Refusal NoCiphertext() => new("InvalidCiphertextException",
