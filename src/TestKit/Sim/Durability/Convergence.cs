@@ -4,6 +4,7 @@ using QuilActors.Actors.Os.Services;
 using QuilActors.Actors.Rollback;
 using QuilActors.Actors.Shards;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Hypergraph.Rdf;
 using QuilActors.Protocols.Os;
 using QuilActors.Protocols.Rollback;
 
@@ -70,11 +71,12 @@ static class Convergence
         return null;
     }
 
-    /// <summary>The name of a deleted object or bucket. Replicas drop these independently.</summary>
+    /// <summary>A deleted object name, bucket or statement. Replicas drop these independently.</summary>
     static bool IsTombstone(AtomInfo atom) => atom.Type switch
     {
         Vocabulary.ObjectName => !atom.Properties.ContainsKey("osx:current"),
         Vocabulary.Bucket => !atom.Properties.ContainsKey("osx:created"),
+        Statements.Type => !atom.Properties.ContainsKey("qa:stated"),
         _ => false,
     };
 

@@ -28,9 +28,10 @@ sealed class GraphClient(Cluster cluster, ShardPlacement placement)
     public async Task<List<Quad>?> ReadAsync(SimNode node) => await RunAsync(node, async session =>
     {
         var view = await session.Transactions.SnapshotAsync(session.SyncedViewAsync);
-        if (!view.Overlay.IsEmpty)
+        var quads = QuadsOf(view);
+        if (!view.Overlay.IsEmpty && !quads.ToHashSet().SetEquals(QuadsOf(view.With(WriteOverlay.Empty))))
             cluster.World.Hit(Overlaid);
-        return QuadsOf(view);
+        return quads;
     }) as List<Quad>;
 
     /// <returns>The inserted statements; null if the outcome is unknown.</returns>
