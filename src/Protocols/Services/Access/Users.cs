@@ -1,4 +1,3 @@
-using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Access;
@@ -18,9 +17,6 @@ static class Users
     };
 
     public static IamTable<UserGroupRow> Groups { get; } = new("Group", "AGPA", 128, 1_000) { IsIndexed = true };
-
-    public static IEnumerable<Policy> PoliciesOf(TableTransaction tx, string caller)
-        => Principals.Find(tx, caller)?.Policies ?? [];
 
     /// <summary>By its name or its ARN.</summary>
     public static UserRow? Find(TableTransaction tx, string user) => Table.Find(tx, user) ?? Table.FindByArn(tx, user);
