@@ -55,6 +55,7 @@ def produce(group):
     for first in range(0, each, 10):
         while len(killed) < (len(hosts) if first >= each * 0.8 else 1 if first >= each * 0.5 else 0):
             call("GetQueueUrl", QueueName=name)
+            failed.wait(0.2)
         entries = [{"Id": str(n), "MessageBody": f"{group} {n}", "MessageGroupId": group}
                    for n in range(first, first + 10)]
         answers = [call("SendMessageBatch", QueueUrl=url, Entries=entries) for _ in range(1 if first % 100 else 2)]
