@@ -120,7 +120,7 @@ sealed class RequestExecutor(
         Answer answer;
         try
         {
-            answer = pending.IsWithdrawn ? OutcomeUnknown : Answer.Of(ServiceDispatcher.Run(tx, pending.Call));
+            answer = pending.IsWithdrawn ? OutcomeUnknown : ServiceDispatcher.Respond(tx, pending.Call);
             if (answer.Output.Length > TableLimits.CallBytesMax || IsTooLarge(tx))
                 throw new Refusal(Refusal.Invalid, "the request or its response is too large; use a smaller batch");
         }

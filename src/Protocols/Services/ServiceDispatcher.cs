@@ -18,10 +18,11 @@ namespace QuilActors.Protocols.Services;
 /// <summary>Dispatches calls and alarms to the services that run on the service table.</summary>
 static class ServiceDispatcher
 {
+    public static Answer Respond(TableTransaction tx, Call call)
+        => call.Service == HubCalls.Service ? HubService.Run(tx, call) : Answer.Of(Run(tx, call));
+
     public static JsonObject Run(TableTransaction tx, Call call)
     {
-        if (call.Service == HubCalls.Service)
-            return HubService.Run(tx, call);
         // Gateways cache access keys, and a long poll can outlive its user.
         if (call.UserSerial is { } serial && !Users.Exists(tx, call.User, serial))
             throw new Refusal(Refusal.Denied, $"the {Principal.Describe(call.User)} was deleted");

@@ -136,7 +136,7 @@ static class ServiceTriples
         };
 
         Posted? Read(TableTransaction tx, Row row)
-            => tx.Read<StoredPublication>(row) is var post && !post.HasExpired(tx.Now)
+            => tx.ReadPost(row) is var post && !post.HasExpired(tx.Now)
             ? new Posted(row.Key[prefix.Length..], post) : null;
 
         string TopicOf(TableTransaction tx, Posted one)

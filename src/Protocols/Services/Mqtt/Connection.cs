@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Text;
 using MQTTnet.Packets;
 using MQTTnet.Protocol;
-using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Os.Access;
 using QuilActors.Protocols.Os.Mqtt;
 using QuilActors.Protocols.Services.Access;
@@ -318,7 +317,7 @@ sealed class Connection
 
     /// <summary>An older program cannot read a message whose correlation data is empty.</summary>
     bool KeepsEmptyCorrelation(PropertySet properties)
-        => properties.Has(MqttPropertyId.CorrelationData) && _hub.Level >= ChainLevel.Deployments;
+        => properties.Has(MqttPropertyId.CorrelationData) && _hub.IsUpgraded;
 
     /// <param name="tellsFailure">Whether <paramref name="then"/> is also called if no majority answered.</param>
     void Order(HubCommand order, Action<Reason>? then, bool tellsFailure = false)

@@ -59,14 +59,14 @@ static class Deliveries
     public static void OnReceived(this Broker broker, Session session, long number)
     {
         var key = BrokerRows.Flying(session.Id) + TableTransaction.Sorted(number);
-        if (broker.Transaction.Get<StoredPublication>(key) is { } post)
-            broker.Transaction.Put(key, post with { IsReleased = true });
+        if (broker.Transaction.GetPost(key) is { } post)
+            broker.Transaction.PutPost(key, post with { IsReleased = true });
     }
 
     public static void OnDone(this Broker broker, Session session, long number, bool isReturned)
     {
         var key = BrokerRows.Flying(session.Id) + TableTransaction.Sorted(number);
-        if (broker.Transaction.Get<StoredPublication>(key) is not { } post)
+        if (broker.Transaction.GetPost(key) is not { } post)
             return;
         if (isReturned)
             broker.TryReturn(post);
@@ -81,7 +81,7 @@ static class Deliveries
     {
         foreach (var row in broker.Rows.Under(BrokerRows.Flying(session.Id)))
         {
-            var post = broker.Transaction.Read<StoredPublication>(row);
+            var post = broker.Transaction.ReadPost(row);
             var goesBack = post is { Group: not 0, Qos: 1 } && broker.TryReturn(post);
             if (isEnd || goesBack || post.Qos == 0)
                 broker.RemoveInFlight(session, row.Key, post);
@@ -127,7 +127,7 @@ static class Deliveries
 
     public static void AddInFlight(this Broker broker, Session session, StoredPublication post)
     {
-        broker.Transaction.Put(BrokerRows.Flying(session.Id) + TableTransaction.Sorted(session.Handed++), post);
+        broker.Transaction.PutPost(BrokerRows.Flying(session.Id) + TableTransaction.Sorted(session.Handed++), post);
         (session.Flying, session.FlyingBytes) = (session.Flying + 1, session.FlyingBytes + post.Size);
         broker.Save(session);
         broker.Announce(session, session.Handed - 1);
@@ -148,7 +148,7 @@ static class Deliveries
         var backlog = broker.ChangeBacklog(owner);
         var countMax = Math.Max(backlog.Count, isOnline ? MqttLimits.OnlineMax : MqttLimits.OfflineMax);
         var bytesMax = Math.Max(backlog.Bytes, isOnline ? MqttLimits.OnlineBytesMax : MqttLimits.OfflineBytesMax);
-        broker.Transaction.Put(BrokerRows.Waiting(owner) + TableTransaction.Sorted(post.Number), post);
+        broker.Transaction.PutPost(BrokerRows.Waiting(owner) + TableTransaction.Sorted(post.Number), post);
         (backlog.Count, backlog.Bytes) = (backlog.Count + 1, backlog.Bytes + post.Size);
         while (backlog.Count > countMax || backlog.Bytes > bytesMax)
         {
@@ -161,7 +161,7 @@ static class Deliveries
 
     public static StoredPublication Dequeue(this Broker broker, long owner, Row row)
     {
-        var (post, backlog) = (broker.Transaction.Read<StoredPublication>(row), broker.ChangeBacklog(owner));
+        var (post, backlog) = (broker.Transaction.ReadPost(row), broker.ChangeBacklog(owner));
         broker.Transaction.Remove(row.Key);
         (backlog.Count, backlog.Bytes) = (backlog.Count - 1, backlog.Bytes - post.Size);
         backlog.HasSkips &= backlog.Count > 0;

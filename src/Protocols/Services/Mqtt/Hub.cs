@@ -52,6 +52,8 @@ public sealed class Hub(Account account, Func<string, string?> rootSecret, Entro
     /// <summary>The final level of this node's chain.</summary>
     internal int Level { get; set; } = ChainLevel.Initial;
 
+    internal bool IsUpgraded => Level >= ChainLevel.Deployments;
+
     /// <summary>The agreed time, for policies; null while it is unknown.</summary>
     internal Instant? Now { get; set; }
 
@@ -125,7 +127,10 @@ public sealed class Hub(Account account, Func<string, string?> rootSecret, Entro
             lease.BatchTicket = Ask(lease.Batch ??= NextBatch(lease), answer => OnReceipt(lease, answer));
         }
         if (lease.FetchTicket == 0 && _accepted > 0)
-            lease.FetchTicket = Ask(HubCalls.Of(new Fetch(lease.Id, lease.Seen)), answer => OnNews(lease, answer));
+        {
+            var fetch = new Fetch(lease.Id, lease.Seen, IsCompact: IsUpgraded);
+            lease.FetchTicket = Ask(HubCalls.Of(fetch), answer => OnNews(lease, answer));
+        }
     }
 
     /// <summary>Closes all connections at shutdown. The leader treats them as lost when the lease expires.</summary>
@@ -187,7 +192,7 @@ public sealed class Hub(Account account, Func<string, string?> rootSecret, Entro
         lease.Ticks = 0;
         HubCommand[] commands = [.. _orders.Select(one => one.Order).Take(BatchOrdersMax)
             .TakeWhile((order, index) => (bytes += order.Bytes) <= BatchBytesMax || index == 0)];
-        return HubCalls.Of(new Batch(lease.Id, ++lease.Number, lease.Seen, commands, SubscriptionsMax));
+        return HubCalls.Of(new Batch(lease.Id, ++lease.Number, lease.Seen, commands, SubscriptionsMax), IsUpgraded);
     }
 
     void OnReceipt(Lease lease, Answer answer)
@@ -213,7 +218,7 @@ public sealed class Hub(Account account, Func<string, string?> rootSecret, Entro
         lease.FetchTicket = 0;
         if (IsRefused(lease, answer))
             return;
-        var news = HubCalls.Read<FetchResponse>(answer);
+        var news = HubCalls.ReadResponse(answer);
         var messages = news.Messages.ConvertAll(Publication.Decode);
         lease.Seen = news.UpTo;
         foreach (var end in news.Ends)

@@ -6,20 +6,28 @@ using QuilActors.Protocols.Os.Services;
 
 namespace QuilActors.Protocols.Services.Mqtt;
 
-/// <summary>Encodes a hub's calls to the service table as JSON. Clients cannot reach this service.</summary>
+/// <summary>Encodes a hub's calls to the service table, as JSON or as <see cref="CompactCalls"/>. Clients cannot
+/// reach this service.</summary>
 static class HubCalls
 {
     public const string Service = "mqtt-hub", BatchAction = "Batch", FetchAction = "Fetch";
 
     const string Field = "Value";
 
-    public static Call Of(Batch batch) => Of(BatchAction, batch);
+    public static Call Of(Batch batch, bool isCompact = false)
+        => isCompact ? new(Service, BatchAction, Call.Root, "", CompactCalls.Encode(batch)) : Of(BatchAction, batch);
 
     public static Call Of(Fetch fetch) => Of(FetchAction, fetch);
 
     public static T Read<T>(Call call) => JsonSerializer.Deserialize(call.Input, TypeOf<T>())!;
 
-    public static JsonObject Output<T>(T value) => new() { [Field] = JsonValue.Create(value, TypeOf<T>()) };
+    public static Batch ReadBatch(Call call)
+        => call.Input is [CompactCalls.Version, ..] ? CompactCalls.DecodeBatch(call.Input) : Read<Batch>(call);
+
+    public static FetchResponse ReadResponse(Answer answer) => answer.Output is [CompactCalls.Version, ..]
+        ? CompactCalls.DecodeResponse(answer.Output) : Read<FetchResponse>(answer);
+
+    public static Answer Output<T>(T value) => Answer.Of(new() { [Field] = JsonValue.Create(value, TypeOf<T>()) });
 
     public static T Read<T>(Answer answer)
     {
@@ -102,7 +110,7 @@ sealed record ConnectParameters(
     long UserSerial = 0, RequestContext? Origin = null);
 
 /// <summary>A long poll for notices. It changes nothing, so it may be lost or repeated.</summary>
-sealed record Fetch(long Hub, long After);
+sealed record Fetch(long Hub, long After, bool IsCompact = false);
 
 /// <param name="Messages">The encoded messages; deliveries of one stored body share an item.</param>
 sealed record FetchResponse(long UpTo, List<Delivery> Deliveries, List<byte[]> Messages, List<Notice> Ends);

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Json.Nodes;
 using QuilActors.Protocols.Os.Mqtt;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Services.Access;
@@ -16,10 +15,10 @@ static class HubService
 
     static readonly TimeSpan FetchWait = TimeSpan.FromSeconds(10);
 
-    public static JsonObject Run(TableTransaction tx, Call call) => call.Action switch
+    public static Answer Run(TableTransaction tx, Call call) => call.Action switch
     {
-        HubCalls.BatchAction => HubCalls.Output(Run(new Broker(tx), HubCalls.Read<Batch>(call))),
-        HubCalls.FetchAction => HubCalls.Output(Run(new Broker(tx), HubCalls.Read<Fetch>(call))),
+        HubCalls.BatchAction => HubCalls.Output(Run(new Broker(tx), HubCalls.ReadBatch(call))),
+        HubCalls.FetchAction => Respond(new Broker(tx), HubCalls.Read<Fetch>(call)),
         _ => throw Refusal.UnknownAction(call.Action),
     };
 
@@ -141,6 +140,12 @@ static class HubService
     static string UnreleasedKey(Session session, HubCommand order)
         => BrokerRows.Unreleased(session.Id) + TableTransaction.Sorted(order.Number);
 
+    static Answer Respond(Broker broker, Fetch fetch)
+    {
+        var news = Run(broker, fetch);
+        return fetch.IsCompact ? new Answer(CompactCalls.Encode(news)) : HubCalls.Output(news);
+    }
+
     /// <summary>Waking a topic stops at the first poll that finds nothing. All hubs poll the same topic, so all are
     /// answered whenever any has notices.</summary>
     static FetchResponse Run(Broker broker, Fetch fetch)
@@ -161,7 +166,7 @@ static class HubService
                 BrokerRows.Flying(notice.Session), TableTransaction.Sorted(notice.From))
                 .TakeWhile(one => TableTransaction.NumberAt(one.Key, ^12) < notice.To))
             {
-                var post = broker.Transaction.Read<StoredPublication>(flying);
+                var post = broker.Transaction.ReadPost(flying);
                 if (post.Body == 0 || !bodies.TryGetValue(post.Body, out var place))
                 {
                     bodies[post.Body] = place = news.Messages.Count;

@@ -18,7 +18,7 @@ sealed class IpcService(TableTransaction tx, Input input)
     string Topic => input.Required(nameof(Topic)) is var topic && Topics.IsName(topic) ? topic : throw Input.Wrong(
         nameof(Topic), $"at most {MqttLimits.TopicBytesMax} bytes and {MqttLimits.LevelsMax} levels, without + and #");
 
-    StoredPublication Retained => tx.Get<StoredPublication>(BrokerRows.Retained + Topic)
+    StoredPublication Retained => tx.GetPost(BrokerRows.Retained + Topic)
         ?? throw new Refusal(NotFound, $"no message is retained for {Topic}");
 
     public JsonObject Run(string action)
@@ -75,7 +75,7 @@ sealed class IpcService(TableTransaction tx, Input input)
         {
             if (messages.Count == PageItems || bytes > PageBytes)
                 return new() { ["Messages"] = messages, ["NextToken"] = row.Key[BrokerRows.Retained.Length..] };
-            var post = tx.Read<StoredPublication>(row);
+            var post = tx.ReadPost(row);
             messages.Add(View(post, isWhole: false));
             bytes += post.Size;
         }

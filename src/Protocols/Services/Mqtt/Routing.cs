@@ -27,7 +27,7 @@ static class Routing
     public static void Retain(this Broker broker, string topic, StoredPublication? post)
     {
         var (tx, key, alarm) = (broker.Transaction, BrokerRows.Retained + topic, $"{BrokerRows.RetainedAlarm}/{topic}");
-        if (tx.Get<StoredPublication>(key) is { } old)
+        if (tx.GetPost(key) is { } old)
         {
             tx.ClearAlarm(old.Expires, Broker.Alarm, alarm);
             tx.Remove(key);
@@ -35,7 +35,7 @@ static class Routing
         }
         if (post is null)
             return;
-        tx.Put(key, broker.Use(post));
+        tx.PutPost(key, broker.Use(post));
         if (post.Expires != 0)
             tx.SetAlarm(post.Expires, Broker.Alarm, alarm);
     }
@@ -133,7 +133,7 @@ static class Routing
             broker.ChargeRead();
             if (row.Key[BrokerRows.Retained.Length..] is var topic && Topics.Matches(job.Text!, topic)
                 && !coming.Contains(topic)
-                && broker.Transaction.Read<StoredPublication>(row) is var post
+                && broker.Transaction.ReadPost(row) is var post
                 && !post.HasExpired(broker.Transaction.Now))
                 broker.Offer(session, post.For(subscription) with { Retain = true });
         }

@@ -80,7 +80,7 @@ static class SharedGroups
                 break;
             if (broker.IsOverBudget)
                 return false;
-            var post = tx.Read<StoredPublication>(row);
+            var post = tx.ReadPost(row);
             broker.ChargeRead();
             if (post.HasExpired(tx.Now) || broker.Eligibility(group, post)(session))
                 broker.AddUnlessExpired(session, broker.Dequeue(group, row).For(member));
@@ -103,7 +103,7 @@ static class SharedGroups
             || broker.Rows.Under(BrokerRows.Waiting(group)).FirstOrDefault() is not { } next)
             return;
         var isEligible = broker.IsUpgraded
-            ? _ => true : broker.Eligibility(group, broker.Transaction.Read<StoredPublication>(next));
+            ? _ => true : broker.Eligibility(group, broker.Transaction.ReadPost(next));
         if (broker.LiveMembers(group).Where(broker.IsIdle).FirstOrDefault(isEligible) is { } member)
             broker.Defer(new Job(JobKind.Pump, member.Id));
     }

@@ -139,6 +139,29 @@ public sealed class FailureTests
     }
 
     [Fact]
+    public void Messages_are_json_below_level_3_and_are_delivered_in_order_after_it_is_reached()
+    {
+        var world = new MqttWorld(3, level: 2);
+        var writer = new Client(world, world.Followers[0]).Connect();
+        var reader = new Client(world, world.Followers[1]) { Answers = false }.Connect("reader", 600);
+        reader.Subscribe(1, "t");
+        writer.Publish("t", "in flight", change: packet => packet.Retain = true);
+        world.Run();
+        reader.Break();
+        writer.Publish("t", "waiting");
+        world.Run();
+        Assert.All([BrokerRows.AllFlying, BrokerRows.AllWaiting, BrokerRows.Retained],
+            prefix => Assert.Equal((byte)'{', Assert.Single(world.Leader.Node.Log.Rows.Under(prefix)).Value![0]));
+        world.Table.Level = 3;
+        writer.Publish("t", "new");
+        world.Run();
+        reader = new Client(world, world.Followers[1]).Connect("reader", 600);
+        reader.Subscribe(1, "t");
+        world.Run();
+        Assert.Equal(["in flight", "waiting", "new", "in flight"], reader.Texts);
+    }
+
+    [Fact]
     public void A_leader_that_is_cut_off_acknowledges_and_delivers_nothing()
     {
         var world = new MqttWorld(3);
