@@ -71,7 +71,7 @@ public sealed class Signer
             [nameof(Serial)] = principal.Serial,
             ["PredecessorDeleted"] = principal.PredecessorDeleted,
             [nameof(Secret)] = secret,
-            ["Policies"] = principal.Held.ToJson(held => held.Document),
+            [nameof(Policies)] = principal.Held.ToJson(held => held.Document),
             ["Sources"] = principal.Held.ToJson(held => held.Source),
             ["FormerNames"] = principal.FormerNames.ToJson(name => name).UnlessEmpty(),
             ["AnyRegion"] = principal.Held.ToJson(held => held.AllowsAnyRegion),
@@ -130,7 +130,7 @@ public sealed class Signer
             FormerNames = found["FormerNames"]?.AsArray().Select(name => (string)name!).ToArray() ?? [],
             Path = (string?)found["Path"] ?? "/",
             Tags = found["Tags"]?.AsObject().ToDictionary(tag => tag.Key, tag => (string)tag.Value!) ?? [],
-            Held = [.. found["Policies"]!.AsArray().Select((text, at)
+            Held = [.. found[nameof(Policies)]!.AsArray().Select((text, at)
                 => new HeldPolicy((string?)found["Sources"]?[at] ?? "inline policy", (string)text!,
                     (bool?)found["AnyRegion"]?[at] ?? false))],
         };
