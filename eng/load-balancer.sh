@@ -11,9 +11,14 @@ read -ra quil <<<"${QUIL:-./quil}"
 size=${SIZE:-256} rate=${RATE:-8} balancer=127.0.0.1:$((port + 90)) pids=() clients=()
 
 start() { "${quil[@]}" run --config "$home/n$1/node.conf" >>"$work/n$1.log" 2>&1 & pids[$1]=$!; }
-crash() { say "killing n$1"; kill -9 "${pids[$1]}"; wait "${pids[$1]}" 2>/dev/null || true; }
+crash() { say "killing n$1"; kill -9 "${pids[$1]}"; wait "${pids[$1]}" 2>/dev/null || true; unset "pids[$1]"; }
 s3() { aws --endpoint-url "http://$balancer" "$@"; }
 has_logged() { grep -q "$1" "$work/requests"; }
+
+while_waiting() {
+  local node
+  for node in "${!pids[@]}"; do kill -0 "${pids[node]}" || fail "n$node ended: $(tail -2 "$work/n$node.log")"; done
+}
 
 start_nginx() {
   {

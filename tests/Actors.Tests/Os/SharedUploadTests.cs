@@ -65,6 +65,7 @@ public sealed class SharedUploadTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("speed", "slow")]
     public void Of_two_different_completions_and_an_abort_at_most_one_succeeds(bool losesLocks) => Run(async () =>
     {
         (_net.GrantsAllClaims, _net.LatencyMs) = (losesLocks, () => _net.Random.Next(1, 20));
@@ -118,6 +119,7 @@ public sealed class SharedUploadTests
     });
 
     [Fact]
+    [Trait("speed", "slow")]
     public void Uploads_end_with_their_bucket_or_a_week_after_their_last_part() => Run(async () =>
     {
         var orphan = await UploadAsync("orphan");
@@ -155,6 +157,7 @@ public sealed class SharedUploadTests
     }
 
     [Fact]
+    [Trait("speed", "slow")]
     public void Lifecycle_reads_past_the_first_page_of_uploads() => Run(async () =>
     {
         foreach (var numbers in Enumerable.Range(0, FilesLimits.UploadItemsMax + 1).Chunk(100))
