@@ -61,8 +61,8 @@ sealed class AccessQuestion
         ["Decision"] = decision.IsAllowed ? "allowed"
             : decision.Ruling == Ruling.Deny ? "explicitDeny" : "implicitDeny",
         ["Reason"] = decision.Reason,
-        ["Action"] = Action,
-        ["Resource"] = Resource,
+        [nameof(Action)] = Action,
+        [nameof(Resource)] = Resource,
         ["Statement"] = decision.Statement is { } statement
             ? System.Text.Encoding.UTF8.GetString(Answer.Utf8(JsonNode.Parse($"{statement.Element}")!)) : null,
         ["MissingKeys"] = _missing.ToJson(key => key).UnlessEmpty(),
