@@ -14,7 +14,7 @@ sealed class ServiceRole
         _iam = new Caller(world, "iam");
         var trusted = new { Service = service + ".amazonaws.com" };
         var trust = Document(new { Effect = "Allow", Action = "sts:AssumeRole", Principal = trusted });
-        Arn = $"{_iam.Do("CreateRole", new { RoleName, AssumeRolePolicyDocument = trust })["Role"]!["Arn"]}";
+        Arn = $"{_iam.Do("CreateRole", new { RoleName, AssumeRolePolicyDocument = trust })["Role"]![nameof(Arn)]}";
         Allow(allowed);
     }
 
