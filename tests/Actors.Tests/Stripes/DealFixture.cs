@@ -1,5 +1,6 @@
 using QuilActors.Actors.Stripes;
 using QuilActors.Crypto.Sodium;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 using QuilActors.TestKit;

@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Stripes;
 
 namespace QuilActors.Actors.Tests.Stripes;

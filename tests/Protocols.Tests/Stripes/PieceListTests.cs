@@ -1,4 +1,4 @@
-using QuilActors.Protocols.Stripes;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Wire;
 using QuilActors.Tests.Shared;
 

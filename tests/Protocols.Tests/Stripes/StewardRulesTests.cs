@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Admin;
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 

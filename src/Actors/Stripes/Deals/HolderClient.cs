@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 

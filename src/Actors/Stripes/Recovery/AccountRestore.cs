@@ -1,6 +1,7 @@
 using Akka.Actor;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Os.Services;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;

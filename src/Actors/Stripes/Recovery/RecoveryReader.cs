@@ -1,4 +1,5 @@
 using System.Buffers;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Services;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;

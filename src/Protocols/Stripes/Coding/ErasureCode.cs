@@ -1,4 +1,5 @@
 using System.Globalization;
+using QuilActors.Protocols.Ledger.Deals;
 
 namespace QuilActors.Protocols.Stripes;
 
@@ -10,8 +11,7 @@ readonly record struct ErasureCode(int K, int N)
     /// <summary>Shorter pieces of different stripes could be equal, and would then share a name.</summary>
     public const int PieceBytesMin = 32;
 
-    /// <summary>The size of a full encrypted block.</summary>
-    public const int PieceBytesMax = (1 << 20) + 16;
+    public const int PieceBytesMax = PieceEntry.BytesMax;
 
     public const string Rule = "a code is K/N with 1 <= K < N <= 64, such as 4/6: any K of N pieces restore the data";
 

@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Stripes;

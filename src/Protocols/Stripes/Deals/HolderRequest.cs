@@ -1,4 +1,5 @@
 using QuilActors.Crypto.Sodium;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Stripes;

@@ -1,6 +1,5 @@
-using QuilActors.Protocols.Commitments;
 using QuilActors.Protocols.Frames;
-using QuilActors.Protocols.Hypergraph;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Stripes;
@@ -80,27 +79,4 @@ sealed record HolderStatus(
         reader.Flag() ? SignedManifest.Read(ref reader) : null, reader.List(ChangesMax, 8, PieceChanges.Read),
         Math.Clamp(reader.I64(), 0, SizeBytesMax), Math.Clamp(reader.I64(), 0, SizeBytesMax),
         Canonical.ReadHashes(ref reader, DamagedMax));
-}
-
-/// <summary>The answer to <see cref="HolderRequest.Audit"/>: one chunk, and its path to the piece's root.</summary>
-sealed record PieceProof(ReadOnlyMemory<byte> Chunk, MultiProof Path)
-{
-    public static PieceProof Create(ReadOnlyMemory<byte> piece, uint chunk)
-    {
-        var rest = piece[((int)chunk * ChunkLayout.ChunkBytes)..];
-        return new PieceProof(rest[..Math.Min(rest.Length, ChunkLayout.ChunkBytes)].ToArray(),
-            MultiProof.Create(ListRoot.LeafHashes(0, piece.Span, ChunkLayout.ChunkBytes), [chunk]));
-    }
-
-    public bool Proves(PieceEntry piece, uint chunk) => Path.Indices is [var index] && index == chunk
-        && Path.Verify(piece.Root, piece.Chunks, [Chunk]) == MultiProofReject.None;
-
-    public void Write(CanonicalWriter writer)
-    {
-        writer.Bytes(Chunk.Span);
-        Path.Write(ref writer);
-    }
-
-    public static PieceProof Read(ref CanonicalReader reader)
-        => new(reader.Bytes(ChunkLayout.ChunkBytes).ToArray(), MultiProof.Read(ref reader));
 }

@@ -1,3 +1,4 @@
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Stripes;

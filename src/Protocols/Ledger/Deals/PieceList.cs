@@ -1,14 +1,16 @@
 using System.Collections;
 using QuilActors.Protocols.Frames;
-using QuilActors.Protocols.Hypergraph;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Stripes;
+namespace QuilActors.Protocols.Ledger.Deals;
 
 /// <summary>A piece's name and size.</summary>
 readonly record struct PieceEntry(Bytes32 Root, int Length)
 {
-    public uint Chunks => ChunkLayout.ChunksOf((uint)Length);
+    /// <summary>The size of a full encrypted block.</summary>
+    public const int BytesMax = (1 << 20) + 16;
+
+    public uint Chunks => (uint)((Length + FrameLimits.ChunkBytesMax - 1L) / FrameLimits.ChunkBytesMax);
 
     public static void WriteList(CanonicalWriter writer, IReadOnlyList<PieceEntry> pieces)
     {
@@ -23,7 +25,7 @@ readonly record struct PieceEntry(Bytes32 Root, int Length)
     public static PieceEntry[] ReadList(ref CanonicalReader reader, int countMax)
     {
         var pieces = reader.List(countMax, Bytes32.Length + 4, static (ref r) => new PieceEntry(r.B32(), (int)r.U32()));
-        if (pieces.Any(static piece => piece.Length is < 1 or > ErasureCode.PieceBytesMax))
+        if (pieces.Any(static piece => piece.Length is < 1 or > BytesMax))
             reader.Fail();
         return pieces;
     }

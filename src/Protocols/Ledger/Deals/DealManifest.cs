@@ -2,7 +2,7 @@ using QuilActors.Crypto.Sodium;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 
-namespace QuilActors.Protocols.Stripes;
+namespace QuilActors.Protocols.Ledger.Deals;
 
 /// <summary>One revision of the piece list that a holder stores for an account. Both sign its digest.</summary>
 /// <param name="Id">Random, and the same in all revisions of a deal.</param>
@@ -62,26 +62,4 @@ sealed record SignedManifest(DealManifest Manifest, byte[] AccountSignature, byt
 
     public static SignedManifest Read(ref CanonicalReader reader) => new(DealManifest.Read(ref reader),
         reader.Raw(Ed25519.SignatureBytes).ToArray(), reader.Raw(Ed25519.SignatureBytes).ToArray());
-}
-
-/// <summary>A piece list with the manifest that describes it. Immutable, and cheap to keep.</summary>
-/// <param name="Manifest">Null until the first amendment.</param>
-sealed record Deal(DealManifest? Manifest, PieceList Pieces)
-{
-    /// <summary>What a new or wiped holder has.</summary>
-    public static Deal None { get; } = new(null, PieceList.Empty);
-
-    public ulong Revision => Manifest?.Revision ?? 0;
-
-    /// <summary>Identifies this revision and its history; zero for <see cref="None"/>.</summary>
-    public Bytes32 Digest() => Manifest?.Digest() ?? default;
-
-    /// <summary>The next revision.</summary>
-    /// <param name="newId">The deal's id if this is its first amendment.</param>
-    public Deal Amend(PieceChanges changes, HolderCredential parties, Bytes32 newId)
-    {
-        var pieces = Pieces.With(changes);
-        return new Deal(new DealManifest(Manifest?.Id ?? newId, parties.Account, parties.Holder, parties.Epoch,
-            Revision + 1, Digest(), pieces.Root, pieces.Count, pieces.Chunks, pieces.Bytes), pieces);
-    }
 }
