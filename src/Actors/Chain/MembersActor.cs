@@ -50,6 +50,9 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
     /// <summary>The rollback episode in which the aim was set. The aim of an earlier one may be outdated.</summary>
     ulong _aimEpisode;
 
+    /// <summary>The level that the operator has asked for since this actor started.</summary>
+    int _wantedLevel;
+
     public MembersActor(ChainSettings settings, MemberRules rules)
     {
         (_settings, _rules) = (settings, rules);
@@ -71,6 +74,7 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
         });
         Command<VoteForLevel>(vote =>
         {
+            _wantedLevel = vote.Level;
             if (_head is { } head)
                 Vote(head, vote.Level, head.Number);
             Sender.Tell(Standing());
@@ -93,6 +97,8 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
     Bytes32 Own => _settings.Identity.Address;
 
     static StateVerdict Rollback => RollbackStatus.Of(Context.System).Verdict;
+
+    bool IsMarketOpen => _head is { State.Market.IsOpen: true };
 
     bool HasData => _barrier?.Obstacle is null;
 
@@ -165,7 +171,10 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
         _barrier?.Poll(Context);
         if (head.Number >= _asked + RepeatFrames)
             Ask(head);
-        if (LevelVotes.Supporting(head, _known.Values) is var (level, frame))
+        // On an open market each operator decides, so a vote is repeated until the others have followed.
+        if (IsMarketOpen && _wantedLevel > head.State.Level)
+            Vote(head, _wantedLevel, head.Number);
+        if (!IsMarketOpen && LevelVotes.Supporting(head, _known.Values) is var (level, frame))
             Vote(head, level, frame);
     }
 
@@ -212,7 +221,8 @@ sealed class MembersActor : EventSourcedActor, IWithTimers, IInspectable, IHasPo
     bool MayJoin(MemberOp op, MemberState? state) => _admitted.Contains(op.PublicKey)
         || (state is null or MemberState.Left && IsInvited(op));
 
-    bool IsInvited(MemberOp op) => Invitation.IsOf(
+    /// <summary>An open market ignores invitations, with which one member could create any number of voters.</summary>
+    bool IsInvited(MemberOp op) => !IsMarketOpen && Invitation.IsOf(
         op.Subject, _settings.ClusterKey.Span, _settings.Genesis.Filter, op.PublicKey);
 
     bool IsStranger(MemberOp op) => StateOf(op.Address) is null && !_admitted.Contains(op.PublicKey) && !IsInvited(op);

@@ -333,7 +333,7 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
             else if (_round.Requests.Has(hash))
                 Sender.Tell(new RequestAccepted(hash));
             else if (!_rules.IsPaidFor(submit.Request, head))
-                Sender.Tell(new RequestRefused(hash, "the signer cannot pay the fee, or has nothing to claim"));
+                Sender.Tell(new RequestRefused(hash, _rules.ExplainUnpaid(submit.Request, head)));
             else if (!_round.Requests.Add(submit.Request))
                 Sender.Tell(new RequestRefused(hash, "too many requests are waiting for a frame; try again later"));
             else

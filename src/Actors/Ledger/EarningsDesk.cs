@@ -180,7 +180,7 @@ public sealed class EarningsDesk
                 return new ShareView
                 {
                     Prover = prover.Prover,
-                    Name = nameOf(prover.Prover),
+                    Name = prover.Prover == DealPool.Address ? DealPool.Name : nameOf(prover.Prover),
                     Storage = prover.StorageScore,
                     Network = prover.MeshScore,
                     Leader = prover.LeaderScore,

@@ -18,7 +18,10 @@ static class ChainLevel
     /// <summary>Roles, policies with conditions, shared uploads, and the other extended formats of services.</summary>
     public const int Deployments = 3;
 
-    public const int Highest = Transactions;
+    /// <summary>Deals on the chain, and the open storage market.</summary>
+    public const int Market = 4;
+
+    public const int Highest = Market;
 
     /// <summary>A level is encoded in one byte.</summary>
     public const int Max = byte.MaxValue;

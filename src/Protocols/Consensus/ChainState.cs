@@ -4,6 +4,7 @@ using QuilActors.Protocols.Commitments;
 using QuilActors.Protocols.Comms.Identities;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
@@ -66,12 +67,18 @@ public sealed class ChainState
     /// <summary>The <see cref="ChainLevel"/> under which the children of this state's frame are validated.</summary>
     internal int Level { get; private set; } = ChainLevel.Initial;
 
+    /// <summary>Deals, escrows and offers; empty below <see cref="ChainLevel.Market"/>.</summary>
+    internal MarketState Market { get; private set; } = MarketState.None;
+
     /// <summary>H_qa/state(ledgerRoot || <see cref="RestRoot"/>).</summary>
     public Bytes32 StateRoot => (_stateRoot ??= new(RootOf(Coins.Root, RestRoot))).Value;
 
-    /// <summary>The root of everything but the coins. The level is hashed in only above the initial one, so older
-    /// chains keep their roots.</summary>
-    internal Bytes32 RestRoot
+    /// <summary>The root of everything but the coins.</summary>
+    internal Bytes32 RestRoot => Level < ChainLevel.Market ? LevelRoot : RootOf(LevelRoot, Market.Summary.Root);
+
+    /// <summary>The root of everything but the coins and the market. The level is hashed in only above the initial one,
+    /// so older chains keep their roots.</summary>
+    internal Bytes32 LevelRoot
         => Level == ChainLevel.Initial ? SuccessionsRoot : RootOf(SuccessionsRoot, ChainLevel.Encode(Level));
 
     /// <summary>Likewise, successions are hashed in only if there are any.</summary>
@@ -85,8 +92,9 @@ public sealed class ChainState
     public Bytes32 ScoreRoot => (_scoreRoot ??= new(MapRoot.Of(
         Scores.Select(pair => (pair.Key, pair.Value.ValueHash()))))).Value;
 
-    /// <summary>W: bytes of all shard entries, including data that new shards have not committed yet.</summary>
-    public ulong WorldStateBytes => Math.Max(BytesOf(Shards), Resharding is null ? 0 : BytesOf(Resharding.Closed));
+    /// <summary>W: bytes of all deals and shard entries, including data that new shards have not committed.</summary>
+    public ulong WorldStateBytes
+        => Market.Totals.PaidBytes + Math.Max(BytesOf(Shards), Resharding is null ? 0 : BytesOf(Resharding.Closed));
 
     internal static ChainState First(ProverRing ring) => new(0,
         ImmutableSortedDictionary<Bytes32, ShardCommit>.Empty, ring,
@@ -101,6 +109,7 @@ public sealed class ChainState
             Checkpoints = Checkpoints,
             Final = Final,
             Level = Level,
+            Market = Market,
             PendingChanges = PendingChanges,
             Successions = Successions,
             Resharding = Resharding,
@@ -121,6 +130,15 @@ public sealed class ChainState
     {
         var next = Copy();
         (next.Resharding, next._stateRoot) = (resharding, null);
+        return next;
+    }
+
+    internal ChainState With(MarketState market)
+    {
+        if (ReferenceEquals(market, Market))
+            return this;
+        var next = Copy();
+        (next.Market, next._stateRoot) = (market, null);
         return next;
     }
 

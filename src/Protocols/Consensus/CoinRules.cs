@@ -150,7 +150,7 @@ sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
         return RequestResult.Applied;
     }
 
-    RequestResult FindSpendable(Bytes32 id, Bytes32 owner, out Coin? coin)
+    public RequestResult FindSpendable(Bytes32 id, Bytes32 owner, out Coin? coin)
     {
         coin = Coins.Find(id);
         return _locked.Contains(id) ? RequestResult.CoinLocked
@@ -160,7 +160,7 @@ sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
     }
 
     // Only a successful spend locks a coin: somebody else's request must not block the owner's.
-    void Spend(IReadOnlyList<Coin> spent)
+    public void Spend(IReadOnlyList<Coin> spent)
     {
         foreach (var coin in spent)
         {
@@ -169,7 +169,7 @@ sealed class CoinRules(ChainState before, ulong frame, Fees fees = default)
         }
     }
 
-    Bytes32 Make(Bytes32 origin, uint seq, UInt128 amount, Bytes32 owner)
+    public Bytes32 Make(Bytes32 origin, uint seq, UInt128 amount, Bytes32 owner)
     {
         var coin = Coin.Of(origin, seq, amount, owner, frame);
         Coins = Coins.With(coin.Id, coin);

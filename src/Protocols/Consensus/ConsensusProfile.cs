@@ -1,5 +1,6 @@
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
+using QuilActors.Protocols.Ledger.Deals;
 
 namespace QuilActors.Protocols.Consensus;
 
@@ -84,6 +85,8 @@ public sealed record ConsensusProfile
     /// <summary>Whether the VDF's discriminants are large enough for an untrusted network.</summary>
     public bool Secure { get; init; }
 
+    internal MarketTerms Market { get; init; } = MarketTerms.Devnet;
+
     /// <summary>3 to 7 nodes on one machine, slots of one second.</summary>
     public static ConsensusProfile Devnet { get; } = new()
     {
@@ -130,6 +133,7 @@ public sealed record ConsensusProfile
         ConfirmFramesMin = 360,
         ConfirmFramesMax = 720,
         TimelockFrames = 60_480,
+        Market = MarketTerms.Mainnet,
         ChargesFees = true,
         Secure = true,
     };

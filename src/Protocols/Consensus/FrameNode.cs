@@ -24,7 +24,7 @@ public enum RequestResult
     /// <summary>An earlier request of the same frame spent the coin.</summary>
     CoinLocked,
 
-    /// <summary>The claim does not refer to a recent checkpoint of this branch.</summary>
+    /// <summary>A claim refers to no recent checkpoint of this branch, or a deal's challenge is not final.</summary>
     NotFinal,
 
     /// <summary>All earnings up to that checkpoint have already been claimed.</summary>
@@ -52,6 +52,36 @@ public enum RequestResult
 
     /// <summary>Not signed by a member, not a single split or merge, or resharding is already in progress.</summary>
     BadReshard,
+
+    /// <summary>An offer needs an open market.</summary>
+    MarketClosed,
+
+    /// <summary>The signer is not the account, holder or member that may make this market request.</summary>
+    NotAuthorized,
+
+    /// <summary>The account has used a higher account epoch.</summary>
+    Superseded,
+
+    /// <summary>The market request has already taken effect, or is outdated.</summary>
+    NoChange,
+
+    /// <summary>The holder has no offer, or is leaving.</summary>
+    NoOffer,
+
+    /// <summary>Below the offer's price, not the deal's price, or above zero on a closed market.</summary>
+    WrongPrice,
+    EscrowTooLow,
+    BondTooLow,
+    BondLocked,
+    UnknownDeal,
+    DealEnded,
+
+    /// <summary>Too many deals, or too many manifests in one period.</summary>
+    LimitReached,
+
+    /// <summary>The deal has no open challenge with this seed.</summary>
+    NotChallenged,
+    BadProof,
 }
 
 /// <summary>A request's hash with its result.</summary>

@@ -4,6 +4,7 @@ using QuilActors.Protocols.Commitments;
 using QuilActors.Protocols.Comms.Identities;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
@@ -29,7 +30,8 @@ static class FrameNodeCodec
 
     /// <summary>Flags of an encoded node. Older formats lack the sections for coins or votes, and their
     /// flags.</summary>
-    const int IsChallenge = 1, HasCoins = 2, HasVotes = 4, HasSuccessions = 8, HasResharding = 16, HasLevel = 32;
+    const int IsChallenge = 1, HasCoins = 2, HasVotes = 4, HasSuccessions = 8, HasResharding = 16, HasLevel = 32,
+        HasMarket = 64;
 
     public static void Write(CanonicalWriter writer, FrameNode node)
     {
@@ -37,7 +39,7 @@ static class FrameNodeCodec
         node.Frame.Write(writer);
         writer.U128(node.CumulativeWork);
         writer.U8((byte)(HasCoins | HasVotes | (node.IsChallenge ? IsChallenge : 0)
-            | (node.State.Successions.IsEmpty ? 0 : HasSuccessions)
+            | (node.State.Successions.IsEmpty ? 0 : HasSuccessions) | (node.State.Market.IsEmpty ? 0 : HasMarket)
             | (node.State.Resharding is null ? 0 : HasResharding) | (hasLevel ? HasLevel : 0)));
         writer.Bytes(node.MasterOutputY.Span);
         WriteState(writer, node.State);
@@ -48,6 +50,8 @@ static class FrameNodeCodec
         node.State.Resharding?.Write(writer);
         if (hasLevel)
             WriteLevel(writer, node.State);
+        if (!node.State.Market.IsEmpty)
+            node.State.Market.Write(writer);
         WriteMesh(writer, node.Mesh);
         writer.Count(node.Pending.Count());
         foreach (var frame in node.Pending)
@@ -73,6 +77,8 @@ static class FrameNodeCodec
             state = state.With(Resharding.Read(ref reader));
         if ((flags & HasLevel) != 0)
             state = ReadLevel(ref reader, state);
+        if ((flags & HasMarket) != 0)
+            state = state.With(MarketState.Read(ref reader));
         var mesh = ReadMesh(ref reader);
         var pending = reader.List(PendingMax, PendingBytesMin, static (ref r) => ReadPending(ref r));
         var headers = ReadHeaders(ref reader);
@@ -118,7 +124,7 @@ static class FrameNodeCodec
             MembersMax, MemberBytes, static (ref r) => RingMember.Of(Member.Read(ref r)) with { MissRun = r.U64() });
         var ring = ProverRing.Of(members);
         var scores = ImmutableSortedDictionary.CreateBuilder<Bytes32, ScoreEntry>();
-        for (var left = reader.Count(ConsensusLimits.MembersMax, ScoreBytes); left > 0; left--)
+        for (var left = reader.Count(FrameLimits.PayeesMax, ScoreBytes); left > 0; left--)
         {
             var score = ScoreEntry.Read(ref reader);
             scores[score.Prover] = score;
@@ -155,7 +161,7 @@ static class FrameNodeCodec
         var checkpoints = reader.List(ChainState.CheckpointsMax, Checkpoint.BytesExact + 4, (ref r) =>
         {
             var at = Checkpoint.Read(ref r);
-            var earned = r.List(ConsensusLimits.MembersMax, Bytes32.Length + 16,
+            var earned = r.List(FrameLimits.PayeesMax, Bytes32.Length + 16,
                 static (ref r) => KeyValuePair.Create(r.B32(), r.U128()));
             return new RecordedCheckpoint(at, earned.ToImmutableSortedDictionary(), voters, []);
         });

@@ -43,6 +43,9 @@ public static class FrameLimits
     /// <summary>Members that one frame can pay.</summary>
     public const int RewardedMax = 256;
 
+    /// <summary>Those members, and the pool of all deals.</summary>
+    internal const int PayeesMax = RewardedMax + 1;
+
     public const int SyncSelectorsMax = 64;
     public const int SyncFramesMax = 256;
     public const int SyncBytesMax = 4 * 1024 * 1024;

@@ -19,7 +19,7 @@ public readonly record struct AcceptedProof(Bytes32 Prover, Bytes32 ShardId, ulo
 /// <summary>The work of one frame, as of its parent's state.</summary>
 /// <param name="Leader">Its prover.</param>
 /// <param name="Proofs">The proofs that it includes.</param>
-/// <param name="WorldStateBytes">Bytes of all shard entries.</param>
+/// <param name="WorldStateBytes">Bytes of all shard entries and deals.</param>
 /// <param name="Rings">Rings of the filter.</param>
 public sealed record FrameWork(
     Bytes32 Leader, IReadOnlyList<AcceptedProof> Proofs, ulong WorldStateBytes, int Rings)
@@ -33,6 +33,9 @@ public sealed record FrameWork(
     /// <summary>What the members proved at their latest turns, summed per member. Null at chain level 1, where a frame
     /// pays only for its own proofs.</summary>
     internal IReadOnlyList<StorageCredit>? Credits { get; init; }
+
+    /// <summary>The paid bytes of all deals.</summary>
+    internal ulong DealBytes { get; init; }
 
     /// <summary>The storage that the frame pays for, at any chain level.</summary>
     internal IEnumerable<StorageCredit> PaidStorage => Credits ?? Proofs.Select(StorageCredit.Of);
@@ -100,5 +103,5 @@ public sealed record FrameReward(
 
     public static FrameReward Read(ref CanonicalReader reader) => new(
         reader.U128(), reader.U64(), reader.U64(), reader.U128(), reader.U128(),
-        Canonical.ReadList<ProverReward>(ref reader, FrameLimits.RewardedMax, ProverReward.BytesExact));
+        Canonical.ReadList<ProverReward>(ref reader, FrameLimits.PayeesMax, ProverReward.BytesExact));
 }

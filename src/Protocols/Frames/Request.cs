@@ -17,6 +17,14 @@ public enum RequestKind : byte
     PcasReveal = 8,
     PcasVeto = 9,
     Reshard = 10,
+    SetDeal = 11,
+    ProveDeal = 12,
+    EndDeal = 13,
+    FundEscrow = 14,
+    WithdrawEscrow = 15,
+    Offer = 16,
+    CommitManifest = 17,
+    OpenMarket = 18,
 }
 
 /// <summary>The body of a <see cref="Request"/> of its <see cref="Kind"/>.</summary>

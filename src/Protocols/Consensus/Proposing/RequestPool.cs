@@ -1,4 +1,5 @@
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
@@ -16,11 +17,19 @@ public sealed class RequestPool(
     /// <summary>Free requests per signer: enough for one entry per shard.</summary>
     const int FreeMax = 1 << ConsensusLimits.ShardBitsMax;
 
+    /// <summary>A market request replaces one with the same subject only if it expires this much later, which limits
+    /// how many variants are relayed.</summary>
+    internal const ulong ReplaceFrames = 8;
+
+    readonly Dictionary<MarketSlot, Waiting> _bySlot = [];
     readonly Dictionary<Bytes32, Waiting> _byHash = [];
     readonly Dictionary<Bytes32, int> _byPayer = [];
     readonly SortedSet<Waiting> _order = new(Comparer<Waiting>.Create(
         static (left, right) => (left.Worth, left.Arrival).CompareTo((right.Worth, right.Arrival))));
     long _arrivals;
+
+    /// <summary>For the trial runs of market requests.</summary>
+    internal ConsensusProfile Profile { get; init; } = ConsensusProfile.Devnet;
 
     public int Count => _order.Count;
 
@@ -34,12 +43,21 @@ public sealed class RequestPool(
     public bool Add(Request request)
     {
         var hash = request.RequestHash();
+        var slot = IMarketRequest.Of(request) is { } body
+            ? new MarketSlot(body.Kind, request.PublicKey, body.Subject) : null;
+        if (slot is not null && _bySlot.TryGetValue(slot, out var earlier))
+        {
+            if (request.Expires < earlier.Request.Expires + ReplaceFrames)
+                return false;
+            Remove(earlier.Hash);
+        }
         var others = _byPayer.GetValueOrDefault(PayerOf(request));
         if (_byHash.ContainsKey(hash) || (chargesFees && others >= (request.Fee == 0 ? FreeMax : PerCoinMax)))
             return false;
-        // Shard updates outrank any fee.
-        var worth = !chargesFees ? 0 : request.Kind == (byte)RequestKind.ShardUpdate ? UInt128.MaxValue : request.Fee;
-        var waiting = new Waiting(request, hash, Canonical.ToArray(request).Length, worth, _arrivals++);
+        var waiting = new Waiting(
+            request, hash, Canonical.ToArray(request).Length, WorthOf(request), _arrivals++, slot);
+        if (slot is not null)
+            _bySlot[slot] = waiting;
         _order.Add(_byHash[hash] = waiting);
         _byPayer[PayerOf(request)] = others + 1;
         Bytes += waiting.SizeBytes;
@@ -55,6 +73,8 @@ public sealed class RequestPool(
         if (!_byHash.Remove(hash, out var waiting))
             return;
         _order.Remove(waiting);
+        if (waiting.Slot is { } slot)
+            _bySlot.Remove(slot);
         if (--_byPayer[PayerOf(waiting.Request)] == 0)
             _byPayer.Remove(PayerOf(waiting.Request));
         Bytes -= waiting.SizeBytes;
@@ -68,18 +88,21 @@ public sealed class RequestPool(
     }
 
     /// <summary>Selects the requests for a child of <paramref name="parent"/> by fee and arrival, up to the limits, and
-    /// sorts them by hash.</summary>
+    /// sorts them by hash. Market requests that would fail are dropped.</summary>
     public IReadOnlyList<Request> Cut(FrameNode parent, int bytesLeft)
     {
         var chosen = new SortedDictionary<Bytes32, Request>();
         var (number, revealsLeft) = (parent.Number + 1, FrameLimits.RevealsMax);
-        foreach (var (request, hash, bytes, _, _) in _order.OrderByDescending(static waiting => waiting.Worth))
+        var market = _bySlot.Count > 0 && parent.State.Level >= ChainLevel.Market
+            ? new MarketAdmission(parent, Profile) : null;
+        foreach (var (request, hash, bytes, _, _, slot) in _order.OrderByDescending(static one => one.Worth).ToArray())
         {
             if (chosen.Count == FrameLimits.RequestsMax)
                 break;
             if (request.Expires < number || request.Expires - number > FrameLimits.ExpiryFramesMax
                 || bytes > bytesLeft || ChainRules.WasIncluded(parent, request, hash)
-                || (request.Kind == (byte)RequestKind.PcasReveal && revealsLeft-- <= 0))
+                || (request.Kind == (byte)RequestKind.PcasReveal && revealsLeft-- <= 0)
+                || (slot is not null && !Passes(market?.Try(request), hash)))
                 continue;
             bytesLeft -= bytes;
             chosen[hash] = request;
@@ -87,7 +110,27 @@ public sealed class RequestPool(
         return [.. chosen.Values];
     }
 
+    bool Passes(RequestResult? trial, Bytes32 hash)
+    {
+        if (trial is not (null or RequestResult.Applied))
+            Remove(hash);
+        return trial == RequestResult.Applied;
+    }
+
+    /// <summary>Shard updates and proofs of deals outrank any fee. Other market requests count as paying a unit per
+    /// byte, which is the least fee.</summary>
+    UInt128 WorthOf(Request request) => (RequestKind)request.Kind switch
+    {
+        RequestKind.ShardUpdate when chargesFees => UInt128.MaxValue,
+        RequestKind.ProveDeal => UInt128.MaxValue - UInt128.One,
+        _ when !chargesFees => UInt128.Zero,
+        _ when IMarketRequest.IsKind(request.Kind) => (UInt128)(Request.BytesMin + request.Body.Length),
+        _ => request.Fee,
+    };
+
     static Bytes32 PayerOf(Request request) => request.Fee == 0 ? request.PublicKey : request.FeeCoin;
 
-    sealed record Waiting(Request Request, Bytes32 Hash, int SizeBytes, UInt128 Worth, long Arrival);
+    sealed record Waiting(Request Request, Bytes32 Hash, int SizeBytes, UInt128 Worth, long Arrival, MarketSlot? Slot);
+
+    sealed record MarketSlot(RequestKind Kind, Bytes32 Signer, Bytes32 Subject);
 }

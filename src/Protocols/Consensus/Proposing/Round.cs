@@ -78,7 +78,7 @@ public sealed class Round(ChainRules rules, Bytes32 self, int peersMin)
     /// <summary>Null while the chain is recovering.</summary>
     public FrameNode? Head { get; private set; }
 
-    public RequestPool Requests { get; } = new(chargesFees: rules.Profile.ChargesFees);
+    public RequestPool Requests { get; } = new(chargesFees: rules.Profile.ChargesFees) { Profile = rules.Profile };
 
     public SyncState Sync { get; private set; } = new(false, 0, "asking peers");
 

@@ -2,6 +2,7 @@ using QuilActors.Protocols.Commitments;
 using QuilActors.Protocols.Comms.Identities;
 using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Ledger;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 
@@ -136,9 +137,12 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
             : FrameReject.BadRequest;
 
     /// <summary>Whether a valid request is worth pooling and relaying. On a network with fees it must be able to pay,
-    /// and only members may send free requests. This is pool policy, not a validity rule.</summary>
+    /// and only members may send free requests. A market request must succeed at the head. This is pool policy, not a
+    /// validity rule.</summary>
     public bool IsPaidFor(Request request, FrameNode head)
     {
+        if (IMarketRequest.IsKind(request.Kind))
+            return MarketAdmission.Refusal(request, head, Profile) is null;
         if (!Profile.ChargesFees)
             return true;
         var (state, signer) = (head.State, ChainHashes.AddressOf(request.PublicKey));
@@ -151,14 +155,21 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
             };
     }
 
+    /// <summary>Why <see cref="IsPaidFor"/> is false.</summary>
+    internal string ExplainUnpaid(Request request, FrameNode head)
+        => IMarketRequest.IsKind(request.Kind) && MarketAdmission.Refusal(request, head, Profile) is { } result
+            ? MarketAdmission.Explain(result) : "the signer cannot pay the fee, or has nothing to claim";
+
     /// <summary>Whether a branch that ends in <paramref name="parent"/> has included a request.</summary>
     public static bool WasIncluded(FrameNode parent, Request request, Bytes32 hash)
         => parent.State.Seen.Contains((request.Expires, hash))
-            || parent.Pending.Any(frame => frame.Requests.Any(included => included.RequestHash() == hash));
+            || parent.Pending.Any(frame => frame.Requests.Any(
+                included => included.PublicKey == request.PublicKey && included.RequestHash() == hash));
 
     bool HasBodyOfItsKind(Request request, FrameNode parent) => request.Kind == (byte)RequestKind.ShardUpdate
         ? request.Fee == 0 && request.BodyAs<ShardUpdate>() is not null
         : request.Kind == (byte)RequestKind.Reshard ? request.Fee == 0 && request.BodyAs<Reshard>() is not null
+        : IMarketRequest.IsKind(request.Kind) ? MarketRules.IsWellFormed(request, parent.State.Level, _signatures)
         : IPcasRequest.Of(request) is not null
             || (CoinRules.Read(request) is { } asked && (asked is not Claim claim || Proves(claim.Proof, parent)));
 
@@ -185,6 +196,8 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
     FrameReject CheckRequests(IReadOnlyList<Request> requests, FrameNode parent)
     {
         if (requests.Count(static request => request.Kind == (byte)RequestKind.PcasReveal) > FrameLimits.RevealsMax)
+            return FrameReject.TooLarge;
+        if (requests.Count(static one => one.Kind == (byte)RequestKind.ProveDeal) > MarketTerms.ProofsPerFrameMax)
             return FrameReject.TooLarge;
         Bytes32? last = null;
         foreach (var request in requests)
@@ -258,6 +271,7 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
         {
             Mesh = mesh.Medians,
             Shards = parent.State.Shards.Count,
+            DealBytes = parent.State.Market.Totals.PaidBytes,
             Credits = ProofTurns.AreInForce(parent.State) ? ProofTurns.Credits(parent, accepted, missed) : null,
         };
         var reward = rewards.Reward(paid);

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using QuilActors.Protocols.Comms;
 using QuilActors.Protocols.Comms.Identities;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
@@ -60,6 +61,8 @@ sealed class Execution
             run.Execute(frame, run.Use(ordering));
             run._pending = run._pending.Dequeue();
         }
+        run.State = run.State.With(DealTurns.Take(
+            run.State.Market, genesis.Profile.Market, run.State.ExecutedUpTo, run.State.Final, parent.Selector));
         run.State = run.State.Resharding?.Settle(run.State, genesis.App, run._number) ?? run.State;
         run.State = members.ApplyDueChanges(run.State, run._number);
         return run;
@@ -78,6 +81,8 @@ sealed class Execution
         var shards = State.Shards;
         var seen = State.Seen;
         var coins = new CoinRules(State, frame.Number, _profile.FeesAt(State));
+        var market = new MarketRules(State, frame.Number, _profile, coins);
+        market.Credit(frame.Reward);
         foreach (var (request, hash) in Ordered(frame.Requests, y))
         {
             var result = RequestResult.Duplicate;
@@ -90,6 +95,8 @@ sealed class Execution
                     result = coins.TryBurnFee(request, hash, out _)
                         ? Execute(asked, frame.Number) : RequestResult.FeeTooLow;
                 }
+                else if (IMarketRequest.IsKind(request.Kind))
+                    result = market.Execute(request);
                 else if (request.Kind == (byte)RequestKind.Reshard)
                     result = Reshard(request);
                 else if (request.Kind != (byte)RequestKind.ShardUpdate)
@@ -109,7 +116,7 @@ sealed class Execution
         var ring = State.Ring.WithProofResults(
             frame.Number, frame.Accepted, frame.Missed, ProofTurns.AreInForce(State));
         State = State.With(frame.Number, shards, ring, Scored(coins.Scores, frame.Reward), seen, coins.Coins)
-            .With(State.Successions.Aged(frame.Number));
+            .With(State.Successions.Aged(frame.Number)).With(market.Market);
     }
 
     RequestResult Reshard(Request request)

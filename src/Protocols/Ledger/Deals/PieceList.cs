@@ -53,7 +53,7 @@ sealed record PieceChanges(IReadOnlyList<PieceEntry> Added, IReadOnlyList<Bytes3
 /// commit to their chunk counts, so a path can prove which piece has the nth chunk.</summary>
 sealed class PieceList : IReadOnlyCollection<PieceEntry>
 {
-    const int LeafPiecesMax = 64;
+    public const int LeafPiecesMax = 64;
 
     static readonly TaggedHash LeafTag = new("qa/hold/leaf"), BranchTag = new("qa/hold/branch");
 
@@ -65,21 +65,14 @@ sealed class PieceList : IReadOnlyCollection<PieceEntry>
         (_pieces, Count) = (pieces, pieces.Length);
         foreach (var piece in pieces)
             (Bytes, Chunks) = (Bytes + piece.Length, Chunks + piece.Chunks);
-        Root = Count == 0 ? default : LeafTag.Of(output => PieceEntry.WriteList(new CanonicalWriter(output), pieces));
+        Root = LeafRoot(pieces);
     }
 
     PieceList(PieceList low, PieceList high)
     {
         _halves = (low, high);
         (Count, Bytes, Chunks) = (low.Count + high.Count, low.Bytes + high.Bytes, low.Chunks + high.Chunks);
-        Root = BranchTag.Of(output =>
-        {
-            var writer = new CanonicalWriter(output);
-            writer.B32(low.Root);
-            writer.I64(low.Chunks);
-            writer.B32(high.Root);
-            writer.I64(high.Chunks);
-        });
+        Root = BranchRoot(low.Root, low.Chunks, high.Root, high.Chunks);
     }
 
     public static PieceList Empty { get; } = new([]);
@@ -92,6 +85,19 @@ sealed class PieceList : IReadOnlyCollection<PieceEntry>
     public long Bytes { get; }
 
     public long Chunks { get; }
+
+    public static Bytes32 LeafRoot(IReadOnlyList<PieceEntry> pieces) => pieces.Count == 0 ? default
+        : LeafTag.Of(output => PieceEntry.WriteList(new CanonicalWriter(output), pieces));
+
+    public static Bytes32 BranchRoot(Bytes32 low, long lowChunks, Bytes32 high, long highChunks)
+        => BranchTag.Of(output =>
+        {
+            var writer = new CanonicalWriter(output);
+            writer.B32(low);
+            writer.I64(lowChunks);
+            writer.B32(high);
+            writer.I64(highChunks);
+        });
 
     public bool Contains(Bytes32 root) => LengthOf(root) is not null;
 
@@ -117,6 +123,20 @@ sealed class PieceList : IReadOnlyCollection<PieceEntry>
         for (; chunk >= _pieces[index].Chunks; index++)
             chunk -= _pieces[index].Chunks;
         return (_pieces[index], (uint)chunk);
+    }
+
+    /// <summary>The proof of what <see cref="Locate"/> returns.</summary>
+    public PiecePath PathTo(long chunk)
+    {
+        var (siblings, node) = (new Stack<PieceSibling>(), this);
+        while (node._halves is var (low, high))
+        {
+            var isHigh = chunk >= low.Chunks;
+            var other = isHigh ? low : high;
+            siblings.Push(new PieceSibling(IsLow: isHigh, other.Root, other.Chunks));
+            (node, chunk) = isHigh ? (high, chunk - low.Chunks) : (low, chunk);
+        }
+        return new PiecePath(node._pieces, [.. siblings]);
     }
 
     public PieceList With(PieceChanges changes)

@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using QuilActors.Crypto.Sodium;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Frames;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 
@@ -24,6 +26,9 @@ sealed class AccountKey
 
     /// <param name="digest">A <see cref="TaggedHash"/> of what is signed.</param>
     public byte[] Sign(Bytes32 digest) => Signatures.Sign(_seed, digest.ToArray());
+
+    /// <summary>Requests to a chain always use Ed25519.</summary>
+    public Request Sign(Request request) => request.Signed(_seed);
 
     public override string ToString() => PublicKey.ToString();
 }

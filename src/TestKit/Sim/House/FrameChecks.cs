@@ -122,8 +122,13 @@ sealed class FrameChecks
         var (now, before) = (frame.State, parent.State);
         // Coins are counted only where they changed.
         var (coins, coinsBefore) = now.Coins.Root == before.Coins.Root ? (0, 0) : (CoinsOf(now), CoinsOf(before));
-        if (coins + burned + ClaimedOf(before) != coinsBefore + ClaimedOf(now))
+        var (entered, left) = MarketChecks.CoinFlow(before.Market, now.Market);
+        if (coins + burned + entered + ClaimedOf(before) != coinsBefore + left + ClaimedOf(now))
             Break(SupplyAddsUp, node, frame, "creates or destroys coins other than by claims and fees");
+        if (MarketChecks.SupplyFault(now) is { } fault)
+            Break(SupplyAddsUp, node, frame, fault);
+        if (MarketChecks.PaysBeforeFinal(before.Market, now))
+            Break(OnlyFinalIsSpent, node, frame, "pays a deal for frames that are not final");
     }
 
     static UInt128 CoinsOf(ChainState state) => Sum(state.Coins.Select(static coin => coin.Amount));

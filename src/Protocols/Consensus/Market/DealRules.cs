@@ -1,0 +1,139 @@
+using System.Numerics;
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Consensus;
+
+/// <summary>The rules for one request that concerns a deal.</summary>
+/// <param name="chain">Gives the members and the final frame.</param>
+/// <param name="market">The market before the request.</param>
+/// <param name="signer">A public key.</param>
+sealed class DealRules(ChainState chain, MarketState market, ulong frame, MarketTerms terms, Bytes32 signer)
+{
+    public MarketOutcome Set(SetDeal set, UInt128 fee)
+    {
+        var (old, escrow) = (Find(set.Account, set.Holder), market.EscrowOf(set.Account));
+        var epoch = market.IsOpen ? set.Epoch : escrow.Epoch;
+        var failure = CheckAccount(set.Account, set.Epoch)
+            ?? (old is null ? CheckOpening(set, escrow) : CheckChange(set, old, epoch > escrow.Epoch));
+        if (failure is { } result)
+            return result;
+        if (fee > escrow.Balance)
+            return RequestResult.EscrowTooLow;
+        var deal = old ?? Open(set);
+        var next = market.With(escrow with { Epoch = epoch, FeesPaid = escrow.FeesPaid + fee })
+            .With(deal with { LimitBytes = set.LimitBytes }, terms);
+        escrow = next.EscrowOf(set.Account);
+        if (set.LimitBytes > deal.LimitBytes && escrow.Balance < escrow.Reserved)
+            return RequestResult.EscrowTooLow;
+        return next;
+    }
+
+    public MarketOutcome Commit(DealManifest manifest)
+    {
+        if (manifest.Holder != signer)
+            return RequestResult.NotAuthorized;
+        if (Find(manifest.Account, signer) is not { } deal)
+            return RequestResult.UnknownDeal;
+        if (HasEnded(deal))
+            return RequestResult.DealEnded;
+        if (manifest.ListRoot == deal.Content.ListRoot)
+            return RequestResult.NoChange;
+        if (deal.Commits >= MarketTerms.CommitsPerPeriodMax)
+            return RequestResult.LimitReached;
+        var content = DealContent.Of(manifest);
+        var kept = Provable(deal, content.Bytes);
+        var next = market.With(
+            deal with { Content = content, Accrued = kept, Commits = (byte)(deal.Commits + 1) }, terms);
+        var holder = next.EscrowOf(signer);
+        if (holder.Bond < MarketTerms.BondFor(holder.BondedBytes, market.Totals.BondPerTiB))
+            return RequestResult.BondTooLow;
+        return next with { Totals = next.Totals.WithForfeit(deal.Accrued.EmissionUnits - kept.EmissionUnits) };
+    }
+
+    public MarketOutcome Prove(ProveDeal proof)
+    {
+        if (Find(proof.Account, signer) is not { } deal)
+            return RequestResult.UnknownDeal;
+        if (deal.OpenChallenge is not { } challenge || challenge.Seed != proof.Seed)
+            return RequestResult.NotChallenged;
+        if (!challenge.IsProvedBy(proof.Samples))
+            return RequestResult.BadProof;
+        // So an escrow holds only the pay of final frames.
+        if (challenge.Frame > chain.Final)
+            return RequestResult.NotFinal;
+        return Pay(deal with { Challenge = challenge with { IsAnswered = true }, IdlePeriods = 0 }, challenge.Pay);
+    }
+
+    public MarketOutcome End(EndDeal end)
+    {
+        if (signer != end.Holder && CheckAccount(end.Account, end.Epoch) is { } failure)
+            return failure;
+        if (Find(end.Account, end.Holder) is not { } deal || deal.OpenedAt != end.OpenedAt)
+            return RequestResult.UnknownDeal;
+        if (deal.End != DealEnd.None)
+            return RequestResult.DealEnded;
+        var reason = signer == end.Holder ? DealEnd.ByHolder : DealEnd.ByAccount;
+        // An open challenge keeps its deadline, or the account could cancel a period's rent.
+        var due = deal.OpenChallenge is null ? Math.Min(deal.Due, frame) : deal.Due;
+        return market.With(deal with { End = reason, LimitBytes = 0, Due = due }, terms);
+    }
+
+    ChainDeal? Find(Bytes32 account, Bytes32 holder)
+        => market.DealOf(account, holder)?.AccruedTo(frame, market.Totals.PoolIndex, terms);
+
+    bool HasEnded(ChainDeal deal) => deal.End != DealEnd.None || deal.IsBonded != market.IsOpen;
+
+    RequestResult? CheckAccount(Bytes32 account, uint epoch)
+    {
+        if (market.IsOpen ? signer != account : !chain.Ring.IsActive(Bytes32.Zero, ChainHashes.AddressOf(signer)))
+            return RequestResult.NotAuthorized;
+        return epoch < market.EscrowOf(account).Epoch ? RequestResult.Superseded : null;
+    }
+
+    RequestResult? CheckOpening(SetDeal set, Escrow escrow)
+    {
+        if (escrow.DealCount >= MarketTerms.DealsPerAccountMax || market.Deals.Count >= MarketTerms.DealsMax)
+            return RequestResult.LimitReached;
+        if (!market.IsOpen)
+            return set.Price > 0 ? RequestResult.WrongPrice : null;
+        if (market.OfferOf(set.Holder) is not { IsLeaving: false } offer)
+            return RequestResult.NoOffer;
+        return set.Price < offer.Price ? RequestResult.WrongPrice : null;
+    }
+
+    RequestResult? CheckChange(SetDeal set, ChainDeal deal, bool raisesEpoch)
+        => HasEnded(deal) ? RequestResult.DealEnded
+            : set.Price != deal.Price ? RequestResult.WrongPrice
+            : set.LimitBytes == deal.LimitBytes && !raisesEpoch ? RequestResult.NoChange
+            : null;
+
+    ChainDeal Open(SetDeal set)
+    {
+        var deal = new ChainDeal(set.Account, set.Holder, set.Price, terms.Deposit(market.Totals.BondPerTiB), frame);
+        return deal with { Due = frame + terms.PeriodFrames, AccruedAt = frame, PoolIndex = market.Totals.PoolIndex };
+    }
+
+    /// <summary>A list that shrinks keeps only that share of the period's pay, since the challenge will not sample
+    /// what was removed.</summary>
+    DealAccrual Provable(ChainDeal deal, ulong bytes) => bytes >= deal.Content.Bytes ? deal.Accrued : new DealAccrual(
+        (UInt128)((BigInteger)deal.Accrued.ByteFrames * terms.Billed(bytes) / terms.Billed(deal.Content.Bytes)),
+        (UInt128)((BigInteger)deal.Accrued.EmissionUnits * bytes / deal.Content.Bytes));
+
+    MarketState Pay(ChainDeal deal, DealAccrual pay)
+    {
+        var (account, holder) = (market.EscrowOf(deal.Account), market.EscrowOf(deal.Holder));
+        var owed = deal.Arrears + terms.Rent(pay.ByteFrames, deal.Price);
+        var rent = UInt128.Min(owed, account.Balance);
+        var since = rent == owed ? 0 : deal.Arrears == 0 ? frame : deal.ArrearsSince;
+        holder = holder with
+        {
+            RentEarned = holder.RentEarned + rent,
+            EmissionEarned = holder.EmissionEarned + pay.EmissionUnits,
+        };
+        var totals = market.Totals with { PoolUnits = checked(market.Totals.PoolUnits - pay.EmissionUnits) };
+        return (market with { Totals = totals }).With(account with { RentPaid = account.RentPaid + rent }).With(holder)
+            .With(deal with { Arrears = owed - rent, ArrearsSince = since }, terms);
+    }
+}

@@ -1,0 +1,138 @@
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger;
+using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Consensus;
+
+/// <summary>Executes the market requests of one frame in order. A request that fails changes nothing and pays no fee,
+/// so nodes pool and include only requests that succeed in a trial run.</summary>
+/// <param name="before">The state before the frame.</param>
+/// <param name="coins">The frame's coins, shared with its other requests.</param>
+sealed class MarketRules(ChainState before, ulong frame, ConsensusProfile profile, CoinRules coins)
+{
+    /// <summary>The market after the requests executed so far.</summary>
+    public MarketState Market { get; private set; } = before.Market;
+
+    /// <summary>Rules for a trial run of requests in a child of <paramref name="head"/>.</summary>
+    public static MarketRules Trial(FrameNode head, ConsensusProfile profile)
+        => new(head.State, head.Number + 1, profile, new CoinRules(head.State, head.Number + 1));
+
+    /// <summary>The checks that a request must pass to be in a frame, apart from its own signature.</summary>
+    public static bool IsWellFormed(Request request, int level, SignatureScheme signatures)
+        => level >= ChainLevel.Market && IMarketRequest.Of(request) is { } body && (body is not CommitManifest commit
+            || commit.Manifest.IsSignedBy(commit.Manifest.Account, commit.AccountSignature, signatures));
+
+    /// <summary>Credits the pool with its share of the frame's reward. This precedes the frame's requests.</summary>
+    public void Credit(FrameReward reward)
+    {
+        if (reward.Provers.FirstOrDefault(static prover => prover.Prover == DealPool.Address) is { } pool)
+            Market = Market with { Totals = Market.Totals.WithEmission(pool.Units) };
+    }
+
+    /// <param name="request">It is signed and well-formed.</param>
+    public RequestResult Execute(Request request)
+    {
+        var signer = request.PublicKey;
+        var deals = new DealRules(before, Market, frame, profile.Market, signer);
+        MarketOutcome outcome = IMarketRequest.Of(request) switch
+        {
+            SetDeal set => deals.Set(set, Market.IsOpen ? FeeOf(request) : UInt128.Zero),
+            CommitManifest commit => deals.Commit(commit.Manifest),
+            ProveDeal proof => deals.Prove(proof),
+            EndDeal end => deals.End(end),
+            FundEscrow fund => Fund(fund, signer, FeeOf(request)),
+            WithdrawEscrow withdraw => Withdraw(withdraw, request),
+            StorageOffer offer when offer.Holder == signer => Offer(offer, FeeOf(request)),
+            MarketVote vote => CountVote(vote.BondPerTiB, ChainHashes.AddressOf(signer)),
+            _ => RequestResult.BadBody,
+        };
+        Market = outcome.Market ?? Market;
+        return outcome.Result;
+    }
+
+    UInt128 FeeOf(Request request) => profile.FeesAt(before).Of(request);
+
+    MarketOutcome Fund(FundEscrow fund, Bytes32 signer, UInt128 fee)
+    {
+        var result = coins.FindSpendable(fund.Coin, ChainHashes.AddressOf(signer), out var coin);
+        if (result != RequestResult.Applied)
+            return result;
+        if (coin!.Amount <= fee)
+            return RequestResult.FeeTooLow;
+        coins.Spend([coin]);
+        var escrow = Market.EscrowAt(fund.To);
+        return Market.With(escrow with { Funded = escrow.Funded + coin.Amount, FeesPaid = escrow.FeesPaid + fee });
+    }
+
+    MarketOutcome Withdraw(WithdrawEscrow withdraw, Request request)
+    {
+        var (escrow, fee) = (Market.EscrowOf(request.PublicKey), FeeOf(request));
+        if (withdraw.Withdrawn != escrow.Withdrawn)
+            return RequestResult.NoChange;
+        if (withdraw.Amount > escrow.Available)
+            return RequestResult.EscrowTooLow;
+        if (withdraw.Amount <= fee)
+            return RequestResult.FeeTooLow;
+        var units = withdraw.Amount - fee;
+        coins.Make(request.RequestHash(), 0, units, escrow.Owner);
+        return Market.With(escrow with { Withdrawn = escrow.Withdrawn + units, FeesPaid = escrow.FeesPaid + fee });
+    }
+
+    MarketOutcome Offer(StorageOffer offer, UInt128 fee)
+    {
+        var (old, escrow) = (Market.OfferOf(offer.Holder), Market.EscrowOf(offer.Holder));
+        if (CheckOffer(offer, old, escrow) is var result && result != RequestResult.Applied)
+            return result;
+        // Giving notice is free, so that a holder without a balance can get its bond back.
+        if (offer.IsLeaving && old is { IsLeaving: false })
+            (escrow, fee) = (escrow with { BondUnlocksAt = frame + profile.Market.TermFrames }, UInt128.Zero);
+        var funds = escrow.Available + escrow.Bond;
+        if (offer.Bond > funds || fee > funds - offer.Bond)
+            return RequestResult.EscrowTooLow;
+        var offers = offer.Bond == 0 ? Market.Offers.Without(offer.Key) : Market.Offers.With(offer.Key, offer);
+        escrow = escrow with { Bond = offer.Bond, FeesPaid = escrow.FeesPaid + fee };
+        return Market.With(escrow) with { Offers = offers };
+    }
+
+    RequestResult CheckOffer(StorageOffer offer, StorageOffer? old, Escrow escrow)
+    {
+        if (!Market.IsOpen)
+            return RequestResult.MarketClosed;
+        if (offer == old || (old is null && offer.IsLeaving))
+            return RequestResult.NoChange;
+        // Accounts draw offers by bond, so the same coins must not back one offer after another.
+        if (offer.Bond < escrow.Bond
+            && (old is { IsLeaving: false } || escrow.BondedBytes > 0 || frame < escrow.BondUnlocksAt))
+            return RequestResult.BondLocked;
+        return (offer.IsLeaving && offer.Bond == 0)
+            || offer.Bond >= profile.Market.OfferBond(offer.SizeBytes, Market.Totals.BondPerTiB)
+            ? RequestResult.Applied : RequestResult.BondTooLow;
+    }
+
+    MarketOutcome CountVote(ulong bond, Bytes32 member)
+    {
+        if (!before.Ring.IsActive(Bytes32.Zero, member))
+            return RequestResult.NotAuthorized;
+        if (Market.IsOpen)
+            return RequestResult.NoChange;
+        var totals = Market.Totals;
+        List<(Bytes32 Member, ulong BondPerTiB)> votes = [(member, bond),
+            .. totals.Votes.Where(vote => vote.Member != member && before.Ring.IsActive(Bytes32.Zero, vote.Member))];
+        votes.Sort();
+        if (votes.Count(vote => vote.BondPerTiB == bond) >= Voter.QuorumSize(before.Ring.Active(Bytes32.Zero).Count))
+            return Market with { Totals = totals with { BondPerTiB = bond, Votes = [] } };
+        if (votes.SequenceEqual(totals.Votes))
+            return RequestResult.NoChange;
+        return Market with { Totals = totals with { Votes = votes } };
+    }
+}
+
+/// <summary>The market after a request, or the reason why the request failed.</summary>
+readonly record struct MarketOutcome(RequestResult Result, MarketState? Market)
+{
+    public static implicit operator MarketOutcome(RequestResult failure) => new(failure, null);
+
+    public static implicit operator MarketOutcome(MarketState market) => new(RequestResult.Applied, market);
+}

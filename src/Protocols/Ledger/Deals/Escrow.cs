@@ -1,0 +1,86 @@
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Ledger.Deals;
+
+/// <summary>The money and obligations of one account or holder. The balance is derived from lifetime totals, so the
+/// record itself accounts for every unit.</summary>
+/// <param name="Owner">A consensus address, and its key in the map.</param>
+sealed record Escrow(Bytes32 Owner) : ICanonical<Escrow>
+{
+    public const int BytesExact = Bytes32.Length + (8 * 16) + (2 * 4) + (2 * 8);
+
+    static readonly TaggedHash Tag = new("qa/market/escrow");
+
+    public UInt128 Funded { get; init; }
+
+    public UInt128 RentEarned { get; init; }
+
+    public UInt128 EmissionEarned { get; init; }
+
+    public UInt128 RentPaid { get; init; }
+
+    public UInt128 FeesPaid { get; init; }
+
+    public UInt128 Withdrawn { get; init; }
+
+    /// <summary>The bond of its offer.</summary>
+    public UInt128 Bond { get; init; }
+
+    /// <summary>The sum of <see cref="ChainDeal.Reserve"/> over its deals as an account.</summary>
+    public UInt128 Reserved { get; init; }
+
+    /// <summary>The number of those deals, by which a client knows that it has seen them all.</summary>
+    public int DealCount { get; init; }
+
+    /// <summary>The highest account epoch that it has used.</summary>
+    public uint Epoch { get; init; }
+
+    /// <summary>The sum of <see cref="ChainDeal.BondedBytes"/> over its deals as a holder.</summary>
+    public ulong BondedBytes { get; init; }
+
+    /// <summary>The earliest frame in which a holder that has left and has no bonded bytes can lower its bond.
+    /// </summary>
+    public ulong BondUnlocksAt { get; init; }
+
+    /// <summary>Without the bond.</summary>
+    public UInt128 Balance => Funded + RentEarned + EmissionEarned - RentPaid - FeesPaid - Withdrawn - Bond;
+
+    /// <summary>What can be withdrawn, bonded or reserved for more storage.</summary>
+    public UInt128 Available => Balance - UInt128.Min(Balance, Reserved);
+
+    public Bytes32 ValueHash() => Tag.Of(output => Write(new CanonicalWriter(output)));
+
+    public void Write(CanonicalWriter writer)
+    {
+        writer.B32(Owner);
+        writer.U128(Funded);
+        writer.U128(RentEarned);
+        writer.U128(EmissionEarned);
+        writer.U128(RentPaid);
+        writer.U128(FeesPaid);
+        writer.U128(Withdrawn);
+        writer.U128(Bond);
+        writer.U128(Reserved);
+        writer.U32((uint)DealCount);
+        writer.U32(Epoch);
+        writer.U64(BondedBytes);
+        writer.U64(BondUnlocksAt);
+    }
+
+    public static Escrow Read(ref CanonicalReader reader) => new(reader.B32())
+    {
+        Funded = reader.U128(),
+        RentEarned = reader.U128(),
+        EmissionEarned = reader.U128(),
+        RentPaid = reader.U128(),
+        FeesPaid = reader.U128(),
+        Withdrawn = reader.U128(),
+        Bond = reader.U128(),
+        Reserved = reader.U128(),
+        DealCount = reader.Count(MarketTerms.DealsPerAccountMax, 0),
+        Epoch = reader.U32(),
+        BondedBytes = reader.U64(),
+        BondUnlocksAt = reader.U64(),
+    };
+}

@@ -1,0 +1,103 @@
+using System.Collections.Immutable;
+using QuilActors.Protocols.Commitments;
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Ledger.Deals;
+
+/// <summary>The storage market's part of a chain state. It is immutable, and shared between frames.</summary>
+sealed record MarketState : ICanonical<MarketState>
+{
+    public static MarketState None { get; } = new();
+
+    public MarketTotals Totals { get; init; } = new();
+
+    /// <summary>By <see cref="ChainDeal.Key"/>.</summary>
+    public MerkleMap<ChainDeal> Deals { get; private init; } = new(static deal => deal.ValueHash());
+
+    /// <summary>By <see cref="Escrow.Owner"/>. An escrow is never removed.</summary>
+    public MerkleMap<Escrow> Escrows { get; init; } = new(static escrow => escrow.ValueHash());
+
+    /// <summary>By <see cref="StorageOffer.Key"/>.</summary>
+    public MerkleMap<StorageOffer> Offers { get; init; } = new(static offer => offer.ValueHash());
+
+    /// <summary>The deals in the order of their turns. It is derived from them, and neither hashed nor stored.
+    /// </summary>
+    public ImmutableSortedSet<(ulong Due, Bytes32 Key)> Schedule { get; private init; } = [];
+
+    public bool IsOpen => Totals.IsOpen;
+
+    /// <summary>Whether no market request has ever been applied.</summary>
+    public bool IsEmpty => Escrows.Count == 0 && Totals.Votes.Count == 0 && !IsOpen;
+
+    public MarketSummary Summary => new(Totals, Deals.Root, Escrows.Root, Offers.Root);
+
+    /// <summary>Assembles a stored state.</summary>
+    public static MarketState Of(
+        MarketTotals totals, MerkleMap<ChainDeal> deals, MerkleMap<Escrow> escrows, MerkleMap<StorageOffer> offers)
+    {
+        var schedule = deals.Select(static deal => (deal.Due, deal.Key)).ToImmutableSortedSet();
+        return None with { Totals = totals, Deals = deals, Escrows = escrows, Offers = offers, Schedule = schedule };
+    }
+
+    public ChainDeal? DealOf(Bytes32 account, Bytes32 holder) => Deals.Find(ChainDeal.KeyOf(account, holder));
+
+    public StorageOffer? OfferOf(Bytes32 holder) => Offers.Find(ChainHashes.AddressOf(holder));
+
+    /// <summary>The escrow of an address; an empty one if it has none.</summary>
+    public Escrow EscrowAt(Bytes32 address) => Escrows.Find(address) ?? new Escrow(address);
+
+    public Escrow EscrowOf(Bytes32 publicKey) => EscrowAt(ChainHashes.AddressOf(publicKey));
+
+    public MarketState With(Escrow escrow)
+        => Escrows.Find(escrow.Owner) == escrow ? this : this with { Escrows = Escrows.With(escrow.Owner, escrow) };
+
+    /// <summary>Adds or replaces a deal, and updates the schedule and all sums over deals.</summary>
+    public MarketState With(ChainDeal deal, MarketTerms terms) => Replace(deal, deal, terms);
+
+    public MarketState Without(ChainDeal deal, MarketTerms terms) => Replace(deal, null, terms);
+
+    public void Write(CanonicalWriter writer)
+    {
+        Totals.Write(writer);
+        Canonical.WriteList<ChainDeal>(writer, [.. Deals]);
+        Canonical.WriteList<Escrow>(writer, [.. Escrows]);
+        Canonical.WriteList<StorageOffer>(writer, [.. Offers]);
+    }
+
+    public static MarketState Read(ref CanonicalReader reader) => Of(MarketTotals.Read(ref reader),
+        ReadMap(ref reader, None.Deals, ChainDeal.BytesMin, static deal => deal.Key),
+        ReadMap(ref reader, None.Escrows, Escrow.BytesExact, static escrow => escrow.Owner),
+        ReadMap(ref reader, None.Offers, StorageOffer.BytesMin, static offer => offer.Key));
+
+    static MerkleMap<T> ReadMap<T>(ref CanonicalReader reader, MerkleMap<T> empty, int bytesMin, Func<T, Bytes32> keyOf)
+        where T : class, ICanonical<T>
+        => Canonical.ReadList<T>(ref reader, int.MaxValue, bytesMin)
+            .Aggregate(empty, (map, item) => map.With(keyOf(item), item));
+
+    MarketState Replace(ChainDeal deal, ChainDeal? next, MarketTerms terms)
+    {
+        var key = deal.Key;
+        var old = Deals.Find(key);
+        var (before, after) = (ShareOf(old, terms), ShareOf(next, terms));
+        var schedule = old is null ? Schedule : Schedule.Remove((old.Due, key));
+        var (account, holder) = (EscrowOf(deal.Account), EscrowOf(deal.Holder));
+        account = account with
+        {
+            Reserved = checked(account.Reserved - before.Reserve + after.Reserve),
+            DealCount = account.DealCount - before.Count + after.Count,
+        };
+        holder = holder with { BondedBytes = checked(holder.BondedBytes - before.Bonded + after.Bonded) };
+        if (after.Bonded < before.Bonded)
+            holder = holder with { BondUnlocksAt = deal.AccruedAt + terms.TermFrames };
+        return With(account).With(holder) with
+        {
+            Totals = Totals with { PaidBytes = checked(Totals.PaidBytes - before.Paid + after.Paid) },
+            Deals = next is null ? Deals.Without(key) : Deals.With(key, next),
+            Schedule = next is null ? schedule : schedule.Add((next.Due, key)),
+        };
+    }
+
+    static (int Count, ulong Paid, ulong Bonded, UInt128 Reserve) ShareOf(ChainDeal? deal, MarketTerms terms)
+        => deal is null ? default : (1, deal.PaidBytes, deal.BondedBytes(terms), deal.Reserve(terms));
+}

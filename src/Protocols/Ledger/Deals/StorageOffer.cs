@@ -1,0 +1,59 @@
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Ledger.Deals;
+
+/// <summary>A holder's offer, both as the request that sets it and as the chain's record. A change of the bond comes
+/// from, or returns to, the holder's escrow. A bond of zero removes the offer.</summary>
+/// <param name="Holder">The signer's public key.</param>
+/// <param name="Addresses">Multiaddresses. The chain checks only that they are printable ASCII.</param>
+/// <param name="SizeBytes">Zero announces that the holder leaves.</param>
+/// <param name="Price">The least price of new deals, in units for one TiB and one term.</param>
+sealed record StorageOffer(Bytes32 Holder, IReadOnlyList<string> Addresses, ulong SizeBytes, ulong Price, UInt128 Bond)
+    : IMarketRequest, ICanonical<StorageOffer>
+{
+    public const int AddressesMax = 4, AddressBytesMax = 256, BytesMin = Bytes32.Length + 4 + 8 + 8 + 16;
+
+    public const ulong SizeBytesMax = 1UL << 50;
+
+    static readonly TaggedHash Tag = new("qa/market/offer");
+
+    public RequestKind Kind => RequestKind.Offer;
+
+    public Bytes32 Subject => default;
+
+    public Bytes32 Key => ChainHashes.AddressOf(Holder);
+
+    public bool IsLeaving => SizeBytes == 0;
+
+    public bool Equals(StorageOffer? other) => other is not null && Addresses.SequenceEqual(other.Addresses)
+        && (Holder, SizeBytes, Price, Bond) == (other.Holder, other.SizeBytes, other.Price, other.Bond);
+
+    public override int GetHashCode() => Holder.GetHashCode();
+
+    public Bytes32 ValueHash() => Tag.Of(ToArray());
+
+    public byte[] ToArray() => Canonical.ToArray(this);
+
+    public void Write(CanonicalWriter writer)
+    {
+        writer.B32(Holder);
+        writer.Count(Addresses.Count);
+        foreach (var address in Addresses)
+            writer.Text(address);
+        writer.U64(SizeBytes);
+        writer.U64(Price);
+        writer.U128(Bond);
+    }
+
+    public static StorageOffer Read(ref CanonicalReader reader)
+    {
+        var holder = reader.B32();
+        var addresses = reader.List(AddressesMax, 4, static (ref r) => r.Text(AddressBytesMax));
+        var offer = new StorageOffer(holder, addresses, reader.U64(), reader.U64(), reader.U128());
+        if (offer.SizeBytes > SizeBytesMax || (addresses.Length == 0 && !offer.IsLeaving)
+            || addresses.Any(static text => text.Length == 0 || text.AsSpan().ContainsAnyExceptInRange('!', '~')))
+            reader.Fail();
+        return offer;
+    }
+}
