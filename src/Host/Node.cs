@@ -202,6 +202,7 @@ public sealed class Node : IAsyncDisposable
             return ValueTask.CompletedTask;
         });
         await host.StartAsync(cancel);
+        NodeRelay.Start(settings, transport, _system!, actors);
         if (cluster is not null)
         {
             cluster.Lead(store.Node.Epoch);
@@ -301,14 +302,14 @@ public sealed class Node : IAsyncDisposable
 
     internal static NetSettings Net(P2pSettings p2p) => new()
     {
-        Listen = [new Multiaddr(
+        Listen = !p2p.IsListening ? [] : [new Multiaddr(
             p2p.Listen.AddressFamily == System.Net.Sockets.AddressFamily.InterNetworkV6 ? HostKind.Ip6 : HostKind.Ip4,
             p2p.Listen.Address.ToString(), (ushort)p2p.Listen.Port)],
         Bootstrap = [.. p2p.Bootstrap.Select(text => Multiaddr.TryParse(text, out var address)
             ? address
             : throw new SetupException($"quil.p2p.bootstrap: '{text}' is not a valid multiaddress",
                 "use a form like /ip4/10.0.0.2/tcp/8336/p2p/12D3Koo.."))],
-        Announce = p2p.Announce,
+        Announce = [.. p2p.Announce, .. p2p.Relays.Select(static relay => relay.ToCircuit())],
         PeersMax = p2p.PeersMax,
         Discovery = new DiscoverySettings { Mode = p2p.Discovery, PeersWanted = p2p.PeersWanted },
     };

@@ -317,7 +317,8 @@ sealed class DialScheduler
 
         public bool IsStopped { get; set; }
 
-        /// <summary>Prefers addresses that worked before, then nearer ones, then IPv6.</summary>
-        public (bool, Reach, bool) Rank => (!Backoff.WasReached, Address.Reach, Address.Kind == HostKind.Ip4);
+        /// <summary>Prefers direct addresses, then those that worked before, then nearer ones, then IPv6.</summary>
+        public (bool, bool, Reach, bool) Rank
+            => (Address.Relay is not null, !Backoff.WasReached, Address.Reach, Address.Kind == HostKind.Ip4);
     }
 }

@@ -10,7 +10,7 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Host.Net;
 
-/// <summary>A socket with a read loop and a write loop around the <see cref="Connection"/> core. <see cref="Gate"/>
+/// <summary>A wire with a read loop and a write loop around the <see cref="Connection"/> core. <see cref="Gate"/>
 /// guards all access to the core; nothing blocks while holding it.</summary>
 sealed class TcpConnection : IPeerConnection, IConnectionEvents, IDisposable
 {
@@ -20,7 +20,7 @@ sealed class TcpConnection : IPeerConnection, IConnectionEvents, IDisposable
     static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(1);
 
     readonly TcpTransport _transport;
-    readonly Socket _socket;
+    readonly IWire _wire;
     readonly Connection _core;
     readonly CancellationTokenSource _abort = new();
     readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -35,11 +35,11 @@ sealed class TcpConnection : IPeerConnection, IConnectionEvents, IDisposable
     bool _upgrading = true;
 
     internal TcpConnection(
-        TcpTransport transport, Socket socket, long id, Multiaddr remoteAddress, PeerDirection direction,
+        TcpTransport transport, IWire wire, long id, Multiaddr remoteAddress, PeerDirection direction,
         PeerId? expected, ReadOnlySpan<byte> ephemeral)
     {
         _transport = transport;
-        _socket = socket;
+        _wire = wire;
         Id = id;
         RemoteAddress = remoteAddress;
         Direction = direction;
@@ -107,7 +107,7 @@ sealed class TcpConnection : IPeerConnection, IConnectionEvents, IDisposable
     public void Dispose()
     {
         _core.Dispose();
-        _socket.Dispose();
+        _wire.Dispose();
         _abort.Dispose();
     }
 
@@ -164,18 +164,17 @@ sealed class TcpConnection : IPeerConnection, IConnectionEvents, IDisposable
 
     async Task<string> UpgradeAndLoopAsync(Action onReady)
     {
-        _socket.NoDelay = true;
-        await using var socket = new NetworkStream(_socket, ownsSocket: false);
-        var reader = Reader(socket);
-        Stream stream = socket;
+        await using var wire = _wire.Open();
+        var reader = Reader(wire);
+        Stream stream = wire;
         SslStream? tls = null;
         try
         {
-            if (await AgreeOnSecurityAsync(socket, reader) is { } fault)
+            if (await AgreeOnSecurityAsync(wire, reader) is { } fault)
                 return fault;
             if (IsTls())
             {
-                tls = await UpgradeToTlsAsync(new WireStream(reader.AsStream(leaveOpen: true), socket));
+                tls = await UpgradeToTlsAsync(new WireStream(reader.AsStream(leaveOpen: true), wire));
                 stream = tls;
                 reader = Reader(tls);
             }
@@ -348,7 +347,7 @@ sealed class TcpConnection : IPeerConnection, IConnectionEvents, IDisposable
         }
         finally
         {
-            Shutdown();
+            _wire.Shutdown();
         }
     }
 
@@ -406,18 +405,6 @@ sealed class TcpConnection : IPeerConnection, IConnectionEvents, IDisposable
         if (expired)
             _abort.Cancel();
         Wake();
-    }
-
-    void Shutdown()
-    {
-        try
-        {
-            _socket.Shutdown(SocketShutdown.Both);
-        }
-        catch (Exception e) when (e is SocketException or ObjectDisposedException)
-        {
-            // The peer closed first; the read loop ends anyway.
-        }
     }
 
     static string Cause(Exception e) => (e as SocketException ?? e.InnerException as SocketException) is { } socket

@@ -63,6 +63,11 @@ public sealed class TcpTransport : ITransport
 
     internal Instant Wall => new(Time.GetUtcNow().UtcTicks);
 
+    internal CancellationToken Stopping => _stopping.Token;
+
+    /// <summary>The local address of this node's relay server, if it has one.</summary>
+    internal Multiaddr? OwnRelay { get; set; }
+
     public void Start(ITransportEvents events)
     {
         Invariant.Require(_events is null, "a transport is started once");
@@ -72,6 +77,12 @@ public sealed class TcpTransport : ITransport
     public Multiaddr Listen(Multiaddr address)
     {
         Invariant.Require(_events is not null, "a transport is started before it listens");
+        return ListenFor(address, _events!);
+    }
+
+    /// <summary>Binds a listener whose connections go to these callbacks.</summary>
+    internal Multiaddr ListenFor(Multiaddr address, ITransportEvents events)
+    {
         if (!IPAddress.TryParse(address.Host, out var ip))
             throw new ListenFailedException(address, false, "use an IP address, not a host name");
         var socket = new Socket(ip.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
@@ -90,7 +101,7 @@ public sealed class TcpTransport : ITransport
         }
         lock (_gate)
             _listeners.Add(socket);
-        Track(AcceptAsync(socket));
+        Track(AcceptAsync(socket, events));
         var bound = (IPEndPoint)socket.LocalEndPoint!;
         return Multiaddr.Tcp(bound.Address, (ushort)bound.Port);
     }
@@ -125,10 +136,32 @@ public sealed class TcpTransport : ITransport
     public void Dial(Multiaddr address, long attempt)
     {
         Invariant.Require(_events is not null, "a transport is started before it dials");
+        StartDial(address, attempt, _events!);
+    }
+
+    /// <summary>Dials for these callbacks. Returns the attempt, which is negative, unlike the node's own.</summary>
+    internal long DialFor(Multiaddr address, ITransportEvents events)
+    {
+        var attempt = -Interlocked.Increment(ref _lastId);
+        StartDial(address, attempt, events);
+        return attempt;
+    }
+
+    /// <summary>Takes an inbound circuit, whose handshake must prove the source that the relay named.</summary>
+    internal bool TryAcceptCircuit(IWire circuit, Multiaddr remote, IPAddress relay, PeerId source)
+    {
+        if (_events is not { } events)
+            return false;
+        Accept(NewConnection(circuit, remote, PeerDirection.Inbound, source), relay, events);
+        return true;
+    }
+
+    void StartDial(Multiaddr address, long attempt, ITransportEvents events)
+    {
         var stop = new CancellationTokenSource();
         lock (_gate)
             _dials.Add(attempt, stop);
-        Track(DialAsync(address, attempt, stop));
+        Track(DialAsync(address, attempt, stop, events));
     }
 
     public void StopDial(long attempt)
@@ -156,7 +189,7 @@ public sealed class TcpTransport : ITransport
         Identity.Dispose();
     }
 
-    async Task AcceptAsync(Socket listener)
+    async Task AcceptAsync(Socket listener, ITransportEvents events)
     {
         while (!_stopping.IsCancellationRequested)
         {
@@ -184,44 +217,55 @@ public sealed class TcpTransport : ITransport
             if (!IsInRate(ip))
             {
                 socket.Dispose();
-                _events!.OnInboundFailed(AddressOf(remote), "too many connections from its address");
+                events.OnInboundFailed(AddressOf(remote), "too many connections from its address");
                 continue;
             }
-            var connection = NewConnection(socket, remote, PeerDirection.Inbound, expected: null);
-            if (TryAdmit(connection, ip))
-            {
-                Track(RunAsync(connection, attempt: null));
-                continue;
-            }
-            connection.Dispose();
-            _events!.OnInboundFailed(connection.RemoteAddress, "too many handshakes");
+            Accept(NewConnection(new SocketWire(socket), AddressOf(remote), PeerDirection.Inbound, null), ip, events);
         }
     }
 
-    async Task DialAsync(Multiaddr address, long attempt, CancellationTokenSource stop)
+    void Accept(TcpConnection connection, IPAddress from, ITransportEvents events)
+    {
+        if (TryAdmit(connection, from))
+        {
+            Track(RunAsync(connection, attempt: null, events));
+            return;
+        }
+        connection.Dispose();
+        events.OnInboundFailed(connection.RemoteAddress, "too many handshakes");
+    }
+
+    async Task DialAsync(Multiaddr address, long attempt, CancellationTokenSource stop, ITransportEvents events)
     {
         using var owned = stop;
-        Socket socket;
-        IPEndPoint remote;
+        IWire wire;
+        Multiaddr remote;
         try
         {
             using var deadline = new CancellationTokenSource(Settings.ConnectDeadline, Time);
             using var any = CancellationTokenSource.CreateLinkedTokenSource(
                 deadline.Token, _stopping.Token, stop.Token);
-            socket = await HappyEyeballs.ConnectAsync(
-                await EndPointsAsync(address, any.Token), Settings.HeadStart, Time, any.Token);
-            remote = (IPEndPoint)socket.RemoteEndPoint!;
+            (wire, remote) = await (address.Relay is null
+                ? ConnectAsync(address, any.Token)
+                : RelayDialer.OpenCircuitAsync(this, address, any.Token));
         }
         catch (Exception e) when (e is IOException or SocketException or OperationCanceledException
             or ArgumentException)
         {
             Settle(attempt);
-            _events!.OnDialFailed(attempt, e is OperationCanceledException ? "no connection in time" : e.Message);
+            events.OnDialFailed(attempt, e is OperationCanceledException ? "no connection in time" : e.Message);
             return;
         }
-        var connection = NewConnection(socket, remote, PeerDirection.Outbound, address.Peer);
+        var connection = NewConnection(wire, remote, PeerDirection.Outbound, address.Peer);
         await using var stopping = stop.Token.Register(() => connection.Close("another address was faster"));
-        await RunAsync(connection, attempt);
+        await RunAsync(connection, attempt, events);
+    }
+
+    async Task<(IWire Wire, Multiaddr Remote)> ConnectAsync(Multiaddr address, CancellationToken cancel)
+    {
+        var socket = await HappyEyeballs.ConnectAsync(
+            await EndPointsAsync(address, cancel), Settings.HeadStart, Time, cancel);
+        return (new SocketWire(socket), AddressOf((IPEndPoint)socket.RemoteEndPoint!));
     }
 
     static async Task<IReadOnlyList<IPEndPoint>> EndPointsAsync(Multiaddr address, CancellationToken cancel)
@@ -240,14 +284,14 @@ public sealed class TcpTransport : ITransport
             : throw new SocketException((int)SocketError.HostNotFound);
     }
 
-    TcpConnection NewConnection(Socket socket, IPEndPoint remote, PeerDirection direction, PeerId? expected)
-        => new(this, socket, Interlocked.Increment(ref _lastId), AddressOf(remote), direction, expected,
+    TcpConnection NewConnection(IWire wire, Multiaddr remote, PeerDirection direction, PeerId? expected)
+        => new(this, wire, Interlocked.Increment(ref _lastId), remote, direction, expected,
             RandomNumberGenerator.GetBytes(X25519.KeyBytes));
 
     static Multiaddr AddressOf(IPEndPoint remote)
         => Multiaddr.Tcp(IpReach.Plain(remote.Address), (ushort)remote.Port);
 
-    async Task RunAsync(TcpConnection connection, long? attempt)
+    async Task RunAsync(TcpConnection connection, long? attempt, ITransportEvents events)
     {
         using var owned = connection;
         var ready = false;
@@ -259,7 +303,7 @@ public sealed class TcpTransport : ITransport
         {
             ready = true;
             Settle(attempt, connection);
-            _events!.OnConnection(connection, attempt);
+            events.OnConnection(connection, attempt);
         });
         lock (_gate)
             _connections.Remove(connection);
@@ -267,9 +311,9 @@ public sealed class TcpTransport : ITransport
             return;
         Settle(attempt, connection);
         if (attempt is { } number)
-            _events!.OnDialFailed(number, reason);
+            events.OnDialFailed(number, reason);
         else
-            _events!.OnInboundFailed(connection.RemoteAddress, reason);
+            events.OnInboundFailed(connection.RemoteAddress, reason);
     }
 
     /// <summary>A dial or an inbound handshake has succeeded or failed.</summary>
@@ -306,7 +350,7 @@ public sealed class TcpTransport : ITransport
     }
 
     /// <summary>Registers a task, so that Dispose awaits it and rethrows its exception.</summary>
-    void Track(Task task)
+    internal void Track(Task task)
     {
         lock (_gate)
             _running.Add(task);

@@ -43,7 +43,8 @@ static class AnnounceReader
                 + "node.example:8336";
             return false;
         }
-        error = address.Peer is not null ? $"'{text}' must end after the port: remove the /p2p/ id"
+        error = address.Relay is not null ? $"'{text}' leads through a relay: name the relay in quil.p2p.relays"
+            : address.Peer is not null ? $"'{text}' must end after the port: remove the /p2p/ id"
             : address.Port == 0 ? $"'{text}' needs a port"
             : address.Reach == Reach.Nowhere ? $"'{text}' is not an address that others can dial"
             : "";

@@ -101,6 +101,15 @@ public sealed record P2pSettings(
 {
     /// <summary>Advertised addresses. If empty, the listening addresses and those observed by peers.</summary>
     public IReadOnlyList<Multiaddr> Announce { get; init; } = [];
+
+    /// <summary>False if the node takes no direct inbound connections; <see cref="Listen"/> is then unused.</summary>
+    internal bool IsListening { get; init; } = true;
+
+    /// <summary>The relays at which the node keeps reservations, each with its peer id.</summary>
+    internal IReadOnlyList<Multiaddr> Relays { get; init; } = [];
+
+    /// <summary>Null unless the node relays for others.</summary>
+    internal RelaySettings? Relay { get; init; }
 }
 
 /// <summary>Settings of the verifiable delay function (VDF).</summary>

@@ -107,12 +107,18 @@ public static class SettingsLoader
 
     static P2pSettings ReadP2p(HoconReader c, SettingsProblems problems)
     {
-        var settings = new P2pSettings(EndPoint(c, "listen", problems), c.TextList("bootstrap"),
+        var listen = RelayReader.IsOff(c, "listen") ? null : EndPoint(c, "listen", problems);
+        var settings = new P2pSettings(listen ?? new IPEndPoint(IPAddress.Loopback, 0), c.TextList("bootstrap"),
             c.Int("peers-max", atLeast: 1, atMost: 10_000), c.OneOf<DiscoveryMode>("discovery"),
             c.Int("peers-wanted", atLeast: 1, atMost: 1_000), Security(c, problems))
         {
             Announce = AnnounceReader.Read(c, problems),
+            IsListening = listen is not null,
+            Relays = RelayReader.ReadRelays(c, problems),
+            Relay = RelayReader.ReadServer(c.Child("relay"), problems),
         };
+        if (listen is { Port: > 0 } && listen.Port == settings.Relay?.Listen.Port)
+            problems.Add($"{c.FullPath}.relay.listen", $"needs a port of its own, but peers use {listen.Port} too");
         foreach (var text in settings.Bootstrap)
         {
             if (!Multiaddr.TryParse(text, out _, out var fault))

@@ -18,17 +18,20 @@ public enum HostKind
 }
 
 /// <summary>An address this node can dial: /ip4|ip6|dns|dns4|dns6/HOST/tcp/PORT, with /p2p/ID when the peer is known.
-/// Other transports are not supported, and fail to decode.</summary>
+/// For a peer behind a relay, /p2p/RELAY/p2p-circuit follows the port. Other transports fail to decode.</summary>
 public sealed record Multiaddr(HostKind Kind, string Host, ushort Port, PeerId? Peer = null)
 {
     /// <summary>Longest binary form that is read.</summary>
     public const int BytesMax = 512;
-    const int TcpCode = 0x06, P2pCode = 421, HostBytesMax = 253;
+    const int TcpCode = 0x06, P2pCode = 421, CircuitCode = 290, HostBytesMax = 253;
 
     static readonly string[] PrivateDomains = [".local", ".internal", ".lan", ".home.arpa"];
 
     public static Multiaddr Tcp(IPAddress address, ushort port, PeerId? peer = null)
         => new(address.GetAddressBytes().Length == 4 ? HostKind.Ip4 : HostKind.Ip6, address.ToString(), port, peer);
+
+    /// <summary>The relay through which the peer is reached. Host and port are then the relay's.</summary>
+    internal PeerId? Relay { get; init; }
 
     /// <summary>True when the host is in 127.0.0.0/8 or ::1; a name is never known to be.</summary>
     public bool IsLoopback => IPAddress.TryParse(Host, out var ip) && IPAddress.IsLoopback(ip);
@@ -46,6 +49,9 @@ public sealed record Multiaddr(HostKind Kind, string Host, ushort Port, PeerId? 
     public bool IsFor(Reach partner) => Port > 0 && Reach > Reach.Nowhere && Reach >= partner;
 
     public Multiaddr WithPeer(PeerId? peer) => this with { Peer = peer };
+
+    /// <summary>Turns a relay's address into that of a peer behind it, without that peer's id.</summary>
+    internal Multiaddr ToCircuit() => this with { Relay = Peer, Peer = null };
 
     public static bool TryParse(string text, [NotNullWhen(true)] out Multiaddr? address)
         => TryParse(text, out address, out _);
@@ -67,12 +73,12 @@ public sealed record Multiaddr(HostKind Kind, string Host, ushort Port, PeerId? 
             error = At(text, kindName.Length + 2, $"'{host}' is not a host of kind {kindName}");
         else if (!ushort.TryParse(portText, NumberStyles.None, CultureInfo.InvariantCulture, out var port))
             error = At(text, kindName.Length + host.Length + 7, $"'{portText}' is not a port");
-        else if (!TryReadPeer(rest, out var peer))
+        else if (!TryReadPeers(rest, out var relay, out var peer))
             error = At(text, text.Length - string.Join('/', rest).Length, "expected p2p/ID with a peer id");
         else
         {
             error = null;
-            address = new Multiaddr(kind, normal, port, peer);
+            address = new Multiaddr(kind, normal, port, peer) { Relay = relay };
         }
         return error is null;
     }
@@ -86,15 +92,19 @@ public sealed record Multiaddr(HostKind Kind, string Host, ushort Port, PeerId? 
         var rest = bytes[1..];
         if (!TryTakeHost(kind, ref rest, out var host) || rest is not [TcpCode, var high, var low, .. var tail])
             return false;
-        PeerId? peer = null;
-        if (!tail.IsEmpty)
+        if (!TryTakePeer(ref tail, out var peer))
+            return false;
+        PeerId? relay = null;
+        if (tail is [0xa2, 0x02, ..])
         {
-            if (tail is not [0xa5, 0x03, .. var sized] || !TryTakeSized(ref sized, out var hash) || !sized.IsEmpty
-                || !PeerId.TryFromBytes(hash, out var id))
+            relay = peer;
+            tail = tail[2..];
+            if (!TryTakePeer(ref tail, out peer))
                 return false;
-            peer = id;
         }
-        address = new Multiaddr(kind, host, (ushort)(high << 8 | low), peer);
+        if (!tail.IsEmpty)
+            return false;
+        address = new Multiaddr(kind, host, (ushort)(high << 8 | low), peer) { Relay = relay };
         return true;
     }
 
@@ -109,6 +119,12 @@ public sealed record Multiaddr(HostKind Kind, string Host, ushort Port, PeerId? 
         output.Write<byte>([TcpCode]);
         BinaryPrimitives.WriteUInt16BigEndian(output.GetSpan(2), Port);
         output.Advance(2);
+        if (Relay is { } relay)
+        {
+            Uvarint.Write(output, P2pCode);
+            output.Write<byte>(Uvarint.Prefix(relay.Bytes.Span));
+            Uvarint.Write(output, CircuitCode);
+        }
         if (Peer is { } peer)
         {
             Uvarint.Write(output, P2pCode);
@@ -120,7 +136,9 @@ public sealed record Multiaddr(HostKind Kind, string Host, ushort Port, PeerId? 
     public override string ToString()
     {
         var kind = Kind.ToString().ToLowerInvariant();
-        return Peer is { } peer ? $"/{kind}/{Host}/tcp/{Port}/p2p/{peer}" : $"/{kind}/{Host}/tcp/{Port}";
+        var circuit = Relay is { } relay ? $"/p2p/{relay}/p2p-circuit" : "";
+        var target = Peer is { } peer ? $"/p2p/{peer}" : "";
+        return $"/{kind}/{Host}/tcp/{Port}{circuit}{target}";
     }
 
     static HostKind? ReadKind(string name) => name switch
@@ -146,12 +164,33 @@ public sealed record Multiaddr(HostKind Kind, string Host, ushort Port, PeerId? 
         return host.Length is > 0 and <= HostBytesMax && Uri.CheckHostName(host) == UriHostNameType.Dns ? host : null;
     }
 
+    static bool TryReadPeers(string[] rest, out PeerId? relay, out PeerId? peer)
+    {
+        relay = peer = null;
+        return rest is [_, _, "p2p-circuit", .. var target]
+            ? TryReadPeer(rest[..2], out relay) && TryReadPeer(target, out peer)
+            : TryReadPeer(rest, out peer);
+    }
+
     static bool TryReadPeer(string[] rest, out PeerId? peer)
     {
         peer = null;
         if (rest.Length == 0)
             return true;
         if (rest is not ["p2p", var text] || !PeerId.TryParse(text, out var id))
+            return false;
+        peer = id;
+        return true;
+    }
+
+    /// <summary>Takes /p2p/ID, unless the address ends here.</summary>
+    static bool TryTakePeer(ref ReadOnlySpan<byte> rest, out PeerId? peer)
+    {
+        peer = null;
+        if (rest is not [0xa5, 0x03, ..])
+            return rest.IsEmpty;
+        rest = rest[2..];
+        if (!TryTakeSized(ref rest, out var hash) || !PeerId.TryFromBytes(hash, out var id))
             return false;
         peer = id;
         return true;

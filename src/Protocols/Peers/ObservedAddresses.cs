@@ -17,7 +17,7 @@ public sealed class ObservedAddresses
     /// <returns>Whether <see cref="Believed"/> changed.</returns>
     public bool OnTold(PeerId peer, Multiaddr from, Multiaddr observed)
     {
-        if (observed.Reach <= Reach.Machine || observed.Port == 0)
+        if (observed.Reach <= Reach.Machine || observed.Port == 0 || (observed.Relay ?? from.Relay) is not null)
             return false;
         _told[peer] = (HostOf(from), observed.WithPeer(null));
         var told = _told.Values.GroupBy(entry => entry.Observed, entry => entry.Host)

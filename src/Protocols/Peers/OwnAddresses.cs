@@ -9,16 +9,17 @@ public static class OwnAddresses
     public const int Max = 8;
 
     /// <summary>The configured announce addresses, if any; otherwise the observed and listen addresses, with wildcards
-    /// expanded to all interfaces.</summary>
+    /// expanded to all interfaces. Announced relay addresses do not replace those, and come last.</summary>
     /// <param name="partner">The peer's scope. It gets only addresses that are valid there.</param>
     public static IReadOnlyList<Multiaddr> For(
         Reach partner, IReadOnlyList<Multiaddr> announced, IEnumerable<Multiaddr> listening,
         IReadOnlyList<IPAddress> interfaces, IEnumerable<Multiaddr> observed)
     {
-        var all = announced.Count > 0
-            ? announced
+        var all = announced.Any(static address => address.Relay is null)
+            ? announced.Where(static address => address.Relay is null)
             : observed.Concat(listening.SelectMany(address => OfInterfaces(address, interfaces)));
-        return [.. all.Where(address => address.IsFor(partner)).Distinct().Take(Max)];
+        var relayed = announced.Where(address => address.Relay is not null && address.IsFor(partner)).ToList();
+        return [.. all.Where(address => address.IsFor(partner)).Distinct().Take(Max - relayed.Count), .. relayed];
     }
 
     /// <summary>Whether a listener accepts connections from other machines.</summary>
