@@ -25,6 +25,17 @@ public sealed class DialSchedulerTests
     }
 
     [Fact]
+    public void A_direct_address_gets_a_head_start_over_a_nearer_relay()
+    {
+        var direct = new Multiaddr(HostKind.Dns, "node.example", 1, Peer);
+        var relayed = new Multiaddr(HostKind.Ip4, "10.0.0.1", 1, Peer) { Relay = Peer };
+        var book = new DialScheduler();
+        book.AddOnce(new DialOnce([relayed, direct], PeerSource.Configured), _asker, Start);
+        Assert.Equal(direct, Assert.Single(book.TakeDue(Start)).Address);
+        Assert.Equal(relayed, Assert.Single(book.TakeDue(Start + NetLimits.DialHeadStart)).Address);
+    }
+
+    [Fact]
     public void Failures_double_the_wait_from_200_ms_to_30_s()
     {
         var (book, now) = (new DialScheduler(), Start);

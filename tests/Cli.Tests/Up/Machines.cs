@@ -15,12 +15,14 @@ sealed class Machines : IDisposable
 
     static readonly Lazy<string?> Missing = new(FindMissing), MissingFilter = new(FindMissingFilter);
 
+    static int _lastNumber;
+
     readonly string _switch;
     readonly string[] _names;
 
     public Machines(int count)
     {
-        var own = $"{Prefix}-{Environment.ProcessId.ToString(CultureInfo.InvariantCulture)}";
+        var own = $"{Prefix}-{Environment.ProcessId}-{Interlocked.Increment(ref _lastNumber)}";
         _switch = $"{own}-0";
         _names = [.. Enumerable.Range(1, count).Select(i => $"{own}-{i}")];
         Hosts = [.. Enumerable.Range(1, count).Select(i => new IPAddress([10, 213, 0, (byte)i]))];

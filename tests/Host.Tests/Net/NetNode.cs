@@ -40,6 +40,8 @@ sealed class NetNode : IAsyncDisposable
 
     public PeerId Id { get; }
 
+    public TcpTransport Transport => _transport;
+
     public ActorSystem System { get; }
 
     public IActorRef Net { get; }
