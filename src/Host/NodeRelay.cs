@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors;
+using QuilActors.Actors.Admin;
 using QuilActors.Host.Net;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
