@@ -20,6 +20,9 @@ def write(state):
     for resource in state["resources"]:
         if resource["mode"] == "managed":
             name = IDS.get(resource["type"], "{id}").format(**resource["instances"][0]["attributes"])
+            if resource["type"].startswith("aws_sqs_"):
+                # The provider accepts only this form of URL. It still sends its requests to the configured endpoint.
+                name = "https://sqs.us-east-1.amazonaws.com/" + name.split("/", 3)[3]
             print(f'import {{\n  to = {resource["type"]}.{resource["name"]}\n  id = {json.dumps(name)}\n}}')
 
 
