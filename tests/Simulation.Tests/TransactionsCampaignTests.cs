@@ -1,4 +1,3 @@
-using QuilActors.TestKit.Sim;
 using QuilActors.TestKit.Sim.Scenarios;
 
 namespace QuilActors.Simulation.Tests;
