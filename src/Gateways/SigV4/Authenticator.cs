@@ -68,8 +68,8 @@ public static class Authenticator
         if ((CheckRegion(claim, region) ?? found.CheckToken(KeySecret.TokenOf(request, query))) is { } wrong)
             return wrong;
         var key = new SigningKey(found.Secret, claim.Scope);
-        var text = CanonicalRequest.Build(request, claim.SignedHeaders, payload);
-        if (!SigningKey.Same(key.SignRequest(claim.Timestamp, text), claim.Signature))
+        if (!AsSigned(request, claim).Select(sent => CanonicalRequest.Build(sent, claim.SignedHeaders, payload))
+            .Any(text => SigningKey.Same(key.SignRequest(claim.Timestamp, text), claim.Signature)))
             return WrongSignature;
         var chunks = mode is PayloadMode.SignedChunks or PayloadMode.SignedChunksTrailer
             ? new ChunkSignatures(key, claim.Timestamp, claim.Signature)
@@ -158,11 +158,22 @@ public static class Authenticator
         return now > claim.Signed + expires ? new(AuthError.AccessDenied, "the request has expired") : null;
     }
 
+    /// <summary>Proxies remove the header Expect, which the AWS SDK for Go signs when it retries.</summary>
+    static SignedRequest[] AsSigned(SignedRequest request, Claim claim)
+    {
+        return claim.SignedHeaders.Contains("expect") && !request.Headers.ContainsKey("expect")
+            ? [With("100-continue"), With("100-Continue")] : [request];
+
+        SignedRequest With(string value)
+            => request with { Headers = request.Headers.Append(KeyValuePair.Create("expect", value)).ToDictionary() };
+    }
+
     static AuthFailure? CheckSignedHeaders(SignedRequest request, Claim claim)
     {
         if (!claim.SignedHeaders.Contains("host"))
             return new(AuthError.AccessDenied, "the header host must be signed");
-        if (claim.SignedHeaders.FirstOrDefault(name => !request.Headers.ContainsKey(name)) is { } absent)
+        if (claim.SignedHeaders.FirstOrDefault(name => name != "expect" && !request.Headers.ContainsKey(name))
+            is { } absent)
             return new(AuthError.SignatureDoesNotMatch, $"the signed header {absent} is missing");
         var open = request.Headers.Keys.FirstOrDefault(
             name => name.StartsWith("x-amz-", StringComparison.Ordinal) && !claim.SignedHeaders.Contains(name));

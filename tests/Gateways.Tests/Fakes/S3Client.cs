@@ -12,6 +12,9 @@ sealed class S3Client(Uri url) : IDisposable
 
     readonly HttpClient _http = new() { BaseAddress = url };
 
+    /// <summary>A header that is signed but does not arrive, as behind a proxy.</summary>
+    public string? Dropped { get; set; }
+
     public Task<HttpResponseMessage> SendAsync(
         string method, string target, byte[]? body = null, params (string Name, string Value)[] headers)
         => _http.SendAsync(Sign(method, target, body ?? [], headers), HttpCompletionOption.ResponseHeadersRead);
@@ -87,7 +90,7 @@ sealed class S3Client(Uri url) : IDisposable
             + $"\n{string.Join(';', signed.Keys)}\n{signed["x-amz-content-sha256"]}";
         var key = new SigningKey(S3Server.SecretKey, new CredentialScope(timestamp[..8], "us-east-1", "s3"));
         var request = new HttpRequestMessage(new HttpMethod(method), new Uri(url, target));
-        foreach (var (name, value) in signed.Where(header => header.Key != "host"))
+        foreach (var (name, value) in signed.Where(header => header.Key != "host" && header.Key != Dropped))
             request.Headers.TryAddWithoutValidation(name, value);
         request.Headers.TryAddWithoutValidation("authorization",
             $"{SigningKey.Algorithm} Credential={S3Server.AccessKeyId}/{timestamp[..8]}/us-east-1/s3/aws4_request, "

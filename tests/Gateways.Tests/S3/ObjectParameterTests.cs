@@ -23,6 +23,17 @@ public class ObjectParameterTests : DocsBucketTests
     }
 
     [Theory]
+    [InlineData("expect", "100-Continue", "200")]
+    [InlineData("expect", "100-continue", "200")]
+    [InlineData("expect", "other", "403 SignatureDoesNotMatch")]
+    [InlineData("x-amz-meta-a", "100-continue", "403 SignatureDoesNotMatch")]
+    public async Task A_proxy_may_remove_no_signed_header_but_expect(string name, string value, string answer)
+    {
+        Client.Dropped = name;
+        Assert.Equal(answer, await Client.TryAsync("PUT", "/docs/k", [1], (name, value)));
+    }
+
+    [Theory]
     [InlineData("x-amz-acl", "bucket-owner-full-control", "200")]
     [InlineData("x-amz-acl", "bucket-owner-read", "200")]
     [InlineData("x-amz-storage-class", "COLD", "400 InvalidStorageClass")]
