@@ -33,5 +33,5 @@ public sealed record MapProof(IReadOnlyList<(ushort Bit, Bytes32 Other)> Steps)
     }
 
     public static MapProof Read(ref CanonicalReader reader)
-        => new(reader.List(Bits, StepBytes, static (ref r) => ((ushort)r.U32(), r.B32())));
+        => new(reader.List(Bits, StepBytes, static (ref r) => ((ushort)r.Count(Bits - 1, 0), r.B32())));
 }

@@ -76,6 +76,13 @@ public readonly struct Bytes32 : IEquatable<Bytes32>, IComparable<Bytes32>
         return (word >> (63 - (index & 63)) & 1) != 0;
     }
 
+    /// <summary>The number of equal leading bits, from 0 to 256.</summary>
+    internal static int CommonBits(Bytes32 a, Bytes32 b)
+        => a._a != b._a ? BitOperations.LeadingZeroCount(a._a ^ b._a)
+            : a._b != b._b ? 64 + BitOperations.LeadingZeroCount(a._b ^ b._b)
+            : a._c != b._c ? 128 + BitOperations.LeadingZeroCount(a._c ^ b._c)
+            : 192 + BitOperations.LeadingZeroCount(a._d ^ b._d);
+
     public bool Equals(Bytes32 other) => _a == other._a && _b == other._b && _c == other._c && _d == other._d;
 
     public override bool Equals(object? obj) => obj is Bytes32 other && Equals(other);
