@@ -143,7 +143,7 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
     ProveStorage ChallengeOf(FrameNode frame, ShardCommit shard, Bytes32 prover)
     {
         var size = ProofSize.At(frame.State, _profile);
-        return new(frame.Number, frame.Selector, frame.MasterOutputY, shard.Entry, shard.Cut, prover,
+        return new(frame.Number, frame.Selector, FrameBeacon.OfChallenge(frame), shard.Entry, shard.Cut, prover,
             frame.Header.Filter, size.Chunks, size.IndexEntries);
     }
 
@@ -159,6 +159,10 @@ sealed class WorkActor : ReceiveActor, IWithTimers, IInspectable, IHasPools
         var identity = _settings.Identity;
         var proof = WorkRules.Answer(challenge, identity.Address, proved.Body, proved.Index.Span, _profile)
             .Signed(identity.Seed, _settings.Signatures);
+        // An answer names only the frame's number. One for a sibling that was the head must not count as a bad proof.
+        if (_nodes.Values.Count(node => node.Number == proved.Frame) > 1
+            && WorkRules.Check(proof, challenge, _profile, _settings.Signatures) != WorkReject.None)
+            return;
         if (Take(proof) == WorkReject.None)
             _settings.Topics.Tell(new Publish(_topic, Canonical.ToArray(proof)));
     }

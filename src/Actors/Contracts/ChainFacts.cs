@@ -17,7 +17,7 @@ public sealed record HeadChanged(
 /// <param name="Header">Its header.</param>
 /// <param name="Body">Its body.</param>
 /// <param name="Selector">Its selector.</param>
-/// <param name="MasterOutputY">y of the pulse it names: the challenge's randomness.</param>
+/// <param name="MasterOutputY">y of the pulse it names.</param>
 /// <param name="IsChallenge">Whether it challenges: it names a newer pulse than its parent does.</param>
 /// <param name="ExecutedUpTo">Number of the newest ancestor whose requests are in the state this header describes.
 /// </param>
@@ -68,7 +68,7 @@ public sealed record SubmitWork(WorkProof Proof);
 /// <see cref="StorageMissing"/>, within a slot.</summary>
 /// <param name="Frame">The challenging frame.</param>
 /// <param name="Selector">Its selector.</param>
-/// <param name="MasterOutputY">y of the pulse it names.</param>
+/// <param name="MasterOutputY">y of the pulse it names, from chain level 4 followed by its selector.</param>
 /// <param name="Entry">The committed entry that is challenged.</param>
 /// <param name="Cut">The batches it covers.</param>
 /// <param name="Prover">This node's consensus address.</param>

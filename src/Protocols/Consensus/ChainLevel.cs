@@ -18,7 +18,7 @@ static class ChainLevel
     /// <summary>Roles, policies with conditions, shared uploads, and the other extended formats of services.</summary>
     public const int Deployments = 3;
 
-    /// <summary>Deals on the chain, and the open storage market.</summary>
+    /// <summary>Deals on the chain, the open storage market, and the salt of the <see cref="FrameBeacon"/>.</summary>
     public const int Market = 4;
 
     public const int Highest = Market;

@@ -102,8 +102,7 @@ public sealed record ConsensusProfile
         MeshEpochFrames = 16,
         PeersToLeadMin = 1,
         StorageSteps = 64,
-        // Two, not mainnet's four: what was stored is challenged and paid within five frames. The devnet's pulses are
-        // too easy to compute ahead for the order to be hidden either way.
+        // Two, not mainnet's four: what was stored is challenged and paid within five frames.
         OrderDelayPulses = 2,
         EmissionDifficulty = 160_000,
     };

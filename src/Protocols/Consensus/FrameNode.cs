@@ -90,9 +90,10 @@ public enum RequestResult
 public sealed record ExecutedRequest(Bytes32 Hash, ulong Frame, RequestResult Result);
 
 /// <summary>A frame that is on a branch but has not been executed yet.</summary>
+/// <param name="Salt">For the <see cref="FrameBeacon"/> that orders its requests.</param>
 sealed record PendingFrame(
     ulong Number, ulong MasterNumber, IReadOnlyList<Request> Requests, IReadOnlyList<AcceptedProof> Accepted,
-    IReadOnlyList<MissedProof> Missed, FrameReward Reward);
+    IReadOnlyList<MissedProof> Missed, FrameReward Reward, Bytes32 Salt);
 
 /// <summary>A node of the frame tree: a valid frame with its derived state. It is immutable, so actors share it by
 /// reference. Its encoding holds only what descendants need: a decoded node has no <see cref="Committed"/>,
@@ -120,7 +121,7 @@ public sealed class FrameNode : ICanonical<FrameNode>
     public Bytes32 Selector { get; }
 
     /// <summary>The state that the header commits to.</summary>
-    public ChainState State { get; }
+    public ChainState State { get; private set; }
 
     /// <summary>Sum of the fork choice's work over the branch.</summary>
     public UInt128 CumulativeWork { get; }
@@ -165,6 +166,14 @@ public sealed class FrameNode : ICanonical<FrameNode>
     internal ChainState StateForChild(ConsensusProfile profile)
         => Number > 0 && Number % (ulong)profile.CheckpointFrames == 0
             ? State.WithCheckpoints(new Checkpoint(Number, Selector)) : State;
+
+    /// <summary>A copy with another state, for snapshots that store the state in parts.</summary>
+    internal FrameNode With(ChainState state)
+    {
+        var copy = (FrameNode)MemberwiseClone();
+        copy.State = state;
+        return copy;
+    }
 
     /// <summary>What each prover earned on its branch, itself included, by address.</summary>
     public IReadOnlyDictionary<Bytes32, UInt128> Earned()

@@ -55,7 +55,7 @@ static class FrameNodeCodec
         WriteMesh(writer, node.Mesh);
         writer.Count(node.Pending.Count());
         foreach (var frame in node.Pending)
-            WritePending(writer, frame);
+            WritePending(writer, frame, FrameBeacon.IsSalted(node.State));
         writer.U32(node.Headers.Count);
         foreach (var peak in node.Headers.Peaks)
             writer.B32(peak);
@@ -80,7 +80,8 @@ static class FrameNodeCodec
         if ((flags & HasMarket) != 0)
             state = state.With(MarketState.Read(ref reader));
         var mesh = ReadMesh(ref reader);
-        var pending = reader.List(PendingMax, PendingBytesMin, static (ref r) => ReadPending(ref r));
+        var isSalted = FrameBeacon.IsSalted(state);
+        var pending = reader.List(PendingMax, PendingBytesMin, (ref r) => ReadPending(ref r, isSalted));
         var headers = ReadHeaders(ref reader);
         // Frame 0 is never executed.
         var own = pending.LastOrDefault();
@@ -281,7 +282,7 @@ static class FrameNodeCodec
         return new MeshEpoch(number, reports.ToImmutable(), medians.ToImmutable());
     }
 
-    static void WritePending(CanonicalWriter writer, PendingFrame frame)
+    static void WritePending(CanonicalWriter writer, PendingFrame frame, bool isSalted)
     {
         writer.U64(frame.Number);
         writer.U64(frame.MasterNumber);
@@ -303,9 +304,11 @@ static class FrameNodeCodec
             writer.U8((byte)proof.Reason);
         }
         frame.Reward.Write(writer);
+        if (isSalted)
+            writer.B32(frame.Salt);
     }
 
-    static PendingFrame ReadPending(ref CanonicalReader reader)
+    static PendingFrame ReadPending(ref CanonicalReader reader, bool isSalted)
     {
         var (number, masterNumber) = (reader.U64(), reader.U64());
         var requests = Canonical.ReadList<Request>(ref reader, FrameLimits.RequestsMax, Request.BytesMin);
@@ -313,7 +316,8 @@ static class FrameNodeCodec
             => new AcceptedProof(r.B32(), r.B32(), r.U64(), (int)r.U32(), (int)r.U32()));
         var missed = reader.List(
             MembersMax, MissedBytes, static (ref r) => new MissedProof(r.B32(), r.B32(), (WorkMiss)r.U8()));
-        return new PendingFrame(number, masterNumber, requests, accepted, missed, FrameReward.Read(ref reader));
+        return new PendingFrame(number, masterNumber, requests, accepted, missed, FrameReward.Read(ref reader),
+            isSalted ? reader.B32() : Bytes32.Zero);
     }
 
     static ListRootAccumulator ReadHeaders(ref CanonicalReader reader)

@@ -170,11 +170,12 @@ sealed class TestChain
     public static FrameBody Body(IEnumerable<Request>? requests = null, IEnumerable<WorkSummary>? work = null) => new(
         [.. (requests ?? []).OrderBy(request => request.RequestHash())], [.. (work ?? []).Order(WorkOrder.Instance)]);
 
-    public WorkProof Prove(FrameNode challenge, Bytes32 prover, int steps = 64)
+    /// <param name="beacon">The prover's guess; null for the frame's real one.</param>
+    public WorkProof Prove(FrameNode challenge, Bytes32 prover, int steps = 64, ReadOnlyMemory<byte>? beacon = null)
     {
         var shard = challenge.State.Shards[Shard];
-        var walk = new StorageChallenge(StorageChallenge.SeedOf(challenge.MasterOutputY, Genesis.Filter, Shard, prover),
-            shard.Entry.LeafCount, steps);
+        var seed = StorageChallenge.SeedOf(beacon ?? FrameBeacon.OfChallenge(challenge), Genesis.Filter, Shard, prover);
+        var walk = new StorageChallenge(seed, shard.Entry.LeafCount, steps);
         while (walk.NextIndex is { } index)
             walk.Give(Chunk(index));
         var body = walk.ToBody(shard.Entry, indices => new ChunkProof(

@@ -276,7 +276,8 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
         };
         var reward = rewards.Reward(paid);
         var work = ForkChoice.WorkOf(header, parent, accepted.Select(proof => proof.Prover));
-        return new FrameNode(frame, header.Selector(), state, checked(parent.CumulativeWork + work),
+        var selector = header.Selector();
+        return new FrameNode(frame, selector, state, checked(parent.CumulativeWork + work),
             header.MasterNumber != parent.Header.MasterNumber, execution.MasterOutputY)
         {
             Pulses = execution.Pulses,
@@ -287,8 +288,8 @@ public sealed class ChainRules(Genesis genesis, IRewardPolicy rewards, Signature
             Reward = reward,
             Committed = execution.Committed,
             Executed = execution.Executed,
-            Pending = execution.Pending.Enqueue(new PendingFrame(
-                header.Number, header.MasterNumber, frame.Body.Requests, accepted, missed, reward)),
+            Pending = execution.Pending.Enqueue(new PendingFrame(header.Number, header.MasterNumber,
+                frame.Body.Requests, accepted, missed, reward, FrameBeacon.SaltOf(state, selector))),
             Headers = After(parent.Headers, header),
         };
     }

@@ -7,8 +7,8 @@ using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Protocols.Consensus;
 
-/// <summary>Delayed execution of frames. A frame's requests run in ascending H_qa/order(y of master p + D_o ||
-/// requestHash), once that pulse exists, so a leader cannot know the order of the requests that it includes.</summary>
+/// <summary>Delayed execution of frames. A frame's requests run in ascending H_qa/order(beacon || requestHash),
+/// with the <see cref="FrameBeacon"/> of pulse p + D_o, once that pulse exists.</summary>
 sealed class Execution
 {
     readonly List<ShardCommit> _committed = [];
@@ -58,7 +58,7 @@ sealed class Execution
             var ordering = frame.MasterNumber + genesis.Profile.OrderDelayPulses;
             if (ordering > masterNumber)
                 break;
-            run.Execute(frame, run.Use(ordering));
+            run.Execute(frame, FrameBeacon.Of(run.Use(ordering), frame.Salt));
             run._pending = run._pending.Dequeue();
         }
         run.State = run.State.With(DealTurns.Take(
@@ -76,14 +76,14 @@ sealed class Execution
         return y;
     }
 
-    void Execute(PendingFrame frame, ReadOnlyMemory<byte> y)
+    void Execute(PendingFrame frame, ReadOnlyMemory<byte> beacon)
     {
         var shards = State.Shards;
         var seen = State.Seen;
         var coins = new CoinRules(State, frame.Number, _profile.FeesAt(State));
         var market = new MarketRules(State, frame.Number, _profile, coins);
         market.Credit(frame.Reward);
-        foreach (var (request, hash) in Ordered(frame.Requests, y))
+        foreach (var (request, hash) in Ordered(frame.Requests, beacon))
         {
             var result = RequestResult.Duplicate;
             if (!seen.Contains((request.Expires, hash)))
@@ -149,12 +149,12 @@ sealed class Execution
     }
 
     internal static IEnumerable<(Request Request, Bytes32 Hash)> Ordered(
-        IReadOnlyList<Request> requests, ReadOnlyMemory<byte> y)
+        IReadOnlyList<Request> requests, ReadOnlyMemory<byte> beacon)
         => requests.Select(request => (Request: request, Hash: request.RequestHash()))
             .OrderBy(item => ChainHashes.Order.Of(output =>
             {
                 var writer = new CanonicalWriter(output);
-                writer.Raw(y.Span);
+                writer.Raw(beacon.Span);
                 writer.B32(item.Hash);
             }));
 

@@ -45,7 +45,8 @@ public sealed class StorageChallenge
     public static int StepsOf(uint leafCount, int stepsMax) => (int)Math.Min((uint)stepsMax, leafCount);
 
     /// <summary>H_qa/por(y || filter || shardId || prover).</summary>
-    /// <param name="masterOutputY">y of the pulse that the challenging frame names.</param>
+    /// <param name="masterOutputY">y of the pulse that the challenging frame names, from chain level 4 followed by the
+    /// frame's selector.</param>
     public static Bytes32 SeedOf(ReadOnlyMemory<byte> masterOutputY, Bytes32 filter, Bytes32 shardId, Bytes32 prover)
         => ChainHashes.Storage.Of(output =>
         {

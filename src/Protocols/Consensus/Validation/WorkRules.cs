@@ -88,7 +88,7 @@ public static class WorkRules
             return WorkReject.Malformed;
         var (entry, _, baseFrame, _) = challenge.State.Shards[proof.Segments[0]];
         var seed = StorageChallenge.SeedOf(
-            challenge.MasterOutputY, proof.Filter, entry.ShardId, proof.Prover);
+            FrameBeacon.OfChallenge(challenge), proof.Filter, entry.ShardId, proof.Prover);
         var size = ProofSize.At(challenge.State, profile);
         return profile.IndexSteps > 0 && !IndexProof.Opens(index, entry, baseFrame, seed, size.IndexEntries)
             ? WorkReject.BadIndexProof

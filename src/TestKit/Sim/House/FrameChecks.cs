@@ -99,8 +99,9 @@ sealed class FrameChecks
                 Break(OrderIsByPulse, node, frame, $"executes frame {due.Number} before pulse {pulse}");
                 return fees;
             }
+            var beacon = FrameBeacon.Of(y, due.Salt);
             foreach (var request in due.Requests.OrderBy(
-                request => ChainHashes.Order.Of((byte[])[.. y.Span, .. request.RequestHash().ToArray()])))
+                request => ChainHashes.Order.Of((byte[])[.. beacon.Span, .. request.RequestHash().ToArray()])))
             {
                 var (hash, executed) = (request.RequestHash(), frame.Executed.ElementAtOrDefault(at++));
                 if (executed?.Hash != hash)
