@@ -10,6 +10,7 @@ using QuilActors.Actors.Topics;
 using QuilActors.Protocols.BlossomSub;
 using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger.Deals;
 using QuilActors.Protocols.Rollback;
 using QuilActors.Protocols.Vdf;
 using QuilActors.Protocols.Wire;
@@ -319,6 +320,8 @@ sealed class RoundCoordinator : ReceiveActor, IWithTimers, IInspectable, IHasPoo
             var valid = Canonical.TryRead<Request>(candidate.Data.Span, out var request);
             var verdict = !valid ? Verdict.Reject
                 : _round.Head is not { } head || request!.Expires <= head.Number ? Verdict.Ignore
+                // The sender's head may have reached the level already.
+                : IMarketRequest.IsKind(request.Kind) && head.State.Level < ChainLevel.Market ? Verdict.Ignore
                 : _rules.CheckRequest(request, head) != FrameReject.None ? Verdict.Reject
                 : _rules.IsPaidFor(request, head) && _round.Requests.Add(request) ? Verdict.Accept : Verdict.Ignore;
             Sender.Tell(new Validated(candidate.Ticket, verdict));

@@ -72,6 +72,33 @@ public sealed class DealRulesTests
         Assert.Equal(paid, Earnings);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_deal_that_gets_its_first_content_late_expires_only_if_it_misses_the_challenge(bool answers)
+    {
+        _market.Apply(_account, TestMarket.Limit(_account, _holder, 4));
+        _market.RunUntil(() => Current.IdlePeriods == TestMarket.Terms.IdlePeriodsMax);
+        _market.Apply(_holder, _market.Commit(_account, _holder, 4));
+        var proof = _market.NextProof(_account, _holder);
+        if (answers)
+            _market.Apply(_holder, proof);
+        _market.RunUntil(() => Current.Challenge!.Seed != proof.Seed);
+        Assert.Equal(answers ? DealEnd.None : DealEnd.Expired, Current.End);
+    }
+
+    [Fact]
+    public void Proofs_that_wait_for_finality_leave_room_for_other_requests()
+    {
+        _market.Store(_account, (_holder, 4));
+        _market.RunUntil(() => Current.Challenge is not null);
+        var early = _market.Sign(_holder, _market.Answer(Current));
+        var admission = new MarketAdmission(_market.Head, _market.Chain.Rules.Profile);
+        for (var i = 0; i < 300; i++)
+            Assert.Null(admission.Try(early));
+        Assert.Equal(RequestResult.Applied, admission.Try(_market.Sign(_holder, new WithdrawEscrow(1, 0))));
+    }
+
     [Fact]
     public void A_missed_period_is_not_paid_later()
     {

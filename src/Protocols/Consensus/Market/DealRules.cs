@@ -46,7 +46,7 @@ sealed class DealRules(ChainState chain, MarketState market, ulong frame, Market
         var kept = Provable(deal, content.Bytes);
         var next = market.With(
             deal with { Content = content, Accrued = kept, Commits = (byte)(deal.Commits + 1) }, terms);
-        var holder = next.EscrowOf(signer);
+        var holder = next.EscrowOf(deal.Holder);
         if (holder.Bond < MarketTerms.BondFor(holder.BondedBytes, market.Totals.BondPerTiB))
             return RequestResult.BondTooLow;
         return next with { Totals = next.Totals.WithForfeit(deal.Accrued.EmissionUnits - kept.EmissionUnits) };

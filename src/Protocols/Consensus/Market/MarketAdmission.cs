@@ -58,7 +58,8 @@ sealed class MarketAdmission
     public RequestResult? Try(Request request)
     {
         var isProof = request.Kind == (byte)RequestKind.ProveDeal;
-        if (_trials == TrialsMax || (isProof && _proofs == MarketTerms.ProofsPerFrameMax))
+        // Proofs are tried first, and those that wait for finality must leave trials for other requests.
+        if (isProof ? _trials >= TrialsMax / 2 || _proofs == MarketTerms.ProofsPerFrameMax : _trials == TrialsMax)
             return null;
         _trials++;
         var result = _rules.Execute(request);

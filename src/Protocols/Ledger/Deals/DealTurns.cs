@@ -31,7 +31,7 @@ static class DealTurns
             market = market with { Totals = market.Totals.WithForfeit(missed.Pay.EmissionUnits) };
         if (deal.End != DealEnd.None && deal.Accrued.IsEmpty)
             return market.Without(deal, terms);
-        if (deal.End == DealEnd.None && (deal.IdlePeriods >= terms.IdlePeriodsMax || market.IsOpen != deal.IsBonded))
+        if (deal.End == DealEnd.None && (IsAbandoned(deal, terms) || market.IsOpen != deal.IsBonded))
             deal = deal with { End = DealEnd.Expired, LimitBytes = 0 };
         deal = deal with
         {
@@ -44,4 +44,8 @@ static class DealTurns
         };
         return market.With(deal, terms);
     }
+
+    /// <summary>A deal that was empty until this period still gets one challenge to answer.</summary>
+    static bool IsAbandoned(ChainDeal deal, MarketTerms terms)
+        => deal.IdlePeriods >= terms.IdlePeriodsMax && (deal.OpenChallenge is not null || deal.Accrued.IsEmpty);
 }
