@@ -39,7 +39,9 @@ sealed class AnchorLog : EventSourcedActor, IInspectable, IStateHash
     public AnchorLog(ChainSettings settings, IActorRef chain, IActorRef master, IActorRef scores)
     {
         _settings = settings;
-        Recover<AnchorKept>(kept => _anchor = kept.Start);
+        var records = new StateAssembler();
+        Recover<StatePage>(records.Add);
+        Recover<AnchorKept>(kept => _anchor = records.Complete(kept.Start));
         Command<ReelReady>(ready => _begun = ready.Begun?.Start);
         Command<FrameFinal>(final => _final = Math.Max(_final, final.Node.Number));
         Command<FollowHead>(head =>
@@ -52,7 +54,7 @@ sealed class AnchorLog : EventSourcedActor, IInspectable, IStateHash
         {
             if (read.Start is { Root.Number: var number } start && number <= _final
                 && number > (_anchor?.Root.Number ?? 0))
-                Persist(new AnchorKept(start), OnKept);
+                Keep(start);
         });
         Command<ReadAnchor>(_ => Sender.Tell(new AnchorRead(_anchor)));
     }
@@ -74,10 +76,16 @@ sealed class AnchorLog : EventSourcedActor, IInspectable, IStateHash
     bool IsDue(ulong head) => head % (ulong)_settings.SnapshotFrames == 0
         && head >= _final + ((ulong)_settings.ReelFrames / 2);
 
-    void OnKept(AnchorKept kept)
+    void Keep(ChainStart start)
     {
-        _anchor = kept.Start;
-        DeleteMessages(LastSequenceNr - 1);
+        var events = StateLog.EventsOf(start, _settings, static rest => new AnchorKept(rest));
+        PersistAll(events, stored =>
+        {
+            if (stored is not AnchorKept)
+                return;
+            _anchor = start;
+            DeleteMessages(LastSequenceNr - events.Length);
+        });
     }
 }
 

@@ -32,6 +32,8 @@ sealed class ChainCodecs : IExtension
             persistence.Register(new CanonicalCodec<BranchPart>("qa.branch.part/2"));
             persistence.Register(new LegacyEventCodec<BranchPart>("qa.branch.part/1", BranchPart.ReadFirst));
             persistence.Register(new ChainSnapshotCodec());
+            persistence.Register(new IncrementalSnapshotCodec());
+            persistence.Register(StateLog.Codec);
             persistence.Register(new CanonicalCodec<Vote>("qa.vote.cast/1"));
             persistence.Register(new CanonicalCodec<FinalityCertificate>("qa.checkpoint.justified/1"));
             persistence.Register(new CanonicalCodec<Evidence>("qa.breach.seen/1"));

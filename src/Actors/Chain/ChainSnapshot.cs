@@ -47,21 +47,29 @@ sealed class ChainSnapshotCodec : IEventCodec
 
     public bool Handles(object payload) => payload is ChainSnapshot;
 
-    public byte[] Encode(object payload)
-    {
-        var content = Canonical.ToArray((ChainSnapshot)payload);
-        return [.. SHA256.HashData(content), .. content];
-    }
+    public byte[] Encode(object payload) => WithChecksum((ChainSnapshot)payload);
 
     /// <exception cref="InvalidDataException">It is damaged, or its state is not that of the frame.</exception>
     public object Decode(ReadOnlySpan<byte> bytes)
     {
-        if (bytes.Length < SHA256.HashSizeInBytes
-            || !SHA256.HashData(bytes[SHA256.HashSizeInBytes..]).AsSpan().SequenceEqual(bytes[..SHA256.HashSizeInBytes])
-            || !Canonical.TryRead<ChainSnapshot>(bytes[SHA256.HashSizeInBytes..], out var snapshot))
-            throw new InvalidDataException("the snapshot of the chain is damaged");
+        var snapshot = ReadChecked<ChainSnapshot>(bytes);
         var reject = snapshot.Root.CheckRoots();
         return reject == FrameReject.None ? snapshot : throw new InvalidDataException(
             $"the snapshot of the chain is not the state of frame {snapshot.Root.Number}: {reject}");
+    }
+
+    public static byte[] WithChecksum<T>(T snapshot) where T : class, ICanonical<T>
+    {
+        var content = Canonical.ToArray(snapshot);
+        return [.. SHA256.HashData(content), .. content];
+    }
+
+    public static T ReadChecked<T>(ReadOnlySpan<byte> bytes) where T : class, ICanonical<T>
+    {
+        if (bytes.Length < SHA256.HashSizeInBytes
+            || !SHA256.HashData(bytes[SHA256.HashSizeInBytes..]).AsSpan().SequenceEqual(bytes[..SHA256.HashSizeInBytes])
+            || !Canonical.TryRead<T>(bytes[SHA256.HashSizeInBytes..], out var snapshot))
+            throw new InvalidDataException("the snapshot of the chain is damaged");
+        return snapshot;
     }
 }

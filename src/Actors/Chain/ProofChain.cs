@@ -22,6 +22,7 @@ sealed class ProofChain : CompactingActor, IInspectable, ISnapshotting, IStateHa
     readonly IActorRef _log;
     readonly FrameNode _first;
     readonly OwnFrames _own = new();
+    readonly SnapshotPreparer _snapshots;
     BranchIndex _branch;
     SnapshotPoints _points = new(null);
     BranchKept? _kept;
@@ -35,12 +36,13 @@ sealed class ProofChain : CompactingActor, IInspectable, ISnapshotting, IStateHa
         _reelActor = reel;
         _log = log;
         _first = rules.First(line);
+        _snapshots = new SnapshotPreparer(settings);
         _branch = new BranchIndex(_first, 0, settings.ReelFrames);
         _recovering = new TimeReel(_first, settings.ReelFrames);
         Recover<SnapshotOffer>(offer =>
         {
             OnOffer(offer);
-            Begin(new SnapshotPoint((ChainSnapshot)offer.Snapshot, offer.Metadata.SequenceNr));
+            Begin(_snapshots.Recover(offer.Snapshot, offer.Metadata.SequenceNr));
         });
         Recover<FrameProposed>(proposed => _own.Add(proposed.Frame, LastSequenceNr));
         Recover<FrameAppended>(appended => ReplayFrame(rules, appended.Pulses.IsEmpty ? line : appended.Pulses,
@@ -51,7 +53,9 @@ sealed class ProofChain : CompactingActor, IInspectable, ISnapshotting, IStateHa
                 ReplayFrame(rules, appended.Pulses, OwnOn(parent), appended.Row, appended.IsHead);
         });
         Recover<HeadChangeStored>(changed => Follow(changed));
-        Recover<ChainBegun>(Apply);
+        var records = new StateAssembler();
+        Recover<StatePage>(records.Add);
+        Recover<ChainBegun>(begun => Apply(begun with { Start = records.Complete(begun.Start) }));
         Recover<RecoveryCompleted>(_ => HandOver());
         Command<StoreProposal>(Propose);
         Command<AppendFrame>(Append);
@@ -67,7 +71,13 @@ sealed class ProofChain : CompactingActor, IInspectable, ISnapshotting, IStateHa
         Command<BranchRead>(OnRead);
         Command<ReadRoot>(_ => Sender.Tell(new RootRead(_points.Newest?.Snapshot.Root)));
         Command<InstallChainStart>(InstallSnapshot);
-        Command<BranchCleared>(_ => Persist(_begun!, OnSnapshotInstalled));
+        Command<BranchCleared>(_ => StoreInstalled(_begun!));
+        Command<IncrementalSnapshot>(stored =>
+        {
+            _snapshots.OnStored(stored);
+            Compact();
+        });
+        Command<Terminated>(_ => _snapshots.OnLogStopped());
     }
 
     public override string PersistenceId => IdOf(_settings);
@@ -85,8 +95,13 @@ sealed class ProofChain : CompactingActor, IInspectable, ISnapshotting, IStateHa
         ["proposals"] = $"{_own.Count}",
     };
 
-    public object TakeSnapshot() => _points.Newest?.Snapshot ?? throw new NotSupportedException(
-        $"the chain has no snapshot yet: a snapshot must be at least {_settings.ReelFrames} frames behind the head");
+    public object TakeSnapshot()
+    {
+        var newest = _points.Newest ?? throw new NotSupportedException("the chain has no snapshot yet: "
+            + $"a snapshot must be at least {_settings.ReelFrames} frames behind the head");
+        return _snapshots.FormOf(newest.Snapshot)
+            ?? throw new NotSupportedException("the chain's newest state is not stored yet; try again later");
+    }
 
     public void WriteState(IBufferWriter<byte> to)
     {
@@ -95,6 +110,9 @@ sealed class ProofChain : CompactingActor, IInspectable, ISnapshotting, IStateHa
         foreach (var frame in _own.All)
             writer.B32(frame.Header.Selector());
     }
+
+    /// <summary>A failed <see cref="StateLog"/> only delays the next snapshot.</summary>
+    protected override SupervisorStrategy SupervisorStrategy() => Akka.Actor.SupervisorStrategy.StoppingStrategy;
 
     /// <summary>Starts from a local snapshot. Later events either concern descendants of its frame or are
     /// obsolete.</summary>
@@ -129,6 +147,16 @@ sealed class ProofChain : CompactingActor, IInspectable, ISnapshotting, IStateHa
             ChainLog.InstallingSnapshot(Context, begin.Start.Root.Number, _branch.Head);
         _begun = new ChainBegun(begin.Start, begin.Fork ?? ulong.MaxValue);
         _log.Tell(ClearBranch.Instance);
+    }
+
+    void StoreInstalled(ChainBegun begun)
+    {
+        var events = StateLog.EventsOf(begun.Start, _settings, start => begun with { Start = start });
+        PersistAll(events, stored =>
+        {
+            if (stored is ChainBegun)
+                OnSnapshotInstalled(begun);
+        });
     }
 
     /// <summary>Has all of the chain's actors restart from the journal, and ignores commands until then.</summary>
@@ -220,7 +248,10 @@ sealed class ProofChain : CompactingActor, IInspectable, ISnapshotting, IStateHa
         if (_branch.First < point.Snapshot.Root.Number)
             _log.Tell(new StoreBranch(_branch.Part(_settings.SnapshotFrames)));
         else if (NewestSnapshot < point.SequenceNr)
-            SaveSnapshot(point.Snapshot);
+        {
+            if (_snapshots.Prepare(point, Context) is { } snapshot)
+                SaveSnapshot(snapshot);
+        }
         else
         {
             Context.Parent.Tell(new ForgetMasters(point.Snapshot.Root.Header.MasterNumber));
@@ -240,6 +271,7 @@ sealed class ProofChain : CompactingActor, IInspectable, ISnapshotting, IStateHa
     protected override void OnSaved(SaveSnapshotSuccess saved)
     {
         base.OnSaved(saved);
+        _snapshots.KeepFrom(OlderSnapshot);
         Compact();
     }
 

@@ -30,6 +30,8 @@ sealed class SnapshotSyncActor : ReceiveActor, IWithTimers, IInspectable
         Receive<SeekStart>(seek => Seek(seek.Members));
         Receive<AskAll>(_ =>
         {
+            if (_fetch?.HasAdvanced() == true)
+                return;
             _fetch = null;
             foreach (var member in _others)
                 Ask(member, 0);
@@ -63,6 +65,7 @@ sealed class SnapshotSyncActor : ReceiveActor, IWithTimers, IInspectable
             .Select(member => PeerId.FromEd25519(member.Member.PublicKey.ToArray()))];
         _poll = new StartPoll(_others);
         _parts.Clear();
+        _fetch = null;
         if (members is null)
             Timers.Cancel(nameof(AskAll));
         else
@@ -108,7 +111,17 @@ sealed class SnapshotSyncActor : ReceiveActor, IWithTimers, IInspectable
     /// <summary>A download in progress from one of the members that agree.</summary>
     sealed record Fetch(PeerId From, Bytes32 Digest)
     {
+        long _checkedBytes;
+
         public MemoryStream Bytes { get; } = new();
+
+        /// <summary>Whether a full part has arrived since the last call. A large state takes many periods.</summary>
+        public bool HasAdvanced()
+        {
+            var added = Bytes.Length - _checkedBytes;
+            _checkedBytes = Bytes.Length;
+            return added >= FrameLimits.SyncBytesMax;
+        }
     }
 
     sealed record AskAll

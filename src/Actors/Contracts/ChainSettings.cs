@@ -42,6 +42,9 @@ public sealed record ChainSettings
     /// journal.</summary>
     internal int SnapshotFrames { get; init; } = ConsensusLimits.SnapshotFrames;
 
+    /// <summary>Records in one page of a stored state.</summary>
+    internal int PageRecords { get; init; } = StatePage.RecordsMax;
+
     /// <summary>Events between two snapshots of the ledger or the scores. Events replay quickly, while a snapshot with
     /// its history is slow to write.</summary>
     internal int SnapshotEvents => 8 * SnapshotFrames;

@@ -15,6 +15,9 @@ public sealed class MerkleMap<T>(Func<T, Bytes32> hashOf) : IReadOnlyCollection<
 
     public Bytes32 Root => _top?.Hash ?? Bytes32.Zero;
 
+    internal IEnumerable<(Bytes32 Key, T Value)> Entries
+        => LeavesFrom(Bytes32.Zero).Select(static leaf => (leaf.Key, leaf.Value));
+
     public T? Find(Bytes32 key)
     {
         var node = _top;

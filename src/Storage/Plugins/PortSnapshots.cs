@@ -55,9 +55,10 @@ sealed class PortSnapshots : ReceiveActor
                 break;
             try
             {
+                var snapshot = _stores.Decode(row.Identifier, row.Manifest, row.Snapshot);
                 return new SelectedSnapshot(
                     new SnapshotMetadata(id, row.SequenceNumber, new DateTime(row.Created, DateTimeKind.Utc)),
-                    _stores.Decode(row.Identifier, row.Manifest, row.Snapshot));
+                    snapshot is IIncrementalSnapshot part ? await part.CompleteAsync(_stores.Journal!) : snapshot);
             }
             catch (Exception e)
             {

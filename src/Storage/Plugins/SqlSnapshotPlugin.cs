@@ -12,12 +12,13 @@ namespace QuilActors.Storage.Plugins;
 sealed class SqlSnapshotPlugin : SqlSnapshotStore
 {
     readonly ILoggingAdapter _log = Context.GetLogger();
+    readonly EventStores _stores = Context.System.Events();
     readonly SnapshotTable _table;
 
     /// <summary>Akka.Persistence looks for a constructor with the plugin's settings.</summary>
     public SqlSnapshotPlugin(Config config)
         : base(config)
-        => _table = new SnapshotTable(Context.System.Events().Database
+        => _table = new SnapshotTable(_stores.Database
             ?? throw new ConfigurationException("the system has no database"));
 
     protected override async Task<SelectedSnapshot?> LoadAsync(
@@ -27,10 +28,12 @@ sealed class SqlSnapshotPlugin : SqlSnapshotStore
         {
             try
             {
-                return await base.LoadAsync(
+                var loaded = await base.LoadAsync(
                     persistenceId, new SnapshotSelectionCriteria(upTo, criteria.MaxTimeStamp), cancellationToken);
+                return loaded is { Snapshot: IIncrementalSnapshot part }
+                    ? new SelectedSnapshot(loaded.Metadata, await part.CompleteAsync(_stores.Journal!)) : loaded;
             }
-            catch (Exception e) when (JournalDatabase.CauseOf(e) is null)
+            catch (Exception e) when (e is not JournalFaultException && JournalDatabase.CauseOf(e) is null)
             {
                 if ((await _table.List(persistenceId)).LastOrDefault(one => one.SequenceNumber <= upTo) is not { } bad)
                     throw;

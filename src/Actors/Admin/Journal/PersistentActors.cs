@@ -40,7 +40,7 @@ public sealed class PersistentActors
         if (Find(persistenceId) is not { Cell: { } cell })
             return null;
         var stores = _system.Events();
-        var journal = new JournalUpTo(stores.Journal!, at);
+        var journal = new JournalUpTo(stores.Journal!, persistenceId, at);
         var system = NodeSystem.Create(_system.Name, new EventStoresSetup(
             journal, stores.Snapshots is { } snapshots ? new SnapshotsUpTo(snapshots, at) : null, stores));
         try
@@ -93,7 +93,7 @@ public sealed class PersistentActors
         }
     }
 
-    sealed class JournalUpTo(IJournal inner, long at) : IJournal
+    sealed class JournalUpTo(IJournal inner, string replayedId, long at) : IJournal
     {
         readonly TaskCompletionSource _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -106,7 +106,11 @@ public sealed class PersistentActors
         public ValueTask<WriteResult[]> Write(IReadOnlyList<StoredWrite> batch)
             => throw new NotSupportedException("a replayed actor writes nothing");
 
-        public async IAsyncEnumerable<JournalRow> Replay(string id, long from, long to, long max)
+        /// <summary>An incremental snapshot reads another stream, to which the limit does not apply.</summary>
+        public IAsyncEnumerable<JournalRow> Replay(string id, long from, long to, long max)
+            => id == replayedId ? ReplayOwn(id, from, to, max) : inner.Replay(id, from, to, max);
+
+        async IAsyncEnumerable<JournalRow> ReplayOwn(string id, long from, long to, long max)
         {
             First = from;
             await foreach (var row in inner.Replay(id, from, Math.Min(to, at), max))

@@ -32,12 +32,20 @@ sealed record MarketState : ICanonical<MarketState>
 
     public MarketSummary Summary => new(Totals, Deals.Root, Escrows.Root, Offers.Root);
 
-    /// <summary>Assembles a stored state.</summary>
+    /// <summary>Assembles a stored state. This is fastest with records in the order of their keys.</summary>
     public static MarketState Of(
-        MarketTotals totals, MerkleMap<ChainDeal> deals, MerkleMap<Escrow> escrows, MerkleMap<StorageOffer> offers)
+        MarketTotals totals, IEnumerable<ChainDeal> deals, IEnumerable<Escrow> escrows,
+        IEnumerable<StorageOffer> offers)
     {
-        var schedule = deals.Select(static deal => (deal.Due, deal.Key)).ToImmutableSortedSet();
-        return None with { Totals = totals, Deals = deals, Escrows = escrows, Offers = offers, Schedule = schedule };
+        var map = None.Deals.WithAll(deals, static deal => deal.Key);
+        return new MarketState
+        {
+            Totals = totals,
+            Deals = map,
+            Escrows = None.Escrows.WithAll(escrows, static escrow => escrow.Owner),
+            Offers = None.Offers.WithAll(offers, static offer => offer.Key),
+            Schedule = map.Entries.Select(static entry => (entry.Value.Due, entry.Key)).ToImmutableSortedSet(),
+        };
     }
 
     public ChainDeal? DealOf(Bytes32 account, Bytes32 holder) => Deals.Find(ChainDeal.KeyOf(account, holder));
@@ -66,14 +74,9 @@ sealed record MarketState : ICanonical<MarketState>
     }
 
     public static MarketState Read(ref CanonicalReader reader) => Of(MarketTotals.Read(ref reader),
-        ReadMap(ref reader, None.Deals, ChainDeal.BytesMin, static deal => deal.Key),
-        ReadMap(ref reader, None.Escrows, Escrow.BytesExact, static escrow => escrow.Owner),
-        ReadMap(ref reader, None.Offers, StorageOffer.BytesMin, static offer => offer.Key));
-
-    static MerkleMap<T> ReadMap<T>(ref CanonicalReader reader, MerkleMap<T> empty, int bytesMin, Func<T, Bytes32> keyOf)
-        where T : class, ICanonical<T>
-        => Canonical.ReadList<T>(ref reader, int.MaxValue, bytesMin)
-            .Aggregate(empty, (map, item) => map.With(keyOf(item), item));
+        Canonical.ReadList<ChainDeal>(ref reader, MarketTerms.DealsMax, ChainDeal.BytesMin),
+        Canonical.ReadList<Escrow>(ref reader, int.MaxValue, Escrow.BytesExact),
+        Canonical.ReadList<StorageOffer>(ref reader, int.MaxValue, StorageOffer.BytesMin));
 
     MarketState Replace(ChainDeal deal, ChainDeal? next, MarketTerms terms)
     {
