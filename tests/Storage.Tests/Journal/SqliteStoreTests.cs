@@ -359,9 +359,9 @@ public sealed class SqliteStoreTests : IDisposable
     public async Task A_newer_schema_is_refused_and_left_alone()
     {
         await Open().DisposeAsync();
-        Query("PRAGMA user_version=5");
+        Query("PRAGMA user_version=6");
         var refused = Assert.Throws<JournalFaultException>(() => Open());
-        Assert.Contains("version 5, but this program supports 4", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("version 6, but this program supports 5", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
