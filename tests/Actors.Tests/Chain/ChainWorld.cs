@@ -91,6 +91,8 @@ sealed class ChainWorld : IDisposable
 
     public int SnapshotFrames { get; init; } = ConsensusLimits.SnapshotFrames;
 
+    public int PageRecords { get; init; } = StatePage.RecordsMax;
+
     public KeepRule Keep { get; init; } = KeepRule.All;
 
     /// <summary>By chance that is the same in every run.</summary>
@@ -291,6 +293,7 @@ sealed class ChainNode
             Prover = _world.Prover,
             ReelFrames = _world.ReelFrames,
             SnapshotFrames = _world.SnapshotFrames,
+            PageRecords = _world.PageRecords,
             Keep = Keep ?? _world.Keep,
             RandomBytes = _world.RandomBytes,
             Rewards = new ScoreUnitReward(_world.Profile.SlotMilliseconds, _world.Profile.EmissionDifficulty),

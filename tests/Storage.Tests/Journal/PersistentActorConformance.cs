@@ -85,6 +85,18 @@ public abstract class PersistentActorConformance : IAsyncLifetime
     }
 
     [StoreFact]
+    public async Task An_incremental_snapshot_is_completed_from_the_journal_or_passed_over()
+    {
+        await Ask(Start("pages"), new long[] { 100 });
+        await Ask(Start(), new long[] { 1, 2, 3 });
+        await Restart();
+        _system.Events().Register(new PageCodec());
+        await _store.Snapshots.Save(new SnapshotRow("sum", 1, 1, [1], 1001, "test.page"));
+        await _store.Snapshots.Save(new SnapshotRow("sum", 2, 1, [2], 1001, "test.page"));
+        Assert.Equal(105L, await Ask(Start(), "sum"));
+    }
+
+    [StoreFact]
     public async Task A_writer_that_comes_back_fails_a_strict_recovery_only()
     {
         JournalRow Row(long number, string writer)
@@ -132,6 +144,30 @@ public abstract class PersistentActorConformance : IAsyncLifetime
     }
 
     static Task<object> Ask(IActorRef actor, object message) => actor.Ask<object>(message, Counter.Patience);
+
+    /// <summary>A snapshot whose sum is in an event of another stream.</summary>
+    sealed record Page(byte Number) : IIncrementalSnapshot
+    {
+        public async Task<object> CompleteAsync(IJournal journal)
+        {
+            await foreach (var row in journal.Replay("pages", Number, Number, 1))
+                return new Counter.Added(row.Message[^1]);
+            throw new InvalidDataException("the page is missing");
+        }
+    }
+
+    sealed class PageCodec : IEventCodec
+    {
+        public int Identifier => 1001;
+
+        public string Manifest => "test.page";
+
+        public bool Handles(object payload) => payload is Page;
+
+        public byte[] Encode(object payload) => [((Page)payload).Number];
+
+        public object Decode(ReadOnlySpan<byte> bytes) => new Page(bytes[0]);
+    }
 
     sealed class Anything : ReceivePersistentActor
     {
