@@ -8,6 +8,8 @@ namespace QuilActors.Actors.Tests.Stripes;
 /// <summary>The production holder core on a disk in memory.</summary>
 sealed class ModelHolder
 {
+    readonly Dictionary<Type, byte[]> _lastAnswers = [];
+
     public ModelHolder(HolderRecord record, HolderOptions options)
     {
         (Record, Options) = (record, options);
@@ -29,6 +31,9 @@ sealed class ModelHolder
     /// <summary>It alters every piece and proof that it sends.</summary>
     public bool Lies { get; set; }
 
+    /// <summary>It answers reads and audits with an earlier answer, and reports no damage.</summary>
+    public bool Replays { get; set; }
+
     public double DelaySeconds { get; set; }
 
     /// <summary>Bytes of requests and responses that carried a piece.</summary>
@@ -49,8 +54,12 @@ sealed class ModelHolder
 
     public byte[] Serve(Bytes32 member, byte[] message, Instant now)
     {
-        var (request, response) = (RequestIn(message), Core.Serve(member, message, now).ToArray());
-        Core.Maintain(now);
+        var request = RequestIn(message);
+        if (Replays && request is HolderRequest.Get or HolderRequest.Audit)
+            return _lastAnswers[request.GetType()];
+        var response = _lastAnswers[request.GetType()] = Core.Serve(member, message, now).ToArray();
+        if (!Replays)
+            Core.Maintain(now);
         Transferred += request is HolderRequest.Get get ? get.Length : request.Body.Length;
         if (Lies && request is HolderRequest.Get or HolderRequest.Audit && response.Length > 8)
             response[8] ^= 1;
