@@ -1,7 +1,6 @@
 using System.Net;
 using Akka.Actor;
 using Akka.Event;
-using Microsoft.Extensions.Logging.Abstractions;
 using QuilActors.Actors;
 using QuilActors.Actors.Stripes;
 using QuilActors.Actors.Systems;
@@ -10,10 +9,10 @@ using QuilActors.Host.Listeners;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
 using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Consensus;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Storage.Blobs;
-using QuilActors.Storage.Events;
 using QuilActors.Storage.Journal;
 using QuilActors.Storage.Pieces;
 
@@ -66,46 +65,60 @@ static class HolderNode
         // A member's lock, so that no node of either kind shares the folder.
         using var locked = JournalLock.Take(Path.Combine(settings.Node.Data, DataFolder.JournalFile));
         using var folder = new PieceFolder(settings.Node.Data, BlobFolder.ReserveBytes, SecretFile.SyncName);
-        var ports = PortsOf(settings.Holder, folder) with
-        {
-            Founders = settings.Holder.Account is null ? GenesisSetup.Read(settings.Node.GenesisFile).MemberKeys : [],
-        };
+        using var accounts = SaleSetup.OpenFolders(settings);
         var net = Node.Net(settings.P2p);
         await using var transport = Node.Transport(settings, identity);
-        var system = NodeSystem.Create("quil", new EventStoresSetup(null, null), null, SystemSettings.Of(settings));
+        var ports = PortsOf(settings.Holder, folder) with
+        {
+            Founders = settings.Holder is { Account: null, MarketFile: null }
+                ? GenesisSetup.Read(settings.Node.GenesisFile).MemberKeys : [],
+            Sale = accounts is null ? null : SaleSetup.Of(settings.Holder, accounts, Addresses),
+        };
+        var system = NodeSystem.CreateWithoutJournal("quil", SystemSettings.OfHolder(settings));
         try
         {
             system.LogTo(new NodeLog(log));
             var holder = HolderSupervisor.Start(system, identity, transport, net, ports);
-            await ServeAdminAsync(settings, system, async () =>
+            var relay = NodeRelay.Start(settings, transport, system);
+            await ServeAdminAsync(settings, system, async question =>
             {
-                var view = await Asking.Ask<HolderProcessView>(holder, new GetHolderView(), ViewTimeout);
-                var addresses = OwnAddresses
-                    .For(Reach.Machine, net.Announce, net.Listen, transport.LocalAddresses(), [])
-                    .OrderBy(static address => (address.IsLoopback, address.Kind == HostKind.Ip6));
-                return view with { Addresses = [.. addresses.Select(one => one.WithPeer(identity.PeerId).ToString())] };
-            }, stop);
+                var view = await Asking.Ask<HolderProcessView>(holder, question, ViewTimeout);
+                string[] addresses = [.. Addresses().Select(one => one.WithPeer(identity.PeerId).ToString())];
+                return view with { Problem = view.Problem ?? relay.Problem, Addresses = addresses };
+            }, () => WalletAsync(holder, identity), stop);
         }
         finally
         {
             await system.Terminate();
         }
+
+        IEnumerable<Multiaddr> Addresses() => OwnAddresses.For(Reach.Machine, net.Announce, net.Listen,
+                net.Listen.Any(OwnAddresses.IsAny) ? transport.LocalAddresses() : [], [])
+            .OrderBy(static address => (address.IsLoopback, address.Relay is null, address.Kind == HostKind.Ip6));
     }
 
     static async Task ServeAdminAsync(
-        NodeSettings settings, ActorSystem system, Func<Task<HolderProcessView>> view, CancellationToken stop)
+        NodeSettings settings, ActorSystem system, Func<GetHolderView, Task<HolderProcessView>> ask,
+        Func<Task<MarketWallet?>> findWallet, CancellationToken stop)
     {
-        var first = await view().WaitAsync(stop);
-        var admin = settings.Admin;
-        await using var port = await AdminPort.StartAsync(admin.Listen, admin.Socket, app => HolderAdmin.Map(
-            app, AdminAccess.Token(admin.TokenFile), !IPAddress.IsLoopback(admin.Listen.Address), view),
-            NullLoggerFactory.Instance, stop);
-        system.Log.Info("holder {0} has {1} pieces; to add it to the account, run at a member: quil storage add {2}",
-            first.Name, first.Pieces, string.Join(" or ", first.Addresses));
-        using var memory = new SpareMemory();
-        await system.WhenTerminated.WaitAsync(stop);
+        var (first, admin) = (await ask(new GetHolderView()).WaitAsync(stop), settings.Admin);
+        var port = new HolderAdminPort(new HolderAdmin(ask, findWallet)
+            .Handler(AdminAccess.Token(admin.TokenFile), !IPAddress.IsLoopback(admin.Listen.Address)));
+        await port.ServeAsync(admin.Listen, admin.Socket, async () =>
+        {
+            system.Log.Info("holder {0} has {1} pieces; {2}", first.Name, first.Pieces,
+                settings.Holder.MarketFile is not null ? "it sells storage on a market, which is experimental"
+                    : "to add it to the account, run at a member: quil storage add "
+                        + string.Join(" or ", first.Addresses));
+            using var memory = new HolderMemory();
+            await system.WhenTerminated.WaitAsync(stop);
+        }, stop);
         throw new InvalidOperationException("the holder's actors stopped; see the log above");
     }
+
+    static async Task<MarketWallet?> WalletAsync(IActorRef holder, NodeIdentity identity)
+        => await Asking.Ask<HolderChain>(holder, new GetHolderChain(), ViewTimeout) is { Client: { } client }
+            ? new MarketWallet(client, identity.PublicKey, request => request.Signed(identity.Seed)) : null;
 
     /// <summary>Long work gets its own thread, because blocked flushes would exhaust a small machine's pool.</summary>
     static void Offload(Action work, bool isLong)

@@ -1,3 +1,5 @@
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 
@@ -18,4 +20,16 @@ sealed record HolderPorts(IHolderDisk Disk)
     /// <summary>Starts blocking work on another thread; the flag marks long work. Null, as in a simulation, runs it in
     /// the actor.</summary>
     public Action<Action, bool>? Offload { get; init; }
+
+    /// <summary>If set, it serves the accounts of a market, and does not use <see cref="Disk"/>.</summary>
+    public HolderSale? Sale { get; init; }
+
+    /// <summary>The genesis, if this node is also a member.</summary>
+    public Genesis? MemberOf { get; init; }
 }
+
+/// <summary>What a holder needs to offer <see cref="HolderPorts.SizeBytes"/> on a market.</summary>
+/// <param name="Price">Units for one TiB and one term.</param>
+/// <param name="Addresses">Those of its offer. They are read at each poll, since they can change.</param>
+sealed record HolderSale(
+    MarketFile Market, MarketChecker Checker, IAccountDisks Disks, ulong Price, Func<IReadOnlyList<string>> Addresses);

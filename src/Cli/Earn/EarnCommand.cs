@@ -7,8 +7,9 @@ namespace QuilActors.Cli.Earn;
 static partial class EarnCommand
 {
     public static Command Build(CliContext context)
-        => Verb.Group("earn", "Earnings: score x unit reward", Now(context), History(context),
-            ExplainCommand.Build(context));
+        => Verb.Group("earn", "Earnings: score x unit reward",
+            HolderEarnings.AddTo(Now(context), context, HolderEarnings.Now), History(context),
+            HolderEarnings.AddTo(ExplainCommand.Build(context), context, HolderEarnings.Explain));
 
     static Command Now(CliContext context)
         => Verb.Ask(context, "now", "Earned so far, and the formula of the newest frame", async (_, admin, print,

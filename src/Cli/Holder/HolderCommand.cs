@@ -8,20 +8,38 @@ static class HolderCommand
     public static Command Build(CliContext context) => Verb.Group(
         "holder", "Store pieces for an account without being able to read them",
         new HolderInitCommand(context).Build(),
-        Show(context, "status", "Show a running holder's account, pieces and space",
-            static (print, view) => print.One(view, HolderProcessJson.Default.HolderProcessView, [.. Lines(view)])),
+        Show(context, "status", "Show a running holder's pieces, space, offer and deals", HolderReport.Print),
+        Leave(context),
         Show(context, "address", "Print a running holder's address, for `quil storage add`", static (print, view)
             => print.Line(view, HolderProcessJson.Default.HolderProcessView,
                 static one => string.Concat(one.Addresses.Take(1)))));
 
+    static Command Leave(CliContext context)
+    {
+        var stay = new Option<bool>("--cancel") { Description = "stay, and make the offer again" };
+        return Call(context, "leave", "Give notice to a market's accounts, and get the bond back afterwards",
+            async (parsed, admin, cancel) =>
+            {
+                var isStaying = parsed.GetValue(stay);
+                await admin.DoAsync(isStaying ? HttpMethod.Delete : HttpMethod.Put, "holder/leaving", null, cancel);
+                context.Say(parsed, isStaying ? "the holder stays on the market; see `quil holder status`"
+                    : "the holder takes no new pieces; keep it running until `quil holder status` says it has left");
+            }, stay);
+    }
+
     static Command Show(CliContext context, string name, string description, Action<Printer, HolderProcessView> show)
+        => Call(context, name, description, async (parsed, admin, cancel) => show(context.Printer(parsed),
+            await admin.GetAsync("holder", HolderProcessJson.Default.HolderProcessView, cancel)));
+
+    static Command Call(
+        CliContext context, string name, string description,
+        Func<ParseResult, AdminClient, CancellationToken, Task> run, params Symbol[] parameters)
         => Verb.Plain(name, description, async (parsed, cancel) =>
         {
             using var admin = Connect(context, parsed);
             try
             {
-                show(context.Printer(parsed),
-                    await admin.GetAsync("holder", HolderProcessJson.Default.HolderProcessView, cancel));
+                await run(parsed, admin, cancel);
                 return ExitCode.Ok;
             }
             catch (CliException e) when (e.Code == "NoNode" || e.ExitCode == ExitCode.NotFound)
@@ -30,7 +48,7 @@ static class HolderCommand
                     "start a holder with `quil run --config FILE` or choose one with --node NAME; at a member, use "
                     + "`quil storage status`");
             }
-        });
+        }, parameters);
 
     /// <summary>The chosen node, or else the first running one in the home that has no member's name.</summary>
     static AdminClient Connect(CliContext context, ParseResult parsed)
@@ -47,19 +65,4 @@ static class HolderCommand
     }
 
     static string SocketIn(string folder) => Path.Combine(folder, "quil.sock");
-
-    static IEnumerable<(string, string)> Lines(HolderProcessView view)
-    {
-        yield return ("holder", $"{view.Name}  {view.Key}");
-        foreach (var address in view.Addresses)
-            yield return ("address", address);
-        yield return ("account", view.Account is { } account ? $"{account}, epoch {view.AccountEpoch}"
-            : "none yet; run `quil storage add ADDRESS` at a member");
-        yield return ("last request", view.LastRequest is { } last ? Units.Time(last) : "none since the start");
-        yield return ("pieces", $"{view.Pieces}, {view.DamagedPieces} of them damaged; revision {view.Revision}");
-        yield return ("space",
-            $"{Units.Bytes(view.UsedBytes)} of {Units.Bytes(view.SizeBytes)} used, {Units.Bytes(view.FreeBytes)} free");
-        if (view.Problem is { } problem)
-            yield return ("problem", problem);
-    }
 }

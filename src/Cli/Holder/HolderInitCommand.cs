@@ -1,8 +1,13 @@
 using System.Net;
+using System.Text;
 using QuilActors.Hocon;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger;
+using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 
 namespace QuilActors.Cli.Holder;
@@ -13,19 +18,27 @@ sealed class HolderInitCommand(CliContext context)
 {
     readonly Option<string?> _genesis = Text("--genesis", "file", "the account's genesis.json; default: the home's");
     readonly Option<string?> _account = Text("--account", "key", "the account's public key, instead of --genesis");
+    readonly Option<string?> _market = Text("--market", "file",
+        "sell storage on the market of this market.json (experimental); needs --size and --price");
+    readonly Option<string?> _price = Text("--price", "quil", "the rent for one TiB and one term (30 days on mainnet)");
     readonly Option<string?> _name = Text("--name", "name", "its folder in the home; default: h1");
     readonly Option<string?> _data = Text("--data", "folder", "where pieces are stored; default: in its folder");
     readonly Option<string?> _listen = Text("--listen", "ip:port",
-        "default for h1: port 8670, on all interfaces if --peer or --announce names another host");
+        "default for h1: port 8670, on all interfaces if --peer, --announce or --market names another host");
     readonly Option<string[]> _peers = Addresses("--peer", "a member to stay connected to; repeatable");
     readonly Option<string[]> _announce = Addresses("--announce", "where members reach it; default: its interfaces");
+    readonly Option<string[]> _relays = new("--relay")
+    {
+        Description = "a relay through which others reach it, so that it needs no open port; repeatable",
+        HelpName = "multiaddr",
+    };
     readonly Option<long?> _size = SizeOption.Create("--size", "the most to store, such as 2TiB; default: no limit");
 
     public Command Build() => Verb.Plain("init", "Create a holder's key and settings", (parsed, _) =>
     {
         Run(parsed);
         return Task.FromResult(ExitCode.Ok);
-    }, _genesis, _account, _size, _peers, _listen, _announce, _name, _data);
+    }, _genesis, _account, _market, _price, _size, _peers, _listen, _announce, _relays, _name, _data);
 
     /// <exception cref="CliException">The size is too small.</exception>
     public static long? SizeOf(ParseResult parsed, Option<long?> option) => parsed.GetValue(option) switch
@@ -37,40 +50,78 @@ sealed class HolderInitCommand(CliContext context)
 
     void Run(ParseResult parsed)
     {
-        var files = FilesOf(parsed);
-        var (config, copy) = (files.Layout.ConfigFile, Path.Combine(files.Layout.Folder, "genesis.json"));
-        var genesis = files.Account is null ? ReadGenesis(parsed) : null;
+        var market = ReadMarket(parsed);
+        var files = FilesOf(parsed, market);
+        var config = files.Layout.ConfigFile;
+        var copy = Path.Combine(files.Layout.Folder, market is null ? "genesis.json" : MarketFile.Name);
+        var network = market is not null ? Encoding.UTF8.GetBytes(market.ToJson())
+            : files.Account is null ? ReadGenesis(parsed) : null;
         if (File.Exists(config) && (File.ReadAllText(config) != files.Text
-            || (genesis is not null && File.Exists(copy) && !File.ReadAllBytes(copy).SequenceEqual(genesis))))
+            || (network is not null && File.Exists(copy) && !File.ReadAllBytes(copy).SequenceEqual(network))))
         {
             throw new CliException(ExitCode.Conflict, "Exists", $"{config} exists with other settings",
                 "edit that file, or create another holder with --name");
         }
         files.Write();
-        if (genesis is not null)
-            SettingsFile.Write(copy, genesis);
-        if (IPAddress.IsLoopback(files.Listen.Address) && parsed.GetValue(_listen) is null)
+        if (network is not null)
+            SettingsFile.Write(copy, network);
+        if (market is not null)
+            ExplainOffer(parsed, files, market);
+        if (files.IsListening && IPAddress.IsLoopback(files.Listen.Address) && parsed.GetValue(_listen) is null)
             context.Say(parsed, $"only this machine can reach {files.Listen}; for others, set p2p.listen in {config}");
         context.Print($"quil run --config {config}");
     }
 
-    HolderFiles FilesOf(ParseResult parsed)
+    MarketFile? ReadMarket(ParseResult parsed)
+    {
+        var price = parsed.GetValue(_price);
+        if (parsed.GetValue(_market) is not { Length: > 0 } path)
+            return price is null ? null : throw Usage("--price needs --market", "a holder's own account pays no rent");
+        if ((parsed.GetValue(_genesis) ?? parsed.GetValue(_account)) is not null || parsed.GetValue(_peers) is [_, ..])
+            throw Usage("--genesis, --account and --peer are for a holder of one account", "omit them with --market");
+        if (price is null || SizeOf(parsed, _size) is null or > HolderStatus.SizeBytesMax)
+            throw Usage("--market needs a --size of at most 1 PiB, and a --price", "such as: --size 2TiB --price 3");
+        return HolderSettings.ParsePrice(price) is not null ? MarketSetup.Read(FullPath(path))
+            : throw Usage($"--price '{price}' is not a price", $"write {HolderSettings.PriceRule}");
+    }
+
+    void ExplainOffer(ParseResult parsed, HolderFiles files, MarketFile market)
+    {
+        var address = CoinAddress.Format(ChainHashes.AddressOf(NodeKeys.PublicKeyOf(files.Layout.KeyFile)));
+        context.Say(parsed, $"once it runs, `quil holder status` shows the bond to send to {address}");
+        context.Say(parsed, $"back up {files.Layout.KeyFile}: it owns the bond and the earnings");
+        var rule = OfferAddresses.Of(market);
+        foreach (var ignored in files.Announce.Concat(files.Relays).Where(one => !rule.Accepts(one)))
+            context.Complain($"warning: this market's accounts do not dial {ignored}; use a public IP address");
+    }
+
+    HolderFiles FilesOf(ParseResult parsed, MarketFile? market)
     {
         var (home, name) = (context.HomeOf(parsed), NameOf(parsed));
         var (peers, announce) = (AddressesOf(parsed, _peers), AddressesOf(parsed, _announce));
         var usual = HolderFiles.Local(home, DevnetLayout.DefaultBasePort).ToList();
         var listen = (usual.Find(one => one.Name == name) ?? usual[0]).Listen;
-        if (peers.Concat(announce).Where(static address => address.Reach > Reach.Machine).ToList() is [_, ..] remote)
+        var known = peers.Concat(announce).Concat(market?.Nodes ?? []);
+        if (known.Where(static address => address.Reach > Reach.Machine).ToList() is [_, ..] remote)
             listen.Address = remote.Exists(static one => one.Kind == HostKind.Ip6) ? IPAddress.IPv6Any : IPAddress.Any;
+        var relays = RelaysOf(parsed);
         var files = new HolderFiles(home, name, ListenOf(parsed) ?? listen)
         {
             Account = AccountOf(parsed),
             SizeBytes = SizeOf(parsed, _size),
+            Price = HolderSettings.ParsePrice(parsed.GetValue(_price)),
             Peers = peers,
+            Relays = relays,
+            IsListening = relays.Length == 0 || announce.Length > 0 || parsed.GetValue(_listen) is not null,
             Announce = [.. announce.Select(static address => address.WithPeer(null))],
         };
         return parsed.GetValue(_data) is { Length: > 0 } data ? files with { Data = FullPath(data) } : files;
     }
+
+    Multiaddr[] RelaysOf(ParseResult parsed) => [.. (parsed.GetValue(_relays) ?? [])
+        .SelectMany(static list => list.Split(','))
+        .Select(static text => RelayReader.TryReadAddress(text, out var relay) ? relay
+            : throw Usage($"--relay '{text}' is not a relay's address", RelayReader.AddressRule))];
 
     string NameOf(ParseResult parsed)
     {

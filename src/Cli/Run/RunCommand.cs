@@ -33,36 +33,40 @@ static class RunCommand
             var parent = parsed.GetValue(ExitWithParent)
                 ? WatchStandardInput(stop, settings.Links) : Task.CompletedTask;
             if (settings.Holder.IsStandalone)
-            {
                 await HolderNode.RunAsync(settings, context.Output, stop.Token);
-                return ExitCode.Ok;
-            }
-            await using var cluster = settings.Cluster is null
-                ? null
-                : await MachineCluster.StartAsync(settings, context.Output);
-            _ = cluster?.Told.ContinueWith(_ => stop.CancelAsync(), TaskScheduler.Default);
-            if (cluster is not null && !settings.Cluster!.Roles.HasFlag(MachineRoles.Network))
-            {
-                await using var server = await StandByServer.StartAsync(settings, cluster, stop.Token);
-                await Task.WhenAny(Task.Delay(Timeout.Infinite, stop.Token));
-            }
-            for (var isAgain = false;
-                await RunAsync(settings, context.Output, isAgain, cluster, stop.Token) is { } end;)
-            {
-                isAgain = true;
-                if (end.IsOutdated)
-                    throw new CliException(ExitCode.Usage, "Outdated", end.Reason, UnsupportedLevelException.Remedy);
-                if (end.IsForked)
-                {
-                    throw new CliException(ExitCode.Integrity, "Forked", $"the node ended: {end.Reason}",
-                        "the members must agree on a branch; `quil journal show finality/..` shows the votes");
-                }
-                if (!end.StandsBy)
-                    throw new CliException(ExitCode.Failed, "NodeEnded", $"the node ended: {end.Reason}",
-                        "see the log above; when restarted, the node recovers from its journal");
-            }
+            else
+                await RunMemberAsync(context, settings, stop);
             return ExitCode.Ok;
         }, [.. sources.All, allowWrite, join, ExitWithParent]);
+    }
+
+    /// <summary>A method of its own, so that a holder does not load the types of a member.</summary>
+    static async Task RunMemberAsync(CliContext context, NodeSettings settings, CancellationTokenSource stop)
+    {
+        await using var cluster = settings.Cluster is null
+            ? null
+            : await MachineCluster.StartAsync(settings, context.Output);
+        _ = cluster?.Told.ContinueWith(_ => stop.CancelAsync(), TaskScheduler.Default);
+        if (cluster is not null && !settings.Cluster!.Roles.HasFlag(MachineRoles.Network))
+        {
+            await using var server = await StandByServer.StartAsync(settings, cluster, stop.Token);
+            await Task.WhenAny(Task.Delay(Timeout.Infinite, stop.Token));
+        }
+        for (var isAgain = false;
+            await RunAsync(settings, context.Output, isAgain, cluster, stop.Token) is { } end;)
+        {
+            isAgain = true;
+            if (end.IsOutdated)
+                throw new CliException(ExitCode.Usage, "Outdated", end.Reason, UnsupportedLevelException.Remedy);
+            if (end.IsForked)
+            {
+                throw new CliException(ExitCode.Integrity, "Forked", $"the node ended: {end.Reason}",
+                    "the members must agree on a branch; `quil journal show finality/..` shows the votes");
+            }
+            if (!end.StandsBy)
+                throw new CliException(ExitCode.Failed, "NodeEnded", $"the node ended: {end.Reason}",
+                    "see the log above; when restarted, the node recovers from its journal");
+        }
     }
 
     /// <summary>Runs the node and returns why it ended; null if it was asked to stop.</summary>

@@ -86,8 +86,10 @@ sealed class CliContext(TextWriter output, TextWriter error, Func<string, string
         var name = parsed.GetValue(Options.Node);
         var home = HomeOf(parsed);
         var own = Path.Combine(home, "quil.sock");
+        var usual = Directory.Exists(Path.Combine(home, "h1")) && !Directory.Exists(Path.Combine(home, "n1"))
+            ? "h1" : "n1";
         return AdminClient.ForSocket(
-            name is null && File.Exists(own) ? own : Path.Combine(home, name ?? "n1", "quil.sock"), timeout);
+            name is null && File.Exists(own) ? own : Path.Combine(home, name ?? usual, "quil.sock"), timeout);
     }
 
     /// <summary>The chosen node, or all of a local network when none is chosen.</summary>

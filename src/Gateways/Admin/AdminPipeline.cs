@@ -27,6 +27,14 @@ sealed class AdminPipeline(
         app.Use(CheckCallerAsync);
     }
 
+    /// <summary>The whole pipeline, for a server that selects its endpoints without the routing middleware.</summary>
+    public RequestDelegate Handler(Func<HttpRequest, Endpoint> route) => http => HandleErrorsAsync(http, _ =>
+    {
+        var endpoint = route(http.Request);
+        http.SetEndpoint(endpoint);
+        return CheckCallerAsync(http, endpoint.RequestDelegate!);
+    });
+
     /// <summary>Maps the palettes, the session routes and a fallback for the rest of <c>/api</c>.</summary>
     /// <param name="app">Receives the routes.</param>
     /// <param name="dashboardUrl">Base URL for dashboard links.</param>

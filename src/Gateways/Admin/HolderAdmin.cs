@@ -1,49 +1,93 @@
-using Microsoft.AspNetCore.Builder;
+using System.Diagnostics.Metrics;
+using Microsoft.AspNetCore.Authorization;
 using Microsoft.Extensions.Logging.Abstractions;
+using QuilActors.Actors.Stripes;
 using QuilActors.Gateways.Http;
+using QuilActors.Gateways.Metrics;
 using QuilActors.Protocols.Stripes;
 
 namespace QuilActors.Gateways.Admin;
 
-/// <summary>The admin port of a standalone holder: the probes, and its state for <c>quil holder status</c>.</summary>
-static class HolderAdmin
+/// <summary>The routes of a standalone holder: probes, metrics, its state and its money.</summary>
+/// <param name="findWallet">Gives null while the holder knows no chain.</param>
+sealed class HolderAdmin(Func<GetHolderView, Task<HolderProcessView>> ask, Func<Task<MarketWallet?>> findWallet)
 {
-    public static void Map(WebApplication app, string token, bool isOpenToOthers, Func<Task<HolderProcessView>> view)
+    public RequestDelegate Handler(string token, bool isOpenToOthers) => new AdminPipeline(
+        token, false, hasCluster: false, isOpenToOthers, TimeProvider.System, NullLogger.Instance).Handler(Route);
+
+    Endpoint Route(HttpRequest request) => $"{request.Method} {request.Path.Value?.TrimEnd('/')}" switch
     {
-        var pipeline = new AdminPipeline(
-            token, false, hasCluster: false, isOpenToOthers, TimeProvider.System, NullLogger<AdminGateway>.Instance);
-        pipeline.UseMiddleware(app);
-        foreach (var (path, answer) in (ReadOnlySpan<(string, RequestDelegate)>)[
-            ("/livez", ProbeEndpoints.LiveAsync), ("/readyz", http => ProbeAsync(http, static _ => null)),
-            ("/healthz", http => ProbeAsync(http, ProblemOf))])
-            app.MapGet(path, answer).AllowAnonymous().WithMetadata(new AllowAnyHost());
-        app.MapGet("/api/v1/holder", async http => await http.Response.WriteAsJsonAsync(
-            await ViewAsync(), HolderProcessJson.Default.HolderProcessView, null, http.RequestAborted));
-        pipeline.Map(app, "", [], static _ => throw new AdminException(404, AdminErrors.NotFound,
-            "this node is a holder, not a member", "use `quil holder status`, or send the request to a member"));
+        "GET /livez" => Anonymous(ProbeEndpoints.LiveAsync),
+        "GET /readyz" => Anonymous(http => ProbeAsync(http, static _ => null)),
+        "GET /healthz" => Anonymous(http => ProbeAsync(http, ProblemOf)),
+        "GET /metrics" => Anonymous(MetricsAsync),
+        "GET /api/v1/holder" => Guarded(http => StatusAsync(http, leave: null)),
+        "PUT /api/v1/holder/leaving" => Guarded(http => StatusAsync(http, leave: true)),
+        "DELETE /api/v1/holder/leaving" => Guarded(http => StatusAsync(http, leave: false)),
+        var line => Guarded(http => TokenAsync(http, line)),
+    };
 
-        async Task ProbeAsync(HttpContext http, Func<HolderProcessView, string?> check)
+    static Endpoint Anonymous(RequestDelegate handle)
+        => new(handle, new EndpointMetadataCollection(new AllowAnonymousAttribute(), new AllowAnyHost()), null);
+
+    static Endpoint Guarded(RequestDelegate handle) => new(handle, null, null);
+
+    async Task StatusAsync(HttpContext http, bool? leave)
+    {
+        var view = await ViewAsync(new GetHolderView(Refreshes: true, leave));
+        if (leave is not null && view.Market is null or { State: OfferStates.Own })
         {
-            var problem = check(await ViewAsync());
-            http.Response.StatusCode = problem is null ? 200 : 503;
-            await http.Response.WriteAsync($"{problem ?? "ok"}\n", http.RequestAborted);
+            throw new AdminException(409, AdminErrors.Conflict, "this holder serves one account, not a market",
+                "run `quil storage drain NAME` at a member");
         }
+        await AdminReply.JsonAsync(http, view, HolderProcessJson.Default.HolderProcessView);
+    }
 
-        async Task<HolderProcessView> ViewAsync()
+    Task TokenAsync(HttpContext http, string line) => new MarketTokenEndpoints(WalletAsync).Commands
+        .FirstOrDefault(command => line == $"{command.Method} /api/v1/{command.Route}")?.Handler(http)
+        ?? throw AdminException.NotFound(
+            "this node is a holder, not a member", "use `quil holder status`, or send the request to a member");
+
+    async Task<MarketWallet> WalletAsync() => await findWallet() ?? throw new AdminException(
+        503, AdminErrors.Unavailable, "this holder has not read its account's chain yet",
+        "run `quil storage check` at a member to make it call; the chain must be at level 4 (`quil upgrade`)");
+
+    async Task MetricsAsync(HttpContext http)
+    {
+        var view = await ViewAsync(new GetHolderView());
+        using var meter = new Meter("QuilActors.Holder");
+        using var text = new MetricsText(one => one == meter);
+        HolderMetrics.Register(meter, () => view);
+        await ProbeEndpoints.MetricsAsync(http, text);
+    }
+
+    async Task ProbeAsync(HttpContext http, Func<HolderProcessView, string?> check)
+    {
+        var problem = check(await ViewAsync(new GetHolderView()));
+        http.Response.StatusCode = problem is null ? 200 : 503;
+        await http.Response.WriteAsync($"{problem ?? "ok"}\n", http.RequestAborted);
+    }
+
+    async Task<HolderProcessView> ViewAsync(GetHolderView question)
+    {
+        try
         {
-            try
-            {
-                return await view();
-            }
-            catch (HolderDiskException)
-            {
-                throw new AdminException(503, AdminErrors.Unavailable, "the holder cannot read its data folder",
-                    "check that its disk is mounted, then restart it");
-            }
+            return await ask(question);
+        }
+        catch (HolderDiskException)
+        {
+            throw new AdminException(503, AdminErrors.Unavailable, "the holder cannot use its data folder",
+                "check that its disk is mounted, then restart it");
         }
     }
 
     // The probes need no token, so they name no paths.
-    static string? ProblemOf(HolderProcessView view) => view.Problem is not null ? "the disk failed or is full"
-        : view.DamagedPieces > 0 ? "pieces are damaged" : null;
+    static string? ProblemOf(HolderProcessView view) => view switch
+    {
+        { Problem: not null } => "the disk failed or is full, or a relay is unreachable",
+        { DamagedPieces: > 0 } => "pieces are damaged",
+        { Market: { Problem: not null, State: not OfferStates.Own } } => "the market is unreachable or refuses it",
+        { Market.State: OfferStates.Unfunded or OfferStates.Unreachable } => "it cannot make its offer",
+        _ => null,
+    };
 }

@@ -31,24 +31,12 @@ sealed class AdminPort : IAsyncDisposable
         IPEndPoint listen, string socket, Action<WebApplication> map, ILoggerFactory logs, CancellationToken cancel)
     {
         using var name = new SocketName(socket);
-        var app = GatewayServer.Build(logs, options =>
-        {
-            options.Limits.MaxRequestLineSize = RequestLineBytesMax;
-            options.Listen(listen);
-            if (socket.Length > 0)
-                options.ListenUnixSocket(name.Short, MarkLocal);
-        });
+        var app = GatewayServer.Build(logs, options => Listen(options, listen, socket, name));
         map(app);
         var server = new AdminPort(app, socket);
         try
         {
-            // A killed node leaves its socket behind. The data folder's lock makes sure that nobody uses it.
-            if (socket.Length > 0)
-                File.Delete(socket);
-            await GatewayServer.StartAsync(
-                app, "admin port", socket.Length > 0 ? $"{listen} and {socket}" : listen.ToString(), cancel);
-            if (socket.Length > 0 && !OperatingSystem.IsWindows())
-                File.SetUnixFileMode(socket, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            await BindAsync(listen, socket, address => GatewayServer.StartAsync(app, "admin port", address, cancel));
             return server;
         }
         catch
@@ -56,6 +44,26 @@ sealed class AdminPort : IAsyncDisposable
             await server.DisposeAsync();
             throw;
         }
+    }
+
+    public static void Listen(KestrelServerOptions options, IPEndPoint listen, string socket, SocketName name)
+    {
+        options.Limits.MaxRequestLineSize = RequestLineBytesMax;
+        options.Listen(listen);
+        if (socket.Length > 0)
+            options.ListenUnixSocket(name.Short, MarkLocal);
+    }
+
+    /// <summary>Starts a server, and restricts its socket to the owner.</summary>
+    /// <param name="start">Gets the addresses for an error message.</param>
+    public static async Task BindAsync(IPEndPoint listen, string socket, Func<string, Task> start)
+    {
+        // A killed node leaves its socket behind. The data folder's lock makes sure that nobody uses it.
+        if (socket.Length > 0)
+            File.Delete(socket);
+        await start(socket.Length > 0 ? $"{listen} and {socket}" : listen.ToString());
+        if (socket.Length > 0 && !OperatingSystem.IsWindows())
+            File.SetUnixFileMode(socket, UnixFileMode.UserRead | UnixFileMode.UserWrite);
     }
 
     /// <summary>Ends open requests within five seconds and removes the socket.</summary>

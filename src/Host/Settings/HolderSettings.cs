@@ -1,4 +1,6 @@
+using System.Globalization;
 using QuilActors.Hocon;
+using QuilActors.Protocols.Ledger;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 
@@ -11,7 +13,20 @@ sealed record HolderSettings(bool IsStandalone, Bytes32? Account, long? SizeByte
     /// <summary>Room for at least one full piece.</summary>
     public const long SizeBytesMin = 2 << 20;
 
+    public const string PriceRule = "QUIL for one TiB and one term, from 0 to 1000000000, such as 2.5";
+
     public static HolderSettings Default { get; } = new(false, null, null, TimeSpan.FromDays(30));
+
+    /// <summary>Null for a holder of one account.</summary>
+    public string? MarketFile { get; init; }
+
+    /// <summary>In units.</summary>
+    public ulong? Price { get; init; }
+
+    /// <summary>Converts QUIL to units, rounding up; null if the text breaks <see cref="PriceRule"/>.</summary>
+    public static ulong? ParsePrice(string? text)
+        => decimal.TryParse(text?.Trim(), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var quil)
+            && quil <= 1_000_000_000 ? (ulong)decimal.Ceiling(quil * Emission.UnitsPerQuil) : null;
 
     public static HolderSettings Read(HoconReader c)
     {
@@ -24,8 +39,27 @@ sealed record HolderSettings(bool IsStandalone, Bytes32? Account, long? SizeByte
             c.Reject("must be the account's public key, 64 hex digits", "account");
         else if (text is not null && !settings.IsStandalone)
             c.Reject("needs standalone = on, because a member holds pieces only for its own account", "account");
+        settings = settings.WithMarket(c);
         c.Done();
         return settings;
+    }
+
+    HolderSettings WithMarket(HoconReader c)
+    {
+        var (file, price) = (c.PathOrNull("market-file"), c.TextOrNull("price"));
+        if (file is null)
+        {
+            if (price is not null)
+                c.Reject("needs a market-file, because a holder's own account pays no rent", "price");
+            return this;
+        }
+        if (!IsStandalone || Account is not null)
+            c.Reject("needs standalone = on and account = null", "market-file");
+        if (SizeBytes is null or > HolderStatus.SizeBytesMax)
+            c.Reject("must be at most 1 PiB and not null on a market, because it determines the bond", "size");
+        if (ParsePrice(price) is null)
+            c.Reject($"must be {PriceRule}", "price");
+        return this with { MarketFile = file, Price = ParsePrice(price) };
     }
 }
 

@@ -2,6 +2,8 @@ using System.Globalization;
 using System.Net;
 using System.Text;
 using System.Text.Json;
+using QuilActors.Protocols.Ledger;
+using QuilActors.Protocols.Market;
 using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Wire;
 using QuilActors.Storage.Pieces;
@@ -31,26 +33,43 @@ sealed record HolderFiles(string Home, string Name, IPEndPoint Listen)
 
     public long? SizeBytes { get; init; }
 
+    /// <summary>In units. If set, the holder sells on the market whose file is in its folder.</summary>
+    public ulong? Price { get; init; }
+
     public string Data { get; init; } = "./data";
 
     public IReadOnlyList<Multiaddr> Peers { get; init; } = [];
 
     public IReadOnlyList<Multiaddr> Announce { get; init; } = [];
 
+    public IReadOnlyList<Multiaddr> Relays { get; init; } = [];
+
+    /// <summary>If false, <see cref="Listen"/> only determines the admin port.</summary>
+    public bool IsListening { get; init; } = true;
+
     public string Text => $$"""
         {{Heading}}
         quil {
-          holder { standalone = on, size = {{Size}}
+          holder { standalone = on, size = {{Size}}{{MarketFields}}
                    account = {{(Account is { } account ? Quote(account) : "null")}} }
           node { name = {{Quote(Name)}}, data = {{Quote(Data)}}
                  key-file = "./node.key", genesis-file = "./genesis.json" }
-          p2p { listen = "{{Listen}}"
+          p2p { listen = "{{(IsListening ? Listen.ToString() : "off")}}"{{RelaysField}}{{PeersField}}
                 announce = [{{string.Join(", ", Announce.Select(Quote))}}]
                 bootstrap = [{{string.Join(", ", Peers.Select(Quote))}}] }
           admin { listen = "127.0.0.1:{{Layout.AdminPort}}", socket = "./quil.sock", token-file = "./admin.token" }
         }
 
         """;
+
+    /// <summary>Absent without relays, because earlier releases reject the key.</summary>
+    string RelaysField => Relays.Count == 0 ? "" : $", relays = [{string.Join(", ", Relays.Select(Quote))}]";
+
+    string MarketFields => Price is not { } units ? "" : string.Create(CultureInfo.InvariantCulture,
+        $", market-file = \"./{MarketFile.Name}\", price = {(decimal)units / Emission.UnitsPerQuil}");
+
+    /// <summary>On a market, the members of many accounts connect.</summary>
+    string PeersField => Price is null ? "" : ", peers-max = 1024";
 
     string Size => SizeBytes switch
     {

@@ -4,7 +4,7 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Protocols.Admin;
 
 /// <summary>A holder's own view of its state.</summary>
-/// <param name="Account">The public key of the account; null until it is known.</param>
+/// <param name="Account">The public key of the account; null until it is known, and on a market.</param>
 /// <param name="Revision">Of the deal; 0 before the first piece.</param>
 /// <param name="LastRequest">When a member last called; null if none has since the start.</param>
 /// <param name="Problem">A disk failure of the last ten minutes.</param>
@@ -14,10 +14,13 @@ sealed record HolderProcessView(
 {
     /// <summary>The addresses for <c>quil storage add</c>.</summary>
     public IReadOnlyList<string> Addresses { get; init; } = [];
+
+    /// <summary>Null while a holder of one account does not know that account's chain.</summary>
+    public HolderMarketView? Market { get; init; }
 }
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-    Converters = [typeof(HexConverter), typeof(InstantConverter)])]
+    Converters = [typeof(UnitsConverter), typeof(HexConverter), typeof(InstantConverter)])]
 [JsonSerializable(typeof(HolderProcessView))]
 sealed partial class HolderProcessJson : JsonSerializerContext;

@@ -117,6 +117,8 @@ sealed class BlobFiles : IDisposable
         var now = TimeProvider.System.GetUtcNow();
         var folder = new DirectoryInfo(Path.Combine(_root, first.ToString("x2", CultureInfo.InvariantCulture)));
         var found = new List<StoredBlob>();
+        if (!folder.Exists)
+            return found;
         try
         {
             foreach (var file in folder.EnumerateFiles("*", new EnumerationOptions { RecurseSubdirectories = true }))
@@ -127,7 +129,7 @@ sealed class BlobFiles : IDisposable
         }
         catch (DirectoryNotFoundException)
         {
-            // No blob begins with this byte.
+            // The last blob that begins with this byte was just deleted.
         }
         return found;
     }

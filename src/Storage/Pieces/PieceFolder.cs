@@ -16,13 +16,15 @@ sealed class PieceFolder : IHolderDisk, IDisposable
     readonly RecordLogFile _log;
     readonly Lock _opening = new();
     BlobFiles? _files;
+    volatile bool _isClosed;
 
     /// <param name="data">The node's data folder, which the caller has locked.</param>
     /// <param name="reserveBytes">Space to leave free, capped at half of the disk.</param>
     /// <param name="syncName">Makes the name of a new or renamed file durable.</param>
-    public PieceFolder(string data, long reserveBytes, Action<string> syncName)
+    /// <param name="name">The folder's name in <paramref name="data"/>.</param>
+    public PieceFolder(string data, long reserveBytes, Action<string> syncName, string name = Name)
     {
-        (_data, _root, _reserveBytes) = (data, Path.GetFullPath(Path.Combine(data, Name)), reserveBytes);
+        (_data, _root, _reserveBytes) = (data, Path.GetFullPath(Path.Combine(data, name)), reserveBytes);
         _log = new RecordLogFile(Path.Combine(_root, LogName), path =>
         {
             syncName(path);
@@ -30,10 +32,12 @@ sealed class PieceFolder : IHolderDisk, IDisposable
         });
     }
 
-    public long FreeBytes => Guard(() =>
+    public long FreeBytes => FreeBytesAt(Directory.Exists(_root) ? _root : _data, _reserveBytes);
+
+    public static long FreeBytesAt(string folder, long reserveBytes) => Guard(() =>
     {
-        var drive = new DriveInfo(Directory.Exists(_root) ? _root : _data);
-        return Math.Max(0, drive.AvailableFreeSpace - Math.Min(_reserveBytes, drive.TotalSize / 2));
+        var drive = new DriveInfo(folder);
+        return Math.Max(0, drive.AvailableFreeSpace - Math.Min(reserveBytes, drive.TotalSize / 2));
     });
 
     public void Write(Bytes32 root, ReadOnlyMemory<byte> piece)
@@ -72,10 +76,16 @@ sealed class PieceFolder : IHolderDisk, IDisposable
 
     public void ReplaceLog(IEnumerable<byte[]> records) => Guard(() => _log.Replace(records));
 
-    public void Dispose() => _files?.Dispose();
+    public void Dispose()
+    {
+        _isClosed = true;
+        _files?.Dispose();
+    }
 
     BlobFiles Open()
     {
+        if (_isClosed)
+            throw new HolderDiskException($"{_root} is no longer in use");
         lock (_opening)
         {
             return _files ??= new BlobFiles(_root, bytes => bytes <= FreeBytes
@@ -83,13 +93,14 @@ sealed class PieceFolder : IHolderDisk, IDisposable
         }
     }
 
-    static void Guard(Action work) => Guard(() =>
+    /// <summary>Turns the errors of a file system into <see cref="HolderDiskException"/>.</summary>
+    public static void Guard(Action work) => Guard(() =>
     {
         work();
         return true;
     });
 
-    static T Guard<T>(Func<T> work)
+    public static T Guard<T>(Func<T> work)
     {
         try
         {

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using QuilActors.Actors.Inspection;
+using QuilActors.Actors.Market;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Systems;
 using QuilActors.Protocols.Admin;
@@ -11,38 +12,54 @@ using QuilActors.Protocols.Wire;
 namespace QuilActors.Actors.Stripes;
 
 /// <summary>Answered with <see cref="HolderProcessView"/>, or fails with <see cref="HolderDiskException"/>.</summary>
-sealed record GetHolderView;
+/// <param name="Refreshes">An operator is watching, so the market is read again soon.</param>
+/// <param name="Leave">Starts or cancels leaving the market first.</param>
+sealed record GetHolderView(bool Refreshes = false, bool? Leave = null);
 
-/// <summary>/user/holder: runs a <see cref="HolderCore"/>. It reads the disk at the first request and has no timer
-/// until it serves an account, so it is idle on a member that holds nothing.</summary>
+/// <summary>Answered with <see cref="HolderChain"/>.</summary>
+sealed record GetHolderChain;
+
+/// <param name="Client">Null while a holder of one account does not know that account's chain.</param>
+sealed record HolderChain([property: Secret] IMarketClient? Client);
+
+/// <summary>/user/holder: runs <see cref="HolderAccounts"/>. Without a market, it reads the disk at the first request
+/// and has no timer until it serves an account, so it is idle on a member that holds nothing.</summary>
 sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
 {
+    /// <summary>Each long job has a thread. The network's limits bound those that wait.</summary>
+    const int LongJobsMax = 32;
+
+    /// <summary>An account can sign credentials for any number of keys.</summary>
+    const int TrustedPerAccountMax = 8;
+
     static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(1), ProblemLasts = TimeSpan.FromMinutes(10);
 
     readonly string _name;
-    readonly HolderOptions _options;
     readonly HolderPorts _ports;
     readonly IActorRef _net;
+    readonly Queue<(Job Job, HolderStep Step)> _waiting = new();
 
     // Also remembers a failure, so that a damaged log is not read again for each request.
-    readonly Lazy<HolderCore> _core;
+    readonly Lazy<HolderAccounts> _accounts;
+    readonly Lazy<HolderPoller> _poller;
     (string Text, Instant At)? _problem;
     Instant? _lastRequest;
     bool _isScrubbing, _hasDamage;
+    int _longJobs;
 
     HolderActor(string name, HolderOptions options, HolderPorts ports, IActorRef net)
     {
-        (_name, _options, _ports, _net) = (name, options, ports, net);
-        _core = new(() => new HolderCore(options, ports.Disk));
+        (_name, _ports, _net) = (name, ports, net);
+        _accounts = new(() => ports.Sale is { } sale
+            ? new HolderAccounts(options, sale.Disks, sale.Market.Terms) : new HolderAccounts(options, ports.Disk));
+        var self = Self;
+        _poller = new(() => new HolderPoller(_accounts.Value, ports, Context.System, net, Context.GetLogger(),
+            step => self.Tell(new Resume(new Job(_accounts), step), ActorRefs.NoSender)));
         Receive<RequestReceived>(OnRequest);
-        Receive<Resume>(resume =>
-        {
-            // Work that began before a restart must not write to the log of the new core.
-            if (resume.Job.Core == _core)
-                Advance(resume.Job, resume.Step);
-        });
+        Receive<Resume>(OnResume);
         Receive<Tick>(_ => OnTick());
-        Receive<GetHolderView>(_ => Sender.Tell(View()));
+        Receive<GetHolderView>(get => Sender.Tell(View(get)));
+        Receive<GetHolderChain>(_ => Sender.Tell(new HolderChain(_poller.Value.Client)));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -69,59 +86,89 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
 
     public IReadOnlyDictionary<string, object?> Inspect() => new Dictionary<string, object?>
     {
-        ["revision"] = _core.IsValueCreated ? _core.Value.Log.Deal.Revision : null,
-        ["pieces"] = _core.IsValueCreated ? _core.Value.Log.Deal.Pieces.Count : null,
+        ["revision"] = _accounts.IsValueCreated ? _accounts.Value.Own?.Core.Log.Deal.Revision : null,
+        ["pieces"] = _accounts.IsValueCreated
+            ? _accounts.Value.Deals.Sum(static deal => (long)deal.Core.Log.Deal.Pieces.Count) : null,
         ["last problem"] = _problem?.Text,
     };
 
-    protected override void PreStart() => _net.Tell(
-        new RegisterProtocol(HolderRequest.ProtocolId, Self, HolderRequest.BytesMax, HolderResponse.BytesMax));
+    protected override void PreStart()
+    {
+        _net.Tell(
+            new RegisterProtocol(HolderRequest.ProtocolId, Self, HolderRequest.BytesMax, HolderResponse.BytesMax));
+        if (_ports.Sale is not null)
+            Timers.StartSingleTimer(nameof(Tick), new Tick(), TickInterval);
+    }
 
-    void OnRequest(RequestReceived request) => Advance(new Job(_core, Sender, request.Lent), HolderStep.Guard(() =>
+    void OnRequest(RequestReceived request) => Advance(new Job(_accounts, Sender, request.Lent), HolderStep.Guard(() =>
     {
         if (request.From.Ed25519Key() is not { } from)
             return HolderFault.Unauthorized;
-        var core = _core.Value;
-        var wasMember = core.IsMember(from);
-        var step = core.Begin(from, request.Payload, Now);
-        if (!core.IsMember(from))
+        var step = _accounts.Value.Begin(from, request.Payload, Now, out var caller);
+        if (caller is null)
             return step;
-        _lastRequest = Clock.Now(Context.System);
-        if (!wasMember)
-        {
-            _net.Tell(new TrustPeer(request.From));
+        if (_lastRequest is null)
             Timers.StartSingleTimer(nameof(Tick), new Tick(), TickInterval);
-        }
+        _lastRequest = Clock.Now(Context.System);
+        _poller.Value.OnCalled(request.From);
+        if ((_ports.Sale is null || caller.Trusted.Count < TrustedPerAccountMax) && caller.Trusted.Add(from))
+            _net.Tell(new TrustPeer(request.From));
         return step;
     }));
 
+    void OnResume(Resume resume)
+    {
+        // Work that began before a restart must not write to the logs of the new cores.
+        if (resume.Job.Owner != _accounts)
+            return;
+        if (resume.WasLong)
+            _longJobs--;
+        if (resume.WasLong && _waiting.TryDequeue(out var next))
+            Advance(next.Job, next.Step);
+        Advance(resume.Job, resume.Step);
+    }
+
     void OnTick()
     {
-        var (core, hasMore) = (_core.Value, false);
+        var (accounts, hasMore) = (_accounts.Value, _accounts.Value.Deals.Any(Maintain));
+        if (hasMore)
+            Self.Tell(new Tick());
+        else
+            Timers.StartSingleTimer(nameof(Tick), new Tick(), TickInterval);
+        _poller.Value.OnTick(Now);
+        var hasDamage = accounts.Deals.Any(static deal => deal.Core.Log.Damaged.Count > 0);
+        if (hasDamage && !_hasDamage)
+            Context.GetLogger().Warning("pieces are damaged or missing; the account repairs them, but check the disk");
+        _hasDamage = hasDamage;
+        if (hasMore || _isScrubbing || accounts.NextBackgroundStep(Now) is not { } step)
+            return;
+        _isScrubbing = true;
+        Advance(new Job(_accounts, IsScrub: true), step);
+    }
+
+    bool Maintain(HeldDeal deal)
+    {
         try
         {
-            hasMore = core.Maintain(Now);
+            return deal.Core.Maintain(Now);
         }
         catch (HolderDiskException e)
         {
             Report(e.Message);
+            return false;
         }
-        Timers.StartSingleTimer(nameof(Tick), new Tick(), hasMore ? TimeSpan.Zero : TickInterval);
-        if (!_hasDamage && core.Log.Damaged.Count > 0)
-            Context.GetLogger().Warning("pieces are damaged or missing; the account repairs them, but check the disk");
-        _hasDamage = core.Log.Damaged.Count > 0;
-        if (hasMore || _isScrubbing || core.Scrub.Next(Now) is not { } step)
-            return;
-        _isScrubbing = true;
-        Advance(new Job(_core, null, null), step);
     }
 
     void Advance(Job job, HolderStep step)
     {
         switch (step)
         {
+            case HolderStep.DiskWork { IsLong: true } when _longJobs == LongJobsMax:
+                _waiting.Enqueue((job, step));
+                break;
             case HolderStep.DiskWork work when _ports.Offload is { } offload:
                 var self = Self;
+                _longJobs += work.IsLong ? 1 : 0;
                 offload(() => RunOutside(job, work, self), work.IsLong);
                 break;
             case HolderStep.Update update:
@@ -131,7 +178,7 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
                 var reply = step.RunToEnd();
                 if (reply.Problem is { } problem)
                     Report(problem);
-                if (job.ReplyTo is null)
+                if (job.IsScrub)
                     _isScrubbing = false;
                 job.Finish(reply);
                 break;
@@ -151,10 +198,10 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
             // A bug restarts the actor; on this thread it would end the process.
             next = new HolderStep.Update(() => throw new InvalidOperationException("disk work failed", e));
         }
-        if (next is HolderStep.Reply { Problem: null } reply && job.ReplyTo is not null)
+        if (next is HolderStep.Reply { Problem: null } reply && !work.IsLong)
             job.Finish(reply);
         else
-            self.Tell(new Resume(job, next), ActorRefs.NoSender);
+            self.Tell(new Resume(job, next, work.IsLong), ActorRefs.NoSender);
     }
 
     void Report(string problem)
@@ -165,14 +212,17 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
         Context.GetLogger().Error("cannot use the stored pieces: {0}", problem);
     }
 
-    object View()
+    object View(GetHolderView get)
     {
         try
         {
-            var (core, log) = (_core.Value, _core.Value.Log);
-            var (size, free) = core.Space();
-            return new HolderProcessView(_name, _options.Key, core.Account, log.Newest?.Epoch ?? 0, log.Deal.Revision,
-                size, log.Deal.Pieces.Bytes, free, log.Deal.Pieces.Count, log.Damaged.Count, _lastRequest, Problem);
+            if (get.Leave is { } isLeaving && _ports.Sale is not null)
+                _accounts.Value.SetLeaving(isLeaving);
+            if (get.Refreshes)
+                _poller.Value.Refresh();
+            if (_ports.Sale is not null)
+                _poller.Value.OnTick(Now);
+            return HolderViews.Of(_name, _accounts.Value, _lastRequest, Problem) with { Market = _poller.Value.View };
         }
         catch (HolderDiskException e)
         {
@@ -180,8 +230,9 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
         }
     }
 
-    /// <param name="ReplyTo">Null for a step of the scrub.</param>
-    sealed record Job(Lazy<HolderCore> Core, IActorRef? ReplyTo, LentBytes? Request)
+    /// <param name="ReplyTo">Null for background work.</param>
+    sealed record Job(
+        Lazy<HolderAccounts> Owner, IActorRef? ReplyTo = null, LentBytes? Request = null, bool IsScrub = false)
     {
         public void Finish(HolderStep.Reply reply)
         {
@@ -190,7 +241,8 @@ sealed class HolderActor : ReceiveActor, IWithTimers, IInspectable
         }
     }
 
-    sealed record Resume([property: Secret] Job Job, [property: Secret] HolderStep Step) : IDeadLetterSuppression;
+    sealed record Resume([property: Secret] Job Job, [property: Secret] HolderStep Step, bool WasLong = false)
+        : IDeadLetterSuppression;
 
     sealed record Tick;
 }

@@ -10,6 +10,12 @@ sealed class HolderCore
 {
     const int DeletionsPerStepMax = 32, MembersMax = 1_024;
 
+    // A stranger pays only for listed bytes, so its unlisted bytes and its number of small files are bounded too.
+    const int UnlistedBytesMax = 1 << 30, SmallPiecesMax = 4_096, AveragePieceBytesMin = 64 << 10;
+
+    /// <summary>Enough for the writes that arrive while retained pieces are being deleted.</summary>
+    const int DiskMarginBytes = 256 << 20;
+
     readonly HolderOptions _options;
     readonly IHolderDisk _disk;
     readonly UnlistedPieces _unlisted = new();
@@ -33,12 +39,16 @@ sealed class HolderCore
 
     public Bytes32? Account => _options.Account ?? Log.Newest?.Account;
 
-    long UsedBytes => Log.Deal.Pieces.Bytes + _unlisted.Bytes;
+    public long RetainedBytes => Log.Retained.Dropped.Bytes;
+
+    /// <summary>The listed pieces, and those that wait for an amendment.</summary>
+    public long UsedBytes => Log.Deal.Pieces.Bytes + _unlisted.Bytes;
 
     /// <summary>What the settings and the disk allow.</summary>
     public (long SizeBytes, long FreeBytes) Space()
     {
-        var size = Math.Min(_options.SizeBytes ?? long.MaxValue, UsedBytes + _disk.FreeBytes);
+        var size = _options.Quota is { } quota ? Math.Clamp(quota(), UsedBytes, UsedBytes + _disk.FreeBytes)
+            : Math.Min(_options.SizeBytes ?? long.MaxValue, UsedBytes + RetainedBytes + _disk.FreeBytes);
         return (size, Math.Max(0, size - UsedBytes));
     }
 
@@ -75,9 +85,31 @@ sealed class HolderCore
                 return false;
             }
             Invariant.Require(!Log.Deal.Pieces.Contains(root), "a listed piece is not deleted");
-            _disk.Delete(root);
+            if (!Log.Keeps(root))
+                _disk.Delete(root);
         }
         return true;
+    }
+
+    /// <summary>The current or a retained list with this root.</summary>
+    public PieceList? ListOf(Bytes32 root)
+        => Log.Retained.Lists.Append(Log.Deal.Pieces).FirstOrDefault(list => list.Root == root);
+
+    /// <summary>Keeps the pieces of exactly these lists, even if the account drops them. Ignores unknown lists.
+    /// </summary>
+    /// <exception cref="HolderDiskException">The disk failed.</exception>
+    public void Retain(IEnumerable<Bytes32> roots)
+    {
+        Bytes32[] known = [.. roots.Distinct().Where(root => ListOf(root)?.Count > 0).Take(RetainedLists.CountMax)];
+        var before = Log.Retained;
+        if (before.Roots.Order().SequenceEqual(known.Order()))
+            return;
+        Log.Retain(known);
+        foreach (var (root, _) in before.Dropped)
+        {
+            if (!Log.Keeps(root) && !_unlisted.Contains(root))
+                _unlisted.Discard(root);
+        }
     }
 
     bool Authenticate(Bytes32 from, HolderCredential credential)
@@ -142,8 +174,7 @@ sealed class HolderCore
         var piece = new PieceEntry(request.Root, request.Piece.Length);
         if (piece.Length is < 1 or > ErasureCode.PieceBytesMax)
             return HolderFault.Malformed;
-        if (!Log.Deal.Pieces.Contains(piece.Root) && !_unlisted.Contains(piece.Root)
-            && UsedBytes + piece.Length > _options.SizeBytes)
+        if (!Log.Deal.Pieces.Contains(piece.Root) && !_unlisted.Contains(piece.Root) && !MakeRoom(piece.Length))
             return HolderFault.Full;
         _unlisted.BeginWrite(piece);
         return new HolderStep.DiskWork(() =>
@@ -151,6 +182,20 @@ sealed class HolderCore
             var outcome = HolderStep.Guard(() => Write(request));
             return new HolderStep.Update(() => OnWritten(piece, outcome, now));
         });
+    }
+
+    bool MakeRoom(int length)
+    {
+        var needed = UsedBytes + length;
+        if (_options.Quota is { } quota)
+        {
+            return needed <= quota() && _unlisted.Bytes < UnlistedBytesMax
+                && Log.Deal.Pieces.Count + _unlisted.Count < SmallPiecesMax + needed / AveragePieceBytesMin;
+        }
+        // For its own account, a holder gives up a period's pay rather than refuse a piece.
+        if (RetainedBytes > 0 && (needed + RetainedBytes > _options.SizeBytes || _disk.FreeBytes < DiskMarginBytes))
+            Retain([]);
+        return needed <= (_options.SizeBytes ?? long.MaxValue);
     }
 
     HolderStep Write(HolderRequest.Put request)

@@ -30,6 +30,10 @@ sealed class HolderLog
         Header,
         Damage,
         ScrubPosition,
+
+        // Written only for a deal on a chain, which needs level 4.
+        Retention,
+        Standing,
     }
 
     /// <summary>Names the account and its highest epoch; null until a member has called.</summary>
@@ -46,6 +50,21 @@ sealed class HolderLog
     public IReadOnlySet<Bytes32> Damaged => _damaged;
 
     public Bytes32 ScrubPosition { get; private set; }
+
+    public RetainedLists Retained { get; private set; } = RetainedLists.None;
+
+    public DealStanding Standing { get; private set; }
+
+    /// <summary>Whether the current list or a retained one has this piece.</summary>
+    public bool Keeps(Bytes32 root) => Deal.Pieces.Contains(root) || Retained.Dropped.Contains(root);
+
+    public void Retain(IReadOnlyList<Bytes32> roots) => Append(RetentionRecord(roots));
+
+    public void SetStanding(DealStanding standing)
+    {
+        if (standing != Standing)
+            Append(Record(Kind.Standing, standing.Write));
+    }
 
     public void SetNewest(HolderCredential credential) => Append(Record(Kind.Credential, credential.Write));
 
@@ -70,7 +89,7 @@ sealed class HolderLog
 
     public void CompactIfDue()
     {
-        var snapshotBytes = BytesPerPiece * ((long)Deal.Pieces.Count + _damaged.Count);
+        var snapshotBytes = BytesPerPiece * (Deal.Pieces.Count + 2L * Retained.Dropped.Count + _damaged.Count);
         if (_bytes <= 2 * snapshotBytes + SlackBytes)
             return;
         // Set first, so that a full disk is not tried again at once.
@@ -84,13 +103,31 @@ sealed class HolderLog
             yield return Record(Kind.Credential, newest.Write);
         if (Signed is { } signed)
         {
-            foreach (var page in Deal.Pieces.Chunk(PieceChanges.CountMax).DefaultIfEmpty([]))
-                yield return AmendmentRecord(signed, new PieceChanges(page, []));
+            // Each list is written as its difference from the one before, and the current one comes last.
+            var before = PieceList.Empty;
+            foreach (var (index, list) in Retained.Lists.Append(Deal.Pieces).Index())
+            {
+                foreach (var changes in Difference(before, list))
+                    yield return AmendmentRecord(signed, changes);
+                if (index < Retained.Lists.Count)
+                    yield return RetentionRecord([.. Retained.Roots]);
+                before = list;
+            }
         }
+        if (Standing != default)
+            yield return Record(Kind.Standing, Standing.Write);
         foreach (var page in _damaged.Chunk(PieceChanges.CountMax))
             yield return DamageRecord(page, isDamaged: true);
         yield return HeaderRecord(HeaderVersion, Header);
         yield return ScrubRecord(ScrubPosition);
+    }
+
+    static IEnumerable<PieceChanges> Difference(PieceList before, PieceList after)
+    {
+        var added = after.Where(piece => !before.Contains(piece.Root)).Chunk(PieceChanges.CountMax).DefaultIfEmpty([]);
+        var dropped = before.Select(static piece => piece.Root).Where(root => !after.Contains(root));
+        return added.Select(static page => new PieceChanges(page, []))
+            .Concat(dropped.Chunk(PieceChanges.CountMax).Select(static page => new PieceChanges([], page)));
     }
 
     void Append(byte[] record)
@@ -113,6 +150,7 @@ sealed class HolderLog
                 var changes = PieceChanges.Read(ref reader);
                 Deal = new Deal(Signed.Manifest, Deal.Pieces.With(changes));
                 _damaged.ExceptWith(changes.Dropped);
+                Retained = Retained.After(changes, Deal.Pieces);
                 break;
             case Kind.Header:
                 HeaderVersion = (reader.U32(), reader.U64());
@@ -124,6 +162,12 @@ sealed class HolderLog
                 break;
             case Kind.ScrubPosition:
                 ScrubPosition = reader.B32();
+                break;
+            case Kind.Retention:
+                Retained = Retained.Only(Canonical.ReadHashes(ref reader, RetainedLists.CountMax), Deal.Pieces);
+                break;
+            case Kind.Standing:
+                Standing = DealStanding.Read(ref reader);
                 break;
             default:
                 reader.Fail();
@@ -152,6 +196,9 @@ sealed class HolderLog
         writer.Flag(isDamaged);
         Canonical.WriteHashes(writer, roots);
     });
+
+    static byte[] RetentionRecord(IReadOnlyList<Bytes32> roots)
+        => Record(Kind.Retention, writer => Canonical.WriteHashes(writer, roots));
 
     static byte[] ScrubRecord(Bytes32 root) => Record(Kind.ScrubPosition, writer => writer.B32(root));
 

@@ -16,6 +16,10 @@ sealed record HolderOptions(Bytes32 Key, ReadOnlyMemory<byte> Seed)
     /// <summary>Null offers the disk's free space.</summary>
     public long? SizeBytes { get; init; }
 
+    /// <summary>For an account of a market: the most that it may store now. It replaces <see cref="SizeBytes"/>.
+    /// </summary>
+    public Func<long>? Quota { get; init; }
+
     public TimeSpan ScrubInterval { get; init; } = TimeSpan.FromDays(30);
 
     public SignatureScheme Signatures { get; init; } = SignatureScheme.Ed25519;

@@ -63,7 +63,7 @@ sealed class HolderScrub(IHolderDisk disk, HolderLog log, UnlistedPieces unliste
             var others = stored.Where(piece => !listed.Contains(piece.Root)).ToList();
             return new HolderStep.Update(() =>
             {
-                foreach (var piece in others.Where(piece => !log.Deal.Pieces.Contains(piece.Root)))
+                foreach (var piece in others.Where(piece => !log.Keeps(piece.Root)))
                     unlisted.Add(piece, now, isVerified: false);
                 log.Mark(missing.Select(static piece => piece.Root), isDamaged: true);
                 return HolderStep.Done;

@@ -18,6 +18,8 @@ sealed class UnlistedPieces
     /// <summary>The size of those that are being written or wait.</summary>
     public long Bytes { get; private set; }
 
+    public int Count => _waiting.Count + _writing.Count;
+
     public bool Contains(Bytes32 root) => _waiting.ContainsKey(root);
 
     /// <summary>Whether a member has put exactly this piece, so that an amendment may list it.</summary>

@@ -1,0 +1,71 @@
+using System.CommandLine.Invocation;
+
+namespace QuilActors.Cli.Earn;
+
+/// <summary><c>quil earn</c> at a standalone holder. It has no frames, only its verified escrow and deals.</summary>
+static class HolderEarnings
+{
+    /// <summary>Makes a member's verb print a holder's earnings if the chosen node is a holder.</summary>
+    public static Command AddTo(Command verb, CliContext context, Action<Printer, HolderMarketView> show)
+    {
+        var atMember = (AsynchronousCommandLineAction)verb.Action!;
+        verb.SetAction(async (parsed, cancel) =>
+        {
+            // The verbs' own options select a journal or its frames.
+            if (verb.Options.Any(option => parsed.GetResult(option) is { Implicit: false })
+                || await FindAsync(context, parsed, cancel) is not { } holder)
+                return await atMember.InvokeAsync(parsed, cancel);
+            show(context.Printer(parsed), holder.Market is { Frame: > 0 } market ? market : throw new CliException(
+                ExitCode.Unavailable, "NoChain", "this holder has not read its chain yet", "see `quil holder status`"));
+            return ExitCode.Ok;
+        });
+        return verb;
+    }
+
+    public static void Now(Printer print, HolderMarketView view) => print.One(
+        view, HolderProcessJson.Default.HolderMarketView,
+        ("total", Units.Quil(view.RentUnits + view.EmissionUnits)),
+        ("rent", Units.Quil(view.RentUnits)),
+        ("emission", Units.Quil(view.EmissionUnits)),
+        ("to claim", Units.Quil(view.AvailableUnits)),
+        ("paid for", Units.Bytes(view.Deals.Sum(static deal => (double)deal.PaidBytes))),
+        ("frame", $"{view.Frame}  (final)"));
+
+    public static void Explain(Printer print, HolderMarketView view)
+    {
+        print.One(view, HolderProcessJson.Default.HolderMarketView,
+            Line("  funded", view.FundedUnits), Line("+ rent", view.RentUnits), Line("+ emission", view.EmissionUnits),
+            Line("- fees", view.FeeUnits), Line("- claimed", view.ClaimedUnits), Line("- bond", view.BondUnits),
+            Line("= to claim", view.AvailableUnits),
+            ("rent", $"byte-frames x price / (2^40 bytes x {view.TermFrames} frames)"),
+            ("emission", "the score of all deals x unit reward, divided among them by bytes"));
+        var periods = view.Deals.Where(static deal => deal.LastPeriod is not null)
+            .Select(static deal => (Deal: deal, Last: deal.LastPeriod!)).ToList();
+        if (!print.IsTable || periods.Count == 0)
+            return;
+        print.Table(periods,
+            new("ACCOUNT", row => row.Deal.Account.ToShortString()),
+            new("PERIOD END", row => $"{row.Last.Frame}", Right: true),
+            new("BYTE-FRAMES", row => $"{row.Last.ByteFrames}", Right: true),
+            new("PRICE", row => $"{row.Deal.PriceUnits}", Right: true),
+            new("RENT", row => $"{row.Last.RentUnits}", Right: true),
+            new("EMISSION", row => $"{row.Last.EmissionUnits}", Right: true),
+            new("ARREARS", row => $"{row.Deal.ArrearsUnits}", Right: true),
+            new("PROOF", row => row.Last.IsProved ? "final" : row.Last.HasFailed ? "failed" : "pending"));
+
+        static (string, string) Line(string name, UInt128 units) => (name, $"{units,16} units  {Units.Quil(units)}");
+    }
+
+    static async Task<HolderProcessView?> FindAsync(CliContext context, ParseResult parsed, CancellationToken cancel)
+    {
+        try
+        {
+            using var admin = context.Admin(parsed);
+            return await admin.GetAsync("holder", HolderProcessJson.Default.HolderProcessView, cancel);
+        }
+        catch (CliException e) when (e.ExitCode != ExitCode.Timeout)
+        {
+            return null;
+        }
+    }
+}

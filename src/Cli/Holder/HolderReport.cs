@@ -1,0 +1,70 @@
+using QuilActors.Protocols.Stripes;
+
+namespace QuilActors.Cli.Holder;
+
+/// <summary>The output of <c>quil holder status</c>.</summary>
+static class HolderReport
+{
+    public static void Print(Printer print, HolderProcessView view)
+    {
+        print.One(view, HolderProcessJson.Default.HolderProcessView, [.. Lines(view)]);
+        if (!print.IsTable || view.Market is not { State: not OfferStates.Own, Deals.Count: > 0 } market)
+            return;
+        print.Table(market.Deals,
+            new("ACCOUNT", deal => deal.Account.ToShortString()),
+            new("STORED", deal => Units.Bytes(deal.StoredBytes), Right: true),
+            new("PAID FOR", deal => Units.Bytes(deal.PaidBytes), Right: true),
+            new("LIMIT", deal => Units.Bytes(deal.LimitBytes), Right: true),
+            new("STATE", deal => deal.KeptUntil is { } end ? $"{deal.Notice}; deleted {When(market, end)}"
+                : deal.LastPeriod is { HasFailed: true } ? "cannot prove its pieces" : "active"));
+    }
+
+    static IEnumerable<(string, string)> Lines(HolderProcessView view)
+    {
+        var isOwn = view.Market is null or { State: OfferStates.Own };
+        yield return ("holder", $"{view.Name}  {view.Key}");
+        foreach (var address in view.Addresses)
+            yield return ("address", address);
+        if (isOwn)
+        {
+            yield return ("account", view.Account is { } account ? $"{account}, epoch {view.AccountEpoch}"
+                : "none yet; run `quil storage add ADDRESS` at a member");
+        }
+        yield return ("last request", view.LastRequest is { } last ? Units.Time(last) : "none since the start");
+        yield return ("pieces",
+            $"{view.Pieces}, {view.DamagedPieces} of them damaged{(isOwn ? $"; revision {view.Revision}" : "")}");
+        yield return ("space",
+            $"{Units.Bytes(view.UsedBytes)} of {Units.Bytes(view.SizeBytes)} used, {Units.Bytes(view.FreeBytes)} free");
+        foreach (var line in view.Market is { } market ? Lines(market) : [])
+            yield return line;
+        if (view.Problem is { } problem)
+            yield return ("problem", problem);
+    }
+
+    static IEnumerable<(string, string)> Lines(HolderMarketView market)
+    {
+        yield return ("market", $"(experimental) {HolderViews.Describe(market)}");
+        if (market.OfferedBytes > 0)
+        {
+            yield return ("offer", $"{Units.Bytes(market.OfferedBytes)} at {Units.Quil(market.PriceUnits)} per TiB and "
+                + Duration(market, market.TermFrames));
+        }
+        if (market.BondUnits > 0)
+        {
+            yield return ("bond", Units.Quil(market.BondUnits)
+                + (market.BondUnlocksAt is { } frame ? $"; returns {When(market, frame)} at the earliest" : ""));
+        }
+        if (market.Frame > 0)
+            yield return ("earned", $"{Units.Quil(market.RentUnits + market.EmissionUnits)} by frame {market.Frame}");
+        if (market.Deals.Sum(static deal => deal.RetainedBytes) is > 0 and var retained)
+            yield return ("retained", $"{Units.Bytes(retained)} of dropped pieces, until their last proof");
+        if (market.Problem is { } problem)
+            yield return ("problem", problem);
+    }
+
+    static string When(HolderMarketView market, ulong frame) => market.Frame == 0 || frame <= market.Frame
+        ? $"after frame {frame}" : $"in {Duration(market, frame - market.Frame)}";
+
+    static string Duration(HolderMarketView market, ulong frames)
+        => Units.Duration(TimeSpan.FromMilliseconds(market.SlotMilliseconds) * frames);
+}

@@ -1,0 +1,42 @@
+using QuilActors.Actors;
+using QuilActors.Host.Settings;
+using QuilActors.Host.Setup;
+using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Protocols.Market;
+using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Stripes;
+using QuilActors.Storage.Blobs;
+using QuilActors.Storage.Pieces;
+
+namespace QuilActors.Host;
+
+/// <summary>Prepares the parts that only a holder on a market has.</summary>
+static class SaleSetup
+{
+    /// <summary>Null for a holder of one account.</summary>
+    /// <exception cref="SetupException">The data folder belongs to the other kind of holder.</exception>
+    public static AccountFolders? OpenFolders(NodeSettings settings)
+    {
+        var (data, isOnMarket) = (settings.Node.Data, settings.Holder.MarketFile is not null);
+        if (isOnMarket ? File.Exists(Path.Combine(data, PieceFolder.Name, PieceFolder.LogName))
+            : Directory.Exists(AccountFolders.RootIn(data)))
+        {
+            throw new SetupException(
+                $"{data} has the pieces of {(isOnMarket ? "one account" : "a market")}, which would not be served",
+                "undo the change of quil.holder.market-file, and create another holder with `quil holder init --name`");
+        }
+        return isOnMarket ? new AccountFolders(data, BlobFolder.ReserveBytes, SecretFile.SyncName) : null;
+    }
+
+    /// <param name="addresses">The holder's own, in the order of preference.</param>
+    public static HolderSale Of(HolderSettings settings, AccountFolders folders, Func<IEnumerable<Multiaddr>> addresses)
+    {
+        var market = MarketSetup.Read(settings.MarketFile!);
+        var rule = OfferAddresses.Of(market);
+        // Accounts try direct addresses first.
+        return new HolderSale(market, MarketChecker.Real(market.Genesis), folders, settings.Price!.Value, () => [..
+            addresses().Where(one => rule.Accepts(one) && $"{one}".Length <= StorageOffer.AddressBytesMax)
+                .Take(StorageOffer.AddressesMax).OrderBy(static one => one.Relay is not null)
+                .Select(static one => $"{one}")]);
+    }
+}

@@ -1,0 +1,70 @@
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Admin;
+
+/// <summary>The values of <see cref="HolderMarketView.State"/>.</summary>
+static class OfferStates
+{
+    /// <summary>It serves one account, and earns on that account's chain without an offer.</summary>
+    public const string Own = "own";
+
+    /// <summary>It has no address that accounts may dial.</summary>
+    public const string Unreachable = "unreachable";
+
+    public const string Connecting = "connecting", Closed = "closed", Unfunded = "unfunded", Offering = "offering",
+        Offered = "offered", Leaving = "leaving", Left = "left";
+}
+
+/// <summary>A holder's offer, money and deals. Funded, rent and emission, less fees, claims and the bond, equal what
+/// is available.</summary>
+/// <param name="Address">Where to send coins for the bond.</param>
+/// <param name="Frame">The newest final frame that the holder has read; 0 if none.</param>
+sealed record HolderMarketView(string State, string Address, ulong Frame)
+{
+    /// <summary>Why the chain could not be read, or refused the offer.</summary>
+    public string? Problem { get; init; }
+
+    public int SlotMilliseconds { get; init; }
+
+    public ulong TermFrames { get; init; }
+
+    public ulong OfferedBytes { get; init; }
+
+    /// <summary>For one TiB and one term.</summary>
+    public UInt128 PriceUnits { get; init; }
+
+    /// <summary>What the offer still lacks.</summary>
+    public UInt128 NeededUnits { get; init; }
+
+    public UInt128 FundedUnits { get; init; }
+
+    public UInt128 RentUnits { get; init; }
+
+    public UInt128 EmissionUnits { get; init; }
+
+    public UInt128 FeeUnits { get; init; }
+
+    public UInt128 ClaimedUnits { get; init; }
+
+    public UInt128 BondUnits { get; init; }
+
+    public UInt128 AvailableUnits { get; init; }
+
+    /// <summary>While it leaves, the earliest frame in which the bond can return.</summary>
+    public ulong? BondUnlocksAt { get; init; }
+
+    public IReadOnlyList<HolderDealView> Deals { get; init; } = [];
+}
+
+/// <summary>One account at a holder.</summary>
+/// <param name="RetainedBytes">Dropped pieces that the chain may still challenge.</param>
+/// <param name="Notice">Why its pieces will be deleted; null if they will not.</param>
+/// <param name="KeptUntil">The last frame of the notice period.</param>
+sealed record HolderDealView(
+    Bytes32 Account, long StoredBytes, long RetainedBytes, ulong PaidBytes, ulong LimitBytes, UInt128 PriceUnits,
+    UInt128 ArrearsUnits, string? Notice, ulong? KeptUntil, HolderPeriodView? LastPeriod);
+
+/// <summary>The pay for the period of a deal that ended in this frame.</summary>
+/// <param name="HasFailed">A challenged piece is missing or damaged.</param>
+sealed record HolderPeriodView(
+    ulong Frame, bool IsProved, bool HasFailed, UInt128 ByteFrames, UInt128 RentUnits, UInt128 EmissionUnits);

@@ -1,0 +1,52 @@
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Stripes;
+
+/// <summary>Why a holder on a market takes no new pieces from an account, and deletes its pieces after a term.
+/// </summary>
+enum DealNotice : byte
+{
+    None,
+    Arrears,
+    OverLimit,
+    Ended,
+    Leaving,
+}
+
+/// <summary>What a holder last learned about a deal on its market. It is durable, so that a restart neither extends a
+/// notice period nor stops writes while the market is unreachable.</summary>
+/// <param name="NoticeAt">The final frame in which the current or last notice period began.</param>
+/// <param name="LiftedAt">The final frame in which the last notice was withdrawn.</param>
+readonly record struct DealStanding(ulong LimitBytes, DealNotice Notice, ulong NoticeAt, ulong LiftedAt)
+{
+    /// <summary>The standing after an observation at this final frame.</summary>
+    public DealStanding Next(ulong limitBytes, DealNotice notice, ulong frame)
+    {
+        var next = this with { LimitBytes = limitBytes, Notice = notice };
+        if ((notice == DealNotice.None) == (Notice == DealNotice.None))
+            return next;
+        // After a restart, the first head can be older than the last one before it.
+        frame = Math.Max(frame, Math.Max(NoticeAt, LiftedAt));
+        if (notice == DealNotice.None)
+            return next with { LiftedAt = frame };
+        // Bytes above the limit are never billed. Raising the limit for a moment must not buy another free term.
+        var (unpaid, paid) = (LiftedAt - NoticeAt, frame - LiftedAt);
+        return next with { NoticeAt = notice == DealNotice.OverLimit && unpaid > paid ? frame - unpaid + paid : frame };
+    }
+
+    public void Write(CanonicalWriter writer)
+    {
+        writer.U64(LimitBytes);
+        writer.U8((byte)Notice);
+        writer.U64(NoticeAt);
+        writer.U64(LiftedAt);
+    }
+
+    public static DealStanding Read(ref CanonicalReader reader)
+    {
+        var standing = new DealStanding(reader.U64(), (DealNotice)reader.U8(), reader.U64(), reader.U64());
+        if (standing.Notice > DealNotice.Leaving)
+            reader.Fail();
+        return standing;
+    }
+}

@@ -1,0 +1,153 @@
+using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Stripes;
+
+/// <summary>The accounts that a holder serves: its own, or those that have a deal with it on a market. It routes their
+/// requests, divides the space among them, and schedules their background work.</summary>
+sealed class HolderAccounts
+{
+    public const int CountMax = 4_096;
+
+    readonly SortedList<Bytes32, HeldDeal> _deals = [];
+    readonly SortedDictionary<Bytes32, string> _unreadable = [];
+    readonly IAccountDisks? _disks;
+    readonly MarketTerms? _terms;
+    bool _needsPurge;
+    int _scrubbed;
+
+    /// <summary>A holder of one account.</summary>
+    /// <exception cref="HolderDiskException">The disk is unreadable, or belongs to someone else.</exception>
+    public HolderAccounts(HolderOptions options, IHolderDisk disk)
+    {
+        Options = options;
+        Own = new HeldDeal(new HolderCore(options, disk));
+        _deals.Add(default, Own);
+    }
+
+    /// <summary>A holder on a market. One account's damaged list does not affect the others.</summary>
+    public HolderAccounts(HolderOptions options, IAccountDisks disks, MarketTerms terms)
+    {
+        (Options, _disks, _terms, _needsPurge, IsLeaving) = (options, disks, terms, true, disks.IsLeaving);
+        foreach (var account in disks.Accounts())
+            Admit(account);
+    }
+
+    public HolderOptions Options { get; }
+
+    /// <summary>Null on a market.</summary>
+    public HeldDeal? Own { get; }
+
+    public IList<HeldDeal> Deals => _deals.Values;
+
+    public DealLookups Lookups { get; } = new();
+
+    public bool IsLeaving { get; private set; }
+
+    /// <summary>What the bond covers; unlimited until the market has been read.</summary>
+    public long BondBytes { get; set; } = long.MaxValue;
+
+    public string? Problem => _unreadable.Select(static one
+        => $"{one.Value}; to drop these pieces, delete the folder {one.Key} and restart").FirstOrDefault();
+
+    public HeldDeal? Find(Bytes32 account) => Own ?? _deals.GetValueOrDefault(account);
+
+    public (long SizeBytes, long FreeBytes) Space()
+    {
+        if (Own is not null)
+            return Own.Core.Space();
+        var used = Deals.Sum(static deal => deal.DiskBytes);
+        var size = Math.Min(Options.SizeBytes ?? long.MaxValue, used + _disks!.FreeBytes);
+        return (size, Math.Max(0, size - used));
+    }
+
+    /// <summary>Like <see cref="HolderCore.Begin"/>. Nothing is stored for an account until its deal is final.
+    /// </summary>
+    /// <param name="caller">The sender's deal, if the sender is a member of that account.</param>
+    public HolderStep Begin(Bytes32 from, ReadOnlyMemory<byte> bytes, Instant now, out HeldDeal? caller)
+    {
+        caller = null;
+        var reader = new CanonicalReader(bytes.Span);
+        var credential = HolderCredential.Read(ref reader);
+        var kind = (HolderRequest.Kind)reader.U8();
+        if (Find(credential.Account) is not { } deal)
+            return reader.Failed ? HolderFault.Unauthorized : Refuse(from, credential);
+        var step = deal.Core.Begin(from, bytes, now);
+        if (!deal.Core.IsMember(from))
+            return step;
+        caller = deal;
+        if (kind is HolderRequest.Kind.Status or HolderRequest.Kind.Amend && deal.Core.Account is { } account)
+            Lookups.Add(account);
+        return step;
+    }
+
+    /// <summary>Starts to serve an account of the market; null if that is not possible.</summary>
+    public HeldDeal? Admit(Bytes32 account)
+    {
+        if (_deals.Count >= CountMax || _unreadable.ContainsKey(account))
+            return null;
+        try
+        {
+            var options = Options with { Account = account, Quota = () => QuotaOf(_deals[account]) };
+            return _deals[account] = new HeldDeal(new HolderCore(options, _disks!.Open(account)));
+        }
+        catch (HolderDiskException e)
+        {
+            _unreadable[account] = e.Message;
+            return null;
+        }
+    }
+
+    /// <summary>Deletes everything of an account of the market.</summary>
+    public void Remove(Bytes32 account)
+    {
+        _disks!.Remove(account);
+        _deals.Remove(account);
+        _needsPurge = true;
+    }
+
+    public void SetLeaving(bool isLeaving) => IsLeaving = _disks!.IsLeaving = isLeaving;
+
+    /// <summary>The next step of a scrub or purge; null if none is due. Finish each before asking again.</summary>
+    public HolderStep? NextBackgroundStep(Instant now)
+    {
+        if (_needsPurge)
+        {
+            _needsPurge = false;
+            return new HolderStep.DiskWork(() =>
+            {
+                _disks!.Purge();
+                return HolderStep.Done;
+            });
+        }
+        for (var left = Deals.Count; left > 0; left--)
+        {
+            _scrubbed = (_scrubbed + 1) % Deals.Count;
+            if (Deals[_scrubbed].Core.Scrub.Next(now) is { } step)
+                return step;
+        }
+        return null;
+    }
+
+    HolderFault Refuse(Bytes32 from, HolderCredential credential)
+    {
+        if (credential.Member != from || credential.Holder != Options.Key || !credential.IsSigned(Options.Signatures))
+            return HolderFault.Unauthorized;
+        if (_unreadable.ContainsKey(credential.Account))
+            return HolderFault.DiskError;
+        Lookups.AddStranger(credential.Account, from);
+        return HolderFault.Unauthorized;
+    }
+
+    /// <summary>The least of the deal's limit, the free space and the free bond. A limit reserves nothing, since an
+    /// account pays only for what it stores.</summary>
+    long QuotaOf(HeldDeal deal)
+    {
+        var (space, bond) = ((Options.SizeBytes ?? long.MaxValue) - deal.Core.RetainedBytes, BondBytes);
+        foreach (var other in Deals.Where(other => other != deal))
+            (space, bond) = (space - other.DiskBytes, bond - (long)_terms!.Billed((ulong)other.DiskBytes));
+        var standing = deal.Core.Log.Standing;
+        return IsLeaving || standing.Notice != DealNotice.None || bond < (long)_terms!.DealBytesMin ? 0
+            : Math.Min((long)standing.LimitBytes, Math.Min(space, bond));
+    }
+}

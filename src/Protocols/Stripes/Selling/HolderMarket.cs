@@ -1,0 +1,132 @@
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Protocols.Market;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Stripes;
+
+/// <summary>Reconciles a holder with the final state of its chain: its offer, and each deal's list, proof and notice.
+/// Deadlines count final frames, so neither a wrong clock nor a halted market deletes anything.</summary>
+/// <param name="send">Submits a request, which may be lost.</param>
+/// <param name="warn">Tells the operator.</param>
+sealed class HolderMarket(
+    HolderAccounts accounts, ConsensusProfile profile, Action<IMarketRequest> send, Action<string> warn)
+{
+    /// <summary>How often an idle holder reads all its deals.</summary>
+    public const int PollsPerPeriod = 8;
+
+    /// <summary>A little longer than a request needs to become final.</summary>
+    const ulong ResendFrames = 40;
+
+    readonly Dictionary<(RequestKind Kind, Bytes32 Subject), ulong> _resendAt = [];
+
+    public ConsensusProfile Profile => profile;
+
+    /// <summary>The newest verified state; null until the chain has been read.</summary>
+    public MarketPosition? Position { get; private set; }
+
+    /// <summary>Null for a holder of one account, and until the chain has been read.</summary>
+    public OfferPlan? Plan { get; private set; }
+
+    MarketTerms Terms => profile.Market;
+
+    ulong Frame => Position!.Head.Frame;
+
+    /// <summary>Takes the answer to a poll of these accounts, and returns the steps that act on it.</summary>
+    public List<HolderStep> Observe(MarketPosition position, IReadOnlyList<Bytes32> asked)
+    {
+        Position = position;
+        foreach (var (key, _) in _resendAt.Where(pair => pair.Value <= Frame).ToList())
+            _resendAt.Remove(key);
+        if (position.Head.Totals.BondPerTiB is > 0 and var bond)
+            accounts.BondBytes = long.CreateSaturating(position.Escrow.Bond * MarketTerms.TiB / bond);
+        return [.. asked.Select(account => HolderStep.Guard(
+            () => Reconcile(account, position.Deals.FirstOrDefault(deal => deal.Account == account))))];
+    }
+
+    /// <summary>Makes, changes or withdraws the offer. Call it after <see cref="Observe"/>.</summary>
+    public void Offer(ulong price, IReadOnlyList<string> addresses)
+    {
+        var size = accounts.IsLeaving ? 0 : (ulong)(accounts.Options.SizeBytes ?? 0);
+        Plan = OfferPlan.Of(Position!, new StorageOffer(accounts.Options.Key, addresses, size, price, 0), profile);
+        if (Plan.Request is { } request && TryBegin(request.Kind, request.Subject, ResendFrames))
+            send(request);
+    }
+
+    /// <summary>Turns the earnings into a coin once a term, for a member, whose wallet knows no escrow.</summary>
+    public void Withdraw()
+    {
+        var escrow = Position!.Escrow;
+        if (escrow.Available > 0 && TryBegin(RequestKind.WithdrawEscrow, default, Terms.TermFrames))
+            send(new WithdrawEscrow(escrow.Available, escrow.Withdrawn));
+    }
+
+    /// <summary>No node has pooled the request, so it is tried again at the next final frame.</summary>
+    public void OnRefused(IMarketRequest request, MarketHead head)
+        => _resendAt[(request.Kind, request.Subject)] = head.Frame + 1;
+
+    HolderStep Reconcile(Bytes32 account, ChainDeal? record)
+    {
+        var isNew = record is { End: DealEnd.None, IsBonded: true };
+        if ((accounts.Find(account) ?? (isNew ? accounts.Admit(account) : null)) is not { } deal)
+            return HolderStep.Done;
+        // A disk that takes no more writes can still prove what it has.
+        var updated = HolderStep.Guard(() => Update(account, deal, record));
+        if (record?.OpenChallenge is not { } challenge || accounts.Find(account) is null)
+            return updated;
+        if (deal.FailedSeed != challenge.Seed)
+            accounts.Lookups.Add(account);
+        return TryBegin(RequestKind.ProveDeal, account, Math.Min(ResendFrames, Terms.PeriodFrames / 2))
+            ? deal.Prove(send) : updated;
+    }
+
+    HolderStep Update(Bytes32 account, HeldDeal deal, ChainDeal? record)
+    {
+        deal.Observe(record, Frame);
+        if (deal.IsCommitDue(Terms))
+        {
+            accounts.Lookups.Add(account);
+            if (TryBegin(RequestKind.CommitManifest, account, ResendFrames))
+                send(deal.Commit(Frame));
+        }
+        // The chain never makes a holder delete the pieces of its own account.
+        if (accounts.Own is null)
+            Enforce(account, deal.Core.Log, record);
+        return HolderStep.Done;
+    }
+
+    void Enforce(Bytes32 account, HolderLog log, ChainDeal? record)
+    {
+        var (before, notice, count) = (log.Standing, NoticeOf(record, log.Deal.Pieces), log.Deal.Pieces.Count);
+        log.SetStanding(before.Next(record?.LimitBytes ?? 0, notice, Frame));
+        if (notice == DealNotice.None)
+            return;
+        var deadline = log.Standing.NoticeAt + Terms.TermFrames;
+        if (before.Notice == DealNotice.None && count > 0)
+            warn($"account {account}: {HolderViews.Describe(notice)}; its pieces are kept until frame {deadline}");
+        if (count > 0 && Frame < deadline)
+            return;
+        if (record is null || (notice == DealNotice.OverLimit && record.OpenedAt > deadline))
+        {
+            accounts.Remove(account);
+            if (count > 0)
+                warn($"deleted the {count} pieces of account {account}, whose notice period is over");
+        }
+        // The proof comes first, because it collects the arrears of an account that has paid in the meantime.
+        else if (record is { End: DealEnd.None, OpenChallenge: null }
+            && TryBegin(RequestKind.EndDeal, record.Key, ResendFrames))
+        {
+            send(new EndDeal(account, record.Holder, 0, record.OpenedAt));
+        }
+    }
+
+    DealNotice NoticeOf(ChainDeal? record, PieceList pieces)
+        => record is not { End: DealEnd.None } ? DealNotice.Ended
+            : record.Arrears > 0 ? DealNotice.Arrears
+            : (ulong)pieces.Bytes > Terms.Billed(record.LimitBytes) ? DealNotice.OverLimit
+            : Position!.Offer is not { IsLeaving: false } ? DealNotice.Leaving
+            : DealNotice.None;
+
+    bool TryBegin(RequestKind kind, Bytes32 subject, ulong frames) => _resendAt.TryAdd((kind, subject), Frame + frames);
+}

@@ -1,0 +1,87 @@
+using System.Globalization;
+using QuilActors.Protocols.Admin;
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger;
+using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Stripes;
+
+/// <summary>Describes a holder to its operator.</summary>
+static class HolderViews
+{
+    public static HolderProcessView Of(string name, HolderAccounts accounts, Instant? lastRequest, string? problem)
+    {
+        var (size, free) = accounts.Space();
+        var (own, logs) = (accounts.Own?.Core, accounts.Deals.Select(static deal => deal.Core.Log).ToList());
+        return new HolderProcessView(name, accounts.Options.Key, own?.Account, own?.Log.Newest?.Epoch ?? 0,
+            own?.Log.Deal.Revision ?? 0, size, logs.Sum(static log => log.Deal.Pieces.Bytes), free,
+            logs.Sum(static log => (long)log.Deal.Pieces.Count), logs.Sum(static log => (long)log.Damaged.Count),
+            lastRequest, problem ?? accounts.Problem);
+    }
+
+    public static HolderMarketView Of(HolderAccounts accounts, HolderMarket market, string? problem)
+    {
+        var (position, address) = (market.Position, ChainHashes.AddressOf(accounts.Options.Key));
+        var escrow = position?.Escrow ?? new Escrow(address);
+        var state = accounts.Own is not null ? OfferStates.Own : market.Plan?.State ?? OfferStates.Connecting;
+        return new HolderMarketView(state, CoinAddress.Format(address), position?.Head.Frame ?? 0)
+        {
+            Problem = problem,
+            SlotMilliseconds = market.Profile.SlotMilliseconds,
+            TermFrames = market.Profile.Market.TermFrames,
+            OfferedBytes = position?.Offer?.SizeBytes ?? 0,
+            PriceUnits = position?.Offer?.Price ?? 0,
+            NeededUnits = market.Plan?.NeededUnits ?? UInt128.Zero,
+            FundedUnits = escrow.Funded,
+            RentUnits = escrow.RentEarned,
+            EmissionUnits = escrow.EmissionEarned,
+            FeeUnits = escrow.FeesPaid,
+            ClaimedUnits = escrow.Withdrawn,
+            BondUnits = escrow.Bond,
+            AvailableUnits = escrow.Available,
+            BondUnlocksAt = position?.Offer is { IsLeaving: true } ? escrow.BondUnlocksAt : null,
+            Deals = [.. accounts.Deals.Select(deal => Of(deal, market.Profile.Market))],
+        };
+    }
+
+    public static string Describe(HolderMarketView view) => view.State switch
+    {
+        OfferStates.Own => "it earns on its account's own chain",
+        OfferStates.Connecting => "the market has not answered yet",
+        OfferStates.Closed => "the market is not open; its members must run `quil market open`",
+        OfferStates.Unreachable => "accounts can dial none of its addresses; set quil.p2p.announce to a public IP "
+            + "address, or set quil.p2p.relays",
+        OfferStates.Unfunded => $"send {RoundedUp(view.NeededUnits)} QUIL to {view.Address} for the bond; the offer "
+            + "is made when they arrive",
+        OfferStates.Offering => "waiting until its bond and offer are final",
+        OfferStates.Offered => "its offer is on the market",
+        OfferStates.Leaving => "it is leaving; keep it running until the accounts have moved their pieces",
+        _ => "it has left the market; `quil token claim` turns its balance into a coin",
+    };
+
+    public static string? Describe(DealNotice notice) => notice switch
+    {
+        DealNotice.Arrears => "rent is unpaid",
+        DealNotice.OverLimit => "it stores more than it pays for",
+        DealNotice.Ended => "the deal has ended",
+        DealNotice.Leaving => "this holder is leaving",
+        _ => null,
+    };
+
+    static string RoundedUp(UInt128 units)
+        => Math.Round((decimal)units / Emission.UnitsPerQuil, 4, MidpointRounding.ToPositiveInfinity)
+            .ToString("0.####", CultureInfo.InvariantCulture);
+
+    static HolderDealView Of(HeldDeal deal, MarketTerms terms)
+    {
+        var (standing, record) = (deal.Core.Log.Standing, deal.Record);
+        return new HolderDealView(deal.Core.Account ?? default, deal.Core.Log.Deal.Pieces.Bytes,
+            deal.Core.RetainedBytes, record?.PaidBytes ?? 0, record?.LimitBytes ?? standing.LimitBytes,
+            record?.Price ?? 0, record?.Arrears ?? UInt128.Zero, Describe(standing.Notice),
+            standing.Notice == DealNotice.None ? null : standing.NoticeAt + terms.TermFrames,
+            record?.Challenge is not { } last ? null : new HolderPeriodView(last.Frame, last.IsAnswered,
+                !last.IsAnswered && deal.FailedSeed == last.Seed, last.Pay.ByteFrames,
+                terms.Rent(last.Pay.ByteFrames, record.Price), last.Pay.EmissionUnits));
+    }
+}
