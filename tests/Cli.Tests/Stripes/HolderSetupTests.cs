@@ -4,6 +4,8 @@ using QuilActors.Cli.Tests.Up;
 using QuilActors.Hocon;
 using QuilActors.Host.Settings;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Market;
+using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Stripes;
 
 namespace QuilActors.Cli.Tests.Stripes;
@@ -37,7 +39,28 @@ public sealed class HolderSetupTests : IDisposable
         Assert.Equal("127.0.0.1:8672", SettingsOf("h2").P2p.Listen.ToString());
     }
 
+    [Fact]
+    public async Task Init_for_a_market_copies_its_file_and_names_the_address_for_the_bond()
+    {
+        var (file, member) = (Path.Combine(_layout.Home, "m.json"), SettingsOf("n1").Node);
+        var node = new Multiaddr(HostKind.Ip4, "192.0.2.1", 8336).WithPeer(NodeKeys.PeerOf(member.KeyFile));
+        await File.WriteAllTextAsync(file, new MarketFile(GenesisSetup.Read(member.GenesisFile), [node]).ToJson());
+        string[] options = ["--market", file, "--size", "2TiB", "--announce", "127.0.0.1:8670", "--price"];
+        Assert.Equal(ExitCode.Usage, (await InitAsync([.. options, "2,5"])).Exit);
+        var (exit, said) = await InitAsync([.. options, "2.5"]);
+        Assert.Equal(ExitCode.Ok, exit);
+        Assert.Contains("the bond to send to", said, StringComparison.Ordinal);
+        Assert.Contains("do not dial /ip4/127.0.0.1", said, StringComparison.Ordinal);
+        var holder = SettingsOf("h1").Holder;
+        Assert.Equal(20_000_000_000UL, holder.Price);
+        Assert.Equal(node, Assert.Single(MarketSetup.Read(holder.MarketFile!).Nodes));
+        Assert.All((string[])["size=null", "price=-1", "standalone=off", "market-file=null"],
+            set => Assert.Throws<SettingsException>(() => SettingsOf("h1", $"quil.holder.{set}")));
+    }
+
     [Theory]
+    [InlineData("--price", "3", "needs --market")]
+    [InlineData("--market", "market.json", "needs a --size")]
     [InlineData("--size", "1kB", "at least 2 MiB")]
     [InlineData("--name", "../h1", "cannot name a holder")]
     [InlineData("--name", "n2", "cannot name a holder")]
