@@ -3,6 +3,7 @@ using QuilActors.Actors;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Stripes;
 using QuilActors.Actors.Systems;
+using QuilActors.Protocols.Peers;
 using QuilActors.Protocols.Stripes;
 using QuilActors.Protocols.Wire;
 using QuilActors.TestKit;
@@ -75,6 +76,48 @@ public sealed class VisitorTests : IDisposable
         Assert.Contains(PeersOf(holder), peer => peer.Id == member.Identity.PeerId);
     }
 
+    [Fact]
+    public void Members_of_different_networks_share_only_the_protocols_that_allow_visitors()
+    {
+        var (account, market) = (Start(new()), Start(new()));
+
+        Assert.IsType<ResponseReceived>(Visit(account, market));
+
+        Assert.Empty(PeersOf(account));
+        Assert.Empty(PeersOf(market));
+        Assert.DoesNotContain(account.Node, _toldOfPeer);
+        Assert.Equal(HolderFault.Unreachable, Put(account, market.Address));
+        Assert.IsType<RequestFailed>(Visit(market, account));
+    }
+
+    [Fact]
+    public void Each_request_of_a_visitor_returns_its_share_of_the_limits()
+    {
+        var (account, market) = (Start(new()), Start(new()));
+        for (var i = 0; i < 2 * NetLimits.InboundBytesPerPeerMax / Server.Bytes; i++)
+            Assert.IsType<ResponseReceived>(Visit(account, market));
+    }
+
+    [Fact]
+    public void A_new_visitor_displaces_the_oldest_stranger()
+    {
+        var visitors = new Visitors(new DialScheduler());
+        var peers = Enumerable.Range(0, Visitors.StrangersMax + 2)
+            .Select(_ => PeerId.FromEd25519(_random.Next(32))).ToList();
+        foreach (var (time, peer) in peers.Index())
+            visitors.Add(peer, new Instant(time));
+        visitors.OnUsed(peers[0], default);
+
+        Assert.Equal(peers[1], Assert.Single(visitors.Surplus()));
+    }
+
+    object Visit(Peer from, Peer to)
+    {
+        var request = new SendRequest(to.Identity.PeerId, Server.ProtocolId, new byte[1], 30 * Second);
+        var visit = new SendVisitorRequest(request, to.Address.Addresses) { Foreign = ForeignPeer.Network };
+        return _world.Await(() => Asking.Ask<object>(from.Net, visit, 60 * Second), 90 * Second);
+    }
+
     Peer Start(NetSettings settings)
     {
         // No signature of a node is needed here, so any bytes do as its key.
@@ -86,6 +129,8 @@ public sealed class VisitorTests : IDisposable
                 PeerManager.Props(settings, context.Transport(identity.PeerId), identity), "net");
             var ports = new HolderPorts(new MemoryHolderDisk()) { Account = _account.PublicKey };
             context.System.ActorOf(HolderActor.Props(identity, settings.Signatures, ports, net), "holder");
+            var server = context.System.ActorOf(NodeProps.Of(() => new Server()), "server");
+            net.Tell(new RegisterProtocol(Server.ProtocolId, server, 1, Server.Bytes) { AllowsVisitors = true });
             context.System.EventStream.Subscribe(
                 context.System.ActorOf(NodeProps.Of(() => new Subscriber()), "subscriber"), typeof(PeerConnected));
         });
@@ -108,6 +153,14 @@ public sealed class VisitorTests : IDisposable
 
     IReadOnlyList<PeerInfo> PeersOf(Peer peer)
         => _world.Await(() => Asking.Ask<PeerList>(peer.Net, new GetPeers(), Second), Second).Items;
+
+    sealed class Server : ReceiveActor
+    {
+        public const string ProtocolId = "/open/1";
+        public const int Bytes = 2 << 20;
+
+        public Server() => ReceiveAny(_ => Sender.Tell(new SendResponse(new byte[Bytes])));
+    }
 
     sealed class Subscriber : ReceiveActor
     {

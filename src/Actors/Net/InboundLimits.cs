@@ -3,10 +3,13 @@ namespace QuilActors.Actors.Net;
 /// <summary>Limits the resources of a peer's inbound streams across all its connections. Thread-safe.</summary>
 sealed class InboundLimits
 {
-    int _pings, _channels;
+    /// <summary>Concurrent requests of the protocols that allow visitors.</summary>
+    const int VisitsMax = 16;
+
+    int _pings, _channels, _visits;
     long _bytes;
 
-    /// <summary>A visitor may open streams only for the built-in protocols.</summary>
+    /// <summary>A visitor may open streams only for the built-in protocols and those that allow it.</summary>
     internal bool IsVisitor { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     internal bool TryTakePing() => TryTake(ref _pings, NetLimits.PingStreamsPerPeerMax);
@@ -16,6 +19,10 @@ sealed class InboundLimits
     internal bool TryTakeChannel() => TryTake(ref _channels, NetLimits.InboundChannelsPerPeerMax);
 
     internal void ReleaseChannel() => Interlocked.Decrement(ref _channels);
+
+    internal bool TryTakeVisit() => TryTake(ref _visits, VisitsMax);
+
+    internal void ReleaseVisit() => Interlocked.Decrement(ref _visits);
 
     internal bool TryHoldBytes(int bytes)
     {

@@ -15,7 +15,7 @@ sealed class InboundStreams(NetState state, IPeerConnection connection, InboundL
         switch (protocolId)
         {
             case IdentifyInfo.IdentifyId:
-                stream.TryWrite(state.IdentifyFor(connection.RemoteAddress));
+                stream.TryWrite(state.IdentifyFor(connection.RemoteAddress, connection.Remote));
                 stream.CloseWrite();
                 return new OneWriteSink(stream, []);
             case IdentifyInfo.PushId:
@@ -34,6 +34,13 @@ sealed class InboundStreams(NetState state, IPeerConnection connection, InboundL
 
     IStreamSink? Registered(IPeerStream stream, ProtocolEntry protocol)
     {
+        if (state.IsForeign(connection.Remote))
+            return null;
+        if (protocol.AllowsVisitors)
+        {
+            var lease = new VisitorRequestLease(limits, state.VisitorResponses);
+            return limits.TryTakeVisit() ? new RequestSink(stream, protocol, limits, session) { Lease = lease } : null;
+        }
         if (limits.IsVisitor)
             return null;
         if (!protocol.IsChannel)

@@ -9,7 +9,8 @@ namespace QuilActors.Actors.Net;
 /// <summary>A protocol that peers may open streams for.</summary>
 /// <param name="IsChannel">True for one-way frames, false for request and response.</param>
 sealed record ProtocolEntry(
-    string Id, IActorRef Handler, bool IsChannel, int InboundBytesMax, int ResponseBytesMax);
+    string Id, IActorRef Handler, bool IsChannel, int InboundBytesMax, int ResponseBytesMax,
+    bool AllowsVisitors = false);
 
 /// <summary>State that survives a restart of the peer manager. Connections read the supported protocols and our
 /// identify message from their own threads, as immutable snapshots. Only the peer manager writes it.</summary>
@@ -24,6 +25,7 @@ sealed class NetState(ITransport transport, NetSettings settings, NodeIdentity i
     /// <summary>Indexed by the <see cref="Reach"/> of the requesting peer's address.</summary>
     volatile IdentifyInfo[] _identify = [];
     volatile ImmutableHashSet<PeerId> _trusted = [];
+    volatile ImmutableDictionary<PeerId, ForeignPeer> _foreign = ImmutableDictionary<PeerId, ForeignPeer>.Empty;
     readonly InboundLimits _strangers = new();
     ulong _recordSequence;
 
@@ -46,6 +48,15 @@ sealed class NetState(ITransport transport, NetSettings settings, NodeIdentity i
 
     /// <summary>The registered protocols, excluding the built-in ones.</summary>
     internal IEnumerable<string> Protocols => _protocols.Keys;
+
+    /// <summary>The budget for large responses to visitors.</summary>
+    internal InboundLimits VisitorResponses { get; } = new();
+
+    /// <summary>Set before the peer is dialled, and reset when the dial fails or the session ends.</summary>
+    internal void SetForeign(PeerId peer, ForeignPeer kind)
+        => _foreign = kind == ForeignPeer.None ? _foreign.Remove(peer) : _foreign.SetItem(peer, kind);
+
+    internal bool IsForeign(PeerId peer) => _foreign.ContainsKey(peer);
 
     internal void Trust(PeerId peer) => _trusted = _trusted.Add(peer);
 
@@ -101,8 +112,13 @@ sealed class NetState(ITransport transport, NetSettings settings, NodeIdentity i
     }
 
     /// <summary>Our identify message for a peer at that address, with its length in front.</summary>
-    internal byte[] IdentifyFor(Multiaddr remote)
-        => Uvarint.Prefix((_identify[(int)remote.Reach] with { Observed = remote }).Encode());
+    internal byte[] IdentifyFor(Multiaddr remote, PeerId peer = default)
+    {
+        var info = _identify[(int)remote.Reach] with { Observed = remote };
+        if (_foreign.TryGetValue(peer, out var kind) && kind == ForeignPeer.Network)
+            info = info with { Protocols = [.. BuiltIn, Visitors.Marker], Listening = [], SignedRecord = null };
+        return Uvarint.Prefix(info.Encode());
+    }
 
     IdentifyInfo Identify(IReadOnlyList<Multiaddr> addresses)
     {

@@ -96,6 +96,9 @@ public sealed record PeerList(IReadOnlyList<PeerInfo> Items)
 
     public IReadOnlyList<Multiaddr> Listening { get; init; } = [];
 
+    /// <summary>The addresses at which others can dial this node, with its peer id.</summary>
+    internal IReadOnlyList<Multiaddr> Advertised { get; init; } = [];
+
     /// <summary>Connections that ended or never came up since the start, by cause.</summary>
     public IReadOnlyDictionary<string, long> Ends { get; init; } = new Dictionary<string, long>();
 

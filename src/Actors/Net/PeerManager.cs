@@ -57,12 +57,12 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
         Receive<PeerInfoChanged>(OnPeerInfo);
         Receive<RegisterProtocol>(r => Register(new ProtocolEntry(
             r.ProtocolId, r.Handler, false, Math.Min(r.RequestBytesMax, NetLimits.MessageBytesMax),
-            Math.Min(r.ResponseBytesMax, NetLimits.MessageBytesMax))));
+            Math.Min(r.ResponseBytesMax, NetLimits.MessageBytesMax), r.AllowsVisitors)));
         Receive<RegisterChannelHandler>(r => Register(new ProtocolEntry(
             r.ProtocolId, r.Handler, true, Math.Min(r.FrameBytesMax, NetLimits.MessageBytesMax), 0)));
         Receive<SendRequest>(OnSendRequest);
         Receive<SendVisitorRequest>(OnVisitorRequest);
-        Receive<DialEnded>(_visitors.OnDialEnded);
+        Receive<DialEnded>(OnVisitorDialEnded);
         Receive<TrustPeer>(trust => _state.Trust(trust.Peer));
         Receive<OpenChannel>(OnOpenChannel);
         Receive<SendFrame>(OnSendFrame);
@@ -228,14 +228,15 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
     /// <summary>Makes a peer a visitor, or the reverse, if its identify message says so.</summary>
     void Classify(PeerInfo info)
     {
-        var isVisitor = info.Protocols.Contains(Visitors.Marker);
+        var isVisitor = _state.IsForeign(info.Id) || info.Protocols.Contains(Visitors.Marker);
         if (info.Protocols.Count == 0 || isVisitor == _visitors.Contains(info.Id))
             return;
         if (isVisitor)
         {
             Withdraw(info.Id);
-            if (!_visitors.Add(info.Id, Clock.Steady(Context.System)))
-                Disconnect(info.Id, "too many visitors");
+            _visitors.Add(info.Id, Clock.Steady(Context.System));
+            foreach (var oldest in _visitors.Surplus())
+                Disconnect(oldest, "too many visitors");
             return;
         }
         _visitors.Forget(info.Id);
@@ -281,6 +282,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
     {
         _sessions.Remove(gone.Peer);
         _infos.Remove(gone.Peer);
+        _state.SetForeign(gone.Peer, ForeignPeer.None);
         _renewalsAtStart.Remove(gone.Peer);
         _state.Dials.OnPeerGone(gone.Peer, Clock.Steady(Context.System), NextJitter());
         if (!_visitors.OnGone(gone.Peer))
@@ -338,9 +340,19 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
             session.Forward(request);
         else if (_visitors.Enqueue(request, Sender) && !_infos.ContainsKey(request.To))
         {
-            _visitors.Dial(request.To, visit.Addresses, Self, now);
+            // A holder must still serve the market's own account, and a market file must not cut off a member.
+            var mayBeForeign = !_state.Settings.IsVisitor && !_state.Dials.IsKept(request.To);
+            if (_visitors.Dial(request.To, visit.Addresses, Self, now) && mayBeForeign)
+                _state.SetForeign(request.To, visit.Foreign);
             Redial();
         }
+    }
+
+    void OnVisitorDialEnded(DialEnded ended)
+    {
+        if (ended is { Fault: not null, Address.Peer: { } peer } && !_infos.ContainsKey(peer))
+            _state.SetForeign(peer, ForeignPeer.None);
+        _visitors.OnDialEnded(ended);
     }
 
     void SendToOwnHandler(SendRequest request)
@@ -407,6 +419,7 @@ public sealed class PeerManager : ReceiveActor, IWithTimers, IInspectable
     {
         Self = _state.Identity.PeerId,
         Listening = [.. _state.Listening.Select(a => a.WithPeer(_state.Identity.PeerId))],
+        Advertised = [.. _state.AddressesFor(Reach.Machine).Select(a => a.WithPeer(_state.Identity.PeerId))],
         Ends = _ends.Counts,
         Refused = _refused.Counts,
     };

@@ -194,7 +194,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers
             info = info with { SignedRecord = null };
         _identified = received.IsPush ? _identified.With(info) : info;
         TellInfo();
-        _limits.IsVisitor = _identified.Protocols?.Contains(Visitors.Marker) == true;
+        _limits.IsVisitor = _state.IsForeign(_peer) || _identified.Protocols?.Contains(Visitors.Marker) == true;
         if (_limits.IsVisitor)
             return;
         Context.System.EventStream.Publish(
@@ -214,7 +214,7 @@ sealed class PeerSession : ReceiveActor, IWithTimers
     {
         if (Oldest is { } oldest && _identified.Protocols?.Contains(IdentifyInfo.PushId) == true)
             oldest.OpenStream([IdentifyInfo.PushId],
-                stream => new OneWriteSink(stream, _state.IdentifyFor(oldest.RemoteAddress)));
+                stream => new OneWriteSink(stream, _state.IdentifyFor(oldest.RemoteAddress, _peer)));
     }
 
     void Ping()

@@ -11,7 +11,11 @@ namespace QuilActors.Actors.Net;
 /// <see cref="NetLimits.MessageBytesMax"/>.</param>
 /// <param name="ResponseBytesMax">A longer response is a bug in the handler, and resets the stream.</param>
 public sealed record RegisterProtocol(
-    string ProtocolId, IActorRef Handler, int RequestBytesMax, int ResponseBytesMax);
+    string ProtocolId, IActorRef Handler, int RequestBytesMax, int ResponseBytesMax)
+{
+    /// <summary>Whether <see cref="Visitors"/> may send these requests too.</summary>
+    internal bool AllowsVisitors { get; init; }
+}
 
 /// <summary>To /user/net: one request on a stream of its own over the oldest connection. Sender gets
 /// <see cref="ResponseReceived"/> or <see cref="RequestFailed"/>, always one of them and at latest at the deadline.

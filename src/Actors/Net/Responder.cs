@@ -29,6 +29,9 @@ sealed class Responder(ActorSystem system, IPeerStream stream, int responseBytes
             case SendResponse { Payload.Length: var bytes } when bytes > responseBytesMax:
                 Refuse($"the response of {bytes} bytes exceeds the limit of {responseBytesMax}");
                 break;
+            case SendResponse { Payload.Length: var bytes } when Sink?.Lease?.TryHoldResponse(bytes) == false:
+                Refuse("too many large responses to visitors are under way");
+                break;
             case SendResponse response when Interlocked.Exchange(ref _open, null) is { } open:
                 Sink?.Response = response.Lent;
                 open.WriteLast(Uvarint.Encode((ulong)response.Payload.Length), response.Payload);

@@ -79,6 +79,9 @@ sealed class RequestSink(IPeerStream stream, ProtocolEntry protocol, InboundLimi
     /// <summary>A further budget, which all unauthenticated peers share.</summary>
     public InboundLimits? Strangers { get; init; }
 
+    /// <summary>Set for the protocols that allow visitors.</summary>
+    public VisitorRequestLease? Lease { get; init; }
+
     /// <summary>The response's buffer. Set it before the response is written.</summary>
     public LentBytes? Response { get; set; }
 
@@ -86,6 +89,7 @@ sealed class RequestSink(IPeerStream stream, ProtocolEntry protocol, InboundLimi
     {
         limits.ReleaseBytes(_held);
         Strangers?.ReleaseBytes(_shared);
+        Lease?.Release();
         if (fault is null)
             Response?.GiveBack();
     }

@@ -6,12 +6,26 @@ namespace QuilActors.Actors.Net;
 
 /// <summary>To /user/net: like <see cref="SendRequest"/>, but dials these addresses if there is no connection. A
 /// request to this node goes to its own handler, whose <see cref="SendResponse"/> is then the answer.</summary>
-sealed record SendVisitorRequest(SendRequest Request, IReadOnlyList<string> Addresses);
+sealed record SendVisitorRequest(SendRequest Request, IReadOnlyList<string> Addresses)
+{
+    public ForeignPeer Foreign { get; init; }
+}
+
+/// <summary>What a dialled node is, if it does not belong to this network. It then stays a visitor whatever its
+/// identify message says, and can send no requests.</summary>
+enum ForeignPeer
+{
+    None,
+    Holder,
+
+    /// <summary>A node of another network, which is asked to treat this node as a visitor too.</summary>
+    Network,
+}
 
 /// <summary>To /user/net of a visitor: this peer has authenticated, so the limits for strangers do not apply.</summary>
 sealed record TrustPeer(PeerId Peer);
 
-/// <summary>The peer manager's record of visitors: nodes, such as holders, that only answer our requests. They appear
+/// <summary>The peer manager's record of visitors: holders, and the nodes and clients of a market. They appear
 /// in no peer list or event, so they take no part in gossip, sync or clock agreement.</summary>
 sealed class Visitors(DialScheduler dials)
 {
@@ -19,7 +33,7 @@ sealed class Visitors(DialScheduler dials)
     public const string Marker = "/quilactors/visitor/1";
 
     /// <summary>The limit for connected visitors to which this node has never sent a request.</summary>
-    public const int StrangersMax = 64;
+    public const int StrangersMax = 128;
 
     public static readonly TimeSpan IdleAfter = TimeSpan.FromMinutes(5);
 
@@ -35,12 +49,12 @@ sealed class Visitors(DialScheduler dials)
     /// <summary>Whether a new connection counts as a visitor's until identify says otherwise.</summary>
     public bool Expects(PeerId peer) => _expected.Contains(peer);
 
-    /// <returns>False if there are too many strangers now.</returns>
-    public bool Add(PeerId peer, Instant now)
-    {
-        _lastUsed[peer] = now;
-        return Expects(peer) || _lastUsed.Keys.Count(other => !Expects(other)) <= StrangersMax;
-    }
+    public void Add(PeerId peer, Instant now) => _lastUsed[peer] = now;
+
+    /// <summary>The oldest strangers beyond the limit. Clients reconnect for their next request, so a market can have
+    /// many more of them than connections.</summary>
+    public IEnumerable<PeerId> Surplus() => _lastUsed.Where(pair => !Expects(pair.Key))
+        .OrderByDescending(static pair => pair.Value).Skip(StrangersMax).Select(static pair => pair.Key);
 
     /// <summary>The node turned out to be an ordinary peer.</summary>
     public void Forget(PeerId peer)
@@ -79,7 +93,8 @@ sealed class Visitors(DialScheduler dials)
     }
 
     /// <param name="manager">Gets the <see cref="DialEnded"/>.</param>
-    public void Dial(PeerId peer, IReadOnlyList<string> texts, IActorRef manager, Instant now)
+    /// <returns>False if no dial was started.</returns>
+    public bool Dial(PeerId peer, IReadOnlyList<string> texts, IActorRef manager, Instant now)
     {
         Multiaddr[] addresses = [.. texts
             .Select(text => Multiaddr.TryParse(text, out var address) ? address.WithPeer(peer) : null)
@@ -87,13 +102,15 @@ sealed class Visitors(DialScheduler dials)
         if (addresses.Length == 0)
         {
             Fail(peer, "not connected");
-            return;
+            return false;
         }
         _expected.Add(peer);
         // Only requests cause dials, and a holder that is back must be readable at once.
         var dial = new DialOnce(addresses, PeerSource.Configured) { BackoffMax = NetLimits.RedialMin };
-        if (dials.AddOnce(dial, manager, now) is { } refusal)
-            Fail(peer, _lastFault.GetValueOrDefault(peer, refusal));
+        if (dials.AddOnce(dial, manager, now) is not { } refusal)
+            return true;
+        Fail(peer, _lastFault.GetValueOrDefault(peer, refusal));
+        return false;
     }
 
     public void OnDialEnded(DialEnded ended)
