@@ -47,6 +47,7 @@ public sealed partial class DependencyTests
         ["Services"] = 4,
         ["Admin"] = 4,
         ["Lookups"] = 4,
+        ["Market"] = 4,
         ["Files"] = 5,
         ["Stripes"] = 6,
     };

@@ -17,6 +17,9 @@ public sealed record NodeActors(
     /// <summary>/user/upgrade.</summary>
     internal IActorRef Upgrade { get; init; } = ActorRefs.Nobody;
 
+    /// <summary>/user/market.</summary>
+    internal IActorRef Market { get; init; } = ActorRefs.Nobody;
+
     /// <summary>/user/storage.</summary>
     internal IActorRef Storage { get; init; } = ActorRefs.Nobody;
 

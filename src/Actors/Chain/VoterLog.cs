@@ -64,5 +64,6 @@ sealed class VoterLog : EventSourcedActor, IInspectable, IStateHash
     LightRead Answer(GetLight query) => _final is { } final && final.Selector == query.Certificate.Source.Selector
         ? new LightRead(LightBalance.Of(query.Certificate, final, query.Owner),
             _stored.To(new VoterLink(query.Certificate, final.Header, final.State.Ring), _genesis))
+        { Final = final }
         : new LightRead(null);
 }

@@ -39,7 +39,11 @@ public sealed record GetLight(Bytes32 Owner, FinalityCertificate Certificate);
 
 /// <param name="Balance">Null if the frame is not available.</param>
 /// <param name="Trail">From the genesis to the frame's voters; null where this node knows none.</param>
-public sealed record LightRead(LightBalance? Balance, VoterTrail? Trail = null);
+public sealed record LightRead(LightBalance? Balance, VoterTrail? Trail = null)
+{
+    /// <summary>The frame of the balance.</summary>
+    internal FrameNode? Final { get; init; }
+}
 
 /// <summary>To /user/wallet: an operation on the node's own coins. Answer: <see cref="OrderState"/>.</summary>
 public abstract record WalletOrder;

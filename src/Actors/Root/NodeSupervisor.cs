@@ -5,6 +5,7 @@ using QuilActors.Actors.Comms;
 using QuilActors.Actors.Comms.Mix;
 using QuilActors.Actors.Contracts;
 using QuilActors.Actors.Ledger;
+using QuilActors.Actors.Market;
 using QuilActors.Actors.Net;
 using QuilActors.Actors.Oblivious;
 using QuilActors.Actors.Os;
@@ -67,12 +68,14 @@ public static class NodeSupervisor
         }, ports.HasServices ? new(ports, net, consensus, shards) : null);
         if (ports.Holder is { } holder)
         {
-            var own = holder with { Account = new AccountKey(ports.ClusterKey.Span).PublicKey };
+            var account = new AccountKey(ports.ClusterKey.Span).PublicKey;
+            var own = holder with { Account = account, MemberOf = ports.Genesis };
             system.ActorOf(HolderActor.Props(ports.Identity, ports.Signatures, own, net), "holder");
         }
         var actors = new NodeActors(net, topics, consensus, shards, files)
         {
             Upgrade = system.ActorOf(UpgradeActor.Props(ports, net, consensus), "upgrade"),
+            Market = system.ActorOf(MarketServer.Props(ports.Genesis, ports.Identity, net, consensus), "market"),
             Storage = system.ActorOf(StorageSupervisor.Props(ports, net, consensus, shards, files), "storage"),
             Wallet = system.ActorOf(WalletActor.Props(consensus, ports.Genesis, ports.Identity), "wallet"),
             Lookups = system.ActorOf(LookupsActor.Props(shards,

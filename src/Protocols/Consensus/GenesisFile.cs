@@ -115,7 +115,7 @@ public static class GenesisFile
             : throw new GenesisException(new UnsupportedLevelException(level).Message) { IsTooNew = true };
     }
 
-    static JsonElement Field(JsonElement root, string name, JsonValueKind kind)
+    internal static JsonElement Field(JsonElement root, string name, JsonValueKind kind)
         => !root.TryGetProperty(name, out var value) ? throw new GenesisException($"field '{name}' is missing")
             : value.ValueKind == kind ? value
             : throw new GenesisException($"field '{name}' must be a JSON {kind.ToString().ToLowerInvariant()}");

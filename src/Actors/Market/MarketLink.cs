@@ -1,0 +1,43 @@
+using Akka.Actor;
+using QuilActors.Actors.Net;
+using QuilActors.Protocols.Market;
+using QuilActors.Protocols.Peers;
+
+namespace QuilActors.Actors.Market;
+
+/// <param name="Addresses">Empty for a node that is not dialled.</param>
+sealed record MarketNode(PeerId Peer, IReadOnlyList<string> Addresses)
+{
+    public override string ToString() => Addresses is [var first, ..] ? first : Peer.ToShortString();
+}
+
+/// <summary>Sends one encoded request and returns the encoded response.</summary>
+delegate Task<MarketResult<byte[]>> MarketLink(MarketNode node, byte[] request, TimeSpan timeout);
+
+/// <summary>The <see cref="MarketLink"/> through /user/net.</summary>
+sealed class NetMarketLink(IActorRef net)
+{
+    public async Task<MarketResult<byte[]>> SendAsync(MarketNode node, byte[] request, TimeSpan timeout)
+    {
+        var send = new SendRequest(node.Peer, MarketWire.ProtocolId, request, timeout);
+        try
+        {
+            var visit = new SendVisitorRequest(send, node.Addresses) { Foreign = ForeignPeer.Network };
+            switch (await net.Ask<object>(visit, timeout))
+            {
+                case ResponseReceived response:
+                    var bytes = response.Payload.ToArray();
+                    response.Lent?.GiveBack();
+                    return bytes;
+                case SendResponse own:
+                    return own.Payload.ToArray();
+                case var other:
+                    return (other as RequestFailed)?.Reason ?? "refused";
+            }
+        }
+        catch (AskTimeoutException)
+        {
+            return $"no answer within {timeout.TotalSeconds:0.#} s";
+        }
+    }
+}

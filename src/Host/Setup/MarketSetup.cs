@@ -1,0 +1,31 @@
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Market;
+
+namespace QuilActors.Host.Setup;
+
+/// <summary>Reads the public file that describes a market.</summary>
+static class MarketSetup
+{
+    const string Remedy = "get market.json from the market's operators; `quil market file` prints it";
+
+    /// <exception cref="SetupException">The file is missing or invalid.</exception>
+    public static MarketFile Read(string path)
+    {
+        if (!File.Exists(path))
+            throw new SetupException($"{path} does not exist", Remedy);
+        try
+        {
+            using var reader = new StreamReader(path);
+            var text = new char[MarketFile.BytesMax + 1];
+            return MarketFile.Parse(new string(text, 0, reader.ReadBlock(text)));
+        }
+        catch (GenesisException e)
+        {
+            throw new SetupException($"{path}: {e.Message}", e.IsTooNew ? UnsupportedLevelException.Remedy : Remedy);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new SetupException($"{path} cannot be read: {e.Message}", "check its permissions");
+        }
+    }
+}

@@ -1,0 +1,59 @@
+using QuilActors.Protocols.Commitments;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger;
+using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Market;
+
+/// <summary>The state of a final frame with the proof of its finality, from which a node answers visitors.</summary>
+/// <param name="trail">Null if the node cannot prove who the voters are.</param>
+sealed class FinalMarket(FinalityCertificate certificate, FrameHeader header, ChainState state, VoterTrail? trail)
+{
+    ILookup<Bytes32, Coin>? _largestCoins;
+
+    public FrameHeader Header => header;
+
+    public ChainState State => state;
+
+    /// <summary>The encoded response to a query.</summary>
+    public byte[] Respond(MarketQuery query)
+    {
+        if (trail is null)
+            return MarketWire.Encode(MarketReply.Unavailable, "it lacks the proof of the network's membership changes");
+        var market = state.Market;
+        var balance = new LightBalance(certificate, header, state.Coins.Root, state.RestRoot,
+            [.. CoinsOf(query.CoinOwner).Select(coin => new ProvedCoin(coin, state.Coins.Prove(coin.Id)!))]);
+        return MarketWire.Encode(new MarketAnswer(balance, trail, state.LevelRoot, market.Summary,
+            Prove(market.Escrows, query.Escrows), Prove(market.Offers, query.Offers),
+            Prove(market.Deals, query.Deals)));
+    }
+
+    /// <summary>Whether a visitor may submit the request. Market requests get a trial run before they are pooled. Coin
+    /// requests do not, so their signer must at least own a coin.</summary>
+    public bool Admits(Request request) => IMarketRequest.IsKind(request.Kind)
+        || ((RequestKind)request.Kind is RequestKind.Transfer or RequestKind.Split or RequestKind.Merge
+            && CoinsOf(ChainHashes.AddressOf(request.PublicKey)).Any());
+
+    IEnumerable<Coin> CoinsOf(Bytes32 owner)
+    {
+        if (owner.IsZero)
+            return [];
+        _largestCoins ??= state.Coins.OrderByDescending(static coin => coin.Amount).ToLookup(static coin => coin.Owner);
+        return _largestCoins[owner].Take(MarketQuery.CoinsMax);
+    }
+
+    static List<ProvedRange<T>> Prove<T>(MerkleMap<T> map, IReadOnlyList<MapKeys> ranges)
+        where T : class, ICanonical<T>
+    {
+        var (parts, left) = (new List<ProvedRange<T>>(), MarketQuery.RecordsMax);
+        foreach (var keys in ranges)
+        {
+            var (records, proof) = map.ProveRange(keys, left);
+            parts.Add(new ProvedRange<T>(records, proof));
+            left -= records.Count;
+        }
+        return parts;
+    }
+}

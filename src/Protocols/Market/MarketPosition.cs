@@ -1,0 +1,22 @@
+using QuilActors.Protocols.Ledger;
+using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Market;
+
+/// <summary>A final frame of a market.</summary>
+sealed record MarketHead(ulong Frame, Instant Time, MarketSummary Summary)
+{
+    /// <summary>How long a request is valid, counted from the final frame. That trails the head by about 24.</summary>
+    public const ulong RequestFrames = 96;
+
+    public MarketTotals Totals => Summary.Totals;
+}
+
+/// <summary>What an account or holder has on a market. The absence of an escrow, offer or deal is proved.</summary>
+/// <param name="Coins">The largest ones. A node can omit coins, but cannot invent any.</param>
+sealed record MarketPosition(
+    MarketHead Head, Escrow Escrow, StorageOffer? Offer, IReadOnlyList<ChainDeal> Deals, IReadOnlyList<Coin> Coins);
+
+/// <summary>Offers, of which none that was asked for is missing.</summary>
+sealed record OfferList(MarketHead Head, IReadOnlyList<StorageOffer> Offers);

@@ -1,0 +1,58 @@
+using QuilActors.Protocols.Commitments;
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Ledger.Deals;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Market;
+
+/// <summary>Asks for ranges of a market's three maps at the newest final frame.</summary>
+/// <param name="CoinOwner">The address whose largest coins are wanted; zero for none.</param>
+sealed record MarketQuery(
+    IReadOnlyList<MapKeys> Escrows, IReadOnlyList<MapKeys> Offers, IReadOnlyList<MapKeys> Deals,
+    Bytes32 CoinOwner = default) : ICanonical<MarketQuery>
+{
+    /// <summary>Ranges of each map.</summary>
+    public const int RangesMax = 256, AccountsMax = RangesMax;
+
+    /// <summary>Records of each map in one answer, and thus of a page.</summary>
+    public const int RecordsMax = 2_048;
+
+    public const int CoinsMax = 16;
+
+    public static MarketQuery OfAccount(Bytes32 key)
+    {
+        var address = ChainHashes.AddressOf(key);
+        var deals = MapKeys.WithPrefix(address, ChainDeal.AccountPrefixBits / 8);
+        return new([MapKeys.Only(address)], [], [deals], address);
+    }
+
+    public static MarketQuery OfHolder(Bytes32 key, IEnumerable<Bytes32> accounts)
+    {
+        var address = ChainHashes.AddressOf(key);
+        return new([MapKeys.Only(address)], [MapKeys.Only(address)],
+            [.. accounts.Distinct().Select(account => MapKeys.Only(ChainDeal.KeyOf(account, key)))], address);
+    }
+
+    public static MarketQuery OfOffers(IEnumerable<Bytes32> holders)
+        => new([], [.. holders.Distinct().Select(static key => MapKeys.Only(ChainHashes.AddressOf(key)))], []);
+
+    public void Write(CanonicalWriter writer)
+    {
+        foreach (var ranges in (IReadOnlyList<MapKeys>[])[Escrows, Offers, Deals])
+        {
+            writer.Count(ranges.Count);
+            foreach (var (from, to) in ranges)
+            {
+                writer.B32(from);
+                writer.B32(to);
+            }
+        }
+        writer.B32(CoinOwner);
+    }
+
+    public static MarketQuery Read(ref CanonicalReader reader)
+        => new(ReadRanges(ref reader), ReadRanges(ref reader), ReadRanges(ref reader), reader.B32());
+
+    static MapKeys[] ReadRanges(ref CanonicalReader reader)
+        => reader.List(RangesMax, 2 * Bytes32.Length, static (ref r) => new MapKeys(r.B32(), r.B32()));
+}

@@ -1,0 +1,59 @@
+using System.Text;
+using QuilActors.Protocols.Frames;
+
+namespace QuilActors.Protocols.Market;
+
+/// <summary>The first byte of a request.</summary>
+enum MarketCall : byte
+{
+    Query = 1,
+    Submit = 2,
+    Genesis = 3,
+}
+
+/// <summary>The first byte of a response. Any but <see cref="Ok"/> is followed by a reason.</summary>
+enum MarketReply : byte
+{
+    Ok,
+
+    /// <summary>The node cannot answer now.</summary>
+    Unavailable,
+
+    /// <summary>The request is malformed, or would fail on the chain.</summary>
+    Refused,
+}
+
+/// <summary>The framing of the protocol by which visitors read a market and submit requests to it.</summary>
+static class MarketWire
+{
+    public const string ProtocolId = "/quilactors/market/1";
+
+    public const int RequestBytesMax = 32 << 10, ResponseBytesMax = 4 << 20;
+
+    const int ReasonBytesMax = 200;
+
+    public static byte[] Encode(MarketQuery query) => [(byte)MarketCall.Query, .. Canonical.ToArray(query)];
+
+    public static byte[] Encode(Request request) => [(byte)MarketCall.Submit, .. Canonical.ToArray(request)];
+
+    public static byte[] Encode(MarketAnswer answer) => [(byte)MarketReply.Ok, .. Canonical.ToArray(answer)];
+
+    public static byte[] Encode(MarketReply reply, string reason) => [(byte)reply, .. Encoding.ASCII.GetBytes(reason)];
+
+    /// <returns>A <see cref="MarketQuery"/>, a <see cref="Request"/> or <see cref="MarketCall.Genesis"/>; null if
+    /// malformed.</returns>
+    public static object? ReadCall(ReadOnlySpan<byte> bytes) => bytes switch
+    {
+        [(byte)MarketCall.Query, .. var body] when Canonical.TryRead<MarketQuery>(body, out var query) => query,
+        [(byte)MarketCall.Submit, .. var body] when Canonical.TryRead<Request>(body, out var request) => request,
+        [(byte)MarketCall.Genesis] => MarketCall.Genesis,
+        _ => null,
+    };
+
+    /// <summary>A stranger's text reaches logs and terminals, so it must be short and printable.</summary>
+    public static string ReasonOf(ReadOnlySpan<byte> response)
+        => response is [_, .. { Length: > 0 and <= ReasonBytesMax } text]
+            && !text.ContainsAnyExceptInRange((byte)' ', (byte)'~')
+            ? Encoding.ASCII.GetString(text)
+            : "the response is malformed";
+}
