@@ -16,6 +16,7 @@ using QuilActors.Cli.Journal;
 using QuilActors.Cli.Key;
 using QuilActors.Cli.Lab;
 using QuilActors.Cli.Log;
+using QuilActors.Cli.Market;
 using QuilActors.Cli.Mesh;
 using QuilActors.Cli.Mix;
 using QuilActors.Cli.Node;
@@ -127,7 +128,7 @@ static class CommandTree
                 ShardCommand.Build(context), ClusterCommand.Build(context), UpgradeCommand.Build(context)]),
             ("storage",
                 [new StorageVerbs(context).Build(), AccountCommand.Build(context), HolderCommand.Build(context),
-                BackupCommand.Build(context)]),
+                MarketCommand.Build(context), BackupCommand.Build(context)]),
             ("inspection", [
                 LogCommand.Build(context), EventsCommand.Build(context), JournalCommand.Build(context),
                 SnapshotCommand.Build(context), DeadLettersCommand.Build(context), PaletteCommand.Build(context)]),

@@ -24,7 +24,7 @@ static class TokenCommand
     static Command Balance(CliContext context)
     {
         var whose = AddressArgument();
-        return Verb.Ask(context, "balance", "Show the balance and claimable earnings", async (parsed, admin, print,
+        var verb = Verb.Ask(context, "balance", "Show the balance and claimable earnings", async (parsed, admin, print,
             cancel) =>
         {
             var view = await admin.GetAsync(
@@ -37,6 +37,7 @@ static class TokenCommand
                 ("of all", Units.Quil(view.CirculatingUnits)),
                 ("frame", $"{view.Frame}{(view.Warning is null ? "" : $"; {view.Warning}")}"));
         }, whose);
+        return MarketTokenVerbs.AddTo(verb, context, (parsed, market) => market.BalanceAsync(parsed.GetValue(whose)));
     }
 
     static Command Coins(CliContext context)
@@ -58,7 +59,7 @@ static class TokenCommand
         { Description = "recipient's address, shown by `quil token balance` on its node" };
         var amount = new Argument<string>("amount") { Description = "amount in QUIL, e.g. 1.5" };
         var yes = new Option<bool>("--yes") { Description = "do not ask before paying an unknown address" };
-        return OrderVerbs.Placing(context, "transfer", "Send coins to another node", async (parsed, admin, cancel) =>
+        var verb = OrderVerbs.Placing(context, "transfer", "Send coins to another node", async (parsed, admin, cancel) =>
         {
             var (payee, units) = (Address(parsed.GetValue(to)!), Amount(parsed.GetValue(amount)!));
             if (context.IsInteractive && !parsed.GetValue(yes)
@@ -67,6 +68,9 @@ static class TokenCommand
                 await ConfirmAsync(context, unknown, parsed.GetValue(amount)!.Trim(), cancel);
             return Body(new TransferRequest(payee, units), AdminJson.Default.TransferRequest);
         }, to, amount, yes);
+        return MarketTokenVerbs.AddTo(verb, context, (parsed, market) => market.TransferAsync(() => Body(
+            new TransferRequest(Address(parsed.GetValue(to)!), Amount(parsed.GetValue(amount)!)),
+            AdminJson.Default.TransferRequest)));
     }
 
     static async Task ConfirmAsync(CliContext context, BalanceView payee, string amount, CancellationToken cancel)
@@ -81,8 +85,9 @@ static class TokenCommand
             throw new CliException(ExitCode.Failed, "Declined", "nothing was sent", "check the address, or add --yes");
     }
 
-    static Command Claim(CliContext context) => Order(context, "claim",
-        "Turn the earnings of final frames into a coin", static _ => null);
+    static Command Claim(CliContext context) => MarketTokenVerbs.AddTo(
+        Order(context, "claim", "Turn the earnings of final frames into a coin", static _ => null),
+        context, static (_, market) => market.ClaimAsync());
 
     static Command Split(CliContext context)
     {

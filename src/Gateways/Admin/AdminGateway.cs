@@ -35,7 +35,7 @@ public sealed class AdminGateway
             new ShardPlanEndpoints(context), new MemberEndpoints(context), new UpgradeEndpoints(context),
             new ChatEndpoints(context), new MixEndpoints(context),
             new KeyEndpoints(context), new BucketEndpoints(context),
-            new LookupEndpoints(context),
+            new LookupEndpoints(context), new MarketEndpoints(context),
             new Sparql.SparqlEndpoints(context.Graphs),
             new ClusterEndpoints(context.Cluster, context.AllowWrite),
             new ServiceEndpoints(context.Services, context.Files),

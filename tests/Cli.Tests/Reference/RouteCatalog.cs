@@ -72,6 +72,14 @@ static class RouteCatalog
         Route("GET upgrade", "Get the levels of the network and its members", UpgradeJson.Default.UpgradeView),
         Route("POST upgrade/finish", "Vote to raise the level; repeat until it rises", UpgradeJson.Default.UpgradeView)
             .TakesJson(UpgradeJson.Default.FinishUpgradeRequest),
+        Route("GET market", "Get the joined storage market, or else the network's own", MarketJson.Default.MarketView),
+        Route("GET market/file", "Get the public file of the network's market", MarketJson.Default.MarketFileView),
+        Route("POST market/open", "Vote to open the market; repeat until it counts", MarketJson.Default.MarketView)
+            .TakesJson(MarketJson.Default.OpenMarketRequest),
+        Route("GET market/token", "Get the balance on the joined market", MarketJson.Default.MarketBalanceView),
+        Route("POST market/token/claim", "Withdraw the claimable escrow balance", MarketJson.Default.MarketStepView),
+        Route("POST market/token/transfer", "Submit the next step of a payment", MarketJson.Default.MarketStepView)
+            .TakesJson(Json.TransferRequest, "to", "units"),
         Route("GET shards", "List shards", Json.Shards),
         Route("GET shards/{id}", "Get a shard", Json.ShardView).With(Text("id", "The shard's number or address.")),
         Route("GET shards/plan", "Get the progress of resharding", Json.ShardPlanView),

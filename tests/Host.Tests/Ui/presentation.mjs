@@ -10,6 +10,7 @@ export async function checkPresentation(page) {
   await checkLoadingAndFailure(page);
   await checkEmpty(page);
   await checkStorage(page);
+  await checkMarket(page);
   await checkMenu(page);
   await checkFormats(page);
 }
@@ -22,7 +23,7 @@ async function checkLoadingAndFailure(page) {
   await page.waitForSelector(".query");
   await page.route(isData, async route => route.fulfill({ status: 503, json: { error: { message: await message } } }));
   for (const name of ["", "consensus", "earnings", "shards", "files", "chat", "services", "mesh", "actors", "journal",
-    "apps", "storage", "machines", "members"]) {
+    "apps", "storage", "market", "machines", "members"]) {
     respond("an earlier failure");
     hold();
     await open(page, name);
@@ -79,6 +80,23 @@ async function checkStorage(page) {
     await see(page, text);
   assert.equal(await page.locator(".pieces .available").count(), 5);
   assert.equal(await page.locator(".work progress").evaluate(bar => bar.position), 0.25);
+}
+
+async function checkMarket(page) {
+  const [one, two, key] = ["8000000000", "16000000000", "ab".repeat(32)];
+  await page.route("**/storage/status", route => route.fulfill({ json: { market: {
+    address: key, budgetUnits: two, balanceUnits: two, costUnits: one, paidUnits: "0", problems: ["add money"],
+    asOf: "2030-01-01T00:00:00Z", moneyEnds: "2030-03-02T00:00:00Z",
+  } } }));
+  await page.route("**/api/v1/market", route => route.fulfill({ json: {
+    filter: key, isOpen: true, frame: 8, bondUnits: one, termSeconds: 600, paidBytes: 0, votes: [], dealCount: 1,
+    deals: [{ account: key, holder: key, state: "arrears", paidBytes: 1024, limitBytes: 2048, costUnits: one }],
+    offerCount: 300,
+    offers: [{ holder: key, addresses: ["<b>host</b>"], sizeBytes: 0, priceUnits: one, bondUnits: one }],
+  } }));
+  await open(page, "market");
+  for (const text of ["2030-03-02", "add money", "arrears", "leaving", "<b>host</b>", "first rows only"])
+    await see(page, text);
 }
 
 async function checkMenu(page) {

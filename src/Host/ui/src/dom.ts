@@ -63,6 +63,18 @@ export function stat(label: string): { root: HTMLElement; set(value: string, tit
   };
 }
 
+export function note(content: string): HTMLElement {
+  return el("p", { class: "dim" }, content);
+}
+
+export function stats(values: Record<string, string>): HTMLElement {
+  return el("div", { class: "stats" }, ...Object.entries(values).map(([label, value]) => {
+    const one = stat(label);
+    one.set(value);
+    return one.root;
+  }));
+}
+
 /** An amount in QUIL, with the exact units as a tooltip. */
 export function amount(units: string): HTMLElement {
   return el("span", { class: "figure", title: `${group(units)} units` }, quil(units));

@@ -8,6 +8,7 @@ import { Earnings as EarningsPage } from "./earnings";
 import { Journal } from "./journal";
 import { Live } from "./live";
 import { Machines } from "./machines";
+import { Market } from "./market";
 import { Members } from "./members";
 import { Mesh } from "./mesh";
 import { Overview } from "./overview";
@@ -56,6 +57,7 @@ class App {
     this.addLink("/shards", "Shards", new Shards());
     this.addLink("/files", "Files", new Files());
     this.addLink("/storage", "Storage", new Storage());
+    this.addLink("/market", "Market", new Market());
     this.addLink("/chat", "Chat", new Chat());
     this.addLink("/query", "Query", new Query());
     this.addLink("/services", "Services", new Services());

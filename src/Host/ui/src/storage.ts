@@ -1,6 +1,6 @@
 import "./storage.css";
 import { get } from "./api";
-import { card, el, placeholder, stat, table } from "./dom";
+import { card, el, note, placeholder, stats, table } from "./dom";
 import { bytes, group, time } from "./format";
 
 interface Holder {
@@ -90,16 +90,4 @@ function amountOf({ kind, done, total }: Work): string {
 
 function bar(label: string, value: number, max: number): HTMLElement {
   return el("progress", { "aria-label": label, value: String(value), max: String(Math.max(max, 1)) });
-}
-
-function note(content: string): HTMLElement {
-  return el("p", { class: "dim" }, content);
-}
-
-function stats(values: Record<string, string>): HTMLElement {
-  return el("div", { class: "stats" }, ...Object.entries(values).map(([label, value]) => {
-    const one = stat(label);
-    one.set(value);
-    return one.root;
-  }));
 }

@@ -1,0 +1,101 @@
+using System.Net.Http.Json;
+using QuilActors.Cli.Token;
+using QuilActors.Protocols.Market;
+using QuilActors.Protocols.Peers;
+
+namespace QuilActors.Cli.Market;
+
+/// <summary><c>quil market</c>: opens a network's storage market, and shows its offers and deals.</summary>
+static class MarketCommand
+{
+    const string PerTiB = "/TiB";
+
+    static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
+
+    public static Command Build(CliContext context) => Verb.Group(
+        "market", "Open or inspect a storage market (experimental)",
+        Verb.Ask(context, "status", "Show the market that the account has joined, or else the network's own",
+            async (_, admin, print, cancel) => Print(print, await ReadAsync(admin, cancel))),
+        Offers(context), Deals(context), Open(context),
+        Verb.Ask(context, "file", "Print the public file with which others join this network's market",
+            async (parsed, admin, _, cancel)
+                => context.Print((await FileAsync(context, parsed, admin, cancel)).ToJson().TrimEnd())));
+
+    public static Task<MarketView> ReadAsync(AdminClient admin, CancellationToken cancel)
+        => admin.GetAsync("market", MarketJson.Default.MarketView, cancel);
+
+    /// <summary>Returns once this member's vote is final.</summary>
+    public static async Task<MarketView> VoteAsync(AdminClient admin, UInt128 bond, CancellationToken cancel)
+    {
+        while (true)
+        {
+            using var body = JsonContent.Create(new OpenMarketRequest(bond), MarketJson.Default.OpenMarketRequest);
+            var view = await admin.PostAsync("market/open", body, MarketJson.Default.MarketView, cancel);
+            if (view.IsOpen || view.Votes.Any(vote => vote.IsOwn && vote.BondUnits == bond))
+                return view;
+            await Task.Delay(PollInterval, cancel);
+        }
+    }
+
+    static Command Offers(CliContext context) => Verb.Ask(
+        context, "offers", $"List the {MarketView.ItemsMax} offers with the largest bonds",
+        async (_, admin, print, cancel) => print.List(
+            (await ReadAsync(admin, cancel)).Offers, MarketJson.Default.MarketOfferView,
+            new("HOLDER", offer => offer.Holder.ToShortString()),
+            new("SIZE", offer => offer.SizeBytes == 0 ? "leaving" : Units.Bytes(offer.SizeBytes), Right: true),
+            new("PRICE/TIB", offer => Units.Quil(offer.PriceUnits), Right: true),
+            new("BOND", offer => Units.Quil(offer.BondUnits), Right: true),
+            new("ADDRESSES", offer => string.Join(' ', offer.Addresses), WideOnly: true)));
+
+    static Command Deals(CliContext context) => Verb.Ask(
+        context, "deals", $"List up to {MarketView.ItemsMax} deals of the account, or of the network's own market",
+        async (_, admin, print, cancel) => print.List(
+            (await ReadAsync(admin, cancel)).Deals, MarketJson.Default.MarketDealView,
+            new("ACCOUNT", deal => deal.Account.ToShortString()),
+            new("HOLDER", deal => deal.Holder.ToShortString()),
+            new("STATE", deal => deal.State),
+            new("SIZE", deal => Units.Bytes(deal.PaidBytes), Right: true),
+            new("LIMIT", deal => Units.Bytes(deal.LimitBytes), Right: true),
+            new("RENT/TERM", deal => Units.Quil(deal.CostUnits), Right: true)));
+
+    static Command Open(CliContext context)
+    {
+        var bond = new Option<string>("--bond")
+        { Description = "QUIL that a holder locks for each TiB, such as 100/TiB", HelpName = "QUIL", Required = true };
+        const string what = "Vote to open this network's market to everyone; it cannot be closed again";
+        return Verb.Ask(context, "open", what, async (parsed, admin, print, cancel) =>
+        {
+            var text = parsed.GetValue(bond)!.Trim();
+            var units = TokenCommand.Amount(
+                text.EndsWith(PerTiB, StringComparison.OrdinalIgnoreCase) ? text[..^PerTiB.Length] : text);
+            context.Say(parsed, "voting, and waiting until the vote is final ...");
+            var view = await VoteAsync(admin, units, cancel);
+            Print(print, view);
+            context.Say(parsed, view.IsOpen
+                ? $"give holders and accounts the public file: quil market file > {MarketFile.Name}"
+                : "the market opens once more than two thirds of the Active members have voted for the same bond");
+        }, bond);
+    }
+
+    static async Task<MarketFile> FileAsync(
+        CliContext context, ParseResult parsed, AdminClient admin, CancellationToken cancel)
+    {
+        var view = await admin.GetAsync("market/file", MarketJson.Default.MarketFileView, cancel);
+        var file = MarketFile.Parse(view.Text);
+        if (file.Nodes[0].Reach < Reach.Everywhere)
+            context.Say(parsed, "the addresses are not public; for the internet, set quil.p2p.announce at the members");
+        return file;
+    }
+
+    static void Print(Printer print, MarketView view) => print.One(view, MarketJson.Default.MarketView,
+    [
+        ("market", $"{view.Filter.ToShortString()}, {(view.IsOwn ? "this network's own" : "joined")} (experimental)"),
+        ("state", view.IsOpen ? $"open, with a bond of {Units.Quil(view.BondUnits)}{PerTiB}" : "closed"),
+        .. view.Votes.Select(static vote => ("vote", $"{vote.Member} for {Units.Quil(vote.BondUnits)}{PerTiB}")),
+        ("term", Units.Duration(TimeSpan.FromSeconds(view.TermSeconds))),
+        ("offers", $"{view.OfferCount}"),
+        ("deals", $"{view.DealCount}{(view.IsOwn ? "" : " of this account")}"),
+        ("stored", $"{Units.Bytes(view.PaidBytes)} by all accounts"),
+        ("frame", $"{view.Frame}, final"),
+    ]);
+}

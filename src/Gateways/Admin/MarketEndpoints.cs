@@ -1,0 +1,127 @@
+using Akka.Actor;
+using QuilActors.Actors.Chain;
+using QuilActors.Actors.Market;
+using QuilActors.Actors.Net;
+using QuilActors.Actors.Stripes;
+using QuilActors.Gateways.Http;
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Frames;
+using QuilActors.Protocols.Market;
+using QuilActors.Protocols.Peers;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Gateways.Admin;
+
+/// <summary>Routes that open this network's storage market, and show it or the one that the account has joined.
+/// </summary>
+sealed class MarketEndpoints(AdminContext context) : ICommandPalette
+{
+    const int BodyBytesMax = 1 << 10;
+
+    /// <summary>A downloaded list of offers is shown for one frame per this many offers.</summary>
+    const int OffersPerFrame = 100;
+
+    volatile CachedOffers? _cached;
+
+    public string Name => "market";
+
+    public IReadOnlyList<PaletteCommand> Commands =>
+    [
+        PaletteCommand.Get("quil market status", "market", StatusAsync),
+        PaletteCommand.Get("quil market file", "market/file", FileAsync),
+        new("quil market open", HttpMethods.Post, "market/open", OpenAsync),
+        .. new MarketTokenEndpoints(WalletAsync).Commands,
+    ];
+
+    Genesis Genesis => context.Genesis ?? throw Starting();
+
+    async Task StatusAsync(HttpContext http)
+    {
+        var view = await JoinedAsync() is { } joined ? await ViewAsync(joined) : ViewOf(await OwnAsync());
+        await AdminReply.JsonAsync(http, view, MarketJson.Default.MarketView);
+    }
+
+    /// <summary>Votes unless the vote is final already, so the caller can repeat it until it is.</summary>
+    async Task OpenAsync(HttpContext http)
+    {
+        var asked = await AdminReply.ReadAsync(http, MarketJson.Default.OpenMarketRequest, BodyBytesMax);
+        if (asked is not { BondUnits: var bond } || bond == 0 || bond > ulong.MaxValue)
+            throw AdminException.BadRequest($"the bond must be 1 to {ulong.MaxValue} units");
+        var final = await OwnAsync();
+        var view = ViewOf(final);
+        if (final.State.Level < ChainLevel.Market)
+            throw Conflict($"a market needs level {ChainLevel.Market}", "run `quil upgrade finish` first");
+        if (view.IsOpen && view.BondUnits != bond)
+            throw Conflict("the market is open with another bond, which cannot change", "see `quil market status`");
+        if (!view.IsOpen && !view.Votes.Any(vote => vote.IsOwn && vote.BondUnits == bond)
+            && await AskAsync<object>(context.Actors.Market, new VoteToOpenMarket((ulong)bond, view.Frame))
+                is RequestRefused { Reason: var reason }
+            && reason != MarketAdmission.Explain(RequestResult.NoChange))
+            throw Conflict($"the vote was refused: {reason}", "only an Active member can vote; see `quil status`");
+        await AdminReply.JsonAsync(http, view, MarketJson.Default.MarketView);
+    }
+
+    /// <summary>Lists this node and the connected members, by the addresses that reach furthest.</summary>
+    async Task FileAsync(HttpContext http)
+    {
+        var ring = (await OwnAsync()).State.Ring;
+        var peers = await AskAsync<PeerList>(context.Actors.Net, new GetPeers());
+        var widest = peers.Advertised.Concat(peers.Items
+            .Where(peer => peer.Id.Ed25519Key() is { } key && ring.IsActive(Bytes32.Zero, ChainHashes.AddressOf(key)))
+            .SelectMany(static peer => peer.DialAddresses.Select(address => address.WithPeer(peer.Id))))
+            .GroupBy(static address => address.Reach).MaxBy(static group => group.Key)
+            ?? throw Conflict("no member has an address that can be dialled", "set quil.p2p.announce");
+        var file = new MarketFile(Genesis, [.. widest.Distinct().Take(MarketFile.NodesMax)]);
+        await AdminReply.JsonAsync(http, new MarketFileView(file.ToJson()), MarketJson.Default.MarketFileView);
+    }
+
+    async Task<MarketWallet> WalletAsync() => await JoinedAsync() is { } joined
+        ? new MarketWallet(joined.Client, joined.Account.PublicKey, joined.Account.Sign, joined.BudgetUnits)
+        : throw Conflict("this account has not joined a market",
+            "run `quil account join market.json --budget N`, or leave out --market for this node's own coins");
+
+    async Task<JoinedMarket?> JoinedAsync()
+    {
+        var answer = await context.Actors.Storage.Ask<object>(new GetJoinedMarket(), StorageCommand.Timeout);
+        return answer is StorageRefused { Kind: StorageRefusal.Unavailable, Message: var message }
+            ? throw new AdminException(503, AdminErrors.Unavailable, message, "see `quil status`")
+            : answer as JoinedMarket;
+    }
+
+    async Task<FinalMarket> OwnAsync()
+        => (await AskAsync<FinalMarketRead>(context.Actors.Market, new GetFinalMarket())).Final ?? throw Starting();
+
+    async Task<MarketView> ViewAsync(JoinedMarket joined)
+    {
+        var position = MarketTokenEndpoints.Require(await joined.Client.AccountAsync(joined.Account.PublicKey));
+        var head = position.Head;
+        if (_cached is not var (filter, list) || filter != joined.File.Filter
+            || (list.Head.Summary.OffersRoot != head.Summary.OffersRoot
+                && head.Frame > list.Head.Frame + (ulong)(list.Offers.Count / OffersPerFrame)))
+        {
+            list = MarketTokenEndpoints.Require(await joined.Client.OffersAsync());
+            _cached = new CachedOffers(joined.File.Filter, list);
+        }
+        return MarketViews.Of(joined.File.Genesis, head.Frame, head.Totals, list.Offers, position.Deals);
+    }
+
+    MarketView ViewOf(FinalMarket final)
+    {
+        var (market, own) = (final.State.Market, context.Feed.Status?.Address);
+        return MarketViews.Of(Genesis, final.Header.Number, market.Totals, market.Offers, market.Deals) with
+        {
+            IsOwn = true,
+            Votes = [.. market.Totals.Votes.Select(vote
+                => new MarketVoteView(context.Views.NameOrAddress(vote.Member), vote.Member == own, vote.BondPerTiB))],
+        };
+    }
+
+    Task<T> AskAsync<T>(IActorRef actor, object question) => actor.Ask<T>(question, context.AskTimeout);
+
+    static AdminException Conflict(string message, string remedy) => new(409, AdminErrors.Conflict, message, remedy);
+
+    static AdminException Starting() => new(
+        503, AdminErrors.Unavailable, "the node has no final frame yet", "`quil status` shows the progress");
+
+    sealed record CachedOffers(Bytes32 Filter, OfferList List);
+}

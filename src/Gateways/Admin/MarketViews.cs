@@ -1,0 +1,34 @@
+using QuilActors.Protocols.Consensus;
+using QuilActors.Protocols.Ledger.Deals;
+
+namespace QuilActors.Gateways.Admin;
+
+/// <summary>Turns a market's records into their JSON.</summary>
+static class MarketViews
+{
+    public static MarketView Of(
+        Genesis genesis, ulong frame, MarketTotals totals, IReadOnlyCollection<StorageOffer> offers,
+        IReadOnlyCollection<ChainDeal> deals)
+    {
+        var terms = genesis.Profile.Market;
+        var termSeconds = (long)terms.TermFrames * genesis.Profile.SlotMilliseconds / 1_000;
+        return new MarketView(genesis.Filter, IsOwn: false, frame, totals.BondPerTiB, termSeconds, totals.PaidBytes)
+        {
+            OfferCount = offers.Count,
+            Offers = [.. offers.OrderByDescending(static offer => offer.Bond).Take(MarketView.ItemsMax).Select(
+                static one => new MarketOfferView(one.Holder, one.Addresses, one.SizeBytes, one.Price, one.Bond))],
+            DealCount = deals.Count,
+            Deals = [.. deals.Take(MarketView.ItemsMax).Select(deal => new MarketDealView(deal.Account, deal.Holder,
+                StateOf(deal), deal.PaidBytes, deal.LimitBytes, terms.RentPerTerm(deal.PaidBytes, deal.Price)))],
+        };
+    }
+
+    static string StateOf(ChainDeal deal) => deal switch
+    {
+        { End: not DealEnd.None } => "ended",
+        { ArrearsSince: > 0 } => "arrears",
+        { PaidBytes: 0 } => "empty",
+        { IdlePeriods: > 1 } => "unproved",
+        _ => "active",
+    };
+}

@@ -1,0 +1,83 @@
+using System.Text.Json.Serialization;
+using QuilActors.Protocols.Wire;
+
+namespace QuilActors.Protocols.Admin;
+
+/// <summary>A storage market at a final frame (experimental).</summary>
+/// <param name="Filter">Identifies the market.</param>
+/// <param name="IsOwn">Whether it is this network's own chain, and not a market that the account has joined.</param>
+/// <param name="BondUnits">The bond for one TiB; 0 while the market is closed.</param>
+/// <param name="TermSeconds">The time to which prices refer.</param>
+/// <param name="PaidBytes">The size of all deals.</param>
+sealed record MarketView(
+    Bytes32 Filter, bool IsOwn, ulong Frame, UInt128 BondUnits, long TermSeconds, ulong PaidBytes)
+{
+    internal const int ItemsMax = 200;
+
+    public bool IsOpen => BondUnits > 0;
+
+    public int OfferCount { get; init; }
+
+    /// <summary>The 200 offers with the largest bonds.</summary>
+    public IReadOnlyList<MarketOfferView> Offers { get; init; } = [];
+
+    /// <summary>All deals of the own chain, or the account's deals on a joined market.</summary>
+    public int DealCount { get; init; }
+
+    /// <summary>The first 200 of these deals.</summary>
+    public IReadOnlyList<MarketDealView> Deals { get; init; } = [];
+
+    /// <summary>The members' votes to open the market.</summary>
+    public IReadOnlyList<MarketVoteView> Votes { get; init; } = [];
+}
+
+/// <summary>A holder's offer.</summary>
+/// <param name="SizeBytes">0 if the holder is leaving.</param>
+/// <param name="PriceUnits">For one TiB and one term.</param>
+sealed record MarketOfferView(
+    Bytes32 Holder, IReadOnlyList<string> Addresses, ulong SizeBytes, UInt128 PriceUnits, UInt128 BondUnits);
+
+/// <summary>A deal between an account and a holder, which are named by their public keys.</summary>
+/// <param name="State">One of: empty, active, unproved, arrears, ended.</param>
+/// <param name="CostUnits">The rent for one term.</param>
+sealed record MarketDealView(
+    Bytes32 Account, Bytes32 Holder, string State, ulong PaidBytes, ulong LimitBytes, UInt128 CostUnits);
+
+/// <summary>A member's vote to open the market with this bond for one TiB.</summary>
+/// <param name="IsOwn">Whether it is this node's.</param>
+sealed record MarketVoteView(string Member, bool IsOwn, UInt128 BondUnits);
+
+/// <summary>Votes to open the market.</summary>
+/// <param name="BondUnits">The bond for one TiB.</param>
+sealed record OpenMarketRequest([property: JsonRequired] UInt128 BondUnits);
+
+/// <summary>The public description of this network's market.</summary>
+/// <param name="Text">The content of market.json.</param>
+sealed record MarketFileView(string Text);
+
+/// <summary>The money of an account or holder on a market, at a final frame.</summary>
+/// <param name="Coins">The ids of its 16 largest coins.</param>
+/// <param name="CoinUnits">Their sum.</param>
+/// <param name="EscrowUnits">The escrow balance, without the bond.</param>
+/// <param name="ClaimableUnits">The part of it that can be withdrawn.</param>
+sealed record MarketBalanceView(
+    Bytes32 Address, ulong Frame, IReadOnlyList<Bytes32> Coins, UInt128 CoinUnits, UInt128 EscrowUnits,
+    UInt128 ClaimableUnits, UInt128 BondUnits, UInt128 FundedUnits, UInt128 WithdrawnUnits, UInt128 RentPaidUnits,
+    UInt128 RentEarnedUnits);
+
+/// <summary>A submitted step of a payment. It is final once its coin is spent, or the withdrawn total has changed.
+/// </summary>
+/// <param name="Kind">One of: withdrawal, merge, split, transfer.</param>
+/// <param name="Coin">A coin that it spends; null for a withdrawal.</param>
+/// <param name="Expires">The last frame that can include it.</param>
+/// <param name="Before">The balance from which it was planned.</param>
+sealed record MarketStepView(string Kind, Bytes32? Coin, ulong Expires, MarketBalanceView Before);
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    Converters = [typeof(HexConverter), typeof(UnitsConverter)])]
+[JsonSerializable(typeof(MarketView))]
+[JsonSerializable(typeof(OpenMarketRequest))]
+[JsonSerializable(typeof(MarketFileView))]
+[JsonSerializable(typeof(MarketStepView))]
+sealed partial class MarketJson : JsonSerializerContext;
