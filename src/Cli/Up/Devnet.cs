@@ -9,7 +9,7 @@ namespace QuilActors.Cli.Up;
 /// <param name="layout">Folders and ports.</param>
 /// <param name="allowWrite">Whether actors may be changed from outside.</param>
 /// <param name="sets">Settings of all nodes, as pairs <c>path=value</c>.</param>
-/// <param name="holders">From <see cref="LocalHolders.Prepare"/>.</param>
+/// <param name="holders">The processes that are not members: holders, and the accounts of a local market.</param>
 sealed class Devnet(
     DevnetLayout layout, bool allowWrite, IReadOnlyList<string>? sets = null, IReadOnlyList<NodeLayout>? holders = null)
     : IDisposable

@@ -14,6 +14,8 @@ static class UpCommand
         var holders = NumberOption.Of(
             "--holders", "holders to start and add; a home keeps those it has", 0, HolderFiles.LocalHoldersMax, 0);
         var holderSize = SizeOption.Create("--holder-size", "the most that each holder stores, such as 64MiB");
+        var market = new Option<bool>("--market")
+        { Description = "a funded storage market with 1 node, 2 accounts and 4 holders (experimental)" };
         var ephemeral = new Option<bool>("--ephemeral") { Description = "a new folder, deleted at the end" };
         var duration = new Option<TimeSpan?>("--for")
         {
@@ -35,7 +37,9 @@ static class UpCommand
             var home = isEphemeral
                 ? Directory.CreateTempSubdirectory("quil-").FullName
                 : context.HomeOf(parsed);
-            var layout = new DevnetLayout(home, NodeCount(parsed, nodes, home), parsed.GetValue(basePort))
+            var isMarket = parsed.GetValue(market) || LocalMarket.IsIn(home);
+            var count = NodeCount(parsed, nodes, home, isMarket ? 1 : null);
+            var layout = new DevnetLayout(home, count, parsed.GetValue(basePort))
             {
                 HasTls = parsed.GetValue(tls),
             };
@@ -46,6 +50,7 @@ static class UpCommand
                 {
                     Holders = parsed.GetResult(holders) is { Implicit: false } ? parsed.GetValue(holders) : null,
                     HolderBytes = HolderInitCommand.SizeOf(parsed, holderSize),
+                    IsMarket = isMarket,
                 };
                 return await new UpSession(context, parsed, layout, options).RunAsync(cancel);
             }
@@ -54,15 +59,16 @@ static class UpCommand
                 if (isEphemeral)
                     Directory.Delete(home, recursive: true);
             }
-        }, nodes, holders, holderSize, ephemeral, duration, basePort, tls, allowWrite, sets);
+        }, nodes, holders, holderSize, market, ephemeral, duration, basePort, tls, allowWrite, sets);
     }
 
     public static Option<int> NodesOption() => NumberOption.Of(
         "--nodes", $"1 to {DevnetLayout.NodesMax}; a home keeps its number", 1, DevnetLayout.NodesMax, 3);
 
     /// <summary>The number on the command line, else that of the home, else the default.</summary>
-    public static int NodeCount(ParseResult parsed, Option<int> nodes, string home)
-        => (parsed.GetResult(nodes) is { Implicit: false } ? null : HomeKeys.NodeCount(home)) ?? parsed.GetValue(nodes);
+    public static int NodeCount(ParseResult parsed, Option<int> nodes, string home, int? forNewHome = null)
+        => (parsed.GetResult(nodes) is { Implicit: false } ? null : HomeKeys.NodeCount(home) ?? forNewHome)
+            ?? parsed.GetValue(nodes);
 
     static TimeSpan? ParseDuration(System.CommandLine.Parsing.ArgumentResult result)
     {

@@ -1,5 +1,6 @@
 using QuilActors.Cli.Node;
 using QuilActors.Host.Setup;
+using QuilActors.Protocols.Market;
 using Spectre.Console;
 
 namespace QuilActors.Cli.Up;
@@ -36,11 +37,32 @@ sealed class UpScreen(CliContext context, ParseResult parsed)
         Row("try", $"aws --endpoint-url {first.GatewayUrl} s3 mb s3://docs");
         foreach (var command in Suggestions(layout))
             Row("", command);
+        ShowPanel(rows, Units.Count(layout.NodeCount, "node"));
+    }
+
+    public async Task ShowMarketAsync(DevnetLayout layout, LocalMarket market, CancellationToken cancel)
+    {
+        var rows = new Grid().AddColumn().AddColumn();
+        void Row(string name, string value) => rows.AddRow(new Text(name), new Text(value));
+        Row("market", await LinkAsync(layout.Nodes[0], cancel));
+        foreach (var node in market.AccountNodes)
+            Row($"account {node.Name}", await LinkAsync(node, cancel));
+        Row("holders", string.Join(' ', market.Holders.Select(static holder => holder.Name)));
+        Row("public file", Path.Combine(layout.Home, MarketFile.Name));
+        Row("", "");
+        Row("try", Quil("market offers", layout));
+        foreach (var words in (string[])["fs mb docs", "fs cp FILE fs://docs/", "account status"])
+            Row("", Quil(words, market.Accounts[0]));
+        Row("", Quil("holder status --node h1", layout));
+        ShowPanel(rows, "storage market (experimental)");
+    }
+
+    void ShowPanel(Grid rows, string title)
+    {
         var console = CliContext.TerminalOn(context.Output, context.Colors(parsed));
         if (!_terminal)
             console.Profile.Width = 120;
-        console.Write(new Panel(rows)
-        { Header = new PanelHeader($" {Units.Count(layout.NodeCount, "node")} "), Border = BoxBorder.Rounded });
+        console.Write(new Panel(rows) { Header = new PanelHeader($" {title} "), Border = BoxBorder.Rounded });
     }
 
     string NextStep(StorageStatusView storage, DevnetLayout layout)

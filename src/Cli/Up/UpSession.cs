@@ -28,8 +28,12 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
             context.Complain($"quil: port {node.MqttTlsPort} is in use, so {node.Name} has no port for MQTT over TLS");
         foreach (var node in layout.Nodes.Where(node => !FreePort.Is(System.Net.IPAddress.Loopback, node.AppsPort)))
             context.Complain($"quil: port {node.AppsPort} is in use, so {node.Name} does not serve apps over HTTP");
+        if (options.IsMarket)
+            LocalMarket.Claim(layout, options.Holders);
         DevnetSetup.Prepare(layout);
-        var holders = LocalHolders.Prepare(layout, options.Holders, options.HolderBytes,
+        var market = options.IsMarket ? LocalMarket.Prepare(layout, options.Holders, options.HolderBytes) : null;
+        var holders = market is not null ? [.. market.AccountNodes, .. market.Holders] : LocalHolders.Prepare(
+            layout, options.Holders, options.HolderBytes,
             skipped => context.Complain($"quil: {skipped.Message}\nhint: {skipped.Hint}"));
         using var devnet = new Devnet(layout, options.AllowWrite, options.Sets, holders);
         using var sampler = new NodeSampler(devnet.Nodes);
@@ -52,9 +56,14 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
             }, stop.Token);
             var failures = new NodeFailures(devnet, context.Complain);
             await WaitUntilServing(devnet, sampler, failures, stop.Token);
-            var storage = holders.Count == 0 ? null : await AddHoldersAsync(devnet, stop.Token);
-            if (!_jsonl)
-                await new UpScreen(context, parsed) { Storage = storage }.ShowBoxAsync(layout, stop.Token);
+            var storage = holders.Count == 0 || market is not null ? null : await AddHoldersAsync(devnet, stop.Token);
+            if (market is not null)
+                await FundAsync(devnet, market, stop.Token);
+            var screen = new UpScreen(context, parsed) { Storage = storage };
+            if (!_jsonl && market is not null)
+                await screen.ShowMarketAsync(layout, market, stop.Token);
+            else if (!_jsonl)
+                await screen.ShowBoxAsync(layout, stop.Token);
             var exit = await Watch(sampler, failures, stop.Token);
             // A script that runs the network for a set time learns from the exit code that a node failed.
             return !stop.IsCancellationRequested && devnet.FindCrashed() is { } failed ? throw failed.WhyEnded() : exit;
@@ -82,6 +91,18 @@ sealed class UpSession(CliContext context, ParseResult parsed, DevnetLayout layo
         {
             context.Complain($"quil: not all holders were added: {e.Message}\nhint: the next `quil up` tries again");
             return null;
+        }
+    }
+
+    async Task FundAsync(Devnet devnet, LocalMarket market, CancellationToken stop)
+    {
+        try
+        {
+            await new MarketFunding(devnet, market, line => context.Say(parsed, line), stop).RunAsync();
+        }
+        catch (CliException e)
+        {
+            context.Complain($"quil: the market is not ready: {e.Message}\nhint: the next `quil up` tries again");
         }
     }
 
@@ -196,4 +217,6 @@ sealed record UpOptions(TimeSpan? Duration, bool AllowWrite, IReadOnlyList<strin
     public int? Holders { get; init; }
 
     public long? HolderBytes { get; init; }
+
+    public bool IsMarket { get; init; }
 }

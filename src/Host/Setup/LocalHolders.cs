@@ -41,7 +41,7 @@ static class LocalHolders
     static bool IsOurs(HolderFiles holder) => File.Exists(holder.Layout.ConfigFile)
         && File.ReadLines(holder.Layout.ConfigFile).FirstOrDefault() == HolderFiles.UpHeading;
 
-    static long? SizeOf(HolderFiles holder) => new HoconReader(
+    public static long? SizeOf(HolderFiles holder) => new HoconReader(
         SettingsLoader.LoadTree([holder.Layout.ConfigFile], []), "quil", new SettingsProblems())
         .Child("holder").BytesOrNull("size");
 

@@ -173,6 +173,13 @@ sealed class MachinesFactAttribute : FactAttribute
     public MachinesFactAttribute() => Skip = Machines.SkipReason;
 }
 
+/// <summary>A soak test that needs network namespaces.</summary>
+[AttributeUsage(AttributeTargets.Method)]
+sealed class MachinesSoakFactAttribute : FactAttribute
+{
+    public MachinesSoakFactAttribute() => Skip = SoakFactAttribute.SkipReason ?? Machines.SkipReason;
+}
+
 /// <summary>A long test that runs only in <c>./quil test --soak</c>.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 sealed class SoakFactAttribute : FactAttribute

@@ -1,0 +1,85 @@
+using System.Net;
+using System.Text;
+using QuilActors.Host.Setup;
+using QuilActors.Protocols.Ledger;
+using QuilActors.Protocols.Market;
+using QuilActors.Protocols.Peers;
+
+namespace QuilActors.Cli.Up;
+
+/// <summary>The files of <c>quil up --market</c>. The home's own network is the market. Each account is a network of
+/// one node with a home of its own, and shares no key with the others or the holders.</summary>
+sealed record LocalMarket(MarketFile File, IReadOnlyList<DevnetLayout> Accounts, IReadOnlyList<NodeLayout> Holders)
+{
+    /// <summary>For one TiB. The price is high enough for the rent of a few megabytes to be visible.</summary>
+    public const ulong Bond = 10 * Emission.UnitsPerQuil, Price = 300 * Emission.UnitsPerQuil;
+
+    const int DefaultHolders = 4, HoldersMin = 2;
+
+    const long DefaultHolderBytes = 1L << 30;
+
+    /// <summary>The ports below belong to the members and holders.</summary>
+    const int PortOffset = 200, PortStep = 10;
+
+    const string Heading = "# A holder of `quil up --market`; a change here is overwritten at its next start.";
+
+    static readonly string[] AccountNames = ["a1", "a2"];
+
+    /// <summary>The accounts' nodes, named after their homes.</summary>
+    public IReadOnlyList<NodeLayout> AccountNodes
+        => [.. Accounts.Select(static account => account.Nodes[0] with { Name = Path.GetFileName(account.Home) })];
+
+    public static bool IsIn(string home) => Path.Exists(MarkerIn(home));
+
+    /// <summary>Marks a new home as a market's. Opening cannot be undone, so an existing network is refused.</summary>
+    public static void Claim(DevnetLayout layout, int? holders)
+    {
+        if (holders < HoldersMin)
+            throw new SetupException($"a market needs at least {HoldersMin} holders", "leave out --holders");
+        if (!IsIn(layout.Home) && Path.Exists(layout.GenesisFile))
+        {
+            throw new SetupException($"{layout.Home} has a network that is not a local market",
+                "choose a new folder with --home, or use --ephemeral", SetupFault.Conflict);
+        }
+        OwnerOnly.MakeFolder(layout.Home);
+        SettingsFile.Write(MarkerIn(layout.Home), "`quil up` starts accounts and holders here.\n"u8.ToArray());
+    }
+
+    /// <summary>Call it after <see cref="DevnetSetup.Prepare"/>.</summary>
+    /// <param name="count">Of holders; null for those that the home has.</param>
+    public static LocalMarket Prepare(DevnetLayout layout, int? count, long? holderBytes)
+    {
+        var file = new MarketFile(GenesisSetup.Read(layout.GenesisFile),
+            [.. layout.Nodes.Where(static node => Path.Exists(node.KeyFile)).Select(static node
+                => Multiaddr.Tcp(IPAddress.Loopback, (ushort)node.P2pPort, NodeKeys.PeerOf(node.KeyFile)))]);
+        var accounts = AccountNames.Select((name, i) => new DevnetLayout(
+            Path.Combine(layout.Home, name), 1, layout.BasePort + PortOffset + (PortStep * i))).ToList();
+        foreach (var account in accounts)
+        {
+            Devnet.RequireFreePorts(account);
+            DevnetSetup.Prepare(account);
+        }
+        var all = HolderFiles.Local(layout.Home, layout.BasePort).Where(static one => IsNew(one) || IsOurs(one));
+        var holders = (count is null && all.Any(IsOurs) ? all.Where(IsOurs) : all.Take(count ?? DefaultHolders))
+            .Select(holder => PrepareHolder(holder, holderBytes)).ToList();
+        foreach (var folder in holders.Select(static holder => holder.Folder).Append(layout.Home))
+            SettingsFile.Write(Path.Combine(folder, MarketFile.Name), Encoding.UTF8.GetBytes(file.ToJson()));
+        return new LocalMarket(file, accounts, holders);
+    }
+
+    static NodeLayout PrepareHolder(HolderFiles holder, long? bytes)
+    {
+        foreach (var port in holder.Layout.Ports)
+            FreePort.Require(IPAddress.Loopback, port, holder.Name, "choose others with --base-port N");
+        bytes ??= IsNew(holder) ? DefaultHolderBytes : LocalHolders.SizeOf(holder);
+        (holder with { Heading = Heading, SizeBytes = bytes, Price = Price }).Write();
+        return holder.Layout;
+    }
+
+    static bool IsNew(HolderFiles holder) => !Path.Exists(holder.Layout.ConfigFile);
+
+    static bool IsOurs(HolderFiles holder)
+        => !IsNew(holder) && System.IO.File.ReadLines(holder.Layout.ConfigFile).FirstOrDefault() == Heading;
+
+    static string MarkerIn(string home) => Path.Combine(home, "up.market");
+}
